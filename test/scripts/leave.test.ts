@@ -27,7 +27,8 @@ case "$*" in
   *"{{.Config.Image}}"*) printf '%s\\n' 'c1 registry rollcall/registry' 'c2 registrator rollcall/registrator' 'c3 mine rollcall/registry' ;;
   *Config.Env*) echo NODE_NAME=host1 ;;
   *State.Status*) if [[ -e $removed.left ]]; then echo exited; else echo running; fi ;;
-  "inspect rollcall-dns-standby") exit 1 ;;
+  wait*) [[ ! -e $removed.left ]] || echo 0 ;;
+  "inspect rollcall-dns-standby" | *rollcall-network-keeper) exit 1 ;;
   "image ls"*) echo rollcall/registry:latest ;;
   rm* | stop* | update* | "volume rm"* | "image rm"*) echo "TOLD: $*" >&2; [[ $* != rm* ]] || touch "$removed" ;;
 esac

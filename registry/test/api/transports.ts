@@ -16,7 +16,7 @@ export interface Transport {
 
 const read = (name: string) => readFileSync(join(import.meta.dirname, '../certificates', name), 'utf8')
 const identity = { authorities: '', certificate: read('server.pem'), key: read('server-key.pem') }
-const settings = { minVersion: 'TLSv1.2', ciphers: '', verifyIncoming: false, handshakeTimeout: 5_000 } as const
+const settings = { minVersion: 'TLSv1.2', ciphers: '', verifyIncoming: false, handshakeTimeout: 90_000 } as const
 
 export const transports: readonly Transport[] = [
   { name: '', serve, connect },

@@ -63,7 +63,8 @@ describe('beside the real consul command, on one of our agents', () => {
   it('exec of either has agents of the other run a command', async () => {
     const peer = await PeerConsul.start(theirs, 'peer', ['-hcl=disable_remote_exec = false'])
     try {
-      const command = ['-wait=1s', 'echo one; sleep 1.2; echo two >&2; exit 3']
+      // Silent for longer than the command waits, which a busy agent must not be.
+      const command = ['-wait=5s', 'echo one; sleep 5.2; echo two >&2; exit 3']
       const [real, own] = await Promise.all([
         run(['exec', http, ...command], theirs),
         run(['exec', `-http-addr=${peer.address}`, ...command]),
