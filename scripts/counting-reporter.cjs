@@ -27,6 +27,8 @@ module.exports = class Counting extends reporters.Spec {
       const command = commandOf(test, error)
       if (journal && !failed.has(command)) appendFileSync(journal, `FAILED; alone: ${command}\n`)
       failed.add(command)
+      // mocha tells it at the end, which is long after, and never comes in a run that is cut off.
+      if (options?.parallel) console.log(`${error?.message}`.split('\n', 40).join('\n').replace(/^/gm, '        '))
       // Of several files that could not be run, mocha reports the first before the end, and the others after it.
       if (end !== '') write()
     })
