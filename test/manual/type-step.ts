@@ -9,13 +9,8 @@ export interface Shell {
 
 /** Commands that change nothing. What they tell may come a moment later: they are typed again until it does. */
 const reading =
-  /^(dig|curl(?! .*-X)|docker (logs|ps|exec \S+ registrator explain)|registry (members|status|services|info|catalog|leader|events|dns|kv get)|consul (members|kv get))\b/
+  /^(dig|curl(?! .*-X)|docker (logs|ps|exec \S+ registrator explain)|registry (members|status|doctor|services|info|catalog|leader|events|dns|kv get)|consul (members|kv get))\b/
 const settleTimeout = 60_000
-/**
- * Their exit code says whether all is well. Here it is not for some minutes: connection tracking drops datagrams for containers that were made
- * anew within half a minute, and both commands say so.
- */
-const judging = /^registry (status|doctor)\b/
 
 /** @param page its name, for the failure */
 export async function typeStep(
@@ -26,8 +21,7 @@ export async function typeStep(
   const deadline = performance.now() + settleTimeout
   for (;;) {
     const { code, output, errors = '' } = await shell.type(command)
-    const hasRightCode = (code !== 0) === fails || judging.test(command)
-    const isRight = hasRightCode && (printed.length === 0 || isPrinted(printed, output, errors))
+    const isRight = (code !== 0) === fails && (printed.length === 0 || isPrinted(printed, output, errors))
     if (isRight) return
     if (reading.test(command) && performance.now() < deadline) continue
     assert.equal(

@@ -17,7 +17,6 @@ import type { Random } from '../io/random.ts'
 import type { Address, Coordinate, Member, Millis, UserEvent } from '../model.ts'
 import { Awareness } from './awareness.ts'
 import { type GossipConfig, transmitLimit } from './config.ts'
-import { DatagramPauses } from './datagram-pauses.ts'
 import { Departure } from './departure.ts'
 import { DuplicateFilter } from './duplicate-filter.ts'
 import { EventQueue, type GossipEvent } from './event-queue.ts'
@@ -37,6 +36,7 @@ import {
 import { type Datagram, type Frame, Outbox } from './outbox.ts'
 import { PendingForceLeaves } from './pending-force-leaves.ts'
 import { type OutgoingMessage, Prober } from './prober.ts'
+import { SourcePorts } from './source-ports.ts'
 import { StateExchange } from './state-exchange.ts'
 import { StringPool } from './string-pool.ts'
 import { UserEvents } from './user-events.ts'
@@ -87,7 +87,7 @@ export class Gossip {
   readonly #prober: Prober
   readonly #states: StateExchange
   readonly #outbox = new Outbox()
-  readonly #pauses = new DatagramPauses()
+  readonly #sourcePorts = new SourcePorts()
   readonly #vivaldi: Vivaldi
   /** The probe whose round trip is being measured, in external time. */
   #measuredPing: { sequence: number; name: string; at: Millis } | undefined
@@ -123,7 +123,7 @@ export class Gossip {
     this.#userEvents = new UserEvents(initialMembers.length > 0)
     for (const entry of initialMembers) if (entry.member.name !== name) this.#membership.members.put(entry)
     const { members } = this.#membership
-    this.#prober = new Prober({ config, members, awareness, random, pauses: this.#pauses }, now)
+    this.#prober = new Prober({ config, members, awareness, random, sourcePorts: this.#sourcePorts }, now)
     this.#vivaldi = new Vivaldi(random)
     // A random phase keeps members that started together from acting in step.
     this.#nextGossip = now + random.between(0, config.gossipInterval)
@@ -148,7 +148,7 @@ export class Gossip {
 
   /** Probes of this member were answered over connections or through others, and no datagram has reached it since. */
   losesDatagrams({ address }: Pick<Member, 'address'>): boolean {
-    return this.#pauses.isLossy(address)
+    return this.#sourcePorts.isLossy(address)
   }
 
   /** Members whose name another live process asked for within the last minute, with the address of that one. */
@@ -425,8 +425,8 @@ export class Gossip {
         const { name, port, through, again } = result
         const reached = through === 'others' ? 'through others, but not straight' : 'over TCP but not'
         const remedy = again
-          ? `a pause did not help: see that firewalls and published ports let UDP port ${port} through, both ways`
-          : 'this agent sends it none for 35 s, so that connection tracking forgets what a restart may have left there'
+          ? `another port did not help: see that firewalls and published ports let UDP port ${port} through, both ways`
+          : 'this agent sends from another port now, as a restart may have left a stale entry in connection tracking there'
         this.#events.warn(`${name} is reached ${reached} over UDP; ${remedy}`, this.#now)
       }
     }
@@ -509,10 +509,8 @@ export class Gossip {
     this.#sendDatagram(to, packet([...parts, ...this.#takeNews(room)]), ping)
   }
 
-  /** Sends a frame instead while datagrams to this address are paused. */
   #sendDatagram(to: Address, bytes: Uint8Array, ping?: number): void {
-    if (this.#pauses.isPaused(to, this.#now)) this.#outbox.frame(to, bytes)
-    else this.#outbox.datagram(to, bytes, ping)
+    this.#outbox.datagram(to, bytes, this.#sourcePorts.portFor(to), ping)
   }
 
   /** User events get the room that member news leaves, so that a flood of them cannot delay the news of a failure. */

@@ -1,9 +1,11 @@
 /** Datagrams and frames that wait to be sent, in order. */
+import type { SourcePort } from '../io/io.ts'
 import type { Address } from '../model.ts'
 
 export interface Datagram {
   to: Address
   bytes: Uint8Array
+  from: SourcePort
   /** The sequence number of the ping in it, when its round trip is to be measured. */
   ping?: number
 }
@@ -19,8 +21,8 @@ export class Outbox {
   #datagrams: Datagram[] = []
   #frames: Frame[] = []
 
-  datagram(to: Address, bytes: Uint8Array, ping?: number): void {
-    this.#datagrams.push(ping === undefined ? { to, bytes } : { to, bytes, ping })
+  datagram(to: Address, bytes: Uint8Array, from: SourcePort, ping?: number): void {
+    this.#datagrams.push(ping === undefined ? { to, bytes, from } : { to, bytes, from, ping })
   }
 
   frame(to: Address, bytes: Uint8Array): void {

@@ -3,8 +3,8 @@
  * behalf of other members. `Gossip` decides what a failed probe means.
  *
  * A probe begins with a direct ping. Without an answer after probeTimeout follow: requests to a few other members to
- * ping the target; a ping over a connection, because some networks lose all datagrams, and stale connection tracking
- * loses them for minutes; and the direct ping again, twice in each further probeTimeout, which helps most where
+ * ping the target; a ping over a connection, because some networks lose all datagrams, and so does stale connection
+ * tracking; and the direct ping again, twice in each further probeTimeout, which helps most where
  * datagrams are lost at random. Without any answer by the end of the interval the probe has failed. An ack is matched
  * by its sequence number and the name of the member, never by its source address.
  */
@@ -12,9 +12,9 @@ import type { Random } from '../io/random.ts'
 import type { Address, Member, Millis } from '../model.ts'
 import type { Awareness } from './awareness.ts'
 import type { GossipConfig } from './config.ts'
-import type { DatagramPauses } from './datagram-pauses.ts'
 import { isLive, type MemberEntry, type Members } from './members.ts'
 import type { Message } from './message.ts'
+import type { SourcePorts } from './source-ports.ts'
 
 /** A message to send. `about`: if this member is not alive for us, news of that goes along, so that it can refute. */
 export interface OutgoingMessage {
@@ -31,7 +31,7 @@ type ProbeResult =
   | { type: 'failed'; name: string; incarnation: number }
   /**
    * Several probes in a row were answered only over a connection, or only through others: datagrams are lost on the
-   * way, and a pause begins. `again`: the previous pause did not help.
+   * way, and leave from another port now. `again`: the last change of port did not help.
    */
   | { type: 'datagramsLost'; name: string; port: number; through: 'connections' | 'others'; again: boolean }
   /** Datagrams reach the member again. */
@@ -54,8 +54,6 @@ interface Probe {
   asked: number
   /** An ack came over the connection; one by datagram may still follow. */
   isAckedByFrame: boolean
-  /** Datagrams to this address are paused. */
-  isPaused: boolean
 }
 
 /** A ping on behalf of the member at `to`. */
@@ -80,7 +78,7 @@ export class Prober {
   readonly #members: Members
   readonly #awareness: Awareness
   readonly #random: Random
-  readonly #pauses: DatagramPauses
+  readonly #sourcePorts: SourcePorts
   #order: string[] = []
   /** The members that are still to be probed in this round. */
   readonly #unprobed = new Set<string>()
@@ -97,14 +95,14 @@ export class Prober {
   #sequence: number
 
   constructor(
-    options: { config: GossipConfig; members: Members; awareness: Awareness; random: Random; pauses: DatagramPauses },
+    options: { config: GossipConfig; members: Members; awareness: Awareness; random: Random; sourcePorts: SourcePorts },
     now: Millis,
   ) {
     this.#config = options.config
     this.#members = options.members
     this.#awareness = options.awareness
     this.#random = options.random
-    this.#pauses = options.pauses
+    this.#sourcePorts = options.sourcePorts
     // The random start keeps late acks from before a restart from matching. The random phase keeps members that started
     // together from probing in step.
     this.#sequence = options.random.word()
@@ -186,9 +184,9 @@ export class Prober {
     const probe = this.#probe
     if (probe !== undefined && (probe.sequence === sequence || probe.repeatSequence === sequence)) {
       if (probe.name !== from) return undefined
-      // An ack over a connection before we pinged over one: our datagram arrived, and it is the other side that pauses
-      // datagrams.
-      if (viaFrame && probe.indirect && !probe.isPaused) {
+      // An ack over a connection before we pinged over one: our datagram arrived, and the other side is of a release that
+      // answers so after a loss.
+      if (viaFrame && probe.indirect) {
         // The probe goes on until its deadline, to find out whether datagrams get through as well.
         probe.isAckedByFrame = true
         return undefined
@@ -197,7 +195,7 @@ export class Prober {
       this.#frameOnlyStreaks.delete(from)
       if (!probe.indirect || isStraight || sequence === probe.repeatSequence) {
         this.#detourStreaks.delete(from)
-        if (!probe.isPaused && this.#pauses.onArrival(probe.address)) this.#reachableAgain.push(from)
+        if (this.#sourcePorts.onArrival(probe.address)) this.#reachableAgain.push(from)
       } else this.#countDetour(from)
       this.#awareness.change(-1)
       return undefined
@@ -222,7 +220,7 @@ export class Prober {
       return []
     }
     const isAstray = (this.#detourStreaks.get(target.name) ?? 0) >= detoursMin
-    const results = isAstray ? this.#pauseDatagrams(target, 'others', now) : []
+    const results = isAstray ? this.#changePort(target, 'others', now) : []
     const sequence = this.nextSequence()
     this.#probe = {
       name: target.name,
@@ -239,7 +237,6 @@ export class Prober {
       silent: new Set(),
       asked: 0,
       isAckedByFrame: false,
-      isPaused: this.#pauses.isPaused(target.address, now),
     }
     const message: Message = { type: 'ping', sequence, target: target.name, from: self.name, address: self.address }
     send.push({ via: 'datagram', to: target.address, message, about: target.name })
@@ -312,7 +309,7 @@ export class Prober {
       const times = (this.#frameOnlyStreaks.get(probe.name) ?? 0) + 1
       this.#frameOnlyStreaks.set(probe.name, times)
       this.#countDetour(probe.name)
-      return times < framesOnlyMin ? [] : this.#pauseDatagrams(probe, 'connections', now)
+      return times < framesOnlyMin ? [] : this.#changePort(probe, 'connections', now)
     }
     this.#frameOnlyStreaks.delete(probe.name)
     this.#detourStreaks.delete(probe.name)
@@ -326,14 +323,14 @@ export class Prober {
     this.#detourStreaks.set(name, (this.#detourStreaks.get(name) ?? 0) + 1)
   }
 
-  #pauseDatagrams(
+  #changePort(
     { name, address }: Pick<Member, 'name' | 'address'>,
     through: 'connections' | 'others',
     now: Millis,
   ): ProbeResult[] {
-    const pause = this.#pauses.onLoss(address, now)
-    if (pause === undefined) return []
-    return [{ type: 'datagramsLost', name, port: address.port, through, again: pause === 'again' }]
+    const change = this.#sourcePorts.onLoss(address, now)
+    if (change === undefined) return []
+    return [{ type: 'datagramsLost', name, port: address.port, through, again: change === 'again' }]
   }
 
   #tickRelays(self: string, now: Millis, send: OutgoingMessage[]): void {

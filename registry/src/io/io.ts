@@ -80,13 +80,16 @@ export type FrameReceiver = (
   proof?: PeerProof | undefined,
 ) => void
 
+/** The port that a datagram leaves from: the one that its channel listens at, or another one, at which nothing is received. */
+export type SourcePort = 'own' | 'spare'
+
 /**
  * Transfers bytes in one direction. Request ids, retries and timeouts are built on top, where the simulator can test them.
  * Frames have at most `frameLengthMax` bytes (`io/frames.ts`).
  */
 export interface Network {
   /** Can be lost, duplicated or reordered. At most 1,400 bytes by convention. */
-  datagram(channel: Channel, to: Address, bytes: Uint8Array): void
+  datagram(channel: Channel, to: Address, bytes: Uint8Array, from?: SourcePort): void
   /**
    * Frames arrive in order while the connection lasts; a new connection is made when there is none. `onFailed` is called at
    * most once: when the frame certainly or possibly did not arrive, because connecting failed or the connection was lost before

@@ -72,6 +72,19 @@ describe('the real network', () => {
     assert.equal(new Set(Object.values(a.ports)).size, 3)
   })
 
+  it('sends datagrams from one spare port of the same address when told to', async () => {
+    const [a, b] = [await open(), await open()]
+    const source = (port: 'own' | 'spare') =>
+      new Promise((resolve) => {
+        b.onDatagram('lan', (_, from) => resolve(from))
+        a.datagram('lan', at(b, 'lan'), Buffer.from('datagram'), port)
+      })
+    const spare = await source('spare')
+    assert.match(`${spare}`, /^127\.0\.0\.1:\d+$/)
+    assert.notEqual(spare, await source('own'))
+    assert.equal(spare, await source('spare'))
+  })
+
   it('reports the apparent source of bytes', async () => {
     const [a, b] = [await open({ lan: loopback }), await open()]
     const datagramFrom = new Promise<unknown>((resolve) => b.onDatagram('lan', (_bytes, from) => resolve(from)))

@@ -11,7 +11,7 @@ import { BadRequest } from '../errors.ts'
 import type { Address, Millis } from '../model.ts'
 import { addressText } from './address.ts'
 import { FrameDecoder, frameHeader } from './frames.ts'
-import type { ApparentSource, Channel, FrameReceiver, Log, Network, PeerProof, Reply } from './io.ts'
+import type { ApparentSource, Channel, FrameReceiver, Log, Network, PeerProof, Reply, SourcePort } from './io.ts'
 import { LogThrottle } from './log-throttle.ts'
 import { type PeerTls, proofOf, secureConnection } from './node-peer-tls.ts'
 import { refuseConnection, TlsAcceptor } from './node-tls-acceptor.ts'
@@ -95,6 +95,8 @@ export class NodeNetwork implements Network {
   readonly #limits: NetworkLimits
   readonly #servers: Server[] = []
   readonly #datagrams = new Map<Channel, UdpSocket>()
+  /** Opened for the first datagram that leaves from one. */
+  readonly #spareSockets = new Map<Channel, UdpSocket>()
   /** Channels with an IPv6 datagram socket. */
   readonly #ipv6Channels = new Set<Channel>()
   readonly #incoming = new Set<Socket>()
@@ -153,9 +155,10 @@ export class NodeNetwork implements Network {
     return network
   }
 
-  datagram(channel: Channel, to: Address, bytes: Uint8Array): void {
-    const socket = this.#datagrams.get(channel)
-    if (socket === undefined || this.#closed) return
+  datagram(channel: Channel, to: Address, bytes: Uint8Array, from: SourcePort = 'own'): void {
+    const own = this.#datagrams.get(channel)
+    if (own === undefined || this.#closed) return
+    const socket = from === 'own' ? own : this.#spareSocket(channel, own)
     // An IPv6 socket reaches IPv4 addresses only in their mapped form.
     const host = this.#ipv6Channels.has(channel) && isIPv4(to.host) ? `::ffff:${to.host}` : to.host
     socket.send(bytes, to.port, host, (error) => {
@@ -226,7 +229,8 @@ export class NodeNetwork implements Network {
     await Promise.all(sockets.map(closeWhenFlushed))
     // Datagrams of this turn are sent at its end.
     await new Promise((resolve) => setImmediate(resolve))
-    for (const socket of this.#datagrams.values()) await new Promise<void>((resolve) => socket.close(() => resolve()))
+    for (const socket of [...this.#datagrams.values(), ...this.#spareSockets.values()])
+      await new Promise<void>((resolve) => socket.close(() => resolve()))
     await Promise.all(servers)
   }
 
@@ -272,6 +276,20 @@ export class NodeNetwork implements Network {
         resolve(socket)
       })
     })
+  }
+
+  /** At the address of `own`, so that routes and firewalls see the same sender. */
+  #spareSocket(channel: Channel, own: UdpSocket): UdpSocket {
+    const open = this.#spareSockets.get(channel)
+    if (open !== undefined) return open
+    const socket = createSocket(this.#ipv6Channels.has(channel) ? 'udp6' : 'udp4')
+    // The next datagram tries again.
+    socket.on('error', (error) => {
+      this.#log('trace', 'network', 'spare datagram socket', { channel, error: error.message })
+      if (this.#spareSockets.delete(channel)) socket.close()
+    })
+    this.#spareSockets.set(channel, socket)
+    return socket.bind(0, own.address().address)
   }
 
   /** On the port of servers: TLS and plain connections, as the settings allow at that time. */

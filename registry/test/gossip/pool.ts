@@ -4,6 +4,7 @@
  */
 import { Gossip, type GossipConfig, type GossipEvent, lanConfig } from '../../src/gossip/gossip.ts'
 import { decodePacket } from '../../src/gossip/message.ts'
+import type { SourcePort } from '../../src/io/io.ts'
 import { Random } from '../../src/io/random.ts'
 import type { Address, Member, Millis } from '../../src/model.ts'
 
@@ -53,7 +54,7 @@ export class Pool {
   /** Returns true when packets between the two are lost. */
   cut: (a: Process, b: Process) => boolean = () => false
   /** Returns true when a host on the way drops this datagram. */
-  drops: (from: Process, to: Address) => boolean = () => false
+  drops: (from: Process, to: Address, port: SourcePort) => boolean = () => false
   /** An additional delay of datagrams between two hosts. */
   way: (from: Process, to: Process) => Millis = () => 0
   now: Millis = 1_000_000
@@ -201,7 +202,7 @@ export class Pool {
   flush(process: Process): void {
     const { datagrams, frames, events } = process.gossip.ready()
     for (const event of events) process.events.push({ at: this.now, event })
-    for (const { to, bytes } of datagrams) this.#datagram(process, to, bytes)
+    for (const { to, bytes, from } of datagrams) this.#datagram(process, to, bytes, from)
     for (const { to, replyTo, bytes } of frames) {
       this.onPacket(bytes)
       if (decodePacket(bytes).some(({ type }) => type === 'state')) this.stateFrames++
@@ -210,11 +211,11 @@ export class Pool {
     }
   }
 
-  #datagram(from: Process, to: Address, bytes: Uint8Array): void {
+  #datagram(from: Process, to: Address, bytes: Uint8Array, port: SourcePort): void {
     this.datagramsSent++
     this.onPacket(bytes)
     this.largestDatagram = Math.max(this.largestDatagram, bytes.length)
-    if (this.drops(from, to) || this.random.chance(this.weather.loss)) return
+    if (this.drops(from, to, port) || this.random.chance(this.weather.loss)) return
     const copies = this.random.chance(this.weather.repeat) ? 2 : 1
     for (let copy = 0; copy < copies; copy++) {
       const there = this.#at(to)

@@ -14,7 +14,7 @@
 import { crc32 } from 'node:zlib'
 import { Refused } from '../../errors.ts'
 import { addressText } from '../../io/address.ts'
-import type { ApparentSource, Channel, Io, Network, Reply } from '../../io/io.ts'
+import type { ApparentSource, Channel, Io, Network, Reply, SourcePort } from '../../io/io.ts'
 import { LogThrottle } from '../../io/log-throttle.ts'
 import type { Address, Millis } from '../../model.ts'
 import { frameKind } from '../rpc/rpc-channel.ts'
@@ -116,8 +116,8 @@ export class EncryptedChannel implements Network {
     this.#rules = rules
   }
 
-  datagram(_channel: Channel, to: Address, bytes: Uint8Array): void {
-    this.#io.network.datagram(this.#channel, to, this.#encrypt('datagram', bytes, this.#rules.verifyOutgoing))
+  datagram(_channel: Channel, to: Address, bytes: Uint8Array, from?: SourcePort): void {
+    this.#io.network.datagram(this.#channel, to, this.#encrypt('datagram', bytes, this.#rules.verifyOutgoing), from)
   }
 
   /** When the other agent refuses the frame, `onFailed` gets a Refused with the reason. */

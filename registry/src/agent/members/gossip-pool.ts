@@ -100,9 +100,9 @@ export class GossipPool {
 
   #flush(): void {
     const { datagrams, frames, events } = this.gossip.ready()
-    for (const { to, bytes, ping } of datagrams) {
+    for (const { to, bytes, from, ping } of datagrams) {
       this.traffic.datagramsSent += bytes.length
-      this.#io.network.datagram(this.#channel, to, bytes)
+      this.#io.network.datagram(this.#channel, to, bytes, from)
       if (ping !== undefined) this.gossip.pingSent(ping, this.#io.clock.now())
     }
     for (const frame of frames) {

@@ -2,22 +2,22 @@ import assert from 'node:assert/strict'
 import { eventsOf, Pool, type Process, status } from '../../test/gossip/pool.ts'
 import type { Address, Millis } from '../model.ts'
 
-/** How long Linux's connection tracking keeps an entry without an answer. */
-const remembers: Millis = 30_000
+/** How long Linux's connection tracking keeps an entry that has seen answers. */
+const remembers: Millis = 120_000
 
 /**
  * The host of one member. Its connection tracking drops datagrams that began to arrive while the member was down, as
  * long as they keep coming from the same port.
  */
 function track(pool: Pool, address: Address): void {
-  const astray = new Map<Process, Millis>()
-  pool.drops = (from, to) => {
+  const astray = new Map<string, Millis>()
+  pool.drops = (from, to, port) => {
     if (to.host !== address.host || to.port !== address.port) return false
     const isThere = pool.running.some((process) => process.address.host === to.host)
-    const last = astray.get(from)
-    if (last !== undefined && pool.now - last >= remembers) astray.delete(from)
-    if (!isThere || astray.has(from)) astray.set(from, pool.now)
-    return astray.has(from)
+    const flow = `${from.name} ${port}`
+    if (pool.now - (astray.get(flow) ?? pool.now) >= remembers) astray.delete(flow)
+    if (!isThere || astray.has(flow)) astray.set(flow, pool.now)
+    return astray.has(flow)
   }
 }
 
@@ -26,27 +26,30 @@ const warnings = (process: Process) =>
     event.type === 'warning' ? [{ at, reason: event.reason }] : [],
   )
 
+function restart(pool: Pool, process: Process, seed: Process): Process {
+  pool.stop(process)
+  pool.run(2_000)
+  const again = pool.start(process.name, { address: process.address })
+  pool.join(again, seed)
+  return again
+}
+
 function restarted(size: number) {
   const pool = new Pool(size)
   const all = pool.startJoined(size)
   const last = all.at(-1)!
   pool.until(() => pool.converged(), 5_000)
   track(pool, last.address)
-  pool.stop(last)
-  pool.run(2_000)
-  const again = pool.start(last.name, { address: last.address })
-  pool.join(again, all[0]!)
-  return { pool, others: all.slice(0, -1), again }
+  return { pool, others: all.slice(0, -1), again: restart(pool, last, all[0]!) }
 }
 
 describe('datagrams that a restart left astray in connection tracking', () => {
   for (const size of [2, 3, 7]) {
     it(`get through again by themselves, and no member fails meanwhile, in a pool of ${size}`, () => {
       const { pool, others, again } = restarted(size)
-      const isReached = (process: Process) => !pool.drops(process, again.address)
-      pool.run(size * 20_000 + 50_000)
+      pool.run(size * 15_000)
       for (const process of others) {
-        assert.ok(isReached(process), `${process.name} reaches it`)
+        assert.equal(process.gossip.losesDatagrams(again), false, `${process.name} reaches it`)
         assert.deepEqual(eventsOf(process, 'failed'), [])
         // A member that sent none during the downtime has no stale entry.
         assert.equal(eventsOf(process, 'reachable').length, warnings(process).length)
@@ -56,11 +59,21 @@ describe('datagrams that a restart left astray in connection tracking', () => {
     })
   }
 
+  it('get through again when the next restart has left both ports astray', () => {
+    const { pool, others, again } = restarted(3)
+    const [a] = others as [Process]
+    pool.until(() => eventsOf(a, 'reachable').length === 1, 30_000)
+    restart(pool, again, a)
+    pool.until(() => a.gossip.losesDatagrams(again), 30_000)
+    pool.until(() => !a.gossip.losesDatagrams(again), 170_000)
+    assert.deepEqual(eventsOf(a, 'failed'), [])
+  })
+
   it('delay neither news nor the discovery of a death', () => {
     const { pool, others, again } = restarted(3)
     const [a, b] = others as [Process, Process]
-    const isPaused = ({ events }: Process) => events.some(({ event }) => event.type === 'warning')
-    pool.until(() => isPaused(a) && isPaused(b), 30_000)
+    const hasWarned = ({ events }: Process) => events.some(({ event }) => event.type === 'warning')
+    pool.until(() => hasWarned(a) && hasWarned(b), 30_000)
     pool.act(a, (gossip) => gossip.setTags({ id: 'new' }, pool.now))
     pool.until(() => again.gossip.get(a.name)?.tags.id === 'new', 2_000)
     pool.stop(again)
@@ -69,15 +82,15 @@ describe('datagrams that a restart left astray in connection tracking', () => {
 })
 
 describe('a member that no datagram reaches', () => {
-  it('stays alive, and is named once in five minutes, the second time with what to look at', () => {
+  it('stays alive, and is named once for each change of port, the second time with what to look at', () => {
     const pool = new Pool(5)
     const [a, b] = pool.startJoined(3)
     pool.drops = (_from, to) => to.host === b!.address.host
     pool.run(11 * 60_000)
     assert.ok(pool.converged())
     const [first, second, ...more] = warnings(a!).filter(({ reason }) => reason.startsWith('m2'))
-    assert.match(first!.reason, /over TCP but not over UDP; this agent sends it none for 35 s/)
-    assert.match(second!.reason, /a pause did not help: .* let UDP port 8301 through/)
-    assert.ok(more.length <= 1 && second!.at - first!.at >= 300_000)
+    assert.match(first!.reason, /over TCP but not over UDP; this agent sends from another port/)
+    assert.match(second!.reason, /another port did not help: .* let UDP port 8301 through/)
+    assert.ok(more.length <= 3 && second!.at - first!.at >= 150_000)
   })
 })
