@@ -32,6 +32,12 @@ describe('a message to a URL', () => {
     assert.deepEqual(answer, { status: 404, text: 'no … for Basic … …: 7 häuser' })
   })
 
+  it('tells how long a receiver asks to be left alone', async () => {
+    const port = await listen((_, response) => response.writeHead(429, { 'Retry-After': '90' }).end())
+    const answer = await new WebhookSender().send({ url: new URL(`http://127.0.0.1:${port}/`), headers: {} }, payload)
+    assert.deepEqual(answer, { status: 429, text: '', retryAfter: 90_000 })
+  })
+
   it('does not follow redirects', async () => {
     let asked = 0
     const port = await listen((_, response) => {

@@ -18,6 +18,8 @@ export interface WebhookAnswer {
   status: number
   /** Its first line, for people. */
   text: string
+  /** How long the receiver asks to be left alone. */
+  retryAfter?: Millis
 }
 
 const timeoutDefault: Millis = 10_000
@@ -36,9 +38,9 @@ export class WebhookSender {
   /** POST. Resolves to whatever status comes. @throws Error with the reason, if no answer comes */
   async send(target: WebhookTarget, payload: Payload, timeout = timeoutDefault): Promise<WebhookAnswer> {
     try {
-      const { status, body } = await this.#post(target, payload, timeout)
+      const { body, ...rest } = await this.#post(target, payload, timeout)
       const first = body.split('\n').find((line) => line.trim() !== '') ?? ''
-      return { status, text: oneLine(withoutSecrets(first.trim(), target)).slice(0, answerLengthMax) }
+      return { ...rest, text: oneLine(withoutSecrets(first.trim(), target)).slice(0, answerLengthMax) }
     } catch (error) {
       // An authority may have been added since.
       this.#secureContext = undefined
@@ -47,7 +49,11 @@ export class WebhookSender {
     }
   }
 
-  #post({ url, headers }: WebhookTarget, payload: Payload, timeout: Millis): Promise<{ status: number; body: string }> {
+  #post(
+    { url, headers }: WebhookTarget,
+    payload: Payload,
+    timeout: Millis,
+  ): Promise<Omit<WebhookAnswer, 'text'> & { body: string }> {
     const options: RequestOptions = {
       method: 'POST',
       headers: {
@@ -78,7 +84,8 @@ export class WebhookSender {
         } catch {
           // The status is there, which counts.
         }
-        resolve({ status: response.statusCode ?? 0, body })
+        const seconds = Number(response.headers['retry-after'])
+        resolve({ status: response.statusCode ?? 0, body, ...(seconds > 0 && { retryAfter: seconds * 1000 }) })
       })
       request.end(payload.body)
     })

@@ -164,3 +164,12 @@ describe('messages about problems', () => {
     assert.equal(more, 61)
   })
 })
+
+describe('a receiver that asks to be left alone', () => {
+  it('is, for ten minutes at most, and for no less than usual', () => {
+    const notifier = new Notifier({ node: 'host1', pause: () => 0, newId: () => 'id' })
+    const wait = (asked: number) =>
+      notifier.sent({ now: 0, wall: 0 }, { id: 'id', at: 0, by: 'host1', news: [] }, false, asked)
+    assert.deepEqual([90 * second, 86_400 * second, second].map(wait), [90 * second, 600 * second, 30 * second])
+  })
+})

@@ -76,14 +76,18 @@ export class Notifier {
     return isPatient || now < this.#retryAt ? undefined : message
   }
 
-  /** @returns how long the next attempt has to wait, after one that failed */
-  sent({ now }: Moment, { id }: NotificationMessage, isDelivered: boolean): Millis {
+  /**
+   * @param retryAfter the pause that the receiver asks for
+   * @returns how long the next attempt has to wait, after one that failed
+   */
+  sent({ now }: Moment, { id }: NotificationMessage, isDelivered: boolean, retryAfter: Millis = 0): Millis {
     if (isDelivered) {
       this.#delivered = id
       this.retryNow()
       return 0
     }
-    const wait = retryPauses[Math.min(this.#failures, retryPauses.length - 1)] as Millis
+    const usual = retryPauses[Math.min(this.#failures, retryPauses.length - 1)] as Millis
+    const wait = Math.max(usual, Math.min(retryAfter, Math.max(...retryPauses)))
     this.#failures++
     this.#retryAt = now + wait
     return wait

@@ -245,15 +245,15 @@ export class Notifications {
     if (message === undefined) return false
     const { log } = this.#options.io
     const { title } = messageText(message)
-    const failed = (reason: string) => {
+    const failed = (reason: string, retryAfter?: Millis) => {
       this.#undelivered = { since: this.#undelivered?.since ?? this.#moment.wall, reason }
-      const wait = notifier.sent(this.#moment, message, false)
+      const wait = notifier.sent(this.#moment, message, false, retryAfter)
       log('warn', 'agent', `a message could not be delivered: ${reason}; tried again in ${wait / 1000} s`, { title })
       return false
     }
     try {
-      const { status, text } = await this.#post(config, message)
-      if (status < 200 || status > 299) return failed(`the receiver answered ${status} ${text}`.trimEnd())
+      const { status, text, retryAfter } = await this.#post(config, message)
+      if (status < 200 || status > 299) return failed(`the receiver answered ${status} ${text}`.trimEnd(), retryAfter)
     } catch (error) {
       return failed((error as Error).message)
     }
