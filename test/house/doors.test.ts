@@ -7,12 +7,13 @@ const doors = [
   // Keys are random by nature, and Node parses certificates. No files, no clock.
   /^registry\/src\/certificates\/certificate-(authority|facts)\.ts$/,
   /^registry\/src\/http\/(server\/|server\.ts|short\.ts)/,
-  /^registry\/src\/dns\/server\.ts$/,
+  /^registry\/src\/dns\/(server|recursor-client|resolv-files)\.ts$/,
   /^registry\/src\/cli\//,
   // Runs in browsers, which are a world of their own.
   /^registry\/src\/web\/browser\//,
   /^registrator\/src\/(docker|socket-proxy)\.ts$/,
-  /^registrator\/src\/network\/(docker-network|host-change|host-tools|network-command|packet-probe)\.ts$/,
+  /^registrator\/src\/network\/(docker-network|host-change|host-tools|network-command|network-keeper|packet-probe)\.ts$/,
+  /^registrator\/src\/starter\//,
   /^distributed_app\/src\/(master|worker)\.ts$/,
   /\/main\.ts$/,
 ]

@@ -8,6 +8,7 @@ interface DebugConfigDns {
   DNSAddrs: readonly string[] | null
   DNSPort: number
   DNSRecursors: readonly string[] | null
+  DNSResolvFiles: readonly string[]
   DNSOnlyPassing: boolean
 }
 
@@ -19,17 +20,21 @@ export interface DnsFacts {
   /** -1: it serves no DNS. */
   port: number
   recursors: readonly string[]
+  /** It has no `recursors`, and asks the name servers of its host. */
+  followsHost: boolean
   /** Instances with a warning are left out, too. */
   onlyPassing: boolean
 }
 
 export function dnsFacts(debugConfig: Record<string, unknown>): DnsFacts {
-  const { DNSDomain, DNSAddrs, DNSPort, DNSRecursors, DNSOnlyPassing } = debugConfig as Partial<DebugConfigDns>
+  const { DNSDomain, DNSAddrs, DNSPort, DNSRecursors, DNSResolvFiles, DNSOnlyPassing } =
+    debugConfig as Partial<DebugConfigDns>
   return {
     domain: (DNSDomain ?? 'consul').replace(/\.$/, ''),
     hosts: (DNSAddrs ?? []).map(hostOf),
     port: DNSPort ?? -1,
     recursors: DNSRecursors ?? [],
+    followsHost: (DNSRecursors ?? []).length === 0 && DNSResolvFiles !== undefined,
     onlyPassing: DNSOnlyPassing === true,
   }
 }

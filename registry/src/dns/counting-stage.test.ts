@@ -10,7 +10,7 @@ import { Recursors } from './recursors.ts'
 const store = storeWithCatalog([{ Node: 'a', Address: '10.0.0.1' }])
 const clock = { now: () => 0, wall: () => 0 }
 const recursors = new Recursors({
-  servers: [{ host: '192.0.2.1', port: 53 }],
+  servers: () => [{ host: '192.0.2.1', port: 53 }],
   timeout: 2000,
   exchange: async ({ packet }) => encode({ ...(decode(packet) as Message), response: true }),
   nextId: () => 7,

@@ -33,6 +33,8 @@ export interface DnsOptions {
   nodeMetaTxt: boolean
   /** Servers that are asked for names outside our domain: `1.2.3.4`, `1.2.3.4:53`, `::1`, `[::1]:53`. */
   recursors: readonly string[]
+  /** Files like /etc/resolv.conf, followed when they change. Without `recursors`, the servers of the first one that names any are asked. */
+  resolvFiles: readonly string[]
   /** Whether they are asked in their order, or in random order. */
   recursorStrategy: (typeof recursorStrategies)[number]
   recursorTimeout: Millis
@@ -65,6 +67,7 @@ export const dnsDefaults: DnsOptions = {
   translateWanAddresses: false,
   maxStale: 87_600 * 3_600_000,
   recursors: [],
+  resolvFiles: [],
   recursorStrategy: 'sequential',
   recursorTimeout: 2000,
   queriesPerClient: 0,

@@ -32,7 +32,7 @@ export class ForwardingStage implements Responder {
     const size = replySizeMax(query)
     const edns = message.edns && { ...message.edns, size }
     const forwarded = { question, recursionDesired, checkingDisabled, authenticData, edns }
-    const reply = await this.#recursors?.forward(forwarded, transport)
+    const reply = await this.#recursors?.forward(forwarded, transport, message.id)
     const read = reply && decodeQuestions(reply)
     if (reply === undefined || read === undefined) {
       return encode({ ...emptyReply(query, rcodes.SERVFAIL), authoritative: false })

@@ -56,7 +56,7 @@ describe('fuzzed DNS', () => {
     const random = new Random(3)
     const settings = dnsSettings({ ...dnsDefaults, recursors: ['192.0.2.1'] })
     const recursors = new Recursors({
-      servers: settings.recursorAddresses,
+      servers: () => settings.recursorAddresses,
       timeout: 2000,
       exchange: async ({ packet, isReply }) => {
         const query = decode(packet) as Message

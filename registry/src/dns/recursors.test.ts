@@ -33,7 +33,7 @@ function world(
     return bytes
   }
   const recursors = new Recursors({
-    servers: [one, two],
+    servers: () => [one, two],
     random,
     timeout: 2000,
     exchange,
@@ -152,6 +152,16 @@ describe('recursors', () => {
     assert.equal(read(await recursors.forward(forwarded, 'udp'))?.answers.length, 1)
     assert.equal(read(await inner)?.answers.length, 1)
     assert.equal(made.asked.length, 2)
+  })
+
+  it('that send our own query back are passed over at once, and asked last afterwards', async () => {
+    const made = world(async (query, server) => {
+      if (server === two) return says(query, { answers: [address] })
+      assert.equal(await made.recursors.forward(forwarded, 'udp', query.id), undefined)
+      return says(query, { rcode: rcodes.SERVFAIL })
+    })
+    for (const id of [7, 8]) assert.equal(read(await made.recursors.forward(forwarded, 'udp', id))?.answers.length, 1)
+    assert.deepEqual(made.asked, ['udp 192.0.2.1', 'udp 192.0.2.2', 'udp 192.0.2.2'])
   })
 
   it('keep no more than so many waiting for the same', async () => {

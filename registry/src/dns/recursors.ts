@@ -1,10 +1,10 @@
 /**
  * Forwards queries to recursors: chooses the server, fails over to the next, and validates replies. The sockets belong to
- * `server.ts`, behind `Exchange`.
+ * `recursor-client.ts`, behind `Exchange`.
  *
  * Identical queries in flight are coalesced: all of them wait for one reply. That spares the recursors a thundering herd, and in
- * a loop (a recursor that forwards to us, directly or through others) it sends one packet per recursor and ends with SERVFAIL at
- * the timeout, instead of multiplying.
+ * a loop (a recursor that forwards to us) it sends one packet per recursor and ends with SERVFAIL at the timeout, instead of
+ * multiplying. A query that comes back with our own id is refused at once: in a container, /etc/resolv.conf may name this agent.
  */
 import type { Clock, Log } from '../io/io.ts'
 import type { Random } from '../io/random.ts'
@@ -24,20 +24,26 @@ import {
 } from './message.ts'
 import { foldCase, sameName, textOf } from './name.ts'
 
+export interface Recursor extends Address {
+  /** The path of a socket that passes queries on to this server. */
+  relay?: string
+}
+
 /**
  * Sends one packet from a fresh port and resolves with the first reply that `isReply` accepts; others are ignored.
  * Rejects after `timeout`, or when the server cannot be reached.
  */
 export type Exchange = (request: {
   transport: Transport
-  server: Address
+  server: Recursor
   packet: Uint8Array
   timeout: Millis
   isReply: (packet: Uint8Array) => boolean
 }) => Promise<Uint8Array>
 
 interface RecursorsOptions {
-  servers: readonly Address[]
+  /** Called for each query. A server has to be the same object each time. */
+  servers: () => readonly Recursor[]
   /** Shuffles the servers for each query; undefined: they are asked in their order. */
   random?: Random | undefined
   /** For each server. */
@@ -63,7 +69,9 @@ export class Recursors {
   readonly #options: RecursorsOptions
   readonly #pending = new Map<string, Promise<Uint8Array | undefined>>()
   #waiting = 0
-  readonly #failedAt = new Map<Address, Millis>()
+  readonly #failedAt = new WeakMap<Recursor, Millis>()
+  /** The queries on their way, by id. */
+  readonly #sent = new Map<number, { question: Question; server: Recursor }>()
 
   constructor(options: RecursorsOptions) {
     this.#options = options
@@ -72,8 +80,18 @@ export class Recursors {
   /**
    * A recursor's reply, unchanged and with our id; undefined when no recursor gave a usable one. As in Consul, NOERROR and
    * NXDOMAIN are answers, and after any other rcode the next server is asked.
+   * @param id of the client's query
    */
-  async forward(forwarded: RecursorQuery, transport: Transport): Promise<Uint8Array | undefined> {
+  async forward(forwarded: RecursorQuery, transport: Transport, id?: number): Promise<Uint8Array | undefined> {
+    const own = id === undefined ? undefined : this.#sent.get(id)
+    if (own !== undefined && isSameQuestion(own.question, forwarded.question)) {
+      const { clock, servers, log } = this.#options
+      // Beside others it costs a moment every few seconds, and is usual.
+      const level = servers().length > 1 || this.#isDeprioritized(own.server, clock.now()) ? 'debug' : 'warn'
+      log(level, 'dns', 'recursor is this agent itself', { recursor: own.server.host })
+      this.#failedAt.set(own.server, clock.now())
+      return undefined
+    }
     if (this.#waiting >= waitingMax) return undefined
     this.#waiting++
     try {
@@ -129,17 +147,22 @@ export class Recursors {
       const packet = encode(queryMessage(forwarded, id))
       const isReply = (reply: Uint8Array) => isReplyTo(reply, id, forwarded.question)
       const recursor = `${server.host}:${server.port}`
+      this.#sent.set(id, { question: forwarded.question, server })
       try {
         const reply = await exchange({ transport, server, packet, timeout, isReply })
-        this.#failedAt.delete(server)
         const rcode = (reply[3] as number) & 15
-        if (rcode === rcodes.NOERROR || rcode === rcodes.NXDOMAIN) return reply
+        if (rcode === rcodes.NOERROR || rcode === rcodes.NXDOMAIN) {
+          this.#failedAt.delete(server)
+          return reply
+        }
         log('debug', 'dns', 'recursor gave no answer', { name, recursor, rcode })
       } catch (error) {
         // A warning for the first failure only, and not for each query while it lasts.
         const level = this.#isDeprioritized(server, clock.now()) ? 'debug' : 'warn'
         this.#failedAt.set(server, clock.now())
         log(level, 'dns', 'recursor failed', { name, recursor, error: (error as Error).message })
+      } finally {
+        this.#sent.delete(id)
       }
     }
     log('debug', 'dns', 'all recursors failed', { name })
@@ -147,14 +170,15 @@ export class Recursors {
   }
 
   /** The configured order, with servers that failed recently at the end, so that queries do not wait for their timeout first. */
-  #inOrder(now: Millis): Address[] {
+  #inOrder(now: Millis): Recursor[] {
     const { random } = this.#options
-    const servers = random === undefined ? this.#options.servers : random.shuffle(this.#options.servers)
-    const isLast = (server: Address) => this.#isDeprioritized(server, now)
+    const listed = this.#options.servers()
+    const servers = random === undefined ? listed : random.shuffle(listed)
+    const isLast = (server: Recursor) => this.#isDeprioritized(server, now)
     return [...servers.filter((server) => !isLast(server)), ...servers.filter(isLast)]
   }
 
-  #isDeprioritized(server: Address, now: Millis): boolean {
+  #isDeprioritized(server: Recursor, now: Millis): boolean {
     return now - (this.#failedAt.get(server) ?? Number.NEGATIVE_INFINITY) < deprioritizedFor
   }
 }
@@ -173,11 +197,8 @@ function isReplyTo(packet: Uint8Array, id: number, question: Question): boolean 
   const [asked] = questions ?? []
   if (asked === undefined || questions?.length !== 1) return false
   const bytes = Buffer.from(packet.buffer, packet.byteOffset, packet.length)
-  return (
-    bytes.readUInt16BE(0) === id &&
-    (bytes.readUInt8(2) & 0x80) !== 0 &&
-    asked.type === question.type &&
-    asked.class === question.class &&
-    sameName(asked.name, question.name)
-  )
+  return bytes.readUInt16BE(0) === id && (bytes.readUInt8(2) & 0x80) !== 0 && isSameQuestion(asked, question)
 }
+
+const isSameQuestion = (one: Question, other: Question): boolean =>
+  one.type === other.type && one.class === other.class && sameName(one.name, other.name)

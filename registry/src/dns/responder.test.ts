@@ -21,7 +21,7 @@ function responderWith(options: Partial<DnsOptions> = {}, exchange?: Exchange, v
   const recursors =
     exchange &&
     new Recursors({
-      servers: [{ host: '192.0.2.1', port: 53 }],
+      servers: () => [{ host: '192.0.2.1', port: 53 }],
       timeout: 2000,
       exchange,
       nextId: () => 999,

@@ -318,17 +318,17 @@ describe('a listening DNS server', () => {
       assert.equal((await ask(port, 'www.example.com')).rcode, rcodes.SERVFAIL)
     })
 
-    it('answers SERVFAIL once and sends one packet, when the recursor is itself', async () => {
+    it('answers SERVFAIL at once and sends one packet, when the recursor is itself', async () => {
       // A port that is free on one address of loopback is free on another.
       const { port } = await start()
       const host = '127.0.77.1'
-      await start({ recursors: [`${host}:${port}`], recursorTimeout: 50 }, { hosts: [host], port })
+      await start({ recursors: [`${host}:${port}`], recursorTimeout: 60_000 }, { hosts: [host], port })
       assert.equal((await ask(port, 'www.example.com', host)).rcode, rcodes.SERVFAIL)
       const { socket, messages, closed } = await open(port, host)
       socket.end(framed(packetOf('www.example.com')))
       await closed
       assert.equal(messages[0]?.rcode, rcodes.SERVFAIL)
-      assert.equal(logged.filter(({ message }) => message === 'recursor failed').length, 2)
+      assert.equal(logged.filter(({ message }) => message === 'recursor is this agent itself').length, 2)
     })
 
     it('answers its own names on a connection while a recursor thinks', async () => {

@@ -1,28 +1,25 @@
 /**
- * The sockets of DNS: UDP and TCP on each address, and a new one for each query to a recursor. Replies come from `responder.ts`.
- * This file is a door.
+ * The sockets of DNS: UDP and TCP on each address. Replies come from `responder.ts`. This file is a door.
  *
  * There is one socket per address, never a wildcard socket: Node cannot choose the source address of a datagram, so containers on
  * Docker's networks would get replies from an address that they did not query, and drop them. For `0.0.0.0`, `::` and names of
  * interfaces the addresses are read again every two seconds, as Docker adds and removes networks. It also works beside a stub
  * resolver that has the port on an address of its own (127.0.0.53).
  */
-import { randomInt } from 'node:crypto'
 import { createSocket, type Socket as UdpSocket } from 'node:dgram'
 import { readFile } from 'node:fs/promises'
-import { connect, createServer, isIP, isIPv6, type Server, type Socket } from 'node:net'
+import { createServer, isIP, isIPv6, type Server, type Socket } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import type { Io } from '../io/io.ts'
-import { timerDelay } from '../io/timer-delay.ts'
 import type { Address, Millis } from '../model.ts'
 import { type AnsweringAgent, agentSources } from './agent-sources.ts'
-import { Connection, framed, takeMessage } from './connection.ts'
+import { Connection } from './connection.ts'
 import type { DnsMetrics } from './dns-metrics.ts'
-import { type DnsOptions, type DnsSettings, dnsSettings } from './dns-options.ts'
+import { type DnsOptions, dnsSettings } from './dns-options.ts'
 import { covers, ipv4Addresses, ipv6Addresses } from './interfaces.ts'
 import type { Transport } from './message.ts'
 import { RateLimiter } from './rate-limiter.ts'
-import { type Exchange, Recursors } from './recursors.ts'
+import { RecursorClient } from './recursor-client.ts'
 import { dnsResponder, type Responder } from './responder.ts'
 
 const rescanEvery: Millis = 2000
@@ -377,87 +374,4 @@ function advice(cause: unknown, port: number): string {
     default:
       return cause instanceof Error ? cause.message : String(cause)
   }
-}
-
-/** Sends queries to recursors, each from a new socket and so from a new port (RFC 5452 §9.2). */
-export class RecursorClient {
-  readonly #abandon = new Set<(reason: Error) => void>()
-
-  /** Undefined when none are configured. */
-  recursors(settings: DnsSettings, io: Pick<Io, 'random' | 'log' | 'clock'>): Recursors | undefined {
-    if (settings.recursorAddresses.length === 0) return undefined
-    return new Recursors({
-      servers: settings.recursorAddresses,
-      random: settings.recursorStrategy === 'random' ? io.random : undefined,
-      timeout: settings.recursorTimeout,
-      exchange: (request) => this.#exchange(request),
-      // Not `io.random`: its state, and with it the next id, could be derived from the order of our answers.
-      nextId: () => randomInt(65536),
-      clock: io.clock,
-      log: io.log,
-    })
-  }
-
-  #exchange({ transport, server, packet, timeout, isReply }: Parameters<Exchange>[0]): Promise<Uint8Array> {
-    return new Promise((resolve, reject) => {
-      let end: (() => void) | undefined
-      const finish = (settle: () => void) => {
-        if (!this.#abandon.delete(abandon)) return
-        clearTimeout(timer)
-        end?.()
-        settle()
-      }
-      const abandon = (reason: Error) => finish(() => reject(reason))
-      const take = (reply: Uint8Array) => finish(() => resolve(reply))
-      const timer = setTimeout(() => abandon(new Error(`no reply in ${timeout} ms`)), timerDelay(timeout))
-      this.#abandon.add(abandon)
-      const start = transport === 'udp' ? askOverUdp : askOverTcp
-      try {
-        end = start(server, packet, (reply) => isReply(reply) && take(reply), abandon)
-      } catch (error) {
-        abandon(error as Error)
-      }
-      // It may have failed before `end` was assigned.
-      if (!this.#abandon.has(abandon)) end?.()
-    })
-  }
-
-  close(): void {
-    for (const abandon of this.#abandon) abandon(new Error('stopped'))
-  }
-}
-
-type Ask = (
-  server: Address,
-  packet: Uint8Array,
-  onPacket: (packet: Uint8Array) => void,
-  onError: (error: Error) => void,
-) => () => void
-
-const askOverUdp: Ask = (server, packet, onPacket, onError) => {
-  const socket = createSocket(isIPv6(server.host) ? 'udp6' : 'udp4')
-  socket.on('message', onPacket)
-  socket.on('error', onError)
-  // Connected, so that the kernel drops packets from other sources, and a refusal is an error at once. An event and not a
-  // callback of `connect`, which would be called with the error, too, when there is no route.
-  socket.on('connect', () => socket.send(packet))
-  socket.connect(server.port, server.host)
-  return () => socket.close()
-}
-
-const askOverTcp: Ask = (server, packet, onPacket, onError) => {
-  const socket = connect(server.port, server.host)
-  let received: Buffer = Buffer.alloc(0)
-  socket.on('connect', () => socket.write(framed(packet)))
-  socket.on('data', (bytes) => {
-    received = Buffer.concat([received, bytes])
-    const reply = takeMessage(received)
-    if (reply === undefined) return
-    onPacket(reply)
-    // `onPacket` ends the exchange when it accepts the reply; then this does nothing.
-    onError(new Error('the reply is not to our question'))
-  })
-  socket.on('error', onError)
-  socket.on('end', () => onError(new Error('connection ended before the reply')))
-  return () => socket.destroy()
 }

@@ -90,7 +90,7 @@ async function explanation(
   subject: Subject,
   { type }: Question,
   message: Message,
-  { domain, recursors, onlyPassing }: DnsFacts,
+  { domain, recursors, followsHost, onlyPassing }: DnsFacts,
 ): Promise<Explanation> {
   const only = (note: string): Explanation => ({ notes: [note], instances: [] })
   switch (subject.kind) {
@@ -130,6 +130,7 @@ async function explanation(
         `Below "${domain}" there are NAME.service, TAG.NAME.service, _NAME._TAG.service, NAME.node, NAME.query and HEX.addr`,
       )
     case 'outside':
+      if (followsHost) return only(`Not below "${domain}": what the name servers of the agent's host say`)
       return only(
         recursors.length === 0
           ? `Not below "${domain}", and the agent has no recursors (-recursor): refused`

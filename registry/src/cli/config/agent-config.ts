@@ -165,6 +165,7 @@ export interface AgentConfig {
     allowStale: boolean
     maxStale: Millis
     soa: DnsOptions['soa']
+    resolvFiles: string[]
     recursorStrategy: DnsOptions['recursorStrategy']
     recursorTimeout: Millis
     /** A second, over UDP; 0: no limit. */

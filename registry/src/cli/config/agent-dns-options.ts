@@ -23,6 +23,7 @@ export function agentDnsOptions(config: AgentConfig): DnsOptions {
     soa: dns.soa,
     maxStale: dns.allowStale ? dns.maxStale : -1,
     recursors: config.recursors,
+    resolvFiles: dns.resolvFiles,
     recursorStrategy: dns.recursorStrategy,
     recursorTimeout: dns.recursorTimeout,
     queriesPerClient: dns.queriesPerClient,

@@ -160,6 +160,8 @@ function dnsSettings(config: AgentConfig): Record<string, unknown> {
     DNSPort: ports.dns,
     DNSRecursorTimeout: formatDuration(dns.recursorTimeout),
     DNSRecursors: config.recursors,
+    // Consul has no such key.
+    ...(dns.resolvFiles.length > 0 && { DNSResolvFiles: dns.resolvFiles }),
     DNSSOA: {
       Expire: dns.soa.expire,
       Minttl: dns.soa.minttl,

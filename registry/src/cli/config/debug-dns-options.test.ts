@@ -22,13 +22,17 @@ describe('the DNS options of a running agent', () => {
       enable_truncate: true,
       disable_compression: true,
       recursor_timeout: '1500ms',
+      resolv_files: ['/etc/resolv.conf'],
       soa: { refresh: 1, retry: 2, expire: 3, min_ttl: 4 },
     }
     const file = JSON.stringify({ dns_config, translate_wan_addrs: true })
     assert.deepEqual(
-      options(' -domain=corp -alt-domain=old -recursor=192.0.2.1 -recursor=192.0.2.2 -config-file=/a.json', {
-        '/a.json': file,
-      }),
+      options(
+        ' -domain=corp -alt-domain=old -recursor=192.0.2.1 -recursor=192.0.2.2 -resolv-file=/given -config-file=/a.json',
+        {
+          '/a.json': file,
+        },
+      ),
       {
         ...dnsDefaults,
         domain: 'corp',
@@ -41,6 +45,7 @@ describe('the DNS options of a running agent', () => {
         enableTruncate: true,
         disableCompression: true,
         recursorTimeout: 1500,
+        resolvFiles: ['/given', '/etc/resolv.conf'],
         soa: { refresh: 1, retry: 2, expire: 3, minttl: 4 },
         translateWanAddresses: true,
         recursors: ['192.0.2.1', '192.0.2.2'],

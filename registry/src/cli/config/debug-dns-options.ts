@@ -16,6 +16,7 @@ interface DebugConfigDns {
   DNSOnlyPassing: boolean
   DNSRecursorTimeout: string
   DNSRecursors: string[] | null
+  DNSResolvFiles?: string[]
   DNSSOA: { Expire: number; Minttl: number; Refresh: number; Retry: number }
   DNSServiceTTL: Record<string, string> | null
   DNSUDPAnswerLimit: number
@@ -47,6 +48,7 @@ export function dnsOptionsOf(datacenter: string, debugConfig: Record<string, unk
       retry: dns.DNSSOA.Retry,
     },
     recursors: dns.DNSRecursors ?? [],
+    resolvFiles: dns.DNSResolvFiles ?? [],
     recursorTimeout: parseDuration(dns.DNSRecursorTimeout),
   }
 }

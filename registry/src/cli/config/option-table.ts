@@ -623,6 +623,13 @@ export const optionGroups = [
         help: 'DNS server asked for names outside the domain. May be repeated.',
       },
       {
+        key: 'dns_config.resolv_files',
+        flag: 'resolv-file',
+        kind: 'list',
+        value: 'path',
+        help: 'Without recursors, ask the name servers of this file, such as /etc/resolv.conf, and follow its changes. Of several files, the first one that names a server counts; flags come first.',
+      },
+      {
         key: 'dns_config.only_passing',
         kind: 'boolean',
         default: false,

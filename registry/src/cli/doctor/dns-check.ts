@@ -3,6 +3,7 @@ import { dnsFacts } from '../../agent/dns-facts.ts'
 import { type Message, rcodes, types } from '../../dns/message.ts'
 import { nameFrom } from '../../dns/name.ts'
 import { recordText } from '../../dns/presentation.ts'
+import { nameservers } from '../../dns/resolv-conf.ts'
 import { addressText, parseAddress } from '../../io/address.ts'
 import type { Address, Millis } from '../../model.ts'
 import { agentAddress } from '../agent-connection.ts'
@@ -37,6 +38,8 @@ interface DnsServers {
   docker: AskedServer | undefined
   /** Asked for the root of all names, since they know none of the cluster. Undefined: only the agent's host reaches them. */
   recursors: AskedServer[] | undefined
+  /** It asks the name servers of its host, and gets no answer. */
+  failsOutside?: boolean
 }
 
 const timeout: Millis = 1_500
@@ -56,7 +59,7 @@ export const dnsCheck: DoctorCheck = {
       const [agent, docker0, resolvers, recursors] = await Promise.all([
         facts.port < 0 ? undefined : ask(dnsServerOf(undefined, facts, socketPath === undefined ? base : undefined)),
         docker === undefined ? undefined : ask({ host: docker, port: 53 }),
-        Promise.all(nameservers().map((host) => ask({ host, port: 53 }))),
+        Promise.all(nameservers(readableText('/etc/resolv.conf')).map((host) => ask({ host, port: 53 }))),
         kind === 'process'
           ? Promise.all(facts.recursors.map((text) => outcomeOf(parseAddress(text, 53), '.', types.NS)))
           : undefined,
@@ -75,6 +78,7 @@ export const dnsCheck: DoctorCheck = {
         resolvers,
         docker: docker0,
         recursors,
+        failsOutside: facts.followsHost && published?.outcome === 'answers' && (await failsOutside(published.address)),
       })
     }),
 }
@@ -90,6 +94,15 @@ async function outcomeOf(server: Address, name: string, type: number): Promise<A
   }
 }
 
+/** With time for the agent to try several servers. */
+async function failsOutside(agent: string): Promise<boolean> {
+  const asked = askDns(parseAddress(agent), { name: [], type: types.NS, class: 1 }, { timeout: 4 * timeout })
+  return asked.then(
+    ({ message }) => message.rcode === rcodes.SERVFAIL,
+    () => true,
+  )
+}
+
 /**
  * Node leaves out interfaces that connect nothing, and docker0 is one while all containers are in networks of their own. Docker has a
  * socket where it publishes the port, though.
@@ -102,10 +115,8 @@ export function publishedDns(sockets: readonly Omit<ListeningSocket, 'inode'>[])
 
 const isAnswer = ({ rcode, answers }: Message) => rcode === rcodes.NOERROR && answers.length > 0
 
-const nameservers = (): string[] =>
-  [...readableText('/etc/resolv.conf').matchAll(/^\s*nameserver\s+(\S+)/gm)].map((match) => match[1] as string)
-
-export function judgeDns({ name, needsTokens, agent, resolvers, docker, recursors }: DnsServers): Finding[] {
+export function judgeDns(servers: DnsServers): Finding[] {
+  const { name, needsTokens, agent, resolvers, docker, recursors } = servers
   const found: Finding[] = []
   const where = (servers: readonly AskedServer[]) => servers.map(({ address }) => address).join(', ')
   if (agent !== undefined && agent.outcome !== 'answers') {
@@ -147,7 +158,15 @@ export function judgeDns({ name, needsTokens, agent, resolvers, docker, recursor
     found.push({
       status: dead.length === recursors?.length ? 'error' : 'warning',
       text: `the agent passes other names on to ${where(dead)}, where nobody answers`,
-      advice: `Start it with another -recursor${others.length > 0 ? `, such as ${others[0]}, which this host asks` : ''}, or with none.`,
+      advice: `Start it with another -recursor${others.length > 0 ? `, such as ${others[0]}, which this host asks` : ''}, or with -resolv-file=/etc/resolv.conf in its place. On a host of scripts/join.sh, remove RECURSOR from compose/.env and run that again.`,
+    })
+  }
+  if (servers.failsOutside === true) {
+    found.push({
+      status: 'warning',
+      text: 'the agent passes other names on to the name servers of its host, and gets no answer',
+      advice:
+        'Does the host itself find names? Its log says which servers it asks; on a host of scripts/join.sh, so does that of the starter.',
     })
   }
   if (found.length > 0) return found

@@ -112,7 +112,10 @@ describe('the checks of doctor', () => {
     assert.match(judgeDns({ ...facts, resolvers: [astray] })[0]?.text ?? '', /an answer of its own .* 192\.0\.2\.1$/)
     const dead = { ...facts, resolvers: [at('10.0.0.2:53', 'unknown')], recursors: [at('8.8.8.8:53', 'silent')] }
     assert.match(judgeDns(dead)[0]?.advice ?? '', /such as 10\.0\.0\.2,/)
-    // The default of Compose has a public one behind the resolver of the host.
+    assert.match(
+      judgeDns({ ...facts, resolvers: [], failsOutside: true })[0]?.text ?? '',
+      /servers of its host, and gets no answer/,
+    )
     const spare = { ...facts, resolvers: [], recursors: [at('10.0.0.2:53', 'answers'), at('8.8.8.8:53', 'silent')] }
     assert.deepEqual(statuses(judgeDns(spare)), ['ok', 'ok'])
     assert.deepEqual(statuses(judgeDns({ ...spare, recursors: spare.recursors.toReversed() })), ['warning'])

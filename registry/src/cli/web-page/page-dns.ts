@@ -2,7 +2,7 @@
 import type { Agent } from '../../agent/agent.ts'
 import { dnsSettings } from '../../dns/dns-options.ts'
 import type { Inquiries } from '../../dns/inquiries.ts'
-import { RecursorClient } from '../../dns/server.ts'
+import { RecursorClient } from '../../dns/recursor-client.ts'
 import type { NodeIo } from '../../io/node.ts'
 import type { WebDns } from '../../web/web-dns.ts'
 import type { AgentConfig } from '../config/agent-config.ts'

@@ -4,7 +4,7 @@ import type { AgentConfig } from '../agent-config.ts'
 import type { OptionReader } from '../option-reader.ts'
 
 export function validateDns(
-  { text, isTrue, number, map, duration, parsedDuration, requireNonNegative }: OptionReader,
+  { text, isTrue, number, list, map, duration, parsedDuration, requireNonNegative }: OptionReader,
   mistakes: string[],
 ): AgentConfig['dns'] {
   requireNonNegative('dns_config.udp_answer_limit', 'dns_config.a_record_limit')
@@ -41,6 +41,7 @@ export function validateDns(
       expire: number('dns_config.soa.expire'),
       minttl: number('dns_config.soa.min_ttl'),
     },
+    resolvFiles: list('dns_config.resolv_files'),
     recursorStrategy: isRecursorStrategy(strategy) ? strategy : 'sequential',
     queriesPerClient: Math.max(0, number('limits.dns_max_queries_per_client')),
     recursorTimeout: duration('dns_config.recursor_timeout', 1),

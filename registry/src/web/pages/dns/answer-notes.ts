@@ -104,7 +104,7 @@ function otherNotes(
 ): Html[] {
   const {
     view,
-    facts: { domain, recursors },
+    facts: { domain, recursors, followsHost },
   } = circumstances
   const isMissing = response?.rcode === 'NXDOMAIN'
   switch (about.kind) {
@@ -126,7 +126,7 @@ function otherNotes(
       return [html`<li>The name itself says the address.</li>`]
     case 'reverse':
       return [
-        html`<li>Hosts with this address come first, then services${recursors.length > 0 && ', then what recursors say'}.</li>`,
+        html`<li>Hosts with this address come first, then services${(recursors.length > 0 || followsHost) && ', then what recursors say'}.</li>`,
       ]
     case 'outside':
       return outsideNotes(name, circumstances)
@@ -140,10 +140,11 @@ function otherNotes(
   }
 }
 
-function outsideNotes(name: string, { view, facts: { domain, recursors } }: Circumstances): Html[] {
+function outsideNotes(name: string, { view, facts: { domain, recursors, followsHost } }: Circumstances): Html[] {
   const isOne = recursors.length === 1
-  const others =
-    recursors.length === 0
+  const others = followsHost
+    ? 'the name servers of this host answer it'
+    : recursors.length === 0
       ? 'this agent has no recursors (-recursor) and refuses to answer, so containers need another --dns for such names'
       : `the ${isOne ? 'recursor' : 'recursors'} ${listed(recursors)} ${isOne ? 'answers' : 'answer'} it`
   const completed = withDomain(name.replace(/\.$/, '').toLowerCase(), view, domain)

@@ -70,7 +70,8 @@ function headline({ name, type, about, response, instances }: DnsAnswer): string
   return `${shown} leads to ${answered === instances.length ? '' : `${answered} of `}${count(instances.length, 'instance')}`
 }
 
-function introduction(answer: DnsAnswer | string | undefined, { port, recursors }: DnsFacts): Html | string {
+function introduction(answer: DnsAnswer | string | undefined, facts: DnsFacts): Html | string {
+  const { port } = facts
   if (typeof answer === 'string') return `${answer}.`
   if (port < 0) {
     return html`The DNS port of this agent is off, so containers cannot ask it; <code>-dns-port 53</code> turns it on. It would answer as shown here.`
@@ -78,13 +79,14 @@ function introduction(answer: DnsAnswer | string | undefined, { port, recursors 
   if (answer === undefined)
     return 'Type a name, a service alone or an address: the answer comes with the reasons for it.'
   if (answer.askedAt !== undefined) return html`Other servers were asked ${time(answer.askedAt, 'ago')}.`
-  if (answer.needsOthers) return `Press Enter to ask ${othersOf(answer.about, recursors)}.`
+  if (answer.needsOthers) return `Press Enter to ask ${othersOf(answer.about, facts)}.`
   return 'Answered from what this agent knows now, with the settings of its DNS port.'
 }
 
 /** Servers that know more. */
-function othersOf(about: DnsSubject, recursors: readonly string[]): string {
+function othersOf(about: DnsSubject, { recursors, followsHost }: DnsFacts): string {
   if ('datacenter' in about && about.datacenter !== undefined) return `the datacenter ${about.datacenter}`
+  if (about.kind !== 'query' && followsHost) return 'the name servers of this host'
   return about.kind === 'query' || recursors.length === 0 ? 'other datacenters' : listed(recursors)
 }
 
