@@ -3,7 +3,7 @@
 #
 #   scripts/host-dns.sh [RESOLVER] [--address IP[:PORT]] [--domain NAME] [--apply] [--root FOLDER]
 #
-#   RESOLVER       systemd-resolved, dnsmasq, unbound or bind (default: the one that runs here, or is installed)
+#   RESOLVER       systemd-resolved, dnsmasq, unbound or bind (default: the one that this host asks, or that is installed)
 #   --address      where an agent answers DNS (default: docker0's address, port 53, as compose/compose.yml has it)
 #   --domain       the agent's domain (default: consul)
 #   --apply        write it, and have the resolver read it; run again, it changes nothing
@@ -55,20 +55,31 @@ if [[ $port == 53 && $ip != 127.* ]]; then
   device=$(ip -4 -o address 2>/dev/null | awk -v ip="$ip/" 'index($4, ip) == 1 && !found { print $2; found = 1 }') || true
 fi
 
-# Finds the running resolver, else an installed one.
+# Finds the resolver that programs of this host ask, else one that runs, else an installed one.
 if [[ -z $resolver ]]; then
+  # The kernel truncates process names to 15 characters.
   declare -A programs=([systemd-resolved]=systemd-resolve [dnsmasq]=dnsmasq [unbound]=unbound [bind]=named)
   declare -A folders=([systemd-resolved]=/lib/systemd/systemd-resolved [dnsmasq]=/etc/dnsmasq.d [unbound]=/etc/unbound [bind]=/etc/bind)
   order=(unbound bind dnsmasq systemd-resolved)
-  # The kernel truncates process names to 15 characters.
-  for each in "${order[@]}"; do
-    if cat /proc/[0-9]*/comm 2>/dev/null | grep -qx "${programs[$each]:0:15}"; then resolver=$each && break; fi
+  asked=$(awk '$1 == "nameserver" { print $2; exit }' "$root/etc/resolv.conf" 2>/dev/null) || true
+  # With the sockets of this host alone, not those of containers. Only root sees their programs.
+  sockets=$(ss -Hlnup 'sport = :53' 2>/dev/null) || true
+  [[ $asked != 127.0.0.53 ]] || resolver=systemd-resolved
+  # libvirt's dnsmasq listens at its own bridge, and is nobody's resolver here.
+  for place in "${asked:-127.0.0.1}" 0.0.0.0 '*' '[::]' 127.0.0.1 127.0.0.53; do
+    for each in "${order[@]}"; do
+      [[ -z $resolver ]] || break 2
+      awk -v place="$place" -v program="\"${programs[$each]}\"" '
+        { sub(/(%[^:]*)?:53$/, "", $4) }
+        ($4 == place || $4 == "[" place "]") && index($0, program) { found = 1 }
+        END { exit !found }' <<<"$sockets" && resolver=$each
+    done
   done
   for each in "${order[@]}"; do [[ -n $resolver || ! -e ${folders[$each]} ]] || resolver=$each; done
   [[ -n $resolver ]] || fail "found no resolver on this host; name one: systemd-resolved, dnsmasq, unbound or bind"
 fi
 
-restart=(systemctl restart "$resolver")
+restart=(systemctl restart "$resolver") anchor_file=''
 case $resolver in
   systemd-resolved)
     file=/etc/systemd/resolved.conf.d/$domain.conf
@@ -76,8 +87,9 @@ case $resolver in
     [[ $port == 53 ]] && server=$ip || server=$ip:$port
     text="[Resolve]
 DNS=$server
-DNSSEC=false
 Domains=~$domain"
+    # Nobody signs this domain. DNSSEC=false would count for all others, too.
+    anchor_file=/etc/dnssec-trust-anchors.d/$domain.negative
     ;;
   dnsmasq)
     file=/etc/dnsmasq.d/$domain.conf
@@ -115,6 +127,9 @@ forward-zone:
     ;;
 esac
 
+# Any such file ends the list that systemd-resolved has built in, so the usual private domains are in it, too.
+anchors() { echo "$domain" {test,home,corp,internal,intranet,lan,local,private,home.arpa} {10,168.192}.in-addr.arpa {16..31}.172.in-addr.arpa d.f.ip6.arpa | tr ' ' '\n'; }
+
 # BIND reads no configuration folder, and would validate the domain against the root's DNSSEC keys.
 include="include \"$file\";"
 statements=("validate-except { \"$domain\"; };")
@@ -122,6 +137,7 @@ statements=("validate-except { \"$domain\"; };")
 
 if [[ -z $apply ]]; then
   printf '# %s\n%s\n' "$file" "$text"
+  [[ -z $anchor_file ]] || printf '\n# %s\n%s\n' "$anchor_file" "$(anchors)"
   if [[ $resolver == bind ]]; then
     printf '\n# /etc/bind/named.conf.local\n%s\n\n# /etc/bind/named.conf.options, within options { }\n' "$include"
     printf '%s\n' "${statements[@]}"
@@ -142,11 +158,14 @@ if [[ $resolver == bind ]]; then
 fi
 
 changed=''
-if [[ $(cat "$root$file" 2>/dev/null) != "$text" ]]; then
-  mkdir -p "$(dirname "$root$file")"
-  printf '%s\n' "$text" >"$root$file"
+write() { # FILE TEXT
+  [[ $(cat "$root$1" 2>/dev/null) != "$2" ]] || return 0
+  mkdir -p "$(dirname "$root$1")"
+  printf '%s\n' "$2" >"$root$1"
   changed=yes
-fi
+}
+write "$file" "$text"
+[[ -z $anchor_file ]] || write "$anchor_file" "$(anchors)"
 if [[ $resolver == bind ]]; then
   if ! grep -qsxF "$include" "$local_file"; then
     printf '%s\n' "$include" >>"$local_file"
