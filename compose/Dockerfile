@@ -38,6 +38,8 @@ RUN set -e; \
 
 FROM ${RUNTIME_IMAGE:-${NODE_IMAGE}} AS base
 COPY --from=programs /rollcall/base /
+# For the volume that starter and registry share. With userns-remap, they are different users.
+RUN mkdir -m 777 /host-dns
 ENV NODE_ENV=production SERVICE_IGNORE=1
 
 # rollcall/registry: an agent. Arguments after the image's name are flags of the agent:
@@ -71,7 +73,7 @@ LABEL org.opencontainers.image.title="rollcall/registrator" org.opencontainers.i
       org.opencontainers.image.description="Registers a Docker host's containers as services" \
       org.opencontainers.image.licenses="Apache-2.0"
 COPY --from=programs /rollcall/compose/image/registrator /usr/local/bin/registrator
-COPY --from=programs /rollcall/compose/image/starter.mjs /rollcall/dist/registrator.mjs /usr/local/lib/rollcall/
+COPY --from=programs /rollcall/dist/starter.mjs /rollcall/dist/registrator.mjs /usr/local/lib/rollcall/
 COPY --from=programs /rollcall/dist/registrator-parts /usr/local/lib/rollcall/registrator-parts
 USER 10001:10001
 STOPSIGNAL SIGTERM
@@ -116,7 +118,9 @@ RUN set -e; \
       rm -rf /var/lib/apt/lists/*; \
     fi; \
     # wireguard-go has its socket there.
-    [ -L /var/run ] || { rmdir /var/run && ln -s /run /var/run; }
+    [ -L /var/run ] || { rmdir /var/run && ln -s /run /var/run; }; \
+    # For its volume. With userns-remap, this container's root does not own the files of its image.
+    mkdir -m 777 /data
 ARG VERSION=0.5.0
 LABEL org.opencontainers.image.title="rollcall/network" org.opencontainers.image.version="${VERSION}" \
       org.opencontainers.image.description="Connects the containers of all hosts in one private network" \

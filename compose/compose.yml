@@ -1,7 +1,7 @@
 # One host of the cluster. Every host runs this same file; only .env beside it differs (see .env.example).
 #
 #   scripts/join.sh              writes .env and does the rest; or by hand, in this folder:
-#   docker compose up -d         (or docker-compose 1.29)   add --profile app or --profile client for the demo programs
+#   docker compose up -d         (or docker-compose 1.29, up to Docker 25)   add --profile app or --profile client for the demo programs
 #
 # Images that this host lacks are built from this checkout, by Docker alone. After `git pull`, scripts/join.sh builds them anew.
 #
@@ -31,10 +31,12 @@ x-build: &build
 x-registrator-image: &registrator-image
   image: rollcall/registrator
   build: { <<: *build, target: registrator }
+  # With userns-remap, no remapped user may use Docker's socket.
+  userns_mode: host
 
-# This host's registry resolves names under .consul. The second DNS server is used while the registry is down.
+# This host's registry resolves names under .consul.
 x-discovery: &discovery
-  dns: ["${DNS_BIND:-172.17.0.1}", "${RECURSOR:-8.8.8.8}"]
+  dns: ["${DNS_BIND:-172.17.0.1}"]
   dns_search: [service.consul]
   # Docker's default is 0, with which Alpine's C library never uses the search list.
   dns_opt: ["ndots:1"]
@@ -59,7 +61,8 @@ services:
       PUBLIC_IP: "${PUBLIC_IP:?set PUBLIC_IP in compose/.env to the address other hosts reach this one at}"
       JOIN_IP: "${JOIN_IP:-}"
       SERVERS: "${SERVERS:-1}"
-      RECURSOR: "${RECURSOR:-8.8.8.8}"
+      RECURSOR: "${RECURSOR:-}"
+      FORMER_RECURSOR: "${FORMER_RECURSOR:-}"
       UI_HOST_NAMES: "${UI_HOST_NAMES:-}"
       NOTIFY_FORMAT: "${NOTIFY_FORMAT:-}"
       BACKUP_INTERVAL: "${BACKUP_INTERVAL:-}"
@@ -79,6 +82,8 @@ services:
         # An older image, to which a failed upgrade returns, does not know these options. To look is faster than to ask: -help takes
         # as long as the start of an agent.
         knows() { grep -rqe "$$1" /usr/local/lib/rollcall; }
+        if knows resolv-file; then set -- "$$@" -resolv-file=/host-dns/resolv.conf; else RECURSOR=$${RECURSOR:-$$FORMER_RECURSOR}; fi
+        for address in $$RECURSOR; do set -- "$$@" "-recursor=$$address"; done
         if [ -n "$$NETWORK_DNS_PORT" ] && knows dns-network-port; then
           set -- "$$@" "-dns-network-port=$$NETWORK_DNS_PORT"
         fi
@@ -86,10 +91,10 @@ services:
           [ -z "$$NOTIFY_FORMAT" ] || set -- "$$@" -notify-url-file=/notify/url "-notify-format=$$NOTIFY_FORMAT"
           [ -z "$$BACKUP_INTERVAL" ] || set -- "$$@" "-backup-interval=$$BACKUP_INTERVAL"
         fi
-        exec registry agent -config-dir=/etc/rollcall -server -node="$$NODE_NAME" -advertise="$$PUBLIC_IP" \
-          -recursor="$$RECURSOR" "$$@"
+        exec registry agent -config-dir=/etc/rollcall -server -node="$$NODE_NAME" -advertise="$$PUBLIC_IP" "$$@"
     volumes:
       - "registry-data:/data"
+      - "host-dns:/host-dns:ro"
       - "${NOTIFY_FOLDER:-/dev/null}:/notify:ro"
     labels: { rollcall.starter: "yes" }
     ports:
@@ -124,10 +129,12 @@ services:
       - "${AGENT_CREDENTIALS:-/dev/null}:/credentials:ro"
 
   # If a port cannot be bound when the host boots (the address comes later, or another program uses port 53), Docker does not start
-  # the container again. This service then starts the registry. It has access to Docker's socket, but no network.
+  # the container again. This service then starts the registry. It also tells the registry which name servers the host has now, and
+  # asks them for it. It has access to Docker's socket, and listens at no port.
   starter:
     <<: [*common, *registrator-image]
-    network_mode: none
+    network_mode: host
+    environment: { HOST_ROOT: /host, DNS_BIND: "${DNS_BIND:-172.17.0.1}" }
     healthcheck: { disable: true }
     group_add: ["${DOCKER_GID:-999}"]
     entrypoint: ["/bin/sh", "-c"]
@@ -144,6 +151,10 @@ services:
     volumes:
       - "${DOCKER_SOCKET:-/var/run/docker.sock}:/docker.sock"
       - "${PROXIED_SOCKET:-/dev/null}:/proxied.sock"
+      # /etc/resolv.conf, and the files that it may link to.
+      - "/etc:/host/etc:ro"
+      - "/run:/host/run:ro"
+      - "host-dns:/host-dns"
 
   # Access to Docker's socket equals root access to this host. With this profile the registrator has no access: it uses this
   # read-only proxy instead. See .env.example.
@@ -178,3 +189,4 @@ services:
 
 volumes:
   registry-data: {}
+  host-dns: {}

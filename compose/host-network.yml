@@ -1,4 +1,4 @@
-# Replaces compose.yml on hosts where Docker runs with "userland-proxy": false. Enable it with this line in .env:
+# Replaces compose.yml on hosts where Docker before 29 runs with "userland-proxy": false. Enable it with this line in .env:
 #
 #   COMPOSE_FILE=host-network.yml        scripts/join.sh writes it on a new host
 #
@@ -6,7 +6,7 @@
 # even at this host's address. An agent in a container network could neither check such containers nor answer their DNS queries.
 # So the agent uses the host's network here. The host's firewall must allow the ports that docs/install.md lists: Docker opens only
 # published ports by itself.
-# The profile socket-proxy does not work with this file: the registrator uses the socket directly.
+# The profile socket-proxy does not work with this file: the registrator uses the socket directly. Nor does userns-remap.
 
 services:
   registry:
@@ -39,7 +39,8 @@ services:
       PUBLIC_IP: "${PUBLIC_IP:?set PUBLIC_IP in compose/.env to the address other hosts reach this one at}"
       JOIN_IP: "${JOIN_IP:-}"
       SERVERS: "${SERVERS:-1}"
-      RECURSOR: "${RECURSOR:-8.8.8.8}"
+      RECURSOR: "${RECURSOR:-}"
+      FORMER_RECURSOR: "${FORMER_RECURSOR:-}"
       UI_HOST_NAMES: "${UI_HOST_NAMES:-}"
       NOTIFY_FORMAT: "${NOTIFY_FORMAT:-}"
       BACKUP_INTERVAL: "${BACKUP_INTERVAL:-}"
@@ -59,6 +60,8 @@ services:
         # An older image, to which a failed upgrade returns, does not know these options. To look is faster than to ask: -help takes
         # as long as the start of an agent.
         knows() { grep -rqe "$$1" /usr/local/lib/rollcall; }
+        if knows resolv-file; then set -- "$$@" -resolv-file=/host-dns/resolv.conf; else RECURSOR=$${RECURSOR:-$$FORMER_RECURSOR}; fi
+        for address in $$RECURSOR; do set -- "$$@" "-recursor=$$address"; done
         if [ -n "$$NETWORK_DNS_PORT" ] && knows dns-network-port; then
           set -- "$$@" "-dns-network-port=$$NETWORK_DNS_PORT"
         fi
@@ -73,15 +76,19 @@ services:
         exec setpriv --reuid=10001 --regid=10001 --clear-groups \
           --inh-caps=-all,+net_bind_service --ambient-caps=-all,+net_bind_service \
           registry agent -config-dir=/etc/rollcall -server -node="$$NODE_NAME" -bind="$$PUBLIC_IP" -client="$$HTTP_BIND" \
-          -dns-bind="$$DNS_BIND" -dns-port=53 -rpc-port=-1 -recursor="$$RECURSOR" "$$@"
+          -dns-bind="$$DNS_BIND" -dns-port=53 -rpc-port=-1 "$$@"
     volumes:
       - "registry-data:/data"
+      - "host-dns:/host-dns:ro"
       - "${NOTIFY_FOLDER:-/dev/null}:/notify:ro"
 
   registrator:
     extends: { file: compose.yml, service: registrator }
     network_mode: host
     command: ["-ip=${PUBLIC_IP}", "${REGISTRATOR_AGENT:-consul://127.0.0.1:8500}"]
+
+  starter:
+    extends: { file: compose.yml, service: starter }
 
   distributed_app:
     extends: { file: compose.yml, service: distributed_app }
@@ -91,3 +98,4 @@ services:
 
 volumes:
   registry-data: {}
+  host-dns: {}

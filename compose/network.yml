@@ -19,6 +19,7 @@ services:
     pull_policy: never
     # The network of the host is what it is for: interfaces, routes and rules.
     network_mode: host
+    userns_mode: host
     read_only: true
     tmpfs: [/tmp, /run]
     cap_drop: [ALL]

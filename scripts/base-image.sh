@@ -17,8 +17,8 @@ source "$root/scripts/debian.sh"
 cache=${ROLLCALL_CACHE:-$root/.cache}/base
 image=${NODE_IMAGE:-node:24-bookworm-slim}
 
-# Shells with the usual commands (setpriv is in util-linux), the C++ runtime Node is linked with, names of services and users.
-packages=(base-files base-passwd bash coreutils dash findutils grep sed mawk netbase util-linux libstdc++6 libatomic1)
+# Shells with the usual commands (setpriv is in util-linux, getent in libc-bin), the C++ runtime Node is linked with, names of services and users.
+packages=(base-files base-passwd bash coreutils dash findutils grep sed mawk netbase libc-bin util-linux libstdc++6 libatomic1)
 # The official image installs these when rollcall/network is built.
 packages+=(iproute2 iptables wireguard-go wireguard-tools)
 npm_version=11.19.1

@@ -29,7 +29,8 @@ for (const [program, entry] of Object.entries(programs)) {
   rmSync(join(root, 'dist', `${program}-parts`), { recursive: true, force: true })
   mkdirSync(join(root, 'dist', `${program}-parts`))
   const { metafile } = await bundle({
-    entryPoints: { [program]: entry },
+    // The starter is in the image of the registrator, and in no package.
+    entryPoints: { [program]: entry, ...(program === 'registrator' && { starter: 'registrator/src/starter/main.ts' }) },
     outdir: 'dist',
     outExtension: { '.js': '.mjs' },
     chunkNames: `${program}-parts/[name]-[hash]`,

@@ -3,7 +3,7 @@
 #   standby_begin REGISTRY DNS_BIND IMAGE...   fails with the reason in `standby_failure`; containers then still ask the registry
 #   standby_end                                containers ask the registry again. Also removes what a killed run has left
 #
-# A container has two DNS servers, the registry at DNS_BIND and a public one, which says of our names that they do not exist. So a
+# A container has two DNS servers, the registry at DNS_BIND and one of the host, which says of our names that they do not exist. So a
 # query must never get lost. `registry dns-standby` of the new image copies the state of the cluster from the running registry and
 # answers at another port of DNS_BIND, and a NAT rule in front of Docker's leads port 53 there. Both end by themselves, should this
 # script be killed: the names are then found until that time, whatever became of the registry.
@@ -27,7 +27,7 @@ with_netfilter() { # SCRIPT
   if ((EUID == 0)); then
     sh -c "$script" 2>&1
   else
-    docker run --rm --network host --user 0:0 --cap-drop ALL --cap-add NET_ADMIN --cap-add NET_RAW --cap-add SYS_CHROOT \
+    docker run --rm --network host --userns=host --user 0:0 --cap-drop ALL --cap-add NET_ADMIN --cap-add NET_RAW --cap-add SYS_CHROOT \
       -v /:/host --entrypoint chroot rollcall/registry /host sh -c "$script" 2>&1
   fi
 }
@@ -94,15 +94,15 @@ standby_running() { [[ $(docker inspect --format '{{.State.Running}}' "$standby_
 
 # Starts the first of the images that can do it: release 0.1.0 cannot. Resolves when it has the whole catalog.
 standby_start() { # ADDRESS-OF-REGISTRY DNS_BIND IMAGE...
-  local agent=$1 bind=$2 image output deadline=$((SECONDS + 120)) identity=() data=()
+  local agent=$1 bind=$2 image output deadline=$((SECONDS + 120)) identity=() network
+  network=$(host_network_options)
   # The servers of a protected cluster want to see the certificate of this host.
   if docker exec -u 10001 "$registry" test -e /data/security/identity.json 2>/dev/null; then
-    data=(--volumes-from "$registry:ro")
     identity=(-data-dir=/data -token-file=/data/security/tokens/agent)
   fi
   for image in "${@:3}"; do
     docker rm -fv "$standby_name" >/dev/null 2>&1 || true
-    if ! output=$(docker run -d --name "$standby_name" --network host "${data[@]}" --read-only --tmpfs /tmp --cap-drop ALL \
+    if ! output=$(docker run -d --name "$standby_name" $network --volumes-from "$registry:ro" --read-only --tmpfs /tmp --cap-drop ALL \
       --security-opt no-new-privileges:true --no-healthcheck --log-driver json-file --entrypoint /usr/local/bin/registry "$image" \
       dns-standby "${identity[@]}" "-http-addr=$agent:8500" "-listen=$bind:$standby_port" ${standby_bridge:+"-listen-network=$bind:$standby_network_port"} \
       "-for=$((standby_minutes + 1))m" 2>&1); then

@@ -1,7 +1,7 @@
 # Sourced by join.sh: the addresses of this host and of the members it joins, IPv4 or IPv6.
 #
 #   url_host ADDRESS      the address as it stands in a URL and before a port: IPv6 in brackets
-#   choose_addresses      from the arguments (join_ip, public_ip) and compose/.env: joined, join_ip, public_ip, dns_bind, recursor,
+#   choose_addresses      from the arguments (join_ip, public_ip) and compose/.env: joined, join_ip, public_ip, dns_bind,
 #                         and the `family` of the public address: 4 or 6
 #   use_ipv6              what IPv6 needs of the settings (compose_file), and of Docker
 #
@@ -136,13 +136,6 @@ choose_public_ip() {
   done
 }
 
-# DNS server for all other names: this host's own resolver, unless that is a stub on loopback or our own agent.
-upstream() {
-  awk -v mine="$dns_bind" -v family="$family" '
-    $1 == "nameserver" && $2 !~ /^(127\.|::1$|fe80:)/ && (family == 6 || $2 ~ /^[0-9.]+$/) && $2 != mine { print $2; exit }' \
-    /etc/resolv.conf /run/systemd/resolve/resolv.conf 2>/dev/null || true
-}
-
 choose_dns() {
   if says DNS_BIND; then
     dns_bind=$(was DNS_BIND)
@@ -153,9 +146,6 @@ choose_dns() {
   fi
   [[ -n $(own_address "$dns_bind") ]] || fail "DNS_BIND=$dns_bind in compose/.env is no address of this host"
   say "containers ask for names at $dns_bind"
-  if says RECURSOR; then recursor=$(was RECURSOR); else recursor=$(upstream); fi
-  # The default of the Compose files is an IPv4 address; this is the same server's other one.
-  if [[ -z $recursor && $family == 6 && -z $(ip -4 route show default) ]]; then recursor=2001:4860:4860::8888; fi
 }
 
 # A container reaches other hosts by IPv6 only where Docker is set up for it. The registry and the demo's programs do without: they

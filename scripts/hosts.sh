@@ -18,6 +18,8 @@
 #   ROLLCALL_HOSTS       name of this set of hosts (default: rollcall); two sets live side by side
 #   ROLLCALL_HOSTS_DIR   where the disks of the hosts are kept (default: /var/tmp/rollcall-hosts)
 #   ROLLCALL_HOSTS_FAMILY  6 with `up`: hosts with IPv6 addresses alone, fd77::22, fd77::16 and fd77::17 (default: 4)
+#   ROLLCALL_ENGINE      with `up`: system (default); newest, which scripts/peer-docker.sh brings; or newest-containerd, the same with
+#                        the image store of containerd, as new installations of Docker 29 have it
 #
 # How it works. A host is a network namespace with a cable (veth) into a switch, plus one process tree in its own
 # process, mount and name namespaces: an init whose death is the power failure, for the kernel then ends the engine,
@@ -45,6 +47,7 @@ else
   declare -A addresses=([host1]=10.0.77.22 [host2]=10.0.77.16 [host3]=10.0.77.17)
   gateway=10.0.77.1 prefix=24 address_flags=''
 fi
+engine=$(cat "$folder/engine" 2>/dev/null) || engine=${ROLLCALL_ENGINE:-system}
 interface=ens160
 ready_seconds=60
 
@@ -134,19 +137,24 @@ boot_script='
   mount --bind "$folder/run" /run
   mkdir -p /run/lock /etc/docker
   mount --bind "$folder/etc-docker" /etc/docker
+  # Ranges of users for userns-remap.
+  for each in subuid subgid; do
+    echo daemon:200000:65536 >"$folder/$each"
+    [ ! -e "/etc/$each" ] || mount --bind "$folder/$each" "/etc/$each"
+  done
   resolv=$(readlink -m /etc/resolv.conf)
   mkdir -p "$(dirname "$resolv")"; [ -e "$resolv" ] || : >"$resolv"
   mount --bind "$folder/resolv.conf" "$resolv"
-  export PATH=$PATH:/usr/sbin:/sbin HOSTNAME=$host
+  export PATH=$folder/../programs:$PATH:/usr/sbin:/sbin HOSTNAME=$host
   unset DOCKER_HOST NOTIFY_SOCKET
   engine_again() {
     dockerd --data-root "$folder/data" --exec-root "$folder/exec" --pidfile "$folder/dockerd.pid" \
-      --config-file "$folder/etc-docker/daemon.json" -H unix:///run/docker.sock \
+      --config-file "$folder/etc-docker/daemon.json" -H unix:///run/docker.sock $features \
       --cgroup-parent "/$cgroup" --exec-opt native.cgroupdriver=cgroupfs \
       --containerd-namespace "$host" --containerd-plugins-namespace "$host-plugins" >>"$folder/dockerd.log" 2>&1 </dev/null &
     engine=$! again=""
   }
-  cgroup=$3
+  cgroup=$3 features=$4
   trap "kill -TERM \$engine" TERM
   trap "again=yes; kill -TERM \$engine" HUP
   engine_again
@@ -176,7 +184,7 @@ boot() { # HOST
     done
     # Use a separate session, so that the host gets no signals from the terminal.
     exec setsid nsenter --net="/run/netns/$net" unshare --mount --uts --pid --fork \
-      bash -c "$boot_script" init "$host" "$disk" "$net"
+      bash -c "$boot_script" init "$host" "$disk" "$net" "$([[ $engine != *-containerd ]] || echo --feature=containerd-snapshotter=true)"
   ) &
   disown
   local deadline=$((SECONDS + ready_seconds))
@@ -234,6 +242,23 @@ remove_cgroups() { # NAME
   find /sys/fs/cgroup -mindepth 1 -depth -type d \( -path "*/$1" -o -path "*/$1/*" \) -exec rmdir {} + 2>/dev/null || true
 }
 
+# First on the PATH of the hosts.
+make_programs() {
+  local newest
+  mkdir -p "$folder/programs"
+  install -m 755 /dev/stdin "$folder/programs/systemctl" <<'END'
+#!/bin/bash
+[[ $* == 'restart docker' ]] || { echo "systemctl $*: hosts of scripts/hosts.sh know only restart docker" >&2; exit 1; }
+engine() { cat "${0%/programs/*}/$HOSTNAME/dockerd.pid" 2>/dev/null; }
+former=$(engine)
+kill -HUP 1
+until [[ -n $(engine) && $(engine) != "$former" ]] && docker version >/dev/null 2>&1; do sleep 0.2; done
+END
+  [[ $engine != system ]] || return 0
+  newest=$("$(dirname "${BASH_SOURCE[0]}")/peer-docker.sh") || fail 'there is no newer engine, see above'
+  ln -sf "$newest"/* "$folder/programs"
+}
+
 up() {
   local install=yes host pids=() pid
   case ${1:-} in
@@ -241,9 +266,13 @@ up() {
     --no-install) install=no ;;
     *) fail "unknown argument \"$1\"; expected up [--no-install]" ;;
   esac
+  [[ $engine =~ ^(system|newest|newest-containerd)$ ]] ||
+    fail "ROLLCALL_ENGINE: expected system, newest or newest-containerd, received \"$engine\""
   mkdir -p "$folder"
   echo "$family" >"$folder/family"
   need "$install"
+  make_programs
+  echo "$engine" >"$folder/engine"
   make_switch
   for host in "${hosts[@]}"; do
     if init_of "$host" >/dev/null; then
@@ -318,7 +347,7 @@ run() {
   pid=$(init_of "$host") || fail "$host is not running"
   # A command outlives neither its caller (pdeathsig) nor its host (it is in the host's process namespace).
   exec nsenter --target "$pid" --net --uts --mount --pid -- setpriv --pdeathsig TERM \
-    env -C "$PWD" -u SSH_CONNECTION "HOSTNAME=$host" DOCKER_HOST=unix:///run/docker.sock "PATH=$PATH:/usr/sbin:/sbin" "$@"
+    env -C "$PWD" -u SSH_CONNECTION "HOSTNAME=$host" DOCKER_HOST=unix:///run/docker.sock "PATH=$folder/programs:$PATH:/usr/sbin:/sbin" "$@"
 }
 
 status() {

@@ -11,7 +11,7 @@
 handing_out=rollcall-join-files
 # All that a host has of this repository.
 host_files=(compose/{compose,host-network,ipv6,secure,network,on-host-network}.yml compose/.env.example
-  scripts/{join,join-files,join-host,env-file,progress,project,host-addresses,protection,private-network,dns-standby,upgrade,host-dns,leave}.sh)
+  scripts/{join,join-files,join-host,env-file,progress,project,host-addresses,protection,private-network,docker-dns,dns-standby,upgrade,host-dns,leave}.sh)
 
 files_setting() { echo "${JOIN_FILES_PORT:-$(was JOIN_FILES_PORT)}"; }
 hands_out_unasked() { [[ $(files_setting) != none ]]; }
@@ -23,10 +23,12 @@ files_port() {
 }
 files_url() { echo "http://$(url_host "$public_ip"):$(files_port)"; }
 
+# As `image_key` of scripts/join-host.sh. Not the id, which depends on the engine's image store.
 host_images() {
-  local name id
+  local name content
   for name in registry registrator distributed_app distributed_client network; do
-    if id=$(docker image inspect --format '{{.Id}}' "rollcall/$name" 2>/dev/null); then echo "rollcall/$name $id"; fi
+    content=$(docker image inspect --format '{{.RootFS.Layers}} {{json .Config.Labels}}' "rollcall/$name" 2>/dev/null) || continue
+    echo "rollcall/$name $(sha256sum <<<"$content" | cut -c1-64)"
   done
 }
 

@@ -3,7 +3,7 @@
 # that have only Docker and bash.
 #
 # `scripts/join.sh --hand-out` prints the line that downloads it, checks it and runs it. Before it scripts/join-files.sh puts the variables
-# that say what is handed out: url, member, architecture, images with their ids, and files with the SHA-256 of each.
+# that say what is handed out: url, member, architecture, images with their keys, and files with the SHA-256 of each.
 #
 #   THE LINE [--with app|client] [other options of scripts/join.sh]
 #
@@ -79,9 +79,10 @@ little_space() {
 }
 hash_of() { sha256sum "$1" 2>/dev/null | cut -c1-64; }
 
+image_key() { docker image inspect --format '{{.RootFS.Layers}} {{json .Config.Labels}}' "$1" 2>/dev/null | sha256sum | cut -c1-64; }
 has_images() {
-  while read -r image id; do
-    [ "$(docker image inspect --format '{{.Id}}' "$image" 2>/dev/null)" = "$id" ] || return 1
+  while read -r image key; do
+    [ "$(image_key "$image")" = "$key" ] || return 1
   done <<IMAGES
 $images
 IMAGES

@@ -7,6 +7,8 @@
 #
 #   --network      also connects the containers of this host with those of all others, in a private network (docs/docker-hosts.md). It needs a
 #                  protected cluster, or --insecure: each host that joins an open one reaches them all. --no-network takes this host out
+#   --docker-dns   all containers of this host ask the registry for names: it writes "dns" into /etc/docker/daemon.json, and restarts Docker
+#                  once. The private network needs it from Docker 28 on, and with a resolver on loopback. On a terminal it is offered then
 #   --hand-out     prints a line that makes another host a member, or upgrades it. That host needs Docker alone: it gets files and images
 #                  from this one, within an hour. The first host of a cluster prints the line by itself
 #   --secure       the cluster is protected: hosts come in with a token, and requests need one (docs/security.md). On the first
@@ -18,8 +20,8 @@
 #   --name         this host's name in the cluster (default: its host name)
 #   --servers      on the first host: how many servers found the cluster (default 1: it serves at once)
 #
-# It finds the host's public address, docker0's address, the Docker socket's group and the resolver for all other
-# names, writes them to compose/.env, builds images that are missing or older than the sources, starts the project in
+# It finds the host's public address, docker0's address and the Docker socket's group,
+# writes them to compose/.env, builds images that are missing or older than the sources, starts the project in
 # compose/ with `docker compose` or docker-compose, and waits until this host is a member. What compose/.env already says
 # stays, unless an argument says otherwise.
 #
@@ -35,6 +37,7 @@ source "$root/scripts/host-addresses.sh"
 source "$root/scripts/dns-standby.sh"
 source "$root/scripts/protection.sh"
 source "$root/scripts/private-network.sh"
+source "$root/scripts/docker-dns.sh"
 source "$root/scripts/join-files.sh"
 env_file=$root/compose/.env
 # Timeouts in seconds: for this host to become a member; for a refusal to count as final; for a leader to appear although too few
@@ -56,7 +59,7 @@ trap 'code=$?; ((code == 0 || code > 128)) || [[ -n $said ]] || echo "scripts/jo
 
 # --- arguments
 
-join_ip='' public_ip='' name='' servers='' with=() secure='' join_token='' hand_out='' network='' insecure='' words=()
+join_ip='' public_ip='' name='' servers='' with=() secure='' join_token='' hand_out='' network='' insecure='' docker_dns='' words=()
 while (($# > 0)); do
   case $1 in
     -h | --help)
@@ -88,6 +91,11 @@ while (($# > 0)); do
       ;;
     --insecure)
       insecure=yes
+      shift
+      ;;
+    --docker-dns)
+      ((EUID == 0)) || fail "--docker-dns changes $daemon_file and restarts Docker, which needs root"
+      docker_dns=yes
       shift
       ;;
     --hand-out)
@@ -135,6 +143,7 @@ fi
 
 # --- this host
 
+expect_fitting_compose
 name=${name:-$(was NODE_NAME)}
 name=${name:-$(hostname -s 2>/dev/null || hostname)}
 [[ $name =~ ^[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?$ ]] ||
@@ -173,9 +182,10 @@ elif [[ " ${projects[*]} " != *" ${project:-compose} "* ]]; then
   project=${projects[0]}
 fi
 
-# Without Docker's userland proxy, a registry in a container network cannot reach ports published from another network.
+# Without Docker's userland proxy, a registry in a container network cannot reach ports published from another network, before Docker 29.
 no_userland_proxy() {
   local each
+  (($(engine_release) + 0 < 29)) || return 1
   if grep -qsE '"userland-proxy"[[:space:]]*:[[:space:]]*false' /etc/docker/daemon.json; then return 0; fi
   for each in $(grep -lsx dockerd /proc/[0-9]*/comm); do
     if tr '\0' '\n' <"${each%comm}cmdline" | grep -qx -e '--userland-proxy=false'; then return 0; fi
@@ -192,6 +202,9 @@ if [[ -z $compose_file ]] && no_userland_proxy; then
     say 'Docker has no userland proxy here: checks of containers on this host cannot pass, nor can containers in networks of their own find names. COMPOSE_FILE=host-network.yml in compose/.env helps; a firewall then has to let in ports 8300 to 8302 and 8500'
   fi
 fi
+
+[[ $compose_file != *host-network.yml* ]] || ! remaps_users ||
+  fail 'the registry needs the network of this host here (compose/host-network.yml), and cannot have it with userns-remap. Remove that from /etc/docker/daemon.json, or give the host IPv4 and Docker its userland proxy'
 
 if [[ $network == --network ]]; then
   [[ -n $secure$insecure || $compose_file == *secure.yml* ]] ||
@@ -210,7 +223,7 @@ fi
 # --- write compose/.env: keeps the lines of other keys, and does not touch the file if nothing has changed
 
 declare -A now=(
-  [NODE_NAME]=$name [PUBLIC_IP]=$(url_host "$public_ip") [JOIN_IP]=$join_ip [SERVERS]=$servers [DNS_BIND]=$dns_bind [RECURSOR]=$recursor
+  [NODE_NAME]=$name [PUBLIC_IP]=$(url_host "$public_ip") [JOIN_IP]=$join_ip [SERVERS]=$servers [DNS_BIND]=$dns_bind [RECURSOR]=$(was RECURSOR)
   [HTTP_BIND]=$(was HTTP_BIND) [DOCKER_GID]=$gid [COMPOSE_PROFILES]=$profiles [COMPOSE_PROJECT_NAME]=$project
   [DOCKER_SOCKET]=$(was DOCKER_SOCKET) [COMPOSE_FILE]=$compose_file
 )
@@ -257,6 +270,7 @@ if [[ -n $(container_of registry) && (-z $secure || $(is_running registry && ech
     exit 1
   fi
 fi
+forget_former_recursor
 if [[ -n $secure ]]; then
   prepare_protection
 fi
@@ -326,48 +340,65 @@ await_cluster() {
 # Number of alive members of that kind in `table`.
 alive() { awk -v name="$name" "\$3 == \"alive\" && $1 { count++ } END { print count + 0 }" <<<"$table"; }
 
-expected=${servers:-$([[ -n $join_ip ]] && echo 3 || echo 1)} began=$SECONDS met='' table='' found=''
-# Only a leader proves the membership: a refused agent learns of the other members, too.
-until
-  await_cluster
-  table=$(members) || table=''
-  if [[ -z $met && $(alive '$1 == name') == 1 ]]; then
-    # Ignore which of the addresses answered.
-    if [[ -z $join_ip || $(alive '$1 != name') -gt 0 ]]; then met=$SECONDS; fi
-  fi
-  [[ -n $met ]] && found=$(leader) && [[ -n $found ]]
-do
-  waited=$((SECONDS - began)) reason=''
-  # The container restarts repeatedly: waiting does not help, and its log has the reason.
-  if (($(docker inspect --format '{{.RestartCount}}' "$container") >= 3)); then
-    docker logs --tail 20 "$container" >&2 || true
-    fail "the registry of $name ends as soon as it is started; its last lines are above"
-  fi
-  if [[ -n $join_ip ]]; then reason=$(refusal); fi
-  if [[ $reason == *' is taken'* ]]; then
-    ((waited < refused_seconds)) || fail "the cluster does not take this host in: $reason. Run scripts/join.sh --name ANOTHER"
-  elif [[ $reason == *'encryption is not configured'* ]]; then
-    ((waited < refused_seconds)) ||
-      fail "the cluster at $join_ip is protected, and takes hosts with a token: \"registry secure join-token -token-only\" makes one there. Then run scripts/join.sh --secure $join_ip TOKEN"
-  elif [[ -n $met ]] && (($(alive '$4 == "server"') < expected && SECONDS - met >= leader_seconds)); then
-    break
-  fi
-  if ((waited >= member_seconds)); then
-    docker logs --tail 20 "$container" >&2 || true
-    if [[ -z $met && -n $join_ip ]]; then
-      fail "$name is not a member after $waited s${reason:+: $reason}; its last lines are above. It keeps trying $join_ip. Can this host reach $join_ip on 8301 (tcp and udp) and 8300, and that host $public_ip?"
-    elif [[ -z $met ]]; then
-      fail "$name does not answer after $waited s; its last lines are above"
+expected=${servers:-$([[ -n $join_ip ]] && echo 3 || echo 1)}
+# Sets `table`, and `found` to the leader. Only a leader proves the membership: a refused agent learns of the other members, too.
+await_membership() {
+  local began=$SECONDS met='' next_word=10 waited reason
+  table='' found=''
+  until
+    await_cluster
+    table=$(members) || table=''
+    if [[ -z $met && $(alive '$1 == name') == 1 ]]; then
+      # Ignore which of the addresses answered.
+      if [[ -z $join_ip || $(alive '$1 != name') -gt 0 ]]; then met=$SECONDS; fi
     fi
-    fail "$name runs, and knows no leader after $waited s; its last lines are above"
-  fi
-  if ((waited >= ${next_word:=10})); then
-    say "waiting for the cluster ($waited s)${reason:+: $reason}"
-    next_word=$((waited + 10))
-  fi
-done
+    [[ -n $met ]] && found=$(leader) && [[ -n $found ]]
+  do
+    waited=$((SECONDS - began)) reason=''
+    # The container restarts repeatedly: waiting does not help, and its log has the reason.
+    if (($(docker inspect --format '{{.RestartCount}}' "$container") >= 3)); then
+      docker logs --tail 20 "$container" >&2 || true
+      fail "the registry of $name ends as soon as it is started; its last lines are above"
+    fi
+    if [[ -n $join_ip ]]; then reason=$(refusal); fi
+    if [[ $reason == *' is taken'* ]]; then
+      ((waited < refused_seconds)) || fail "the cluster does not take this host in: $reason. Run scripts/join.sh --name ANOTHER"
+    elif [[ $reason == *'encryption is not configured'* ]]; then
+      ((waited < refused_seconds)) ||
+        fail "the cluster at $join_ip is protected, and takes hosts with a token: \"registry secure join-token -token-only\" makes one there. Then run scripts/join.sh --secure $join_ip TOKEN"
+    elif [[ -n $met ]] && (($(alive '$4 == "server"') < expected && SECONDS - met >= leader_seconds)); then
+      break
+    fi
+    if ((waited >= member_seconds)); then
+      docker logs --tail 20 "$container" >&2 || true
+      if [[ -z $met && -n $join_ip ]]; then
+        fail "$name is not a member after $waited s${reason:+: $reason}; its last lines are above. It keeps trying $join_ip. Can this host reach $join_ip on 8301 (tcp and udp) and 8300, and that host $public_ip?"
+      elif [[ -z $met ]]; then
+        fail "$name does not answer after $waited s; its last lines are above"
+      fi
+      fail "$name runs, and knows no leader after $waited s; its last lines are above"
+    fi
+    if ((waited >= next_word)); then
+      say "waiting for the cluster ($waited s)${reason:+: $reason}"
+      next_word=$((waited + 10))
+    fi
+  done
+}
+await_membership
 
-if [[ -n $found ]] && has_network; then await_network; fi
+# --- names for containers
+
+lacks_names() { [[ -n $found ]] && has_network && await_network && ! network_finds_names; }
+if [[ -z $docker_dns ]] && lacks_names; then
+  if docker_asks_registry; then say_names_blocked; elif agrees_to_docker_dns; then docker_dns=yes; fi
+fi
+if [[ -n $docker_dns ]]; then
+  if ! docker_asks_registry; then
+    use_docker_dns
+    await_membership
+  fi
+  if lacks_names; then say_names_blocked; else say 'all containers of this host ask the registry for names'; fi
+fi
 
 # --- next steps for the user
 

@@ -70,7 +70,7 @@ containers() { # SERVICE|SERVICE...
 }
 volumes() {
   docker volume ls --filter "label=com.docker.compose.project=$project" --format '{{.Name}} {{.Label "com.docker.compose.volume"}}' |
-    sed -nE 's/ (registry-data|network-data|(registrator|app|client|network)-credentials)$//p'
+    sed -nE 's/ (registry-data|network-data|host-dns|(registrator|app|client|network)-credentials)$//p'
 }
 images() { docker image ls --format '{{.Repository}}:{{.Tag}}' | grep -E '^rollcall/(registry|registrator|distributed_app|distributed_client|network):' || true; }
 
@@ -278,6 +278,8 @@ say_what_stays() {
   [[ ! -e $env_file ]] || say 'its settings stay, in compose/.env'
   [[ -d $root/registry/src ]] || say "scripts and Compose files stay: rm -r$(printf ' %q' "$root"/{scripts,compose})"
   [[ -z $data$images && ! -e $env_file ]] || say 'scripts/leave.sh --purge removes data, images and settings'
+  ! grep -qsF "\"${env_values[DNS_BIND]:-172.17.0.1}\"" /etc/docker/daemon.json ||
+    say "Docker still has containers ask the registry for names: remove ${env_values[DNS_BIND]:-172.17.0.1} from \"dns\" in /etc/docker/daemon.json, and restart Docker"
   resolver_files | while read -r file; do
     say "this host's resolver still asks the registry for names: remove $file, and what scripts/host-dns.sh wrote beside it, and restart the resolver"
   done
@@ -299,6 +301,7 @@ leave_here() {
       return
     fi
     say 'this host has no containers of the project any more'
+    remove_keeper
     [[ -z $purge ]] || confirm 'Remove its data, images and settings?' 'its data would be lost'
   else
     [[ -z $registry ]] || ! has_ended || ! has_left || left=yes
@@ -318,6 +321,8 @@ leave_here() {
       fi
     fi
     [[ -z $purge || -n $risk ]] || say 'its data, images and settings go, too'
+    [[ $(tr -d ' \t\r\n' 2>/dev/null </etc/docker/daemon.json) != *"\"dns\":[\"${env_values[DNS_BIND]:-172.17.0.1}\"]"* ]] ||
+      say 'warning: the registry is the only name server in /etc/docker/daemon.json: containers will find no names until Docker is restarted without it'
     confirm 'Go on?' "$risk"
     end_network "$left"
     # The first host joins nobody: started again, it would begin a cluster of its own.

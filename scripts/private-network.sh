@@ -3,7 +3,8 @@
 #   use_network              adds it to `compose_file`
 #   has_network              succeeds when this host is in it
 #   expect_network_ports     fails while another program has a port that it needs. `hosts_port` is then the one for the other hosts
-#   await_network            returns when containers can be started in it
+#   await_network            returns when containers can be started in it; fails, with a message, when that takes too long
+#   network_finds_names      succeeds when a container in it finds a name of the registry without --dns
 #   end_network [left]       takes away what `registrator network` made on this host. Fails, with the reason, while containers are in the network,
 #                            and without a registry that takes the entry of this host back, unless the host has left the cluster
 
@@ -54,24 +55,31 @@ await_network() {
     ((SECONDS < deadline)) || {
       docker logs --tail 5 "$(container_of network)" >&2 || true
       say 'the private network does not work yet; the last lines of the container that makes it are above. It goes on trying'
-      return
+      return 1
     }
     sleep 0.3
   done
-  # Docker asks such a server itself, so the query does not pass the bridge. That of systemd is another case: Docker knows the servers behind it.
-  if awk '$1 == "nameserver" { count++; if ($2 ~ /^127\./) found = $2 } END { exit !found || (found == "127.0.0.53" && count == 1) }' /etc/resolv.conf; then
-    say "this host's own resolver is on loopback (/etc/resolv.conf), and containers of the network would get no names from the registry: start them with --dns $dns_bind"
-  fi
 }
+
+# For some seconds: the rules come a moment after the network, and the name a moment after an election.
+network_finds_names() {
+  docker run --rm --network rollcall --dns-opt timeout:2 --entrypoint bash rollcall/network -c \
+    'until getent hosts consul.service.consul.; do ((SECONDS < 8)) || exit 1; sleep 0.5; done' >/dev/null 2>&1
+}
+
+say_names_blocked() { say "containers of the private network ask the registry, and find no names: does a firewall keep them from $dns_bind?"; }
+
+# Also where the container that has made it is gone.
+remove_keeper() { docker rm -fv rollcall-network-keeper >/dev/null 2>&1 || true; }
 
 end_network() {
   local container output options
   container=$(container_of network)
-  [[ -n $container ]] || return 0
+  [[ -n $container ]] || { remove_keeper && return; }
   # With the settings of the container, which would make everything again.
   read -ra options < <(docker inspect --format '{{join .Config.Cmd " "}}' "$container")
   docker stop "$container" >/dev/null
-  output=$(docker run --rm --network host --cap-drop ALL --cap-add NET_ADMIN --cap-add NET_RAW --read-only --tmpfs /run --volumes-from "$container" \
+  output=$(docker run --rm --network host --userns=host --cap-drop ALL --cap-add NET_ADMIN --cap-add NET_RAW --read-only --tmpfs /run --volumes-from "$container" \
     rollcall/network remove "${options[@]}" 2>&1) || {
     output=${output##*registrator: }
     # The entry is the last that it removes.

@@ -1,6 +1,9 @@
 # Sourced by scripts/join.sh, scripts/upgrade.sh and scripts/leave.sh, which define `root`, `say` and `fail`: the Compose project of this host.
 #
 #   expect_docker          ends the script when Docker or Compose cannot be used; `compose` is then the command
+#   expect_fitting_compose ends it when that Compose cannot replace containers of this engine
+#   engine_release         prints the engine's major version
+#   host_network_options   prints options of `docker run` for a container that has the host's network and the registry's files
 #   use_only_env_file      a variable of this shell would override compose/.env, and be lost with the next shell
 #   build_images NAME...   makes images that are missing or were made from other sources; `build_failed` is then empty or "yes"
 #   projects_with_data     Compose projects that have a volume of our registry
@@ -34,6 +37,24 @@ expect_docker() {
   else
     fail 'found neither "docker compose" nor docker-compose; on Debian: apt-get install -y docker-compose'
   fi
+}
+
+engine_release() { docker version --format '{{.Server.Version}}' | sed -n 's/^\([0-9][0-9]*\).*/\1/p'; }
+
+# It would fail in the middle, with "KeyError: 'ContainerConfig'" and a renamed container.
+expect_fitting_compose() {
+  local release
+  release=$(engine_release)
+  ((${release:-0} < 26)) || [[ $("${compose[@]}" version --short) != 1.* ]] ||
+    fail "docker-compose 1 cannot replace containers of Docker $release. Install \"docker compose\": the package docker-compose-plugin of Docker's repository, or docker-compose-v2 on Ubuntu"
+}
+
+remaps_users() { [[ $(docker info --format '{{.SecurityOptions}}' 2>/dev/null) == *name=userns* ]]; }
+
+# With userns-remap, only containers with the users of the host get its network. The registry's files belong to a remapped one.
+host_network_options() {
+  echo --network=host --userns=host
+  ! remaps_users || docker run --rm --network none --userns=host --entrypoint stat rollcall/registry -c --user=%u:%g /data
 }
 
 use_only_env_file() {

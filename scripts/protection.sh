@@ -7,10 +7,11 @@
 token_seconds=90 management=''
 
 # Runs in the data directory, also while the registry is stopped.
-in_data() { # NETWORK COMMAND...
-  local network=$1
+in_data() { # none|host COMMAND...
+  local network=--network=none
+  [[ $1 == none ]] || network=$(host_network_options)
   shift
-  docker run --rm -i --network "$network" --volumes-from "$registry_container" --entrypoint "$1" rollcall/registry "${@:2}"
+  docker run --rm -i $network --volumes-from "$registry_container" --entrypoint "$1" rollcall/registry "${@:2}"
 }
 
 prepare_protection() {
@@ -95,7 +96,7 @@ protect_cluster() {
 }
 
 give_tokens() {
-  local service volume owner project_name deadline=$((SECONDS + token_seconds))
+  local service volume owner users project_name deadline=$((SECONDS + token_seconds))
   # It ends early with the container, which Docker then starts again.
   until docker exec -u 10001 "$registry_container" timeout 10 \
     sh -c 'until [ -e /data/security/tokens/distributed_client ]; do sleep 0.3; done' 2>/dev/null; do
@@ -107,7 +108,9 @@ give_tokens() {
   done
   project_name=$(docker inspect --format '{{index .Config.Labels "com.docker.compose.project"}}' "$registry_container")
   for service in registrator distributed_app distributed_client agent; do
-    volume=${service#distributed_}-credentials owner=10001
+    # As the Compose files have it: programs with Docker's socket have the users of the host.
+    volume=${service#distributed_}-credentials owner=10001 users=--userns=host
+    [[ $service != distributed_* ]] || users=''
     if [[ $service == agent ]]; then
       # Only the host itself may say where it is in the private network.
       has_network || continue
@@ -116,7 +119,7 @@ give_tokens() {
     docker volume create --label "com.docker.compose.project=$project_name" --label "com.docker.compose.volume=$volume" \
       "${project_name}_$volume" >/dev/null || fail "could not make the volume $volume"
     docker exec -u 10001 "$registry_container" cat "/data/security/tokens/$service" |
-      docker run --rm -i --network none --user 0 -v "${project_name}_$volume:/credentials" --entrypoint sh rollcall/registry -c \
+      docker run --rm -i --network none $users --user 0 -v "${project_name}_$volume:/credentials" --entrypoint sh rollcall/registry -c \
         'umask 077 && cat >/credentials/new && [ -s /credentials/new ] && chown -R '"$owner:$owner"' /credentials && mv /credentials/new /credentials/token' ||
       fail "could not give $service its token"
   done

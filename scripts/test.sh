@@ -5,6 +5,8 @@
 #   scripts/test.sh --no-install    leaves the system alone: what is missing is skipped, and says so
 #   scripts/test.sh --smoke         an answer in two minutes: types, lint, the tests beside the sources, the API, one cluster
 #   scripts/test.sh --quick         without the Docker tests
+#   scripts/test.sh --engine NAME   all Docker hosts run that engine: system, newest (28.5) or newest-containerd (the same with containerd's
+#                                   image store). Otherwise tests of joining, upgrades, the network and the registrator have the newest
 #   scripts/test.sh FILE... [--title TEXT]    only the tests of these files, and of them those with that text in their title
 #
 # Files run side by side, but for FILE..., whose output comes as they run. Where CI is set, a missing part is a failure. Ends with what
@@ -21,6 +23,14 @@ while (($# > 0)); do
     --no-install) install=no ;;
     --quick) selection=quick ;;
     --smoke) selection=smoke ;;
+    --engine)
+      if [[ ! ${2:-} =~ ^(system|newest|newest-containerd)$ ]]; then
+        echo "scripts/test.sh: --engine: expected system, newest or newest-containerd, received \"${2:-}\"" >&2
+        exit 2
+      fi
+      export ROLLCALL_ENGINE=$2
+      shift
+      ;;
     --title)
       if (($# < 2)); then
         echo 'scripts/test.sh: --title needs a text' >&2
@@ -37,7 +47,7 @@ while (($# > 0)); do
       files+=("$1")
       ;;
     *)
-      echo "scripts/test.sh: unknown option $1; expected --no-install, --smoke, --quick, --title TEXT or files that end in .test.ts" >&2
+      echo "scripts/test.sh: unknown option $1; expected --no-install, --smoke, --quick, --engine NAME, --title TEXT or files that end in .test.ts" >&2
       exit 2
       ;;
   esac
@@ -68,7 +78,7 @@ finish() {
     passed=$((passed + p)) failed=$((failed + f)) skipped=$((skipped + s))
   done <"$counts"
   # Together, as files that ran side by side may have ended long after a failure.
-  grep ^FAILED "$journal"
+  grep -E '^(FAILED|NOTE)' "$journal"
   local line="$passed passed, $failed failed"
   if ((skipped > 0)); then line="$line, $skipped skipped"; fi
   echo "$line"
@@ -118,7 +128,7 @@ unfinished() { awk '$1 == "began" { open[$2] } $1 == "took" { delete open[$2] } 
 
 # A long file that begins last would run alone at the end.
 longest=(
-  test/docker/{manual,join,network-life,manual-docker,manual-consul,upgrade,join-line,network,demo,secure,restarts,registrator}.test.ts
+  test/docker/{manual,network,network-life,join,join-compose-1,manual-docker,manual-consul,upgrade,join-line,demo,secure,restarts,registrator}.test.ts
   registry/test/web/web.test.ts
   registry/test/conformance/conformance.test.ts
   registry/test/doctor/doctor.test.ts
@@ -157,6 +167,15 @@ if [[ ${files[*]} == *test/docker/* ]]; then
   elif ! command -v dockerd >/dev/null; then
     lacking='no dockerd, and --no-install was given'
   fi
+  if [[ -z $lacking && ${ROLLCALL_ENGINE:-} != system ]] && ! scripts/peer-docker.sh >/dev/null; then
+    if [[ -n ${ROLLCALL_ENGINE:-} ]]; then
+      lacking="there is no engine $ROLLCALL_ENGINE"
+    else
+      # No failure: an upload to Debian must not stop a change of ours.
+      echo 'NOTE: Docker 28.5 could not be fetched; all tests ran on the engine of this system' | tee -a "$journal" >&2
+      export ROLLCALL_ENGINE=system
+    fi
+  fi
   if [[ -n $lacking ]]; then
     echo "skipped: $lacking" >&2
     if [[ -n ${CI:-} ]]; then failed=$((failed + 1)); else skipped=$((skipped + 1)); fi
@@ -184,7 +203,7 @@ pool() { # JOBS FILE...
 mapfile -t docker_files < <(printf '%s\n' "${files[@]}" | grep ^test/docker/)
 mapfile -t other_files < <(printf '%s\n' "${files[@]}" | grep -v ^test/docker/)
 ((${#docker_files[@]} == 0)) || pool $((cores + 1)) "${docker_files[@]}"
-pool $((cores * 2)) "${other_files[@]}"
+pool $((cores + 1)) "${other_files[@]}"
 step 'types' sh -c 'tsc && tsc -p registry/src/web/browser'
 step 'lint and format' biome check --error-on-warnings .
 echo '== tests; each file prints its results when it has ended'

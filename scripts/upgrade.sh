@@ -21,6 +21,7 @@ source "$root/scripts/progress.sh"
 source "$root/scripts/project.sh"
 source "$root/scripts/dns-standby.sh"
 source "$root/scripts/private-network.sh"
+source "$root/scripts/docker-dns.sh"
 # Timeouts in seconds: for the cluster to spare this server, and for the new registry to be healthy.
 turn_seconds=600 healthy_seconds=180
 
@@ -45,6 +46,7 @@ for argument in "$@"; do
 done
 
 expect_docker
+expect_fitting_compose
 use_only_env_file
 [[ -e $root/compose/.env ]] || fail 'this host is no member yet: there is no compose/.env. scripts/join.sh makes it one'
 env_read "$root/compose/.env" || fail 'cannot read compose/.env, see above'
@@ -247,6 +249,7 @@ if is_outdated registry || standby_exists; then
   trap 'exit 130' INT TERM HUP
   [[ -n $now ]] || wait_for_turn
   keep_former registry
+  forget_former_recursor
   replace_registry
 fi
 for service in "${services[@]:1}"; do keep_former "$service"; done

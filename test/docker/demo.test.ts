@@ -148,7 +148,7 @@ describe('the demo on three Docker engines', () => {
   })
 
   it('a container that asks its own host resolves our names, short and whole, and all others through recursion', async () => {
-    // 8.8.8.8, the recursor of the image, is a process behind the switch here; it knows one address for every name.
+    // 8.8.8.8, the second --dns of the agent, is a process behind the switch here; it knows one address for every name.
     hosts.must(['ip', '-n', `${hosts.set}-switch`, 'address', 'replace', '8.8.8.8/32', 'dev', 'lo'])
     const upstream = spawn(
       'ip',

@@ -4,7 +4,7 @@
  * 10.0.79.10 by default, and shares a folder with this machine; `Switch` connects several hosts. Needs root.
  */
 import assert from 'node:assert/strict'
-import { type ChildProcess, execFile, spawn, spawnSync } from 'node:child_process'
+import { type ChildProcess, execFile, execFileSync, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -41,12 +41,18 @@ export class DockerDaemon {
   readonly host = `unix://${this.socket}`
   readonly address: string
   readonly #name: string
+  readonly #kind: string
+  #path = `${process.env.PATH}:/usr/sbin:/sbin`
   #init: ChildProcess | undefined
   #pid = ''
   #engine: RunningProcess | undefined
 
-  /** @param name of the host and of its control group */
-  constructor(name: string, hostAddress = address) {
+  /**
+   * @param name of the host and of its control group
+   * @param engine unless `scripts/test.sh --engine` says otherwise
+   */
+  constructor(name: string, hostAddress = address, engine: 'system' | 'newest' = 'system') {
+    this.#kind = process.env.ROLLCALL_ENGINE ?? engine
     this.#name = name
     this.address = hostAddress
   }
@@ -58,6 +64,8 @@ export class DockerDaemon {
 
   async up(...flags: string[]): Promise<void> {
     mkdirSync(join(this.folder, 'run'))
+    if (this.#kind !== 'system')
+      this.#path = `${`${execFileSync(join(root, 'scripts/peer-docker.sh'))}`.trim()}:${this.#path}`
     const words = ['--net', '--mount', '--uts', '--pid', '--fork', '--kill-child', 'bash', '-c', init, 'init']
     const child = spawn('unshare', [...words, this.folder, this.#name, this.address], {
       stdio: ['pipe', 'pipe', 'inherit'],
@@ -76,7 +84,7 @@ export class DockerDaemon {
     const child = spawn('nsenter', [...inside, 'setpriv', '--pdeathsig', 'KILL', command, ...words], {
       env: {
         ...process.env,
-        PATH: `${process.env.PATH}:/usr/sbin:/sbin`,
+        PATH: this.#path,
         DOCKER_HOST: 'unix:///run/docker.sock',
         ...env,
       },
@@ -104,7 +112,8 @@ export class DockerDaemon {
     ]
     const cgroup = ['--cgroup-parent', `/${this.#name}`, '--exec-opt', 'native.cgroupdriver=cgroupfs']
     const containerd = ['--containerd-namespace', this.#name, '--containerd-plugins-namespace', `${this.#name}-plugins`]
-    writeFileSync(join(folder, 'daemon.json'), '{}')
+    const settings = this.#kind.endsWith('-containerd') ? { features: { 'containerd-snapshotter': true } } : {}
+    writeFileSync(join(folder, 'daemon.json'), JSON.stringify(settings))
     const configuration = ['--config-file', join(folder, 'daemon.json'), '-H', 'unix:///run/docker.sock']
     const engine = this.run('dockerd', [...own, ...cgroup, ...containerd, ...configuration, ...flags], {
       DOCKER_HOST: '',

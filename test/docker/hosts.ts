@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { mkdirSync } from 'node:fs'
-import { dirname } from 'node:path'
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 export const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
@@ -47,12 +47,15 @@ export class Hosts {
   /** For a process that is started without the methods below. */
   readonly environment: NodeJS.ProcessEnv
 
-  /** @param purpose must differ between test files that run in parallel */
-  constructor(purpose: string) {
+  /**
+   * @param purpose must differ between test files that run in parallel
+   * @param engine unless `scripts/test.sh --engine` says otherwise
+   */
+  constructor(purpose: string, engine: 'system' | 'newest' = 'system') {
     this.set = `${purpose}-${createHash('sha256').update(root).digest('hex').slice(0, 6)}`
     const { DOCKER_HOST: _, ...rest } = process.env
     // Handing out files takes seconds; join-line.test.ts tests it.
-    this.environment = { ...rest, ROLLCALL_HOSTS: this.set, JOIN_FILES_PORT: 'none' }
+    this.environment = { ROLLCALL_ENGINE: engine, ...rest, ROLLCALL_HOSTS: this.set, JOIN_FILES_PORT: 'none' }
   }
 
   /** Runs a script of this repository. Does not throw when it fails. */
@@ -72,6 +75,18 @@ export class Hosts {
     const { code, output, stdout } = this.script(words, environment)
     assert.equal(code, 0, `${words.join(' ')}: exit ${code}\n${output}`)
     return stdout
+  }
+
+  /** Writes /etc/docker/daemon.json of that host, for the next start of its engine. */
+  configure(host: HostName, settings: object): void {
+    const folder = join(process.env.ROLLCALL_HOSTS_DIR ?? '/var/tmp/rollcall-hosts', this.set, host, 'etc-docker')
+    mkdirSync(folder, { recursive: true })
+    writeFileSync(join(folder, 'daemon.json'), JSON.stringify(settings))
+  }
+
+  /** The major version of the engines. */
+  engineRelease(): number {
+    return Number.parseInt(this.type('host1', "docker version --format '{{.Server.Version}}'"), 10)
   }
 
   /** Starts the hosts, with Compose 2. */

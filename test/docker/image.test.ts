@@ -53,7 +53,7 @@ describe('compose/image/healthcheck', () => {
   })
 })
 
-describe('compose/image/starter.mjs', () => {
+describe('the starter', () => {
   let folder = ''
   let engine: Server
   let starter: ChildProcess | undefined
@@ -100,7 +100,7 @@ describe('compose/image/starter.mjs', () => {
   })
 
   const start = (...sockets: string[]) => {
-    const child = spawn(process.execPath, [join(root, 'compose/image/starter.mjs'), ...sockets], {
+    const child = spawn(process.execPath, [join(root, 'registrator/src/starter/main.ts'), ...sockets], {
       env: { ...process.env, STARTER_INTERVAL: '0.01' },
       stdio: ['ignore', 'pipe', 'inherit'],
     })

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { assertReport, copyHostFiles, type HostName, Hosts, skipAfterFailure, until } from './hosts.ts'
 
-const hosts = new Hosts('line')
+const hosts = new Hosts('line', 'newest')
 
 describe('the line that join.sh prints', () => {
   skipAfterFailure()
@@ -33,6 +33,8 @@ describe('the line that join.sh prints', () => {
   }
 
   before(() => {
+    // The same image has another id there.
+    hosts.configure('host2', { features: { 'containerd-snapshotter': true } })
     hosts.up()
     hosts.images(['host1'])
     copyHostFiles(folder)
@@ -41,7 +43,10 @@ describe('the line that join.sh prints', () => {
       ['host3', 'curl'],
     ] as const) {
       const bin = `${folder}/bin-${host}`
-      hosts.type(host, `mkdir ${bin}; ln -sf /usr/sbin/* /usr/bin/* ${bin}; rm -f ${bin}/{node,npm,npx,git,${absent}}`)
+      hosts.type(
+        host,
+        `mkdir ${bin}; ln -sf /usr/sbin/* /usr/bin/* ${bin}; ln -sf $(command -v docker) ${bin}; rm -f ${bin}/{node,npm,npx,git,${absent}}`,
+      )
       // The hosts share this machine's files.
       hosts.type(host, 'mount -t tmpfs none /opt')
     }

@@ -24,6 +24,7 @@ esac
 /** Runs a command on a host of its own, host1, with docker0 and two more addresses. */
 const ownHost = `
 hostname host1
+mkdir -p /etc/docker && mount --bind "$ETC_DOCKER" /etc/docker || exit
 ip link set lo up
 for each in docker0=172.17.0.1/16 lan0=10.0.77.22/24 lan1=10.0.78.5/24; do
   ip link add "\${each%=*}" type bridge; ip address add "\${each#*=}" dev "\${each%=*}"; ip link set "\${each%=*}" up
@@ -37,7 +38,7 @@ describe('scripts/join.sh reads compose/.env as Compose does', () => {
     folder = mkdtempSync(join(tmpdir(), 'rollcall-settings-'))
     for (const each of ['scripts', 'compose/compose.yml'])
       cpSync(join(root, each), join(folder, each), { recursive: true })
-    mkdirSync(join(folder, 'bin'))
+    for (const each of ['bin', 'etc-docker']) mkdirSync(join(folder, each))
   })
   afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
@@ -55,6 +56,7 @@ describe('scripts/join.sh reads compose/.env as Compose does', () => {
     const command = [
       '--net',
       '--uts',
+      '--mount',
       'bash',
       '-c',
       ownHost,
@@ -69,6 +71,7 @@ describe('scripts/join.sh reads compose/.env as Compose does', () => {
         PATH: `${folder}/bin:${process.env.PATH}`,
         DOCKER_HOST: `unix://${folder}/sock`,
         JOIN_FILES_PORT: 'none',
+        ETC_DOCKER: join(folder, 'etc-docker'),
       },
     })
     const read = `source ${root}/scripts/env-file.sh; env_read ${file()}
@@ -209,6 +212,67 @@ describe('scripts/join.sh reads compose/.env as Compose does', () => {
     )
   })
 
+  it('refuses docker-compose 1 beside an engine that it cannot serve, before it changes anything', () => {
+    const engine = (version: string) =>
+      `"version --format"*) echo ${version} ;; "compose version --short") echo 1.29.2 ;;`
+    const { code, output, text } = run(three, '', engine('26.1.5+dfsg1'))
+    assert.match(output, /docker-compose 1 cannot replace containers of Docker 26\. Install "docker compose"/)
+    assert.deepEqual([code, text], [1, three])
+    assert.equal(run(three, '', engine('20.10.24')).code, 0)
+  })
+
+  it('chooses no name server, and keeps one that was chosen', () => {
+    assert.equal(run(three).values.RECURSOR, undefined)
+    assert.equal(run(`${three}RECURSOR=10.0.0.53\n`).values.RECURSOR, '10.0.0.53')
+  })
+
+  it('takes a name server of an earlier release out of use once, where it is silent or public', () => {
+    const host = (volumes: string, code: number) => `"volume ls -q"*) echo ${volumes} ;; *resolveNs*) exit ${code} ;;`
+    const settingsFrom = (recursor: string, answers: string) => {
+      const { RECURSOR, FORMER_RECURSOR } = run(`${three}RECURSOR=${recursor}\n`, '', answers).values
+      return [RECURSOR, FORMER_RECURSOR]
+    }
+    assert.deepEqual(settingsFrom('192.0.2.53', host('registry-data', 3)), ['', '192.0.2.53'])
+    assert.deepEqual(settingsFrom('2001:4860:4860::8888', host('registry-data', 0)), ['', '2001:4860:4860::8888'])
+    assert.deepEqual(settingsFrom('192.0.2.53', host('registry-data', 0)), ['192.0.2.53', undefined])
+    assert.deepEqual(settingsFrom('192.0.2.53', host('registry-data host-dns', 3)), ['192.0.2.53', undefined])
+  })
+
+  describe('--docker-dns', () => {
+    const settings = () => join(folder, 'etc-docker/daemon.json')
+    /** Programs of images run on this machine. */
+    const node = `*"--entrypoint node rollcall/registrator"*) shift 9; exec '${process.execPath}' "$@" ;;`
+    const apply = (text: string, systemctl: string, more = '') => {
+      writeFileSync(settings(), text)
+      program('bin/systemctl', `#!/bin/sh\n[ $1 = restart ] || exit\necho RESTART\n${systemctl}\n`)
+      return run(three + more, '--docker-dns', `${node} *"--entrypoint grep"*) cat $0.resolv ;;`)
+    }
+    const takesIt = () => `echo nameserver 172.17.0.1 >${folder}/bin/docker.resolv`
+
+    it('keeps the settings and name servers that are there, however the file was saved', () => {
+      const { code, output } = apply(
+        '\ufeff{\r\n"dns": ["10.1.1.1"],\r\n"mtu": 1400\r\n}',
+        takesIt(),
+        'RECURSOR=10.1.1.1\n',
+      )
+      assert.equal(code, 0, output)
+      assert.deepEqual(JSON.parse(readFileSync(settings(), 'utf8')), { dns: ['172.17.0.1', '10.1.1.1'], mtu: 1400 })
+    })
+
+    for (const [title, text, systemctl, message] of [
+      ['is no JSON', '{ "mtu": 1400, }', '', /daemon\.json: .*JSON.*nothing was changed/s],
+      ['names servers that the registry would not ask', '{"dns":["10.1.1.1"]}', '', /put RECURSOR=10\.1\.1\.1 into/],
+      ['keeps Docker from starting', '{"mtu":1400}', 'exit 1', /is as it was: Docker did not start with it/],
+      ['is not the one that Docker reads', '{"mtu":1400}', '', /is as it was: Docker does not use it/],
+    ] as const) {
+      it(`leaves a file as it was that ${title}`, () => {
+        const { code, output } = apply(text, systemctl)
+        assert.match(output, message)
+        assert.deepEqual([code, readFileSync(settings(), 'utf8')], [1, text])
+      })
+    }
+  })
+
   it('names the resolver that has port 53, and how to have it leave', () => {
     program('bin/ss', `#!/bin/sh\necho 'udp UNCONN 0 0 0.0.0.0:53 0.0.0.0:* users:(("dnsmasq",pid=12,fd=4))'\n`)
     const refused = 'Error starting userland proxy: listen tcp4 172.17.0.1:53: bind: address already in use'
@@ -256,8 +320,7 @@ set -euo pipefail
 folder=$(mktemp -d) devices=$1 join_ip=$2 public_ip=$3 settings=$4
 trap 'rm -r "$folder"' EXIT
 printf '10.0.77.16 both\\nfd77::16 both\\nfd77::17 new\\n' >"$folder/hosts"
-printf 'nameserver fe80::1%%lan0\\nnameserver fd77::1\\n' >"$folder/resolv.conf"
-for each in hosts resolv.conf; do mount --bind "$folder/$each" "$(readlink -m "/etc/$each")"; done
+mount --bind "$folder/hosts" "$(readlink -m /etc/hosts)"
 ip link set lo up
 for each in docker0=172.17.0.1/16 $devices; do
   device=\${each%%=*} address=\${each#*=}
@@ -283,7 +346,7 @@ if [[ $family == 6 ]]; then
   [[ $compose_file == host-network.yml:on-host-network.yml:secure.yml:ipv6.yml ]] || fail "$compose_file"
   grep -q 'To change that, run "sysctl -w net.ipv6.conf.lan0.accept_ra=2", .*; then put {"ipv6": true, ' "$folder/said" || cat "$folder/said"
 fi
-echo "$public_ip joins \${join_ip:-none} recursor \${recursor:-none}"`
+echo "$public_ip joins \${join_ip:-none}"`
 
 describe('scripts/join.sh chooses the address of this host', () => {
   const narrow = 'lan0=10.0.77.22/24'
@@ -294,13 +357,13 @@ describe('scripts/join.sh chooses the address of this host', () => {
     return `${stdout}${stderr}`.trim()
   }
   const table: [title: string, given: Parameters<typeof chosen>, expected: string | RegExp][] = [
-    ['IPv6 alone: one that lasts', [wide], 'fd77::22 joins none recursor fd77::1'],
-    ['IPv6 alone: a name', [wide, 'both'], 'fd77::22 joins fd77::16 recursor fd77::1'],
-    ['any spelling', [wide, '[FD77:0::0016]:8301'], 'fd77::22 joins [FD77:0::0016]:8301 recursor fd77::1'],
-    ['its own, given', [wide, '', '[FD77::99]'], 'fd77::99 joins none recursor fd77::1'],
-    ['both kinds: IPv4', [`${narrow} ${wide}`, 'both'], '10.0.77.22 joins 10.0.77.16 recursor none'],
-    ['both kinds: a member by IPv6', [`${narrow} ${wide}`, 'fd77::16'], 'fd77::22 joins fd77::16 recursor fd77::1'],
-    ['both kinds: a name with IPv6 alone', [`${narrow} ${wide}`, 'new'], 'fd77::22 joins fd77::17 recursor fd77::1'],
+    ['IPv6 alone: one that lasts', [wide], 'fd77::22 joins none'],
+    ['IPv6 alone: a name', [wide, 'both'], 'fd77::22 joins fd77::16'],
+    ['any spelling', [wide, '[FD77:0::0016]:8301'], 'fd77::22 joins [FD77:0::0016]:8301'],
+    ['its own, given', [wide, '', '[FD77::99]'], 'fd77::99 joins none'],
+    ['both kinds: IPv4', [`${narrow} ${wide}`, 'both'], '10.0.77.22 joins 10.0.77.16'],
+    ['both kinds: a member by IPv6', [`${narrow} ${wide}`, 'fd77::16'], 'fd77::22 joins fd77::16'],
+    ['both kinds: a name with IPv6 alone', [`${narrow} ${wide}`, 'new'], 'fd77::22 joins fd77::17'],
     ['no address', [wide, 'fd77::12345'], /^refused: expected the address of a host to join, .*received "fd77::12345"/],
     ['link-local', [wide, 'fe80::1%lan0'], /^refused: fe80::1%lan0 as the host to join is a link-local address/],
     ['link-local, its own', [wide, '', 'FE80::1'], /^refused: FE80::1 \(--public-ip\) is a link-local address/],

@@ -47,6 +47,11 @@ export function typePages(beginning: Beginning): void {
     it(`${page} says what comes out`, async () => {
       hosts.removeContainers()
       for (const host of names) {
+        // An earlier page may have changed the settings of Docker.
+        if (hosts.type(host, 'cat /etc/docker/daemon.json') !== '{}') {
+          hosts.configure(host, {})
+          hosts.hosts('restart', host)
+        }
         rmSync(join(folder, host), { recursive: true, force: true })
         copyHostFiles(join(folder, host))
       }

@@ -14,7 +14,7 @@ export class PrivateHosts {
 
   /** @param purpose must differ between programs that run in parallel */
   constructor(purpose: string) {
-    this.hosts = new Hosts(purpose)
+    this.hosts = new Hosts(purpose, 'newest')
     this.#folder = join(tmpdir(), `rollcall-${this.hosts.set}`)
   }
 
@@ -29,9 +29,11 @@ export class PrivateHosts {
     return true
   }
 
-  up(): void {
+  /** Unless `settings` has another `dns`, the engines ask the registry for names, as after `join.sh --docker-dns`. */
+  up(settings: Partial<Record<HostName, object>> = {}): void {
     const { hosts } = this
     rmSync(this.#folder, { recursive: true, force: true })
+    for (const host of names) hosts.configure(host, { dns: ['172.17.0.1', '10.0.77.1'], ...settings[host] })
     hosts.up()
     hosts.images()
     hosts.removeContainers()
@@ -48,8 +50,8 @@ export class PrivateHosts {
     return `${join(this.#folder, host)}/scripts/${words}`
   }
 
-  /** The first host alone, then the others with the line that it printed. */
-  async join(): Promise<void> {
+  /** The first host alone, then the others with the line that it printed. @returns all that it printed */
+  async join(): Promise<string> {
     const output = await this.type('host1', this.script('host1', 'join.sh --secure --network'))
     const words =
       new RegExp(`scripts/(join\\.sh --secure ${addresses.host1} \\S+ --network)`).exec(output)?.[1] ??
@@ -57,6 +59,7 @@ export class PrivateHosts {
     this.#managementToken = /Management token.*: (\S+)/.exec(output)?.[1] ?? assert.fail(output)
     await Promise.all((['host2', 'host3'] as const).map((host) => this.type(host, this.script(host, words))))
     writeFileSync(this.#tokenFile, this.#managementToken, { mode: 0o600 })
+    return output
   }
 
   /** Words of join.sh with which one more host joins at that member. */

@@ -14,7 +14,7 @@ import { until } from '../until.ts'
 import { address, DockerDaemon, type RunningProcess, stopProcess, untilServes } from './docker-daemon.ts'
 import { root } from './hosts.ts'
 
-const engine = new DockerDaemon('registrator')
+const engine = new DockerDaemon('registrator', address, 'newest')
 const httpSocket = join(engine.folder, 'run', 'http.sock')
 const client = connect(
   new Map([

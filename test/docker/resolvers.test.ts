@@ -4,8 +4,7 @@
  */
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
-import { mkdirSync, writeFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { dirname } from 'node:path'
 import { addresses, Hosts, root, until } from './hosts.ts'
 
 const hosts = new Hosts('resolvers')
@@ -13,9 +12,7 @@ const type = (words: string) => hosts.type('host1', words)
 
 describe('resolvers in containers', () => {
   before(async () => {
-    const settings = join(process.env.ROLLCALL_HOSTS_DIR ?? '/var/tmp/rollcall-hosts', hosts.set, 'host2/etc-docker')
-    mkdirSync(settings, { recursive: true })
-    writeFileSync(join(settings, 'daemon.json'), '{"userland-proxy":false}')
+    hosts.configure('host2', { 'userland-proxy': false })
     // Here, for hosts reach no mirror.
     hosts.must(['scripts/base-image.sh', '--files'])
     hosts.up()

@@ -4,7 +4,7 @@
  * restarts, after a boot with a late address, and after an upgrade.
  */
 import assert from 'node:assert/strict'
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { addresses, type HostName, Hosts, names, root, skipAfterFailure, until } from './hosts.ts'
@@ -58,9 +58,7 @@ describe('hosts that differ', () => {
     folder = mkdtempSync(join(tmpdir(), 'rollcall-restarts-'))
     hosts.must(['bash', '-c', 'source scripts/debian.sh && debian_need yes dnsmasq:dnsmasq-base'])
     for (const host of names) {
-      const engine = join(process.env.ROLLCALL_HOSTS_DIR ?? '/var/tmp/rollcall-hosts', hosts.set, host, 'etc-docker')
-      mkdirSync(engine, { recursive: true })
-      writeFileSync(join(engine, 'daemon.json'), JSON.stringify(settings[host]))
+      hosts.configure(host, settings[host])
       cpSync(join(root, 'compose'), join(home(host), 'compose'), {
         recursive: true,
         filter: (path) => !path.endsWith('.env'),

@@ -12,7 +12,7 @@ import { addresses, copyHostFiles, type HostName, Hosts, names, until } from './
 import { startPublicResolver } from './public-resolver.ts'
 import { buildReleasedImages } from './released-images.ts'
 
-const hosts = new Hosts('upgrade')
+const hosts = new Hosts('upgrade', 'newest')
 
 /**
  * Resolves each name every second with the C library, and prints each answer that differs from the one before. Not more often:
@@ -100,6 +100,8 @@ describe('hosts of release 0.1.0', () => {
       assert.equal(code, 0, output)
       assert.ok(output.includes(`runs build 0.1.0 and gets ${rollcallVersion}`), output)
       assert.match(output, /is a member/)
+      assert.match(output, /the registry follows the name servers of this host from now on/)
+      assert.match(hosts.type(host, `cat ${home(host)}/compose/.env`), /^RECURSOR=$/m)
       assert.doesNotMatch(output, /may not find names/)
       const { Servers } = hosts.get<{ Servers: { Name: string; Healthy: boolean; Voter: boolean }[] }>(
         host,

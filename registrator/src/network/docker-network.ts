@@ -2,24 +2,29 @@
 import type Docker from 'dockerode'
 import { dockerAtHost } from '../docker.ts'
 import { bridge } from './kernel-state.ts'
+import { keeperName, NetworkKeeper } from './network-keeper.ts'
 import { networkName } from './private-address.ts'
 import { parseSubnet, type Subnet, subnetText } from './subnet.ts'
 
 /** A label. */
 const mark = 'rollcall.network'
+const masquerade = 'com.docker.network.bridge.enable_ip_masquerade'
 
 interface InspectedNetwork {
   Labels?: Record<string, string> | null
+  Options?: Record<string, string> | null
   IPAM: { Config?: { Subnet?: string }[] | null }
   Containers?: Record<string, { Name: string }> | null
 }
 
 export class DockerNetwork {
+  readonly keeper: NetworkKeeper
   readonly #docker: Docker
 
   /** @param host like DOCKER_HOST @throws Error when it has another form */
   constructor(host: string | undefined) {
     this.#docker = dockerAtHost(host)
+    this.keeper = new NetworkKeeper(this.#docker)
   }
 
   /** Undefined: there is no such network. */
@@ -37,19 +42,35 @@ export class DockerNetwork {
     const there = await this.#inspect()
     if (there?.Labels?.[mark] === 'yes' && there.IPAM.Config?.[0]?.Subnet === range) return
     if (there !== undefined) await this.#remove(there)
-    await this.#docker.createNetwork({
-      Name: networkName,
-      CheckDuplicate: true,
-      Driver: 'bridge',
-      IPAM: { Driver: 'default', Config: [{ Subnet: range }] },
-      Labels: { [mark]: 'yes' },
-      Options: {
-        'com.docker.network.bridge.name': bridge,
-        'com.docker.network.driver.mtu': String(mtu),
-        // Engines from 28 on drop what comes to containers from other interfaces. `network-plan.ts` has rules for that.
-        'com.docker.network.bridge.gateway_mode_ipv4': 'nat-unprotected',
-      },
-    })
+    const { FirewallBackend } = (await this.#docker.info()) as { FirewallBackend?: { Driver: string } }
+    const create = (options: Record<string, string>) =>
+      this.#docker.createNetwork({
+        Name: networkName,
+        CheckDuplicate: true,
+        Driver: 'bridge',
+        IPAM: { Driver: 'default', Config: [{ Subnet: range }] },
+        Labels: { [mark]: 'yes' },
+        Options: {
+          'com.docker.network.bridge.name': bridge,
+          'com.docker.network.driver.mtu': String(mtu),
+          // No rule of ours keeps Docker's own table of nftables from translating what goes to other hosts.
+          ...(FirewallBackend?.Driver.startsWith('nftables') === true && { [masquerade]: 'false' }),
+          ...options,
+        },
+      })
+    try {
+      // Engines from 28 on drop what comes to containers from other interfaces. `network-plan.ts` has rules for that.
+      await create({ 'com.docker.network.bridge.gateway_mode_ipv4': 'nat-unprotected' })
+    } catch (error) {
+      // Docker 27 knows the option, and not this value. It drops nothing.
+      if (!/unknown gateway mode/.test((error as Error).message)) throw error
+      await create({})
+    }
+  }
+
+  /** Whether Docker leaves it to us to translate the addresses of what leaves the network for the outside. */
+  async needsMasquerade(): Promise<boolean> {
+    return (await this.#inspect())?.Options?.[masquerade] === 'false'
   }
 
   /** Addresses of running containers with the label `rollcall.network=guest`, in the networks that they are in. */
@@ -82,13 +103,14 @@ export class DockerNetwork {
         `Docker has a network "${networkName}" already, made by somebody else; "docker network rm ${networkName}" removes it`,
       )
     }
-    const names = Object.values(Containers ?? {}).map(({ Name }) => Name)
+    const names = Object.values(Containers ?? {}).flatMap(({ Name }) => (Name === keeperName ? [] : [Name]))
     if (names.length > 0) {
       const range = IPAM.Config?.[0]?.Subnet
       throw new Error(
         `containers are in the network "${networkName}" (${range}), which has to go: stop ${names.join(', ')}`,
       )
     }
+    await this.keeper.remove()
     await this.#docker.getNetwork(networkName).remove()
   }
 }

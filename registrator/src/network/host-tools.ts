@@ -112,13 +112,13 @@ export class HostTools {
   }
 
   /** @param place `address:port` */
-  async answersDns(place: string): Promise<boolean> {
+  async askDns(place: string): Promise<'found' | 'answered' | 'silent'> {
     const resolver = new Resolver({ timeout: 1000, tries: 2 })
     resolver.setServers([place])
     const silent = new Set(['ETIMEOUT', 'ECONNREFUSED', 'ECANCELLED'])
-    return resolver.resolve4('consul.service.consul').then(
-      () => true,
-      ({ code }) => !silent.has(code),
+    return resolver.resolveSrv('consul.service.consul').then(
+      () => 'found',
+      ({ code }) => (silent.has(code) ? 'silent' : 'answered'),
     )
   }
 

@@ -24,6 +24,8 @@ interface NetworkGoal {
   dns: string | undefined
   /** Containers of this host that may reach those of the network, though they are in another one: the agent checks them. */
   guests: readonly string[]
+  /** Docker does not translate the addresses of what leaves the network for the outside. */
+  needsMasquerade: boolean
   /** The other hosts. */
   others: readonly HostEntry[]
   /** Those that gave another address since the last plan. */
@@ -127,7 +129,7 @@ interface OwnChain {
   rules: readonly string[]
 }
 
-function chainsOf({ subnet, dns, guests }: NetworkGoal): OwnChain[] {
+function chainsOf({ subnet, dns, guests, needsMasquerade }: NetworkGoal): OwnChain[] {
   const all = subnetText(pool)
   return [
     {
@@ -153,8 +155,11 @@ function chainsOf({ subnet, dns, guests }: NetworkGoal): OwnChain[] {
       name: sourceChain,
       from: ['POSTROUTING'],
       condition: '',
-      // Containers see each other's own addresses.
-      rules: [`-s ${subnetText(subnet)} -d ${all} -j ACCEPT`],
+      rules: [
+        // Containers see each other's own addresses.
+        `-s ${subnetText(subnet)} -d ${all} -j ACCEPT`,
+        ...(needsMasquerade ? [`-s ${subnetText(subnet)} ! -o ${bridge} -j MASQUERADE`] : []),
+      ],
     },
     {
       table: 'nat',

@@ -54,7 +54,7 @@ describe('subnets of the private network', () => {
 describe('the plan for the kernel of a host', () => {
   const goal = {
     ...{ subnet: subnet('10.210.1.0/24'), port: 51820, mtu: 1420, privateKeyFile: '/key', publicKey: key('a') },
-    ...{ dns: '172.17.0.1:8654', guests: ['172.18.0.2'], moved: new Set<string>(), now: 1000 },
+    ...{ dns: '172.17.0.1:8654', guests: ['172.18.0.2'], needsMasquerade: false, moved: new Set<string>(), now: 1000 },
     others: [
       { host: 'host2', subnet: subnet('10.210.2.0/24'), publicKey: key('b'), address: '10.0.77.16', port: 51820 },
     ],
@@ -104,6 +104,13 @@ COMMIT
   }
   const lines = (commands: Command[]) =>
     commands.flatMap(({ program, words, input }) => (program === 'wg' ? [`wg ${words.join(' ')}`] : (input ?? [])))
+
+  it('translates what goes outside where Docker does not, and only that', () => {
+    assert.deepEqual(lines(networkPlan({ ...goal, needsMasquerade: true }, right)).slice(2, -1), [
+      '-A ROLLCALL-SOURCE -s 10.210.1.0/24 -d 10.210.0.0/15 -j ACCEPT',
+      '-A ROLLCALL-SOURCE -s 10.210.1.0/24 ! -o rollcall0 -j MASQUERADE',
+    ])
+  })
 
   it('makes everything, and finds nothing to do afterwards', () => {
     assert.deepEqual(lines(networkPlan(goal, bare)), [

@@ -26,12 +26,12 @@ function lonelyHost(files: Record<string, string>, answersDns: boolean) {
       commands.push(`${program} ${words.join(' ')}`, ...input)
     },
     publicKey: async () => key('a'),
-    answersDns: async () => answersDns,
+    askDns: async () => (answersDns ? 'found' : 'silent'),
     read: async (file: string) => files[file] ?? assert.fail('no such file'),
   }
   const network = new PrivateNetwork({
     client: { catalog: { service: () => Promise.reject(new Error('connection refused')) } } as unknown as Client,
-    docker: { guests: async () => [] } as unknown as DockerNetwork,
+    docker: { guests: async () => [], needsMasquerade: async () => false } as unknown as DockerNetwork,
     tools: tools as unknown as HostTools,
     ...{ log: () => {}, port: 51820, mtu: 1420, privateKeyFile: '/key', dns: '172.17.0.1:8654' },
     ...{ now: () => clock.now, timeText: String },

@@ -10,6 +10,7 @@ import type { DockerNetwork } from './docker-network.ts'
 import { foreignRoutes, noSubnetText, obstacleTo } from './foreign-routes.ts'
 import { type HostEntry, isSameEntry, readHostEntries, registrationOf } from './host-entries.ts'
 import type { HostTools } from './host-tools.ts'
+import { KeeperWatch } from './keeper-watch.ts'
 import type { KernelState, Route } from './kernel-state.ts'
 import { type Command, networkPlan, removalPlan, withoutDnsPlan } from './network-plan.ts'
 import { addressIn, freeSubnet, overlaps, type Subnet, subnetText } from './subnet.ts'
@@ -51,11 +52,15 @@ export class PrivateNetwork {
   #largest = new Map<string, number>()
   #probe: Promise<void> | undefined
   #notes = ''
+  readonly #keeper: KeeperWatch
   /** When the agent stopped answering DNS. */
   #silentSince: Millis | undefined
 
   constructor(options: PrivateNetworkOptions) {
     this.#options = options
+    const { docker, tools, dns, log, now } = options
+    const registryFinds = async () => dns !== undefined && (await tools.askDns(dns)) === 'found'
+    this.#keeper = new KeeperWatch(docker.keeper, { log, now, registryFinds })
   }
 
   /** Waits for news of other hosts, some seconds at most. @throws Error when something has to be tried again */
@@ -85,7 +90,9 @@ export class PrivateNetwork {
     if (isHeld) {
       await docker.expect(subnet, mtu)
       await this.#remember({ host, instances: value })
-      await this.#report(entry, await this.#connect(dns, state))
+      const connected = await this.#connect(dns, state)
+      await this.#keeper.tend(subnet)
+      await this.#report(entry, connected)
     }
     this.#silentSince = undefined
     this.#index = nextIndex(before, index)
@@ -106,7 +113,7 @@ export class PrivateNetwork {
   /** After a failed round: the ways to other hosts stay, and containers find names outside, unless the agent is back in a moment. */
   async keep(): Promise<void> {
     const { tools, dns, now } = this.#options
-    const isAnswered = dns !== undefined && (await tools.answersDns(dns))
+    const isAnswered = dns !== undefined && (await tools.askDns(dns)) !== 'silent'
     this.#silentSince = isAnswered ? undefined : (this.#silentSince ?? now())
     const isAway = this.#silentSince !== undefined && now() - this.#silentSince >= restartLasts
     const state = await tools.state()
@@ -128,8 +135,9 @@ export class PrivateNetwork {
     const { docker, tools, mtu, port, privateKeyFile, now } = this.#options
     const { own, others } = this.#entries()
     if (own === undefined) return before
-    const [guests, publicKey, made] = await Promise.all([
+    const [guests, needsMasquerade, publicKey, made] = await Promise.all([
       docker.guests(),
+      docker.needsMasquerade(),
       tools.publicKey(privateKeyFile),
       before.tunnel ?? tools.makeTunnel(),
     ])
@@ -137,7 +145,19 @@ export class PrivateNetwork {
     const { subnet } = own
     const addresses = new Map(others.map((entry) => [entry.host, entry.address]))
     const moved = new Set([...this.#addresses].filter(([name, at]) => addresses.get(name) !== at).map(([name]) => name))
-    const goal = { subnet, port, mtu, privateKeyFile, publicKey, dns, guests, others, moved, now: now() / 1000 }
+    const goal = {
+      subnet,
+      port,
+      mtu,
+      privateKeyFile,
+      publicKey,
+      dns,
+      guests,
+      needsMasquerade,
+      others,
+      moved,
+      now: now() / 1000,
+    }
     await this.#execute(networkPlan(goal, state))
     this.#addresses = addresses
     return state
@@ -159,7 +179,12 @@ export class PrivateNetwork {
     )
     const { peers } = state.tunnel
     const facts = { others, peers, foreign, alive, largest: this.#largest, mtu, before: this.#hearings }
-    const { status, output, notes, hearings } = waysToHosts({ ...facts, now: now() / 1000, timeText })
+    const { status, output, notes, hearings } = waysToHosts({
+      ...facts,
+      lacksNames: this.#keeper.lacksNames,
+      now: now() / 1000,
+      timeText,
+    })
     this.#hearings = hearings
     const registration = registrationOf(entry, { status, notes })
     await client.agent.updateCheck(`service:${registration.ID}`, status, output)

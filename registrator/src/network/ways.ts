@@ -29,6 +29,8 @@ interface WaysGoal {
   alive: ReadonlySet<string>
   /** Length of the largest packet that the address of a host has answered. No entry: none, which a firewall there may be the reason for. */
   largest: ReadonlyMap<string, number>
+  /** Containers of this host do not ask the registry. */
+  lacksNames?: boolean
   /** Of the tunnel. */
   mtu: number
   /** What the last call returned as `hearings`. */
@@ -77,7 +79,14 @@ export function waysToHosts(goal: WaysGoal): Ways {
       ? `${name} is silent, though its registry answers. Does a firewall let UDP ${port} through to ${address}, and back?`
       : `${name} is silent, and so is its registry: the host is off, or cut off from this one`
   })
-  const output = lines.length === 0 ? 'No other host is in the private network yet.' : lines.join('\n')
+  if (lines.length === 0) lines.push('No other host is in the private network yet.')
+  if (goal.lacksNames === true) {
+    troubles.push('its containers find no names')
+    lines.push(
+      'Containers of this host find no names in the network, unless they are started with --dns. Run scripts/join.sh --docker-dns here, which restarts Docker. If that was done: does a firewall keep containers from this host?',
+    )
+  }
+  const output = lines.join('\n')
   const notes = `To ${others.map(({ host }) => host).join(', ') || 'nobody yet'}${troubles.map((each) => `; ${each}`).join('')}`
   return { status: troubles.length === 0 ? 'passing' : 'warning', output, notes, hearings }
 }

@@ -1,0 +1,68 @@
+/**
+ * A container that sleeps in the network `rollcall`. `docker network prune` removes networks in which nothing runs, and stopped containers
+ * cannot start in one that was made anew. It also shows whether containers of the network find names. This file is a door.
+ */
+import { once } from 'node:events'
+import type Docker from 'dockerode'
+import { networkName } from './private-address.ts'
+import { addressIn, type Subnet } from './subnet.ts'
+
+export const keeperName = 'rollcall-network-keeper'
+const image = 'rollcall/network'
+
+export class NetworkKeeper {
+  readonly #docker: Docker
+  /** By this process: one of an earlier process may have an earlier image. */
+  #isStarted = false
+
+  constructor(docker: Docker) {
+    this.#docker = docker
+  }
+
+  /** Starts one, unless it runs. @throws Error when the engine refuses */
+  async expect(subnet: Subnet): Promise<void> {
+    if (this.#isStarted && (await this.#docker.listContainers({ filters: { name: [`^/?${keeperName}$`] } })).length > 0)
+      return
+    await this.remove()
+    const container = await this.#docker.createContainer({
+      name: keeperName,
+      Image: image,
+      Entrypoint: ['sleep', 'infinity'],
+      User: '10001:10001',
+      // As process 1 it would ignore all others.
+      StopSignal: 'SIGKILL',
+      HostConfig: {
+        NetworkMode: networkName,
+        RestartPolicy: { Name: 'unless-stopped' },
+        ReadonlyRootfs: true,
+        CapDrop: ['ALL'],
+        SecurityOpt: ['no-new-privileges:true'],
+      },
+      // The last address, so that the first ones stay for others.
+      NetworkingConfig: { EndpointsConfig: { [networkName]: { IPAMConfig: { IPv4Address: addressIn(subnet, 254) } } } },
+    })
+    await container.start()
+    this.#isStarted = true
+  }
+
+  /** Whether it finds a name of the registry, as any container that was started without --dns. @throws Error when it does not run */
+  async findsNames(): Promise<boolean> {
+    const lookup = await this.#docker.getContainer(keeperName).exec({
+      Cmd: ['getent', 'hosts', 'consul.service.consul.'],
+      AttachStdout: true,
+    })
+    await once((await lookup.start({})).resume(), 'end')
+    const { ExitCode } = await lookup.inspect()
+    // 2 is getent's "not found".
+    if (ExitCode !== 0 && ExitCode !== 2) throw new Error(`getent ended with ${ExitCode}`)
+    return ExitCode === 0
+  }
+
+  async remove(): Promise<void> {
+    try {
+      await this.#docker.getContainer(keeperName).remove({ force: true, v: true })
+    } catch (error) {
+      if ((error as { statusCode?: number }).statusCode !== 404) throw error
+    }
+  }
+}

@@ -1,0 +1,90 @@
+/**
+ * Retries to start containers whose port Docker could not bind, for example because the host got its address after Docker had
+ * started, or because another program used port 53 for a while. Docker does not retry then, whatever the restart policy. Handles
+ * only containers with a restart policy and the label rollcall.starter. Without dockerode, which would double the memory of this process.
+ */
+import { request } from 'node:http'
+
+interface Inspected {
+  Name: string
+  State: { Error: string }
+  HostConfig: { RestartPolicy: { Name: string } }
+}
+
+/** The engine has answered, with an error. */
+class Refusal extends Error {}
+
+export class FailedContainers {
+  readonly #socketPath: string
+  readonly #say: (words: string) => void
+  /** Container name → the reason that was logged last. */
+  readonly #loggedReasons = new Map<string, string>()
+
+  constructor(socketPath: string, say: (words: string) => void) {
+    this.#socketPath = socketPath
+    this.#say = say
+  }
+
+  /** @throws Error when the engine does not answer */
+  async start(): Promise<void> {
+    const filters = encodeURIComponent('{"label":["rollcall.starter"],"status":["created","exited"]}')
+    try {
+      for (const { Id } of await this.#ask<{ Id: string }[]>('GET', `/containers/json?all=1&filters=${filters}`)) {
+        await this.#startOne(Id)
+      }
+    } catch (error) {
+      // It may concern a container that was just removed.
+      if (!(error instanceof Refusal)) throw error
+    }
+  }
+
+  async #startOne(id: string): Promise<void> {
+    const { Name, State, HostConfig } = await this.#ask<Inspected>('GET', `/containers/${id}/json`)
+    // No error: the container exited, which its restart policy handles, or was stopped on purpose.
+    if (State.Error === '' || !/^(always|unless-stopped)$/.test(HostConfig.RestartPolicy.Name)) return
+    const name = Name.slice(1)
+    try {
+      await this.#ask('POST', `/containers/${id}/start`)
+      this.#say(`${name} runs; Docker had given it up: ${reasonOf(State.Error)}`)
+      this.#loggedReasons.delete(name)
+    } catch (error) {
+      if (!(error instanceof Refusal)) throw error
+      const reason = reasonOf(error.message)
+      if (this.#loggedReasons.get(name) !== reason) {
+        this.#say(
+          `${name} cannot start yet: ${reason}. Trying again every few seconds, until this container is stopped`,
+        )
+      }
+      this.#loggedReasons.set(name, reason)
+    }
+  }
+
+  #ask<Answer>(method: string, path: string): Promise<Answer> {
+    return new Promise((resolve, reject) => {
+      const asked = request({ socketPath: this.#socketPath, method, path, timeout: 60_000 }, (response) => {
+        const parts: Buffer[] = []
+        response.on('data', (part: Buffer) => parts.push(part))
+        response.on('error', reject)
+        response.on('end', () => {
+          const text = Buffer.concat(parts).toString()
+          if ((response.statusCode ?? 0) < 400) resolve(JSON.parse(text || 'null'))
+          else reject(new Refusal(messageOf(text)))
+        })
+      })
+      asked.on('timeout', () => asked.destroy(new Error('no answer within a minute')))
+      asked.on('error', reject)
+      asked.end()
+    })
+  }
+}
+
+function messageOf(text: string): string {
+  try {
+    return JSON.parse(text).message
+  } catch {
+    return text.trim()
+  }
+}
+
+/** Removes the endpoint's id, which differs at every attempt, so that equal reasons compare equal. */
+const reasonOf = (words: string): string => words.replace(/ \([0-9a-f]{64}\)/g, '')

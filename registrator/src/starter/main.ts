@@ -1,0 +1,51 @@
+/**
+ * The starter does on a host what the registry cannot do from its container: it starts the registry when Docker has given it up, tells it which
+ * name servers the host has now, and passes its queries on to them.
+ *
+ *   starter.mjs SOCKET...     uses the first path that is a socket, as the engine's
+ *
+ *   HOST_ROOT      environment: the folder with the host's /etc and /run. Without it name servers are left alone
+ *   RESOLV_FILE    environment: the file that the registry reads
+ *   DNS_BIND       environment: the address at which the registry answers
+ */
+import { statSync } from 'node:fs'
+import { setTimeout as pause } from 'node:timers/promises'
+import { relayOf } from 'registry/resolv-conf'
+import { dnsRelay } from './dns-relay.ts'
+import { FailedContainers } from './failed-containers.ts'
+import { HostNameservers } from './host-nameservers.ts'
+
+const { STARTER_INTERVAL = '5', HOST_ROOT, RESOLV_FILE = '/host-dns/resolv.conf', DNS_BIND = '' } = process.env
+const every = Number(STARTER_INTERVAL) * 1000
+const say = (words: string): void => console.log(`starter: ${words}`)
+for (const signal of ['SIGTERM', 'SIGINT']) process.on(signal, () => process.exit(0))
+
+if (HOST_ROOT !== undefined) {
+  const nameservers = new HostNameservers({ root: HOST_ROOT, copy: RESOLV_FILE, own: DNS_BIND, say })
+  // First, so that the registry never finds servers without the way to them.
+  await dnsRelay(relayOf(RESOLV_FILE), (address) => nameservers.has(address)).catch((error: Error) =>
+    say(`the registry has to ask name servers itself: ${error.message}`),
+  )
+  nameservers.update()
+  setInterval(() => nameservers.update(), every)
+}
+
+const socketPath = process.argv.slice(2).find((path) => statSync(path, { throwIfNoEntry: false })?.isSocket())
+if (socketPath === undefined) {
+  say(`none of ${process.argv.slice(2).join(', ')} is a socket; containers that Docker gives up stay off`)
+  setInterval(() => {}, 2 ** 31 - 1)
+} else {
+  const containers = new FailedContainers(socketPath, say)
+  for (let said = ''; ; await pause(every)) {
+    const failure = await containers.start().then(
+      () => undefined,
+      (error: NodeJS.ErrnoException) => error,
+    )
+    const group = failure?.code === 'EACCES' ? '; DOCKER_GID in .env has to be the group of that socket' : ''
+    const words = failure === undefined ? '' : `the engine does not answer: ${failure.message}${group}`
+    if (words !== '' && words !== said) say(words)
+    said = words
+    // A restarted engine has a new socket, which only a restart of this container mounts.
+    if (failure?.code === 'ECONNREFUSED') process.exit(1)
+  }
+}

@@ -1,0 +1,135 @@
+# Sourced by scripts/join.sh and scripts/upgrade.sh, which define `say`, `fail` and `dns_bind`: the name servers of this host and of its containers.
+#
+#   forget_former_recursor    before the registry is replaced: takes the name server that an earlier release has chosen out of use
+#   docker_asks_registry      succeeds when the engine gives new containers the registry as their first name server
+#   agrees_to_docker_dns      says why that is needed; on a terminal it asks, and succeeds after a yes
+#   use_docker_dns            writes it into daemon.json, restarts the engine, and starts the containers that ran. Where that fails, the former file is put back
+#
+# docs/development/decisions/0031 has the reasons.
+
+daemon_file=/etc/docker/daemon.json
+
+# Those that containers reach: not on loopback, and not the registry.
+host_nameservers() {
+  cat /etc/resolv.conf /run/systemd/resolve/resolv.conf 2>/dev/null | tr -d '\r' |
+    awk -v mine="$dns_bind" '$1 == "nameserver" && $2 !~ /^(127\.|::1$|fe80:)/ && $2 != mine && !seen[$2]++ { print $2 }' || true
+}
+
+answers_dns() { # ADDRESS
+  docker run --rm --network host --userns=host --no-healthcheck --entrypoint node rollcall/registrator -e '
+    const resolver = new (require("dns").promises.Resolver)({ timeout: 1500, tries: 2 })
+    resolver.setServers([process.argv[1]])
+    resolver.resolveNs(".").catch(({ code }) => process.exit(["ETIMEOUT", "ECONNREFUSED"].includes(code) ? 3 : 0))' "$1" >/dev/null 2>&1
+  (($? != 3))
+}
+
+# Releases up to 0.5.0 wrote the host's first server of that day, or a public one. Their hosts have no volume host-dns, so this happens once.
+# Their images use FORMER_RECURSOR, should an upgrade go back.
+forget_former_recursor() {
+  local recursor=${env_values[RECURSOR]:-} volumes first
+  volumes=$(docker volume ls -q --filter "label=com.docker.compose.project=${project:-${env_values[COMPOSE_PROJECT_NAME]:-compose}}")
+  [[ -n $recursor && $volumes == *registry-data* && $volumes != *host-dns* ]] || return 0
+  first=$(host_nameservers | awk -v any="${recursor//[^:]/}" '(any != "" || !/:/) && !found { print; found = 1 }')
+  if [[ $recursor == "$first" || $recursor == 2001:4860:4860::8888 ]] || ! answers_dns "$recursor"; then
+    { env_read "$root/compose/.env" && env_write "$root/compose/.env" RECURSOR '' FORMER_RECURSOR "$recursor"; } || fail 'cannot write compose/.env'
+    say "the registry follows the name servers of this host from now on; RECURSOR=$recursor in compose/.env would keep it to that one"
+  else
+    say "RECURSOR=$recursor in compose/.env stays, and is the only server for other names now. Without it the registry follows those of this host"
+  fi
+}
+
+docker_asks_registry() {
+  [[ $(docker run --rm --no-healthcheck --entrypoint grep rollcall/registrator -m1 ^nameserver /etc/resolv.conf 2>/dev/null) == "nameserver $dns_bind" ]]
+}
+
+# Containers of others that a restart of the engine removes for good.
+lost_containers() {
+  docker ps -q | xargs -r docker inspect --format '{{if .HostConfig.AutoRemove}}{{.Name}}{{end}}' | sed -n '/^\/rollcall-/d; s|^/||p' | paste -sd' ' -
+}
+
+agrees_to_docker_dns() {
+  local reply lost
+  say "containers of the private network find no names yet: Docker has to be told to ask the registry ($dns_bind), in $daemon_file, and then restarted"
+  lost=$(lost_containers)
+  say "that restarts all containers of this host${lost:+, and ends those that were started with --rm: $lost}"
+  if [[ -t 0 && -t 1 ]] && ((EUID == 0)); then
+    read -rp 'join: do it now? [y/N] ' reply || reply=''
+    [[ ${reply,,} != y && ${reply,,} != yes ]] || return 0
+  fi
+  say "\"scripts/join.sh --docker-dns\", as root, does it; until then start containers with --dns $dns_bind"
+  return 1
+}
+
+# Prints the file with the registry as the first server. Those that are there follow, or else those of the host, for the time in which the registry is down.
+daemon_settings() {
+  { cat "$daemon_file" 2>/dev/null || true; } | docker run --rm -i --network none --no-healthcheck --entrypoint node rollcall/registrator -e '
+    const [file, registry, recursor, ...host] = process.argv.slice(1)
+    try {
+      const settings = JSON.parse(new TextDecoder().decode(require("fs").readFileSync(0)).trim() || "{}")
+      if (settings?.constructor !== Object || !Array.isArray(settings.dns ?? [])) throw new Error("expected an object, with a list as dns")
+      const theirs = (settings.dns ?? []).filter((each) => each !== registry)
+      if (recursor === "" && theirs.some((each) => !host.includes(each))) {
+        throw new Error(`containers ask ${theirs.join(", ")} now, and the registry would ask other servers for them. To keep these, put RECURSOR=${theirs} into compose/.env; for those of this host, remove "dns" from the file. Then run this again`)
+      }
+      if (theirs.length + host.length === 0) console.error("join: this host has no name server that containers reach: they find no names at all while the registry is down")
+      console.log(JSON.stringify({ ...settings, dns: [registry, ...(theirs.length > 0 ? theirs : host.slice(0, 2))] }, null, 2))
+    } catch (error) {
+      console.error(`${file}: ${error.message}`)
+      process.exit(1)
+    }' "$daemon_file" "$dns_bind" "${env_values[RECURSOR]:-}" $(host_nameservers)
+}
+
+restart_engine() {
+  local deadline
+  if command -v systemctl >/dev/null; then
+    # After a start that failed, systemd may refuse the next.
+    systemctl reset-failed docker 2>/dev/null || true
+    systemctl restart docker
+  else
+    service docker restart
+  fi || return 1
+  deadline=$((SECONDS + 120))
+  until docker version >/dev/null 2>&1; do
+    ((SECONDS < deadline)) || return 1
+    sleep 0.3
+  done
+}
+
+# Docker itself starts only those that have a restart policy.
+start_again() { # ID...
+  local id
+  for id; do
+    [[ $(docker inspect --format '{{.State.Running}}' "$id" 2>/dev/null) == false ]] || continue
+    docker start "$id" >/dev/null || say "the container $id ran, and does not start again, see above" || true
+  done
+}
+
+use_docker_dns() {
+  local settings running failure='' before=$daemon_file.before-rollcall
+  settings=$(daemon_settings) || fail "nothing was changed in $daemon_file, see above"
+  # The oldest first: others may depend on it.
+  running=$(docker ps -q | tac)
+  # A lost terminal must not leave the containers stopped.
+  trap '' INT TERM HUP PIPE
+  mkdir -p "${daemon_file%/*}"
+  if [[ -e $daemon_file ]]; then cp -p "$daemon_file" "$before"; else echo '{}' >"$before"; fi
+  printf '%s\n' "$settings" >"$daemon_file"
+  say "wrote \"dns\" into $daemon_file; the former file is $before. Restarting Docker" || true
+  if ! patiently 'restarting Docker' restart_engine; then
+    failure='Docker did not start with it.'
+  elif ! docker_asks_registry; then
+    failure='Docker does not use it.'
+  fi
+  if [[ -n $failure ]]; then
+    cat "$before" >"$daemon_file"
+    docker version >/dev/null 2>&1 || patiently 'restarting Docker' restart_engine || failure+=' Nor does it run now: see "journalctl -u docker".'
+  fi
+  start_again $running
+  trap - INT TERM HUP PIPE
+  [[ -z $failure ]] ||
+    fail "$daemon_file is as it was: $failure It may be a snap, or have --dns or --config-file in its command line. Give it $dns_bind as its first DNS server by hand"
+  if [[ $(docker info --format '{{.LiveRestoreEnabled}}') == true ]]; then
+    container_of network | xargs -r docker restart >/dev/null
+    say 'containers that ran went on (live-restore); each asks the registry from its next start on'
+  fi
+}
