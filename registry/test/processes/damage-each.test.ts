@@ -25,6 +25,8 @@ function filesIn(folder: string, under = ''): string[] {
 
 async function lead(host: Host): Promise<void> {
   await until('a leader', async () => host.runs && (await host.leader()) !== '')
+  // It leads before it has applied its log, for which a read waits some seconds only.
+  await until('its whole state', async () => host.runs && (await host.json('/v1/catalog/nodes')))
 }
 
 async function fill(host: Host): Promise<void> {

@@ -40,7 +40,7 @@ async function knows(host: Host, datacenters: string[]): Promise<void> {
 
 /** Status and text, whatever the status is. */
 async function ask(host: Host, path: string, init: RequestInit = {}): Promise<{ status: number; text: string }> {
-  const response = await fetch(`http://${host.address}:8500${path}`, { signal: AbortSignal.timeout(15_000), ...init })
+  const response = await fetch(`http://${host.address}:8500${path}`, { signal: AbortSignal.timeout(90_000), ...init })
   return { status: response.status, text: await response.text() }
 }
 

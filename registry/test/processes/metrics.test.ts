@@ -22,6 +22,15 @@ describe('metrics of an agent', () => {
 
   it('count keys, requests, reads, sessions, services and questions', async () => {
     await host.process?.shows(/Synced node info/)
+    // A new leader writes and reads of its own accord, and so does the agent now and then. Those count, too.
+    await until('a round in which nothing else happens', countedRound)
+    await until('a session with a TTL', async () => (await page()).value('consul_session_ttl_active') === 1)
+  })
+
+  async function countedRound(): Promise<true> {
+    for (const { ID } of await host.json<{ ID: string }[]>('/v1/session/list'))
+      await host.http('PUT', `/v1/session/destroy/${ID}`)
+    await host.http('PUT', '/v1/catalog/deregister', JSON.stringify({ Node: 'n' }))
     const resolver = new Resolver()
     resolver.setServers([`${host.address}:8600`])
     const before = await page()
@@ -78,8 +87,8 @@ describe('metrics of an agent', () => {
     assert.equal(after.value('consul_state_nodes'), 2)
     assert.equal(after.value('consul_autopilot_healthy'), 1)
     assert.equal(after.value('consul_raft_state_leader'), 1)
-    await until('a session with a TTL', async () => (await page()).value('consul_session_ttl_active') === 1)
-  })
+    return true
+  }
 
   it('count who waits, for as long as it waits', async () => {
     const leaving = new AbortController()
