@@ -85,6 +85,8 @@ describe('hosts that differ', () => {
     )
     assert.match(joins('host2'), /host2 is a member/)
     assert.match(joins('host3', addresses.host1), /host3 is a member/)
+    // There `docker exec` is a root without capabilities.
+    hosts.type('host3', 'docker exec rollcall-registry-1 registry snapshot save /data/saved.snap')
     for (const host of names) serve(host, 'first')
     await allIsRight('at first')
     assert.equal(hosts.type('host2', 'dig +short @127.0.0.1 cache.service.consul | wc -l'), '3')

@@ -70,7 +70,7 @@ export const hostFaults: readonly Fault[] = [
       start-agent -advertise=10.0.81.99 -recursor=10.0.81.1 -client=0.0.0.0`,
     says: [
       /^host1 tells others to reach it at 10\.0\.81\.99.*-advertise=10\.0\.81\.1,/s,
-      /^the agent passes other names on to 10\.0\.81\.1:53, where nobody answers.*or with none/s,
+      /^the agent passes other names on to 10\.0\.81\.1:53, where nobody answers.*or with -resolv-file=.*remove RECURSOR/s,
       /^everybody who reaches 203\.0\.113\.7 may read and change everything.*-client=127\.0\.0\.1/s,
     ],
     cure: 'start-agent -advertise=10.0.81.1 -client=127.0.0.1',

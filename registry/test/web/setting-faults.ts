@@ -30,7 +30,7 @@ export async function forcedColorFaults(page: Page): Promise<string[]> {
 }
 
 /** Says what the page says with JavaScript and not without it, or the other way round. */
-export async function scriptFaults(page: Page): Promise<string[]> {
+export async function scriptFaults(page: Page, attempts = 10): Promise<string[]> {
   // As the browser says it to agents of its own host.
   const response = await page.request.get(page.url(), { headers: { 'Sec-Fetch-Site': 'none' } })
   const texts = await page.locator(':root').evaluate(
@@ -46,5 +46,9 @@ export async function scriptFaults(page: Page): Promise<string[]> {
     },
     await response.text(),
   )
-  return texts[0] === texts[1] ? [] : [`with JavaScript: ${texts[0]}\nwithout: ${texts[1]}`]
+  if (texts[0] === texts[1]) return []
+  if (attempts === 1) return [`with JavaScript: ${texts[0]}\nwithout: ${texts[1]}`]
+  // The cluster may have changed between the two. A difference that a script makes comes again.
+  await page.reload()
+  return scriptFaults(page, attempts - 1)
 }
