@@ -28,7 +28,7 @@ engine=$(docker version --format '{{.Server.Arch}}' 2>&1) ||
 [ "$engine" = "$architecture" ] ||
   fail "the images are for $architecture, and Docker is for $engine here: they cannot run. Build them from a clone of the repository on this host"
 ${COMPOSE:-docker compose} version >/dev/null 2>&1 || docker-compose version >/dev/null 2>&1 ||
-  fail 'found neither "docker compose" nor docker-compose; on Debian: apt-get install -y docker-compose, on Alpine: apk add docker-cli-compose'
+  fail 'found neither "docker compose" nor docker-compose; on Debian: apt-get install -y docker-compose, or docker-compose-plugin where Docker comes from its own repository; on Alpine: apk add docker-cli-compose'
 
 # --- the folder: that of the registry which this host has
 

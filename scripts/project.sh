@@ -35,7 +35,7 @@ expect_docker() {
   elif command -v docker-compose >/dev/null; then
     compose=(docker-compose)
   else
-    fail 'found neither "docker compose" nor docker-compose; on Debian: apt-get install -y docker-compose'
+    fail 'found neither "docker compose" nor docker-compose; on Debian: apt-get install -y docker-compose, or docker-compose-plugin where Docker comes from its own repository'
   fi
 }
 
@@ -59,7 +59,7 @@ host_network_options() {
 
 use_only_env_file() {
   local key
-  for key in "${keys[@]}" PROXIED_SOCKET REGISTRATOR_ENGINE NETWORK_PORT NETWORK_DNS_PORT NETWORK_MTU; do unset "$key"; done
+  for key in "${keys[@]}" FORMER_RECURSOR PROXIED_SOCKET REGISTRATOR_ENGINE NETWORK_PORT NETWORK_DNS_PORT NETWORK_MTU; do unset "$key"; done
 }
 
 build_images() {

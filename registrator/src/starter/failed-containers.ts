@@ -1,7 +1,7 @@
 /**
  * Retries to start containers whose port Docker could not bind, for example because the host got its address after Docker had
  * started, or because another program used port 53 for a while. Docker does not retry then, whatever the restart policy. Handles
- * only containers with a restart policy and the label rollcall.starter. Without dockerode, which would double the memory of this process.
+ * only containers with a restart policy and the label rollcall.starter. Without dockerode: this process runs on every host, and stays small.
  */
 import { request } from 'node:http'
 

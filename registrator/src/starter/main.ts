@@ -5,7 +5,6 @@
  *   starter.mjs SOCKET...     uses the first path that is a socket, as the engine's
  *
  *   HOST_ROOT      environment: the folder with the host's /etc and /run. Without it name servers are left alone
- *   RESOLV_FILE    environment: the file that the registry reads
  *   DNS_BIND       environment: the address at which the registry answers
  */
 import { statSync } from 'node:fs'
@@ -15,15 +14,17 @@ import { dnsRelay } from './dns-relay.ts'
 import { FailedContainers } from './failed-containers.ts'
 import { HostNameservers } from './host-nameservers.ts'
 
-const { STARTER_INTERVAL = '5', HOST_ROOT, RESOLV_FILE = '/host-dns/resolv.conf', DNS_BIND = '' } = process.env
+/** In the volume that the registry has, too. */
+const resolvFile = '/host-dns/resolv.conf'
+const { STARTER_INTERVAL = '5', HOST_ROOT, DNS_BIND = '' } = process.env
 const every = Number(STARTER_INTERVAL) * 1000
 const say = (words: string): void => console.log(`starter: ${words}`)
 for (const signal of ['SIGTERM', 'SIGINT']) process.on(signal, () => process.exit(0))
 
 if (HOST_ROOT !== undefined) {
-  const nameservers = new HostNameservers({ root: HOST_ROOT, copy: RESOLV_FILE, own: DNS_BIND, say })
+  const nameservers = new HostNameservers({ root: HOST_ROOT, copy: resolvFile, own: DNS_BIND, say })
   // First, so that the registry never finds servers without the way to them.
-  await dnsRelay(relayOf(RESOLV_FILE), (address) => nameservers.has(address)).catch((error: Error) =>
+  await dnsRelay(relayOf(resolvFile), (address) => nameservers.has(address)).catch((error: Error) =>
     say(`the registry has to ask name servers itself: ${error.message}`),
   )
   nameservers.update()
