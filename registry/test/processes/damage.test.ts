@@ -81,14 +81,16 @@ describe('a data directory that is in trouble', () => {
       const again = host.start('-server', '-bootstrap', '-dns-port=8600')
       await lead(host)
       await goesOn(written)
+      // The log tries every second to reserve more. Killed in that moment, it keeps what it got, and has room for some writes.
+      const reserved = await fill(written)
       await again.shows(/the disk of the data directory is full/)
       await assert.rejects(host.put('refused', value), refusal)
 
       execFileSync('mount', ['-o', 'remount,size=12m', host.dataDir])
       await again.shows(/there is room on the disk of the data directory again/)
       assert.equal(await host.get('refused'), undefined)
-      const more = await fill(written)
-      assert.ok(more > written + 10, `${more} written`)
+      const more = await fill(reserved)
+      assert.ok(more > reserved + 10, `${more} written`)
       await goesOn(more)
     } finally {
       await unmounting()
