@@ -1,6 +1,6 @@
 /**
  * mocha's spec reporter, which also keeps the counts in the file that $ROLLCALL_COUNTS names, as `passed failed skipped`, with
- * `complete` behind them at the end, and appends to the file that $ROLLCALL_TEST_FILES names the command that runs each failed test alone.
+ * `complete` behind them at the end, and appends to the file that $ROLLCALL_TEST_FILES names the command that runs each failed test alone, and its error.
  * A mocha reporter has to be a CommonJS class.
  *
  * mocha waits for whatever the tests left open. After a failure that is usual, and must not keep the result back; without one it
@@ -9,11 +9,13 @@
 const { ChildProcess } = require('node:child_process')
 const { appendFileSync, writeFileSync } = require('node:fs')
 const { relative } = require('node:path')
+const { stripVTControlCharacters } = require('node:util')
 const { reporters } = require('mocha')
 
 const file = process.env.ROLLCALL_COUNTS
 const journal = process.env.ROLLCALL_TEST_FILES
 const leftOpenMillisMax = 10_000
+const gistLengthMax = 400
 
 module.exports = class Counting extends reporters.Spec {
   constructor(runner, options) {
@@ -25,7 +27,7 @@ module.exports = class Counting extends reporters.Spec {
     const failed = new Set()
     runner.on('fail', (test, error) => {
       const command = commandOf(test, error)
-      if (journal && !failed.has(command)) appendFileSync(journal, `FAILED; alone: ${command}\n`)
+      if (journal && !failed.has(command)) appendFileSync(journal, `FAILED; alone: ${command}\n  because: ${gist(error)}\n`)
       failed.add(command)
       // mocha tells it at the end, which is long after, and never comes in a run that is cut off.
       if (options?.parallel) console.log(`${error?.message}`.split('\n', 40).join('\n').replace(/^/gm, '        '))
@@ -42,6 +44,11 @@ module.exports = class Counting extends reporters.Spec {
       }, leftOpenMillisMax).unref()
     })
   }
+}
+
+/** One line, since some systems of CI show only the end of a run. */
+function gist(error) {
+  return stripVTControlCharacters(`${error?.message}`).replace(/\s+/g, ' ').slice(0, gistLengthMax)
 }
 
 /** Called only when something keeps the process alive. */

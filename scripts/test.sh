@@ -78,7 +78,7 @@ finish() {
     passed=$((passed + p)) failed=$((failed + f)) skipped=$((skipped + s))
   done <"$counts"
   # Together, as files that ran side by side may have ended long after a failure.
-  grep -E '^(FAILED|NOTE)' "$journal"
+  grep -E '^(FAILED|NOTE|  because)' "$journal"
   local line="$passed passed, $failed failed"
   if ((skipped > 0)); then line="$line, $skipped skipped"; fi
   echo "$line"
@@ -193,7 +193,8 @@ if [[ $selection == files ]]; then
 fi
 
 # The Docker tests need the processor in bursts, the others mostly wait. So each kind has workers of its own as long as there is any.
-cores=$(nproc)
+# More workers do not end sooner, and let agents wait so long for a processor that they hold elections.
+jobs=$(($(nproc) > 2 ? $(nproc) : 2))
 pool() { # JOBS FILE...
   set -m
   mocha --parallel --jobs "$@" </dev/null &
@@ -202,8 +203,8 @@ pool() { # JOBS FILE...
 }
 mapfile -t docker_files < <(printf '%s\n' "${files[@]}" | grep ^test/docker/)
 mapfile -t other_files < <(printf '%s\n' "${files[@]}" | grep -v ^test/docker/)
-((${#docker_files[@]} == 0)) || pool $((cores + 1)) "${docker_files[@]}"
-pool $((cores + 1)) "${other_files[@]}"
+((${#docker_files[@]} == 0)) || pool $jobs "${docker_files[@]}"
+pool $jobs "${other_files[@]}"
 step 'types' sh -c 'tsc && tsc -p registry/src/web/browser'
 step 'lint and format' biome check --error-on-warnings .
 echo '== tests; each file prints its results when it has ended'

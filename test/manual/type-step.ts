@@ -24,11 +24,6 @@ export async function typeStep(
     const isRight = (code !== 0) === fails && (printed.length === 0 || isPrinted(printed, output, errors))
     if (isRight) return
     if (reading.test(command) && performance.now() < deadline) continue
-    assert.equal(
-      (output + errors).trimEnd(),
-      printed.join('\n').trimEnd(),
-      `${page}:${line}: ${command}\nexit code ${code}`,
-    )
-    assert.fail(`${page}:${line}: ${command}\nexit code ${code}\n${output}${errors}`)
+    assert.fail(`${page}:${line}: ${command}\nexit code ${code}\n${output}${errors}\nexpected:\n${printed.join('\n')}`)
   }
 }

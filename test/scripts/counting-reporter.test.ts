@@ -44,8 +44,10 @@ describe('the reporter of all tests', () => {
       for (const file of files) writeFileSync(file, "require('./nosuch.cjs')")
       const { counts, journal } = await run(folder, 'counts', '--parallel', '--jobs', '2', ...files)
       assert.equal(counts, '0 2 0 complete\n')
+      const lines = journal.trim().split('\n')
+      for (const at of [1, 3]) assert.match(lines[at] ?? '', /^ {2}because: .*nosuch\.cjs/)
       assert.deepEqual(
-        journal.trim().split('\n').sort(),
+        lines.filter((_, at) => at % 2 === 0).sort(),
         files.map((file) => `FAILED; alone: scripts/test.sh ${relative(process.cwd(), file)}`),
       )
     } finally {
