@@ -15,6 +15,8 @@ const floors: Record<string, number> = {
   store: 1,
   notifications: 1,
   acl: 0,
+  api: 0,
+  words: 0,
   io: 0,
   certificates: 0,
 }

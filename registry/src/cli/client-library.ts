@@ -9,8 +9,8 @@ import type { Index, Millis } from '../model.ts'
 import { connect as connectByFlags } from './agent-connection.ts'
 import { timing } from './command-timing.ts'
 
+export * from '../api/shapes.ts'
 export type * from '../client/acl.ts'
-export * from '../client/api-types.ts'
 export {
   type Client,
   InvalidName,

@@ -1,6 +1,6 @@
 /** Advice about a failed request, printed below the error. */
 import { type Client, InvalidName, UnexpectedAnswer, Unreachable } from '../client/client.ts'
-import { allOf } from '../web/parts/counts.ts'
+import { allOf } from '../words/counts.ts'
 import { refusalAdvice } from './access-advice.ts'
 import type { AccessNotes } from './access-notes.ts'
 import { type Environment, hostWithoutPort } from './agent-connection.ts'

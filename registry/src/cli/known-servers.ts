@@ -1,5 +1,5 @@
 /** The servers that an agent knows, and which of them are away, by gossip: it needs no leader. */
-import type { MemberShape } from '../client/api-types.ts'
+import type { MemberShape } from '../api/shapes.ts'
 import type { Client } from '../client/client.ts'
 
 const alive = 1

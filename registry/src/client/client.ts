@@ -3,8 +3,7 @@
  * process. Every failure is an `Unreachable` or an `UnexpectedAnswer`, of which `InvalidName` is a subclass. Does not
  * retry. Reads return `{ index, value }`; pass the index to the next read for a blocking query.
  */
-import type { Index, Millis } from '../model.ts'
-import { AclClient } from './acl.ts'
+
 import {
   type AgentServiceShape,
   type AutopilotHealthShape,
@@ -42,7 +41,9 @@ import {
   type TxnAnswer,
   textOf,
   type UsageShape,
-} from './api-types.ts'
+} from '../api/shapes.ts'
+import type { Index, Millis } from '../model.ts'
+import { AclClient } from './acl.ts'
 import { agentPath } from './path.ts'
 import {
   type ApiRequest,
@@ -54,7 +55,7 @@ import {
   UnexpectedAnswer,
 } from './request.ts'
 
-export * from './api-types.ts'
+export * from '../api/shapes.ts'
 export { isUnsafeInPath } from './path.ts'
 /** The names that these types had in release 0.1.0. */
 export type { ApiResponse as Response, FetchResponse as FetchAnswer } from './request.ts'

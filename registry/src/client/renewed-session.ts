@@ -1,6 +1,7 @@
 /** A session that is renewed until it is destroyed, and that reports when it may have expired. */
+
+import type { SessionRequest } from '../api/shapes.ts'
 import type { Millis } from '../model.ts'
-import type { SessionRequest } from './api-types.ts'
 import type { Client } from './client.ts'
 import { UnexpectedAnswer } from './request.ts'
 

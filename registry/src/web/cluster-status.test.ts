@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { PageReader } from '../../test/web/page-reader.ts'
-import type { ClusterStatusShape } from '../client/api-types.ts'
+import type { ClusterStatusShape } from '../api/shapes.ts'
 import type { Member } from '../model.ts'
 import { clusterStatusSteps } from './cluster-status.ts'
 

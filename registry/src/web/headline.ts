@@ -1,6 +1,7 @@
 /** The first two sentences about a cluster, on the overview and in commands. */
+
+import { count, spelled } from '../words/counts.ts'
 import type { ClusterState } from './cluster-state.ts'
-import { count, spelled } from './parts/counts.ts'
 import type { Problem } from './problems/problem.ts'
 
 export function headline({ services }: ClusterState, { length }: readonly Problem[]): string {

@@ -1,10 +1,10 @@
 /** Why DNS leaves out an instance, in words: since when, and what the deciding check says. */
 import type { Instance } from '../model.ts'
+import { spelled } from '../words/counts.ts'
 import { healthOf } from './health.ts'
 import { type Html, html } from './html.ts'
 import type { LastChanges } from './last-changes.ts'
 import { outputLine } from './parts/check-output.ts'
-import { spelled } from './parts/counts.ts'
 import { time } from './parts/times.ts'
 
 /** Reasons that are told; the table has all. */

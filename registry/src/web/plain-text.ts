@@ -1,6 +1,6 @@
 /** HTML of ours as plain text, for commands and messages. Expects what `html` returns; markup of strangers is escaped in it. */
 import { parseRfc3339 } from '../go-time.ts'
-import { ageText } from './age.ts'
+import { ageText } from '../words/age.ts'
 import { type Content, html } from './html.ts'
 
 const entities: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', '#39': "'" }

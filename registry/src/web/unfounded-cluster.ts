@@ -1,11 +1,11 @@
 /** In place of the pages Overview and Cluster while this agent belongs to no cluster: how the others find it. */
 import type { AgentSurface } from '../agent/surface.ts'
+import { count, listed, spelled } from '../words/counts.ts'
 import type { ClusterState } from './cluster-state.ts'
 import { type Html, html } from './html.ts'
 import type { Page } from './page.ts'
 import { shellWord } from './parts/commands.ts'
 import { copyButton } from './parts/copy.ts'
-import { count, listed, spelled } from './parts/counts.ts'
 import { mark } from './parts/marks.ts'
 
 export function unfoundedCluster(title: string, state: ClusterState, surface: AgentSurface): Page {

@@ -1,6 +1,6 @@
 /** `/v1/rollcall/events`: what happened in the cluster, for people who look back and programs that follow. */
 import assert from 'node:assert/strict'
-import type { ClusterEventShape } from '../../src/client/api-types.ts'
+import type { ClusterEventShape } from '../../src/api/shapes.ts'
 import type { Command } from '../../src/store/command.ts'
 import { check, node, service } from '../store/samples.ts'
 import { SingleNode } from './single-node.ts'

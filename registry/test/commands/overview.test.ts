@@ -1,5 +1,6 @@
 /** Commands that say how the cluster is: what they print for an answer of the agent. */
 import assert from 'node:assert/strict'
+import type { ClusterStatusShape, HostStatusShape, ServiceStatusShape } from '../../src/api/shapes.ts'
 import { leader } from '../../src/cli/commands/leader.ts'
 import { members } from '../../src/cli/commands/members.ts'
 import { autopilotState } from '../../src/cli/commands/operator-autopilot-state.ts'
@@ -7,7 +8,6 @@ import { listPeers } from '../../src/cli/commands/operator-raft-list-peers.ts'
 import { usageInstances } from '../../src/cli/commands/operator-usage-instances.ts'
 import { services } from '../../src/cli/commands/services.ts'
 import { status } from '../../src/cli/commands/status.ts'
-import type { ClusterStatusShape, HostStatusShape, ServiceStatusShape } from '../../src/client/api-types.ts'
 import { answered } from './answered.ts'
 
 const host = (number: number, more: Partial<HostStatusShape> = {}): HostStatusShape => ({

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { ClusterStatusShape } from '../../src/client/api-types.ts'
+import type { ClusterStatusShape } from '../../src/api/shapes.ts'
 import { Cluster, type Host, run, until } from './cluster.ts'
 
 describe('backups by themselves', () => {

@@ -1,6 +1,6 @@
 /** The log of events in a cluster of three servers: who is lost and comes back, and a follower that misses nothing of it. */
 import assert from 'node:assert/strict'
-import type { ClusterEventShape } from '../../src/client/api-types.ts'
+import type { ClusterEventShape } from '../../src/api/shapes.ts'
 import { Cluster, type Host, Process, until } from './cluster.ts'
 
 describe('events of a cluster', () => {

@@ -1,7 +1,7 @@
 /** Opens the listeners for clients: HTTP, the port of the command line, and DNS. [door] */
 import type { Agent } from '../../agent/agent.ts'
 import type { Telemetry } from '../../agent/metrics/telemetry.ts'
-import type { ClusterStatusShape, ServiceInstancesShape } from '../../client/api-types.ts'
+import type { ClusterStatusShape, ServiceInstancesShape } from '../../api/shapes.ts'
 import { DnsMetrics } from '../../dns/dns-metrics.ts'
 import { dnsServer } from '../../dns/server.ts'
 import { transactionLimit } from '../../http/body.ts'

@@ -1,5 +1,5 @@
 /** `catalog nodes`: lists the nodes of a datacenter. */
-import type { NodeShape } from '../../client/api-types.ts'
+import type { NodeShape } from '../../api/shapes.ts'
 import { datacenterFlag, staleFlag } from '../agent-connection.ts'
 import { type Command, columns, type Invocation, tooManyArguments } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'

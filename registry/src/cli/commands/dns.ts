@@ -1,7 +1,7 @@
 /** `dns NAME [TYPE]`: queries the agent like a resolver, and shows the response and the reasons for it. [door] */
 import { env } from 'node:process'
 import { type DnsFacts, dnsFacts } from '../../agent/dns-facts.ts'
-import type { ServiceEntryShape } from '../../client/api-types.ts'
+import type { ServiceEntryShape } from '../../api/shapes.ts'
 import type { Client } from '../../client/client.ts'
 import { type InstanceReason, instanceReasons, type ReasonedInstance } from '../../dns/instance-reasons.ts'
 import { type Message, type Question, rcodes, types } from '../../dns/message.ts'

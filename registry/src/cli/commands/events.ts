@@ -1,5 +1,5 @@
 /** `events`: what happened in the cluster. With -f it goes on, whatever becomes of the agent meanwhile. [door] */
-import type { ClusterEventShape } from '../../client/api-types.ts'
+import type { ClusterEventShape } from '../../api/shapes.ts'
 import { nextIndex, type QueryOptions, type ReadResult, UnexpectedAnswer } from '../../client/client.ts'
 import { type ClusterEventKind, clusterEventKinds, type Index, type Millis } from '../../model.ts'
 import { oneLine } from '../../one-line.ts'

@@ -1,5 +1,5 @@
 /** `keyring`: lists and changes the keys of gossip encryption. */
-import type { KeyringShape } from '../../client/api-types.ts'
+import type { KeyringShape } from '../../api/shapes.ts'
 import { type Command, type Invocation, WrongUsage } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 

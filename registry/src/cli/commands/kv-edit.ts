@@ -2,7 +2,7 @@
  * `kv edit`: has the user change a value, or a tree of keys as text, in an editor. Writes only what was changed, and only where nobody
  * else has changed it meanwhile; else the user's text is kept.
  */
-import type { KvPairShape } from '../../client/api-types.ts'
+import type { KvPairShape } from '../../api/shapes.ts'
 import { type Client, isUnsafeInPath } from '../../client/client.ts'
 import { decodeTextFile } from '../../text-file.ts'
 import { shellWord } from '../../web/parts/commands.ts'

@@ -1,5 +1,5 @@
 /** `kv get`: shows a value, or the keys and values under a prefix, once or whenever they change. */
-import type { KvPairShape } from '../../client/api-types.ts'
+import type { KvPairShape } from '../../api/shapes.ts'
 import { jsonText } from '../../client/client.ts'
 import { isUnsafeInPath } from '../../client/path.ts'
 import { shellWord } from '../../web/parts/commands.ts'

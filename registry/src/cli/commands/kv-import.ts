@@ -2,7 +2,7 @@
  * `kv import`: writes the keys of `kv export`. Validates everything before it writes anything, and writes in transactions, several at
  * a time.
  */
-import type { KvOperation } from '../../client/api-types.ts'
+import type { KvOperation } from '../../api/shapes.ts'
 import type { Client } from '../../client/client.ts'
 import { readBase64 } from '../../http/base64.ts'
 import { parseJsonText } from '../../json-text.ts'

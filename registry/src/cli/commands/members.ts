@@ -1,5 +1,5 @@
 /** `members`: lists the members of a gossip pool. */
-import type { MemberShape } from '../../client/api-types.ts'
+import type { MemberShape } from '../../api/shapes.ts'
 import { BadPattern, compilePattern, type Pattern } from '../../pattern.ts'
 import { type Command, columns, type Invocation } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'

@@ -1,5 +1,5 @@
 /** `network`: the hosts of the private network, and which of them reach each other. */
-import type { ServiceEntryShape } from '../../client/api-types.ts'
+import type { ServiceEntryShape } from '../../api/shapes.ts'
 import { privateNetworkService } from '../../model.ts'
 import { type Command, columns, type Invocation } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'

@@ -1,5 +1,5 @@
 /** `operator autopilot get-config`: shows the configuration of autopilot. */
-import type { AutopilotShape } from '../../client/api-types.ts'
+import type { AutopilotShape } from '../../api/shapes.ts'
 import { datacenterFlag, staleFlag } from '../agent-connection.ts'
 import type { Command, Invocation } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'

@@ -1,5 +1,5 @@
 /** `operator autopilot set-config`: changes the configuration of autopilot. */
-import type { AutopilotShape } from '../../client/api-types.ts'
+import type { AutopilotShape } from '../../api/shapes.ts'
 import { parseDuration } from '../../health/duration.ts'
 import { datacenterFlag } from '../agent-connection.ts'
 import type { Command, Invocation } from '../command.ts'

@@ -1,5 +1,5 @@
 /** `secure`: follows a running cluster from open to protected, and makes its first management token. */
-import type { SecurityShape } from '../../client/api-types.ts'
+import type { SecurityShape } from '../../api/shapes.ts'
 import { UnexpectedAnswer } from '../../client/client.ts'
 import type { Millis } from '../../model.ts'
 import { aclLevel } from '../../store/acl-commands.ts'

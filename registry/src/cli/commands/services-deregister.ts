@@ -1,6 +1,6 @@
 /** `services deregister`: removes services, given by id, by name or by the definitions of configuration files. */
 import { existsSync } from 'node:fs'
-import type { AgentServiceShape } from '../../client/api-types.ts'
+import type { AgentServiceShape } from '../../api/shapes.ts'
 import { shellWord } from '../../web/parts/commands.ts'
 import { type Command, type Invocation, WrongUsage } from '../command.ts'
 import { localServiceIds, serviceMistake } from './shared/local-service.ts'

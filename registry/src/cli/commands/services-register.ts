@@ -1,6 +1,6 @@
 /** `services register`: registers services, given by flags or by the definitions of configuration files. */
 import { existsSync } from 'node:fs'
-import type { ServiceRegistration } from '../../client/api-types.ts'
+import type { ServiceRegistration } from '../../api/shapes.ts'
 import { parseAddress } from '../../io/address.ts'
 import { shellWord } from '../../web/parts/commands.ts'
 import { type Command, type Invocation, WrongUsage } from '../command.ts'

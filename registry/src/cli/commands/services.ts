@@ -1,5 +1,5 @@
 /** `services`: all services with the health of their instances, or the instances of one. As `consul`, this is only a group of commands. */
-import type { InstanceStatusShape, ServiceInstancesShape } from '../../client/api-types.ts'
+import type { InstanceStatusShape, ServiceInstancesShape } from '../../api/shapes.ts'
 import { addressText } from '../../io/address.ts'
 import { oneLine } from '../../one-line.ts'
 import { datacenterFlag } from '../agent-connection.ts'

@@ -2,10 +2,10 @@
  * `status`: one screen about the cluster, in the words and the order of the web page. A few hosts and services are all listed; of many,
  * those that are well are counted.
  */
-import type { ClusterProblemShape, ClusterStatusShape, HostStatusShape } from '../../client/api-types.ts'
+import type { ClusterProblemShape, ClusterStatusShape, HostStatusShape } from '../../api/shapes.ts'
 import { oneLine } from '../../one-line.ts'
-import { ageText } from '../../web/age.ts'
-import { allOf, capitalized, count } from '../../web/parts/counts.ts'
+import { ageText } from '../../words/age.ts'
+import { allOf, capitalized, count } from '../../words/counts.ts'
 import { datacenterFlag } from '../agent-connection.ts'
 import type { TextStyle } from '../colour.ts'
 import type { Command, Invocation } from '../command.ts'

@@ -1,5 +1,5 @@
 /** Says that the agent does not answer, and greys what it said last, with its age. */
-import { ageText } from '../age.ts'
+import { ageText } from '../../words/age.ts'
 
 /** As long as the next page may take. After that, the browser only saved a file, or somebody chose to stay. */
 const leavingMax = 2_000

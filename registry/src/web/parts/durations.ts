@@ -1,6 +1,6 @@
 /** Lengths of time in words. */
 import type { Millis } from '../../model.ts'
-import { count } from './counts.ts'
+import { count } from '../../words/counts.ts'
 
 const units = [
   [3_600_000, 'hour'],

@@ -1,8 +1,8 @@
 /** Servers that cannot agree, or that could not after the next loss; and agents of different builds. */
 
 import { majority } from '../../raft/quorum.ts'
+import { count } from '../../words/counts.ts'
 import type { ClusterState } from '../cluster-state.ts'
-import { count } from '../parts/counts.ts'
 import { shortened } from './host-problems.ts'
 import type { Problem } from './problem.ts'
 

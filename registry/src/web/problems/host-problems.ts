@@ -1,9 +1,10 @@
 /** Hosts that are silent, in maintenance or fail a check of their own, each with what that does to its instances. */
+
+import { count, listed } from '../../words/counts.ts'
 import type { ChangeTimes, ClusterState, HostState } from '../cluster-state.ts'
 import { maintenanceReason } from '../health.ts'
 import { html } from '../html.ts'
 import { outputEnd } from '../parts/check-output.ts'
-import { count, listed } from '../parts/counts.ts'
 import { address, hostAddress } from '../parts/links.ts'
 import { time } from '../parts/times.ts'
 import { foldedAbove, type Problem } from './problem.ts'

@@ -4,11 +4,11 @@
  */
 
 import type { Check } from '../../model.ts'
+import { count } from '../../words/counts.ts'
 import type { ChangeTimes, ClusterState, HostState, InstanceState, ServiceCounts } from '../cluster-state.ts'
 import { type Health, healthOf, isHeartbeat, maintenanceReason } from '../health.ts'
 import { type Content, html } from '../html.ts'
 import { outputEnd } from '../parts/check-output.ts'
-import { count } from '../parts/counts.ts'
 import { address, hostAddress, serviceAddress } from '../parts/links.ts'
 import { time } from '../parts/times.ts'
 import { shortened } from './host-problems.ts'

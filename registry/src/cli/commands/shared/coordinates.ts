@@ -1,5 +1,5 @@
 /** Network coordinates as the estimates of round trips take them. */
-import type { CoordinateShape, NodeCoordinateShape } from '../../../client/api-types.ts'
+import type { CoordinateShape, NodeCoordinateShape } from '../../../api/shapes.ts'
 import type { Coordinate } from '../../../model.ts'
 
 /** Names match in any case. */

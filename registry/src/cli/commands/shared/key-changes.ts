@@ -1,5 +1,5 @@
 /** What a tree of keys would become: the differences between the keys there are and those of a file or an editor. */
-import type { KvOperation, KvPairShape } from '../../../client/api-types.ts'
+import type { KvOperation, KvPairShape } from '../../../api/shapes.ts'
 import { valueSummary } from './key-text.ts'
 
 export interface KeyChange {

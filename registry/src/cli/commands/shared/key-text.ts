@@ -2,7 +2,7 @@
  * Keys and values as plain text, which people edit and `kv import` reads: a line `KEY = VALUE` each. Values with several lines
  * stand below their key, between two marks. The text is exact: reading it gives the same bytes.
  */
-import type { KvOperation, KvPairShape } from '../../../client/api-types.ts'
+import type { KvOperation, KvPairShape } from '../../../api/shapes.ts'
 import { readBase64 } from '../../../http/base64.ts'
 import { keyMistake } from './key-names.ts'
 

@@ -1,5 +1,5 @@
 /** The keys that `kv get -watch` shows, from now on until a signal. */
-import type { KvPairShape } from '../../../client/api-types.ts'
+import type { KvPairShape } from '../../../api/shapes.ts'
 import { InvalidName, isUnsafeInPath } from '../../../client/client.ts'
 import { watch } from '../../client-library.ts'
 import type { Invocation } from '../../command.ts'

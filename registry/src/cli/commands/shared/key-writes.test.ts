@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { SingleNode } from '../../../../test/api/single-node.ts'
-import type { KvOperation } from '../../../client/api-types.ts'
+import type { KvOperation } from '../../../api/shapes.ts'
 import { Client, type Fetch } from '../../../client/client.ts'
 import { isConflict, transactionBatches, writeKeys } from './key-writes.ts'
 

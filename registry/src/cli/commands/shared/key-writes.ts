@@ -2,7 +2,7 @@
  * Writes many keys in transactions, several at a time. A transaction is written as a whole or not at all; all of them together are
  * not.
  */
-import type { KvOperation } from '../../../client/api-types.ts'
+import type { KvOperation } from '../../../api/shapes.ts'
 import { type Client, UnexpectedAnswer } from '../../../client/client.ts'
 import type { Millis } from '../../../model.ts'
 import { timing } from '../../command-timing.ts'

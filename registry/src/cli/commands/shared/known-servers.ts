@@ -1,7 +1,7 @@
 /** What commands say about the leader and the servers, also while there is none. */
-import type { KnownServersShape } from '../../../client/api-types.ts'
-import { ageText } from '../../../web/age.ts'
-import { allOf, capitalized } from '../../../web/parts/counts.ts'
+import type { KnownServersShape } from '../../../api/shapes.ts'
+import { ageText } from '../../../words/age.ts'
+import { allOf, capitalized } from '../../../words/counts.ts'
 
 /** `1 of 3 servers is away: host3`; undefined while all are there. */
 export function absence({ Servers: { Voters, Away } }: KnownServersShape): string | undefined {

@@ -1,5 +1,5 @@
 /** Finds services of the agent by what people call them. */
-import type { AgentServiceShape } from '../../../client/api-types.ts'
+import type { AgentServiceShape } from '../../../api/shapes.ts'
 
 /** The id itself if there is such a service, or else the ids of all instances with this name. */
 export function localServiceIds(services: Readonly<Record<string, AgentServiceShape>>, idOrName: string): string[] {

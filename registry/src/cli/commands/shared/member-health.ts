@@ -2,7 +2,7 @@
  * How each member is doing, for `members -health`: what the leader says of the servers' logs, and how far each member is from the others.
  * The slowest comes first. Servers that are asked without a leader know nothing of each other's logs.
  */
-import type { AutopilotStateShape, MemberShape } from '../../../client/api-types.ts'
+import type { AutopilotStateShape, MemberShape } from '../../../api/shapes.ts'
 import { type Client, UnexpectedAnswer } from '../../../client/client.ts'
 import { roundTrip } from '../../../gossip/coordinate.ts'
 import { parseDuration } from '../../../health/duration.ts'

@@ -1,4 +1,4 @@
-import type { LevelsShape } from '../../../client/api-types.ts'
+import type { LevelsShape } from '../../../api/shapes.ts'
 import { type Client, UnexpectedAnswer } from '../../../client/client.ts'
 
 /** Version of Rollcall and gossip's word on each agent, by name. Empty when the one that is asked does not tell: it may be of the first release. */

@@ -1,5 +1,5 @@
 /** The definition files of `services register` and `services deregister`. */
-import type { ServiceRegistration } from '../../../client/api-types.ts'
+import type { ServiceRegistration } from '../../../api/shapes.ts'
 import { datacenterFlag, staleFlag } from '../../agent-connection.ts'
 import type { Invocation } from '../../command.ts'
 import { type ParsedFiles, readPathInto } from '../../config/config-files.ts'

@@ -1,5 +1,5 @@
 /** Services with the health of their instances, a row each. */
-import type { ServiceStatusShape, StatusWord } from '../../../client/api-types.ts'
+import type { ServiceStatusShape, StatusWord } from '../../../api/shapes.ts'
 import { oneLine } from '../../../one-line.ts'
 import type { Tone } from '../../../web/parts/marks.ts'
 import type { TextStyle } from '../../colour.ts'

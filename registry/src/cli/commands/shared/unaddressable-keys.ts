@@ -1,5 +1,5 @@
 /** Keys that the path of a request cannot name. Transactions can, so clusters may have such keys. */
-import type { KvOperation, KvPairShape } from '../../../client/api-types.ts'
+import type { KvOperation, KvPairShape } from '../../../api/shapes.ts'
 import { type Client, InvalidName, isUnsafeInPath, type QueryOptions, type ReadResult } from '../../../client/client.ts'
 
 /**

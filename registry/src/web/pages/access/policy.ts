@@ -1,11 +1,11 @@
 /** A policy with its rules, as they were written and in words. */
 import { policyRules } from '../../../acl/policy-rules.ts'
 import type { Rule } from '../../../acl/rules.ts'
+import { listed } from '../../../words/counts.ts'
 import { html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { expectPermission } from '../../page-access.ts'
 import { copyButton } from '../../parts/copy.ts'
-import { listed } from '../../parts/counts.ts'
 import { roleLink } from '../../parts/links.ts'
 import { ruleTable } from '../../parts/rule-table.ts'
 import { readingAcls } from './access.ts'

@@ -1,9 +1,10 @@
 /** A role: policies under one name, for several tokens. */
+
+import { count } from '../../../words/counts.ts'
 import { html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { expectPermission } from '../../page-access.ts'
 import { copyButton } from '../../parts/copy.ts'
-import { count } from '../../parts/counts.ts'
 import { readingAcls } from './access.ts'
 import { grantLinks } from './grant-links.ts'
 import { accessCrumb, missingEntry } from './missing-entry.ts'

@@ -1,7 +1,7 @@
 /** The tokens that have a policy or a role. */
 import type { AclToken } from '../../../acl/model.ts'
+import { count } from '../../../words/counts.ts'
 import { type Html, html } from '../../html.ts'
-import { count } from '../../parts/counts.ts'
 import { tokenAddress } from '../../parts/links.ts'
 import { tokenName } from '../../parts/refusal.ts'
 

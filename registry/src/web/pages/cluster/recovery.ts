@@ -1,7 +1,8 @@
 /** What to do when servers are lost, for the state in which the cluster is: the steps of `docs/upgrade-and-recover.md`. */
+
+import { listed } from '../../../words/counts.ts'
 import { type Html, html } from '../../html.ts'
 import { copyButton } from '../../parts/copy.ts'
-import { listed } from '../../parts/counts.ts'
 import type { ServersState } from './servers.ts'
 
 /** @param dataDirectory of this agent */

@@ -2,10 +2,10 @@
 import type { DnsFacts } from '../../../agent/dns-facts.ts'
 import type { Instance } from '../../../model.ts'
 import type { StoreView } from '../../../store/view.ts'
+import { count, listed } from '../../../words/counts.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import { leftOutReason } from '../../left-out.ts'
 import { nearNames } from '../../near-names.ts'
-import { count, listed } from '../../parts/counts.ts'
 import { address } from '../../parts/links.ts'
 import type { DnsAnswer, DnsSubject } from '../../web-dns.ts'
 

@@ -1,10 +1,10 @@
 /** Any DNS question, asked as a container would ask it, with the answer and the reasons for it. */
 import { type DnsFacts, dnsFacts } from '../../../agent/dns-facts.ts'
 import { consulServiceId } from '../../../model.ts'
+import { count, listed } from '../../../words/counts.ts'
 import { hasDnsName } from '../../dns-names.ts'
 import { type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition, Redirect } from '../../page.ts'
-import { count, listed } from '../../parts/counts.ts'
 import { address } from '../../parts/links.ts'
 import { time } from '../../parts/times.ts'
 import type { DnsAnswer, DnsInquiry, DnsSubject } from '../../web-dns.ts'

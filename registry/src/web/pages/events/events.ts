@@ -1,10 +1,10 @@
 /** What happened, the newest first: for "when did it last fail?", and for "what was at three in the night?". */
 import type { ClusterEvent } from '../../../model.ts'
 import { eventsLevel } from '../../../store/cluster-events.ts'
+import { count } from '../../../words/counts.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { copyButton } from '../../parts/copy.ts'
-import { count } from '../../parts/counts.ts'
 import { eventSentence, type TokenLink } from '../../parts/event-list.ts'
 import { time } from '../../parts/times.ts'
 import { tokenLinks } from '../../parts/token-names.ts'

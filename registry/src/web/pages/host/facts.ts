@@ -1,10 +1,10 @@
 /** What is known of a host besides its health: its part in the cluster, its registrator, metadata, distances and sessions. */
 import { roundTripsFrom } from '../../../agent/queries/sort-by-round-trip.ts'
 import type { StoreView } from '../../../store/view.ts'
+import { count } from '../../../words/counts.ts'
 import type { ChangeTimes, HostState } from '../../cluster-state.ts'
 import { isHeartbeat } from '../../health.ts'
 import { type Content, type Html, html } from '../../html.ts'
-import { count } from '../../parts/counts.ts'
 import { roundTripText } from '../../parts/durations.ts'
 import { address, hostLink, sessionAddress } from '../../parts/links.ts'
 import { time } from '../../parts/times.ts'

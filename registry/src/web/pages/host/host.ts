@@ -1,6 +1,7 @@
 /** One host: whether it answers, what to do if not, and what runs on it. */
 import type { ClusterEvent } from '../../../model.ts'
 import { folded } from '../../../store/table.ts'
+import { count } from '../../../words/counts.ts'
 import {
   byService,
   ChangeTimes,
@@ -16,7 +17,6 @@ import { expectPermission } from '../../page-access.ts'
 import { checkList } from '../../parts/check-list.ts'
 import { agentUrl, curl, shellWord } from '../../parts/commands.ts'
 import { copyButton } from '../../parts/copy.ts'
-import { count } from '../../parts/counts.ts'
 import { eventList } from '../../parts/event-list.ts'
 import { address, hostLink, serviceLink } from '../../parts/links.ts'
 import { mark } from '../../parts/marks.ts'

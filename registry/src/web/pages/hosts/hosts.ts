@@ -1,11 +1,11 @@
 /** All hosts: whether they answer, what runs on them, and how far away they are. */
 import { roundTripsFrom } from '../../../agent/queries/sort-by-round-trip.ts'
 import type { Millis } from '../../../model.ts'
+import { count, listed, spelled } from '../../../words/counts.ts'
 import { ChangeTimes, type ClusterState, clusterState, type HostState } from '../../cluster-state.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { type ColumnHead, columnHeads } from '../../parts/column-heads.ts'
-import { count, listed, spelled } from '../../parts/counts.ts'
 import { roundTripText } from '../../parts/durations.ts'
 import { address, hostLink } from '../../parts/links.ts'
 import { mark, type Tone } from '../../parts/marks.ts'

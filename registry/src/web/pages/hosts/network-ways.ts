@@ -1,9 +1,9 @@
 /** Which hosts reach each other in the private network of containers, as each of them says in a health check. */
 import { type Check, privateNetworkService } from '../../../model.ts'
+import { spelled } from '../../../words/counts.ts'
 import type { HostState, InstanceState } from '../../cluster-state.ts'
 import { type Html, html } from '../../html.ts'
 import { checkList } from '../../parts/check-list.ts'
-import { spelled } from '../../parts/counts.ts'
 import { hostLink } from '../../parts/links.ts'
 import { shortened } from '../../problems/host-problems.ts'
 

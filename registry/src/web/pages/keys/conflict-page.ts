@@ -3,9 +3,9 @@
  * form keeps the version that the person began with and the one that is shown here, so a third change is noticed, too.
  */
 import type { KvPair } from '../../../model.ts'
+import { count } from '../../../words/counts.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import type { Page } from '../../page.ts'
-import { count } from '../../parts/counts.ts'
 import { keyAddress } from '../../parts/links.ts'
 import { folderOf, nameOf, valueAddress } from './addresses.ts'
 import { crumbs } from './crumbs.ts'

@@ -1,8 +1,9 @@
 /** One level of the keys, with a search in all that is below it. */
+
+import { count, listed } from '../../../words/counts.ts'
 import { type Html, html } from '../../html.ts'
 import type { Page, PageContext } from '../../page.ts'
 import { copyButton } from '../../parts/copy.ts'
-import { count, listed } from '../../parts/counts.ts'
 import { address } from '../../parts/links.ts'
 import { actionAddress } from './addresses.ts'
 import { crumbs } from './crumbs.ts'

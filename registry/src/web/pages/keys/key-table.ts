@@ -1,7 +1,7 @@
 /** Keys and folders in rows, each with the beginning of its value or the number of its keys. */
 import type { StoreView } from '../../../store/view.ts'
+import { count } from '../../../words/counts.ts'
 import { type Html, html } from '../../html.ts'
-import { count } from '../../parts/counts.ts'
 import { hostLink, keyAddress } from '../../parts/links.ts'
 import { valueAddress } from './addresses.ts'
 import { countKeys } from './folder-listing.ts'

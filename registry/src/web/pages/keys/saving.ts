@@ -1,7 +1,7 @@
 /** Saves a value, unless somebody else was faster. */
 import { BadRequest, Busy, LeadershipLost, NoLeader, PermissionDenied, Refused, TooLarge } from '../../../errors.ts'
+import { count } from '../../../words/counts.ts'
 import type { FormRequest, FormResult } from '../../page.ts'
-import { count } from '../../parts/counts.ts'
 import { keyAddress } from '../../parts/links.ts'
 import { refusalText } from '../../parts/refusal.ts'
 import { valueAddress } from './addresses.ts'

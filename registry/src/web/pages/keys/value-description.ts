@@ -1,5 +1,5 @@
 /** What a value is, in words. */
-import { count } from '../../parts/counts.ts'
+import { count } from '../../../words/counts.ts'
 import type { ValueText } from './value-text.ts'
 
 /** `12 lines of text in UTF-8, with Windows line breaks`. */

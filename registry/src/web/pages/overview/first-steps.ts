@@ -1,9 +1,9 @@
 /** In place of services while there are none: what is done, and the commands for what comes next. */
 import type { AgentSurface } from '../../../agent/surface.ts'
+import { count } from '../../../words/counts.ts'
 import type { ClusterState } from '../../cluster-state.ts'
 import { type Html, html } from '../../html.ts'
 import { copyButton } from '../../parts/copy.ts'
-import { count } from '../../parts/counts.ts'
 import { mark } from '../../parts/marks.ts'
 import { firstService } from '../services/first-service.ts'
 

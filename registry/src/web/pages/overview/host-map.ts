@@ -2,9 +2,10 @@
  * Where everything runs: each host at its place in the order of names, also while it is silent. A few hosts show their instances,
  * many show a number each. What does not answer is always shown; what answers is counted where there is no room for it.
  */
+
+import { count } from '../../../words/counts.ts'
 import { byService, type ChangeTimes, type HostState, type InstanceState } from '../../cluster-state.ts'
 import { type Content, type Html, html } from '../../html.ts'
-import { count } from '../../parts/counts.ts'
 import { hostAddress, hostLink, serviceLink } from '../../parts/links.ts'
 import { mark, type Tone } from '../../parts/marks.ts'
 import { time } from '../../parts/times.ts'

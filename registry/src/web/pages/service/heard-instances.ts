@@ -5,7 +5,7 @@
 import type { AgentSurface } from '../../../agent/surface.ts'
 import { type Instance, serfHealthId } from '../../../model.ts'
 import { folded } from '../../../store/table.ts'
-import { count, listed } from '../../parts/counts.ts'
+import { count, listed } from '../../../words/counts.ts'
 
 export function heardInstances(instances: readonly Instance[], surface: AgentSurface): readonly Instance[] {
   if (surface.leader() !== '') return instances

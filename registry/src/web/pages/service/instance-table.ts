@@ -1,9 +1,9 @@
 /** The instances of a service: health with the check that decides it, address, host, container and tags. */
 import { type Instance, type Service, serfHealthId } from '../../../model.ts'
+import { count } from '../../../words/counts.ts'
 import { healthOf } from '../../health.ts'
 import { type Html, html } from '../../html.ts'
 import type { LastChanges } from '../../last-changes.ts'
-import { count } from '../../parts/counts.ts'
 import { instanceName } from '../../parts/instance-names.ts'
 import { hostLink } from '../../parts/links.ts'
 import { mark } from '../../parts/marks.ts'

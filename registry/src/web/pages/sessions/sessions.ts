@@ -1,8 +1,8 @@
 /** All sessions with the locks that they hold, those with locks first. */
 import type { Session } from '../../../model.ts'
+import { count } from '../../../words/counts.ts'
 import { type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
-import { count } from '../../parts/counts.ts'
 import { hostLink, keyAddress, sessionAddress } from '../../parts/links.ts'
 import { endings } from './endings.ts'
 
