@@ -43,4 +43,15 @@ describe('a page of the manual', () => {
     assert.ok(!isPrinted(printed, 'first\nsecond\n', ''))
     assert.ok(!isPrinted(['first', 'second'], 'first\nsecond\n', 'a warning\n'))
   })
+
+  it('takes any server for the leader, in any term, but not a cluster without one', () => {
+    const printed = [
+      'host1 leads for 3 hours.',
+      'host1  10.0.77.22:8300  2026-01-31T03:12:09Z  2',
+      'host1  leader  well',
+    ]
+    const elected = 'host3 leads for 5 seconds.\nhost3  10.0.77.17:8300  2026-02-01T00:00:00Z  3\nhost3  leader  well'
+    assert.ok(isPrinted(printed, elected))
+    assert.ok(!isPrinted(printed, elected.replace('leader', 'server')))
+  })
 })

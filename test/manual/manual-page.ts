@@ -58,6 +58,9 @@ const varying: [RegExp, string][] = [
   [/\b\d{1,3}(?:\.\d{1,3}){3}(?::\d+)?\b/g, 'ADDRESS'],
   [/\b\d+(?:\.\d+)? ?(?:µs|ms|s|m|h|min|seconds?|minutes?|hours?|days?)(?: ago)?\b/g, 'DURATION'],
   [/\b\d+(?:\.\d+)? ?(?:bytes|B|KB|MB|KiB|MiB)\b/g, 'SIZE'],
+  // Servers hold an election whenever one of them waits too long for a processor or a disk.
+  [/^host\d(?= leads | +leader )/g, 'LEADER'],
+  [/^host\d +ADDRESS +TIME +\d+$/g, 'LEADER ADDRESS TIME TERM'],
 ]
 
 /** A line without what differs from run to run, and with single spaces, because the width of columns depends on it. */
