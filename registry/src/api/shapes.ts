@@ -387,9 +387,20 @@ export interface KnownServersShape {
   Servers: { Voters: number; Answering: number; Spare: number; Away: string[] }
 }
 
+/** The part of the system that has a problem. `registry doctor` shows the problem with its check of that name. */
+export type ProblemTopic = 'members' | 'leader' | 'services' | 'docker' | 'host' | 'access'
+
 export interface ClusterProblemShape {
   /** The same for as long as the problem lasts. */
   ID: string
+  /** Absent in answers of former builds, as are `Node`, `Service` and `Since`. */
+  Topic?: ProblemTopic
+  /** The host that has the problem; '' unless it is one. */
+  Node?: string
+  /** The service that has the problem; '' unless it is one. */
+  Service?: string
+  /** When the problem began. */
+  Since?: string
   Status: 'warning' | 'critical'
   /** A sentence without a full stop. */
   Title: string

@@ -3,7 +3,7 @@
  * Commands that change something are never suggested for their spelling: `leav` is not `leave`.
  */
 import { nearestWord } from '../nearest-word.ts'
-import { shellWord } from '../web/parts/commands.ts'
+import { shellWord } from '../words/shell-word.ts'
 import { commandGroups, commands } from './command-table.ts'
 
 /**

@@ -24,6 +24,12 @@ import { folded } from '../store/table.ts'
 import type { StoreView } from '../store/view.ts'
 import { type Health, healthOf, silent } from './health.ts'
 
+/** The parts of an agent by which the cluster is judged. None of them asks another agent. */
+export type ClusterSurface = Pick<
+  AgentSurface,
+  'identity' | 'view' | 'members' | 'leader' | 'peers' | 'poolFaults' | 'configuration' | 'snapshots'
+>
+
 export interface InstanceState {
   service: Service
   /** Its own; those of the host count, too. */
@@ -70,7 +76,7 @@ export interface ClusterState {
 }
 
 /** @param hidesOutput leaves out what checks say */
-export function clusterState(surface: AgentSurface, hidesOutput = false): ClusterState {
+export function clusterState(surface: ClusterSurface, hidesOutput = false): ClusterState {
   const steps = clusterStateSteps(surface, surface.view, hidesOutput)
   for (;;) {
     const { done, value } = steps.next()
@@ -83,7 +89,7 @@ export function clusterState(surface: AgentSurface, hidesOutput = false): Cluste
  * @param catalog that does not change meanwhile
  */
 export function* clusterStateSteps(
-  surface: AgentSurface,
+  surface: ClusterSurface,
   catalog: Pick<StoreView, 'nodes' | 'node'>,
   hidesOutput = false,
 ): Generator<undefined, ClusterState> {

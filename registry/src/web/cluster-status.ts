@@ -1,11 +1,11 @@
 /**
  * What the overview says, as data: whether all is well, what needs attention, hosts, services with their instances, and what happened.
- * Words and order are those of the web page. Made from what this agent knows, so it also answers without a leader. Names are those
- * of the HTTP API, which sends it as it is: `ClusterStatusShape` in `client/api-types.ts` describes it.
+ * Words and order are those of the web page. Made from what this agent knows, so it also answers without a leader.
  */
-import type { AgentSurface } from '../agent/surface.ts'
+import type { ClusterProblemShape, ClusterStatusShape, ServiceStatusShape, StatusWord } from '../api/shapes.ts'
 import { rfc3339Time } from '../go-time.ts'
 import { worstStatus } from '../health/worst-status.ts'
+import type { ClusterSurface } from './cluster-state.ts'
 import {
   byName,
   ChangeTimes,
@@ -15,44 +15,34 @@ import {
   hidesHosts,
   type InstanceState,
 } from './cluster-state.ts'
-import { headline, summary } from './headline.ts'
-import type { Content } from './html.ts'
+import { eventSentence, eventTone } from './event-sentence.ts'
+import { headline, nothingToSeeWords, summary, unfoundedWords } from './headline.ts'
+import type { Tone } from './health.ts'
 import { knownServers } from './known-servers.ts'
-import { nextCommand } from './next-commands.ts'
-import { eventSentence, eventTone } from './parts/event-list.ts'
-import type { Tone } from './parts/marks.ts'
-import { nothingToSeeWords } from './parts/nothing-to-see.ts'
+import type { OwnFacts } from './own-facts.ts'
+import type { Phrase } from './phrase.ts'
 import { plainText } from './plain-text.ts'
 import { withPoolProblems } from './problems/pool-problems.ts'
 import type { Problem } from './problems/problem.ts'
 import { allProblems } from './problems/problems.ts'
-import { unfoundedWords } from './unfounded-cluster.ts'
-import type { OwnFacts } from './web-options.ts'
 
 const eventsMax = 8
 
-type StatusWord = 'passing' | 'warning' | 'critical'
-
-interface ServiceShape {
-  Name: string
-  Status: StatusWord
-  Instances: number
-  Passing: number
-  Warning: number
-  Critical: number
-  Answering: number
-  Hosts: string[]
-}
-
-type ClusterStatus = ReturnType<typeof describe>
-
 /** In steps that leave time for other requests in between: all but the last one give undefined. */
-export function* clusterStatusSteps(surface: AgentSurface, facts: OwnFacts): Generator<ClusterStatus | undefined> {
+export function* clusterStatusSteps(
+  surface: ClusterSurface,
+  facts: OwnFacts,
+): Generator<ClusterStatusShape | undefined> {
   const state = yield* clusterStateSteps(surface, surface.view.catalogSnapshot())
   yield describe(surface, state, yield* serviceShapes(state), facts)
 }
 
-function describe(surface: AgentSurface, state: ClusterState, shapes: ServiceShape[], facts: OwnFacts) {
+function describe(
+  surface: ClusterSurface,
+  state: ClusterState,
+  shapes: ServiceStatusShape[],
+  facts: OwnFacts,
+): ClusterStatusShape {
   const { view } = surface
   const { name, datacenter } = surface.identity
   const now = facts.clock.wall()
@@ -66,7 +56,7 @@ function describe(surface: AgentSurface, state: ClusterState, shapes: ServiceSha
     Time: rfc3339Time(now),
     Headline: words.headline,
     Summary: plainText(words.summary),
-    Problems: problems.map((problem) => problemShape(problem, state, { agent: name, now })),
+    Problems: problems.map((problem) => problemShape(problem, state, now)),
     Hosts: state.hosts.map((host) => hostShape(host, times)),
     Services: shapes,
     Events: [...view.clusterEvents().value].slice(0, eventsMax).map((event) => ({
@@ -82,11 +72,11 @@ function describe(surface: AgentSurface, state: ClusterState, shapes: ServiceSha
 
 /** As the overview begins. */
 function wordsOf(
-  surface: AgentSurface,
+  surface: ClusterSurface,
   state: ClusterState,
   problems: readonly Problem[],
   isPartial: boolean,
-): { headline: string; summary: Content } {
+): { headline: string; summary: Phrase } {
   if (!state.hasLeader && state.servers.voters === 0) return unfoundedWords(state, surface)
   if (state.services.size === 0 && problems.length === 0 && isPartial) return nothingToSeeWords
   return { headline: headline(state, problems), summary: summary(state) }
@@ -95,15 +85,19 @@ function wordsOf(
 const statusWords: Readonly<Record<Tone, StatusWord>> = { good: 'passing', warn: 'warning', bad: 'critical' }
 const statusOf = (tone: Tone | undefined): StatusWord | '' => (tone === undefined ? '' : statusWords[tone])
 
-function problemShape(problem: Problem, state: ClusterState, { agent, now }: { agent: string; now: number }) {
-  const { id, tone, title, detail, next } = problem
-  const { command, node } = nextCommand(problem, state, agent)
+function problemShape(problem: Problem, { servers }: ClusterState, now: number): ClusterProblemShape {
+  const { id, topic, tone, host = '', service = '', since, title, detail, next } = problem
+  const { command = servers.voters === 0 ? 'registry join ADDRESS' : 'registry members -health', on = '' } = next
   return {
     ID: id,
-    Status: tone === 'bad' ? ('critical' as const) : ('warning' as const),
+    Topic: topic,
+    Status: tone === 'bad' ? 'critical' : 'warning',
+    Node: host,
+    Service: service,
+    Since: since === undefined ? '' : rfc3339Time(since),
     Title: plainText(title, now),
     Detail: plainText(detail, now).trim(),
-    Next: { Label: next.label, Page: next.address, Command: command, Node: node },
+    Next: { Label: next.label, Page: next.address, Command: command, Node: on },
   }
 }
 
@@ -131,8 +125,8 @@ function hostShape(host: HostState, times: ChangeTimes) {
   }
 }
 
-function* serviceShapes({ hosts, services }: ClusterState): Generator<undefined, ServiceShape[]> {
-  const shapes = new Map<string, ServiceShape>()
+function* serviceShapes({ hosts, services }: ClusterState): Generator<undefined, ServiceStatusShape[]> {
+  const shapes = new Map<string, ServiceStatusShape>()
   for (const host of hosts) {
     for (const instance of host.instances) {
       const { name } = instance.service

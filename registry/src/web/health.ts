@@ -1,7 +1,13 @@
 /** The health of an instance or a host in one word, with the check that decides it. */
 import { isMaintenance, worstStatus } from '../health/worst-status.ts'
 import { type Check, drainingOutput, serfHealthId } from '../model.ts'
-import { type Tone, toneOf } from './parts/marks.ts'
+
+export type Tone = 'good' | 'warn' | 'bad'
+
+/** The catalog accepts any text as a status; an unknown one counts as a warning. */
+export function toneOf(status: string): Tone {
+  return status === 'passing' ? 'good' : status === 'critical' ? 'bad' : 'warn'
+}
 
 export interface Health {
   tone: Tone

@@ -1,31 +1,41 @@
 /**
- * HTML from templates: `html` escapes every text that is put in, also in attributes, which must be quoted. Control characters,
- * which check output and values of keys may contain, become visible symbols.
+ * HTML from templates: `html` escapes every text that is put in, also in attributes, which must be quoted, and renders phrases. Control
+ * characters become visible symbols.
  */
 import { html as honoHtml, type raw } from 'hono/html'
+import { rfc3339Time } from '../go-time.ts'
+import { withVisibleControls } from '../words/control-characters.ts'
+import { momentText, type Span } from './phrase.ts'
 
 /** Escaped HTML. */
 export type Html = ReturnType<typeof raw>
 
 /** `undefined` and `false` give nothing. */
-export type Content = string | number | Html | undefined | false | readonly Content[]
+export type Content = string | number | Html | Span | undefined | false | readonly Content[]
 
 export function html(strings: TemplateStringsArray, ...values: Content[]): Html {
   // A promise comes back only where one was put in, which the types exclude.
   return honoHtml(strings, ...values.map(printable)) as Html
 }
 
-/** All but tab and line breaks. */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: these are looked for
-const controls = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f-\x9f]/g
-
 function printable(value: Content): Content {
-  if (typeof value === 'string') return value.replace(controls, visibleControl)
-  return Array.isArray(value) ? value.map(printable) : value
+  if (typeof value === 'string') return withVisibleControls(value)
+  if (Array.isArray(value)) return value.map(printable)
+  return typeof value === 'object' && 'span' in value ? spanHtml(value) : value
 }
 
-/** Unicode has a picture for each ASCII control character: ␛ for escape. */
-function visibleControl(character: string): string {
-  const code = character.charCodeAt(0)
-  return code < 0x20 ? String.fromCharCode(0x2400 + code) : code === 0x7f ? '\u2421' : '\ufffd'
+function spanHtml(span: Span): Html {
+  switch (span.span) {
+    // The same state gives the same page. The browser replaces the moment by "4 minutes ago", and keeps that up to date.
+    case 'time':
+      return html`<time datetime="${rfc3339Time(span.at)}" data-style="${span.style}">${momentText(span)}</time>`
+    case 'link':
+      return html`<a href="${span.address}">${span.text}</a>`
+    case 'code':
+      return html`<code>${span.text}</code>`
+    case 'name':
+      return html`<b>${span.text}</b>`
+    case 'aside':
+      return html`<em>${span.text}</em>`
+  }
 }

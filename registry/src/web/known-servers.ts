@@ -1,12 +1,13 @@
-/** What an agent knows of the servers by itself, for answers that do not wait for a leader. Names are those of the HTTP API. */
-import type { AgentSurface } from '../agent/surface.ts'
+/** What an agent knows of the servers by itself, for answers that do not wait for a leader. */
+import type { KnownServersShape } from '../api/shapes.ts'
 import { rfc3339Time } from '../go-time.ts'
 import { isLive, type Member } from '../model.ts'
 import { majority } from '../raft/quorum.ts'
 import { folded } from '../store/table.ts'
+import type { ClusterSurface } from './cluster-state.ts'
 import { byName, hidesHosts, membersByRpcAddress } from './cluster-state.ts'
 
-export function knownServers(surface: AgentSurface) {
+export function knownServers(surface: ClusterSurface): KnownServersShape {
   const members = membersByRpcAddress(surface.members('lan'))
   const peers = surface.peers()
   // Nothing is known against those that the reader may not see.
@@ -28,7 +29,7 @@ export function knownServers(surface: AgentSurface) {
   }
 }
 
-function leaderShape(surface: AgentSurface, members: ReadonlyMap<string, Member>) {
+function leaderShape(surface: ClusterSurface, members: ReadonlyMap<string, Member>) {
   const address = surface.leader()
   if (address === '') return null
   const name = members.get(address)?.name ?? ''
@@ -36,7 +37,7 @@ function leaderShape(surface: AgentSurface, members: ReadonlyMap<string, Member>
 }
 
 /** Of the latest election; '' when another server won that, or the log of events does not go back so far. */
-function electionTime({ view }: AgentSurface, leader: string): string {
+function electionTime({ view }: ClusterSurface, leader: string): string {
   for (const { kind, node, at } of view.clusterEvents().value) {
     if (kind === 'leader-elected') return folded(node) === folded(leader) ? rfc3339Time(at) : ''
   }

@@ -2,23 +2,22 @@
 import type { Instance } from '../model.ts'
 import { spelled } from '../words/counts.ts'
 import { healthOf } from './health.ts'
-import { type Html, html } from './html.ts'
 import type { LastChanges } from './last-changes.ts'
-import { outputLine } from './parts/check-output.ts'
-import { time } from './parts/times.ts'
+import { outputLine } from './output-line.ts'
+import { type Phrase, phrase, time } from './phrase.ts'
 
 /** Reasons that are told; the table has all. */
 const reasonsMax = 2
 
 /** A sentence about all that are left out. @param all how many instances there are */
-export function leftOutSentence(leftOut: readonly Instance[], all: number, changes: LastChanges): Html {
+export function leftOutSentence(leftOut: readonly Instance[], all: number, changes: LastChanges): Phrase {
   const reasons = [...new Set(leftOut.map(leftOutReason))]
   const [first] = leftOut
   const at = leftOut.length === 1 && first !== undefined ? changes.of(first) : undefined
   const number = leftOut.length < all ? spelled(leftOut.length) : all === 1 ? 'Its only instance' : 'All'
   const more = reasons.length > reasonsMax && `; and ${reasons.length - reasonsMax} more reasons`
   const told = reasons.slice(0, reasonsMax).join('; ')
-  return html`${number} ${leftOut.length === 1 ? 'is' : 'are'} left out of DNS${at !== undefined && html` since ${time(at)}`}: ${told}${more}${!/[.!?…]$/.test(told) && '.'}`
+  return phrase`${number} ${leftOut.length === 1 ? 'is' : 'are'} left out of DNS${at !== undefined && phrase` since ${time(at)}`}: ${told}${more}${!/[.!?…]$/.test(told) && '.'}`
 }
 
 /** A clause: `the check docker on host3 is critical: connection refused`. */

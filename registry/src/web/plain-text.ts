@@ -1,33 +1,28 @@
-/** HTML of ours as plain text, for commands and messages. Expects what `html` returns; markup of strangers is escaped in it. */
-import { parseRfc3339 } from '../go-time.ts'
+/** Renders a phrase for commands and messages. */
+import type { Millis } from '../model.ts'
 import { ageText } from '../words/age.ts'
-import { type Content, html } from './html.ts'
-
-const entities: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', '#39': "'" }
+import { withVisibleControls } from '../words/control-characters.ts'
+import { type Moment, momentText, type Phrase } from './phrase.ts'
 
 /** @param now wall clock: times then read as they do in a browser, "for 4 minutes" */
-export function plainText(content: Content, now?: number): string {
-  const markup = String(html`${content}`)
-  return textOf(now === undefined ? markup : withAges(markup, now))
+export function plainText(text: Phrase, now?: Millis): string {
+  return rendered(text, now === undefined ? momentText : (moment) => momentAge(moment, now))
 }
 
-/** Without the moments in it: a message has its own time, and a phone little room. */
-export function plainTitle(content: Content): string {
-  return textOf(String(html`${content}`).replace(/\s*<time [^>]*>[^<]*<\/time>/g, ''))
+/** Without its moments: a message has its own time, and a phone little room. */
+export function plainTitle(title: Phrase): string {
+  return rendered(title, () => '').trim()
 }
 
-function textOf(markup: string): string {
-  return markup
-    .replace(/<[^>]*>/g, '')
-    .replace(/&(amp|lt|gt|quot|#39);/g, (whole, name: string) => entities[name] ?? whole)
+function rendered(text: Phrase, say: (moment: Moment) => string): string {
+  if (text === undefined || text === false) return ''
+  if (typeof text === 'string') return withVisibleControls(text)
+  if (!('span' in text)) return text.map((part) => rendered(part, say)).join('')
+  return text.span === 'time' ? say(text) : rendered(text.text, say)
 }
 
-/** Those of `parts/times.ts` within sentences. */
-const timeElement = /<time datetime="([^"]*)" data-style="(ago|since)">[^<]*<\/time>/g
-
-function withAges(markup: string, now: number): string {
-  return markup.replace(timeElement, (_, iso: string, style: string) => {
-    const age = ageText(now - (parseRfc3339(iso) ?? now))
-    return style === 'ago' ? `${age} ago` : `for ${age}`
-  })
+function momentAge(moment: Moment, now: Millis): string {
+  // The page has moments in whole seconds.
+  const age = ageText(now - Math.floor(moment.at / 1000) * 1000)
+  return moment.style === 'ago' ? `${age} ago` : moment.style === 'since' ? `for ${age}` : momentText(moment)
 }

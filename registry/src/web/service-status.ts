@@ -1,24 +1,26 @@
 /**
  * What the page of a service says, as data: on how many instances it answers, under which names, and why not on all. Made from what this
- * agent knows. Names are those of the HTTP API: `ServiceInstancesShape` in `client/api-types.ts` describes it.
+ * agent knows.
  */
+
 import { isHealthy } from '../agent/datacenters/lookup.ts'
 import { dnsFacts } from '../agent/dns-facts.ts'
-import type { AgentSurface } from '../agent/surface.ts'
+import type { ServiceInstancesShape } from '../api/shapes.ts'
 import { rfc3339Time } from '../go-time.ts'
 import { worstStatus } from '../health/worst-status.ts'
 import type { Instance } from '../model.ts'
+import type { ClusterSurface } from './cluster-state.ts'
 import { ChangeTimes } from './cluster-state.ts'
 import { dnsNames } from './dns-names.ts'
 import { serviceHeadline } from './headline.ts'
 import { healthOf, maintenanceReason } from './health.ts'
 import { knownServers } from './known-servers.ts'
 import { nearNames } from './near-names.ts'
+import { outputLine } from './output-line.ts'
 import { heardInstances } from './pages/service/heard-instances.ts'
-import { outputLine } from './parts/check-output.ts'
 
 /** @param asked in any case @param now wall clock */
-export function serviceStatus(surface: AgentSurface, asked: string, now: number) {
+export function serviceStatus(surface: ClusterSurface, asked: string, now: number): ServiceInstancesShape {
   const { view } = surface
   const { value: known, leftOut = false } = view.instances(asked)
   const { domain, onlyPassing } = dnsFacts(surface.configuration())

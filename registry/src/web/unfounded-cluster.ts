@@ -1,10 +1,11 @@
 /** In place of the pages Overview and Cluster while this agent belongs to no cluster: how the others find it. */
+
 import type { AgentSurface } from '../agent/surface.ts'
-import { count, listed, spelled } from '../words/counts.ts'
+import { shellWord } from '../words/shell-word.ts'
 import type { ClusterState } from './cluster-state.ts'
+import { unfoundedWords } from './headline.ts'
 import { type Html, html } from './html.ts'
 import type { Page } from './page.ts'
-import { shellWord } from './parts/commands.ts'
 import { copyButton } from './parts/copy.ts'
 import { mark } from './parts/marks.ts'
 
@@ -17,32 +18,6 @@ export function unfoundedCluster(title: string, state: ClusterState, surface: Ag
 ${missing > 0 ? others(surface.identity.address) : joining}</ol>`,
     topics: [{ kind: 'nodes' }],
     polled: true,
-  }
-}
-
-interface UnfoundedWords {
-  headline: string
-  summary: string
-  /** Servers that the cluster waits for; 0 or less: it does not say how many it needs. */
-  missing: number
-}
-
-export function unfoundedWords({ hosts }: ClusterState, surface: AgentSurface): UnfoundedWords {
-  const servers = hosts.filter(({ role }) => role === 'server')
-  const expected = Math.max(0, ...surface.members('lan').map(({ tags }) => Number(tags.expect) || 0))
-  const missing = expected - servers.length
-  if (missing <= 0) {
-    return {
-      headline: `${surface.identity.name} has not found a cluster yet`,
-      summary: 'It goes on looking for one. Names of services do not resolve here until then.',
-      missing,
-    }
-  }
-  const names = listed(hosts.map(({ node }) => node.name))
-  return {
-    headline: `Waiting for ${spelled(missing).toLowerCase()} more ${missing === 1 ? 'server' : 'servers'}`,
-    summary: `${names} ${hosts.length === 1 ? 'is' : 'are'} here. The cluster begins as soon as ${count(expected, 'server')} have found each other.`,
-    missing,
   }
 }
 

@@ -1,6 +1,7 @@
 /** What the page needs besides the agent: the caller in `cli/` provides it. */
-import type { Clock, Log } from '../io/io.ts'
-import type { Millis } from '../model.ts'
+
+import type { Log } from '../io/io.ts'
+import type { OwnFacts } from './own-facts.ts'
 import type { WebDns } from './web-dns.ts'
 
 export interface WebAsset {
@@ -20,35 +21,6 @@ export interface WebAssets {
   worker: string
 }
 
-/** What an agent knows of itself, and no other one does. */
-export interface OwnFacts {
-  clock: Clock
-  /** Those that this agent shows to others; absent: none. */
-  certificates?: () => PresentedCertificate[]
-  /** Where its data is; undefined while it is not known. */
-  disk?: () => DiskSpace | undefined
-  /** Undefined: it makes none. */
-  backup?: () => BackupState | undefined
-  /** Messages about problems that do not get to their receiver; undefined while they do. */
-  undelivered?: () => { since: Millis; reason: string } | undefined
-}
-
-/** In bytes. */
-export interface DiskSpace {
-  free: number
-  size: number
-}
-
-export interface BackupState {
-  every: Millis
-  /** When the last good one was made, by the wall clock, as `since`. */
-  last: Millis | undefined
-  /** Since when this agent has been to make them. */
-  since: Millis
-  /** Why the last attempt failed. */
-  error: string | undefined
-}
-
 export interface WebServices extends OwnFacts {
   log: Log
   /** The version of Rollcall. */
@@ -58,14 +30,6 @@ export interface WebServices extends OwnFacts {
   /** Address of a dashboard for a service, with `{{Service.Name}}` and `{{Datacenter}}` in it. */
   dashboard?: string | undefined
   dns: WebDns
-}
-
-export interface PresentedCertificate {
-  /** Undefined: the cluster has issued it, and renews it. */
-  file: string | undefined
-  /** Wall clock. */
-  notBefore: Millis
-  notAfter: Millis
 }
 
 export interface WebOptions extends WebServices {

@@ -25,3 +25,11 @@ const small = ['No', 'One', 'Two', 'Three', 'Four', 'Five', 'Six', 'Seven', 'Eig
 export function spelled(number: number): string {
   return small[number] ?? number.toLocaleString('en-US')
 }
+
+const namesMax = 4
+
+/** `a, b, c and 5 more`. */
+export function shortened(names: readonly string[]): string {
+  if (names.length <= namesMax) return listed(names)
+  return listed([...names.slice(0, namesMax - 1), `${names.length - namesMax + 1} more`])
+}

@@ -9,7 +9,7 @@ import type { Io } from '../../io/io.ts'
 import { compression } from '../../io/node-compression.ts'
 import type { Millis } from '../../model.ts'
 import type { Metric } from '../../tally.ts'
-import type { BackupState } from '../../web/web-options.ts'
+import type { BackupState } from '../../web/own-facts.ts'
 import type { BackupConfig } from '../config/agent-config.ts'
 import { BackupFiles } from './backup-files.ts'
 

@@ -22,7 +22,7 @@ import { Notifier } from '../../notifications/notifier.ts'
 import type { Turn } from '../../notifications/problem-history.ts'
 import { webhookPayload } from '../../notifications/webhook-formats.ts'
 import type { ClusterState } from '../../web/cluster-state.ts'
-import type { OwnFacts } from '../../web/web-options.ts'
+import type { OwnFacts } from '../../web/own-facts.ts'
 import type { NotifyConfig } from '../config/agent-config.ts'
 import { filesReadableByAll, readWebhookTarget } from './webhook-target.ts'
 

@@ -5,7 +5,7 @@
 import type { KvPairShape } from '../../api/shapes.ts'
 import { type Client, isUnsafeInPath } from '../../client/client.ts'
 import { decodeTextFile } from '../../text-file.ts'
-import { shellWord } from '../../web/parts/commands.ts'
+import { shellWord } from '../../words/shell-word.ts'
 import { datacenterFlag } from '../agent-connection.ts'
 import { type Command, type Invocation, RemediableError, tooManyArguments, WrongUsage } from '../command.ts'
 import { EditedFile } from '../edited-file.ts'

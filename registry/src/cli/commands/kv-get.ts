@@ -2,7 +2,7 @@
 import type { KvPairShape } from '../../api/shapes.ts'
 import { jsonText } from '../../client/client.ts'
 import { isUnsafeInPath } from '../../client/path.ts'
-import { shellWord } from '../../web/parts/commands.ts'
+import { shellWord } from '../../words/shell-word.ts'
 import { datacenterFlag, staleFlag } from '../agent-connection.ts'
 import { type Command, type Invocation, RemediableError, tooManyArguments, WrongUsage } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'

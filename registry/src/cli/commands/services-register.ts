@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs'
 import type { ServiceRegistration } from '../../api/shapes.ts'
 import { parseAddress } from '../../io/address.ts'
-import { shellWord } from '../../web/parts/commands.ts'
+import { shellWord } from '../../words/shell-word.ts'
 import { type Command, type Invocation, WrongUsage } from '../command.ts'
 import { keyValueFlag } from '../key-value-flags.ts'
 import { ignoredFlags, serviceName, servicesInFiles } from './shared/service-files.ts'

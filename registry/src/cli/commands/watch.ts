@@ -1,7 +1,7 @@
 /** `watch`: shows a state of the agent, or runs a program each time it changes. [door] */
 import { watch as follow, type WatchResult } from '../../client/watch.ts'
 import { watchTarget } from '../../client/watch-target.ts'
-import { shellWord } from '../../web/parts/commands.ts'
+import { shellWord } from '../../words/shell-word.ts'
 import { datacenterFlag, staleFlag } from '../agent-connection.ts'
 import { Child } from '../child-process.ts'
 import { type Command, type Invocation, WrongUsage } from '../command.ts'

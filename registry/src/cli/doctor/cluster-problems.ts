@@ -1,18 +1,17 @@
 /** Problems that the agent knows (`GET /v1/rollcall/status`), as findings of the check that is about them. */
-import type { ClusterProblemShape } from '../../client/client.ts'
+import type { ClusterProblemShape, ProblemTopic } from '../../api/shapes.ts'
 import { type AgentAnswer, type DoctorContext, type Finding, skipped } from './finding.ts'
 
-type Topic = 'members' | 'leader' | 'services' | 'docker' | 'host'
-
-/** By the beginning of a problem's id. What is new there is about members. */
-const topics: readonly (readonly [RegExp, Topic])[] = [
+/** For agents of former builds, which send no topic: by the beginning of a problem's id. All others are about members. */
+const formerTopics: readonly (readonly [RegExp, ProblemTopic])[] = [
   [/^(leader|spare)/, 'leader'],
   [/^(dead|failing|planned|warning)/, 'services'],
   [/^registrator/, 'docker'],
   [/^(disk|backup|certificate)/, 'host'],
 ]
 
-const topicOf = (id: string): Topic => topics.find(([pattern]) => pattern.test(id))?.[1] ?? 'members'
+const topicOf = ({ Topic, ID }: ClusterProblemShape): ProblemTopic =>
+  Topic ?? formerTopics.find(([pattern]) => pattern.test(ID))?.[1] ?? 'members'
 
 type AnsweringAgent = Extract<AgentAnswer, { kind: 'agent' }>
 
@@ -33,13 +32,14 @@ interface ProblemOptions {
 }
 
 export function problemsAbout(
-  topic: Topic,
+  topic: ProblemTopic,
   { status, self }: AnsweringAgent,
   { remedy = () => ({}), without = '' }: ProblemOptions = {},
 ): Finding[] {
   if (status === undefined)
     return [skipped('the agent does not describe the cluster to this token, or is of another build')]
-  return status.Problems.filter(({ ID }) => topicOf(ID) === topic && ID !== without).map((problem): Finding => {
+  const problems = status.Problems.filter((each) => topicOf(each) === topic && each.ID !== without)
+  return problems.map((problem): Finding => {
     const { Status, Title, Detail, Next } = problem
     const isHere = Next.Node === '' || Next.Node === self.Config.NodeName
     return {

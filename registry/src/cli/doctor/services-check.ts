@@ -2,7 +2,7 @@
 import type { CheckShape, ClusterProblemShape } from '../../client/client.ts'
 import { dnsWarnings } from '../../http/registration.ts'
 import { serviceMaintenancePrefix } from '../../model.ts'
-import { shellWord } from '../../web/parts/commands.ts'
+import { shellWord } from '../../words/shell-word.ts'
 import { agentAddress } from '../agent-connection.ts'
 import { problemsAbout, withAgent } from './cluster-problems.ts'
 import { type DoctorCheck, type Finding, ok } from './finding.ts'

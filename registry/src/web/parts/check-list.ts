@@ -1,9 +1,10 @@
 /** Checks with their output, those that do not pass first. Those that pass are folded. */
 import type { Check } from '../../model.ts'
 import { count } from '../../words/counts.ts'
+import { toneOf } from '../health.ts'
 import { type Content, type Html, html } from '../html.ts'
 import { checkOutput } from './check-output.ts'
-import { mark, toneOf } from './marks.ts'
+import { mark } from './marks.ts'
 
 const checksMax = 100
 

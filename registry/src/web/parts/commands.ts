@@ -2,11 +2,6 @@
 import type { AgentSurface } from '../../agent/surface.ts'
 import { addressText } from '../../io/address.ts'
 
-/** One word of a POSIX shell, whatever is in it. */
-export function shellWord(text: string): string {
-  return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`
-}
-
 /** Addresses on which the HTTP API listens; without those of Unix sockets. */
 function httpHosts(surface: Pick<AgentSurface, 'configuration'>): string[] {
   const { HTTPAddrs } = surface.configuration()

@@ -1,12 +1,11 @@
 /** Rows that tell what happened in the cluster, each as a sentence with its cause. */
+
 import { rfc3339Time } from '../../go-time.ts'
-import { type ClusterEvent, drainingOutput } from '../../model.ts'
-import { maintenanceReason } from '../health.ts'
-import { type Content, type Html, html } from '../html.ts'
-import { instanceName } from './instance-names.ts'
-import { hostLink, keyAddress, policyLink, roleLink, serviceLink, tokenAddress } from './links.ts'
-import { mark, type Tone } from './marks.ts'
-import { time } from './times.ts'
+import type { ClusterEvent } from '../../model.ts'
+import { eventSentence, eventTone, type TokenLink } from '../event-sentence.ts'
+import { type Html, html } from '../html.ts'
+import { time } from '../phrase.ts'
+import { mark } from './marks.ts'
 
 interface EventListOptions {
   limit: number
@@ -17,12 +16,6 @@ interface EventListOptions {
   /** For readers who may know the names of tokens. */
   tokenLink?: TokenLink
 }
-
-/** A token, by its accessor. */
-export type TokenLink = (accessor: string) => Content
-
-/** The beginning of its accessor tells it apart. */
-export const shortToken: TokenLink = (accessor) => `token ${accessor.slice(0, 8)}`
 
 /** @param events the newest first; not read beyond the limit */
 export function eventList(events: Iterable<ClusterEvent>, options: EventListOptions): Html {
@@ -40,157 +33,5 @@ function row(event: ClusterEvent, { about, clock, tokenLink }: EventListOptions)
   return html`<li id="event-${id}">${clock === undefined ? time(at) : html`<time datetime="${rfc3339Time(at)}" data-style="time">${clock(at)}</time>`}${tone === undefined ? neutral : mark(tone)}<span>${eventSentence(event, tokenLink, about)}</span></li>`
 }
 
-/** `web on host2 left DNS — its container is being stopped` */
-export function eventSentence(event: ClusterEvent, tokenLink = shortToken, about?: EventListOptions['about']): Html {
-  const { words } = storyOf(event)
-  const { service, node } = event
-  const details = detailsOf(event, tokenLink)
-  const host = node !== '' && about !== 'host' && hostLink(node)
-  const subject = service === '' ? host : about !== 'service' && serviceLink(service)
-  const place = service !== '' && host !== false && [' on ', host]
-  const sentence = subject === false ? [startingUpper(words), place] : [subject, place, ' ', words]
-  return html`${sentence}${details.length > 0 && html` <em>— ${joined(details)}</em>`}`
-}
-
-/** Undefined for what is neither good nor bad. */
-export const eventTone = (event: ClusterEvent): Tone | undefined => storyOf(event).tone
-
 /** For what is neither good nor bad. */
 const neutral = html`<span class="mark soft" aria-hidden="true">·</span>`
-
-/** What comes after the subject of the sentence. */
-interface Story {
-  tone: Tone | undefined
-  words: readonly [string, ...Content[]]
-}
-
-const story = (tone: Tone | undefined, ...words: Story['words']): Story => ({ tone, words })
-
-function storyOf(event: ClusterEvent): Story {
-  const { kind, key } = event
-  const isRepeated = event.count > 1
-  switch (kind) {
-    case 'service-registered':
-      return isRepeated ? story('warn', 'ended and began again') : story('good', 'began')
-    case 'service-changed':
-      return story(undefined, 'changed')
-    case 'service-deregistered':
-      return story(isCrash(event) ? 'bad' : undefined, 'ended')
-    case 'check-changed':
-      return checkStory(event)
-    case 'draining':
-      return story('warn', 'left DNS')
-    case 'maintenance':
-      return story('warn', 'went into maintenance')
-    case 'maintenance-ended':
-      return story('good', 'came back from maintenance')
-    case 'member-joined':
-      return story('good', 'joined')
-    case 'member-failed':
-      return story('bad', 'failed')
-    case 'member-returned':
-      return isRepeated ? story('warn', 'failed and came back') : story('good', 'came back')
-    case 'member-left':
-      return story(undefined, 'left')
-    case 'leader-elected':
-      return story('good', 'leads')
-    case 'server-added':
-      return story('good', 'became a server')
-    case 'server-removed':
-      return story(undefined, 'is no server any more')
-    case 'lock-lost':
-      return key === ''
-        ? story('warn', 'lost more locks')
-        : story('warn', 'lost the lock ', html`<a href="${keyAddress(key)}">${key}</a>`)
-    case 'token-created':
-    case 'policy-created':
-    case 'role-created':
-      return story(undefined, ...aclWords(event), ' was created')
-    case 'token-changed':
-    case 'policy-changed':
-    case 'role-changed':
-      return story(undefined, ...aclWords(event), ' was changed')
-    case 'token-deleted':
-    case 'policy-deleted':
-    case 'role-deleted':
-      return story(undefined, ...aclWords(event), ' was deleted')
-    case 'token-expired':
-      return event.acl === '' ? story(undefined, 'tokens expired') : story(undefined, ...aclWords(event), ' expired')
-    case 'events-skipped':
-      return story(undefined, 'more happened at once than the log keeps')
-    default:
-      return story(undefined, unknownWords(kind satisfies never))
-  }
-}
-
-/** `policy ops-read`; of a token without a description, its accessor. */
-function aclWords({ kind, acl, aclName }: ClusterEvent): Story['words'] {
-  const name = aclName === '' ? acl : aclName
-  if (kind.startsWith('policy-')) return ['policy ', policyLink(name)]
-  return kind.startsWith('role-')
-    ? ['role ', roleLink(name)]
-    : ['token ', html`<a href="${tokenAddress(acl)}">${name}</a>`]
-}
-
-/** The registrator says how a container ended. Those that were told to stop end with 130 or 143, or with 0. */
-export const isCrash = ({ cause }: ClusterEvent) => /exited with code (?!(?:0|130|143)\b)\d/.test(cause)
-
-/** An agent of a newer build may have written `disk-full`. */
-const unknownWords = (kind: string) => `reported "${kind.replaceAll('-', ' ')}"`
-
-function checkStory({ status, check, checkName, count }: ClusterEvent): Story {
-  const name = html`<b>${checkName === '' ? check : checkName}</b>`
-  switch (status) {
-    case 'passing':
-      if (count > 1) return story('warn', 'failed its check ', name, ' and passes it again')
-      return story('good', 'passes its check ', name, ' again')
-    case 'critical':
-      return story('bad', 'fails its check ', name)
-    case 'warning':
-      return story('warn', 'has a warning from its check ', name)
-    default:
-      return story('warn', `has the status "${status}" from its check `, name)
-  }
-}
-
-function startingUpper([first, ...rest]: Story['words']): Content {
-  return [first.charAt(0).toUpperCase() + first.slice(1), ...rest]
-}
-
-function detailsOf(event: ClusterEvent, tokenLink: TokenLink): Content[] {
-  const { kind, count, since, key, by } = event
-  const cause = causeOf(event)
-  const why = by === '' ? cause : [cause, cause !== '' && ', ', 'by ', tokenLink(by)]
-  // Not repetitions, but how many there were at once.
-  if (kind === 'events-skipped') return [`${count.toLocaleString('en-US')} are not in it`]
-  if (count === 1 || (kind === 'lock-lost' && key === '')) return why === '' ? [] : [why]
-  const repetitions = [repetitionWords(kind, count.toLocaleString('en-US')), ' since ', time(since)]
-  if (why === '') return [repetitions]
-  return [why, repetitions]
-}
-
-/** For what agents write on their own. */
-const ownWords: ReadonlyMap<string, string> = new Map([
-  [drainingOutput, 'its container is being stopped'],
-  ['Agent alive and reachable', ''],
-  ['Agent not live or unreachable', 'it answers no other agent'],
-])
-
-/** With the instance that it is about: a host may have several of a service. */
-function causeOf({ cause, service, instance }: ClusterEvent): string {
-  const words = ownWords.get(cause) ?? maintenanceReason({ notes: cause })
-  const name = instanceName(instance)
-  if (name === service || words.includes(name)) return words
-  return words === '' ? name : `${name}: ${words}`
-}
-
-function repetitionWords(kind: string, count: string): string {
-  const [subject] = kind.split('-', 1)
-  if (subject === 'check') return `turned ${count} times`
-  if (subject === 'leader') return `${count} elections`
-  if (subject === 'service' || subject === 'member') return `came or went ${count} times`
-  if (subject === 'token') return `${count} tokens`
-  return `${count} times`
-}
-
-const joined = (parts: readonly Content[]): Content => parts.map((part, at) => (at === 0 ? part : ['; ', part]))

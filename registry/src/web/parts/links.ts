@@ -1,5 +1,5 @@
 /** Addresses of pages, relative to the page's root (`<base>`), and links to them. */
-import { type Html, html } from '../html.ts'
+import { type Link, link } from '../phrase.ts'
 
 type Parameters = Readonly<Record<string, string | number | undefined>>
 
@@ -25,7 +25,7 @@ const roleAddress = (name: string) => named('roles', name)
 /** A key, or a folder of keys if it ends in `/`; '' for all. */
 export const keyAddress = (key: string) => address('keys', { key })
 
-export const serviceLink = (name: string): Html => html`<a href="${serviceAddress(name)}">${name}</a>`
-export const hostLink = (name: string): Html => html`<a href="${hostAddress(name)}">${name}</a>`
-export const policyLink = (name: string): Html => html`<a href="${policyAddress(name)}">${name}</a>`
-export const roleLink = (name: string): Html => html`<a href="${roleAddress(name)}">${name}</a>`
+export const serviceLink = (name: string): Link => link(serviceAddress(name), name)
+export const hostLink = (name: string): Link => link(hostAddress(name), name)
+export const policyLink = (name: string): Link => link(policyAddress(name), name)
+export const roleLink = (name: string): Link => link(roleAddress(name), name)

@@ -1,7 +1,8 @@
 /** The tokens that asked for changes, by name for readers who may read ACLs. */
-import { html } from '../html.ts'
+
+import { shortToken, type TokenLink } from '../event-sentence.ts'
 import type { PageContext } from '../page.ts'
-import { shortToken, type TokenLink } from './event-list.ts'
+import { link } from '../phrase.ts'
 import { tokenAddress } from './links.ts'
 import { tokenName } from './refusal.ts'
 
@@ -10,6 +11,6 @@ export function tokenLinks({ access: { token }, view }: Pick<PageContext, 'acces
   return (accessor) => {
     const found = readsAcls ? view.acl.token(accessor) : undefined
     if (found === undefined) return shortToken(accessor)
-    return html`<a href="${tokenAddress(accessor)}">${tokenName(found)}</a>`
+    return link(tokenAddress(accessor), tokenName(found))
   }
 }

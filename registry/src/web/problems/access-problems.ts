@@ -6,12 +6,12 @@ import { anonymousAccessor } from '../../acl/model.ts'
 import { tokenRules } from '../../acl/token-authorizer.ts'
 import type { AgentSurface } from '../../agent/surface.ts'
 import { listed } from '../../words/counts.ts'
-import { html } from '../html.ts'
 import { policyAddress, tokenAddress } from '../parts/links.ts'
 import { subjectWords } from '../parts/permission-words.ts'
+import { code, phrase } from '../phrase.ts'
 import type { Problem } from './problem.ts'
 
-export function accessProblems({ acl, view, identity }: AgentSurface): Problem[] {
+export function accessProblems({ acl, view, identity }: Pick<AgentSurface, 'acl' | 'view' | 'identity'>): Problem[] {
   if (acl.defaultPolicy === 'allow') return [allowedByDefault]
   const anonymous = view.acl.token(anonymousAccessor)
   const rules = anonymous === undefined ? [] : tokenRules(anonymous, view.acl, identity.datacenter)
@@ -22,6 +22,7 @@ export function accessProblems({ acl, view, identity }: AgentSurface): Problem[]
   return [
     {
       id: 'anonymous-writes',
+      topic: 'access',
       tone: 'warn',
       title: 'Everybody may change something without a token',
       detail: `It is about ${listed([...new Set(open.map(subjectWords))])}, because of ${first.source}.`,
@@ -34,8 +35,9 @@ export function accessProblems({ acl, view, identity }: AgentSurface): Problem[]
 
 const allowedByDefault: Problem = {
   id: 'default-allow',
+  topic: 'access',
   tone: 'warn',
   title: 'Requests without a token may still change everything',
-  detail: html`When every client has a token, set <code>acl.default_policy = "deny"</code> on every agent and start it again, servers first.`,
+  detail: phrase`When every client has a token, set ${code('acl.default_policy = "deny"')} on every agent and start it again, servers first.`,
   next: { address: tokenAddress(anonymousAccessor), label: 'See what they may do' },
 }

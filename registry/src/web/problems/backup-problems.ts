@@ -1,9 +1,8 @@
 /** Backups of this agent that fail, or did not come when they should have. */
 import type { Millis } from '../../model.ts'
-import { html } from '../html.ts'
-import { outputEnd } from '../parts/check-output.ts'
-import { time } from '../parts/times.ts'
-import type { OwnFacts } from '../web-options.ts'
+import { outputEnd } from '../output-line.ts'
+import type { OwnFacts } from '../own-facts.ts'
+import { phrase, time } from '../phrase.ts'
 import type { Problem } from './problem.ts'
 
 /** The cluster may be without a leader for a while. */
@@ -15,14 +14,16 @@ export function backupProblems(agent: string, { backup, clock }: Pick<OwnFacts, 
   const { every, last, since, error } = state
   const isOverdue = clock.wall() - (last ?? since) > every + Math.min(every, delayMax)
   if (!isOverdue && error === undefined) return []
-  const former = last === undefined ? 'There is none yet.' : html`The last good one was made ${time(last, 'ago')}.`
+  const former = last === undefined ? 'There is none yet.' : phrase`The last good one was made ${time(last, 'ago')}.`
   return [
     {
       id: 'backup',
+      topic: 'host',
+      host: agent,
       tone: isOverdue ? 'bad' : 'warn',
       title: isOverdue ? `The backup of ${agent} is overdue` : `The backup of ${agent} has failed`,
-      detail: html`${error !== undefined && `The last attempt failed${outputEnd(error)} `}${former}`,
-      next: { address: 'cluster', label: 'See the cluster', command: 'registry snapshot save backup.snap' },
+      detail: phrase`${error !== undefined && `The last attempt failed${outputEnd(error)} `}${former}`,
+      next: { address: 'cluster', label: 'See the cluster', command: 'registry snapshot save backup.snap', on: agent },
     },
   ]
 }

@@ -1,8 +1,8 @@
 /** Certificates of this agent that end soon, or have ended: other agents and clients then refuse its connections. */
 import { rfc3339Time } from '../../go-time.ts'
 import type { Millis } from '../../model.ts'
-import { html } from '../html.ts'
-import type { OwnFacts, PresentedCertificate } from '../web-options.ts'
+import type { OwnFacts, PresentedCertificate } from '../own-facts.ts'
+import { code, phrase } from '../phrase.ts'
 import type { Problem } from './problem.ts'
 
 const warnBefore: Millis = 28 * 86_400_000
@@ -26,12 +26,14 @@ function problemOf(agent: string, { file, notAfter }: PresentedCertificate, now:
   const remedy =
     file === undefined
       ? 'The cluster should have renewed it: the log of the agent says why it did not.'
-      : html`Make a new one with <code>registry tls cert create</code> and put it in place of <code>${file}</code>: the agent reads it by itself.`
+      : phrase`Make a new one with ${code('registry tls cert create')} and put it in place of ${code(file)}: the agent reads it by itself.`
   return {
     id: `certificate-${file ?? 'issued'}`,
+    topic: 'host',
+    host: agent,
     tone: isOver ? 'bad' : 'warn',
     title: isOver ? `The certificate of ${agent} ended on ${day}` : `The certificate of ${agent} ends on ${day}`,
-    detail: html`${isOver ? 'Others refuse its connections.' : 'From then on, others refuse its connections.'} ${remedy}`,
+    detail: phrase`${isOver ? 'Others refuse its connections.' : 'From then on, others refuse its connections.'} ${remedy}`,
     next: { address: 'cluster', label: 'See the cluster' },
   }
 }

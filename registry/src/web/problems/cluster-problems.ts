@@ -1,9 +1,8 @@
 /** Servers that cannot agree, or that could not after the next loss; and agents of different builds. */
 
 import { majority } from '../../raft/quorum.ts'
-import { count } from '../../words/counts.ts'
+import { count, shortened } from '../../words/counts.ts'
 import type { ClusterState } from '../cluster-state.ts'
-import { shortened } from './host-problems.ts'
 import type { Problem } from './problem.ts'
 
 const seeServers = { address: 'cluster', label: 'See the servers' }
@@ -19,6 +18,7 @@ export function leaderProblems({ hasLeader, servers: { voters, answering } }: Cl
   return [
     {
       id: 'leader',
+      topic: 'leader',
       tone: 'bad',
       title: 'The cluster has no leader',
       detail: `${cause} ${voters === 0 ? 'Until then names do not resolve, and' : 'Names still resolve;'} nothing can be written.`,
@@ -31,11 +31,12 @@ export function serverProblems({ hasLeader, servers: { voters, answering, spare 
   if (!hasLeader || voters < 2 || spare > 0) return []
   // The problem of that host says it.
   if (answering < voters && hosts.some(({ isSilent, role }) => isSilent && role !== 'agent')) return []
-  const cause =
+  const title = 'The cluster can lose no server'
+  const detail =
     answering < voters
       ? `${answering} of ${voters} servers answer, and all of these are needed.`
       : `It has ${voters} servers, and they agree only together. With a third one, any of them may fail.`
-  return [{ id: 'spare', tone: 'warn', title: 'The cluster can lose no server', detail: cause, next: seeServers }]
+  return [{ id: 'spare', topic: 'leader', tone: 'warn', title, detail, next: seeServers }]
 }
 
 export function buildProblems({ hosts }: ClusterState): Problem[] {
@@ -46,6 +47,7 @@ export function buildProblems({ hosts }: ClusterState): Problem[] {
   return [
     {
       id: 'builds',
+      topic: 'members',
       tone: 'warn',
       title: 'Agents run different versions of Rollcall',
       detail: `${groups.join('; ')}. The newer ones keep to what the oldest one knows until it is upgraded.`,

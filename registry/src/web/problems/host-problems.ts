@@ -1,13 +1,13 @@
 /** Hosts that are silent, in maintenance or fail a check of their own, each with what that does to its instances. */
 
-import { count, listed } from '../../words/counts.ts'
+import { count, shortened } from '../../words/counts.ts'
+import { shellWord } from '../../words/shell-word.ts'
 import type { ChangeTimes, ClusterState, HostState } from '../cluster-state.ts'
-import { maintenanceReason } from '../health.ts'
-import { html } from '../html.ts'
-import { outputEnd } from '../parts/check-output.ts'
+import { isHeartbeat, maintenanceReason } from '../health.ts'
+import { outputEnd } from '../output-line.ts'
 import { address, hostAddress } from '../parts/links.ts'
-import { time } from '../parts/times.ts'
-import { foldedAbove, type Problem } from './problem.ts'
+import { phrase, time } from '../phrase.ts'
+import { foldedAbove, type NextStep, type Problem } from './problem.ts'
 
 export function silentHosts(state: ClusterState, times: ChangeTimes): Problem[] {
   const silent = state.hosts.filter(({ isSilent }) => isSilent)
@@ -15,17 +15,21 @@ export function silentHosts(state: ClusterState, times: ChangeTimes): Problem[] 
     const at = times.hostLost(host.node)
     return {
       id: `silent/${hostAddress(host.node.name)}`,
+      topic: 'members',
+      host: host.node.name,
+      since: at,
       tone: 'bad',
-      title: html`${host.node.name} has not been heard from${at !== undefined && html` ${time(at, 'since')}`}`,
+      title: phrase`${host.node.name} has not been heard from${at !== undefined && phrase` ${time(at, 'since')}`}`,
       detail: consequences([host], state),
-      next: { address: hostAddress(host.node.name), label: 'What to do' },
+      next: hostStep(host, 'What to do'),
     }
   }
   return foldedAbove(silent, each, () => ({
     id: 'silent',
+    topic: 'members',
     tone: 'bad',
     title: `${count(silent.length, 'host')} have not been heard from`,
-    detail: html`${namesOf(silent)}. ${consequences(silent, state)}`,
+    detail: phrase`${namesOf(silent)}. ${consequences(silent, state)}`,
     next: { address: address('hosts', { health: 'silent' }), label: 'See the hosts' },
   }))
 }
@@ -58,14 +62,6 @@ function agreement({ servers: { voters, answering, spare }, hasLeader }: Cluster
   return [`The cluster still agrees: ${answering} of ${voters} servers, and can lose ${spare === 0 ? 'none' : spare}.`]
 }
 
-const namesMax = 4
-
-/** `a, b, c and 5 more`. */
-export function shortened(names: readonly string[]): string {
-  if (names.length <= namesMax) return listed(names)
-  return listed([...names.slice(0, namesMax - 1), `${names.length - namesMax + 1} more`])
-}
-
 const namesOf = (hosts: readonly HostState[]) => shortened(hosts.map(({ node }) => node.name))
 
 /** Hosts that are there, with a check of their own that does not pass. */
@@ -73,6 +69,7 @@ export function unwellHosts({ hosts }: ClusterState): Problem[] {
   const unwell = hosts.filter(({ isSilent, health }) => !isSilent && health.tone !== 'good')
   return foldedAbove(unwell, unwellHost, () => ({
     id: 'unwell',
+    topic: 'members',
     tone: unwell.some(({ health }) => health.tone === 'bad') ? 'bad' : 'warn',
     title: `${count(unwell.length, 'host')} do not pass their own checks`,
     detail: `${namesOf(unwell)}.`,
@@ -80,12 +77,15 @@ export function unwellHosts({ hosts }: ClusterState): Problem[] {
   }))
 }
 
-function unwellHost({ node, health, instances }: HostState): Problem {
+function unwellHost(host: HostState): Problem {
+  const { node, health, instances } = host
   const { cause, word, tone } = health
   const isMaintained = word === 'in maintenance'
   const text = cause === undefined ? '' : isMaintained ? maintenanceReason(cause) : cause.output
   return {
     id: `unwell/${hostAddress(node.name)}`,
+    topic: 'members',
+    host: node.name,
     tone: tone === 'bad' ? 'bad' : 'warn',
     title: isMaintained
       ? `${node.name} is in maintenance`
@@ -94,7 +94,7 @@ function unwellHost({ node, health, instances }: HostState): Problem {
       text.trim() !== '' && `${isMaintained ? 'The reason' : 'It says'}${outputEnd(text)} `,
       effectOn(instances),
     ],
-    next: { address: hostAddress(node.name), label: isMaintained ? 'How to end it' : 'See the check' },
+    next: hostStep(host, isMaintained ? 'How to end it' : 'See the check'),
   }
 }
 
@@ -103,4 +103,15 @@ function effectOn(instances: HostState['instances']): string {
   if (instances.length === 0) return ''
   if (leftOut === 0) return 'Its instances stay in DNS.'
   return leftOut === instances.length ? `DNS leaves out its ${count(leftOut, 'instance')}.` : ''
+}
+
+/** The page of the host, and the first command of those that it advises. */
+export function hostStep({ node, isSilent, health, instances }: HostState, label: string): NextStep {
+  const page = { address: hostAddress(node.name), label }
+  if (isSilent) return { ...page, command: `ping ${shellWord(node.address)}` }
+  if (health.word === 'in maintenance') return { ...page, command: 'registry maint -disable', on: node.name }
+  const heartbeats = instances.flatMap(({ checks }) => checks.filter(isHeartbeat))
+  if (heartbeats.some(({ status }) => status === 'critical'))
+    return { ...page, command: 'docker logs --tail 20 "$(docker ps -aqf name=registrator | head -1)"', on: node.name }
+  return { ...page, command: `registry events -node=${shellWord(node.name)}` }
 }

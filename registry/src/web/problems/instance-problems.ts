@@ -4,14 +4,14 @@
  */
 
 import type { Check } from '../../model.ts'
-import { count } from '../../words/counts.ts'
+import { count, shortened } from '../../words/counts.ts'
+import { shellWord } from '../../words/shell-word.ts'
 import type { ChangeTimes, ClusterState, HostState, InstanceState, ServiceCounts } from '../cluster-state.ts'
 import { type Health, healthOf, isHeartbeat, maintenanceReason } from '../health.ts'
-import { type Content, html } from '../html.ts'
-import { outputEnd } from '../parts/check-output.ts'
+import { outputEnd } from '../output-line.ts'
 import { address, hostAddress, serviceAddress } from '../parts/links.ts'
-import { time } from '../parts/times.ts'
-import { shortened } from './host-problems.ts'
+import { type Phrase, phrase, time } from '../phrase.ts'
+import { hostStep } from './host-problems.ts'
 import { foldedAbove, type Problem } from './problem.ts'
 
 interface Unwell {
@@ -74,7 +74,7 @@ export function instanceProblems(state: ClusterState, times: ChangeTimes): Insta
     ),
     warnings: foldedAbove(
       groupsOf(kinds.warnings, state),
-      (group) => warnedInstances(group),
+      (group) => warnedInstances(group, times),
       (groups) => manyServices(groups, 'warnings', 'have instances with a warning'),
     ),
   }
@@ -92,7 +92,20 @@ function groupsOf(unwell: readonly Unwell[], { services }: ClusterState): Group[
   return [...groups.values()]
 }
 
-const checkLabel = 'See the check'
+/** Where a problem of one service is, since when, and where to look. */
+function about(kind: string, { service, unwell }: Group, times: ChangeTimes, label = 'See the check') {
+  const [{ host, health }] = unwell as [Unwell]
+  // A service may be called as an option or a subcommand is.
+  const argument = `${/^(-.*|register|deregister|help)$/s.test(service) ? '-- ' : ''}${shellWord(service)}`
+  return {
+    id: `${kind}/${serviceAddress(service)}`,
+    topic: 'services' as const,
+    service,
+    host: unwell.every((each) => each.host === host) ? host.node.name : undefined,
+    since: times.checkTurned(health.cause as Check),
+    next: { address: serviceAddress(service), label, command: `registry services ${argument}` },
+  }
+}
 
 /** As the page of all services filters by it. */
 const filters = { dead: 'down', failing: 'partly', planned: 'partly', warnings: 'warning' } as const
@@ -100,36 +113,41 @@ const filters = { dead: 'down', failing: 'partly', planned: 'partly', warnings: 
 function manyServices(groups: readonly Group[], kind: keyof typeof filters, what: string): Problem {
   return {
     id: kind,
+    topic: 'services',
     tone: kind === 'dead' || kind === 'failing' ? 'bad' : 'warn',
     title: `${count(groups.length, 'service')} ${what}`,
     detail: `${shortened(groups.map(({ service }) => service))}.`,
-    next: { address: address('services', { health: filters[kind] }), label: 'See the services' },
+    next: {
+      address: address('services', { health: filters[kind] }),
+      label: 'See the services',
+      command: 'registry services',
+    },
   }
 }
 
 const manyDead = (groups: readonly Group[]) => manyServices(groups, 'dead', 'have no healthy instance')
 
 /** `It has failed its check docker for 4 minutes: connection refused.` */
-function failure(subject: string, { health }: Unwell, times: ChangeTimes): Content {
+function failure(subject: string, { health }: Unwell, times: ChangeTimes): Phrase {
   const check = health.cause as Check
   const at = times.checkTurned(check)
   const name = check.name || check.id
-  const words = at === undefined ? `fails its check ${name}` : html`has failed its check ${name} ${time(at, 'since')}`
-  return html`${subject} ${words}${outputEnd(check.output)}`
+  const words = at === undefined ? `fails its check ${name}` : phrase`has failed its check ${name} ${time(at, 'since')}`
+  return phrase`${subject} ${words}${outputEnd(check.output)}`
 }
 
-function deadService({ service, counts, unwell }: Group, times: ChangeTimes): Problem {
+function deadService(group: Group, times: ChangeTimes): Problem {
+  const { service, counts, unwell } = group
   const [first] = unwell as [Unwell]
   const host = first.host.node.name
   return {
-    id: `dead/${serviceAddress(service)}`,
+    ...about('dead', group, times),
     tone: 'bad',
     title: `${service} does not answer`,
     detail:
       counts.instances === 1
         ? failure(`Its only instance, on ${host},`, first, times)
         : [`None of its ${count(counts.instances, 'instance')} is healthy. `, failure(`One on ${host}`, first, times)],
-    next: { address: serviceAddress(service), label: checkLabel },
   }
 }
 
@@ -145,13 +163,12 @@ function failingInstances(group: Group, times: ChangeTimes): Problem {
   const host = first.host.node.name
   const isOne = unwell.length === 1
   return {
-    id: `failing/${serviceAddress(service)}`,
+    ...about('failing', group, times),
     tone: 'bad',
     title: isOne
       ? `${service} on ${host} is out of DNS`
       : `${unwell.length} of ${count(counts.instances, 'instance')} of ${service} are out of DNS`,
     detail: [failure(isOne ? 'It' : `One on ${host}`, first, times), ' ', othersAnswer(group)],
-    next: { address: serviceAddress(service), label: checkLabel },
   }
 }
 
@@ -161,44 +178,47 @@ function plannedInstances(group: Group, times: ChangeTimes): Problem {
   const check = health.cause as Check
   const at = times.checkTurned(check)
   const words = health.word === 'stopping' ? 'being stopped' : 'in maintenance'
-  const since = html`Out of DNS${at !== undefined && html` since ${time(at)}`}`
+  const since = phrase`Out of DNS${at !== undefined && phrase` since ${time(at)}`}`
   const reason = health.word === 'stopping' ? ', while its container finishes.' : outputEnd(maintenanceReason(check))
   return {
-    id: `planned/${serviceAddress(service)}`,
+    ...about('planned', group, times, 'See the instance'),
     tone: 'warn',
     title:
       unwell.length === 1
         ? `${service} on ${host.node.name} is ${words}`
         : `${count(unwell.length, 'instance')} of ${service} are ${words}`,
     detail: [since, reason, ' ', othersAnswer(group)],
-    next: { address: serviceAddress(service), label: 'See the instance' },
   }
 }
 
-function warnedInstances({ service, unwell }: Group): Problem {
+function warnedInstances(group: Group, times: ChangeTimes): Problem {
+  const { service, unwell } = group
   const [{ host, health, instance }] = unwell as [Unwell]
   const { name, id, output } = health.cause as Check
   const isOne = unwell.length === 1
   return {
-    id: `warning/${serviceAddress(service)}`,
+    ...about('warning', group, times),
     tone: 'warn',
     title: isOne
       ? `${service} on ${host.node.name} has a warning`
       : `${count(unwell.length, 'instance')} of ${service} have a warning`,
     detail: `It comes from the check ${name || id}${outputEnd(output)} DNS ${instance.isLeftOut ? 'leaves out' : 'still answers with'} ${isOne ? 'it' : 'them'}.`,
-    next: { address: serviceAddress(service), label: checkLabel },
   }
 }
 
-function silentRegistrator({ node }: HostState, instances: readonly InstanceState[], times: ChangeTimes): Problem {
+function silentRegistrator(host: HostState, instances: readonly InstanceState[], times: ChangeTimes): Problem {
+  const { node } = host
   const heartbeat = instances[0]?.checks.find(isHeartbeat) as Check
   const at = times.checkTurned(heartbeat)
   const names = [...new Set(instances.map(({ service }) => service.name))]
   return {
     id: `registrator/${hostAddress(node.name)}`,
+    topic: 'docker',
+    host: node.name,
+    since: at,
     tone: 'bad',
-    title: html`The registrator on ${node.name} has not reported${at !== undefined && html` ${time(at, 'since')}`}`,
+    title: phrase`The registrator on ${node.name} has not reported${at !== undefined && phrase` ${time(at, 'since')}`}`,
     detail: `Until it does, DNS leaves out its ${count(instances.length, 'instance')} there: ${shortened(names)}.`,
-    next: { address: hostAddress(node.name), label: 'What to do' },
+    next: hostStep(host, 'What to do'),
   }
 }

@@ -1,8 +1,7 @@
 /** Messages about problems that do not arrive. Nobody would notice without the page: these tell of everything else. */
 import type { Millis } from '../../model.ts'
-import { html } from '../html.ts'
-import { time } from '../parts/times.ts'
-import type { OwnFacts } from '../web-options.ts'
+import type { OwnFacts } from '../own-facts.ts'
+import { phrase, time } from '../phrase.ts'
 import type { Problem } from './problem.ts'
 
 /** A receiver may be away for a moment. */
@@ -14,10 +13,13 @@ export function messageProblems(agent: string, { undelivered, clock }: OwnFacts)
   return [
     {
       id: 'messages',
+      topic: 'host',
+      host: agent,
+      since: failure.since,
       tone: 'warn',
       title: `Messages of ${agent} about problems do not arrive`,
-      detail: html`They have waited ${time(failure.since, 'since')}: ${failure.reason}.`,
-      next: { address: 'cluster', label: 'See the cluster', command: 'registry notify test' },
+      detail: phrase`They have waited ${time(failure.since, 'since')}: ${failure.reason}.`,
+      next: { address: 'cluster', label: 'See the cluster', command: 'registry notify test', on: agent },
     },
   ]
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { PageReader } from '../../../test/web/page-reader.ts'
-import type { BackupState, DiskSpace } from '../web-options.ts'
+import type { BackupState, DiskSpace } from '../own-facts.ts'
 
 const hour = 3_600_000
 const giga = 1e9

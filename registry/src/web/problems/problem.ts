@@ -1,27 +1,40 @@
-/** One thing that needs attention, in the words of a colleague: what is wrong, what follows, and where to go. */
-import { type Content, type Html, html } from '../html.ts'
-import { mark } from '../parts/marks.ts'
+/**
+ * One thing that needs attention, in the words of a colleague: what is wrong, where, since when, what follows, and what to type. The
+ * page, `registry status`, `registry doctor` and messages show it, and know nothing about any single problem.
+ */
+import type { ProblemTopic } from '../../api/shapes.ts'
+import type { Millis, NodeName, ServiceName } from '../../model.ts'
+import type { Phrase } from '../phrase.ts'
 
 export interface Problem {
-  /** Of its row; the same for as long as the problem lasts. */
+  /** The same for as long as the problem lasts, and in every build: agents store which problems they have reported. */
   id: string
+  topic: ProblemTopic
   tone: 'warn' | 'bad'
+  /** The host that has the problem, if it is one. */
+  host?: NodeName | undefined
+  /** The service that has the problem, if it is one. */
+  service?: ServiceName
+  /** When the problem began by the wall clock, if that is known. */
+  since?: Millis | undefined
   /** A sentence without a full stop. */
-  title: Content
+  title: Phrase
   /** Cause and consequence. */
-  detail: Content
-  /** The page where something can be done about it, or the cause is shown; `command`: its counterpart for a shell on this host. */
-  next: { address: string; label: string; command?: string }
-  /** Of one that stands for several: each of them. */
+  detail: Phrase
+  next: NextStep
+  /** The single problems, if this one stands for several. */
   parts?: () => Problem[]
 }
 
-export function problemList(problems: readonly Problem[]): Html | undefined {
-  if (problems.length === 0) return undefined
-  return html`<ul class="problems">${problems.map(
-    ({ id, tone, title, detail, next }) =>
-      html`<li class="${tone}" id="problem/${id}">${mark(tone)}<div><strong>${title}</strong><p>${detail}</p></div><a class="go" href="${next.address}">${next.label}</a></li>`,
-  )}</ul>`
+export interface NextStep {
+  /** The page that shows the cause, or where something can be done about it. */
+  address: string
+  /** The text of the link to that page. */
+  label: string
+  /** The counterpart of the page for a shell. Default: a command that shows the members. */
+  command?: string
+  /** The host on which the command has to run. Default: any. */
+  on?: NodeName
 }
 
 /** Up to this many problems of a kind have rows of their own; more are one row. */

@@ -1,6 +1,6 @@
 /** Everything that needs attention. One failure is one problem, with all that follows from it. */
 import type { ChangeTimes, ClusterState } from '../cluster-state.ts'
-import type { OwnFacts } from '../web-options.ts'
+import type { OwnFacts } from '../own-facts.ts'
 import { backupProblems } from './backup-problems.ts'
 import { certificateProblems } from './certificate-problems.ts'
 import { buildProblems, leaderProblems, serverProblems } from './cluster-problems.ts'

@@ -1,12 +1,13 @@
 /** The problems of the page as messages tell of them: in plain text, each by itself, and which of them may hide behind others. */
-import type { AgentSurface } from '../../agent/surface.ts'
+
 import type { ReportedProblem } from '../../notifications/notification-state.ts'
 import { folded } from '../../store/table.ts'
+import { shortened } from '../../words/counts.ts'
+import type { ClusterSurface } from '../cluster-state.ts'
 import { ChangeTimes, type ClusterState, type HostState } from '../cluster-state.ts'
+import type { OwnFacts } from '../own-facts.ts'
 import { hostAddress, serviceAddress } from '../parts/links.ts'
 import { plainText, plainTitle } from '../plain-text.ts'
-import type { OwnFacts } from '../web-options.ts'
-import { shortened } from './host-problems.ts'
 import { withPoolProblems } from './pool-problems.ts'
 import type { Problem } from './problem.ts'
 import { clusterProblems, ownProblems } from './problems.ts'
@@ -25,7 +26,7 @@ interface ReportedProblems {
 const leaderId = 'leader'
 
 /** @param state without what checks say, unless that may be told */
-export function reportedProblems(surface: AgentSurface, state: ClusterState, facts: OwnFacts): ReportedProblems {
+export function reportedProblems(surface: ClusterSurface, state: ClusterState, facts: OwnFacts): ReportedProblems {
   const { name } = surface.identity
   const speakers = speakersOf(state)
   const all = clusterProblems(state, new ChangeTimes(surface.view)).flatMap(reported)
@@ -69,7 +70,7 @@ function reported({ id, tone, title, detail, parts }: Problem): ReportedProblem[
     {
       id,
       status: tone === 'bad' ? 'critical' : 'warning',
-      title: plainTitle(title).trim().slice(0, titleMax),
+      title: plainTitle(title).slice(0, titleMax),
       detail: plainText(detail).trim().slice(0, detailMax),
     },
   ]

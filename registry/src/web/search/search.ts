@@ -16,11 +16,11 @@ import {
 import { nearestWord } from '../../nearest-word.ts'
 import type { CatalogView, StoreView } from '../../store/view.ts'
 import { count } from '../../words/counts.ts'
+import type { Tone } from '../health.ts'
 import { healthOf } from '../health.ts'
 import { findKeys } from '../pages/keys/key-search.ts'
 import { instanceName } from '../parts/instance-names.ts'
 import { address, hostAddress, keyAddress, serviceAddress, sessionAddress } from '../parts/links.ts'
-import type { Tone } from '../parts/marks.ts'
 import { NameMatcher, type Rank, ranks } from './name-matcher.ts'
 import { ResultCollector, resultsMax, type SearchGroup, type SearchResult } from './search-group.ts'
 

@@ -7,7 +7,7 @@ import { type Content, type Html, html } from '../../html.ts'
 import { roundTripText } from '../../parts/durations.ts'
 import { hostLink } from '../../parts/links.ts'
 import { mark } from '../../parts/marks.ts'
-import { time } from '../../parts/times.ts'
+import { time } from '../../phrase.ts'
 import type { ServerState, ServersState } from './servers.ts'
 
 /** @param now wall clock */

@@ -1,9 +1,8 @@
 /** Which versions of Rollcall run, and what keeps the cluster from using the formats of the newest one: `docs/upgrade-and-recover.md`. */
 import type { LevelStatus } from '../../../agent/surface.ts'
-import { count } from '../../../words/counts.ts'
+import { count, shortened } from '../../../words/counts.ts'
 import { type Html, html } from '../../html.ts'
 import { copyButton } from '../../parts/copy.ts'
-import { shortened } from '../../problems/host-problems.ts'
 
 /** @param status undefined while no server answers */
 export function versions(status: LevelStatus | undefined): Html {

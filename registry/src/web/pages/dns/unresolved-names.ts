@@ -1,7 +1,7 @@
 /** Three questions that find nearly every reason why a container does not get a name, with their commands. */
 import type { DnsFacts } from '../../../agent/dns-facts.ts'
+import { shellWord } from '../../../words/shell-word.ts'
 import { type Html, html } from '../../html.ts'
-import { shellWord } from '../../parts/commands.ts'
 import { copyButton } from '../../parts/copy.ts'
 import { digCommand, dnsHost } from './dig-command.ts'
 

@@ -1,9 +1,10 @@
 /** What to do about a host that is silent, in maintenance, or without a working registrator. */
 import type { AgentSurface } from '../../../agent/surface.ts'
+import { shellWord } from '../../../words/shell-word.ts'
 import type { ClusterState, HostState } from '../../cluster-state.ts'
 import { isHeartbeat } from '../../health.ts'
 import { type Html, html } from '../../html.ts'
-import { agentUrl, curl, shellWord } from '../../parts/commands.ts'
+import { agentUrl, curl } from '../../parts/commands.ts'
 import { copyButton } from '../../parts/copy.ts'
 
 /** Undefined: nothing needs to be done here. Instances that fail have pages of their own. */

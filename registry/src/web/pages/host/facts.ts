@@ -7,7 +7,7 @@ import { isHeartbeat } from '../../health.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import { roundTripText } from '../../parts/durations.ts'
 import { address, hostLink, sessionAddress } from '../../parts/links.ts'
-import { time } from '../../parts/times.ts'
+import { time } from '../../phrase.ts'
 
 const roleWords = {
   leader: 'server, leads the cluster',

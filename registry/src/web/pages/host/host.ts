@@ -2,6 +2,7 @@
 import type { ClusterEvent } from '../../../model.ts'
 import { folded } from '../../../store/table.ts'
 import { count } from '../../../words/counts.ts'
+import { shellWord } from '../../../words/shell-word.ts'
 import {
   byService,
   ChangeTimes,
@@ -15,13 +16,13 @@ import { nearNames } from '../../near-names.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { expectPermission } from '../../page-access.ts'
 import { checkList } from '../../parts/check-list.ts'
-import { agentUrl, curl, shellWord } from '../../parts/commands.ts'
+import { agentUrl, curl } from '../../parts/commands.ts'
 import { copyButton } from '../../parts/copy.ts'
 import { eventList } from '../../parts/event-list.ts'
 import { address, hostLink, serviceLink } from '../../parts/links.ts'
 import { mark } from '../../parts/marks.ts'
-import { time } from '../../parts/times.ts'
 import { tokenLinks } from '../../parts/token-names.ts'
+import { time } from '../../phrase.ts'
 import { consequences } from '../../problems/host-problems.ts'
 import { endpointOf } from '../service/instance-table.ts'
 import { advice } from './advice.ts'

@@ -1,11 +1,10 @@
 /** Which hosts reach each other in the private network of containers, as each of them says in a health check. */
 import { type Check, privateNetworkService } from '../../../model.ts'
-import { spelled } from '../../../words/counts.ts'
+import { shortened, spelled } from '../../../words/counts.ts'
 import type { HostState, InstanceState } from '../../cluster-state.ts'
 import { type Html, html } from '../../html.ts'
 import { checkList } from '../../parts/check-list.ts'
 import { hostLink } from '../../parts/links.ts'
-import { shortened } from '../../problems/host-problems.ts'
 
 /** Undefined while no host is in such a network. */
 export function networkWays(hosts: readonly HostState[]): Html | undefined {

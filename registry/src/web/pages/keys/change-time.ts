@@ -5,7 +5,7 @@
 import type { Index } from '../../../model.ts'
 import type { StoreView } from '../../../store/view.ts'
 import { type Content, html } from '../../html.ts'
-import { time } from '../../parts/times.ts'
+import { time } from '../../phrase.ts'
 
 /** `between … and …`, `at …`, `after …` or `before …`; undefined when no event says anything. */
 export function timeAt(view: StoreView, index: Index): Content {

@@ -1,6 +1,7 @@
 /** Commands that read or write a key, to paste into a shell. */
 import type { AgentSurface } from '../../../agent/surface.ts'
-import { agentUrl, curl, shellWord } from '../../parts/commands.ts'
+import { shellWord } from '../../../words/shell-word.ts'
+import { agentUrl, curl } from '../../parts/commands.ts'
 
 /** `registry kv` drops a `/` at the beginning, as Consul's command does, and takes `-x` for a flag. */
 const argumentOf = (key: string) =>

@@ -5,10 +5,11 @@
 
 import { count } from '../../../words/counts.ts'
 import { byService, type ChangeTimes, type HostState, type InstanceState } from '../../cluster-state.ts'
+import type { Tone } from '../../health.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import { hostAddress, hostLink, serviceLink } from '../../parts/links.ts'
-import { mark, type Tone } from '../../parts/marks.ts'
-import { time } from '../../parts/times.ts'
+import { mark } from '../../parts/marks.ts'
+import { time } from '../../phrase.ts'
 
 const cardsMax = 12
 const chipsMax = 8

@@ -2,12 +2,13 @@
  * Instances by what gossip knows of their hosts. While there is no leader, nobody writes into the catalog that a host was lost: its
  * instances pass there, and DNS goes on answering with them.
  */
-import type { AgentSurface } from '../../../agent/surface.ts'
+
 import { type Instance, serfHealthId } from '../../../model.ts'
 import { folded } from '../../../store/table.ts'
 import { count, listed } from '../../../words/counts.ts'
+import type { ClusterSurface } from '../../cluster-state.ts'
 
-export function heardInstances(instances: readonly Instance[], surface: AgentSurface): readonly Instance[] {
+export function heardInstances(instances: readonly Instance[], surface: ClusterSurface): readonly Instance[] {
   if (surface.leader() !== '') return instances
   const failed = surface.members('lan').filter(({ status }) => status === 'failed')
   const lost = new Set(failed.map(({ name }) => folded(name)))

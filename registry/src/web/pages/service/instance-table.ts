@@ -7,7 +7,7 @@ import type { LastChanges } from '../../last-changes.ts'
 import { instanceName } from '../../parts/instance-names.ts'
 import { hostLink } from '../../parts/links.ts'
 import { mark } from '../../parts/marks.ts'
-import { time } from '../../parts/times.ts'
+import { time } from '../../phrase.ts'
 
 const rowsMax = 200
 

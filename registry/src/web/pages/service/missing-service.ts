@@ -6,7 +6,7 @@ import { nearNames } from '../../near-names.ts'
 import type { PageContext } from '../../page.ts'
 import { eventList } from '../../parts/event-list.ts'
 import { serviceLink } from '../../parts/links.ts'
-import { time } from '../../parts/times.ts'
+import { time } from '../../phrase.ts'
 import { firstService } from '../services/first-service.ts'
 
 /** @param events of the service, the newest first */

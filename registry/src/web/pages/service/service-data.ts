@@ -1,8 +1,9 @@
 /** The Meta of a service's instances, and all of it for programs. */
 import type { AgentSurface } from '../../../agent/surface.ts'
 import type { Instance } from '../../../model.ts'
+import { shellWord } from '../../../words/shell-word.ts'
 import { type Html, html } from '../../html.ts'
-import { agentUrl, curl, shellWord } from '../../parts/commands.ts'
+import { agentUrl, curl } from '../../parts/commands.ts'
 import { copyButton } from '../../parts/copy.ts'
 
 const keysMax = 50

@@ -6,7 +6,7 @@ import type { Page, PageContext } from '../../page.ts'
 import { copyButton } from '../../parts/copy.ts'
 import { tokenName } from '../../parts/refusal.ts'
 import { ruleTable } from '../../parts/rule-table.ts'
-import { time } from '../../parts/times.ts'
+import { time } from '../../phrase.ts'
 
 export function ownToken(token: TokenAccess, { view, surface }: PageContext): Page {
   const row = view.acl.token(token.accessor)

@@ -1,0 +1,160 @@
+/** An event of the cluster as a sentence with its cause. */
+import { type ClusterEvent, drainingOutput } from '../model.ts'
+import { maintenanceReason, type Tone } from './health.ts'
+import { instanceName } from './parts/instance-names.ts'
+import { hostLink, keyAddress, policyLink, roleLink, serviceLink, tokenAddress } from './parts/links.ts'
+import { link, type Phrase, time } from './phrase.ts'
+
+/** A token, by its accessor. */
+export type TokenLink = (accessor: string) => Phrase
+
+/** The beginning of its accessor tells it apart. */
+export const shortToken: TokenLink = (accessor) => `token ${accessor.slice(0, 8)}`
+
+/** `web on host2 left DNS — its container is being stopped` @param about is not named, since the reader knows it */
+export function eventSentence(event: ClusterEvent, tokenLink = shortToken, about?: 'service' | 'host'): Phrase {
+  const { words } = storyOf(event)
+  const { service, node } = event
+  const details = detailsOf(event, tokenLink)
+  const host = node !== '' && about !== 'host' && hostLink(node)
+  const subject = service === '' ? host : about !== 'service' && serviceLink(service)
+  const place = service !== '' && host !== false && [' on ', host]
+  const sentence = subject === false ? [startingUpper(words), place] : [subject, place, ' ', words]
+  return [sentence, details.length > 0 && [' ', { span: 'aside', text: ['— ', joined(details)] }]]
+}
+
+/** Undefined for what is neither good nor bad. */
+export const eventTone = (event: ClusterEvent): Tone | undefined => storyOf(event).tone
+
+/** What comes after the subject of the sentence. */
+interface Story {
+  tone: Tone | undefined
+  words: readonly [string, ...Phrase[]]
+}
+
+const story = (tone: Tone | undefined, ...words: Story['words']): Story => ({ tone, words })
+
+function storyOf(event: ClusterEvent): Story {
+  const { kind, key } = event
+  const isRepeated = event.count > 1
+  switch (kind) {
+    case 'service-registered':
+      return isRepeated ? story('warn', 'ended and began again') : story('good', 'began')
+    case 'service-changed':
+      return story(undefined, 'changed')
+    case 'service-deregistered':
+      return story(isCrash(event) ? 'bad' : undefined, 'ended')
+    case 'check-changed':
+      return checkStory(event)
+    case 'draining':
+      return story('warn', 'left DNS')
+    case 'maintenance':
+      return story('warn', 'went into maintenance')
+    case 'maintenance-ended':
+      return story('good', 'came back from maintenance')
+    case 'member-joined':
+      return story('good', 'joined')
+    case 'member-failed':
+      return story('bad', 'failed')
+    case 'member-returned':
+      return isRepeated ? story('warn', 'failed and came back') : story('good', 'came back')
+    case 'member-left':
+      return story(undefined, 'left')
+    case 'leader-elected':
+      return story('good', 'leads')
+    case 'server-added':
+      return story('good', 'became a server')
+    case 'server-removed':
+      return story(undefined, 'is no server any more')
+    case 'lock-lost':
+      return key === '' ? story('warn', 'lost more locks') : story('warn', 'lost the lock ', link(keyAddress(key), key))
+    case 'token-created':
+    case 'policy-created':
+    case 'role-created':
+      return story(undefined, ...aclWords(event), ' was created')
+    case 'token-changed':
+    case 'policy-changed':
+    case 'role-changed':
+      return story(undefined, ...aclWords(event), ' was changed')
+    case 'token-deleted':
+    case 'policy-deleted':
+    case 'role-deleted':
+      return story(undefined, ...aclWords(event), ' was deleted')
+    case 'token-expired':
+      return event.acl === '' ? story(undefined, 'tokens expired') : story(undefined, ...aclWords(event), ' expired')
+    case 'events-skipped':
+      return story(undefined, 'more happened at once than the log keeps')
+    default:
+      return story(undefined, unknownWords(kind satisfies never))
+  }
+}
+
+/** `policy ops-read`; of a token without a description, its accessor. */
+function aclWords({ kind, acl, aclName }: ClusterEvent): Story['words'] {
+  const name = aclName === '' ? acl : aclName
+  if (kind.startsWith('policy-')) return ['policy ', policyLink(name)]
+  return kind.startsWith('role-') ? ['role ', roleLink(name)] : ['token ', link(tokenAddress(acl), name)]
+}
+
+/** The registrator says how a container ended. Those that were told to stop end with 130 or 143, or with 0. */
+export const isCrash = ({ cause }: ClusterEvent) => /exited with code (?!(?:0|130|143)\b)\d/.test(cause)
+
+/** An agent of a newer build may have written `disk-full`. */
+const unknownWords = (kind: string) => `reported "${kind.replaceAll('-', ' ')}"`
+
+function checkStory({ status, check, checkName, count }: ClusterEvent): Story {
+  const name: Phrase = { span: 'name', text: checkName === '' ? check : checkName }
+  switch (status) {
+    case 'passing':
+      if (count > 1) return story('warn', 'failed its check ', name, ' and passes it again')
+      return story('good', 'passes its check ', name, ' again')
+    case 'critical':
+      return story('bad', 'fails its check ', name)
+    case 'warning':
+      return story('warn', 'has a warning from its check ', name)
+    default:
+      return story('warn', `has the status "${status}" from its check `, name)
+  }
+}
+
+function startingUpper([first, ...rest]: Story['words']): Phrase {
+  return [first.charAt(0).toUpperCase() + first.slice(1), ...rest]
+}
+
+function detailsOf(event: ClusterEvent, tokenLink: TokenLink): Phrase[] {
+  const { kind, count, since, key, by } = event
+  const cause = causeOf(event)
+  const why = by === '' ? cause : [cause, cause !== '' && ', ', 'by ', tokenLink(by)]
+  // Not repetitions, but how many there were at once.
+  if (kind === 'events-skipped') return [`${count.toLocaleString('en-US')} are not in it`]
+  if (count === 1 || (kind === 'lock-lost' && key === '')) return why === '' ? [] : [why]
+  const repetitions = [repetitionWords(kind, count.toLocaleString('en-US')), ' since ', time(since)]
+  if (why === '') return [repetitions]
+  return [why, repetitions]
+}
+
+/** For what agents write on their own. */
+const ownWords: ReadonlyMap<string, string> = new Map([
+  [drainingOutput, 'its container is being stopped'],
+  ['Agent alive and reachable', ''],
+  ['Agent not live or unreachable', 'it answers no other agent'],
+])
+
+/** With the instance that it is about: a host may have several of a service. */
+function causeOf({ cause, service, instance }: ClusterEvent): string {
+  const words = ownWords.get(cause) ?? maintenanceReason({ notes: cause })
+  const name = instanceName(instance)
+  if (name === service || words.includes(name)) return words
+  return words === '' ? name : `${name}: ${words}`
+}
+
+function repetitionWords(kind: string, count: string): string {
+  const [subject] = kind.split('-', 1)
+  if (subject === 'check') return `turned ${count} times`
+  if (subject === 'leader') return `${count} elections`
+  if (subject === 'service' || subject === 'member') return `came or went ${count} times`
+  if (subject === 'token') return `${count} tokens`
+  return `${count} times`
+}
+
+const joined = (parts: readonly Phrase[]): Phrase => parts.map((part, at) => (at === 0 ? part : ['; ', part]))

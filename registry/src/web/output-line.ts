@@ -1,0 +1,24 @@
+/** What a check said, within a sentence. Terminals get colours and moves of the cursor with it; these are left out. */
+
+const escapeCharacter = String.fromCharCode(27)
+/** ECMA-48: colours, moves of the cursor, titles. */
+const terminalSequence = new RegExp(
+  `${escapeCharacter}(?:\\[[0-?]*[ -/]*[@-~]|\\][^\\p{Cc}]*(?:\\u0007|${escapeCharacter}\\\\)?)`,
+  'gu',
+)
+
+export const plainOutput = (output: string) => output.replaceAll(terminalSequence, '').replaceAll(/\r\n?/g, '\n').trim()
+
+const lineMax = 160
+
+/** Its beginning, for a sentence. */
+export function outputLine(output: string): string {
+  const line = plainOutput(output.slice(0, 8 * lineMax)).replaceAll(/\s+/g, ' ')
+  return line.length > lineMax ? `${[...line].slice(0, lineMax).join('')}…` : line
+}
+
+/** The end of a sentence about a check: `: connection refused.`, or a full stop alone. */
+export function outputEnd(output: string): string {
+  const line = outputLine(output)
+  return line === '' ? '.' : `: ${line}${/[.!?…]$/.test(line) ? '' : '.'}`
+}
