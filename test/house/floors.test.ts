@@ -2,11 +2,12 @@ import assert from 'node:assert/strict'
 import { code, sourceFiles, target } from './source.ts'
 
 const floors: Record<string, number> = {
-  cli: 5,
-  http: 4,
-  dns: 4,
-  client: 4,
-  web: 4,
+  cli: 6,
+  http: 5,
+  dns: 5,
+  client: 5,
+  web: 5,
+  diagnosis: 4,
   agent: 3,
   replica: 2,
   raft: 1,

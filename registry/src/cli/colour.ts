@@ -2,7 +2,7 @@
  * How output looks at a terminal. Health is a mark, a word and a colour, never a colour alone. A program that reads the output gets the
  * word by itself.
  */
-import type { Tone } from '../web/health.ts'
+import type { Tone } from '../diagnosis/health.ts'
 import type { Environment } from './agent-credentials.ts'
 
 /** For the text of one stream. */

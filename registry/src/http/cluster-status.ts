@@ -1,6 +1,6 @@
 /**
  * `/v1/rollcall/status` and `/v1/rollcall/instances`: what needs attention, hosts and services, in the words of the web page, which makes
- * them (`web/cluster-status.ts`, `web/service-status.ts`). They never wait for a leader.
+ * them (`diagnosis/cluster-status.ts`, `diagnosis/service-status.ts`). They never wait for a leader.
  */
 import type { AgentSurface } from '../agent/surface.ts'
 import { BadRequest } from '../errors.ts'

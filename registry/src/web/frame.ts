@@ -1,10 +1,10 @@
 /** What surrounds each page: navigation, search, and whether what is shown is up to date. */
 import type { AgentSurface } from '../agent/surface.ts'
-import { membersByRpcAddress } from './cluster-state.ts'
+import { membersByRpcAddress } from '../diagnosis/cluster-state.ts'
+import { address } from '../diagnosis/links.ts'
 import { type Html, html } from './html.ts'
 import type { Page, Section } from './page.ts'
 import type { PageAccess } from './page-access.ts'
-import { address } from './parts/links.ts'
 import { mark } from './parts/marks.ts'
 import { tokenName } from './parts/refusal.ts'
 import type { WebAssets } from './web-options.ts'

@@ -3,9 +3,9 @@
  * characters become visible symbols.
  */
 import { html as honoHtml, type raw } from 'hono/html'
+import { momentText, type Span } from '../diagnosis/phrase.ts'
 import { rfc3339Time } from '../go-time.ts'
 import { withVisibleControls } from '../words/control-characters.ts'
-import { momentText, type Span } from './phrase.ts'
 
 /** Escaped HTML. */
 export type Html = ReturnType<typeof raw>

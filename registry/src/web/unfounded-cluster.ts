@@ -1,9 +1,9 @@
 /** In place of the pages Overview and Cluster while this agent belongs to no cluster: how the others find it. */
 
 import type { AgentSurface } from '../agent/surface.ts'
+import type { ClusterState } from '../diagnosis/cluster-state.ts'
+import { unfoundedWords } from '../diagnosis/headline.ts'
 import { shellWord } from '../words/shell-word.ts'
-import type { ClusterState } from './cluster-state.ts'
-import { unfoundedWords } from './headline.ts'
 import { type Html, html } from './html.ts'
 import type { Page } from './page.ts'
 import { copyButton } from './parts/copy.ts'

@@ -1,7 +1,7 @@
 /** What the page needs besides the agent: the caller in `cli/` provides it. */
 
+import type { OwnFacts } from '../diagnosis/own-facts.ts'
 import type { Log } from '../io/io.ts'
-import type { OwnFacts } from './own-facts.ts'
 import type { WebDns } from './web-dns.ts'
 
 export interface WebAsset {

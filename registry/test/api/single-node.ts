@@ -27,6 +27,8 @@ import type {
   ReadResult,
   WriteResult,
 } from '../../src/agent/surface.ts'
+import { clusterStatusSteps } from '../../src/diagnosis/cluster-status.ts'
+import { serviceStatus } from '../../src/diagnosis/service-status.ts'
 import { NoLeader, NoPath, NotFound, Refused } from '../../src/errors.ts'
 import { origin } from '../../src/gossip/coordinate.ts'
 import { Gossip, lanConfig } from '../../src/gossip/gossip.ts'
@@ -51,8 +53,6 @@ import type {
 } from '../../src/model.ts'
 import { type Command, dated, encodeCommand } from '../../src/store/command.ts'
 import { Store } from '../../src/store/store.ts'
-import { clusterStatusSteps } from '../../src/web/cluster-status.ts'
-import { serviceStatus } from '../../src/web/service-status.ts'
 import { SimulatedDisk } from '../sim/disk.ts'
 
 const nodeId = 'c7ae8d2f-6635-46e7-e511-60dc18502a87'

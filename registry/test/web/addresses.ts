@@ -1,5 +1,5 @@
 /** Where each page is seen in its states. */
-import { address, hostAddress, keyAddress, serviceAddress, sessionAddress } from '../../src/web/parts/links.ts'
+import { address, hostAddress, keyAddress, serviceAddress, sessionAddress } from '../../src/diagnosis/links.ts'
 import { hostileName, longName, oddName, type SampleCluster } from './sample-cluster.ts'
 
 /** By the page's path in `pages.ts`. The first address is the page as people mostly see it. */

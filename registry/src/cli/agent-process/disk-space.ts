@@ -1,7 +1,7 @@
 /** Looks from time to time how much room is left where this agent keeps its data. [door] */
 import { statfs } from 'node:fs/promises'
+import type { DiskSpace } from '../../diagnosis/own-facts.ts'
 import type { Millis } from '../../model.ts'
-import type { DiskSpace } from '../../web/own-facts.ts'
 
 const lookEvery: Millis = 30_000
 

@@ -2,6 +2,7 @@
 import type { Agent } from '../../agent/agent.ts'
 import type { Telemetry } from '../../agent/metrics/telemetry.ts'
 import type { ClusterStatusShape, ServiceInstancesShape } from '../../api/shapes.ts'
+import type { OwnFacts } from '../../diagnosis/own-facts.ts'
 import { DnsMetrics } from '../../dns/dns-metrics.ts'
 import { dnsServer } from '../../dns/server.ts'
 import { transactionLimit } from '../../http/body.ts'
@@ -15,7 +16,6 @@ import type { NodeIo } from '../../io/node.ts'
 import { compression } from '../../io/node-compression.ts'
 import { gzipped } from '../../io/node-gzip.ts'
 import { hostFacts } from '../../io/node-host.ts'
-import type { OwnFacts } from '../../web/own-facts.ts'
 import { unixSocketPath } from '../config/addresses/agent-addresses.ts'
 import type { AgentConfig } from '../config/agent-config.ts'
 import { agentDnsOptions } from '../config/agent-dns-options.ts'
@@ -148,11 +148,11 @@ function httpOptions(
     telemetry,
     requestTimes: times,
     clusterStatus: async (surface): Promise<Iterable<ClusterStatusShape | undefined>> => {
-      const { clusterStatusSteps } = await import('../../web/cluster-status.ts')
+      const { clusterStatusSteps } = await import('../../diagnosis/cluster-status.ts')
       return clusterStatusSteps(surface, facts)
     },
     serviceStatus: async (surface, service): Promise<ServiceInstancesShape> => {
-      const { serviceStatus } = await import('../../web/service-status.ts')
+      const { serviceStatus } = await import('../../diagnosis/service-status.ts')
       return serviceStatus(surface, service, io.clock.wall())
     },
     testNotification: () => notifications.test(),

@@ -5,6 +5,8 @@
  * `notifications/` decides what is news, and what is sent again. [door]
  */
 import type { Agent } from '../../agent/agent.ts'
+import type { ClusterState } from '../../diagnosis/cluster-state.ts'
+import type { OwnFacts } from '../../diagnosis/own-facts.ts'
 import { PermissionDenied, Refused } from '../../errors.ts'
 import type { Io } from '../../io/io.ts'
 import { type WebhookAnswer, WebhookSender } from '../../io/node-webhook.ts'
@@ -21,8 +23,6 @@ import {
 import { Notifier } from '../../notifications/notifier.ts'
 import type { Turn } from '../../notifications/problem-history.ts'
 import { webhookPayload } from '../../notifications/webhook-formats.ts'
-import type { ClusterState } from '../../web/cluster-state.ts'
-import type { OwnFacts } from '../../web/own-facts.ts'
 import type { NotifyConfig } from '../config/agent-config.ts'
 import { filesReadableByAll, readWebhookTarget } from './webhook-target.ts'
 
@@ -149,8 +149,8 @@ export class Notifications {
     let began = this.#moment.now
     try {
       // An agent without messages does not need them in memory.
-      const { reportedProblems } = await import('../../web/problems/reported-problems.ts')
-      await import('../../web/cluster-state.ts')
+      const { reportedProblems } = await import('../../diagnosis/problems/reported-problems.ts')
+      await import('../../diagnosis/cluster-state.ts')
       // Loading them takes long, and only once.
       began = this.#moment.now
       const problems = reportedProblems(agent, await this.#clusterState(config), facts)
@@ -177,7 +177,7 @@ export class Notifications {
   /** Other work goes on meanwhile. */
   async #clusterState({ withOutput }: NotifyConfig): Promise<ClusterState> {
     const { agent, io } = this.#options
-    const { clusterStateSteps } = await import('../../web/cluster-state.ts')
+    const { clusterStateSteps } = await import('../../diagnosis/cluster-state.ts')
     const slice = new TimeSlice(io, sliceLength)
     const steps = clusterStateSteps(agent, agent.wholeCatalog(), !withOutput)
     for (;;) {

@@ -1,9 +1,9 @@
 /** One search for everything; Enter goes straight to a thing that is called like that. */
 
+import { address } from '../../diagnosis/links.ts'
 import { count } from '../../words/counts.ts'
 import { type Html, html } from '../html.ts'
 import type { Page, PageContext, PageDefinition, Redirect } from '../page.ts'
-import { address } from '../parts/links.ts'
 import { mark } from '../parts/marks.ts'
 import { nearestName, onlyMatch, search } from '../search/search.ts'
 import type { SearchGroup, SearchResult } from '../search/search-group.ts'

@@ -1,7 +1,8 @@
 /** Checks with their output, those that do not pass first. Those that pass are folded. */
+
+import { toneOf } from '../../diagnosis/health.ts'
 import type { Check } from '../../model.ts'
 import { count } from '../../words/counts.ts'
-import { toneOf } from '../health.ts'
 import { type Content, type Html, html } from '../html.ts'
 import { checkOutput } from './check-output.ts'
 import { mark } from './marks.ts'

@@ -1,7 +1,7 @@
 /** What a check said. */
 
+import { outputLine, plainOutput } from '../../diagnosis/output-line.ts'
 import { type Html, html } from '../html.ts'
-import { outputLine, plainOutput } from '../output-line.ts'
 
 const linesMax = 12
 const lengthMax = 1_500

@@ -1,10 +1,10 @@
 /** Rows that tell what happened in the cluster, each as a sentence with its cause. */
 
+import { eventSentence, eventTone, type TokenLink } from '../../diagnosis/event-sentence.ts'
+import { time } from '../../diagnosis/phrase.ts'
 import { rfc3339Time } from '../../go-time.ts'
 import type { ClusterEvent } from '../../model.ts'
-import { eventSentence, eventTone, type TokenLink } from '../event-sentence.ts'
 import { type Html, html } from '../html.ts'
-import { time } from '../phrase.ts'
 import { mark } from './marks.ts'
 
 interface EventListOptions {

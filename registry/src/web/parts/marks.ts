@@ -1,5 +1,5 @@
 /** Health, as a mark, a word and a colour: never by colour alone. */
-import type { Tone } from '../health.ts'
+import type { Tone } from '../../diagnosis/health.ts'
 import { type Html, html } from '../html.ts'
 
 const marks: Readonly<Record<Tone, string>> = { good: '✓', warn: '!', bad: '✕' }

@@ -1,5 +1,5 @@
 /** In place of a list of services or hosts in which the reader may see no row: there may well be some. */
-import { nothingToSeeWords } from '../headline.ts'
+import { nothingToSeeWords } from '../../diagnosis/headline.ts'
 import { html } from '../html.ts'
 import type { Page } from '../page.ts'
 

@@ -1,6 +1,7 @@
 /** Problems as rows, each with a link to the page where something can be done about it. */
+
+import type { Problem } from '../../diagnosis/problems/problem.ts'
 import { type Html, html } from '../html.ts'
-import type { Problem } from '../problems/problem.ts'
 import { mark } from './marks.ts'
 
 export function problemList(problems: readonly Problem[]): Html | undefined {

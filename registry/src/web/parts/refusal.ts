@@ -1,12 +1,12 @@
 /** Why access control refused something: which token asked, what it lacks, and which rule said no. */
 import type { Need } from '../../acl/access.ts'
 import type { TokenAccess } from '../../agent/surface.ts'
+import { allowingRule, needWords } from '../../diagnosis/permission-words.ts'
 import type { PermissionDenied } from '../../errors.ts'
 import { type Content, type Html, html } from '../html.ts'
 import type { Page } from '../page.ts'
 import type { PageAccess } from '../page-access.ts'
 import { copyButton } from './copy.ts'
-import { allowingRule, needWords } from './permission-words.ts'
 
 /** As people know it; those without a description by their public name. */
 export const tokenName = ({ accessor, description }: Pick<TokenAccess, 'accessor' | 'description'>): string =>

@@ -1,7 +1,7 @@
 /** Rules of access control in words. */
 import type { Rule } from '../../acl/rules.ts'
+import { levelWords, subjectWords } from '../../diagnosis/permission-words.ts'
 import { type Html, html } from '../html.ts'
-import { levelWords, subjectWords } from './permission-words.ts'
 
 /** @param sourceOf links to where a rule stands; absent: it is said in words */
 export function ruleTable(rules: readonly Rule[], sourceOf = (source: string): Html | string => source): Html {

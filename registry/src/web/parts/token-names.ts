@@ -1,9 +1,9 @@
 /** The tokens that asked for changes, by name for readers who may read ACLs. */
 
-import { shortToken, type TokenLink } from '../event-sentence.ts'
+import { shortToken, type TokenLink } from '../../diagnosis/event-sentence.ts'
+import { tokenAddress } from '../../diagnosis/links.ts'
+import { link } from '../../diagnosis/phrase.ts'
 import type { PageContext } from '../page.ts'
-import { link } from '../phrase.ts'
-import { tokenAddress } from './links.ts'
 import { tokenName } from './refusal.ts'
 
 export function tokenLinks({ access: { token }, view }: Pick<PageContext, 'access' | 'view'>): TokenLink {

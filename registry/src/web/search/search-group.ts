@@ -1,5 +1,5 @@
 /** What a search found of one sort: the best results, and how many there are. */
-import type { Tone } from '../health.ts'
+import type { Tone } from '../../diagnosis/health.ts'
 import { type Rank, ranks } from './name-matcher.ts'
 
 export interface SearchResult {

@@ -4,6 +4,10 @@
  */
 import { isHealthy } from '../../agent/datacenters/lookup.ts'
 import type { AgentSurface } from '../../agent/surface.ts'
+import type { Tone } from '../../diagnosis/health.ts'
+import { healthOf } from '../../diagnosis/health.ts'
+import { instanceName } from '../../diagnosis/instance-names.ts'
+import { address, hostAddress, keyAddress, serviceAddress, sessionAddress } from '../../diagnosis/links.ts'
 import {
   type Check,
   consulServiceId,
@@ -16,11 +20,7 @@ import {
 import { nearestWord } from '../../nearest-word.ts'
 import type { CatalogView, StoreView } from '../../store/view.ts'
 import { count } from '../../words/counts.ts'
-import type { Tone } from '../health.ts'
-import { healthOf } from '../health.ts'
 import { findKeys } from '../pages/keys/key-search.ts'
-import { instanceName } from '../parts/instance-names.ts'
-import { address, hostAddress, keyAddress, serviceAddress, sessionAddress } from '../parts/links.ts'
 import { NameMatcher, type Rank, ranks } from './name-matcher.ts'
 import { ResultCollector, resultsMax, type SearchGroup, type SearchResult } from './search-group.ts'
 

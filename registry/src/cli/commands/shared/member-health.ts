@@ -4,11 +4,11 @@
  */
 import type { AutopilotStateShape, MemberShape } from '../../../api/shapes.ts'
 import { type Client, UnexpectedAnswer } from '../../../client/client.ts'
+import type { Tone } from '../../../diagnosis/health.ts'
 import { roundTrip } from '../../../gossip/coordinate.ts'
 import { parseDuration } from '../../../health/duration.ts'
 import type { Coordinate, Millis } from '../../../model.ts'
 import { oneLine } from '../../../one-line.ts'
-import type { Tone } from '../../../web/health.ts'
 import type { TextStyle } from '../../colour.ts'
 import { columns, type Invocation } from '../../command.ts'
 import { printedAsJson } from '../../format-flag.ts'

@@ -1,7 +1,7 @@
 /** Services with the health of their instances, a row each. */
 import type { ServiceStatusShape, StatusWord } from '../../../api/shapes.ts'
+import type { Tone } from '../../../diagnosis/health.ts'
 import { oneLine } from '../../../one-line.ts'
-import type { Tone } from '../../../web/health.ts'
 import type { TextStyle } from '../../colour.ts'
 import { columns } from '../../command.ts'
 

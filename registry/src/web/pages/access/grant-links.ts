@@ -1,7 +1,7 @@
 /** What a token or a role is made of, each with a link to it. */
 import type { AclToken, AclView, Grants } from '../../../acl/model.ts'
+import { hostLink, policyLink, roleLink, serviceLink } from '../../../diagnosis/links.ts'
 import { type Content, type Html, html } from '../../html.ts'
-import { hostLink, policyLink, roleLink, serviceLink } from '../../parts/links.ts'
 
 export function grantLinks(grants: Grants & Partial<Pick<AclToken, 'roles'>>, acl: AclView): Html {
   const { policies, roles = [], serviceIdentities, nodeIdentities } = grants

@@ -1,12 +1,12 @@
 /** A policy with its rules, as they were written and in words. */
 import { policyRules } from '../../../acl/policy-rules.ts'
 import type { Rule } from '../../../acl/rules.ts'
+import { roleLink } from '../../../diagnosis/links.ts'
 import { listed } from '../../../words/counts.ts'
 import { html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { expectPermission } from '../../page-access.ts'
 import { copyButton } from '../../parts/copy.ts'
-import { roleLink } from '../../parts/links.ts'
 import { ruleTable } from '../../parts/rule-table.ts'
 import { readingAcls } from './access.ts'
 import { accessCrumb, missingEntry } from './missing-entry.ts'

@@ -1,8 +1,8 @@
 /** The tokens that have a policy or a role. */
 import type { AclToken } from '../../../acl/model.ts'
+import { tokenAddress } from '../../../diagnosis/links.ts'
 import { count } from '../../../words/counts.ts'
 import { type Html, html } from '../../html.ts'
-import { tokenAddress } from '../../parts/links.ts'
 import { tokenName } from '../../parts/refusal.ts'
 
 const usersMax = 200

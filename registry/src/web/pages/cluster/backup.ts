@@ -1,11 +1,11 @@
 /** How a snapshot of everything is taken and put back. */
 import type { AgentSurface } from '../../../agent/surface.ts'
+import type { BackupState, OwnFacts } from '../../../diagnosis/own-facts.ts'
+import { time } from '../../../diagnosis/phrase.ts'
 import { type Html, html } from '../../html.ts'
-import type { BackupState, OwnFacts } from '../../own-facts.ts'
 import type { PageAccess } from '../../page-access.ts'
 import { copyButton } from '../../parts/copy.ts'
 import { duration } from '../../parts/durations.ts'
-import { time } from '../../phrase.ts'
 import type { ServersState } from './servers.ts'
 
 /** Undefined: the token of the reader may not have one. */

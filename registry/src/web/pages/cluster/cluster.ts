@@ -1,7 +1,7 @@
 /** How the servers agree, how many of them may be lost, and what to do then. Shows what this agent knows while there is no leader. */
 import type { AgentSurface } from '../../../agent/surface.ts'
+import { clusterState } from '../../../diagnosis/cluster-state.ts'
 import { count, listed, spelled } from '../../../words/counts.ts'
-import { clusterState } from '../../cluster-state.ts'
 import { type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { isReachedFromOutside } from '../../parts/commands.ts'

@@ -1,13 +1,13 @@
 /** The servers, each with its part in the cluster, its health, and how much of the log it has. */
 import { roundTripsFrom } from '../../../agent/queries/sort-by-round-trip.ts'
+import { hostLink } from '../../../diagnosis/links.ts'
+import { time } from '../../../diagnosis/phrase.ts'
 import type { Millis } from '../../../model.ts'
 import type { StoreView } from '../../../store/view.ts'
 import { count } from '../../../words/counts.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import { roundTripText } from '../../parts/durations.ts'
-import { hostLink } from '../../parts/links.ts'
 import { mark } from '../../parts/marks.ts'
-import { time } from '../../phrase.ts'
 import type { ServerState, ServersState } from './servers.ts'
 
 /** @param now wall clock */

@@ -1,8 +1,8 @@
 /** The servers as the page Cluster shows them: from the leader's report where there is one, else from what this agent knows. */
 import type { AgentSurface, HealthReport, RaftServer } from '../../../agent/surface.ts'
+import { byName, hidesHosts, membersByRpcAddress } from '../../../diagnosis/cluster-state.ts'
 import { isLive } from '../../../model.ts'
 import { majority } from '../../../raft/quorum.ts'
-import { byName, hidesHosts, membersByRpcAddress } from '../../cluster-state.ts'
 import { soon } from '../../soon.ts'
 
 export interface ServerState {

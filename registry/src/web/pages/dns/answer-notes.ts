@@ -1,12 +1,12 @@
 /** Why DNS answers as it does, as rows of a list: what was left out and by which check, or what may have been meant. */
 import type { DnsFacts } from '../../../agent/dns-facts.ts'
+import { leftOutReason } from '../../../diagnosis/left-out.ts'
+import { address } from '../../../diagnosis/links.ts'
+import { nearNames } from '../../../diagnosis/near-names.ts'
 import type { Instance } from '../../../model.ts'
 import type { StoreView } from '../../../store/view.ts'
 import { count, listed } from '../../../words/counts.ts'
 import { type Content, type Html, html } from '../../html.ts'
-import { leftOutReason } from '../../left-out.ts'
-import { nearNames } from '../../near-names.ts'
-import { address } from '../../parts/links.ts'
 import type { DnsAnswer, DnsSubject } from '../../web-dns.ts'
 
 /** Instances that are explained one by one. */

@@ -1,9 +1,10 @@
 /** Events below the day on which they were, in the time zone of the reader. */
+
+import type { TokenLink } from '../../../diagnosis/event-sentence.ts'
+import { time } from '../../../diagnosis/phrase.ts'
 import type { ClusterEvent } from '../../../model.ts'
-import type { TokenLink } from '../../event-sentence.ts'
 import { type Html, html } from '../../html.ts'
 import { eventList } from '../../parts/event-list.ts'
-import { time } from '../../phrase.ts'
 import type { TimeZone } from '../../time-zone.ts'
 
 /** @param moment that somebody asked for, and how many events come before it in the list */

@@ -1,11 +1,12 @@
 /** Which events the address of the page asks for, and how the API and the command line are asked for the same. */
+
+import { isCrash } from '../../../diagnosis/event-sentence.ts'
+import { address } from '../../../diagnosis/links.ts'
 import { parseRfc3339, rfc3339Time } from '../../../go-time.ts'
 import { parseDuration } from '../../../health/duration.ts'
 import type { ClusterEvent, ClusterEventKind } from '../../../model.ts'
 import { folded } from '../../../store/table.ts'
 import { shellWord } from '../../../words/shell-word.ts'
-import { isCrash } from '../../event-sentence.ts'
-import { address } from '../../parts/links.ts'
 import type { TimeZone } from '../../time-zone.ts'
 
 interface EventGroup {

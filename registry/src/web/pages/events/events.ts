@@ -1,13 +1,14 @@
 /** What happened, the newest first: for "when did it last fail?", and for "what was at three in the night?". */
+
+import { eventSentence, type TokenLink } from '../../../diagnosis/event-sentence.ts'
+import { time } from '../../../diagnosis/phrase.ts'
 import type { ClusterEvent } from '../../../model.ts'
 import { eventsLevel } from '../../../store/cluster-events.ts'
 import { count } from '../../../words/counts.ts'
-import { eventSentence, type TokenLink } from '../../event-sentence.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { copyButton } from '../../parts/copy.ts'
 import { tokenLinks } from '../../parts/token-names.ts'
-import { time } from '../../phrase.ts'
 import { TimeZone } from '../../time-zone.ts'
 import { eventDays } from './event-days.ts'
 import { eventFilters } from './event-filters.ts'

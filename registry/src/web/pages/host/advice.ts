@@ -1,8 +1,8 @@
 /** What to do about a host that is silent, in maintenance, or without a working registrator. */
 import type { AgentSurface } from '../../../agent/surface.ts'
+import type { ClusterState, HostState } from '../../../diagnosis/cluster-state.ts'
+import { isHeartbeat } from '../../../diagnosis/health.ts'
 import { shellWord } from '../../../words/shell-word.ts'
-import type { ClusterState, HostState } from '../../cluster-state.ts'
-import { isHeartbeat } from '../../health.ts'
 import { type Html, html } from '../../html.ts'
 import { agentUrl, curl } from '../../parts/commands.ts'
 import { copyButton } from '../../parts/copy.ts'

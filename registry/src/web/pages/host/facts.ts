@@ -1,13 +1,13 @@
 /** What is known of a host besides its health: its part in the cluster, its registrator, metadata, distances and sessions. */
 import { roundTripsFrom } from '../../../agent/queries/sort-by-round-trip.ts'
+import type { ChangeTimes, HostState } from '../../../diagnosis/cluster-state.ts'
+import { isHeartbeat } from '../../../diagnosis/health.ts'
+import { address, hostLink, sessionAddress } from '../../../diagnosis/links.ts'
+import { time } from '../../../diagnosis/phrase.ts'
 import type { StoreView } from '../../../store/view.ts'
 import { count } from '../../../words/counts.ts'
-import type { ChangeTimes, HostState } from '../../cluster-state.ts'
-import { isHeartbeat } from '../../health.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import { roundTripText } from '../../parts/durations.ts'
-import { address, hostLink, sessionAddress } from '../../parts/links.ts'
-import { time } from '../../phrase.ts'
 
 const roleWords = {
   leader: 'server, leads the cluster',

@@ -1,8 +1,5 @@
 /** One host: whether it answers, what to do if not, and what runs on it. */
-import type { ClusterEvent } from '../../../model.ts'
-import { folded } from '../../../store/table.ts'
-import { count } from '../../../words/counts.ts'
-import { shellWord } from '../../../words/shell-word.ts'
+
 import {
   byService,
   ChangeTimes,
@@ -10,20 +7,24 @@ import {
   clusterState,
   type HostState,
   type InstanceState,
-} from '../../cluster-state.ts'
+} from '../../../diagnosis/cluster-state.ts'
+import { address, hostLink, serviceLink } from '../../../diagnosis/links.ts'
+import { nearNames } from '../../../diagnosis/near-names.ts'
+import { time } from '../../../diagnosis/phrase.ts'
+import { consequences } from '../../../diagnosis/problems/host-problems.ts'
+import type { ClusterEvent } from '../../../model.ts'
+import { folded } from '../../../store/table.ts'
+import { count } from '../../../words/counts.ts'
+import { shellWord } from '../../../words/shell-word.ts'
 import { type Content, type Html, html } from '../../html.ts'
-import { nearNames } from '../../near-names.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { expectPermission } from '../../page-access.ts'
 import { checkList } from '../../parts/check-list.ts'
 import { agentUrl, curl } from '../../parts/commands.ts'
 import { copyButton } from '../../parts/copy.ts'
 import { eventList } from '../../parts/event-list.ts'
-import { address, hostLink, serviceLink } from '../../parts/links.ts'
 import { mark } from '../../parts/marks.ts'
 import { tokenLinks } from '../../parts/token-names.ts'
-import { time } from '../../phrase.ts'
-import { consequences } from '../../problems/host-problems.ts'
 import { endpointOf } from '../service/instance-table.ts'
 import { advice } from './advice.ts'
 import { distances, facts, sessions } from './facts.ts'

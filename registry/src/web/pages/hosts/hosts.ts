@@ -1,16 +1,16 @@
 /** All hosts: whether they answer, what runs on them, and how far away they are. */
 import { roundTripsFrom } from '../../../agent/queries/sort-by-round-trip.ts'
+import { ChangeTimes, type ClusterState, clusterState, type HostState } from '../../../diagnosis/cluster-state.ts'
+import type { Tone } from '../../../diagnosis/health.ts'
+import { address, hostLink } from '../../../diagnosis/links.ts'
+import { time } from '../../../diagnosis/phrase.ts'
 import type { Millis } from '../../../model.ts'
 import { count, listed, spelled } from '../../../words/counts.ts'
-import { ChangeTimes, type ClusterState, clusterState, type HostState } from '../../cluster-state.ts'
-import type { Tone } from '../../health.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { type ColumnHead, columnHeads } from '../../parts/column-heads.ts'
 import { roundTripText } from '../../parts/durations.ts'
-import { address, hostLink } from '../../parts/links.ts'
 import { mark } from '../../parts/marks.ts'
-import { time } from '../../phrase.ts'
 import { networkWays } from './network-ways.ts'
 
 export const hostsPage: PageDefinition = { path: 'hosts', section: 'Hosts', render: hosts }

@@ -1,10 +1,11 @@
 /** Which hosts reach each other in the private network of containers, as each of them says in a health check. */
+
+import type { HostState, InstanceState } from '../../../diagnosis/cluster-state.ts'
+import { hostLink } from '../../../diagnosis/links.ts'
 import { type Check, privateNetworkService } from '../../../model.ts'
 import { shortened, spelled } from '../../../words/counts.ts'
-import type { HostState, InstanceState } from '../../cluster-state.ts'
 import { type Html, html } from '../../html.ts'
 import { checkList } from '../../parts/check-list.ts'
-import { hostLink } from '../../parts/links.ts'
 
 /** Undefined while no host is in such a network. */
 export function networkWays(hosts: readonly HostState[]): Html | undefined {

@@ -1,5 +1,5 @@
 /** Addresses of the pages about keys. Keys are in the query: in a path, browsers would change `a//b` and `a/../b`. */
-import { address, keyAddress } from '../../parts/links.ts'
+import { address, keyAddress } from '../../../diagnosis/links.ts'
 
 /** What can be done with a key or a folder, beside looking at it. Each has a page, `keys/edit?key=…`. */
 export type KeyAction = 'value' | 'file' | 'new' | 'edit' | 'delete' | 'list'

@@ -2,10 +2,11 @@
  * When something happened of which only the place in the log is known. Keys have no times, but the events of the cluster have both: the
  * last one before and the first one after say it as well as it can be known.
  */
+
+import { time } from '../../../diagnosis/phrase.ts'
 import type { Index } from '../../../model.ts'
 import type { StoreView } from '../../../store/view.ts'
 import { type Content, html } from '../../html.ts'
-import { time } from '../../phrase.ts'
 
 /** `between … and …`, `at …`, `after …` or `before …`; undefined when no event says anything. */
 export function timeAt(view: StoreView, index: Index): Content {

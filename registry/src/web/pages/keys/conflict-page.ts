@@ -2,11 +2,12 @@
  * What to do when a key was changed, deleted or created while somebody edited it: what it was, theirs and mine, place by place. The
  * form keeps the version that the person began with and the one that is shown here, so a third change is noticed, too.
  */
+
+import { keyAddress } from '../../../diagnosis/links.ts'
 import type { KvPair } from '../../../model.ts'
 import { count } from '../../../words/counts.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import type { Page } from '../../page.ts'
-import { keyAddress } from '../../parts/links.ts'
 import { folderOf, nameOf, valueAddress } from './addresses.ts'
 import { crumbs } from './crumbs.ts'
 import { type Draft, hiddenFields } from './draft.ts'

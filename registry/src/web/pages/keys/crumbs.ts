@@ -1,6 +1,7 @@
 /** The way from the top to a key. */
+
+import { keyAddress } from '../../../diagnosis/links.ts'
 import { type Html, html } from '../../html.ts'
-import { keyAddress } from '../../parts/links.ts'
 import { folderOf, nameOf } from './addresses.ts'
 
 /** Links to the folders above a key or a folder; that itself is not in it. */

@@ -3,6 +3,8 @@
  * with a later index was changed or created since, so it stays and is named; the others are deleted by their own indexes, never by
  * their common beginning.
  */
+
+import { hostLink, keyAddress } from '../../../diagnosis/links.ts'
 import { LeadershipLost, NoLeader } from '../../../errors.ts'
 import type { Index } from '../../../model.ts'
 import type { StoreView } from '../../../store/view.ts'
@@ -10,7 +12,6 @@ import { count } from '../../../words/counts.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import type { FormRequest, FormResult, Page, PageContext } from '../../page.ts'
 import { expectPermission } from '../../page-access.ts'
-import { hostLink, keyAddress } from '../../parts/links.ts'
 import { mark } from '../../parts/marks.ts'
 import { actionAddress, folderOf, valueAddress } from './addresses.ts'
 import { crumbs } from './crumbs.ts'

@@ -1,7 +1,8 @@
 /** The form for a value: of a key that there is, or of a new one. */
+
+import { keyAddress } from '../../../diagnosis/links.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import type { Page } from '../../page.ts'
-import { keyAddress } from '../../parts/links.ts'
 import { mark } from '../../parts/marks.ts'
 import { nameOf, valueAddress } from './addresses.ts'
 import { crumbs } from './crumbs.ts'

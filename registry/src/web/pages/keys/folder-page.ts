@@ -1,10 +1,10 @@
 /** One level of the keys, with a search in all that is below it. */
 
+import { address } from '../../../diagnosis/links.ts'
 import { count, listed } from '../../../words/counts.ts'
 import { type Html, html } from '../../html.ts'
 import type { Page, PageContext } from '../../page.ts'
 import { copyButton } from '../../parts/copy.ts'
-import { address } from '../../parts/links.ts'
 import { actionAddress } from './addresses.ts'
 import { crumbs } from './crumbs.ts'
 import { countKeys, entriesOf } from './folder-listing.ts'

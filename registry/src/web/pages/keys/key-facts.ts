@@ -1,11 +1,11 @@
 /** What is known of a key besides its value: its lock, when it changed, and how programs read it. */
 import type { AgentSurface } from '../../../agent/surface.ts'
+import { hostLink, keyAddress, sessionAddress } from '../../../diagnosis/links.ts'
 import type { KvPair, Session } from '../../../model.ts'
 import type { StoreView } from '../../../store/view.ts'
 import { count } from '../../../words/counts.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import { copyButton } from '../../parts/copy.ts'
-import { hostLink, keyAddress, sessionAddress } from '../../parts/links.ts'
 import { endings } from '../sessions/endings.ts'
 import { timeAt } from './change-time.ts'
 import { countKeys } from './folder-listing.ts'

@@ -1,11 +1,12 @@
 /** One key: its value as it is, and what else is known of it. */
+
+import { address, hostLink, keyAddress } from '../../../diagnosis/links.ts'
 import type { KvPair } from '../../../model.ts'
 import type { StoreView } from '../../../store/view.ts'
 import { count } from '../../../words/counts.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import type { Page, PageContext } from '../../page.ts'
 import { expectPermission } from '../../page-access.ts'
-import { address, hostLink, keyAddress } from '../../parts/links.ts'
 import { hindrance } from '../../parts/refusal.ts'
 import { actionAddress, deletionAddress, nameOf, valueAddress } from './addresses.ts'
 import { crumbs } from './crumbs.ts'

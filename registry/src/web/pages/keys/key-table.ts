@@ -1,8 +1,9 @@
 /** Keys and folders in rows, each with the beginning of its value or the number of its keys. */
+
+import { hostLink, keyAddress } from '../../../diagnosis/links.ts'
 import type { StoreView } from '../../../store/view.ts'
 import { count } from '../../../words/counts.ts'
 import { type Html, html } from '../../html.ts'
-import { hostLink, keyAddress } from '../../parts/links.ts'
 import { valueAddress } from './addresses.ts'
 import { countKeys } from './folder-listing.ts'
 import { excerptOf } from './value-text.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { PageClient } from '../../../../test/web/page-client.ts'
-import { keyAddress } from '../../parts/links.ts'
+import { keyAddress } from '../../../diagnosis/links.ts'
 import { valueAddress } from './addresses.ts'
 
 /** Names that other editors of keys lose, hide or change. */

@@ -1,8 +1,9 @@
 /** Saves a value, unless somebody else was faster. */
+
+import { keyAddress } from '../../../diagnosis/links.ts'
 import { BadRequest, Busy, LeadershipLost, NoLeader, PermissionDenied, Refused, TooLarge } from '../../../errors.ts'
 import { count } from '../../../words/counts.ts'
 import type { FormRequest, FormResult } from '../../page.ts'
-import { keyAddress } from '../../parts/links.ts'
 import { refusalText } from '../../parts/refusal.ts'
 import { valueAddress } from './addresses.ts'
 import { conflictPage } from './conflict-page.ts'

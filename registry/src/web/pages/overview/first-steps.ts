@@ -1,7 +1,7 @@
 /** In place of services while there are none: what is done, and the commands for what comes next. */
 import type { AgentSurface } from '../../../agent/surface.ts'
+import type { ClusterState } from '../../../diagnosis/cluster-state.ts'
 import { count } from '../../../words/counts.ts'
-import type { ClusterState } from '../../cluster-state.ts'
 import { type Html, html } from '../../html.ts'
 import { copyButton } from '../../parts/copy.ts'
 import { mark } from '../../parts/marks.ts'

@@ -3,13 +3,13 @@
  * many show a number each. What does not answer is always shown; what answers is counted where there is no room for it.
  */
 
+import { byService, type ChangeTimes, type HostState, type InstanceState } from '../../../diagnosis/cluster-state.ts'
+import type { Tone } from '../../../diagnosis/health.ts'
+import { hostAddress, hostLink, serviceLink } from '../../../diagnosis/links.ts'
+import { time } from '../../../diagnosis/phrase.ts'
 import { count } from '../../../words/counts.ts'
-import { byService, type ChangeTimes, type HostState, type InstanceState } from '../../cluster-state.ts'
-import type { Tone } from '../../health.ts'
 import { type Content, type Html, html } from '../../html.ts'
-import { hostAddress, hostLink, serviceLink } from '../../parts/links.ts'
 import { mark } from '../../parts/marks.ts'
-import { time } from '../../phrase.ts'
 
 const cardsMax = 12
 const chipsMax = 8

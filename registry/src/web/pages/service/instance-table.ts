@@ -1,13 +1,14 @@
 /** The instances of a service: health with the check that decides it, address, host, container and tags. */
+
+import { healthOf } from '../../../diagnosis/health.ts'
+import { instanceName } from '../../../diagnosis/instance-names.ts'
+import type { LastChanges } from '../../../diagnosis/last-changes.ts'
+import { hostLink } from '../../../diagnosis/links.ts'
+import { time } from '../../../diagnosis/phrase.ts'
 import { type Instance, type Service, serfHealthId } from '../../../model.ts'
 import { count } from '../../../words/counts.ts'
-import { healthOf } from '../../health.ts'
 import { type Html, html } from '../../html.ts'
-import type { LastChanges } from '../../last-changes.ts'
-import { instanceName } from '../../parts/instance-names.ts'
-import { hostLink } from '../../parts/links.ts'
 import { mark } from '../../parts/marks.ts'
-import { time } from '../../phrase.ts'
 
 const rowsMax = 200
 

@@ -1,12 +1,13 @@
 /** In place of a service that has no instance: what became of it, names that are nearly the same, and how one is registered. */
+
+import { serviceLink } from '../../../diagnosis/links.ts'
+import { nearNames } from '../../../diagnosis/near-names.ts'
+import { time } from '../../../diagnosis/phrase.ts'
 import type { ClusterEvent } from '../../../model.ts'
 import type { StoreView } from '../../../store/view.ts'
 import { type Html, html } from '../../html.ts'
-import { nearNames } from '../../near-names.ts'
 import type { PageContext } from '../../page.ts'
 import { eventList } from '../../parts/event-list.ts'
-import { serviceLink } from '../../parts/links.ts'
-import { time } from '../../phrase.ts'
 import { firstService } from '../services/first-service.ts'
 
 /** @param events of the service, the newest first */

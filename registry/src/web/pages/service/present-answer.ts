@@ -1,9 +1,9 @@
 /** What DNS answers about a service now, and which instances are left out of it. */
 import type { DnsFacts } from '../../../agent/dns-facts.ts'
+import { address } from '../../../diagnosis/links.ts'
 import type { Instance } from '../../../model.ts'
 import { count, listed } from '../../../words/counts.ts'
 import { type Html, html } from '../../html.ts'
-import { address } from '../../parts/links.ts'
 import type { DnsAnswer, WebDns } from '../../web-dns.ts'
 import { leftOutNotes } from '../dns/answer-notes.ts'
 

@@ -1,8 +1,8 @@
 /** A service in one row: how many of its instances answer, where they are, and its tags. */
 import { isHealthy } from '../../../agent/datacenters/lookup.ts'
+import type { LastChanges } from '../../../diagnosis/last-changes.ts'
 import { worstStatus } from '../../../health/worst-status.ts'
 import type { Instance, ServiceName } from '../../../model.ts'
-import type { LastChanges } from '../../last-changes.ts'
 
 /** The worst first. `down`: DNS has no instance. `partly`: it leaves some out. */
 export const states = ['down', 'partly', 'warning', 'passing'] as const

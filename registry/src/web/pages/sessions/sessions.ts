@@ -1,9 +1,10 @@
 /** All sessions with the locks that they hold, those with locks first. */
+
+import { hostLink, keyAddress, sessionAddress } from '../../../diagnosis/links.ts'
 import type { Session } from '../../../model.ts'
 import { count } from '../../../words/counts.ts'
 import { type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
-import { hostLink, keyAddress, sessionAddress } from '../../parts/links.ts'
 import { endings } from './endings.ts'
 
 export const sessionsPage: PageDefinition = { path: 'sessions', section: 'Cluster', render: sessions }

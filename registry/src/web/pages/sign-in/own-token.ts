@@ -1,12 +1,12 @@
 /** Whose sign-in this is: the token by its public names, and what it may do. Never its secret. */
 import { tokenRules } from '../../../acl/token-authorizer.ts'
 import type { TokenAccess } from '../../../agent/surface.ts'
+import { time } from '../../../diagnosis/phrase.ts'
 import { html } from '../../html.ts'
 import type { Page, PageContext } from '../../page.ts'
 import { copyButton } from '../../parts/copy.ts'
 import { tokenName } from '../../parts/refusal.ts'
 import { ruleTable } from '../../parts/rule-table.ts'
-import { time } from '../../phrase.ts'
 
 export function ownToken(token: TokenAccess, { view, surface }: PageContext): Page {
   const row = view.acl.token(token.accessor)

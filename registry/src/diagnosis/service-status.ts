@@ -14,10 +14,10 @@ import { ChangeTimes } from './cluster-state.ts'
 import { dnsNames } from './dns-names.ts'
 import { serviceHeadline } from './headline.ts'
 import { healthOf, maintenanceReason } from './health.ts'
+import { heardInstances } from './heard-instances.ts'
 import { knownServers } from './known-servers.ts'
 import { nearNames } from './near-names.ts'
 import { outputLine } from './output-line.ts'
-import { heardInstances } from './pages/service/heard-instances.ts'
 
 /** @param asked in any case @param now wall clock */
 export function serviceStatus(surface: ClusterSurface, asked: string, now: number): ServiceInstancesShape {

@@ -1,6 +1,6 @@
 /** Permissions in words: `change the key app/a`, `keys that begin with app/`. */
-import type { Access, Need, Resource } from '../../acl/access.ts'
-import type { Rule } from '../../acl/rules.ts'
+import type { Access, Need, Resource } from '../acl/access.ts'
+import type { Rule } from '../acl/rules.ts'
 
 /** Of resources with names: one, all, and those whose names begin alike. */
 const named: Readonly<Record<Exclude<Resource, 'acl' | 'keyring' | 'operator'>, readonly [string, string, string]>> = {

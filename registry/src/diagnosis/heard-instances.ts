@@ -3,10 +3,10 @@
  * instances pass there, and DNS goes on answering with them.
  */
 
-import { type Instance, serfHealthId } from '../../../model.ts'
-import { folded } from '../../../store/table.ts'
-import { count, listed } from '../../../words/counts.ts'
-import type { ClusterSurface } from '../../cluster-state.ts'
+import { type Instance, serfHealthId } from '../model.ts'
+import { folded } from '../store/table.ts'
+import { count, listed } from '../words/counts.ts'
+import type { ClusterSurface } from './cluster-state.ts'
 
 export function heardInstances(instances: readonly Instance[], surface: ClusterSurface): readonly Instance[] {
   if (surface.leader() !== '') return instances

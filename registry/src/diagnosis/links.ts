@@ -1,5 +1,5 @@
 /** Addresses of pages, relative to the page's root (`<base>`), and links to them. */
-import { type Link, link } from '../phrase.ts'
+import { type Link, link } from './phrase.ts'
 
 type Parameters = Readonly<Record<string, string | number | undefined>>
 

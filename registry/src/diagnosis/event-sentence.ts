@@ -1,8 +1,8 @@
 /** An event of the cluster as a sentence with its cause. */
 import { type ClusterEvent, drainingOutput } from '../model.ts'
 import { maintenanceReason, type Tone } from './health.ts'
-import { instanceName } from './parts/instance-names.ts'
-import { hostLink, keyAddress, policyLink, roleLink, serviceLink, tokenAddress } from './parts/links.ts'
+import { instanceName } from './instance-names.ts'
+import { hostLink, keyAddress, policyLink, roleLink, serviceLink, tokenAddress } from './links.ts'
 import { link, type Phrase, time } from './phrase.ts'
 
 /** A token, by its accessor. */

@@ -1,7 +1,7 @@
 /** The disk on which this agent keeps its data: when it is full, a server cannot take part in what the cluster writes. */
 import { sizeText } from '../../size-text.ts'
+import { hostAddress } from '../links.ts'
 import type { DiskSpace, OwnFacts } from '../own-facts.ts'
-import { hostAddress } from '../parts/links.ts'
 import type { Problem } from './problem.ts'
 
 const giga = 1e9
