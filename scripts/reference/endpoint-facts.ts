@@ -3,16 +3,12 @@
  * `/v1/rollcall/acl/why` answers, and whether a request waits for a change.
  */
 import { Telemetry } from '../../registry/src/agent/metrics/telemetry.ts'
-import { allEndpoints } from '../../registry/src/http/endpoints.ts'
-import { permissionOf } from '../../registry/src/http/permissions.ts'
 import { SingleNode } from '../../registry/test/api/single-node.ts'
 import { addToken } from '../../registry/test/api/token-with-rules.ts'
 
 interface EndpointFacts {
   /** `key:read`, `service:write`. Empty: none. */
   needs: string[]
-  /** Rows that the token may not read are left out. Otherwise the whole request is refused. */
-  leavesOutRows: boolean
   /** The query parameter with which the request waits for a change. */
   waitsWith?: 'index' | 'hash'
 }
@@ -102,20 +98,11 @@ export class ReferenceAgent {
     return agent
   }
 
-  /** As `GET /v1/kv/`: a path that ends in `/` is a prefix. */
-  requests(): string[] {
-    const { surface, options } = this.#node
-    return allEndpoints(surface, options).flatMap(({ path, verbs }) =>
-      Object.keys(verbs).map((verb) => `${verb} ${path}`),
-    )
-  }
-
   /** @param request `GET /v1/kv/:key` */
   async factsOf(request: string): Promise<EndpointFacts> {
     const sent = request.replace(/:(\w+)/, (_, name: string) => this.#names.get(name) ?? 'a')
     const waitsWith = request.startsWith('GET ') ? await this.#waitParameter(sent) : undefined
-    const leavesOutRows = request.startsWith('GET ') && this.#isOfRows(request)
-    return { needs: await this.#needsOf(request, sent), leavesOutRows, ...(waitsWith !== undefined && { waitsWith }) }
+    return { needs: await this.#needsOf(request, sent), ...(waitsWith !== undefined && { waitsWith }) }
   }
 
   async #needsOf(request: string, sent: string): Promise<string[]> {
@@ -130,13 +117,6 @@ export class ReferenceAgent {
     const writes = needs.filter(({ Access }) => Access === 'write')
     const counting = writes.length > 0 ? writes : needs
     return [...new Set(counting.map(({ Resource, Access }) => `${Resource}:${Access}`))]
-  }
-
-  #isOfRows(request: string): boolean {
-    const path = request.replace(/^\S+ |:\w+$/g, '')
-    const { surface, options } = this.#node
-    const endpoint = allEndpoints(surface, options).find((each) => each.path === path)
-    return endpoint !== undefined && permissionOf(endpoint.permissions, 'GET') === 'rows'
   }
 
   async #waitParameter(sent: string): Promise<'index' | 'hash' | undefined> {

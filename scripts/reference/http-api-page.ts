@@ -1,6 +1,8 @@
 /** The page docs/reference/http-api.md: every request of the HTTP API. */
+
+import type { Endpoint } from '../../registry/src/http/endpoint.ts'
+import { type EndpointSection, endpointSections } from '../../registry/src/http/endpoints.ts'
 import { ReferenceAgent } from './endpoint-facts.ts'
-import { type EndpointTopic, endpointTopics, ownEndpoints } from './endpoint-summaries.ts'
 import { anchor, plain, table } from './markdown.ts'
 
 const introduction = `# HTTP API
@@ -9,7 +11,7 @@ Every agent answers these requests at port 8500, with the paths and the JSON of 
 [Rollcall's own](#rollcalls-own). [Compatibility](../development/compatibility.md) has the differences from Consul, and
 [limits](../development/limits.md) how much a client may send.
 
-Made by \`node scripts/reference.ts\` from the endpoints of the agent and \`scripts/reference/endpoint-summaries.ts\`.
+Made by \`node scripts/reference.ts\` from the rows of the endpoints, which \`registry/src/http/endpoints.ts\` lists.
 
 **Path.** \`:name\` is the rest of the path, which may have slashes in it where it is a key.
 
@@ -25,24 +27,19 @@ the servers confirms the answer). Lists of nodes, services and checks take \`?fi
 \`?dc=NAME\` another datacenter answers, and with \`?pretty\` the JSON has lines.
 `
 
-/** @throws when a request has no summary, or a summary no request */
 export async function httpApiPage(): Promise<string> {
   const agent = await ReferenceAgent.start()
-  const topics = [...endpointTopics, ownEndpoints]
-  checkSummaries(
-    topics.flatMap(({ summaries }) => Object.keys(summaries)),
-    agent.requests(),
-  )
   const sections: string[] = []
-  for (const topic of topics) sections.push(...(await section(agent, topic)))
-  const contents = topics.map(({ title }) => `- [${title}](${anchor(title)})`)
+  for (const topic of endpointSections) sections.push(...(await section(agent, topic)))
+  const contents = endpointSections.map(({ title }) => `- [${title}](${anchor(title)})`)
   return [introduction, ...contents, ...sections, ''].join('\n')
 }
 
-async function section(agent: ReferenceAgent, { title, text, summaries }: EndpointTopic): Promise<string[]> {
+async function section(agent: ReferenceAgent, { title, text, endpoints }: EndpointSection): Promise<string[]> {
   const rows: string[][] = []
-  for (const [request, summary] of Object.entries(summaries)) {
-    const { needs, leavesOutRows, waitsWith } = await agent.factsOf(request)
+  for (const [request, { summary, permission }] of endpoints.flatMap(Object.entries<Endpoint>)) {
+    const { needs, waitsWith } = await agent.factsOf(request)
+    const leavesOutRows = request.startsWith('GET ') && permission === 'rows'
     const token = needs.map((need) => `\`${need}\``).join(', ')
     rows.push([
       `\`${request}\``,
@@ -53,13 +50,4 @@ async function section(agent: ReferenceAgent, { title, text, summaries }: Endpoi
   }
   const above = text === undefined ? [] : [text, '']
   return ['', `## ${title}`, '', ...above, ...table(['request', 'does', 'token', 'waits'], rows)]
-}
-
-function checkSummaries(summarized: readonly string[], requests: readonly string[]): void {
-  const paths = summarized.map((request) => request.replace(/:\w+$/, ''))
-  const where = 'scripts/reference/endpoint-summaries.ts'
-  const missing = requests.filter((request) => !paths.includes(request))
-  if (missing.length > 0) throw new Error(`${where}: expected a summary of ${missing.join(', ')}`)
-  const unknown = paths.filter((path) => !requests.includes(path))
-  if (unknown.length > 0) throw new Error(`${where}: no endpoint answers ${unknown.join(', ')}`)
 }

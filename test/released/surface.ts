@@ -13,7 +13,6 @@ import { agentFlags } from '../../registry/src/cli/config/configure.ts'
 import { type AgentOption, optionTable, retiredFlags } from '../../registry/src/cli/config/option-table.ts'
 import { unsupportedFlags, unsupportedOptions } from '../../registry/src/cli/config/unsupported-options.ts'
 import type { Flag } from '../../registry/src/cli/flags.ts'
-import { allEndpoints } from '../../registry/src/http/endpoints.ts'
 import { SingleNode } from '../../registry/test/api/single-node.ts'
 import { root } from '../house/source.ts'
 
@@ -60,8 +59,8 @@ async function commandFlags(): Promise<Record<string, unknown>> {
 }
 
 function routes(): Record<string, string[]> {
-  const { surface, options } = new SingleNode()
-  return Object.fromEntries(allEndpoints(surface, options).map(({ path, verbs }) => [path, Object.keys(verbs)]))
+  const { routes } = new SingleNode().dispatcher.context.router
+  return Object.fromEntries(routes.map(({ path, verbs }) => [path, [...verbs.keys()]]))
 }
 
 /** `-flag` and `--flag` at the beginning of a line of help. */

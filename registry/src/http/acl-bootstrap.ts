@@ -1,27 +1,31 @@
 /** `PUT /v1/acl/bootstrap`: the first management token, which needs no other. */
+
 import { type AclTokenDefinition, managementPolicyId } from '../acl/model.ts'
 import { PermissionDenied, Refused } from '../errors.ts'
 import { parseUuid } from '../store/uuid.ts'
-import { type AclContext, expectAclLevel } from './acl-requests.ts'
+import { expectAclLevel } from './acl-requests.ts'
 import { tokenShape } from './acl-shapes.ts'
 import { readBody } from './body.ts'
 import { JsonFields, parseJson } from './decode-json.ts'
-import { type Endpoint, type EndpointCall, type HttpResponse, json } from './endpoint.ts'
+import type { EndpointCall, Endpoints } from './endpoint.ts'
+import { whileAclEnabled } from './permissions.ts'
+import { type HttpResponse, json } from './response.ts'
 
-export function aclBootstrapEndpoint(context: AclContext): Endpoint {
-  return {
-    path: '/v1/acl/bootstrap',
-    needsServer: () => context.surface.acl.enabled,
-    permissions: 'open',
-    verbs: { PUT: (call) => bootstrap(context, call) },
-  }
+export const aclBootstrapEndpoints: Endpoints = {
+  'PUT /v1/acl/bootstrap': {
+    summary: 'Makes the first management token, once.',
+    permission: 'open',
+    needsAcl: true,
+    needsServer: whileAclEnabled,
+    answer: bootstrap,
+  },
 }
 
-async function bootstrap(context: AclContext, call: EndpointCall): Promise<HttpResponse> {
-  const { surface, options } = context
+async function bootstrap(call: EndpointCall): Promise<HttpResponse> {
+  const { surface } = call
   const secret = (await chosenSecret(call)) ?? surface.acl.newSecret()
   const token: AclTokenDefinition = {
-    accessor: options.random.uuid(),
+    accessor: call.services.random.uuid(),
     secret,
     hash: surface.acl.digest(secret),
     description: 'Bootstrap Token (Global Management)',
@@ -30,7 +34,7 @@ async function bootstrap(context: AclContext, call: EndpointCall): Promise<HttpR
     serviceIdentities: [],
     nodeIdentities: [],
     local: false,
-    created: Math.round(options.clock.wall()),
+    created: Math.round(call.services.clock.wall()),
     expires: 0,
     // Tools of before 1.4 list it, too.
     legacy: { type: 'management', rules: '' },
@@ -50,7 +54,7 @@ async function bootstrap(context: AclContext, call: EndpointCall): Promise<HttpR
 
 /** `{"BootstrapSecret":"<uuid>"}`, from Consul 1.13 on. Undefined: the client leaves the choice to us. */
 async function chosenSecret(call: EndpointCall): Promise<string | undefined> {
-  const body = await readBody(call.request)
+  const body = await readBody(call)
   const secret = body.length === 0 ? '' : new JsonFields(parseJson(body), '').text('BootstrapSecret')
   if (secret === '') return undefined
   if ('error' in parseUuid(secret)) throw new Refused('Invalid Token: BootstrapSecret is not a valid UUID')

@@ -2,40 +2,66 @@
  * `/v1/acl/create`, `update`, `destroy/`, `clone/`, `info/` and `list`: tokens of before Consul 1.4, which have their rules in
  * themselves, are named by their secrets, and may have any text for one. Tools that nobody has touched for years still make them.
  */
+
 import { type AclToken, type AclTokenDefinition, type AclView, managementPolicyId } from '../acl/model.ts'
 import { policyRules } from '../acl/policy-rules.ts'
 import { BadRequest, PermissionDenied, Refused } from '../errors.ts'
-import { type AclContext, readAcl, writeAcl } from './acl-requests.ts'
+import { aclRead, aclWrite, readAcl, writeAcl } from './acl-requests.ts'
 import { readBody } from './body.ts'
 import { JsonFields, parseJson } from './decode-json.ts'
-import { type Endpoint, type EndpointCall, type HttpResponse, json } from './endpoint.ts'
-import { needs, needsOfAcl } from './permissions.ts'
+import type { EndpointCall, Endpoints } from './endpoint.ts'
+import { needs, whileAclEnabled } from './permissions.ts'
+import { type HttpResponse, json } from './response.ts'
 
 const anonymousSecret = 'anonymous'
 
-export function aclLegacyEndpoints(context: AclContext): Endpoint[] {
-  const list = (call: EndpointCall) =>
-    readAcl(context, call, (view) => ({ body: view.tokens().flatMap(legacyShapes) }), 'write')
-  // Whoever has the secret may see what it is good for.
-  const info = (call: EndpointCall) => {
-    const secret = namedSecret(call)
-    return readAcl(context, call, (view) => ({ body: legacyShapes(tokenOf(context, view, secret)) }), 'nothing')
-  }
-  const rows: Endpoint[] = [
-    { path: '/v1/acl/create', permissions: needsOfAcl, verbs: { PUT: (call) => set(context, call, false) } },
-    { path: '/v1/acl/update', permissions: needsOfAcl, verbs: { PUT: (call) => set(context, call, true) } },
-    { path: '/v1/acl/destroy/', permissions: needsOfAcl, verbs: { PUT: (call) => destroy(context, call) } },
-    { path: '/v1/acl/clone/', permissions: needsOfAcl, verbs: { PUT: (call) => clone(context, call) } },
-    { path: '/v1/acl/info/', permissions: 'open', verbs: { GET: info } },
-    { path: '/v1/acl/list', permissions: needs('acl', 'write'), verbs: { GET: list } },
-  ]
-  return rows.map((row) => ({ ...row, needsServer: () => context.surface.acl.enabled }))
+const reads = { ...aclRead, needsServer: whileAclEnabled } as const
+const changesShared = ({ surface }: EndpointCall) => surface.acl.primary?.hasTokens === true
+const changes = { ...aclWrite, needsServer: whileAclEnabled, changesShared } as const
+
+export const aclLegacyEndpoints: Endpoints = {
+  'PUT /v1/acl/create': { summary: 'Makes such a token.', ...changes, answer: (call) => set(call, false) },
+  'PUT /v1/acl/update': {
+    summary: 'Changes such a token, or makes it.',
+    ...changes,
+    answer: (call) => set(call, true),
+  },
+  'PUT /v1/acl/destroy/:secret': {
+    summary: 'Deletes a token by its secret.',
+    ...changes,
+    hasSecretName: true,
+    answer: destroy,
+  },
+  'PUT /v1/acl/clone/:secret': {
+    summary: 'Makes a token that may do the same as another one.',
+    ...changes,
+    hasSecretName: true,
+    answer: clone,
+  },
+  'GET /v1/acl/info/:secret': {
+    summary: 'A token by its secret.',
+    ...reads,
+    permission: 'open',
+    hasSecretName: true,
+    answer: info,
+  },
+  'GET /v1/acl/list': {
+    summary: 'All such tokens.',
+    ...reads,
+    permission: needs('acl', 'write'),
+    answer: (call) => readAcl(call, (view) => ({ body: view.tokens().flatMap(legacyShapes) }), 'write'),
+  },
+}
+
+/** A client that has the secret may see what it is good for. */
+function info(call: EndpointCall): Promise<HttpResponse> {
+  const secret = namedSecret(call)
+  return readAcl(call, (view) => ({ body: legacyShapes(tokenOf(call, view, secret)) }), 'nothing')
 }
 
 /** Creates the token or, if there is one with its secret, replaces it. */
-async function set(context: AclContext, call: EndpointCall, isUpdate: boolean): Promise<HttpResponse> {
-  const { surface } = context
-  const body = await readBody(call.request)
+async function set(call: EndpointCall, isUpdate: boolean): Promise<HttpResponse> {
+  const body = await readBody(call)
   const fields = new JsonFields(body.length === 0 ? {} : parseJson(body), 'ACLRequest')
   const given = fields.text('ID')
   if (isUpdate && given === '') throw new BadRequest('ACL ID must be set')
@@ -43,14 +69,14 @@ async function set(context: AclContext, call: EndpointCall, isUpdate: boolean): 
   if (type !== 'client' && type !== 'management') throw new Refused('Invalid ACL Type')
   const rules = fields.text('Rules')
   expectLegacyRules(rules)
-  const { acl: view } = (await surface.read('default')).view
-  const secret = given || surface.acl.newSecret()
-  const known = tokenOf(context, view, secret)
+  const { acl: view } = (await call.surface.read('default')).view
+  const secret = given || call.surface.acl.newSecret()
+  const known = tokenOf(call, view, secret)
   if (secret === anonymousSecret || (known !== undefined && known.legacy === undefined)) {
     throw new Refused('Cannot use legacy endpoint to modify a non-legacy token')
   }
-  const token = legacyToken(context, secret, { name: fields.text('Name'), type, rules }, known)
-  await writeAcl(context, { type: 'acl.token.set', token, create: known === undefined })
+  const token = legacyToken(call, secret, { name: fields.text('Name'), type, rules }, known)
+  await writeAcl(call, { type: 'acl.token.set', token, create: known === undefined })
   return json(call, { ID: secret })
 }
 
@@ -61,13 +87,13 @@ interface LegacyContent {
 }
 
 function legacyToken(
-  { surface, options }: AclContext,
+  { surface, services }: EndpointCall,
   secret: string,
   { name, type, rules }: LegacyContent,
   known?: AclToken,
 ): AclTokenDefinition {
   return {
-    accessor: known?.accessor ?? options.random.uuid(),
+    accessor: known?.accessor ?? services.random.uuid(),
     secret,
     hash: surface.acl.digest(secret),
     description: name,
@@ -76,7 +102,7 @@ function legacyToken(
     serviceIdentities: [],
     nodeIdentities: [],
     local: false,
-    created: known?.created ?? Math.round(options.clock.wall()),
+    created: known?.created ?? Math.round(services.clock.wall()),
     expires: known?.expires ?? 0,
     legacy: { type, rules },
   }
@@ -91,20 +117,20 @@ function expectLegacyRules(rules: string): void {
   }
 }
 
-async function destroy(context: AclContext, call: EndpointCall): Promise<HttpResponse> {
+async function destroy(call: EndpointCall): Promise<HttpResponse> {
   const secret = namedSecret(call)
   if (secret === anonymousSecret) throw new PermissionDenied('Permission denied: Cannot delete anonymous token')
-  const token = tokenOf(context, (await context.surface.read('default')).view.acl, secret)
-  if (token !== undefined) await writeAcl(context, { type: 'acl.token.delete', accessor: token.accessor })
+  const token = tokenOf(call, (await call.surface.read('default')).view.acl, secret)
+  if (token !== undefined) await writeAcl(call, { type: 'acl.token.delete', accessor: token.accessor })
   return json(call, true)
 }
 
-async function clone(context: AclContext, call: EndpointCall): Promise<HttpResponse> {
-  const from = tokenOf(context, (await context.surface.read('default')).view.acl, namedSecret(call))
+async function clone(call: EndpointCall): Promise<HttpResponse> {
+  const from = tokenOf(call, (await call.surface.read('default')).view.acl, namedSecret(call))
   if (from?.legacy === undefined) throw new PermissionDenied()
-  const secret = context.surface.acl.newSecret()
-  const token = legacyToken(context, secret, { name: from.description, ...from.legacy })
-  await writeAcl(context, { type: 'acl.token.set', token, create: true })
+  const secret = call.surface.acl.newSecret()
+  const token = legacyToken(call, secret, { name: from.description, ...from.legacy })
+  await writeAcl(call, { type: 'acl.token.set', token, create: true })
   return json(call, { ID: secret })
 }
 
@@ -114,7 +140,7 @@ function namedSecret({ name }: EndpointCall): string {
   return name
 }
 
-function tokenOf({ surface }: AclContext, view: AclView, secret: string): AclToken | undefined {
+function tokenOf({ surface }: EndpointCall, view: AclView, secret: string): AclToken | undefined {
   return view.tokenByHash(surface.acl.digest(secret))
 }
 

@@ -1,11 +1,13 @@
 /** `/v1/acl/policy` and `/v1/acl/policies`. */
+
 import { managementPolicyId } from '../acl/model.ts'
 import { readPolicy } from '../acl/policy-rules.ts'
 import { BadRequest, Refused } from '../errors.ts'
 import {
-  type AclContext,
   aclBody,
   aclId,
+  aclRead,
+  aclWrite,
   decoding,
   expectAclName,
   notFound,
@@ -13,45 +15,43 @@ import {
   writeAcl,
 } from './acl-requests.ts'
 import { policyShape } from './acl-shapes.ts'
-import { type Endpoint, type EndpointCall, type HttpResponse, json } from './endpoint.ts'
-import { needsOfAcl } from './permissions.ts'
+import { always, type EndpointCall, type Endpoints } from './endpoint.ts'
+import { type HttpResponse, json } from './response.ts'
 
 const lookup = 'failed acl policy lookup'
 
-export function aclPolicyEndpoints(context: AclContext): Endpoint[] {
-  const { digest } = context.surface.acl
-  const list = (call: EndpointCall) =>
-    readAcl(context, call, (view) => ({ body: view.policies().map((policy) => policyShape(policy, digest, false)) }))
-  const read = (call: EndpointCall) => {
-    if (call.name === '') throw new BadRequest('Bad request: Missing policy ID')
-    return readAcl(context, call, (view) => {
-      const policy = view.policy(aclId(call.name, lookup))
-      return policy === undefined ? notFound : { body: policyShape(policy, digest, true) }
-    })
-  }
-  const readByName = (call: EndpointCall) => {
-    if (call.name === '') throw new BadRequest('Bad request: Missing policy Name')
-    return readAcl(context, call, (view) => {
-      const policy = view.policyByName(call.name)
-      return policy === undefined ? notFound : { body: policyShape(policy, digest, true) }
-    })
-  }
-  const put = decoding('Policy decoding failed', (call) => write(context, call))
-  return [
-    { path: '/v1/acl/policies', permissions: needsOfAcl, verbs: { GET: list } },
-    { path: '/v1/acl/policy', permissions: needsOfAcl, verbs: { PUT: put } },
-    { path: '/v1/acl/policy/name/', permissions: needsOfAcl, verbs: { GET: readByName } },
-    {
-      path: '/v1/acl/policy/',
-      permissions: needsOfAcl,
-      verbs: { GET: read, PUT: put, DELETE: (call) => remove(context, call) },
-    },
-  ]
+const changes = { ...aclWrite, changesShared: always } as const
+const put = decoding('Policy decoding failed', write)
+
+export const aclPolicyEndpoints: Endpoints = {
+  'GET /v1/acl/policies': { summary: 'All policies.', ...aclRead, answer: list },
+  'PUT /v1/acl/policy': { summary: 'Makes a policy.', ...changes, answer: put },
+  'GET /v1/acl/policy/:policy': { summary: 'One policy, by its id.', ...aclRead, answer: (call) => read(call, 'ID') },
+  'GET /v1/acl/policy/name/:name': {
+    summary: 'One policy, by its name.',
+    ...aclRead,
+    answer: (call) => read(call, 'Name'),
+  },
+  'PUT /v1/acl/policy/:policy': { summary: 'Changes a policy.', ...changes, answer: put },
+  'DELETE /v1/acl/policy/:policy': { summary: 'Deletes a policy.', ...changes, answer: remove },
+}
+
+function list(call: EndpointCall): Promise<HttpResponse> {
+  const { digest } = call.surface.acl
+  return readAcl(call, (view) => ({ body: view.policies().map((policy) => policyShape(policy, digest, false)) }))
+}
+
+function read(call: EndpointCall, by: 'ID' | 'Name'): Promise<HttpResponse> {
+  const { name, surface } = call
+  if (name === '') throw new BadRequest(`Bad request: Missing policy ${by}`)
+  return readAcl(call, (view) => {
+    const policy = by === 'ID' ? view.policy(aclId(name, lookup)) : view.policyByName(name)
+    return policy === undefined ? notFound : { body: policyShape(policy, surface.acl.digest, true) }
+  })
 }
 
 /** Creates a policy, or replaces the one in the path. */
-async function write(context: AclContext, call: EndpointCall): Promise<HttpResponse> {
-  const { surface, options } = context
+async function write(call: EndpointCall): Promise<HttpResponse> {
   const fields = await aclBody(call, ['ID', 'Name', 'Description', 'Rules', 'Datacenters'])
   const create = call.name === ''
   const given = fields.text('ID')
@@ -61,15 +61,15 @@ async function write(context: AclContext, call: EndpointCall): Promise<HttpRespo
   }
   const [name, rules, datacenters] = [fields.text('Name'), fields.text('Rules'), fields.texts('Datacenters')]
   expectAclName('Policy', name)
-  const id = create ? options.random.uuid() : policyId(call.name)
+  const id = create ? call.services.random.uuid() : policyId(call.name)
   if (id === managementPolicyId && datacenters.length > 0) {
     throw new Refused('Changing the Datacenters of the builtin global-management policy is not permitted')
   }
   const warnings = warningsAbout(rules)
   const policy = { id, name, description: fields.text('Description'), rules, datacenters }
-  await writeAcl(context, { type: 'acl.policy.set', policy, create })
-  const written = surface.view.acl.policy(id) ?? { ...policy, createIndex: 0, modifyIndex: 0 }
-  const shape = policyShape(written, surface.acl.digest, true)
+  await writeAcl(call, { type: 'acl.policy.set', policy, create })
+  const written = call.surface.view.acl.policy(id) ?? { ...policy, createIndex: 0, modifyIndex: 0 }
+  const shape = policyShape(written, call.surface.acl.digest, true)
   // Consul stores such rules without a word.
   return json(call, warnings.length === 0 ? shape : { ...shape, Warnings: warnings })
 }
@@ -91,8 +91,8 @@ function warningsAbout(rules: string): string[] {
   }
 }
 
-async function remove(context: AclContext, call: EndpointCall): Promise<HttpResponse> {
+async function remove(call: EndpointCall): Promise<HttpResponse> {
   if (call.name === '') throw new BadRequest('Bad request: Missing policy ID')
-  await writeAcl(context, { type: 'acl.policy.delete', id: aclId(call.name, lookup) })
+  await writeAcl(call, { type: 'acl.policy.delete', id: aclId(call.name, lookup) })
   return json(call, true)
 }

@@ -1,4 +1,5 @@
 /** What the endpoints under `/v1/acl/` share: who may ask, reading the tables, decoding bodies, and writing. */
+
 import type { Access } from '../acl/access.ts'
 import type { AclView } from '../acl/model.ts'
 import type { AgentSurface } from '../agent/surface.ts'
@@ -8,25 +9,25 @@ import { parseUuid } from '../store/uuid.ts'
 import type { StoreView } from '../store/view.ts'
 import { readBody } from './body.ts'
 import { decodeError, JsonFields, parseJson, sameFieldName } from './decode-json.ts'
-import { type EndpointCall, type EndpointHandler, type HttpOptions, type HttpResponse, json, text } from './endpoint.ts'
+import type { EndpointCall, EndpointHandler } from './endpoint.ts'
+import { needs } from './permissions.ts'
 import { accessOf } from './request-token.ts'
-import { parseReadOptions, readStore } from './store-reads.ts'
+import { type HttpResponse, json, text } from './response.ts'
+import { readStore } from './store-reads.ts'
 
-/** An agent and the options of its HTTP API. */
-export interface AclContext {
-  surface: AgentSurface
-  options: HttpOptions
-}
+/** The fields of the rows that read the tables. */
+export const aclRead = { permission: needs('acl', 'read'), needsAcl: true, failsWithIndex: true } as const
+/** The fields of the rows that change them. */
+export const aclWrite = { permission: needs('acl', 'write'), needsAcl: true } as const
 
 /** While a read waits, its token may be deleted or lose the right. @throws PermissionDenied, AclNotFound */
-function expectAcl({ surface }: AclContext, call: EndpointCall, access: Access): void {
-  const need = { resource: 'acl', access, name: '' } as const
-  if (!mayAcl({ surface }, call, access)) throw new PermissionDenied(undefined, need)
+export function expectAcl(call: EndpointCall, access: Access): void {
+  if (!mayAcl(call, access)) throw new PermissionDenied(undefined, { resource: 'acl', access, name: '' })
 }
 
 /** @throws AclNotFound */
-export function mayAcl({ surface }: Pick<AclContext, 'surface'>, call: EndpointCall, access: Access): boolean {
-  return accessOf(surface.acl, call.request, call.query).authorizer.allows('acl', access, '')
+export function mayAcl(call: EndpointCall, access: Access): boolean {
+  return accessOf(call).authorizer.allows('acl', access, '')
 }
 
 /** A response, given the headers of the read. */
@@ -38,20 +39,18 @@ type Respond = (headers: Record<string, string>) => HttpResponse
  * @throws FailedRead
  */
 export async function readAcl(
-  context: AclContext,
   call: EndpointCall,
   look: (view: AclView) => { body: unknown } | Respond,
   needed: Access | 'nothing' = 'read',
 ): Promise<HttpResponse> {
-  const { surface, options } = context
   const question = {
     topics: [{ kind: 'acl' as const }],
     read: ({ acl }: StoreView) => {
-      if (needed !== 'nothing') expectAcl(context, call, needed)
+      if (needed !== 'nothing') expectAcl(call, needed)
       return { index: acl.index, value: look(acl) }
     },
   }
-  const { value, headers } = await readStore(surface, options, parseReadOptions(call, options), call, question)
+  const { value, headers } = await readStore(call, question)
   return typeof value === 'function' ? value(headers) : json(call, value.body, headers)
 }
 
@@ -61,7 +60,7 @@ export async function readAcl(
  * @throws BadRequest
  */
 export async function aclBody(call: EndpointCall, known: readonly string[]): Promise<JsonFields> {
-  const value = parseJson(await readBody(call.request))
+  const value = parseJson(await readBody(call))
   const fields = new JsonFields(value, '')
   const isKnown = (given: string) => [...known, ...returned].some((name) => sameFieldName(given, name))
   const unknown = Object.keys(value ?? {}).find((given) => !isKnown(given))
@@ -107,7 +106,7 @@ export function aclId(text: string, lookup: string): string {
 }
 
 /** @throws as `expectAclLevel` and `AgentSurface.write` */
-export async function writeAcl({ surface }: AclContext, command: AclCommand): Promise<void> {
+export async function writeAcl({ surface }: EndpointCall, command: AclCommand): Promise<void> {
   expectAclLevel(surface)
   await surface.write(command)
 }

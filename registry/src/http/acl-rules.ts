@@ -1,44 +1,49 @@
 /** What rules allow: `POST /v1/internal/acl/authorize` asks for a token, `/v1/acl/rules/translate` brings old rules to today's form. */
+
 import { type Access, type Resource, resources } from '../acl/access.ts'
 import { translatedRules } from '../acl/legacy-rules.ts'
 import { isNameless } from '../acl/rules.ts'
 import { BadRequest } from '../errors.ts'
 import { decodeTextFile } from '../text-file.ts'
-import { type AclContext, aclId, decoding, notFound, readAcl } from './acl-requests.ts'
+import { aclId, aclRead, decoding, notFound, readAcl } from './acl-requests.ts'
 import { readBody } from './body.ts'
 import { decodeError, JsonFields, parseJson } from './decode-json.ts'
-import { type Endpoint, type EndpointCall, type HttpResponse, json, text } from './endpoint.ts'
-import { needs, needsOfAcl } from './permissions.ts'
+import type { EndpointCall, Endpoints } from './endpoint.ts'
+import { needs } from './permissions.ts'
 import { accessOf } from './request-token.ts'
+import { type HttpResponse, json, text } from './response.ts'
 
 /** Consul's limit. */
 const questionsMax = 64
 
-export function aclRuleEndpoints(context: AclContext): Endpoint[] {
-  const authorize = decoding('Failed to decode request body', (call) => answerQuestions(context, call))
-  return [
-    { path: '/v1/internal/acl/authorize', permissions: 'rows', verbs: { POST: authorize } },
-    {
-      path: '/v1/acl/rules/translate',
-      permissions: needs('acl', 'read'),
-      verbs: { POST: translate },
-    },
-    {
-      path: '/v1/acl/rules/translate/',
-      permissions: needsOfAcl,
-      verbs: { GET: (call) => translateToken(context, call) },
-    },
-  ]
+export const aclRuleEndpoints: Endpoints = {
+  'POST /v1/internal/acl/authorize': {
+    summary: 'Says which of up to 64 accesses the token of the request has.',
+    permission: 'rows',
+    needsAcl: true,
+    answer: decoding('Failed to decode request body', answerQuestions),
+  },
+  'POST /v1/acl/rules/translate': {
+    summary: 'Translates rules from before Consul 1.4.',
+    permission: needs('acl', 'read'),
+    needsAcl: true,
+    answer: translate,
+  },
+  'GET /v1/acl/rules/translate/:accessor': {
+    summary: 'Translates the rules of a token from before Consul 1.4.',
+    ...aclRead,
+    answer: translateToken,
+  },
 }
 
 /** For any token, itself: `[{"Resource":"key","Segment":"app/a","Access":"write"}]` gets `Allow` added. */
-async function answerQuestions({ surface }: AclContext, call: EndpointCall): Promise<HttpResponse> {
-  const questions = parseJson(await readBody(call.request))
+async function answerQuestions(call: EndpointCall): Promise<HttpResponse> {
+  const questions = parseJson(await readBody(call))
   if (!Array.isArray(questions)) throw decodeError('expected a list of questions: [{"Resource":"key","Access":"read"}]')
   if (questions.length > questionsMax) {
     throw new BadRequest('Bad request: Refusing to process more than 64 authorizations at once')
   }
-  const { authorizer } = accessOf(surface.acl, call.request, call.query)
+  const { authorizer } = accessOf(call)
   const answers = questions.map((question) => {
     const fields = new JsonFields(question, 'ACLAuthorizationRequest')
     const segment = fields.text('Segment')
@@ -61,13 +66,13 @@ function askedAccess(resource: string, access: string): [Resource, Access] {
 }
 
 async function translate(call: EndpointCall): Promise<HttpResponse> {
-  return text(200, translation(decodeTextFile(await readBody(call.request))))
+  return text(200, translation(decodeTextFile(await readBody(call))))
 }
 
 /** Of the rules that a token of before Consul 1.4 has in itself. */
-async function translateToken(context: AclContext, call: EndpointCall): Promise<HttpResponse> {
+async function translateToken(call: EndpointCall): Promise<HttpResponse> {
   if (call.name === '') throw new BadRequest('Bad request: Missing token ID')
-  return readAcl(context, call, (view) => {
+  return readAcl(call, (view) => {
     const token = view.token(aclId(call.name, 'failed acl token lookup'))
     return token === undefined ? notFound : (headers) => text(200, translation(token.legacy?.rules ?? ''), headers)
   })

@@ -5,7 +5,7 @@ import { parseRfc3339 } from '../go-time.ts'
 import { formatDuration } from '../health/duration.ts'
 import type { Millis } from '../model.ts'
 import { decodeError, type JsonFields } from './decode-json.ts'
-import type { HttpOptions } from './endpoint.ts'
+import type { HttpServices } from './http-options.ts'
 
 const lifeMin: Millis = 60_000
 const lifeMax: Millis = 24 * 3_600_000
@@ -40,6 +40,6 @@ export function expirationTime(fields: JsonFields): Millis | undefined {
   return time
 }
 
-export function isExpired({ expires }: AclToken, { clock }: Pick<HttpOptions, 'clock'>): boolean {
+export function isExpired({ expires }: AclToken, { clock }: Pick<HttpServices, 'clock'>): boolean {
   return expires !== 0 && expires <= clock.wall()
 }

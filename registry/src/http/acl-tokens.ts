@@ -1,15 +1,17 @@
 /** `/v1/acl/token` and `/v1/acl/tokens`. Secrets are chosen here, and shown to those alone who may write ACLs, or have the secret. */
+
 import { type AclToken, type AclTokenDefinition, type AclView, anonymousAccessor, type Grants } from '../acl/model.ts'
 import { AclNotFound, BadRequest, Refused } from '../errors.ts'
 import { parseUuid } from '../store/uuid.ts'
 import { grantFields, grantsOf, rolesOf } from './acl-grants.ts'
-import { type AclContext, aclBody, aclId, decoding, mayAcl, notFound, readAcl, writeAcl } from './acl-requests.ts'
+import { aclBody, aclId, aclRead, aclWrite, decoding, mayAcl, notFound, readAcl, writeAcl } from './acl-requests.ts'
 import { tokenShape, tokenStubShape } from './acl-shapes.ts'
 import { expirationTime, expiryOf, isExpired } from './acl-token-expiry.ts'
-import type { JsonFields } from './decode-json.ts'
-import { type Endpoint, type EndpointCall, type HttpResponse, json } from './endpoint.ts'
-import { needsOfAcl } from './permissions.ts'
+import { JsonFields, parseJson } from './decode-json.ts'
+import type { EndpointCall, Endpoints } from './endpoint.ts'
+import { whileAclEnabled } from './permissions.ts'
 import { accessOf, requestSecret } from './request-token.ts'
+import { type HttpResponse, json } from './response.ts'
 
 const lookup = 'failed acl token lookup'
 const hidden = '<hidden>'
@@ -26,124 +28,146 @@ const tokenFields = [
   'ExpirationTTL',
 ]
 
-export function aclTokenEndpoints(context: AclContext): Endpoint[] {
-  const failure = 'Token decoding failed'
-  const create = decoding(failure, (call) => createToken(context, call))
-  const change = decoding(failure, (call) => {
-    const [accessor = '', action] = call.name.split('/', 2)
-    if (call.name === '') return createToken(context, call)
-    return action === 'clone' ? cloneToken(context, call, accessor) : updateToken(context, call)
-  })
-  const needsServer = () => context.surface.acl.enabled
-  return [
-    { path: '/v1/acl/tokens', permissions: needsOfAcl, verbs: { GET: (call) => list(context, call) } },
-    { path: '/v1/acl/token', needsServer, permissions: needsOfAcl, verbs: { PUT: create } },
-    {
-      path: '/v1/acl/token/self',
-      needsServer,
-      permissions: 'rows',
-      verbs: { GET: (call) => readOwn(context, call) },
-    },
-    {
-      path: '/v1/acl/token/',
-      needsServer,
-      permissions: needsOfAcl,
-      verbs: { GET: (call) => read(context, call), PUT: change, DELETE: (call) => remove(context, call) },
-    },
-  ]
+const failure = 'Token decoding failed'
+const changesTokens = { ...aclWrite, needsServer: whileAclEnabled, changesShared: isSharedToken } as const
+
+export const aclTokenEndpoints: Endpoints = {
+  'GET /v1/acl/tokens': {
+    summary: 'All tokens, without their secrets. `?policy=`, `?role=`: those with a policy or a role.',
+    ...aclRead,
+    answer: list,
+  },
+  'PUT /v1/acl/token': { summary: 'Makes a token.', ...changesTokens, answer: decoding(failure, createToken) },
+  'GET /v1/acl/token/self': {
+    summary: 'The token of the request itself.',
+    ...aclRead,
+    permission: 'rows',
+    needsServer: whileAclEnabled,
+    answer: readOwn,
+  },
+  'GET /v1/acl/token/:accessor': {
+    summary: 'One token. Its secret is shown to its owner and with `acl:write`.',
+    ...aclRead,
+    needsServer: whileAclEnabled,
+    answer: read,
+  },
+  'PUT /v1/acl/token/:accessor': {
+    summary: 'Changes a token. With `/clone` behind the accessor: makes a new one that may do the same.',
+    ...changesTokens,
+    answer: decoding(failure, change),
+  },
+  'DELETE /v1/acl/token/:accessor': { summary: 'Deletes a token.', ...changesTokens, answer: remove },
 }
 
-function list(context: AclContext, call: EndpointCall): Promise<HttpResponse> {
-  const { surface, options } = context
+/** The token in the path, or the new one in the body, is not local. Where no tokens are copied, all are changed where they are. */
+function isSharedToken({ surface: { acl, view }, name, request }: EndpointCall): boolean {
+  if (acl.primary?.hasTokens !== true) return false
+  const found = parseUuid(name.split('/', 1)[0] ?? '')
+  if (!('error' in found)) return view.acl.token(found.id)?.local !== true
+  try {
+    return !new JsonFields(parseJson(request.body as Uint8Array), '').boolean('Local')
+  } catch {
+    // The endpoint refuses it, in Consul's words.
+    return false
+  }
+}
+
+function change(call: EndpointCall): Promise<HttpResponse> {
+  const [accessor = '', action] = call.name.split('/', 2)
+  if (call.name === '') return createToken(call)
+  return action === 'clone' ? cloneToken(call, accessor) : updateToken(call)
+}
+
+function list(call: EndpointCall): Promise<HttpResponse> {
   const [policy, role, method] = ['policy', 'role', 'authmethod'].map((name) => call.query.get(name) ?? '')
-  return readAcl(context, call, (view) => {
+  return readAcl(call, (view) => {
     if ([policy, role, method].filter((each) => each !== '').length > 1) {
       throw new Refused('can only filter by one of policy, role, or methodName at a time')
     }
     const rows = view.tokens().filter(
       (token) =>
-        !isExpired(token, options) &&
+        !isExpired(token, call.services) &&
         (!policy || token.policies.includes(policy)) &&
         (!role || token.roles.includes(role)) &&
         // There are no logins, so no token is of one.
         !method,
     )
-    return { body: rows.map((token) => tokenStubShape(token, view, surface.acl.digest)) }
+    return { body: rows.map((token) => tokenStubShape(token, view, call.surface.acl.digest)) }
   })
 }
 
-function read(context: AclContext, call: EndpointCall): Promise<HttpResponse> {
+function read(call: EndpointCall): Promise<HttpResponse> {
   if (call.name === '') throw new BadRequest('Bad request: Missing token ID')
-  return readAcl(context, call, (view) => {
-    const token = liveToken(context, view, aclId(call.name, lookup))
+  return readAcl(call, (view) => {
+    const token = liveToken(call, view, aclId(call.name, lookup))
     if (token === undefined) return notFound
-    const secret = mayAcl(context, call, 'write') ? (token.secret ?? hidden) : hidden
-    return { body: tokenShape(token, view, context.surface.acl.digest, secret) }
+    const secret = mayAcl(call, 'write') ? (token.secret ?? hidden) : hidden
+    return { body: tokenShape(token, view, call.surface.acl.digest, secret) }
   })
 }
 
 /** The token of the request, which every token may read. Who has sent no secret does not learn that of the agent's default token. */
-function readOwn(context: AclContext, call: EndpointCall): Promise<HttpResponse> {
-  const { acl } = context.surface
+function readOwn(call: EndpointCall): Promise<HttpResponse> {
+  const { acl } = call.surface
   const hasSecret = requestSecret(call.query, call.request.headers) !== ''
   const look = (view: AclView) => {
-    const { accessor } = accessOf(acl, call.request, call.query)
-    const token = accessor === anonymousAccessor ? undefined : liveToken(context, view, accessor)
+    const { accessor } = accessOf(call)
+    const token = accessor === anonymousAccessor ? undefined : liveToken(call, view, accessor)
     const secret = hasSecret ? (token?.secret ?? hidden) : hidden
     return token === undefined ? notFound : { body: tokenShape(token, view, acl.digest, secret) }
   }
-  return readAcl(context, call, look, 'nothing')
+  return readAcl(call, look, 'nothing')
 }
 
-async function createToken(context: AclContext, call: EndpointCall): Promise<HttpResponse> {
-  const { surface, options } = context
+async function createToken(call: EndpointCall): Promise<HttpResponse> {
+  const { surface } = call
   const fields = await aclBody(call, tokenFields)
   const { acl: view } = (await surface.read('default')).view
-  const accessor = chosenAccessor(fields.text('AccessorID'), view) ?? options.random.uuid()
-  const secret = chosenSecret(fields.text('SecretID'), view, context) ?? surface.acl.newSecret()
+  const accessor = chosenAccessor(fields.text('AccessorID'), view) ?? call.services.random.uuid()
+  const secret = chosenSecret(fields.text('SecretID'), view, call) ?? surface.acl.newSecret()
   const hash = surface.acl.digest(secret)
   if (fields.text('AuthMethod') !== '') {
     throw new Refused('AuthMethod field is disallowed outside of Login')
   }
-  const created = Math.round(options.clock.wall())
+  const created = Math.round(call.services.clock.wall())
   const expires = expiryOf(fields, created)
   const local = fields.boolean('Local')
   const token = { accessor, secret, hash, created, expires, local, ...contentOf(fields, view, local) }
-  return write(context, call, token, true)
+  return write(call, token, true)
 }
 
 /** Replaces everything but secret, expiry and `Local`: what the body leaves out is gone, as in Consul. */
-async function updateToken(context: AclContext, call: EndpointCall): Promise<HttpResponse> {
+async function updateToken(call: EndpointCall): Promise<HttpResponse> {
   const fields = await aclBody(call, tokenFields)
   const given = fields.text('AccessorID')
   if (given !== '' && given !== call.name) {
     throw new BadRequest('Bad request: Token Accessor ID in URL and payload do not match')
   }
   const accessor = aclId(call.name, `Failed acl token lookup by accessor: ${lookup}`)
-  const { acl: view } = (await context.surface.read('default')).view
-  const token = liveToken(context, view, accessor)
+  const { acl: view } = (await call.surface.read('default')).view
+  const token = liveToken(call, view, accessor)
   if (token === undefined) throw new Refused(`Cannot find token ${JSON.stringify(accessor)}`)
-  expectSameSecret(fields.text('SecretID'), token, context)
+  expectSameSecret(fields.text('SecretID'), token, call)
   if (fields.boolean('Local') !== token.local) throw new Refused(`cannot toggle local mode of ${accessor}`)
   if (fields.text('AuthMethod') !== '') throw new Refused(`Cannot change AuthMethod of ${accessor}`)
   const expires = expirationTime(fields)
   if (fields.duration('ExpirationTTL') !== 0 || (expires !== undefined && expires !== token.expires)) {
     throw new Refused(`Cannot change expiration time of ${accessor}`)
   }
-  return write(context, call, { ...constantOf(token), ...contentOf(fields, view, token.local) }, false)
+  return write(call, { ...constantOf(token), ...contentOf(fields, view, token.local) }, false)
 }
 
 /** Makes a token with the same grants and the same end. */
-async function cloneToken(context: AclContext, call: EndpointCall, accessor: string): Promise<HttpResponse> {
-  const { surface, options } = context
+async function cloneToken(call: EndpointCall, accessor: string): Promise<HttpResponse> {
+  const { surface } = call
   const fields = await aclBody(call, tokenFields)
   const { acl: view } = (await surface.read('default')).view
-  const token = liveToken(context, view, aclId(accessor, lookup))
+  const token = liveToken(call, view, aclId(accessor, lookup))
   if (token === undefined) throw new AclNotFound()
   const { policies, roles, serviceIdentities, nodeIdentities, local, expires } = token
   const secret = surface.acl.newSecret()
   const copy: AclTokenDefinition = {
-    accessor: options.random.uuid(),
+    accessor: call.services.random.uuid(),
     secret,
     hash: surface.acl.digest(secret),
     description: fields.text('Description') || token.description,
@@ -152,41 +176,34 @@ async function cloneToken(context: AclContext, call: EndpointCall, accessor: str
     serviceIdentities,
     nodeIdentities,
     local,
-    created: Math.round(options.clock.wall()),
+    created: Math.round(call.services.clock.wall()),
     expires,
   }
-  return write(context, call, copy, true)
+  return write(call, copy, true)
 }
 
-async function remove(context: AclContext, call: EndpointCall): Promise<HttpResponse> {
-  const { acl } = context.surface
+async function remove(call: EndpointCall): Promise<HttpResponse> {
   if (call.name === '') throw new BadRequest('Bad request: Missing token ID')
   const found = parseUuid(call.name)
   if ('error' in found) throw new Refused('Accessor ID is missing or an invalid UUID')
-  if (found.id === accessOf(acl, call.request, call.query).accessor) {
+  if (found.id === accessOf(call).accessor) {
     throw new Refused("Deletion of the request's authorization token is not permitted")
   }
-  await writeAcl(context, { type: 'acl.token.delete', accessor: found.id })
+  await writeAcl(call, { type: 'acl.token.delete', accessor: found.id })
   return json(call, true)
 }
 
-async function write(
-  context: AclContext,
-  call: EndpointCall,
-  token: AclTokenDefinition,
-  create: boolean,
-): Promise<HttpResponse> {
-  const { surface } = context
-  await writeAcl(context, { type: 'acl.token.set', token, create })
-  const { acl: view } = surface.view
+async function write(call: EndpointCall, token: AclTokenDefinition, create: boolean): Promise<HttpResponse> {
+  await writeAcl(call, { type: 'acl.token.set', token, create })
+  const { acl: view } = call.surface.view
   const written = view.token(token.accessor) ?? { ...token, createIndex: 0, modifyIndex: 0 }
-  return json(call, tokenShape(written, view, surface.acl.digest, written.secret ?? hidden))
+  return json(call, tokenShape(written, view, call.surface.acl.digest, written.secret ?? hidden))
 }
 
 /** Undefined: there is none, or it has expired. */
-function liveToken({ options }: AclContext, view: AclView, accessor: string): AclToken | undefined {
+function liveToken(call: EndpointCall, view: AclView, accessor: string): AclToken | undefined {
   const token = view.token(accessor)
-  return token === undefined || isExpired(token, options) ? undefined : token
+  return token === undefined || isExpired(token, call.services) ? undefined : token
 }
 
 type TokenContent = Pick<AclTokenDefinition, 'description' | 'roles' | keyof Grants>
@@ -207,7 +224,7 @@ function constantOf({ accessor, hash, secret, local, created, expires }: AclToke
   return { accessor, hash: hash || '0'.repeat(64), ...(secret !== undefined && { secret }), local, created, expires }
 }
 
-function expectSameSecret(given: string, token: AclToken, { surface }: AclContext): void {
+function expectSameSecret(given: string, token: AclToken, { surface }: EndpointCall): void {
   if (given === '' || given === hidden) return
   const isSame = token.hash === '' ? given === token.secret : surface.acl.digest(given) === token.hash
   if (!isSame) throw new Refused('Changing a tokens SecretID is not permitted')
@@ -226,7 +243,7 @@ function chosenAccessor(given: string, view: AclView): string | undefined {
 }
 
 /** Undefined: the client leaves the choice to us. @throws Refused, never with the secret in its message */
-function chosenSecret(given: string, view: AclView, { surface }: AclContext): string | undefined {
+function chosenSecret(given: string, view: AclView, { surface }: EndpointCall): string | undefined {
   if (given === '') return undefined
   if ('error' in parseUuid(given)) throw new Refused('Invalid Token: SecretID is not a valid UUID')
   if (view.tokenByHash(surface.acl.digest(given)) !== undefined) {

@@ -3,6 +3,7 @@
  * that one, and which rule of which policy decides. `&accessor=ID` asks about another token. The request is tried on an agent that
  * changes nothing (`dry-run.ts`), so the answer comes from the checks themselves. One that depends on its body is sent with POST.
  */
+
 import type { Need, Ruling } from '../acl/access.ts'
 import { AskedAuthorizer, type AskedNeed } from '../acl/asked-authorizer.ts'
 import { tokenAuthorizer } from '../acl/token-authorizer.ts'
@@ -10,30 +11,30 @@ import { DryRun, dryRunSurface } from '../agent/acl/dry-run.ts'
 import { restrictedSurface } from '../agent/acl/restricted-surface.ts'
 import type { AgentSurface, TokenAccess } from '../agent/surface.ts'
 import { AclNotFound, BadRequest, PermissionDenied } from '../errors.ts'
-import { type AclContext, aclId, mayAcl } from './acl-requests.ts'
+import { aclId, expectAcl } from './acl-requests.ts'
 import { readBody } from './body.ts'
-import {
-  type Endpoint,
-  type EndpointCall,
-  type EndpointHandler,
-  type HttpOptions,
-  type HttpResponse,
-  isPathOf,
-  json,
-  type Verb,
-} from './endpoint.ts'
-import { permissionOf } from './permissions.ts'
+import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { bufferedRequest } from './request.ts'
-import { parsePath, parseQuery, splitTarget } from './request-target.ts'
+import { parsePath, splitTarget } from './request-target.ts'
 import { accessOf } from './request-token.ts'
+import { type HttpResponse, json } from './response.ts'
+import { endpointCall } from './router.ts'
 import { FailedRead } from './store-reads.ts'
 
-export type EndpointMaker = (surface: AgentSurface, options: HttpOptions) => Endpoint[]
-
-/** @param makeEndpoints the table of endpoints for a surface */
-export function aclWhyEndpoint(context: AclContext, makeEndpoints: EndpointMaker): Endpoint {
-  const answer = (call: EndpointCall) => explain(context, makeEndpoints, call)
-  return { path: '/v1/rollcall/acl/why', permissions: 'open', verbs: { GET: answer, POST: answer } }
+export const aclWhyEndpoints: Endpoints = {
+  'GET /v1/rollcall/acl/why': {
+    summary:
+      'Needs of a request (`?request=GET /v1/kv/a`) or of a DNS name (`?name=`), and the rules that decide. `?accessor=`: for another token.',
+    permission: 'open',
+    needsAcl: true,
+    answer: explain,
+  },
+  'POST /v1/rollcall/acl/why': {
+    summary: 'Needs of a request (`?request=`) whose body, which decides them, is sent along.',
+    permission: 'open',
+    needsAcl: true,
+    answer: explain,
+  },
 }
 
 /** What became of the attempt. */
@@ -42,21 +43,18 @@ interface Attempt {
   notes: string[]
 }
 
-async function explain(context: AclContext, makeEndpoints: EndpointMaker, call: EndpointCall): Promise<HttpResponse> {
-  const { surface, options } = context
-  const { acl } = surface
+async function explain(call: EndpointCall): Promise<HttpResponse> {
+  const { acl } = call.surface
   const [request, name] = [call.query.get('request') ?? '', call.query.get('name') ?? '']
   if ((request === '') === (name === '')) {
     throw new BadRequest('expected ?request=, such as GET /v1/kv/a, or ?name= with a name as DNS is asked for it')
   }
-  const own = askedToken(context, call, name !== '')
+  const own = askedToken(call, name !== '')
   const authorizer = new AskedAuthorizer(own.authorizer)
   const access: TokenAccess = { ...own, authorizer }
-  const restricted = restrictedSurface(dryRunSurface(surface), access)
+  const restricted = restrictedSurface(dryRunSurface(call.surface), access)
   const attempt =
-    name === ''
-      ? await tryRequest({ surface, restricted, authorizer, call, request, makeEndpoints, options })
-      : tryName(name, restricted, authorizer)
+    name === '' ? await tryRequest(call, request, restricted, authorizer) : tryName(name, restricted, authorizer)
   const { asked } = authorizer
   const isRefused =
     attempt.refused !== undefined ||
@@ -76,13 +74,11 @@ async function explain(context: AclContext, makeEndpoints: EndpointMaker, call: 
 }
 
 /** @throws PermissionDenied, AclNotFound */
-function askedToken(context: AclContext, call: EndpointCall, isDns: boolean): TokenAccess {
-  const { surface } = context
-  const { acl, view, identity } = surface
+function askedToken(call: EndpointCall, isDns: boolean): TokenAccess {
+  const { acl, view, identity } = call.surface
   const accessor = call.query.get('accessor') ?? ''
-  if (accessor === '') return isDns ? acl.agentAccess('dns') : accessOf(acl, call.request, call.query)
-  if (!mayAcl(context, call, 'read'))
-    throw new PermissionDenied(undefined, { resource: 'acl', access: 'read', name: '' })
+  if (accessor === '') return isDns ? acl.agentAccess('dns') : accessOf(call)
+  expectAcl(call, 'read')
   const token = view.acl.token(aclId(accessor, 'failed acl token lookup'))
   if (token === undefined) throw new AclNotFound()
   const settings = { datacenter: identity.datacenter, allowsByDefault: acl.defaultPolicy === 'allow' }
@@ -90,64 +86,43 @@ function askedToken(context: AclContext, call: EndpointCall, isDns: boolean): To
   return { accessor: token.accessor, description: token.description, key: '', origin: 'request', authorizer }
 }
 
-interface RequestAttempt {
-  surface: AgentSurface
-  restricted: AgentSurface
-  authorizer: AskedAuthorizer
-  call: EndpointCall
-  /** `GET /v1/kv/a`. */
-  request: string
-  makeEndpoints: EndpointMaker
-  options: HttpOptions
-}
-
-async function tryRequest(attempt: RequestAttempt): Promise<Attempt> {
-  const { surface, restricted, authorizer, call, request, makeEndpoints, options } = attempt
-  const [method = '', target = ''] = request.trim().split(/\s+/, 2)
-  const { path: rawPath, query } = splitTarget(target)
-  const parsed = parsePath(rawPath)
-  const endpoints = makeEndpoints(restricted, options)
-  const verb = method.toUpperCase() as Verb
-  const endpoint = parsed.kind === 'path' ? endpoints.find((each) => isPathOf(each, parsed.path)) : undefined
-  const handle = endpoint?.verbs[verb]
-  if (endpoint === undefined || handle === undefined || parsed.kind !== 'path') {
-    throw new BadRequest(`there is no request ${JSON.stringify(request)}: expected one such as GET /v1/kv/a`)
+/** @param asked `GET /v1/kv/a` */
+async function tryRequest(
+  call: EndpointCall,
+  asked: string,
+  restricted: AgentSurface,
+  authorizer: AskedAuthorizer,
+): Promise<Attempt> {
+  const [verb = '', target = ''] = asked.trim().split(/\s+/, 2)
+  const method = verb.toUpperCase()
+  const { path, query } = splitTarget(target)
+  const parsed = parsePath(path)
+  const route = parsed.kind === 'path' ? call.router.find(parsed.path) : undefined
+  if (parsed.kind !== 'path' || !route?.verbs.has(method)) {
+    throw new BadRequest(`there is no request ${JSON.stringify(asked)}: expected one such as GET /v1/kv/a`)
   }
-  const name = parsed.path.slice(endpoint.path.length)
-  const permission = permissionOf(endpoint.permissions, verb)
+  const request = bufferedRequest({ method, target, signal: call.request.client.signal })
+  const tried = endpointCall(call, route, request, parsed.path, query)
+  const { permission, subject } = tried.endpoint
   if (permission === 'open') return { refused: undefined, notes: ['It needs no token'] }
-  const need = typeof permission === 'function' ? permission({ name, query }, surface) : permission
+  const need = typeof permission === 'function' ? permission(tried) : permission
   if (need !== 'rows') {
-    const asked = { resource: need.resource, access: need.access, name: need.name }
-    return { refused: authorizer.ask(asked).allowed ? undefined : asked, notes: [] }
+    const question = { resource: need.resource, access: need.access, name: need.name }
+    return { refused: authorizer.ask(question).allowed ? undefined : question, notes: [] }
   }
-  const subject = subjects.find(([start]) => endpoint.path === start)?.[1]
-  if (subject !== undefined && name !== '') authorizer.ask({ resource: subject, access: 'read', name })
-  const parameters = parseQuery(query)
+  if (subject !== undefined && tried.name !== '')
+    authorizer.ask({ resource: subject, access: 'read', name: tried.name })
   // It must not wait, nor be forwarded.
-  for (const parameter of ['index', 'wait', 'dc']) parameters.delete(parameter)
-  const body = await readBody(call.request)
+  for (const parameter of ['index', 'wait', 'dc']) tried.query.delete(parameter)
+  const body = await readBody(call)
   const headers = { 'content-length': String(body.length) }
-  const { signal } = call.request.client
-  const tried = bufferedRequest({ method: verb, target, headers, body, signal })
-  return outcome(handle, { name, query: parameters, request: tried, pretty: false }, authorizer)
+  return outcome({ ...tried, surface: restricted, request: { ...request, headers, body } }, authorizer)
 }
-
-/** Reads that are about one thing, also when it does not exist. */
-const subjects = [
-  ['/v1/catalog/service/', 'service'],
-  ['/v1/health/service/', 'service'],
-  ['/v1/health/checks/', 'service'],
-  ['/v1/catalog/node/', 'node'],
-  ['/v1/catalog/node-services/', 'node'],
-  ['/v1/health/node/', 'node'],
-  ['/v1/session/node/', 'session'],
-] as const
 
 /** @throws BadRequest when more depends on the body than was asked */
-async function outcome(handle: EndpointHandler, call: EndpointCall, authorizer: AskedAuthorizer): Promise<Attempt> {
+async function outcome(call: EndpointCall, authorizer: AskedAuthorizer): Promise<Attempt> {
   try {
-    const { stream } = await handle(call)
+    const { stream } = await call.endpoint.answer(call)
     await stream?.cancel()
     return { refused: undefined, notes: [] }
   } catch (thrown) {

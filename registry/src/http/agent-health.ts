@@ -1,11 +1,13 @@
 /** `/v1/agent/health/service/`: the health of a local service as one word and a status code, for load balancers. */
+
 import type { AgentSurface, LocalCheck } from '../agent/surface.ts'
 import { Refused } from '../errors.ts'
 import { isMaintenance } from '../health/worst-status.ts'
 import type { ServiceDefinition } from '../model.ts'
-import { type Endpoint, type EndpointCall, type HttpResponse, json } from './endpoint.ts'
-import { sortedById, sortedServices } from './local-services.ts'
+import type { EndpointCall, Endpoints } from './endpoint.ts'
+import { ofLocalState, sortedById, sortedServices } from './local-services.ts'
 import { needsOnLocalService, needsOnName } from './permissions.ts'
+import { type HttpResponse, json } from './response.ts'
 import { agentCheck, agentService } from './response-shapes.ts'
 
 type Aggregated = 'passing' | 'warning' | 'critical' | 'maintenance'
@@ -13,39 +15,41 @@ type Aggregated = 'passing' | 'warning' | 'critical' | 'maintenance'
 const statusCode: Readonly<Record<Aggregated, number>> = { passing: 200, warning: 429, critical: 503, maintenance: 503 }
 const severity: readonly Aggregated[] = ['passing', 'warning', 'critical', 'maintenance']
 
-export function agentHealthEndpoints(surface: AgentSurface): Endpoint[] {
-  return [
-    {
-      path: '/v1/agent/health/service/name/',
-      permissions: needsOnName('service', 'read'),
-      verbs: { GET: (call) => byName(surface, call) },
-    },
-    {
-      path: '/v1/agent/health/service/id/',
-      permissions: needsOnLocalService('read'),
-      verbs: { GET: (call) => byId(surface, call) },
-    },
-  ]
+export const agentHealthEndpoints: Endpoints = {
+  'GET /v1/agent/health/service/name/:service': {
+    summary:
+      'Health of a service of the agent: 200 passing, 429 warning, 503 critical, 404 unknown. `?format=text`: one word.',
+    permission: needsOnName('service', 'read'),
+    ...ofLocalState,
+    answer: byName,
+  },
+  'GET /v1/agent/health/service/id/:service_id': {
+    summary: 'Health of one instance of the agent, with the same status codes.',
+    permission: needsOnLocalService('read'),
+    ...ofLocalState,
+    takesId: true,
+    answer: byId,
+  },
 }
 
-function byName(surface: AgentSurface, call: EndpointCall): HttpResponse {
+function byName(call: EndpointCall): HttpResponse {
   if (call.name === '') throw new Refused('Bad request: Missing service Name')
-  const found = sortedServices(surface)
+  const found = sortedServices(call.surface)
     .filter(({ name }) => name === call.name)
-    .map((service) => healthOf(surface, service))
+    .map((service) => healthOf(call.surface, service))
   if (found.length === 0) return answer(call, 404, `ServiceName ${call.name} Not Found`, [])
   const worst = found.map(({ AggregatedStatus }) => AggregatedStatus).reduce(moreSevere)
   return answer(call, statusCode[worst], worst, found)
 }
 
-function byId(surface: AgentSurface, call: EndpointCall): HttpResponse {
+function byId(call: EndpointCall): HttpResponse {
   if (call.name === '') throw new Refused('Bad request: Missing serviceID')
-  const service = sortedServices(surface).find(({ id }) => id === call.name)
+  const service = sortedServices(call.surface).find(({ id }) => id === call.name)
   if (service === undefined) {
     const nothing = { AggregatedStatus: 'critical', Service: null, Checks: null }
     return answer(call, 404, `ServiceId ${call.name} not found`, nothing)
   }
-  const health = healthOf(surface, service)
+  const health = healthOf(call.surface, service)
   return answer(call, statusCode[health.AggregatedStatus], health.AggregatedStatus, health)
 }
 

@@ -1,43 +1,45 @@
 /** Maintenance mode: a critical check that keeps traffic away from a node or service until it is removed. */
-import type { AgentSurface } from '../agent/surface.ts'
+
 import { BadRequest, NotFound } from '../errors.ts'
 import type { CheckDefinition } from '../health/check-definition.ts'
 import { nodeMaintenanceId, serviceMaintenancePrefix } from '../model.ts'
-import { type Endpoint, type EndpointCall, empty, type HttpResponse } from './endpoint.ts'
-import { localServices } from './local-services.ts'
+import type { EndpointCall, Endpoints } from './endpoint.ts'
+import { localServices, ofLocalState } from './local-services.ts'
 import { needsOnAgent, needsOnLocalService } from './permissions.ts'
+import { empty, type HttpResponse } from './response.ts'
 import { writeCause } from './write-cause.ts'
 
-export function maintenanceEndpoints(surface: AgentSurface): Endpoint[] {
-  return [
-    {
-      path: '/v1/agent/maintenance',
-      permissions: needsOnAgent('node', 'write'),
-      verbs: { PUT: (call) => nodeMaintenance(surface, call) },
-    },
-    {
-      path: '/v1/agent/service/maintenance/',
-      permissions: needsOnLocalService('write'),
-      verbs: { PUT: (call) => serviceMaintenance(surface, call) },
-    },
-  ]
+export const maintenanceEndpoints: Endpoints = {
+  'PUT /v1/agent/maintenance': {
+    summary: 'Takes the node out of service with `?enable=true`, and back with `?enable=false`. `?reason=` is shown.',
+    permission: needsOnAgent('node', 'write'),
+    datacenter: 'agent',
+    answer: nodeMaintenance,
+  },
+  'PUT /v1/agent/service/maintenance/:service_id': {
+    summary: 'Takes a service out of service with `?enable=true`, and back with `?enable=false`. `?reason=` is shown.',
+    permission: needsOnLocalService('write'),
+    ...ofLocalState,
+    takesId: true,
+    answer: serviceMaintenance,
+  },
 }
 
-function nodeMaintenance(surface: AgentSurface, call: EndpointCall): Promise<HttpResponse> {
+function nodeMaintenance(call: EndpointCall): Promise<HttpResponse> {
   const { query } = call
-  return setMaintenance(surface, call, {
+  return setMaintenance(call, {
     ...maintenanceCheck('node', query),
     id: nodeMaintenanceId,
     name: 'Node Maintenance Mode',
   })
 }
 
-function serviceMaintenance(surface: AgentSurface, call: EndpointCall): Promise<HttpResponse> {
-  const { name, query } = call
+function serviceMaintenance(call: EndpointCall): Promise<HttpResponse> {
+  const { surface, name, query } = call
   if (name === '') throw new BadRequest('Missing service ID')
   enableParameter(query)
   if (!localServices(surface).has(name)) throw new NotFound(`No service registered with ID ${JSON.stringify(name)}`)
-  return setMaintenance(surface, call, {
+  return setMaintenance(call, {
     ...maintenanceCheck('service', query),
     id: serviceMaintenancePrefix + name,
     name: 'Service Maintenance Mode',
@@ -46,11 +48,8 @@ function serviceMaintenance(surface: AgentSurface, call: EndpointCall): Promise<
 }
 
 /** Enabling twice keeps the first reason, as in Consul. */
-async function setMaintenance(
-  surface: AgentSurface,
-  call: EndpointCall,
-  check: CheckDefinition,
-): Promise<HttpResponse> {
+async function setMaintenance(call: EndpointCall, check: CheckDefinition): Promise<HttpResponse> {
+  const { surface } = call
   const enable = enableParameter(call.query)
   const on = surface.local.checks().some(({ result }) => result.id === check.id)
   if (enable && !on) await surface.local.registerCheck(check)

@@ -1,11 +1,11 @@
 /** `PUT /v1/agent/token/:kind`: sets one of the agent's own tokens, under any of the names that Consul has had for it. */
 import type { AgentTokenKind } from '../agent/acl/agent-tokens.ts'
-import type { AgentSurface } from '../agent/surface.ts'
 import { NotFound } from '../errors.ts'
 import { readBody } from './body.ts'
 import { JsonFields, parseJson } from './decode-json.ts'
-import { type Endpoint, type EndpointCall, empty, type HttpResponse } from './endpoint.ts'
+import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { needsOnAgent } from './permissions.ts'
+import { empty, type HttpResponse } from './response.ts'
 
 const kinds = new Map<string, AgentTokenKind>([
   ['default', 'default'],
@@ -21,16 +21,23 @@ const kinds = new Map<string, AgentTokenKind>([
   ['config_file_service_registration', 'files'],
 ])
 
-export function agentTokenEndpoint(surface: AgentSurface): Endpoint {
-  const permissions = needsOnAgent('agent', 'write')
-  return { path: '/v1/agent/token/', permissions, verbs: { PUT: (call) => setToken(surface, call) } }
+export const agentTokenEndpoints: Endpoints = {
+  'PUT /v1/agent/token/:kind': {
+    summary:
+      "Sets one of the agent's own tokens: `default`, `agent`, `agent_recovery`, `replication`, `dns` or `config_file_service_registration`.",
+    permission: needsOnAgent('agent', 'write'),
+    datacenter: 'agent',
+    needsAcl: true,
+    answer: setToken,
+  },
 }
 
 /** As in Consul, whether the token exists is not checked: it may be made later. */
-async function setToken({ acl }: AgentSurface, { name, request }: EndpointCall): Promise<HttpResponse> {
-  const fields = new JsonFields(parseJson(await readBody(request)), 'api.AgentToken')
+async function setToken(call: EndpointCall): Promise<HttpResponse> {
+  const { name, surface } = call
+  const fields = new JsonFields(parseJson(await readBody(call)), 'api.AgentToken')
   const kind = kinds.get(name)
   if (kind === undefined) throw new NotFound(`Token ${JSON.stringify(name)} is unknown`)
-  await acl.setAgentToken(kind, fields.text('Token').trim())
+  await surface.acl.setAgentToken(kind, fields.text('Token').trim())
   return empty()
 }

@@ -2,21 +2,20 @@
  * `/v1/agent/`: this node alone. Its registered services and checks (anti-entropy copies them into the catalog), the
  * members as gossip reports them, and operations on the agent itself: join, leave, reload.
  */
+
 import { hostTokenAccessors } from '../agent/security/host-tokens.ts'
 import type { AgentSurface } from '../agent/surface.ts'
 import { BadRequest, NotFound, PermissionDenied, Refused } from '../errors.ts'
 import { isMaintenance } from '../health/worst-status.ts'
 import { type CheckStatus, isLive } from '../model.ts'
-import { agentHealthEndpoints } from './agent-health.ts'
-import { maintenanceEndpoints } from './agent-maintenance.ts'
 import { readBody } from './body.ts'
 import { consulCoordinate } from './coordinates.ts'
 import { JsonFields, parseJson } from './decode-json.ts'
 import { encode } from './encode-json.ts'
-import { type Endpoint, type EndpointCall, empty, type HttpOptions, type HttpResponse, json, text } from './endpoint.ts'
+import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { filterOf } from './filter.ts'
 import { checkSchema, memberSchema, serviceSchema } from './filter-selector.ts'
-import { localServices, sortedById, sortedServices } from './local-services.ts'
+import { localServices, ofLocalState, sortedById, sortedServices } from './local-services.ts'
 import { needs, needsOnAgent, needsOnLocalService } from './permissions.ts'
 import {
   checkRegistration,
@@ -25,90 +24,97 @@ import {
   type ScriptPolicy,
   serviceRegistration,
 } from './registration.ts'
+import { empty, type HttpResponse, json, text } from './response.ts'
 import { agentCheck, agentService, consulMember } from './response-shapes.ts'
 import { leftOutHeader, parseReadOptions, waitForChange } from './store-reads.ts'
 import { writeCause } from './write-cause.ts'
 
-export function agentEndpoints(surface: AgentSurface, options: HttpOptions): Endpoint[] {
-  return endpointsOf(surface, options).map(withId)
+const readsAgent = { permission: needsOnAgent('agent', 'read'), datacenter: 'agent' } as const
+const changesAgent = { permission: needsOnAgent('agent', 'write'), datacenter: 'agent' } as const
+const ofRows = { permission: 'rows', ...ofLocalState } as const
+const ofOneRow = { ...ofRows, takesId: true } as const
+
+export const agentEndpoints: Endpoints = {
+  'GET /v1/agent/self': {
+    summary: 'Configuration, member and coordinate of the agent.',
+    ...readsAgent,
+    answer: (call) => json(call, selfShape(call.surface)),
+  },
+  'GET /v1/agent/version': {
+    summary: 'Version of the agent.',
+    ...readsAgent,
+    answer: (call) => json(call, version(call.surface)),
+  },
+  'GET /v1/agent/members': {
+    summary: 'Members that the agent knows by gossip. `?wan=1`: servers of all datacenters.',
+    permission: 'rows',
+    datacenter: 'agent',
+    answer: members,
+  },
+  'PUT /v1/agent/join/:address': {
+    summary: 'Makes the agent join another one. `?wan=1`: a server of another datacenter.',
+    ...changesAgent,
+    answer: join,
+  },
+  'PUT /v1/agent/leave': { summary: 'Makes the agent leave the cluster and end.', ...changesAgent, answer: leave },
+  'PUT /v1/agent/force-leave/:node': {
+    summary: 'Makes a failed member count as left. `?prune`: removes it at once.',
+    permission: needs('operator', 'write'),
+    datacenter: 'agent',
+    answer: forceLeave,
+  },
+  'PUT /v1/agent/reload': {
+    summary: 'Makes the agent read its configuration files again.',
+    ...changesAgent,
+    answer: reload,
+  },
 }
 
-/** An id such as `http://x` cannot be sent in a path, because URL cleaning changes it. `?id=` names it instead. */
-function withId(endpoint: Endpoint): Endpoint {
-  if (!/^\/v1\/agent\/(?:service|check|health\/service\/id)\/(?:\w+\/)?$/.test(endpoint.path)) return endpoint
-  const verbs = Object.entries(endpoint.verbs).map(([verb, answer]) => [
-    verb,
-    (call: EndpointCall) => answer(call.name === '' ? { ...call, name: call.query.get('id') ?? '' } : call),
-  ])
-  return { ...endpoint, verbs: Object.fromEntries(verbs) }
-}
-
-/** Exact paths come before the prefixes that also match them. */
-function endpointsOf(surface: AgentSurface, options: HttpOptions): Endpoint[] {
-  const ttl = (status: CheckStatus) => ({
-    PUT: async (call: EndpointCall) => {
-      await updateTtl(surface, call, status, call.query.get('note') ?? '')
-      return empty()
-    },
-  })
-  return [
-    {
-      path: '/v1/agent/self',
-      permissions: needsOnAgent('agent', 'read'),
-      verbs: { GET: (call) => json(call, selfShape(surface)) },
-    },
-    {
-      path: '/v1/agent/version',
-      permissions: needsOnAgent('agent', 'read'),
-      verbs: { GET: (call) => json(call, version(surface)) },
-    },
-    { path: '/v1/agent/members', permissions: 'rows', verbs: { GET: (call) => members(surface, call) } },
-    { path: '/v1/agent/services', permissions: 'rows', verbs: { GET: (call) => services(surface, call) } },
-    { path: '/v1/agent/checks', permissions: 'rows', verbs: { GET: (call) => checks(surface, call) } },
-    ...maintenanceEndpoints(surface),
-    ...agentHealthEndpoints(surface),
-    {
-      path: '/v1/agent/service/register',
-      permissions: 'rows',
-      verbs: { PUT: (call) => registerService(surface, options, call) },
-    },
-    {
-      path: '/v1/agent/service/deregister/',
-      permissions: 'rows',
-      verbs: { PUT: (call) => deregisterService(surface, call) },
-    },
-    {
-      path: '/v1/agent/service/',
-      permissions: needsOnLocalService('read'),
-      verbs: { GET: (call) => service(surface, options, call) },
-    },
-    {
-      path: '/v1/agent/check/register',
-      permissions: 'rows',
-      verbs: { PUT: (call) => registerCheck(surface, options, call) },
-    },
-    {
-      path: '/v1/agent/check/deregister/',
-      permissions: 'rows',
-      verbs: { PUT: (call) => deregisterCheck(surface, call) },
-    },
-    { path: '/v1/agent/check/pass/', permissions: 'rows', verbs: ttl('passing') },
-    { path: '/v1/agent/check/warn/', permissions: 'rows', verbs: ttl('warning') },
-    { path: '/v1/agent/check/fail/', permissions: 'rows', verbs: ttl('critical') },
-    { path: '/v1/agent/check/update/', permissions: 'rows', verbs: { PUT: (call) => updateCheck(surface, call) } },
-    {
-      path: '/v1/agent/join/',
-      permissions: needsOnAgent('agent', 'write'),
-      verbs: { PUT: (call) => join(surface, call) },
-    },
-    ...reloadEndpoint(options),
-    { path: '/v1/agent/leave', permissions: needsOnAgent('agent', 'write'), verbs: { PUT: () => leave(surface) } },
-    {
-      path: '/v1/agent/force-leave/',
-      permissions: needs('operator', 'write'),
-      verbs: { PUT: (call) => forceLeave(surface, call) },
-    },
-  ]
+export const localEndpoints: Endpoints = {
+  'GET /v1/agent/services': { summary: 'Services that are registered with the agent.', ...ofRows, answer: services },
+  'GET /v1/agent/service/:service_id': {
+    summary: 'One service that is registered with the agent.',
+    ...ofOneRow,
+    permission: needsOnLocalService('read'),
+    answer: service,
+  },
+  'PUT /v1/agent/service/register': {
+    summary: 'Registers a service, with its checks. `?replace-existing-checks=true`: without those that it had.',
+    ...ofRows,
+    answer: registerService,
+  },
+  'PUT /v1/agent/service/deregister/:service_id': {
+    summary: 'Removes a service and its checks.',
+    ...ofOneRow,
+    answer: deregisterService,
+  },
+  'GET /v1/agent/checks': { summary: 'Checks that are registered with the agent.', ...ofRows, answer: checks },
+  'PUT /v1/agent/check/register': {
+    summary: 'Registers a check of the node, or of a service.',
+    ...ofRows,
+    answer: registerCheck,
+  },
+  'PUT /v1/agent/check/deregister/:check_id': { summary: 'Removes a check.', ...ofOneRow, answer: deregisterCheck },
+  'PUT /v1/agent/check/pass/:check_id': {
+    summary: 'Sets a TTL check to `passing`. `?note=`: its output.',
+    ...ofOneRow,
+    answer: (call) => updateTtl(call, 'passing'),
+  },
+  'PUT /v1/agent/check/warn/:check_id': {
+    summary: 'Sets a TTL check to `warning`. `?note=`: its output.',
+    ...ofOneRow,
+    answer: (call) => updateTtl(call, 'warning'),
+  },
+  'PUT /v1/agent/check/fail/:check_id': {
+    summary: 'Sets a TTL check to `critical`. `?note=`: its output.',
+    ...ofOneRow,
+    answer: (call) => updateTtl(call, 'critical'),
+  },
+  'PUT /v1/agent/check/update/:check_id': {
+    summary: 'Sets status and output of a TTL check, from the body.',
+    ...ofOneRow,
+    answer: updateCheck,
+  },
 }
 
 function selfShape(surface: AgentSurface): unknown {
@@ -136,8 +142,8 @@ function version({ identity }: AgentSurface): unknown {
   return { SHA: '', BuildDate: '', HumanVersion: identity.version, FIPS: '' }
 }
 
-function members(surface: AgentSurface, call: EndpointCall): HttpResponse {
-  const { query } = call
+function members(call: EndpointCall): HttpResponse {
+  const { surface, query } = call
   const segment = query.get('segment') ?? ''
   if (segment !== '' && segment !== '_all') {
     throw new Refused('Network segments are not supported in this version of Consul')
@@ -151,14 +157,15 @@ function members(surface: AgentSurface, call: EndpointCall): HttpResponse {
   return json(call, keep === undefined ? all : all.filter(keep), headers)
 }
 
-function services(surface: AgentSurface, call: EndpointCall): HttpResponse {
+function services(call: EndpointCall): HttpResponse {
   const keep = filterOf(call.query, serviceSchema)
-  const all = sortedServices(surface).map(agentService)
+  const all = sortedServices(call.surface).map(agentService)
   const kept = keep === undefined ? all : all.filter(keep)
   return json(call, Object.fromEntries(kept.map((each) => [each.ID, each])))
 }
 
-function checks(surface: AgentSurface, call: EndpointCall): HttpResponse {
+function checks(call: EndpointCall): HttpResponse {
+  const { surface } = call
   let keep: ReturnType<typeof filterOf>
   try {
     keep = filterOf(call.query, checkSchema)
@@ -175,21 +182,21 @@ function checks(surface: AgentSurface, call: EndpointCall): HttpResponse {
 }
 
 /** One service; with `?hash=`, waits until its content hash differs. */
-async function service(surface: AgentSurface, options: HttpOptions, call: EndpointCall): Promise<HttpResponse> {
-  const { name, query } = call
+async function service(call: EndpointCall): Promise<HttpResponse> {
+  const { surface, name, query } = call
   const look = () => {
     const found = localServices(surface).get(name)
     if (found === undefined) throw new NotFound(`unknown service ID: ${name}`)
     const shaped = agentService(found)
     return { shaped, hash: contentHash(encode(shaped)) }
   }
-  const read = parseReadOptions(call, options)
+  const read = parseReadOptions(call)
   const known = query.get('hash') ?? ''
   let found = look()
   if (known === found.hash) {
     // A local registration wakes this wait when anti-entropy has written it to the catalog.
     const topics = [{ kind: 'node' as const, node: surface.identity.name }]
-    found = await waitForChange(surface, options, read.wait, call.request.client, topics, (over) => {
+    found = await waitForChange(call, read.wait, topics, (over) => {
       const now = look()
       return over || now.hash !== known ? now : undefined
     })
@@ -205,33 +212,33 @@ function contentHash(content: string): string {
   return hash.toString(16).padStart(16, '0')
 }
 
-async function registerService(surface: AgentSurface, options: HttpOptions, call: EndpointCall): Promise<HttpResponse> {
-  const { service, checks } = serviceRegistration(parseJson(await readBody(call.request)), scriptsOf(options))
-  for (const warning of dnsWarnings(service)) options.log('warn', 'agent', warning)
+async function registerService(call: EndpointCall): Promise<HttpResponse> {
+  const { service, checks } = serviceRegistration(parseJson(await readBody(call)), scriptsOf(call))
+  for (const warning of dnsWarnings(service)) call.services.log('warn', 'agent', warning)
   const replace = /^(1|t|T|true|TRUE|True)$/.test(call.query.get('replace-existing-checks') ?? '')
-  await surface.local.registerService(service, checks, replace, writeCause(call))
+  await call.surface.local.registerService(service, checks, replace, writeCause(call))
   return empty()
 }
 
-function scriptsOf({ remoteScripts }: HttpOptions): ScriptPolicy {
-  return remoteScripts === true ? 'allowed' : remoteScriptsDisabled
+function scriptsOf({ settings }: EndpointCall): ScriptPolicy {
+  return settings.remoteScripts ? 'allowed' : remoteScriptsDisabled
 }
 
 /** As in Consul 1.8, an unknown id is no error: clients often deregister twice when they stop. */
-async function deregisterService(surface: AgentSurface, call: EndpointCall): Promise<HttpResponse> {
-  const { name } = call
+async function deregisterService(call: EndpointCall): Promise<HttpResponse> {
+  const { surface, name } = call
   if (name === '') throw new Refused('ServiceID missing')
   await ignoreNotFound(surface.local.deregisterService(name, writeCause(call)))
   return empty()
 }
 
-async function registerCheck(surface: AgentSurface, options: HttpOptions, call: EndpointCall): Promise<HttpResponse> {
-  const check = checkRegistration(parseJson(await readBody(call.request)), scriptsOf(options))
-  await surface.local.registerCheck(check)
+async function registerCheck(call: EndpointCall): Promise<HttpResponse> {
+  const check = checkRegistration(parseJson(await readBody(call)), scriptsOf(call))
+  await call.surface.local.registerCheck(check)
   return empty()
 }
 
-async function deregisterCheck(surface: AgentSurface, { name }: EndpointCall): Promise<HttpResponse> {
+async function deregisterCheck({ surface, name }: EndpointCall): Promise<HttpResponse> {
   if (name === '') throw new Refused('CheckID missing')
   await ignoreNotFound(surface.local.deregisterCheck(name))
   return empty()
@@ -245,22 +252,20 @@ async function ignoreNotFound(done: Promise<void>): Promise<void> {
   }
 }
 
-async function updateCheck(surface: AgentSurface, call: EndpointCall): Promise<HttpResponse> {
-  const fields = new JsonFields(parseJson(await readBody(call.request)), 'checkUpdate')
+async function updateCheck(call: EndpointCall): Promise<HttpResponse> {
+  const fields = new JsonFields(parseJson(await readBody(call)), 'checkUpdate')
   const status = fields.text('Status')
   if (status !== 'passing' && status !== 'warning' && status !== 'critical') {
     throw new BadRequest(`Invalid check status: '${status}'`)
   }
-  await updateTtl(surface, call, status, fields.text('Output'))
-  return empty()
+  return updateTtl(call, status, fields.text('Output'))
 }
 
 async function updateTtl(
-  surface: AgentSurface,
-  { name: id, query }: EndpointCall,
+  { surface, name: id, query }: EndpointCall,
   status: CheckStatus,
-  output: string,
-): Promise<void> {
+  output = query.get('note') ?? '',
+): Promise<HttpResponse> {
   // Consul 1.8 does not distinguish an unknown check from one that is not a TTL check.
   const refused = new Refused(`CheckID ${JSON.stringify(id)} does not have associated TTL`)
   if (isMaintenance(id)) throw refused
@@ -269,9 +274,10 @@ async function updateTtl(
   } catch (error) {
     throw error instanceof NotFound || error instanceof BadRequest ? refused : error
   }
+  return empty()
 }
 
-async function join(surface: AgentSurface, { name, query }: EndpointCall): Promise<HttpResponse> {
+async function join({ surface, name, query }: EndpointCall): Promise<HttpResponse> {
   const pool = query.get('wan') ? 'wan' : 'lan'
   if (pool === 'wan' && !surface.identity.server) throw new Refused('Must be a server to join WAN cluster')
   if (name === '') throw joinFailed(['Failed to resolve : lookup : no such host'])
@@ -298,22 +304,18 @@ function joinFailed(reasons: string[]): Refused {
   return new Refused(`${count} occurred:\n${reasons.map((reason) => `\t* ${reason}\n`).join('')}\n`)
 }
 
-/** Empty when the process cannot reload its options. */
-function reloadEndpoint({ reload }: HttpOptions): Endpoint[] {
-  if (reload === undefined) return []
-  const answer = async () => {
-    await reload()
-    return empty()
-  }
-  return [{ path: '/v1/agent/reload', permissions: needsOnAgent('agent', 'write'), verbs: { PUT: answer } }]
+async function reload({ services }: EndpointCall): Promise<HttpResponse> {
+  if (services.reload === undefined) return empty(404)
+  await services.reload()
+  return empty()
 }
 
-async function leave(surface: AgentSurface): Promise<HttpResponse> {
+async function leave({ surface }: EndpointCall): Promise<HttpResponse> {
   await surface.leave(true)
   return empty()
 }
 
-async function forceLeave(surface: AgentSurface, { name, query }: EndpointCall): Promise<HttpResponse> {
+async function forceLeave({ surface, name, query }: EndpointCall): Promise<HttpResponse> {
   const tokens = query.has('prune') ? hostTokenAccessors(name, surface.view.acl) : []
   try {
     const done = await surface.forceLeave(name, query.has('prune'))

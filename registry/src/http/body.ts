@@ -1,10 +1,11 @@
 /** The body of a request, never more of it in memory than its limit. */
 import type { Readable } from 'node:stream'
 import { TooLarge } from '../errors.ts'
-import type { HttpOptions } from './endpoint.ts'
+import type { EndpointCall } from './endpoint.ts'
+import type { HttpSettings } from './http-options.ts'
 import { ClientDisconnected, emptyBody, type HttpRequest } from './request.ts'
 
-/** Of every body that is neither a value nor a transaction, and of those two unless configured otherwise. */
+/** The default limit of a request body. Values and transactions can have limits of their own. */
 export const bodyLimitDefault = 524_288
 
 /** The highest limit that can be configured: an entry of the log holds 4 MiB, and at level 1 a value is a third longer in it. */
@@ -18,21 +19,23 @@ export interface BodyLimit {
 
 const anyBody: BodyLimit = { option: 'kv_max_value_size', bytes: bodyLimitDefault }
 
-export function valueLimit({ bodies }: HttpOptions): BodyLimit {
-  return { option: 'kv_max_value_size', bytes: bodies?.value ?? bodyLimitDefault }
+export function valueLimit({ bodies }: HttpSettings): BodyLimit {
+  return { option: 'kv_max_value_size', bytes: bodies.value }
 }
 
 /** As in Consul, room for one value at least. */
-export function transactionLimit({ bodies }: HttpOptions): BodyLimit {
-  return { option: 'txn_max_req_len', bytes: Math.max(bodies?.transaction ?? bodyLimitDefault, bodies?.value ?? 0) }
+export function transactionLimit({ bodies }: HttpSettings): BodyLimit {
+  return { option: 'txn_max_req_len', bytes: Math.max(bodies.transaction, bodies.value) }
 }
 
 /**
- * The whole body. Called at most once for a request.
+ * The whole body, up to the endpoint's limit. Called at most once for a request.
  * @throws TooLarge with Consul's text when more bytes are announced or, for a chunked body, arrive (Consul 1.8 forgot the
  * latter). ClientDisconnected
  */
-export async function readBody({ headers, body }: HttpRequest, limit: BodyLimit = anyBody): Promise<Uint8Array> {
+export async function readBody({ request, endpoint, settings }: EndpointCall): Promise<Uint8Array> {
+  const { headers, body } = request
+  const limit = endpoint.bodyLimit?.(settings) ?? anyBody
   const announced = headers['content-length']
   if (announced !== undefined && Number(announced) > limit.bytes) throw tooLarge(`${announced} bytes`, limit)
   if (body instanceof Uint8Array) {

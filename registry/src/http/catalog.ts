@@ -1,5 +1,3 @@
-/** `/v1/catalog/`: nodes and services of the cluster, and registration without an agent. */
-import type { AgentSurface } from '../agent/surface.ts'
 import { BadRequest, Refused } from '../errors.ts'
 import type { Node, NodeDefinition, Service, ServiceDefinition } from '../model.ts'
 import type { Command } from '../store/command.ts'
@@ -11,7 +9,7 @@ import { catalogCheck } from './catalog-check.ts'
 import { forwardRequest, isForwarded } from './datacenter-forwarding.ts'
 import { JsonFields, parseJson } from './decode-json.ts'
 import { encode } from './encode-json.ts'
-import { type Endpoint, type EndpointCall, type HttpOptions, type HttpResponse, json, jsonText } from './endpoint.ts'
+import { always, type EndpointCall, type Endpoints } from './endpoint.ts'
 import { nodeSchema, serviceNodeSchema, serviceSchema } from './filter-selector.ts'
 import { JsonCache } from './json-cache.ts'
 import { cachedRowsMax, forEachSliced, jsonPieces, listResponse, piecesResponse, selectRows } from './list-response.ts'
@@ -24,6 +22,7 @@ import {
   weightsError,
   weightsOf,
 } from './registration.ts'
+import { type HttpResponse, json, jsonText } from './response.ts'
 import { consulNode, nodeService, serviceNode } from './response-shapes.ts'
 import {
   effectiveConsistency,
@@ -36,93 +35,102 @@ import {
 } from './store-reads.ts'
 import { writeCause } from './write-cause.ts'
 
-export function catalogEndpoints(surface: AgentSurface, options: HttpOptions): Endpoint[] {
-  const read = (answer: (call: EndpointCall, read: CatalogRead) => Promise<HttpResponse>) => ({
-    GET: (call: EndpointCall) => answer(call, catalogRead(surface, options, call)),
-  })
-  const text = new JsonCache((all: readonly Location[]) => all.map(serviceNode))
-  return [
-    { path: '/v1/catalog/register', permissions: 'rows', verbs: { PUT: (call) => register(surface, call) } },
-    { path: '/v1/catalog/deregister', permissions: 'rows', verbs: { PUT: (call) => deregister(surface, call) } },
-    {
-      path: '/v1/catalog/datacenters',
-      permissions: 'open',
-      verbs: { GET: async (call) => json(call, await surface.datacenters.names()) },
-    },
-    {
-      path: '/v1/catalog/nodes',
-      permissions: 'rows',
-      cacheTopic: () => ({ kind: 'nodes' }),
-      verbs: read((call, each) => nodes(surface, options, call, each)),
-    },
-    {
-      path: '/v1/catalog/services',
-      permissions: 'rows',
-      cacheTopic: () => ({ kind: 'services' }),
-      verbs: read((call, each) => services(options, call, each)),
-    },
-    {
-      path: '/v1/catalog/service/',
-      permissions: 'rows',
-      cacheTopic: (name) => ({ kind: 'locations', service: name }),
-      verbs: read((call, each) => service(surface, options, call, each, text)),
-    },
-    {
-      path: '/v1/catalog/node/',
-      permissions: 'rows',
-      verbs: read((call, each) => node(surface, options, call, each, 'map')),
-    },
-    {
-      path: '/v1/catalog/node-services/',
-      permissions: 'rows',
-      verbs: read((call, each) => node(surface, options, call, each, 'list')),
-    },
-  ]
+/** Reads of the catalog and of health. */
+export const readsCatalog = { permission: 'rows', failsWithIndex: true, refusesNamespace: true } as const
+/** Their datacenter may be in the body. */
+const writesCatalog = { permission: 'rows', datacenter: 'ignored', refusesNamespace: true } as const
+
+export const catalogEndpoints: Endpoints = {
+  'GET /v1/catalog/services': {
+    summary: 'Names of all services, with their tags.',
+    ...readsCatalog,
+    cacheTopic: () => ({ kind: 'services' }),
+    answer: services,
+  },
+  'GET /v1/catalog/service/:service': {
+    summary: 'Instances of a service, healthy or not. `?tag=`: those with a tag.',
+    ...readsCatalog,
+    subject: 'service',
+    hasWanAddresses: always,
+    cacheTopic: (service) => ({ kind: 'locations', service }),
+    answer: service,
+  },
+  'GET /v1/catalog/nodes': {
+    summary: 'All nodes.',
+    permission: 'rows',
+    failsWithIndex: true,
+    hasWanAddresses: always,
+    cacheTopic: () => ({ kind: 'nodes' }),
+    answer: nodes,
+  },
+  'GET /v1/catalog/node/:node': {
+    summary: 'A node and its services, by their ids.',
+    ...readsCatalog,
+    subject: 'node',
+    hasWanAddresses: always,
+    answer: (call) => node(call, 'map'),
+  },
+  'GET /v1/catalog/node-services/:node': {
+    summary: 'A node and its services, as a list.',
+    ...readsCatalog,
+    subject: 'node',
+    hasWanAddresses: always,
+    answer: (call) => node(call, 'list'),
+  },
+  'GET /v1/catalog/datacenters': {
+    summary: 'Names of the known datacenters, that of the agent first, then by distance.',
+    permission: 'open',
+    datacenter: 'ignored',
+    answer: async (call) => json(call, await call.surface.datacenters.names()),
+  },
+  'PUT /v1/catalog/register': {
+    summary: 'Registers a node, a service or checks without an agent.',
+    ...writesCatalog,
+    answer: register,
+  },
+  'PUT /v1/catalog/deregister': {
+    summary:
+      'Removes a node, a service or a check from the catalog. For a service and its checks, `service:write` is enough.',
+    ...writesCatalog,
+    answer: deregister,
+  },
 }
 
 /**
  * A read of the catalog or of health with its options parsed; only these answers carry X-Consul-Effective-Consistency.
  */
-export type CatalogRead = <T>(question: StoreRead<T>) => Promise<StoreReadResult<T>>
+type CatalogRead = <T>(question: StoreRead<T>) => Promise<StoreReadResult<T>>
 
 /** The catalog of any peered cluster: there is no peering here. */
 const emptyStore = new Store()
 
 /** Parses the options at once, so that a bad one is answered with 400 before anything is read. */
-export function catalogRead(surface: AgentSurface, options: HttpOptions, call: EndpointCall): CatalogRead {
-  const read = parseReadOptions(call, options)
+export function catalogRead(call: EndpointCall): CatalogRead {
+  const read = parseReadOptions(call)
   return async (question) => {
     // `?peer=` of later Consuls selects the catalog of a peered cluster.
     const isOfPeer = call.query.size > 0 && Boolean(call.query.get('peer'))
     const meant = isOfPeer ? { ...question, read: () => question.read(emptyStore) } : question
-    const found = await readStore(surface, options, read, call, meant)
+    const found = await readStore(call, meant)
     found.headers['X-Consul-Effective-Consistency'] = effectiveConsistency(read)
     return found
   }
 }
 
-async function nodes(
-  surface: AgentSurface,
-  options: HttpOptions,
-  call: EndpointCall,
-  read: CatalogRead,
-): Promise<HttpResponse> {
-  const order = nearSorter<Node>(surface, call.query, ({ name }) => name)
+async function nodes(call: EndpointCall): Promise<HttpResponse> {
+  const read = catalogRead(call)
+  const order = nearSorter<Node>(call.surface, call.query, ({ name }) => name)
   const matches = nodeMetaFilter(call.query)
   const { value, headers } = await read({
     topics: [{ kind: 'nodes' }],
     read: (view) => view.nodes(),
     filterSchema: nodeSchema,
   })
-  return listResponse(
-    call,
-    options,
-    { rows: value, matches, order, toJson: consulNode, filterSchema: nodeSchema },
-    headers,
-  )
+  return listResponse(call, { rows: value, matches, order, toJson: consulNode, filterSchema: nodeSchema }, headers)
 }
 
-async function services(options: HttpOptions, call: EndpointCall, read: CatalogRead): Promise<HttpResponse> {
+async function services(call: EndpointCall): Promise<HttpResponse> {
+  const read = catalogRead(call)
   const wanted = nodeMetaFilter(call.query)
   const all = wanted === undefined && !call.query.get('filter')
   const { value: catalog, headers } = await read({
@@ -136,12 +144,12 @@ async function services(options: HttpOptions, call: EndpointCall, read: CatalogR
   })
   // As in Consul from 1.14 on, the filter selects instances in the shape of catalog/service; 1.8 has no filter here.
   const some = { rows: locationsOn(catalog, wanted), toJson: serviceNode, filterSchema: serviceNodeSchema }
-  const named = all ? catalog.taggedNames().value : namesOf(await selectRows(call, options, some))
+  const named = all ? catalog.taggedNames().value : namesOf(await selectRows(call, some))
   const names: TaggedName[] = []
-  await forEachSliced(call, options, named, (some) => names.push(...some))
+  await forEachSliced(call, named, (some) => names.push(...some))
   names.sort(([a], [b]) => byBytes(a, b))
   const say = ([name, tags]: TaggedName) => `${encode(name)}:${encode(tags)}`
-  return piecesResponse(call, options, jsonPieces('{', names, say, '}'), headers)
+  return piecesResponse(call, jsonPieces('{', names, say, '}'), headers)
 }
 
 /** Every instance on the nodes that are wanted. */
@@ -166,14 +174,11 @@ function* namesOf(locations: Iterable<Location>): Generator<TaggedName[]> {
   for (const [name, all] of tags) yield [[name, [...all]]]
 }
 
-async function service(
-  surface: AgentSurface,
-  options: HttpOptions,
-  call: EndpointCall,
-  read: CatalogRead,
-  rendered: JsonCache<readonly Location[]>,
-): Promise<HttpResponse> {
-  const { name, query } = call
+const locationTexts = () => new JsonCache((all: readonly Location[]) => all.map(serviceNode))
+
+async function service(call: EndpointCall): Promise<HttpResponse> {
+  const read = catalogRead(call)
+  const { surface, name, query } = call
   if (name === '') throw new BadRequest('Missing service name')
   const tags = query.getAll('tag')
   const meta = nodeMetaFilter(query)
@@ -185,58 +190,48 @@ async function service(
     filterSchema: serviceNodeSchema,
   })
   if (order === undefined && matches === undefined && !query.get('filter') && rows.length <= cachedRowsMax) {
-    return jsonText(call, rendered.encode(rows), headers)
+    return jsonText(call, call.once(locationTexts).encode(rows), headers)
   }
-  return listResponse(
-    call,
-    options,
-    { rows, matches, order, toJson: serviceNode, filterSchema: serviceNodeSchema },
-    headers,
-  )
+  return listResponse(call, { rows, matches, order, toJson: serviceNode, filterSchema: serviceNodeSchema }, headers)
 }
 
 /** A node by name or by id. */
-async function node(
-  surface: AgentSurface,
-  options: HttpOptions,
-  call: EndpointCall,
-  read: CatalogRead,
-  form: 'map' | 'list',
-): Promise<HttpResponse> {
+async function node(call: EndpointCall, form: 'map' | 'list'): Promise<HttpResponse> {
+  const read = catalogRead(call)
   if (call.name === '') throw new BadRequest('Missing node name')
-  const name = surface.view.nodeById(call.name)?.name ?? call.name
+  const name = call.surface.view.nodeById(call.name)?.name ?? call.name
   const { value, headers } = await read({
     topics: [{ kind: 'node', node: name }],
     read: (view) => view.node(view.nodeById(call.name)?.name ?? call.name),
     filterSchema: serviceSchema,
   })
   const services = value?.services ?? []
-  const rows = await selectRows(call, options, { rows: services, toJson: nodeService, filterSchema: serviceSchema })
+  const rows = await selectRows(call, { rows: services, toJson: nodeService, filterSchema: serviceSchema })
   const is = encode(value === undefined ? null : consulNode(value.node))
   const say = (service: Service) => encode(nodeService(service))
   if (form === 'map') {
     if (value === undefined) return json(call, null, headers)
     const byId = [...rows].sort((one, other) => (one.id < other.id ? -1 : 1))
     const member = (each: Service) => `${encode(each.id)}:${say(each)}`
-    return piecesResponse(call, options, jsonPieces(`{"Node":${is},"Services":{`, byId, member, '}}'), headers)
+    return piecesResponse(call, jsonPieces(`{"Node":${is},"Services":{`, byId, member, '}}'), headers)
   }
   // As in Go, an absent list is null, and one that a filter emptied is `[]`.
   const none = services.length === 0 && (value === undefined || !call.query.get('filter'))
   const texts = none ? [`{"Node":${is},"Services":null}`] : jsonPieces(`{"Node":${is},"Services":[`, rows, say, ']}')
-  return piecesResponse(call, options, texts, headers)
+  return piecesResponse(call, texts, headers)
 }
 
-async function register(surface: AgentSurface, call: EndpointCall): Promise<HttpResponse> {
-  const body = await readBody(call.request)
+async function register(call: EndpointCall): Promise<HttpResponse> {
+  const body = await readBody(call)
   const fields = new JsonFields(parseJson(body), 'RegisterRequest')
-  const command = registerCommand(fields, surface.identity.datacenter)
+  const command = registerCommand(fields, call.surface.identity.datacenter)
   const datacenter = fields.text('Datacenter') || (call.query.get('dc') ?? '')
-  if (isForwarded(surface, call, datacenter)) {
-    return forwardRequest(surface, { call, datacenter, method: 'PUT', path: '/v1/catalog/register', body })
+  if (isForwarded(call, datacenter)) {
+    return forwardRequest(call, { datacenter, body })
   }
-  expectLocalDatacenter(surface, datacenter)
+  expectLocalDatacenter(call, datacenter)
   validateRegistration(command)
-  return json(call, (await surface.write({ ...command, cause: writeCause(call) })).value)
+  return json(call, (await call.surface.write({ ...command, cause: writeCause(call) })).value)
 }
 
 type Register = Extract<Command, { type: 'catalog.register' }>
@@ -320,19 +315,19 @@ export function uuidError(id: string): string | undefined {
   return `uuid string is ${id.length === 36 ? 'badly formatted' : 'wrong length'}`
 }
 
-async function deregister(surface: AgentSurface, call: EndpointCall): Promise<HttpResponse> {
-  const body = await readBody(call.request)
+async function deregister(call: EndpointCall): Promise<HttpResponse> {
+  const body = await readBody(call)
   const fields = new JsonFields(parseJson(body), 'DeregisterRequest')
   const node = fields.text('Node')
   const serviceId = fields.text('ServiceID')
   const checkId = fields.text('CheckID')
   const datacenter = fields.text('Datacenter') || (call.query.get('dc') ?? '')
-  if (isForwarded(surface, call, datacenter)) {
-    return forwardRequest(surface, { call, datacenter, method: 'PUT', path: '/v1/catalog/deregister', body })
+  if (isForwarded(call, datacenter)) {
+    return forwardRequest(call, { datacenter, body })
   }
-  expectLocalDatacenter(surface, datacenter)
+  expectLocalDatacenter(call, datacenter)
   if (node === '') throw new Refused('Must provide node')
-  await surface.write({
+  await call.surface.write({
     type: 'catalog.deregister',
     node,
     ...(serviceId !== '' && { serviceId }),

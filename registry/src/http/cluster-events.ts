@@ -1,8 +1,3 @@
-/**
- * `/v1/rollcall/events`: what happened in the cluster, the newest last. A blocking query returns what came after its index and
- * nothing else, so a client that passes the index on gets each event once: `docs/reference/events.md`.
- */
-import type { AgentSurface } from '../agent/surface.ts'
 import { BadRequest, Refused } from '../errors.ts'
 import { parseRfc3339, rfc3339Time } from '../go-time.ts'
 import { parseDuration } from '../health/duration.ts'
@@ -10,32 +5,33 @@ import { type ClusterEvent, clusterEventKinds, type Index } from '../model.ts'
 import { eventsLevel } from '../store/cluster-events.ts'
 import { folded } from '../store/table.ts'
 import type { Indexed, StoreView } from '../store/view.ts'
-import type { Endpoint, EndpointCall, HttpOptions, HttpResponse } from './endpoint.ts'
+import type { EndpointCall, Endpoints } from './endpoint.ts'
 import type { FilterSchema } from './filter-selector.ts'
 import { listResponse } from './list-response.ts'
+import type { HttpResponse } from './response.ts'
 import { parseReadOptions, readStore } from './store-reads.ts'
 
-export function clusterEventEndpoints(surface: AgentSurface, options: HttpOptions): Endpoint[] {
-  return [{ path: '/v1/rollcall/events', permissions: 'rows', verbs: { GET: (call) => list(surface, options, call) } }]
+export const clusterEventEndpoints: Endpoints = {
+  'GET /v1/rollcall/events': {
+    summary:
+      'Events of the cluster with their causes, the newest last. `?limit=`, `?since=`, `?kind=`, `?service=` and `?node=` choose.',
+    permission: 'rows',
+    answer: list,
+  },
 }
 
-async function list(surface: AgentSurface, options: HttpOptions, call: EndpointCall): Promise<HttpResponse> {
-  const read = parseReadOptions(call, options)
+async function list(call: EndpointCall): Promise<HttpResponse> {
+  const read = parseReadOptions(call)
   const limit = limitOf(call.query)
-  const matches = matcherOf(call.query, options.clock.wall())
-  const found = await readStore(surface, options, read, call, {
+  const matches = matcherOf(call.query, call.services.clock.wall())
+  const found = await readStore(call, {
     topics: [{ kind: 'clusterEvents' }],
     filterSchema: eventSchema,
     // `?filter` is applied to all of them, so the limit must wait for it.
     read: (view) => newsSince(read.index, view, matches, call.query.has('filter') ? Number.POSITIVE_INFINITY : limit),
   })
   const order = (newestFirst: ClusterEvent[]) => newestFirst.slice(0, limit).reverse()
-  return listResponse(
-    call,
-    options,
-    { rows: found.value, order, toJson: eventShape, filterSchema: eventSchema },
-    found.headers,
-  )
+  return listResponse(call, { rows: found.value, order, toJson: eventShape, filterSchema: eventSchema }, found.headers)
 }
 
 type Matcher = (event: ClusterEvent) => boolean

@@ -1,49 +1,48 @@
 /**
- * `/v1/rollcall/status` and `/v1/rollcall/instances`: what needs attention, hosts and services, in the words of the web page, which makes
- * them (`diagnosis/cluster-status.ts`, `diagnosis/service-status.ts`). They never wait for a leader.
+ * `/v1/rollcall/status` and `/v1/rollcall/instances`: what needs attention, hosts and services, as `diagnosis/` finds them. They never
+ * wait for a leader. That room is loaded at the first request: an agent that nobody asks does not need it in memory.
  */
-import type { AgentSurface } from '../agent/surface.ts'
+
+import type { ClusterStatusShape, ServiceInstancesShape } from '../api/shapes.ts'
 import { BadRequest } from '../errors.ts'
-import { type Endpoint, type EndpointCall, type HttpOptions, type HttpResponse, json, text } from './endpoint.ts'
+import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { forEachSliced } from './list-response.ts'
-import { leftOutHeader, ofThisDatacenter } from './store-reads.ts'
+import { type HttpResponse, json } from './response.ts'
+import { leftOutHeader } from './store-reads.ts'
 
-export function clusterStatusEndpoints(surface: AgentSurface, options: HttpOptions): Endpoint[] {
-  return [
-    {
-      path: '/v1/rollcall/status',
-      permissions: 'rows',
-      verbs: { GET: ofThisDatacenter(surface, (call) => clusterStatus(surface, options, call)) },
-    },
-    {
-      path: '/v1/rollcall/instances',
-      permissions: 'rows',
-      verbs: { GET: ofThisDatacenter(surface, (call) => serviceStatus(surface, options, call)) },
-    },
-  ]
+export const clusterStatusEndpoints: Endpoints = {
+  'GET /v1/rollcall/status': {
+    summary: 'Problems, hosts and services, as the web page shows them.',
+    permission: 'rows',
+    datacenter: 'checked',
+    answer: status,
+  },
+  'GET /v1/rollcall/instances': {
+    summary: 'Instances of a service (`?service=`), as the web page shows them.',
+    permission: 'rows',
+    datacenter: 'checked',
+    answer: instances,
+  },
 }
 
-async function clusterStatus(surface: AgentSurface, options: HttpOptions, call: EndpointCall): Promise<HttpResponse> {
-  if (options.clusterStatus === undefined) return notHere
-  let status: unknown
-  await forEachSliced(call, options, await options.clusterStatus(surface), (found) => {
-    status = found
+async function status(call: EndpointCall): Promise<HttpResponse<ClusterStatusShape | undefined>> {
+  const { clock, facts = { clock } } = call.services
+  const { clusterStatusSteps } = await import('../diagnosis/cluster-status.ts')
+  let found: ClusterStatusShape | undefined
+  await forEachSliced(call, clusterStatusSteps(call.surface, facts), (step) => {
+    found = step
   })
-  return json(call, status, filteredHeader(status))
+  return json(call, found, filteredHeader(found))
 }
 
-async function serviceStatus(surface: AgentSurface, options: HttpOptions, call: EndpointCall): Promise<HttpResponse> {
+async function instances(call: EndpointCall): Promise<HttpResponse<ServiceInstancesShape>> {
   const service = call.query.get('service') ?? ''
   if (service === '') throw new BadRequest('Missing service name: expected ?service=NAME')
-  if (options.serviceStatus === undefined) return notHere
-  const status = await options.serviceStatus(surface, service)
-  return json(call, status, filteredHeader(status))
+  const { serviceStatus } = await import('../diagnosis/service-status.ts')
+  const found = serviceStatus(call.surface, service, call.services.clock.wall())
+  return json(call, found, filteredHeader(found))
 }
 
-/** Agents have it; what is put together for a test may not. */
-const notHere = text(500, 'this agent does not describe its cluster')
-
-function filteredHeader(status: unknown): Record<string, string> {
-  const { ResultsFilteredByACLs } = status as { ResultsFilteredByACLs: boolean }
-  return leftOutHeader(ResultsFilteredByACLs ? { leftOut: true } : {})
+function filteredHeader(found: { ResultsFilteredByACLs: boolean } | undefined): Record<string, string> {
+  return leftOutHeader(found?.ResultsFilteredByACLs ? { leftOut: true } : {})
 }

@@ -1,27 +1,39 @@
-/** `/v1/coordinate/`: network coordinates of the nodes in the catalog, and of the servers of all datacenters. */
-import type { AgentSurface } from '../agent/surface.ts'
 import { BadRequest, Refused } from '../errors.ts'
 import { isCoordinate } from '../gossip/coordinate.ts'
 import type { Coordinate, NodeCoordinate } from '../model.ts'
 import { readBody } from './body.ts'
 import { forwardRequest, isForwarded } from './datacenter-forwarding.ts'
 import { JsonFields, parseJson } from './decode-json.ts'
-import { type Endpoint, type EndpointCall, empty, type HttpOptions, type HttpResponse, json } from './endpoint.ts'
+import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { listResponse } from './list-response.ts'
 import { needsOnName } from './permissions.ts'
-import { expectLocalDatacenter, parseReadOptions, readStore } from './store-reads.ts'
+import { empty, type HttpResponse, json } from './response.ts'
+import { expectLocalDatacenter, readStore } from './store-reads.ts'
 
-export function coordinateEndpoints(surface: AgentSurface, options: HttpOptions): Endpoint[] {
-  return [
-    { path: '/v1/coordinate/datacenters', permissions: 'open', verbs: { GET: (call) => datacenters(surface, call) } },
-    { path: '/v1/coordinate/nodes', permissions: 'rows', verbs: { GET: (call) => nodes(surface, options, call) } },
-    {
-      path: '/v1/coordinate/node/',
-      permissions: needsOnName('node', 'read'),
-      verbs: { GET: (call) => node(surface, options, call) },
-    },
-    { path: '/v1/coordinate/update', permissions: 'rows', verbs: { PUT: (call) => update(surface, call) } },
-  ]
+export const coordinateEndpoints: Endpoints = {
+  'GET /v1/coordinate/datacenters': {
+    summary: 'Network coordinates of the servers of all datacenters.',
+    permission: 'open',
+    datacenter: 'ignored',
+    answer: datacenters,
+  },
+  'GET /v1/coordinate/nodes': {
+    summary: 'Network coordinates of all nodes.',
+    permission: 'rows',
+    failsWithIndex: true,
+    answer: nodes,
+  },
+  'GET /v1/coordinate/node/:node': {
+    summary: 'Network coordinate of a node.',
+    permission: needsOnName('node', 'read'),
+    failsWithIndex: true,
+    answer: node,
+  },
+  'PUT /v1/coordinate/update': {
+    summary: 'Sets the network coordinate of a node, for nodes without an agent.',
+    permission: 'rows',
+    answer: update,
+  },
 }
 
 /** In Consul's spelling. */
@@ -33,8 +45,8 @@ export function consulNodeCoordinate({ node: name, segment, coordinate }: NodeCo
   return { Node: name, Segment: segment, Coord: consulCoordinate(coordinate) }
 }
 
-async function datacenters(surface: AgentSurface, call: EndpointCall): Promise<HttpResponse> {
-  const all = await surface.coordinates.datacenters()
+async function datacenters(call: EndpointCall): Promise<HttpResponse> {
+  const all = await call.surface.coordinates.datacenters()
   return json(
     call,
     all.map(({ datacenter, coordinates }) => ({
@@ -45,17 +57,17 @@ async function datacenters(surface: AgentSurface, call: EndpointCall): Promise<H
   )
 }
 
-async function nodes(surface: AgentSurface, options: HttpOptions, call: EndpointCall): Promise<HttpResponse> {
-  const { value, headers } = await readStore(surface, options, parseReadOptions(call, options), call, {
+async function nodes(call: EndpointCall): Promise<HttpResponse> {
+  const { value, headers } = await readStore(call, {
     topics: [{ kind: 'coordinates' }],
     read: (view) => view.coordinates(),
   })
-  return listResponse(call, options, { rows: inSegment(call, value), toJson: consulNodeCoordinate }, headers)
+  return listResponse(call, { rows: inSegment(call, value), toJson: consulNodeCoordinate }, headers)
 }
 
-async function node(surface: AgentSurface, options: HttpOptions, call: EndpointCall): Promise<HttpResponse> {
+async function node(call: EndpointCall): Promise<HttpResponse> {
   const { name } = call
-  const { value, headers } = await readStore(surface, options, parseReadOptions(call, options), call, {
+  const { value, headers } = await readStore(call, {
     topics: [{ kind: 'coordinates', node: name }],
     read: (view) => view.nodeCoordinates(name),
   })
@@ -75,8 +87,8 @@ function inSegment({ query }: EndpointCall, rows: readonly NodeCoordinate[]): re
   return wanted === null ? rows : rows.filter(({ segment }) => segment === wanted)
 }
 
-async function update(surface: AgentSurface, call: EndpointCall): Promise<HttpResponse> {
-  const body = await readBody(call.request)
+async function update(call: EndpointCall): Promise<HttpResponse> {
+  const body = await readBody(call)
   const fields = new JsonFields(parseJson(body), 'CoordinateUpdateRequest')
   const datacenter = call.query.get('dc') || fields.text('Datacenter')
   // Consul 1.8 panics on this and closes the connection.
@@ -89,11 +101,11 @@ async function update(surface: AgentSurface, call: EndpointCall): Promise<HttpRe
     height: given.float('Height'),
   }
   const told: NodeCoordinate = { node: fields.text('Node'), segment: fields.text('Segment'), coordinate }
-  if (isForwarded(surface, call, datacenter)) {
-    return forwardRequest(surface, { call, datacenter, method: 'PUT', path: '/v1/coordinate/update', body })
+  if (isForwarded(call, datacenter)) {
+    return forwardRequest(call, { datacenter, body })
   }
-  expectLocalDatacenter(surface, datacenter)
+  expectLocalDatacenter(call, datacenter)
   if (!isCoordinate(coordinate)) throw new Refused('incompatible coordinate')
-  await surface.coordinates.update(told)
+  await call.surface.coordinates.update(told)
   return empty()
 }

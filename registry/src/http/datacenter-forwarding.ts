@@ -4,116 +4,98 @@
  * endpoint, which refuses it in Consul's order. An agent that is no server forwards in the same way, to a server of its own
  * datacenter, what takes secrets to answer.
  */
-import type { AgentSurface, ForwardedRequest, ForwardedResponse } from '../agent/surface.ts'
+import type { ForwardedRequest, ForwardedResponse } from '../agent/surface.ts'
+import { Refused } from '../errors.ts'
 import type { Millis } from '../model.ts'
-import { type BodyLimit, readBody, transactionLimit, valueLimit } from './body.ts'
-import type { Endpoint, EndpointCall, HttpOptions, HttpResponse, Verb } from './endpoint.ts'
+import { readBody } from './body.ts'
+import type { EndpointCall, Step, Verb } from './endpoint.ts'
 import { ClientDisconnected, emptyBody } from './request.ts'
 import { accessOf, requestSecret, tokenKeyHeader } from './request-token.ts'
+import type { HttpResponse } from './response.ts'
 import { FailedRead, parseReadOptions } from './store-reads.ts'
 import { withWanAddresses } from './wan-addresses.ts'
 
-/** As in Consul, `?dc=` has no effect on these: they are about the agent itself or all datacenters, or read it from the body. */
-const withoutDatacenter =
-  /^\/v1\/(?:agent\/|catalog\/(?:datacenters|register|deregister)$|coordinate\/datacenters$|event\/list$|operator\/keyring$)/
-
-/** Reads whose failures carry index 1, as the endpoints' own do. */
-export const indexed = /^\/v1\/(?:acl\/|catalog\/|coordinate\/|health\/|query(?:\/|$)|session\/)/
-
 const forwardedHeaders = ['x-consul-token', 'authorization', 'cache-control', 'content-type']
 
-/** The response of `?dc=`; undefined: the request is for this datacenter. */
-export function forwardedByQuery(
-  surface: AgentSurface,
-  options: HttpOptions,
-  endpoint: Endpoint,
-  verb: Verb,
-  call: EndpointCall,
-): Promise<HttpResponse> | undefined {
-  const datacenter = call.query.get('dc') ?? ''
-  if (withoutDatacenter.test(endpoint.path) || !isForwarded(surface, call, datacenter)) return undefined
-  const forward = endpoint.forward?.[verb]
-  if (forward !== undefined) return forward(call, datacenter)
-  return forwarded(surface, options, { call, datacenter, method: verb, path: endpoint.path + call.name })
+export const forwardToDatacenter: Step = (call, next) => {
+  const datacenter = otherDatacenter(call)
+  if (datacenter === undefined) return next(call)
+  return call.endpoint.forward?.(call, datacenter) ?? forwarded(call, { datacenter })
 }
 
 /** Whether another datacenter answers the whole request: then its rules alone count, which may allow the token more than ours. */
-export function isAnsweredElsewhere(
-  surface: AgentSurface,
-  endpoint: Endpoint,
-  verb: Verb,
-  call: EndpointCall,
-): boolean {
-  if (withoutDatacenter.test(endpoint.path) || endpoint.forward?.[verb] !== undefined) return false
-  return isForwarded(surface, call, call.query.get('dc') ?? '')
+export function isAnsweredElsewhere(call: EndpointCall): boolean {
+  return otherDatacenter(call) !== undefined && call.endpoint.forward === undefined
 }
 
-/** The response of a server of this datacenter, where the endpoint needs one and this agent is none; else undefined. */
-export function forwardedToServer(
-  surface: AgentSurface,
-  options: HttpOptions,
-  endpoint: Endpoint,
-  verb: Verb,
-  call: EndpointCall,
-): Promise<HttpResponse> | undefined {
-  const { server, datacenter } = surface.identity
-  if (server || endpoint.needsServer?.(call) !== true || call.request.forwardedBy !== undefined) return undefined
-  return forwarded(surface, options, { call, datacenter, method: verb, path: endpoint.path + call.name })
+function otherDatacenter(call: EndpointCall): string | undefined {
+  const datacenter = call.query.get('dc')
+  const { datacenter: meaning } = call.endpoint
+  if (datacenter === null || meaning === 'ignored' || meaning === 'agent') return undefined
+  return isForwarded(call, datacenter) ? datacenter : undefined
 }
 
 /** Whether this datacenter is another one that is known. A forwarded request is not forwarded again. */
-export function isForwarded(surface: AgentSurface, call: EndpointCall, datacenter: string): boolean {
+export function isForwarded({ surface, request }: EndpointCall, datacenter: string): boolean {
   return (
     datacenter !== '' &&
     datacenter !== surface.identity.datacenter &&
-    call.request.forwardedBy === undefined &&
+    request.forwardedBy === undefined &&
     surface.datacenters.knows(datacenter) !== false
   )
 }
 
+export const forwardToServer: Step = (call, next) => {
+  const { endpoint, request, surface } = call
+  if (endpoint.needsServer === undefined || request.forwardedBy !== undefined) return next(call)
+  const { server, datacenter } = surface.identity
+  return server || !endpoint.needsServer(call) ? next(call) : forwarded(call, { datacenter })
+}
+
+/** Marks a request that a secondary datacenter forwards to the primary one, which must not forward it again. */
+const primaryHeader = 'x-rollcall-to-primary'
+
+/** Tokens, policies and roles that all datacenters share are changed in the primary one, with the token of the request. */
+export const forwardToPrimary: Step = (call, next) => {
+  const { endpoint, request, surface } = call
+  const { changesShared } = endpoint
+  const primary = changesShared && surface.acl.primary
+  if (changesShared === undefined || primary === undefined) return next(call)
+  return readBody(call).then((body) => {
+    const whole = { ...call, request: { ...request, body } }
+    if (!changesShared(whole)) return next(whole)
+    if (request.headers[primaryHeader] === undefined)
+      return forwarded(whole, { datacenter: primary.datacenter, body, toPrimary: true })
+    throw new Refused(
+      `datacenter "${surface.identity.datacenter}" was asked as the primary one, but has "${primary.datacenter}" for that: primary_datacenter has to be the same everywhere`,
+    )
+  })
+}
+
 interface ForwardOptions {
-  call: EndpointCall
   datacenter: string
-  method: Verb
-  /** Decoded. */
-  path: string
+  /** Default: that of the call. */
+  method?: Verb
+  /** Decoded. Default: that of the call. */
+  path?: string
   /** When it was read already. */
   body?: Uint8Array
-  /** How long the body may be. */
-  limit?: BodyLimit
-  /** To the primary datacenter, which must not forward it again. */
   toPrimary?: boolean
 }
 
-/** Of a request that a secondary datacenter forwards to the primary one. */
-export const primaryHeader = 'x-rollcall-to-primary'
-
-export function forwardedToPrimary(
-  surface: AgentSurface,
-  options: HttpOptions,
-  forward: ForwardOptions,
-): Promise<HttpResponse> {
-  return forwarded(surface, options, { ...forward, toPrimary: true })
-}
-
-async function forwarded(surface: AgentSurface, options: HttpOptions, forward: ForwardOptions): Promise<HttpResponse> {
-  const { call, method, path } = forward
+async function forwarded(call: EndpointCall, forward: ForwardOptions): Promise<HttpResponse> {
+  const { endpoint, request, settings, surface } = call
   // Parsed here as well, to wait as long as a blocking query may take there.
-  const read = method === 'GET' ? parseReadOptions(call, options) : undefined
+  const read = request.method === 'GET' ? parseReadOptions(call) : undefined
   const wait = read === undefined || read.index === 0 ? 0 : (read.wait * 17) / 16
   try {
-    if (path === '/v1/snapshot') return await forwardRequest(surface, forward, archiveWait)
-    const response = await forwardRequest(surface, { ...forward, ...limitOf(path, options) }, wait)
-    return options.translateWanAddresses ? withWanAddresses(path, response, surface.identity.datacenter) : response
+    const response = await forwardRequest(call, forward, endpoint.hasArchive ? archiveWait : wait)
+    const isTranslated = settings.translateWanAddresses && endpoint.hasWanAddresses?.(call)
+    return isTranslated ? withWanAddresses(response, surface.identity.datacenter) : response
   } catch (error) {
-    if (method !== 'GET' || !indexed.test(path) || error instanceof ClientDisconnected) throw error
+    if (!endpoint.failsWithIndex || error instanceof ClientDisconnected) throw error
     throw new FailedRead('the read failed', { cause: error })
   }
-}
-
-function limitOf(path: string, options: HttpOptions): Pick<ForwardOptions, 'limit'> {
-  if (path.startsWith('/v1/kv/')) return { limit: valueLimit(options) }
-  return path === '/v1/txn' ? { limit: transactionLimit(options) } : {}
 }
 
 /** For an archive of a large state. */
@@ -121,20 +103,20 @@ const archiveWait: Millis = 4 * 60_000
 
 /** @throws as `DatacentersSurface.http`; ClientDisconnected */
 export async function forwardRequest(
-  surface: AgentSurface,
+  call: EndpointCall,
   forward: ForwardOptions,
   wait: Millis = 0,
 ): Promise<ForwardedResponse> {
-  const { call, datacenter, method, path } = forward
-  const { request, pretty } = call
-  const body = forward.body ?? (method === 'GET' ? emptyBody : await readBody(request, forward.limit))
+  const { surface, request, pretty } = call
+  const { datacenter, method = request.method, path = call.route.path + call.name } = forward
+  const body = forward.body ?? (method === 'GET' ? emptyBody : await readBody(call))
   const headers: Record<string, string> = forward.toPrimary === true ? { [primaryHeader]: '1' } : {}
   for (const name of forwardedHeaders) {
     const value = request.headers[name]
     if (value !== undefined) headers[name] = value
   }
   if (surface.acl.enabled && requestSecret(call.query, request.headers) === '') {
-    headers[tokenKeyHeader] = accessOf(surface.acl, request, call.query).key
+    headers[tokenKeyHeader] = accessOf(call).key
   }
   const query = new URLSearchParams(call.query)
   query.delete('dc')

@@ -1,190 +1,97 @@
-/** An endpoint: a path, its verbs, and for each a function from a request to a response. Also what makes simple responses. */
-import type { Telemetry } from '../agent/metrics/telemetry.ts'
+/**
+ * An endpoint is one row: all that is true of one verb at one path, and the function that answers. The steps of `dispatcher.ts` and
+ * the reference in docs/ read the row, and know no path. The function's return type names the JSON of its answer, as clients read it
+ * (`api/shapes.ts`).
+ */
+import type { Resource } from '../acl/access.ts'
 import type { AgentSurface } from '../agent/surface.ts'
-import type { Clock, Compression, Log, LogLevel } from '../io/io.ts'
-import type { HostFacts } from '../io/node-host.ts'
-import type { Random } from '../io/random.ts'
-import type { Millis } from '../model.ts'
 import type { Topic } from '../store/view.ts'
-import { encode, indented } from './encode-json.ts'
-import type { Permissions } from './permissions.ts'
-import { expectConnected, type HttpClient, type HttpRequest } from './request.ts'
-import type { RequestRates } from './request-limit.ts'
-import type { RequestTimes } from './request-times.ts'
-
-export interface HttpOptions {
-  clock: Clock
-  /** Spreads the end of long polls. */
-  random: Random
-  log: Log
-  /** Reloads the configuration, for `PUT /v1/agent/reload`. @throws Refused */
-  reload?: () => Promise<void>
-  /** Registrations over HTTP may contain script checks (`enable_script_checks`). */
-  remoteScripts?: boolean
-  /** For `GET /v1/agent/monitor`. */
-  logs?: LogFeed
-  /** For `GET /v1/agent/metrics`. */
-  telemetry?: Telemetry
-  /** For `GET /v1/agent/host`. */
-  host?: () => Promise<HostFacts>
-  requestTimes?: RequestTimes
-  /** For `GET /v1/rollcall/status`, in steps of which the last one gives the answer. @param surface as the token may see it */
-  clusterStatus?: (surface: AgentSurface) => Promise<Iterable<unknown>>
-  /** For `GET /v1/rollcall/instances`. */
-  serviceStatus?: (surface: AgentSurface, service: string) => Promise<unknown>
-  /** For `PUT /v1/rollcall/notify/test`: sends a message and returns the answer of its receiver. @throws Refused */
-  testNotification?: () => Promise<{ status: number; text: string }>
-  /** Indents all JSON, as Consul does under `-dev`; otherwise only with `?pretty`. */
-  pretty?: boolean
-  /** For blocking queries without `?wait`. Default: 5 minutes. */
-  waitDefault?: Millis
-  /** `limits.kv_max_value_size` and `limits.txn_max_req_len`, in bytes. Default: 512 KiB. */
-  bodies?: { value: number; transaction: number }
-  /** Replaces addresses of nodes and services of other datacenters by their WAN addresses (`translate_wan_addrs`). */
-  translateWanAddresses?: boolean
-  /** Default: 10 seconds. */
-  sessionTtlMin?: Millis
-  /** For blocking queries. Default: 10 minutes. */
-  waitMax?: Millis
-  /** The agent is about to stop: blocking queries return the present result. */
-  isStopping?: () => boolean
-  /** A blocking query that was woken awaits this before it reads the store again (`turns.ts`). */
-  wakeTurn?: () => Promise<void>
-  /** Long work awaits this every few milliseconds (`turns.ts`). */
-  sliceTurn?: () => Promise<void>
-  /** Corrects the number of parked queries by those that share another one's poll, which the agent does not see. */
-  addParkedQueries?: (more: number) => void
-  /** Absent: responses are not compressed. */
-  gzip?: (body: string | Uint8Array) => Promise<Uint8Array>
-  /** For snapshots and long lists. Absent: there is no `/v1/snapshot`. */
-  compression?: Compression
-  /** `http_config.response_headers`, for every response of an endpoint. */
-  responseHeaders?: Readonly<Record<string, string>>
-  /** `http_config.block_endpoints`: prefixes of paths that are refused with 403. */
-  blockEndpoints?: readonly string[]
-  /** `limits.request_limits`; absent: none. */
-  rates?: RequestRates | undefined
-  /** `http_config.allow_write_http_from`: whether a client at that address may write. Absent: all may. */
-  mayWrite?: ((address: string) => boolean) | undefined
-  /** `http_config.use_cache`; when false, `?cached` has no effect. */
-  useCache?: boolean
-}
-
-export interface LogEntry {
-  level: LogLevel
-  area: string
-  message: string
-  fields: Record<string, unknown>
-  /** RFC 3339 in UTC, with milliseconds. */
-  at: string
-}
-
-export interface LogSubscriber {
-  level: LogLevel
-  /** Must not log, nor keep a reference to anything in `fields`. */
-  receive(entry: LogEntry): void
-  /** The feed has ended. */
-  ended(): void
-}
-
-export interface LogFeed {
-  /** Delivers new entries from the subscriber's level on, whatever the level of the log itself. @returns the unsubscribe function */
-  subscribe(subscriber: LogSubscriber): () => void
-  /** The last entries of the log itself, from this level on; a few hundred are kept. Oldest first. */
-  latest(count: number, level: LogLevel): LogEntry[]
-}
-
-/** A request with its target parsed. Must not be changed. */
-export interface EndpointCall {
-  /** The rest of the path after the endpoint's, decoded; '' for an exact path. */
-  name: string
-  query: URLSearchParams
-  request: HttpRequest
-  pretty: boolean
-}
-
-/** Must not be changed once it is returned: many clients may share it. */
-export interface HttpResponse {
-  readonly status: number
-  /** Without Content-Length, which is derived from the body. */
-  readonly headers: Readonly<Record<string, string>>
-  readonly body: string | Uint8Array
-  /** Replaces the body: sent as it is made. Buffered where several clients or another datacenter get the response. */
-  readonly stream?: ReadableStream<Uint8Array>
-  /** Will be sent again: its serialized form may be cached. */
-  readonly reusable?: true
-}
-
-/** The same response with a body instead of a stream. @throws ClientDisconnected */
-export async function bufferedResponse(response: HttpResponse, client: HttpClient): Promise<HttpResponse> {
-  const { status, headers, stream } = response
-  if (stream === undefined) return response
-  const chunks: Uint8Array[] = []
-  for await (const chunk of stream) {
-    expectConnected(client)
-    chunks.push(chunk)
-  }
-  return { status, headers, body: Buffer.concat(chunks) }
-}
-
-/** nginx's status for a client that closed its connection: such a response is not sent. */
-export const clientClosedRequest = 499
+import type { BodyLimit } from './body.ts'
+import type { HttpServices, HttpSettings } from './http-options.ts'
+import type { Permission } from './permissions.ts'
+import type { HttpRequest } from './request.ts'
+import type { HttpResponse } from './response.ts'
+import type { Route, Router } from './router.ts'
 
 export type Verb = 'GET' | 'PUT' | 'POST' | 'DELETE'
-export type EndpointHandler = (call: EndpointCall) => HttpResponse | Promise<HttpResponse>
+
+/** By verb and path. `:name` at the end stands for the rest of the path. `Allow` names the verbs of a path in this order. */
+export type Endpoints = Readonly<Record<`${Verb} /${string}`, Endpoint>>
 
 export interface Endpoint {
-  /** Exact, or a prefix when it ends in `/`. */
-  path: string
-  /** What a token needs; while access control is off, nothing. */
-  permissions: Permissions
+  /** One line for docs/reference/http-api.md, with the parameters. */
+  summary: string
+  answer: EndpointHandler
+  /** The token needs it before `answer` runs; while access control is off, nothing. */
+  permission: Permission
+  /** The kind of thing that the path names. `acl-why.ts` tells of the rule for it, also when it does not exist. */
+  subject?: Resource
+  /** Answers 401 while access control is off. */
+  needsAcl?: true
+  /** The name in the path is a secret, and stays out of logs. */
+  hasSecretName?: true
+  /** Without a name in the path, `?id=` gives it: an id such as `http://x` cannot be sent in a path, which clients clean. */
+  takesId?: true
+  /** As in Consul 1.8, a namespace is refused; elsewhere it has no effect. */
+  refusesNamespace?: true
   /**
-   * Marks an endpoint as hot: the listener calls the dispatcher without Hono, and `response-cache.ts` keeps responses until this
-   * topic changes.
+   * The meaning of `?dc=`. Absent: a known datacenter answers the request, and `answer` refuses an unknown one, in Consul's order of
+   * errors. `checked`: an unknown one is refused before `answer` runs. `ignored`: the request is not forwarded. `agent`: nor may other
+   * datacenters send it, since it is about the agent that is asked.
    */
-  cacheTopic?: (name: string) => Topic
-  /** In the order in which `Allow` names them. */
-  verbs: Partial<Record<Verb, EndpointHandler>>
-  /**
-   * Whether only servers can answer, which have the secrets that it shows or stores: another agent then asks one
-   * (`datacenter-forwarding.ts`).
-   */
+  datacenter?: 'checked' | 'ignored' | 'agent'
+  /** Replaces the forwarding to another datacenter, for a request that cannot be sent there whole. */
+  forward?: (call: EndpointCall, datacenter: string) => Answer
+  /** Whether only servers can answer, which have the secrets that the request shows or stores: another agent then asks one. */
   needsServer?: (call: EndpointCall) => boolean
-  /** For verbs whose requests cannot be forwarded to another datacenter whole (`datacenter-forwarding.ts`). */
-  forward?: Partial<Record<Verb, (call: EndpointCall, datacenter: string) => Promise<HttpResponse>>>
-  /** The `Allow` header of a 405 for a decoded path, where it is not OPTIONS and all verbs. */
-  allowHeader?: (path: string) => string
+  /** Whether the request changes what all datacenters share: the primary one then answers. The call has the whole body. */
+  changesShared?: (call: EndpointCall) => boolean
+  /** Whether the answer of another datacenter has addresses that `translate_wan_addrs` replaces. */
+  hasWanAddresses?: (call: EndpointCall) => boolean
+  /** A refusal of the token, or a failure to forward, has the headers of a read with index 1, as the failures of `answer` have. */
+  failsWithIndex?: true
+  /** Default: 512 KiB. */
+  bodyLimit?: (settings: HttpSettings) => BodyLimit
+  /** The request or its answer is as large as the state, and may take minutes. */
+  hasArchive?: true
+  /** `response-cache.ts` keeps responses until this topic changes. Requests for the path take the listener's fast lane. */
+  cacheTopic?: (name: string) => Topic
+  /** The `Allow` header of a 405 for this name, where it is not OPTIONS and all verbs. Read from the first row of a path. */
+  allowHeader?: (name: string) => string
 }
 
-export function isPathOf(endpoint: Endpoint, path: string): boolean {
-  return endpoint.path.endsWith('/') ? path.startsWith(endpoint.path) : path === endpoint.path
+/** For the fields of a row that depend on the request elsewhere. */
+export const always = (): boolean => true
+
+export type Answer<Json = unknown> = HttpResponse<Json> | Promise<HttpResponse<Json>>
+export type EndpointHandler<Json = unknown> = (call: EndpointCall) => Answer<Json>
+
+/** One step on the way of a request: it answers, or has the steps after it do so. */
+export type Step = (call: EndpointCall, next: EndpointHandler) => Answer
+
+/** The same for all requests of one dispatcher. */
+export interface ApiContext {
+  /** The agent, as the token of the request may use it. */
+  readonly surface: AgentSurface
+  readonly settings: HttpSettings
+  readonly services: HttpServices
+  readonly router: Router
+  /** State that lasts longer than a request, such as a cache: `make` is called once. All tokens share the result. */
+  readonly once: <T>(make: (services: HttpServices) => T) => T
 }
 
-export const jsonType = { 'Content-Type': 'application/json' }
-
-/** `value` as JSON. */
-export function json(call: EndpointCall, value: unknown, headers?: Record<string, string>, status = 200): HttpResponse {
-  return jsonText(call, encode(value), headers, status)
-}
-
-/** `text` is compact JSON. */
-export function jsonText(
-  call: EndpointCall,
-  text: string,
-  headers?: Record<string, string>,
-  status = 200,
-): HttpResponse {
-  return {
-    status,
-    headers: headers === undefined ? jsonType : { ...jsonType, ...headers },
-    body: call.pretty ? `${indented(text)}\n` : text,
-  }
-}
-
-export function text(status: number, message: string, headers?: Record<string, string>): HttpResponse {
-  return { status, headers: { 'Content-Type': 'text/plain; charset=utf-8', ...headers }, body: message }
-}
-
-export function empty(status = 200, headers: Record<string, string> = {}): HttpResponse {
-  return { status, headers, body: '' }
+/** A request that has found its endpoint. */
+export interface EndpointCall extends ApiContext {
+  readonly route: Route
+  /** For a verb that the path does not have, its first row. */
+  readonly endpoint: Endpoint
+  /** The rest of the path after the route's, decoded; '' for an exact path. */
+  readonly name: string
+  readonly query: URLSearchParams
+  readonly request: HttpRequest
+  readonly pretty: boolean
+  /** Keeps the cached responses of one token apart from those of others; '' where nothing is restricted. */
+  readonly scope: string
+  /** Several clients may get the response, which therefore cannot be a stream. */
+  readonly isShared: boolean
 }

@@ -1,13 +1,23 @@
-/** The table of all endpoints. Each feature has a file of its own, which says what its requests mean. */
-import type { AgentSurface } from '../agent/surface.ts'
-import { aclEndpoints } from './acl.ts'
-import type { EndpointMaker } from './acl-why.ts'
-import { agentEndpoints } from './agent.ts'
+/** All endpoints, in the sections of docs/reference/http-api.md. Each feature has a file of its own, with its rows and their functions. */
+
+import { aclBootstrapEndpoints } from './acl-bootstrap.ts'
+import { aclLegacyEndpoints } from './acl-legacy.ts'
+import { aclLoginEndpoints } from './acl-logins.ts'
+import { aclPolicyEndpoints } from './acl-policies.ts'
+import { aclReplicationEndpoints } from './acl-replication.ts'
+import { aclRoleEndpoints } from './acl-roles.ts'
+import { aclRuleEndpoints } from './acl-rules.ts'
+import { aclTokenEndpoints } from './acl-tokens.ts'
+import { aclWhyEndpoints } from './acl-why.ts'
+import { agentEndpoints, localEndpoints } from './agent.ts'
+import { agentHealthEndpoints } from './agent-health.ts'
+import { maintenanceEndpoints } from './agent-maintenance.ts'
+import { agentTokenEndpoints } from './agent-tokens.ts'
 import { catalogEndpoints } from './catalog.ts'
 import { clusterEventEndpoints } from './cluster-events.ts'
 import { clusterStatusEndpoints } from './cluster-status.ts'
 import { coordinateEndpoints } from './coordinates.ts'
-import type { Endpoint, HttpOptions } from './endpoint.ts'
+import type { Endpoints } from './endpoint.ts'
 import { eventEndpoints } from './events.ts'
 import { healthEndpoints } from './health.ts'
 import { hostEndpoints } from './host.ts'
@@ -15,52 +25,81 @@ import { keyringEndpoints } from './keyring.ts'
 import { kvEndpoints } from './kv.ts'
 import { levelEndpoints } from './levels.ts'
 import { meshEndpoints } from './mesh.ts'
-import { metricsEndpoints } from './metrics.ts'
+import { metricsEndpoints, prometheusEndpoints } from './metrics.ts'
 import { monitorEndpoints } from './monitor.ts'
 import { notificationEndpoints } from './notifications.ts'
-import { operatorEndpoints } from './operator.ts'
+import { clockEndpoints, operatorEndpoints } from './operator.ts'
 import { preparedQueryEndpoints } from './prepared-queries.ts'
+import { profilingEndpoints } from './profiling.ts'
 import { securityEndpoints } from './security.ts'
 import { sessionEndpoints } from './sessions.ts'
-import { snapshotEndpoints } from './snapshot.ts'
+import { snapshotEndpoints, snapshotPartEndpoints } from './snapshot.ts'
 import { statusEndpoints } from './status.ts'
 import { txnEndpoints } from './txn.ts'
 import { uiEndpoints } from './ui.ts'
 
-/** Each makes the endpoints of one feature. Which paths they have does not depend on the surface. */
-const features: readonly EndpointMaker[] = [
-  kvEndpoints,
-  healthEndpoints,
-  catalogEndpoints,
-  agentEndpoints,
-  (_, options) => monitorEndpoints(options),
-  (_, options) => metricsEndpoints(options),
-  (_, options) => hostEndpoints(options),
-  sessionEndpoints,
-  preparedQueryEndpoints,
-  statusEndpoints,
-  operatorEndpoints,
-  levelEndpoints,
-  securityEndpoints,
-  clusterEventEndpoints,
-  clusterStatusEndpoints,
-  notificationEndpoints,
-  coordinateEndpoints,
-  keyringEndpoints,
-  eventEndpoints,
-  txnEndpoints,
-  meshEndpoints,
-  uiEndpoints,
-  (surface, options) => aclEndpoints(surface, options, allEndpoints),
-  snapshotEndpoints,
+export interface EndpointSection {
+  title: string
+  /** Stands above the section's table. */
+  text?: string
+  endpoints: readonly Endpoints[]
+}
+
+export const endpointSections: readonly EndpointSection[] = [
+  { title: 'Keys and values', endpoints: [kvEndpoints, txnEndpoints] },
+  { title: 'Services and their health', endpoints: [healthEndpoints] },
+  { title: 'Catalog', endpoints: [catalogEndpoints] },
+  {
+    title: 'The agent that is asked',
+    endpoints: [agentEndpoints, hostEndpoints, metricsEndpoints, monitorEndpoints, agentTokenEndpoints],
+  },
+  {
+    title: 'Services and checks of the agent that is asked',
+    endpoints: [localEndpoints, agentHealthEndpoints, maintenanceEndpoints],
+  },
+  { title: 'Sessions, which hold locks', endpoints: [sessionEndpoints] },
+  { title: 'Prepared queries', endpoints: [preparedQueryEndpoints] },
+  { title: 'User events and coordinates', endpoints: [eventEndpoints, coordinateEndpoints] },
+  {
+    title: 'Servers of the cluster',
+    endpoints: [statusEndpoints, operatorEndpoints, keyringEndpoints, snapshotEndpoints],
+  },
+  {
+    title: 'Access control',
+    text: 'While access control is off, these are answered with 401.',
+    endpoints: [
+      aclBootstrapEndpoints,
+      aclTokenEndpoints,
+      aclPolicyEndpoints,
+      aclRoleEndpoints,
+      aclReplicationEndpoints,
+      aclRuleEndpoints,
+    ],
+  },
+  {
+    title: 'Tokens from before Consul 1.4',
+    text: 'They have rules of their own instead of policies, and are named by their secrets.',
+    endpoints: [aclLegacyEndpoints],
+  },
+  { title: "For dashboards written for Consul's web page", endpoints: [uiEndpoints] },
+  {
+    title: 'Not supported',
+    text: 'There is no service mesh, no login and no profiling. Clients that ask for them get these answers.',
+    endpoints: [meshEndpoints, aclLoginEndpoints, profilingEndpoints],
+  },
+  {
+    title: "Rollcall's own",
+    text: 'Consul does not have these. The commands and the web page use them, and other programs may.',
+    endpoints: [
+      clusterStatusEndpoints,
+      clusterEventEndpoints,
+      aclWhyEndpoints,
+      securityEndpoints,
+      clockEndpoints,
+      levelEndpoints,
+      notificationEndpoints,
+      prometheusEndpoints,
+      snapshotPartEndpoints,
+    ],
+  },
 ]
-
-/** The first one whose path matches serves a request. */
-export function allEndpoints(surface: AgentSurface, options: HttpOptions): Endpoint[] {
-  return features.flatMap((make) => make(surface, options))
-}
-
-/** Who makes the endpoint with a path, in the order of the table. */
-export function endpointMakers(surface: AgentSurface, options: HttpOptions): ReadonlyMap<string, EndpointMaker> {
-  return new Map(features.flatMap((make) => make(surface, options).map(({ path }) => [path, make] as const)))
-}

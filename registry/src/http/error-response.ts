@@ -1,4 +1,9 @@
-/** Maps errors to responses: the only place that knows the status of each. */
+/**
+ * Maps errors to responses: the only place that knows the status of each. A refusal by access control is logged with the token's public
+ * name, what is missing, and the rule that decided; never with a secret.
+ */
+
+import type { Need } from '../acl/access.ts'
 import {
   AclNotFound,
   BadRequest,
@@ -15,36 +20,53 @@ import {
   TooLarge,
   TooManyRequests,
 } from '../errors.ts'
-import { clientClosedRequest, empty, type HttpOptions, type HttpResponse, text } from './endpoint.ts'
+import type { EndpointCall } from './endpoint.ts'
 import { ClientDisconnected } from './request.ts'
-import { pathWithoutSecret } from './request-token.ts'
+import { accessOf, loggedPath } from './request-token.ts'
+import { clientClosedRequest, empty, type HttpResponse, text } from './response.ts'
 import { FailedRead } from './store-reads.ts'
 
 /** Consul's catalog and health reads have these headers when they fail, too, and its Go client parses them first. */
 const failedRead = { 'X-Consul-Index': '1', 'X-Consul-Knownleader': 'false', 'X-Consul-Lastcontact': '0' }
 
-/** By access control; undefined: the error is another one. The body is Consul's. The header says what is missing, for our command line. */
-function refusal(error: Error): HttpResponse | undefined {
-  if (error instanceof NoTokensYet) return text(500, error.message)
-  if (error instanceof AclNotFound) return text(403, error.message)
-  if (!(error instanceof PermissionDenied)) return undefined
-  const { need } = error
-  if (need === undefined) return text(403, error.message)
+/** The body is Consul's. The header says what is missing, for our command line. */
+function denial({ message, need }: PermissionDenied, call: EndpointCall): HttpResponse {
+  if (need === undefined) return text(403, message)
   const { resource, access, name } = need
-  return text(403, error.message, {
+  // As Consul has it: `key:write on "app/a"`.
+  const needs = name === '' ? `${resource}:${access}` : `${resource}:${access} on ${JSON.stringify(name)}`
+  call.services.log('warn', 'acl', 'Request refused', { request: requestLine(call), needs, ...reasonFor(need, call) })
+  return text(403, message, {
     'X-Rollcall-Missing': `${resource}:${access}:${encodeURIComponent(name.toWellFormed())}`,
   })
 }
 
-/** @param request verb and path, for the log when the error is unexpected */
-export function errorResponse(error: Error, request: string, options: HttpOptions): HttpResponse {
+function reasonFor(need: Need, call: EndpointCall): Record<string, string> {
+  try {
+    const { accessor, description, authorizer } = accessOf(call)
+    const { rule, source } = authorizer.ruling(need)
+    const because = rule === undefined ? 'no rule of the token is about it' : `${source} has ${rule}`
+    return { accessorID: accessor, token: description, because }
+  } catch {
+    return { because: 'the token has just been deleted' }
+  }
+}
+
+const requestLine = (call: EndpointCall) => `${call.request.method} ${loggedPath(call)}`
+
+export function errorResponse(error: Error, call: EndpointCall): HttpResponse {
+  const { log } = call.services
   if (error instanceof FailedRead && error.cause instanceof Error) {
-    const { status, headers, body } = errorResponse(error.cause, request, options)
+    const { status, headers, body } = errorResponse(error.cause, call)
     return { status, headers: { ...headers, ...failedRead }, body }
   }
   if (error instanceof BadRequest) return text(400, error.message)
-  const refused = refusal(error)
-  if (refused !== undefined) return refused
+  if (error instanceof NoTokensYet) return text(500, error.message)
+  if (error instanceof AclNotFound) {
+    log('warn', 'acl', 'Request refused: there is no such token', { request: requestLine(call) })
+    return text(403, error.message)
+  }
+  if (error instanceof PermissionDenied) return denial(error, call)
   if (error instanceof TooManyRequests) return text(429, error.message, { 'Retry-After': '1' })
   if (error instanceof NotFound) return text(404, error.message)
   // Closing is cheaper than reading the rest of the body.
@@ -54,9 +76,8 @@ export function errorResponse(error: Error, request: string, options: HttpOption
   if (error instanceof NoPath || error instanceof DatacenterLost) return text(500, error.message)
   if (error instanceof Busy || error instanceof Stopped) return text(503, error.message)
   if (error instanceof ClientDisconnected) return empty(clientClosedRequest)
-  options.log('error', 'http', `Request error: ${error.message}`, {
-    request: pathWithoutSecret(request),
-    stack: error.stack,
-  })
+  const { forwardedBy } = call.request
+  const request = requestLine(call) + (forwardedBy === undefined ? '' : ` from ${forwardedBy}`)
+  log('error', 'http', `Request error: ${error.message}`, { request, stack: error.stack })
   return text(500, error.message)
 }

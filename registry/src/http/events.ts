@@ -1,30 +1,32 @@
-/** `/v1/event/…`: fires user events into the gossip of this datacenter, and lists those that this agent received. */
-import type { AgentSurface } from '../agent/surface.ts'
 import { BadRequest } from '../errors.ts'
 import type { Millis, UserEvent } from '../model.ts'
 import { readBody } from './body.ts'
-import { type Endpoint, type EndpointCall, type HttpOptions, type HttpResponse, json } from './endpoint.ts'
+import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { needsOnName } from './permissions.ts'
+import { type HttpResponse, json } from './response.ts'
 import { expectLocalDatacenter, isUint64, parseReadOptions, waitForChange } from './store-reads.ts'
 
-export function eventEndpoints(surface: AgentSurface, options: HttpOptions): Endpoint[] {
-  return [
-    {
-      path: '/v1/event/fire/',
-      permissions: needsOnName('event', 'write'),
-      verbs: { PUT: (call) => fire(surface, call) },
-    },
-    { path: '/v1/event/list', permissions: 'rows', verbs: { GET: (call) => list(surface, options, call) } },
-  ]
+export const eventEndpoints: Endpoints = {
+  'PUT /v1/event/fire/:event': {
+    summary: 'Fires a user event; the body is its payload. `?node=`, `?service=`, `?tag=`: for some agents alone.',
+    permission: needsOnName('event', 'write'),
+    answer: fire,
+  },
+  'GET /v1/event/list': {
+    summary: 'User events that the agent has received lately. `?name=`: of one name.',
+    permission: 'rows',
+    datacenter: 'ignored',
+    answer: list,
+  },
 }
 
-async function fire(surface: AgentSurface, call: EndpointCall): Promise<HttpResponse> {
-  const { name, query, request } = call
+async function fire(call: EndpointCall): Promise<HttpResponse> {
+  const { surface, name, query } = call
   if (name === '') throw new BadRequest('Missing name')
-  expectLocalDatacenter(surface, query.get('dc') ?? '')
+  expectLocalDatacenter(call)
   const event = surface.events.fire({
     name,
-    payload: await readBody(request),
+    payload: await readBody(call),
     nodeFilter: query.get('node') ?? '',
     serviceFilter: query.get('service') ?? '',
     tagFilter: query.get('tag') ?? '',
@@ -37,9 +39,9 @@ async function fire(surface: AgentSurface, call: EndpointCall): Promise<HttpResp
  * The index identifies the last event and has no order: a blocking query returns as soon as the index differs. Only
  * events that pass the filter `name` count. (As in Consul, `node`, `service` and `tag` have no effect here.)
  */
-async function list(surface: AgentSurface, options: HttpOptions, call: EndpointCall): Promise<HttpResponse> {
-  const { query, request } = call
-  const read = parseReadOptions(call, options)
+async function list(call: EndpointCall): Promise<HttpResponse> {
+  const { surface, query } = call
+  const read = parseReadOptions(call)
   const name = query.get('name') ?? ''
   const known = knownIndex(query.get('index') ?? '')
   const look = () => {
@@ -52,7 +54,7 @@ async function list(surface: AgentSurface, options: HttpOptions, call: EndpointC
   const found =
     known === 0n
       ? look()
-      : await waitForChange(waits, options, read.wait, request.client, [], (over) => {
+      : await waitForChange({ ...call, surface: waits }, read.wait, [], (over) => {
           const now = look()
           return over || now.index !== known ? now : undefined
         })

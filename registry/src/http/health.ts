@@ -1,75 +1,61 @@
 /** `/v1/health/`: instances with the checks that decide whether they are healthy, and checks alone. */
-import type { AgentSurface } from '../agent/surface.ts'
+
 import { BadRequest } from '../errors.ts'
 import type { Check, Instance } from '../model.ts'
 import { folded } from '../store/table.ts'
 import type { Indexed, StoreView, Topic } from '../store/view.ts'
-import { type CatalogRead, catalogRead } from './catalog.ts'
-import { type Endpoint, type EndpointCall, type HttpOptions, type HttpResponse, jsonText } from './endpoint.ts'
+import { catalogRead, readsCatalog } from './catalog.ts'
+import { always, type EndpointCall, type Endpoints } from './endpoint.ts'
 import { checkSchema, checkServiceNodeSchema } from './filter-selector.ts'
 import { JsonCache } from './json-cache.ts'
 import { cachedRowsMax, type ListSource, listResponse } from './list-response.ts'
 import { nearSorter } from './near.ts'
+import { type HttpResponse, jsonText } from './response.ts'
 import { checkServiceNode, consulCheck } from './response-shapes.ts'
 import { nodeMetaFilter } from './store-reads.ts'
 
-export function healthEndpoints(surface: AgentSurface, options: HttpOptions): Endpoint[] {
-  const texts: Texts = {
-    all: new JsonCache((all) => all.map(checkServiceNode)),
-    passing: new JsonCache((all) => all.filter(isPassing).map(checkServiceNode)),
-  }
-  const read = (answer: (call: EndpointCall, read: CatalogRead) => Promise<HttpResponse>) => ({
-    GET: (call: EndpointCall) => answer(call, catalogRead(surface, options, call)),
-  })
-  return [
-    {
-      path: '/v1/health/service/',
-      permissions: 'rows',
-      cacheTopic: (name) => ({ kind: 'service', service: name }),
-      verbs: read((call, each) => service(surface, options, call, each, texts)),
-    },
-    {
-      path: '/v1/health/node/',
-      permissions: 'rows',
-      verbs: read((call, each) => {
-        const node = required(call, 'Missing node name')
-        return checks(surface, options, call, each, [{ kind: 'node', node }], (view) => view.nodeChecks(node))
-      }),
-    },
-    {
-      path: '/v1/health/checks/',
-      permissions: 'rows',
-      verbs: read((call, each) => {
-        const name = required(call, 'Missing service name')
-        return checks(surface, options, call, each, [{ kind: 'service', service: name }], (view) =>
-          view.serviceChecks(name),
-        )
-      }),
-    },
-    {
-      path: '/v1/health/state/',
-      permissions: 'rows',
-      verbs: read((call, each) => {
-        const state = required(call, 'Missing check state')
-        return checks(surface, options, call, each, [{ kind: 'checks', state }], (view) =>
-          view.catalogSnapshot().eachCheckInState(state),
-        )
-      }),
-    },
-  ]
+export const healthEndpoints: Endpoints = {
+  'GET /v1/health/service/:service': {
+    summary: 'Instances of a service with their checks. `?passing`: healthy ones alone. `?tag=`: those with a tag.',
+    ...readsCatalog,
+    subject: 'service',
+    hasWanAddresses: always,
+    cacheTopic: (service) => ({ kind: 'service', service }),
+    answer: service,
+  },
+  'GET /v1/health/checks/:service': {
+    summary: 'Checks of a service.',
+    ...readsCatalog,
+    subject: 'service',
+    answer: (call) =>
+      checks(call, 'service name', { kind: 'service', service: call.name }, (view) => view.serviceChecks(call.name)),
+  },
+  'GET /v1/health/node/:node': {
+    summary: 'Checks of a node and of its services.',
+    ...readsCatalog,
+    subject: 'node',
+    answer: (call) =>
+      checks(call, 'node name', { kind: 'node', node: call.name }, (view) => view.nodeChecks(call.name)),
+  },
+  'GET /v1/health/state/:state': {
+    summary: 'Checks in a state: `passing`, `warning`, `critical` or `any`.',
+    ...readsCatalog,
+    answer: (call) =>
+      checks(call, 'check state', { kind: 'checks', state: call.name }, (view) =>
+        view.catalogSnapshot().eachCheckInState(call.name),
+      ),
+  },
 }
 
 /** JSON of instances, cached for as long as the store returns the same ones. */
-type Texts = Record<'all' | 'passing', JsonCache<readonly Instance[]>>
+const instanceTexts = () => ({
+  all: new JsonCache((all: readonly Instance[]) => all.map(checkServiceNode)),
+  passing: new JsonCache((all: readonly Instance[]) => all.filter(isPassing).map(checkServiceNode)),
+})
 
-async function service(
-  surface: AgentSurface,
-  options: HttpOptions,
-  call: EndpointCall,
-  read: CatalogRead,
-  texts: Texts,
-): Promise<HttpResponse> {
-  const { query } = call
+async function service(call: EndpointCall): Promise<HttpResponse> {
+  const read = catalogRead(call)
+  const { surface, query } = call
   const order = nearSorter<Instance>(surface, query, ({ node }) => node.name)
   const name = required(call, 'Missing service name')
   const tags = query.getAll('tag')
@@ -83,30 +69,29 @@ async function service(
     filterSchema: checkServiceNodeSchema,
   })
   if (order === undefined && meta === undefined && !query.get('filter') && rows.length <= cachedRowsMax) {
-    return jsonText(call, texts[passing ? 'passing' : 'all'].encode(rows), headers)
+    return jsonText(call, call.once(instanceTexts)[passing ? 'passing' : 'all'].encode(rows), headers)
   }
   const matches =
     passing || meta ? (each: Instance) => (!passing || isPassing(each)) && (!meta || meta(each.node)) : undefined
   return listResponse(
     call,
-    options,
     { rows, matches, order, toJson: checkServiceNode, filterSchema: checkServiceNodeSchema },
     headers,
   )
 }
 
 async function checks(
-  surface: AgentSurface,
-  options: HttpOptions,
   call: EndpointCall,
-  read: CatalogRead,
-  topics: Topic[],
+  subject: string,
+  topic: Topic,
   look: (view: StoreView) => Indexed<Iterable<Check>>,
 ): Promise<HttpResponse> {
+  const read = catalogRead(call)
+  required(call, `Missing ${subject}`)
   const meta = nodeMetaFilter(call.query)
-  const order = nearSorter<Check>(surface, call.query, ({ node }) => node)
+  const order = nearSorter<Check>(call.surface, call.query, ({ node }) => node)
   const { value, headers } = await read({
-    topics,
+    topics: [topic],
     filterSchema: checkSchema,
     read: (view): Indexed<Pick<ListSource<Check>, 'rows' | 'matches'>> => {
       const { index, value: rows } = look(view)
@@ -115,7 +100,7 @@ async function checks(
       return { index, value: { rows, matches: ({ node }: Check) => nodes.has(folded(node)) } }
     },
   })
-  return listResponse(call, options, { ...value, order, toJson: consulCheck, filterSchema: checkSchema }, headers)
+  return listResponse(call, { ...value, order, toJson: consulCheck, filterSchema: checkSchema }, headers)
 }
 
 /** Every check of the instance and of its node passes; a warning is not passing. */

@@ -1,15 +1,24 @@
 /** `GET /v1/agent/host`: facts about this machine in the shapes of gopsutil, as in Consul's answer. */
+
 import type { HostFacts } from '../io/node-host.ts'
 import type { Millis } from '../model.ts'
 import { exact } from './encode-json.ts'
-import { type Endpoint, type EndpointCall, type HttpOptions, json } from './endpoint.ts'
+import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { needs } from './permissions.ts'
+import { empty, json } from './response.ts'
 
-/** Empty when the process does not provide these facts. */
-export function hostEndpoints({ host, clock }: HttpOptions): Endpoint[] {
-  if (host === undefined) return []
-  const GET = async (call: EndpointCall) => json(call, hostShape(await host(), clock.wall()))
-  return [{ path: '/v1/agent/host', permissions: needs('operator', 'read'), verbs: { GET } }]
+export const hostEndpoints: Endpoints = {
+  'GET /v1/agent/host': {
+    summary: 'Memory, processors, disk and system of the host.',
+    permission: needs('operator', 'read'),
+    datacenter: 'agent',
+    answer: describeHost,
+  },
+}
+
+async function describeHost(call: EndpointCall) {
+  const { host, clock } = call.services
+  return host === undefined ? empty(404) : json(call, hostShape(await host(), clock.wall()))
 }
 
 /** @param wall now, in milliseconds since 1970 */

@@ -1,43 +1,56 @@
 /** `/v1/operator/keyring`: lists and changes the keys of gossip encryption on all members. */
-import type { AgentSurface, KeyOperation, KeyReport } from '../agent/surface.ts'
+import type { AgentSurface, KeyChange, KeyOperation, KeyReport } from '../agent/surface.ts'
 import { BadRequest, Refused } from '../errors.ts'
 import { readBody } from './body.ts'
 import { JsonFields, parseJson } from './decode-json.ts'
-import { type Endpoint, type EndpointCall, empty, type HttpResponse, json } from './endpoint.ts'
+import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { needs } from './permissions.ts'
+import { empty, type HttpResponse, json } from './response.ts'
 
 const relayFactorMax = 5
 
-export function keyringEndpoints(surface: AgentSurface): Endpoint[] {
-  const change = (type: 'install' | 'use' | 'remove') => async (call: EndpointCall) => {
-    const key = await keyOf(call)
-    checkRelayFactor(call.query)
-    if (isLocalOnly(call.query)) {
-      throw new BadRequest('Bad request: Invalid use of local-only: local-only can only be set for list requests')
-    }
-    await runKeyOperation(surface, { type, key })
-    return empty()
-  }
-  return [
-    {
-      path: '/v1/operator/keyring',
-      permissions: {
-        read: needs('keyring', 'read', 'Reading keyring denied by ACLs'),
-        write: needs('keyring', 'write', 'Modifying keyring denied due to ACLs'),
-      },
-      verbs: {
-        GET: (call) => list(surface, call),
-        POST: change('install'),
-        PUT: change('use'),
-        DELETE: change('remove'),
-      },
-    },
-  ]
+const changesKeys = {
+  permission: needs('keyring', 'write', 'Modifying keyring denied due to ACLs'),
+  datacenter: 'ignored',
+} as const
+
+export const keyringEndpoints: Endpoints = {
+  'GET /v1/operator/keyring': {
+    summary: 'Keys of gossip encryption, and how many members have each.',
+    permission: needs('keyring', 'read', 'Reading keyring denied by ACLs'),
+    datacenter: 'ignored',
+    answer: list,
+  },
+  'POST /v1/operator/keyring': {
+    summary: 'Gives a new key of gossip encryption to all members.',
+    ...changesKeys,
+    answer: (call) => change(call, 'install'),
+  },
+  'PUT /v1/operator/keyring': {
+    summary: 'Makes a key the one that all members encrypt with.',
+    ...changesKeys,
+    answer: (call) => change(call, 'use'),
+  },
+  'DELETE /v1/operator/keyring': {
+    summary: 'Takes a key of gossip encryption from all members.',
+    ...changesKeys,
+    answer: (call) => change(call, 'remove'),
+  },
 }
 
-async function list(surface: AgentSurface, call: EndpointCall): Promise<HttpResponse> {
+async function change(call: EndpointCall, type: KeyChange): Promise<HttpResponse> {
+  const key = await keyOf(call)
   checkRelayFactor(call.query)
-  const pools = await runKeyOperation(surface, { type: 'list', localOnly: isLocalOnly(call.query) })
+  if (isLocalOnly(call.query)) {
+    throw new BadRequest('Bad request: Invalid use of local-only: local-only can only be set for list requests')
+  }
+  await runKeyOperation(call.surface, { type, key })
+  return empty()
+}
+
+async function list(call: EndpointCall): Promise<HttpResponse> {
+  checkRelayFactor(call.query)
+  const pools = await runKeyOperation(call.surface, { type: 'list', localOnly: isLocalOnly(call.query) })
   return json(call, pools.map(poolShape))
 }
 
@@ -69,8 +82,8 @@ function poolShape({ wan, datacenter, keys, primaryKeys, members }: KeyReport): 
   }
 }
 
-async function keyOf({ request }: EndpointCall): Promise<string> {
-  const bytes = await readBody(request)
+async function keyOf(call: EndpointCall): Promise<string> {
+  const bytes = await readBody(call)
   try {
     const body = parseJson(bytes)
     // Go's messages name the type with its package, and a field without it.

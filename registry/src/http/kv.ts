@@ -1,58 +1,70 @@
-/** `/v1/kv/`: keys and values, and locks on keys: `?acquire=` and `?release=` name a session. */
-import type { AgentSurface } from '../agent/surface.ts'
 import { BadRequest } from '../errors.ts'
 import type { KvPair } from '../model.ts'
 import type { Command } from '../store/command.ts'
 import { base64Of } from '../store/value-encoding.ts'
 import { readBody, valueLimit } from './body.ts'
 import { exact } from './encode-json.ts'
-import { type Endpoint, type EndpointCall, empty, type HttpOptions, type HttpResponse, json } from './endpoint.ts'
+import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { listResponse } from './list-response.ts'
 import type { Permission } from './permissions.ts'
+import { empty, type HttpResponse, json } from './response.ts'
 import { expectLocalDatacenter, FailedRead, parseReadOptions, parseUint64, readStore } from './store-reads.ts'
-
-export function kvEndpoints(surface: AgentSurface, options: HttpOptions): Endpoint[] {
-  return [
-    {
-      path: '/v1/kv/',
-      permissions: { read: readOfKeys, write: 'rows' },
-      cacheTopic: (key) => ({ kind: 'key', key }),
-      verbs: {
-        GET: (call) => get(surface, options, call),
-        PUT: (call) => put(surface, options, call),
-        DELETE: (call) => remove(surface, call),
-      },
-    },
-  ]
-}
 
 /** A list has the keys that the token may read. */
 const readOfKeys: Permission = ({ name, query }) =>
-  /(?:^|&)(?:recurse|keys)\b/.test(query) ? 'rows' : { resource: 'key', access: 'read', name }
+  query.has('recurse') || query.has('keys') ? 'rows' : { resource: 'key', access: 'read', name }
 
-async function get(surface: AgentSurface, options: HttpOptions, call: EndpointCall): Promise<HttpResponse> {
-  const read = parseReadOptions(call, options)
+const ofKeys = { refusesNamespace: true, bodyLimit: valueLimit } as const
+
+export const kvEndpoints: Endpoints = {
+  'GET /v1/kv/:key': {
+    summary:
+      'Reads a key, its value in base64. `?raw`: the value alone. `?recurse`: all keys under a prefix that the token may read. `?keys`: their names alone, up to `?separator=`.',
+    permission: readOfKeys,
+    ...ofKeys,
+    cacheTopic: (key) => ({ kind: 'key', key }),
+    answer: get,
+  },
+  'PUT /v1/kv/:key': {
+    summary:
+      'Writes the body as the value of a key. `?cas=INDEX`: only if it is unchanged since. `?acquire=SESSION`, `?release=SESSION`: with a lock. `?flags=`: a number for the client.',
+    permission: 'rows',
+    ...ofKeys,
+    answer: put,
+  },
+  'DELETE /v1/kv/:key': {
+    summary: 'Deletes a key. `?recurse`: all keys under a prefix. `?cas=INDEX`: only if it is unchanged since.',
+    permission: 'rows',
+    ...ofKeys,
+    answer: remove,
+  },
+}
+
+async function get(call: EndpointCall): Promise<HttpResponse> {
+  const read = parseReadOptions(call)
   const { query, name: key } = call
   const keys = query.has('keys')
   const recurse = query.has('recurse')
   try {
     // Consul's precedence: keys before recurse before raw.
     if (keys || recurse) {
-      const { value, headers } = await readStore(surface, options, read, call, {
-        topics: [{ kind: 'prefix', prefix: key }],
-        read: (view) => view.keysSnapshot(key),
-      })
+      const { value, headers } = await readStore(
+        call,
+        { topics: [{ kind: 'prefix', prefix: key }], read: (view) => view.keysSnapshot(key) },
+        read,
+      )
       if (value.isEmpty && (key !== '' || !keys)) return empty(404, headers)
-      if (!keys) return listResponse(call, options, { rows: value.pairs(), toJson: consulPair }, headers)
+      if (!keys) return listResponse(call, { rows: value.pairs(), toJson: consulPair }, headers)
       // Consul also accepts its former misspelling.
       const separator = query.get('separator') ?? query.get('seperator') ?? ''
-      return listResponse(call, options, { rows: value.keys(separator), toJson: String }, headers)
+      return listResponse(call, { rows: value.keys(separator), toJson: String }, headers)
     }
     requireKey(key)
-    const { value, headers } = await readStore(surface, options, read, call, {
-      topics: [{ kind: 'key', key }],
-      read: (view) => view.kv(key),
-    })
+    const { value, headers } = await readStore(
+      call,
+      { topics: [{ kind: 'key', key }], read: (view) => view.kv(key) },
+      read,
+    )
     if (value === undefined) return empty(404, headers)
     return query.has('raw') ? raw(value, headers) : json(call, [consulPair(value)], headers)
   } catch (error) {
@@ -61,20 +73,21 @@ async function get(surface: AgentSurface, options: HttpOptions, call: EndpointCa
   }
 }
 
-async function put(surface: AgentSurface, options: HttpOptions, call: EndpointCall): Promise<HttpResponse> {
-  const { query, name: key } = call
+async function put(call: EndpointCall): Promise<HttpResponse> {
+  const { surface, query, name: key } = call
   requireKey(key)
-  const { flags, cas } = query.size === 0 ? { flags: '0' } : putParameters(surface, query)
-  const value = await readBody(call.request, valueLimit(options))
+  const { flags, cas } = query.size === 0 ? { flags: '0' } : putParameters(call)
+  const value = await readBody(call)
   const command = putCommand(query, { key, value, flags }, cas)
   return json(call, (await surface.write(command)).value)
 }
 
-function putParameters(surface: AgentSurface, query: URLSearchParams): { flags: string; cas?: number | undefined } {
+function putParameters(call: EndpointCall): { flags: string; cas?: number | undefined } {
+  const { query } = call
   refuseConflict(query, ['cas', 'acquire', 'release'])
   const flags = query.has('flags') ? parseUint64(query.get('flags') ?? '') : '0'
   const cas = casOf(query)
-  expectLocalDatacenter(surface, query.get('dc') ?? '')
+  expectLocalDatacenter(call)
   return { flags, cas }
 }
 
@@ -90,13 +103,13 @@ function putCommand(
   return { type: 'kv.set', ...pair, ...(cas !== undefined && { cas }) }
 }
 
-async function remove(surface: AgentSurface, call: EndpointCall): Promise<HttpResponse> {
-  const { query, name: key } = call
+async function remove(call: EndpointCall): Promise<HttpResponse> {
+  const { surface, query, name: key } = call
   const recurse = query.has('recurse')
   if (!recurse) requireKey(key)
   refuseConflict(query, ['recurse', 'cas'])
   const cas = casOf(query)
-  expectLocalDatacenter(surface, query.get('dc') ?? '')
+  expectLocalDatacenter(call)
   const command: Command = { type: 'kv.delete', key, ...(cas !== undefined && { cas }), ...(recurse && { recurse }) }
   return json(call, (await surface.write(command)).value)
 }

@@ -1,34 +1,23 @@
 /** `/v1/rollcall/levels`: which formats the cluster uses, which builds its agents run, and what keeps it from the next level. */
-import type { AgentSurface, LevelStatus } from '../agent/surface.ts'
-import { type Endpoint, json } from './endpoint.ts'
-import { needs } from './permissions.ts'
-import { expectLocalDatacenter } from './store-reads.ts'
 
-export function levelEndpoints(surface: AgentSurface): Endpoint[] {
-  return [
-    {
-      path: '/v1/rollcall/levels',
-      permissions: needs('operator', 'read'),
-      verbs: {
-        GET: async (call) => {
-          expectLocalDatacenter(surface, call.query.get('dc') ?? '')
-          return json(call, levelShape(await surface.levels.status(call.query.has('stale'))))
-        },
-      },
-    },
-    {
-      path: '/v1/rollcall/levels/raise',
-      // The leader takes this from servers only, which have checked the token.
-      needsServer: () => surface.acl.enabled,
-      permissions: needs('operator', 'write'),
-      verbs: {
-        PUT: async (call) => {
-          expectLocalDatacenter(surface, call.query.get('dc') ?? '')
-          return json(call, { Level: await surface.levels.raise() })
-        },
-      },
-    },
-  ]
+import type { LevelStatus } from '../agent/surface.ts'
+import type { Endpoints } from './endpoint.ts'
+import { operatorRead, operatorWrite } from './operator.ts'
+import { whileAclEnabled } from './permissions.ts'
+import { json } from './response.ts'
+
+export const levelEndpoints: Endpoints = {
+  'GET /v1/rollcall/levels': {
+    summary: 'Formats that the cluster uses, and agents that hold newer ones back.',
+    ...operatorRead,
+    answer: async (call) => json(call, levelShape(await call.surface.levels.status(call.query.has('stale')))),
+  },
+  'PUT /v1/rollcall/levels/raise': {
+    summary: 'Lets the cluster use the newest formats that all agents know.',
+    ...operatorWrite,
+    needsServer: whileAclEnabled,
+    answer: async (call) => json(call, { Level: await call.surface.levels.raise() }),
+  },
 }
 
 function levelShape({ level, newest, agents, obstacles }: LevelStatus): unknown {

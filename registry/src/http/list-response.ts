@@ -3,13 +3,16 @@
  * Relies on rows that do not change meanwhile (`CatalogView`, or a copy). A long list is streamed as fast as its client reads,
  * and is in memory whole only when several clients share the response.
  */
+
 import { TimeSlice } from '../io/time-slice.ts'
 import type { Millis } from '../model.ts'
 import { encode, Indenting } from './encode-json.ts'
-import { type EndpointCall, type HttpOptions, type HttpResponse, jsonType } from './endpoint.ts'
+import type { EndpointCall } from './endpoint.ts'
 import { filterOf } from './filter.ts'
 import type { FilterSchema } from './filter-selector.ts'
+import type { HttpServices } from './http-options.ts'
 import { ClientDisconnected, expectConnected } from './request.ts'
+import { type HttpResponse, jsonType } from './response.ts'
 import { FailedRead } from './store-reads.ts'
 
 /** Up to so many rows are encoded at once, which is faster and can be cached (`json-cache.ts`). */
@@ -20,46 +23,40 @@ const wholeMax = 512 * 1024
 /** Characters that are sent at once. */
 const pieceMax = 64 * 1024
 
-export interface ListSource<Row> {
+export interface ListSource<Row, Json = unknown> {
   rows: Iterable<Row>
   /** Absent: all rows. */
   matches?: ((row: Row) => boolean) | undefined
   /** Absent: the order of `rows`. */
   order?: ((rows: Row[]) => Row[]) | undefined
-  toJson: (row: Row) => unknown
+  toJson: (row: Row) => Json
   /** What `?filter` can select in the JSON. Absent: `?filter` has no effect. */
   filterSchema?: FilterSchema
 }
 
 /** @throws FailedRead for a filter that is invalid or takes too long; ClientDisconnected */
-export async function listResponse<Row>(
+export async function listResponse<Row, Json>(
   call: EndpointCall,
-  options: HttpOptions,
-  list: ListSource<Row>,
+  list: ListSource<Row, Json>,
   headers?: Record<string, string>,
-): Promise<HttpResponse> {
-  const rows = await selectRows(call, options, list)
+): Promise<HttpResponse<Json[]>> {
+  const rows = await selectRows(call, list)
   return piecesResponse(
     call,
-    options,
     jsonPieces('[', rows, (row) => encode(list.toJson(row)), ']'),
     headers,
   )
 }
 
 /** The rows of the response, in order. @throws as `listResponse` */
-export async function selectRows<Row>(
-  call: EndpointCall,
-  options: HttpOptions,
-  list: ListSource<Row>,
-): Promise<Iterable<Row>> {
+export async function selectRows<Row>(call: EndpointCall, list: ListSource<Row>): Promise<Iterable<Row>> {
   const { rows, matches, order, toJson, filterSchema } = list
   try {
     const keep = filterSchema && filterOf(call.query, filterSchema)
     if (matches === undefined && order === undefined && keep === undefined) return rows
     const is = (row: Row) => (matches === undefined || matches(row)) && (keep === undefined || keep(toJson(row)))
     const all: Row[] = []
-    await forEachSliced(call, options, rows, (row) => {
+    await forEachSliced(call, rows, (row) => {
       if (is(row)) all.push(row)
     })
     return order === undefined ? all : order(all)
@@ -72,11 +69,10 @@ export async function selectRows<Row>(
 /** @throws ClientDisconnected */
 export async function forEachSliced<Row>(
   call: EndpointCall,
-  options: HttpOptions,
   rows: Iterable<Row>,
   act: (row: Row) => void,
 ): Promise<void> {
-  const slices = sliceOf(options)
+  const slices = sliceOf(call.services)
   for (const row of rows) {
     act(row)
     if (!slices.isOver) continue
@@ -88,7 +84,7 @@ export async function forEachSliced<Row>(
 /** The longest that a list delays other requests. */
 const sliceLength: Millis = 4
 
-function sliceOf({ clock, sliceTurn = async () => {} }: HttpOptions): TimeSlice {
+function sliceOf({ clock, sliceTurn = async () => {} }: HttpServices): TimeSlice {
   return new TimeSlice({ clock, turn: sliceTurn }, sliceLength)
 }
 
@@ -110,12 +106,11 @@ export function* jsonPieces<Row>(
 /** @param texts compact JSON in pieces */
 export async function piecesResponse(
   call: EndpointCall,
-  options: HttpOptions,
   texts: Iterable<string>,
   headers: Record<string, string> = {},
-): Promise<HttpResponse> {
+): Promise<HttpResponse<never>> {
   const response = { status: 200, headers: { ...jsonType, ...headers } }
-  const pieces = joined(texts, sliceOf(options), call.pretty ? new Indenting() : undefined)
+  const pieces = joined(texts, sliceOf(call.services), call.pretty ? new Indenting() : undefined)
   let first = ''
   while (first.length < wholeMax) {
     const { done, value } = await pieces.next()

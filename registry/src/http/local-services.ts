@@ -2,6 +2,9 @@
 import type { AgentSurface, LocalCheck } from '../agent/surface.ts'
 import type { ServiceDefinition, ServiceId } from '../model.ts'
 
+/** The fields of the rows for these services and checks. */
+export const ofLocalState = { datacenter: 'agent', refusesNamespace: true } as const
+
 export function localServices(surface: AgentSurface): Map<ServiceId, ServiceDefinition> {
   return new Map(surface.local.services().map(({ definition }) => [definition.id, definition]))
 }

@@ -2,93 +2,96 @@
  * Endpoints of Consul's service mesh, as Consul answers them when there is none: no proxies, gateways or certificates.
  * Clients that look for a mesh learn here that it is disabled.
  */
-import type { AgentSurface } from '../agent/surface.ts'
+
 import { BadRequest, Refused } from '../errors.ts'
 import type { StoreView, Topic } from '../store/view.ts'
-import { catalogRead } from './catalog.ts'
-import { type Endpoint, type EndpointCall, type HttpOptions, json } from './endpoint.ts'
+import { catalogRead, readsCatalog } from './catalog.ts'
+import { always, type EndpointCall, type EndpointHandler, type Endpoints } from './endpoint.ts'
 import { checkServiceNodeSchema, type FilterSchema, serviceNodeSchema } from './filter-selector.ts'
 import { passingOnly } from './health.ts'
 import { listResponse } from './list-response.ts'
 import { needsOnName } from './permissions.ts'
+import { json } from './response.ts'
 import { FailedRead } from './store-reads.ts'
 
 const disabled = 'Connect must be enabled in order to use this endpoint'
 
-export function meshEndpoints(surface: AgentSurface, options: HttpOptions): Endpoint[] {
-  /**
-   * A read that finds nothing. Its options are parsed and validated as everywhere.
-   * @param filterSchema undefined: Consul ignores `?filter` there
-   */
-  const nothing =
-    (
-      missing: string | undefined,
-      filterSchema: FilterSchema | undefined,
-      index: 'of the service' | 'none',
-      value: [] | null = [],
-    ) =>
-    async (call: EndpointCall) => {
-      const read = catalogRead(surface, options, call)
-      const { name, query } = call
-      if (name === '' && missing !== undefined) throw new BadRequest(missing)
-      if (filterSchema === checkServiceNodeSchema) passingOnly(query)
-      const topics: Topic[] = index === 'none' ? [] : [{ kind: 'service', service: name }]
-      const found = (view: StoreView) => ({ index: index === 'none' ? 1 : view.instances(name, []).index, value })
-      const { headers } = await read({ topics, read: found, ...(filterSchema !== undefined && { filterSchema }) })
-      if (value === null || filterSchema === undefined) return json(call, value, headers)
-      return listResponse(call, options, { rows: value, toJson: String, filterSchema: filterSchema }, headers)
-    }
-  const service = 'Missing service name'
-  const chain = (call: EndpointCall) => {
-    if (call.name === '') throw new BadRequest('Bad request: Missing chain name')
-    throw new FailedRead('there are no chains', { cause: new Refused(disabled) })
+const missingService = 'Missing service name'
+const missingGateway = 'Missing gateway name'
+const readsInstances = { ...readsCatalog, hasWanAddresses: always } as const
+const ofService = { permission: needsOnName('service', 'read'), refusesNamespace: true } as const
+
+export const meshEndpoints: Endpoints = {
+  'GET /v1/catalog/connect/:service': {
+    summary: 'An empty list of proxies.',
+    ...readsInstances,
+    answer: nothing(missingService, serviceNodeSchema, 'of the service'),
+  },
+  'GET /v1/catalog/gateway-services/:gateway': {
+    summary: 'No services of a gateway: `null`.',
+    ...ofService,
+    failsWithIndex: true,
+    answer: nothing(missingGateway, undefined, 'none', null),
+  },
+  'GET /v1/health/connect/:service': {
+    summary: 'An empty list of proxies.',
+    ...readsInstances,
+    answer: nothing(missingService, checkServiceNodeSchema, 'of the service'),
+  },
+  'GET /v1/health/ingress/:service': {
+    summary: 'An empty list of gateways.',
+    ...readsInstances,
+    answer: nothing(missingService, checkServiceNodeSchema, 'none'),
+  },
+  'GET /v1/internal/ui/gateway-services-nodes/:gateway': {
+    summary: 'An empty list of services of a gateway.',
+    ...ofService,
+    answer: nothing(missingGateway, undefined, 'none'),
+  },
+  'GET /v1/discovery-chain/:service': { summary: 'Refused: the mesh is off.', ...ofService, answer: chain },
+  'POST /v1/discovery-chain/:service': { summary: 'Refused: the mesh is off.', ...ofService, answer: chain },
+  'GET /v1/connect/intentions': {
+    summary: 'An empty list of rules of a mesh.',
+    permission: 'rows',
+    answer: nothing(undefined, { fields: {} }, 'none'),
+  },
+  'GET /v1/agent/connect/ca/roots': {
+    summary: 'Refused: the mesh is off.',
+    permission: 'open',
+    datacenter: 'agent',
+    answer: () => Promise.reject(new Refused(disabled)),
+  },
+  'GET /v1/connect/ca/roots': {
+    summary: 'Refused: the mesh is off.',
+    permission: 'open',
+    answer: () => Promise.reject(new FailedRead('there are no roots', { cause: new Refused(disabled) })),
+  },
+}
+
+/**
+ * A read that finds nothing. Its options are parsed and validated as everywhere.
+ * @param filterSchema undefined: Consul ignores `?filter` there
+ */
+function nothing(
+  missing: string | undefined,
+  filterSchema: FilterSchema | undefined,
+  index: 'of the service' | 'none',
+  value: [] | null = [],
+): EndpointHandler {
+  return async (call) => {
+    const read = catalogRead(call)
+    const { name, query } = call
+    if (name === '' && missing !== undefined) throw new BadRequest(missing)
+    if (filterSchema === checkServiceNodeSchema) passingOnly(query)
+    const topics: Topic[] = index === 'none' ? [] : [{ kind: 'service', service: name }]
+    const found = (view: StoreView) => ({ index: index === 'none' ? 1 : view.instances(name, []).index, value })
+    const { headers } = await read({ topics, read: found, ...(filterSchema !== undefined && { filterSchema }) })
+    if (value === null || filterSchema === undefined) return json(call, value, headers)
+    return listResponse(call, { rows: value, toJson: String, filterSchema }, headers)
   }
-  return [
-    {
-      path: '/v1/catalog/connect/',
-      permissions: 'rows',
-      verbs: { GET: nothing(service, serviceNodeSchema, 'of the service') },
-    },
-    {
-      path: '/v1/catalog/gateway-services/',
-      permissions: needsOnName('service', 'read'),
-      verbs: { GET: nothing('Missing gateway name', undefined, 'none', null) },
-    },
-    {
-      path: '/v1/health/connect/',
-      permissions: 'rows',
-      verbs: { GET: nothing(service, checkServiceNodeSchema, 'of the service') },
-    },
-    {
-      path: '/v1/health/ingress/',
-      permissions: 'rows',
-      verbs: { GET: nothing(service, checkServiceNodeSchema, 'none') },
-    },
-    // Consul's web page requests these three.
-    {
-      path: '/v1/internal/ui/gateway-services-nodes/',
-      permissions: needsOnName('service', 'read'),
-      verbs: { GET: nothing('Missing gateway name', undefined, 'none') },
-    },
-    { path: '/v1/discovery-chain/', permissions: needsOnName('service', 'read'), verbs: { GET: chain, POST: chain } },
-    { path: '/v1/connect/intentions', permissions: 'rows', verbs: { GET: nothing(undefined, { fields: {} }, 'none') } },
-    {
-      path: '/v1/agent/connect/ca/roots',
-      permissions: 'open',
-      verbs: {
-        GET: () => {
-          throw new Refused(disabled)
-        },
-      },
-    },
-    {
-      path: '/v1/connect/ca/roots',
-      permissions: 'open',
-      verbs: {
-        GET: () => {
-          throw new FailedRead('there are no roots', { cause: new Refused(disabled) })
-        },
-      },
-    },
-  ]
+}
+
+function chain({ name }: EndpointCall): never {
+  if (name === '') throw new BadRequest('Bad request: Missing chain name')
+  throw new FailedRead('there are no chains', { cause: new Refused(disabled) })
 }

@@ -2,31 +2,36 @@
  * `GET /v1/agent/metrics`: the last ten seconds as JSON, or everything since the start for Prometheus, both with Consul's names.
  * `GET /metrics`, where Prometheus looks by default: our own names (`agent/metrics/prometheus-names.ts`).
  */
+
 import { intervalLength, type Telemetry, type ValueSummary } from '../agent/metrics/telemetry.ts'
 import { goTimeString } from '../go-time.ts'
 import { sorted } from './encode-json.ts'
-import { type Endpoint, type EndpointCall, type HttpOptions, json } from './endpoint.ts'
+import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { needsOnAgent } from './permissions.ts'
 import { consulFamilies, ownFamilies, prometheusPage } from './prometheus-page.ts'
+import { empty, json } from './response.ts'
 
-/** Empty when the process collects no metrics. */
-export function metricsEndpoints({ telemetry }: HttpOptions): Endpoint[] {
-  if (telemetry === undefined) return []
-  return [
-    {
-      path: '/v1/agent/metrics',
-      permissions: needsOnAgent('agent', 'read'),
-      verbs: { GET: (call) => metrics(telemetry, call) },
-    },
-    {
-      path: '/metrics',
-      permissions: needsOnAgent('agent', 'read'),
-      verbs: { GET: () => prometheusPage(ownFamilies(telemetry.unprefixedSeries())) },
-    },
-  ]
+export const metricsEndpoints: Endpoints = {
+  'GET /v1/agent/metrics': {
+    summary: 'Metrics of the last ten seconds. `?format=prometheus`: since the start, with the names of Consul.',
+    permission: needsOnAgent('agent', 'read'),
+    datacenter: 'agent',
+    answer: metrics,
+  },
 }
 
-function metrics(telemetry: Telemetry, call: EndpointCall) {
+export const prometheusEndpoints: Endpoints = {
+  'GET /metrics': {
+    summary: 'Metrics for Prometheus, since the start of the agent.',
+    permission: needsOnAgent('agent', 'read'),
+    answer: ({ services: { telemetry } }) =>
+      telemetry === undefined ? empty(404) : prometheusPage(ownFamilies(telemetry.unprefixedSeries())),
+  },
+}
+
+function metrics(call: EndpointCall) {
+  const { telemetry } = call.services
+  if (telemetry === undefined) return empty(404)
   if (call.query.get('format') !== 'prometheus') return json(call, lastInterval(telemetry))
   return prometheusPage(consulFamilies(telemetry.series()))
 }

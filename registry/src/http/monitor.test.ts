@@ -4,7 +4,7 @@ import { setImmediate as turn } from 'node:timers/promises'
 import { until } from '../../../test/until.ts'
 import { SingleNode } from '../../test/api/single-node.ts'
 import { logger } from '../cli/agent-process/logger.ts'
-import type { LogEntry } from './endpoint.ts'
+import type { LogEntry } from './http-options.ts'
 import { LineBuffer } from './monitor.ts'
 import { serve } from './server/listener.ts'
 
@@ -20,7 +20,7 @@ function agent() {
   logs.startWriting()
   const node = new SingleNode({ logs, log: logs.log })
   const listen = async (query = '') => {
-    const response = await node.app.request(`/v1/agent/monitor${query}`)
+    const response = await node.fetch(`/v1/agent/monitor${query}`)
     return { response, reader: (response.body as ReadableStream<Uint8Array>).getReader() }
   }
   return { own, logs, node, listen }

@@ -3,11 +3,15 @@
  * reads too slowly loses lines and is told how many: the agent does not wait for it, and buffers no more than a
  * `LineBuffer` holds. With `?tail=N`, which Consul does not have, the last lines come first; with `?follow=false` nothing else does.
  */
+
 import { BadRequest } from '../errors.ts'
 import type { LogLevel } from '../io/io.ts'
 import { oneLine } from '../one-line.ts'
-import type { Endpoint, EndpointCall, HttpOptions, HttpResponse, LogEntry, LogFeed } from './endpoint.ts'
+import type { EndpointCall, Endpoints } from './endpoint.ts'
+import type { LogEntry } from './http-options.ts'
 import { needsOnAgent } from './permissions.ts'
+import type { HttpResponse } from './response.ts'
+import { empty } from './response.ts'
 
 /** Consul's names of log levels; case does not matter. */
 const levels: Readonly<Record<string, LogLevel>> = {
@@ -19,19 +23,17 @@ const levels: Readonly<Record<string, LogLevel>> = {
   error: 'error',
 }
 
-/** Empty when the process has no log feed. */
-export function monitorEndpoints({ logs, log }: HttpOptions): Endpoint[] {
-  if (logs === undefined) return []
-  return [
-    {
-      path: '/v1/agent/monitor',
-      permissions: needsOnAgent('agent', 'read'),
-      verbs: { GET: (call) => monitor(logs, log, call) },
-    },
-  ]
+export const monitorEndpoints: Endpoints = {
+  'GET /v1/agent/monitor': {
+    summary: 'Log of the agent as it is written. `?loglevel=`: from this level on. `?logjson`: as JSON.',
+    permission: needsOnAgent('agent', 'read'),
+    datacenter: 'agent',
+    answer: monitor,
+  },
 }
 
-function monitor(logs: LogFeed, log: HttpOptions['log'], { query, request: { client } }: EndpointCall): HttpResponse {
+function monitor({ query, request: { client }, services: { logs, log } }: EndpointCall): HttpResponse {
+  if (logs === undefined) return empty(404)
   const name = query.get('loglevel') || 'info'
   const level = Object.hasOwn(levels, name.toLowerCase()) ? levels[name.toLowerCase()] : undefined
   if (level === undefined) throw new BadRequest(`Bad request: Unknown log level: ${name}`)

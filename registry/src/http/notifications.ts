@@ -1,21 +1,16 @@
-/** `/v1/rollcall/notify/test`: whether messages about problems reach their receiver. */
-import type { AgentSurface } from '../agent/surface.ts'
-import { type Endpoint, type HttpOptions, json, text } from './endpoint.ts'
-import { needs } from './permissions.ts'
-import { ofThisDatacenter } from './store-reads.ts'
+import type { EndpointCall, Endpoints } from './endpoint.ts'
+import { operatorWrite } from './operator.ts'
+import { json, text } from './response.ts'
 
-export function notificationEndpoints(surface: AgentSurface, { testNotification }: HttpOptions): Endpoint[] {
-  return [
-    {
-      path: '/v1/rollcall/notify/test',
-      permissions: needs('operator', 'write'),
-      verbs: {
-        PUT: ofThisDatacenter(surface, async (call) => {
-          if (testNotification === undefined) return text(500, 'this agent sends no messages')
-          const answer = await testNotification()
-          return json(call, { Status: answer.status, Answer: answer.text })
-        }),
-      },
-    },
-  ]
+export const notificationEndpoints: Endpoints = {
+  'PUT /v1/rollcall/notify/test': {
+    summary: 'Sends a message to the receiver of messages about problems.',
+    ...operatorWrite,
+    answer: sendTest,
+  },
+}
+
+async function sendTest(call: EndpointCall) {
+  const answer = await call.services.testNotification?.()
+  return answer ? json(call, { Status: answer.status, Answer: answer.text }) : text(500, 'this agent sends no messages')
 }

@@ -1,5 +1,6 @@
 /** `/v1/operator/raft/` and `/v1/operator/autopilot/`: the Raft servers, and how Autopilot adds and removes them. */
-import type { AgentSurface, ClockDifference, HealthReport, RaftServer, ServerHealth } from '../agent/surface.ts'
+
+import type { ClockDifference, HealthReport, RaftServer, ServerHealth } from '../agent/surface.ts'
 import { BadRequest } from '../errors.ts'
 import { rfc3339Time } from '../go-time.ts'
 import { formatDuration, parseDuration } from '../health/duration.ts'
@@ -7,74 +8,79 @@ import { type AutopilotConfiguration, autopilotDefault, type Index, type Millis 
 import type { Command } from '../store/command.ts'
 import { readBody } from './body.ts'
 import { JsonFields, parseJsonExactly } from './decode-json.ts'
-import { type Endpoint, type EndpointCall, empty, type HttpOptions, type HttpResponse, json } from './endpoint.ts'
-import { needs } from './permissions.ts'
-import { ofThisDatacenter, parseUint64 } from './store-reads.ts'
+import type { EndpointCall, Endpoints } from './endpoint.ts'
+import { needs, whileAclEnabled } from './permissions.ts'
+import { empty, type HttpResponse, json } from './response.ts'
+import { parseUint64 } from './store-reads.ts'
 import { usage } from './usage.ts'
 
-export function operatorEndpoints(surface: AgentSurface, options: HttpOptions): Endpoint[] {
-  const local = (answer: (call: EndpointCall) => Promise<HttpResponse>) => ofThisDatacenter(surface, answer)
-  // The leader takes these from servers only, which have checked the token.
-  const needsServer = () => surface.acl.enabled
-  return [
-    {
-      path: '/v1/operator/raft/configuration',
-      permissions: { read: needs('operator', 'read'), write: needs('operator', 'write') },
-      verbs: { GET: local(async (call) => json(call, await raftConfiguration(surface, call))) },
-    },
-    {
-      path: '/v1/operator/raft/transfer-leader',
-      needsServer,
-      permissions: needs('operator', 'write'),
-      verbs: { POST: local((call) => transferLeader(surface, call)) },
-    },
-    {
-      path: '/v1/operator/raft/peer',
-      needsServer,
-      permissions: needs('operator', 'write'),
-      verbs: { DELETE: local((call) => removePeer(surface, call)) },
-    },
-    {
-      path: '/v1/operator/autopilot/configuration',
-      permissions: { read: needs('operator', 'read'), write: needs('operator', 'write') },
-      verbs: {
-        GET: local(async (call) => json(call, await autopilotConfiguration(surface, call))),
-        PUT: local((call) => setAutopilot(surface, call)),
-      },
-    },
-    {
-      path: '/v1/operator/autopilot/health',
-      permissions: needs('operator', 'read'),
-      verbs: {
-        GET: local(async (call) => {
-          const { healthy, failureTolerance, servers } = await surface.operator.health()
-          const shape = { Healthy: healthy, FailureTolerance: failureTolerance, Servers: servers.map(healthShape) }
-          return json(call, shape, undefined, healthy ? 200 : 429)
-        }),
-      },
-    },
-    {
-      path: '/v1/operator/autopilot/state',
-      permissions: needs('operator', 'read'),
-      verbs: { GET: local(async (call) => json(call, stateShape(await surface.operator.health()))) },
-    },
-    {
-      path: '/v1/rollcall/clocks',
-      permissions: needs('operator', 'read'),
-      verbs: { GET: local(async (call) => json(call, (await surface.operator.clocks()).map(clockShape))) },
-    },
-    {
-      path: '/v1/operator/usage',
-      permissions: needs('operator', 'read'),
-      verbs: { GET: (call) => usage(surface, options, call) },
-    },
-  ]
+export const operatorRead = { permission: needs('operator', 'read'), datacenter: 'checked' } as const
+export const operatorWrite = { permission: needs('operator', 'write'), datacenter: 'checked' } as const
+
+export const operatorEndpoints: Endpoints = {
+  'GET /v1/operator/raft/configuration': {
+    summary: 'Servers of the Raft configuration.',
+    ...operatorRead,
+    answer: async (call) => json(call, await raftConfiguration(call)),
+  },
+  'POST /v1/operator/raft/transfer-leader': {
+    summary: 'Lets another server lead. `?id=`: that with this id.',
+    ...operatorWrite,
+    needsServer: whileAclEnabled,
+    answer: transferLeader,
+  },
+  'DELETE /v1/operator/raft/peer': {
+    summary: 'Takes a server out of the Raft configuration: `?id=` or `?address=`.',
+    ...operatorWrite,
+    needsServer: whileAclEnabled,
+    answer: removePeer,
+  },
+  'GET /v1/operator/autopilot/configuration': {
+    summary: 'Rules by which servers are taken in and removed.',
+    ...operatorRead,
+    answer: async (call) => json(call, await autopilotConfiguration(call)),
+  },
+  'PUT /v1/operator/autopilot/configuration': {
+    summary:
+      'Replaces the rules by which servers are taken in and removed. `?cas=INDEX`: only if they are unchanged since.',
+    ...operatorWrite,
+    answer: setAutopilot,
+  },
+  'GET /v1/operator/autopilot/health': {
+    summary: 'Health of each server. The status is 429 while one is not healthy.',
+    ...operatorRead,
+    answer: health,
+  },
+  'GET /v1/operator/autopilot/state': {
+    summary: 'Health of each server, in the form of newer Consuls.',
+    ...operatorRead,
+    answer: async (call) => json(call, stateShape(await call.surface.operator.health())),
+  },
+  'GET /v1/operator/usage': {
+    summary: 'Numbers of nodes, services and instances. `?global`: of all datacenters.',
+    permission: needs('operator', 'read'),
+    answer: usage,
+  },
+}
+
+export const clockEndpoints: Endpoints = {
+  'GET /v1/rollcall/clocks': {
+    summary: 'Seconds by which the clocks of the other servers are ahead.',
+    ...operatorRead,
+    answer: async (call) => json(call, (await call.surface.operator.clocks()).map(clockShape)),
+  },
+}
+
+async function health(call: EndpointCall): Promise<HttpResponse> {
+  const { healthy, failureTolerance, servers } = await call.surface.operator.health()
+  const shape = { Healthy: healthy, FailureTolerance: failureTolerance, Servers: servers.map(healthShape) }
+  return json(call, shape, undefined, healthy ? 200 : 429)
 }
 
 /** Other servers: how many seconds the clock of each is ahead of that of the agent that answers. */
 const clockShape = ({ name, ahead }: ClockDifference) => ({ Node: name, Ahead: ahead / 1000 })
 
-async function raftConfiguration(surface: AgentSurface, { query }: EndpointCall): Promise<unknown> {
+async function raftConfiguration({ surface, query }: EndpointCall): Promise<unknown> {
   const servers = await surface.operator.servers(query.has('stale'))
   // Consul 1.8 always answers 0.
   return { Servers: servers.map(serverShape), Index: 0 }
@@ -92,7 +98,7 @@ function serverShape({ id, name, address, leader, voter }: RaftServer): unknown 
   }
 }
 
-async function removePeer(surface: AgentSurface, { query }: EndpointCall): Promise<HttpResponse> {
+async function removePeer({ surface, query }: EndpointCall): Promise<HttpResponse> {
   const id = query.get('id')
   const address = query.get('address')
   if (id === null && address === null) {
@@ -106,12 +112,12 @@ async function removePeer(surface: AgentSurface, { query }: EndpointCall): Promi
 }
 
 /** From Consul 1.15 on. */
-async function transferLeader(surface: AgentSurface, call: EndpointCall): Promise<HttpResponse> {
-  await surface.operator.transferLeadership(call.query.get('id') || undefined)
+async function transferLeader(call: EndpointCall): Promise<HttpResponse> {
+  await call.surface.operator.transferLeadership(call.query.get('id') || undefined)
   return json(call, { Success: true })
 }
 
-async function autopilotConfiguration(surface: AgentSurface, { query }: EndpointCall): Promise<unknown> {
+async function autopilotConfiguration({ surface, query }: EndpointCall): Promise<unknown> {
   const { view } = await surface.read(query.has('stale') ? 'stale' : 'default')
   const row = view.autopilot()
   const stamps = { CreateIndex: row?.createIndex ?? 0, ModifyIndex: row?.modifyIndex ?? 0 }
@@ -133,12 +139,12 @@ export function configurationShape(configuration: AutopilotConfiguration): unkno
 }
 
 /** The body is the whole configuration: as in Consul, missing fields become 0 or false. */
-async function setAutopilot(surface: AgentSurface, call: EndpointCall): Promise<HttpResponse> {
+async function setAutopilot(call: EndpointCall): Promise<HttpResponse> {
   const configuration = await readConfiguration(call)
   const command: Command = { type: 'autopilot.set', configuration }
   const cas = call.query.get('cas')
   if (cas !== null) command.cas = casIndex(cas)
-  return json(call, (await surface.write(command)).value)
+  return json(call, (await call.surface.write(command)).value)
 }
 
 function casIndex(text: string): Index {
@@ -149,8 +155,8 @@ function casIndex(text: string): Index {
   }
 }
 
-async function readConfiguration({ request }: EndpointCall): Promise<AutopilotConfiguration> {
-  const bytes = await readBody(request)
+async function readConfiguration(call: EndpointCall): Promise<AutopilotConfiguration> {
+  const bytes = await readBody(call)
   try {
     const fields = new JsonFields(parseJsonExactly(bytes), 'AutopilotConfiguration', 'api.AutopilotConfiguration')
     return {

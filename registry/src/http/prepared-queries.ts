@@ -3,8 +3,9 @@
  * everywhere here. As in Consul, unknown fields are rejected, because they would change which instances are selected;
  * but only with a value: Go's clients send every field that they know, empty or not.
  */
+
 import { validateTemplate } from '../agent/queries/queries.ts'
-import type { AgentSurface, ReadResult } from '../agent/surface.ts'
+import type { ReadResult } from '../agent/surface.ts'
 import { type BadRequest, NotFound, Refused } from '../errors.ts'
 import { parseDuration } from '../health/duration.ts'
 import type { Instance, Millis, PreparedQuery, PreparedQueryDefinition } from '../model.ts'
@@ -13,17 +14,9 @@ import { parseSessionId } from '../store/sessions.ts'
 import { readBody } from './body.ts'
 import { decodeError, JsonFields, parseJson } from './decode-json.ts'
 import { sorted } from './encode-json.ts'
-import {
-  type Endpoint,
-  type EndpointCall,
-  empty,
-  type HttpOptions,
-  type HttpResponse,
-  json,
-  text,
-  type Verb,
-} from './endpoint.ts'
+import type { EndpointCall, Endpoints, Verb } from './endpoint.ts'
 import { metadataPairError } from './registration.ts'
+import { empty, type HttpResponse, json, text } from './response.ts'
 import { checkServiceNode } from './response-shapes.ts'
 import {
   effectiveConsistency,
@@ -35,42 +28,44 @@ import {
   parseReadOptions,
   type ReadOptions,
   readStore,
+  type StoreRead,
 } from './store-reads.ts'
 import { toWanAddresses } from './wan-addresses.ts'
 
 /** Time-out for all other datacenters together; after it the result is empty. */
 const failoverTimeout: Millis = 10_000
 
-export function preparedQueryEndpoints(surface: AgentSurface, options: HttpOptions): Endpoint[] {
-  // Only servers can show a captured token. Everything else about queries is known everywhere.
-  const needsServer = ({ name, request }: EndpointCall) =>
-    request.method === 'GET' &&
-    !name.endsWith('/execute') &&
-    surface.view.queries().value.some(({ tokenHash }) => tokenHash !== undefined)
-  return [
-    {
-      path: '/v1/query',
-      needsServer,
-      permissions: 'rows',
-      verbs: { GET: (call) => list(surface, options, call), POST: (call) => create(surface, options, call) },
-    },
-    {
-      path: '/v1/query/',
-      needsServer,
-      permissions: 'rows',
-      verbs: {
-        GET: (call) => {
-          const found = /^(.*)\/(execute|explain)$/s.exec(call.name)
-          if (found === null) return get(surface, options, call)
-          const [, name = '', what] = found
-          return what === 'execute' ? execute(surface, options, call, name) : explain(surface, options, call, name)
-        },
-        PUT: (call) => onlyRead(call, 'PUT') ?? update(surface, call),
-        DELETE: (call) => onlyRead(call, 'DELETE') ?? remove(surface, call),
-      },
-      allowHeader: (path) => (isRead(path) ? 'GET' : 'GET,PUT,DELETE'),
-    },
-  ]
+/** Only servers can show a captured token. Everything else about queries is known everywhere. */
+const needsServer = ({ name, surface }: EndpointCall) =>
+  !name.endsWith('/execute') && surface.view.queries().value.some(({ tokenHash }) => tokenHash !== undefined)
+const readsQueries = { permission: 'rows', failsWithIndex: true, needsServer } as const
+
+export const preparedQueryEndpoints: Endpoints = {
+  'GET /v1/query': { summary: 'All prepared queries.', ...readsQueries, answer: list },
+  'POST /v1/query': { summary: 'Makes a prepared query.', permission: 'rows', answer: create },
+  'GET /v1/query/:query': {
+    summary:
+      'One prepared query. With `/execute` behind its id or name: its result. With `/explain`: the query that a template becomes.',
+    ...readsQueries,
+    hasWanAddresses: ({ name }) => name.endsWith('/execute'),
+    allowHeader: (name) => (isRead(`/${name}`) ? 'GET' : 'GET,PUT,DELETE'),
+    answer: readOne,
+  },
+  'PUT /v1/query/:query': {
+    summary: 'Changes a prepared query.',
+    permission: 'rows',
+    answer: (call) => onlyRead(call, 'PUT') ?? update(call),
+  },
+  'DELETE /v1/query/:query': {
+    summary: 'Deletes a prepared query.',
+    permission: 'rows',
+    answer: (call) => onlyRead(call, 'DELETE') ?? remove(call),
+  },
+}
+
+function readOne(call: EndpointCall): Promise<HttpResponse> {
+  const [, name = '', what] = /^(.*)\/(execute|explain)$/s.exec(call.name) ?? []
+  return what === undefined ? get(call) : what === 'execute' ? execute(call, name) : explain(call, name)
 }
 
 const isRead = (path: string) => /\/(execute|explain)$/.test(path)
@@ -80,16 +75,14 @@ function onlyRead({ name }: EndpointCall, verb: Verb): HttpResponse | undefined 
   return text(405, `method ${verb} not allowed`, { Allow: 'GET' })
 }
 
-async function list(surface: AgentSurface, options: HttpOptions, call: EndpointCall): Promise<HttpResponse> {
-  const read = parseReadOptions(call, options)
+async function list(call: EndpointCall): Promise<HttpResponse> {
   const question = { topics: [{ kind: 'queries' as const }], read: (view: ReadResult['view']) => view.queries() }
-  const { value, headers } = await readWithConsistency(surface, options, read, call, question)
+  const { value, headers } = await readWithConsistency(call, question)
   return json(call, value.map(consulQuery), headers)
 }
 
-async function get(surface: AgentSurface, options: HttpOptions, call: EndpointCall): Promise<HttpResponse> {
-  const read = parseReadOptions(call, options)
-  const { value, headers } = await readWithConsistency(surface, options, read, call, {
+async function get(call: EndpointCall): Promise<HttpResponse> {
+  const { value, headers } = await readWithConsistency(call, {
     topics: [{ kind: 'queries' as const }],
     read: (view: ReadResult['view']) => {
       const named = parseSessionId(call.name)
@@ -101,55 +94,45 @@ async function get(surface: AgentSurface, options: HttpOptions, call: EndpointCa
   return json(call, [consulQuery(value)], headers)
 }
 
-async function readWithConsistency<T>(
-  surface: AgentSurface,
-  options: HttpOptions,
-  read: ReadOptions,
-  call: EndpointCall,
-  question: Parameters<typeof readStore<T>>[4],
-) {
-  const answer = await readStore(surface, options, read, call, question)
+async function readWithConsistency<T>(call: EndpointCall, question: StoreRead<T>) {
+  const read = parseReadOptions(call)
+  const answer = await readStore(call, question, read)
   return { ...answer, headers: { ...answer.headers, 'X-Consul-Effective-Consistency': effectiveConsistency(read) } }
 }
 
-async function create(surface: AgentSurface, options: HttpOptions, call: EndpointCall): Promise<HttpResponse> {
-  const given = queryDefinition(parseJson(await readBody(call.request)))
-  expectLocalDatacenter(surface, call.query.get('dc') ?? '')
+async function create(call: EndpointCall): Promise<HttpResponse> {
+  const given = queryDefinition(parseJson(await readBody(call)))
+  expectLocalDatacenter(call)
   if (given.id !== '') throw new Refused('ID must be empty when creating a new prepared query')
   validateQuery(given)
-  const query = { ...given, id: options.random.uuid() }
-  await surface.write({ type: 'query.set', query, create: true })
+  const query = { ...given, id: call.services.random.uuid() }
+  await call.surface.write({ type: 'query.set', query, create: true })
   return json(call, { ID: query.id })
 }
 
-async function update(surface: AgentSurface, call: EndpointCall): Promise<HttpResponse> {
-  const given = queryDefinition(parseJson(await readBody(call.request)))
-  expectLocalDatacenter(surface, call.query.get('dc') ?? '')
+async function update(call: EndpointCall): Promise<HttpResponse> {
+  const given = queryDefinition(parseJson(await readBody(call)))
+  expectLocalDatacenter(call)
   const id = queryIdOf(call)
-  const { view } = await surface.read('default')
+  const { view } = await call.surface.read('default')
   if (view.query(id).value === undefined) throw new Refused(missingQuery(call.name))
   validateQuery(given)
-  await surface.write({ type: 'query.set', query: { ...given, id }, create: false })
+  await call.surface.write({ type: 'query.set', query: { ...given, id }, create: false })
   return empty()
 }
 
-async function remove(surface: AgentSurface, call: EndpointCall): Promise<HttpResponse> {
-  expectLocalDatacenter(surface, call.query.get('dc') ?? '')
-  await surface.write({ type: 'query.delete', id: queryIdOf(call) })
+async function remove(call: EndpointCall): Promise<HttpResponse> {
+  expectLocalDatacenter(call)
+  await call.surface.write({ type: 'query.delete', id: queryIdOf(call) })
   return empty()
 }
 
-async function execute(
-  surface: AgentSurface,
-  options: HttpOptions,
-  call: EndpointCall,
-  name: string,
-): Promise<HttpResponse> {
-  const { query, request } = call
-  const read = parseReadOptions(call, options)
+async function execute(call: EndpointCall, name: string): Promise<HttpResponse> {
+  const { surface, query, request } = call
+  const read = parseReadOptions(call)
   const limit = limitOf(query.get('limit') ?? '')
   const connect = connectOf(query.get('connect') ?? '')
-  const answered = await runRead(surface, read, async () => {
+  const answered = await runRead(call, async () => {
     const fresh = await freshView(surface, read)
     const agent = request.forwardedBy ?? surface.identity.name
     const wanted = { near: query.get('near') ?? '', ip: addressOf(call), agent, limit, connect }
@@ -159,7 +142,7 @@ async function execute(
   if (found === undefined) throw new NotFound('Query not found')
   const { service, instances, ttl, datacenter, failovers } = found
   const shape = datacenter === surface.identity.datacenter ? localInstance : remoteInstance
-  const afar = options.translateWanAddresses === true && datacenter !== surface.identity.datacenter
+  const afar = call.settings.translateWanAddresses && datacenter !== surface.identity.datacenter
   const body = {
     Service: service,
     Nodes: afar ? toWanAddresses(instances.map(shape)) : instances.map(shape),
@@ -170,16 +153,11 @@ async function execute(
   return json(call, { ...body, ...meta(fresh, read) }, executedHeaders(fresh, read))
 }
 
-async function explain(
-  surface: AgentSurface,
-  options: HttpOptions,
-  call: EndpointCall,
-  name: string,
-): Promise<HttpResponse> {
-  const read = parseReadOptions(call, options)
-  const { fresh, query } = await runRead(surface, read, async () => {
-    const fresh = await freshView(surface, read)
-    const found = surface.queries.resolve(name)
+async function explain(call: EndpointCall, name: string): Promise<HttpResponse> {
+  const read = parseReadOptions(call)
+  const { fresh, query } = await runRead(call, async () => {
+    const fresh = await freshView(call.surface, read)
+    const found = call.surface.queries.resolve(name)
     if (found === undefined) return { fresh, query: undefined }
     // To execute a query takes no permission on it, to read it does; and its token may be hidden.
     const { token = '' } = fresh.view.query(found.id).value ?? {}
@@ -190,9 +168,9 @@ async function explain(
 }
 
 /** Like other reads, carries index 1 when it fails after its options were parsed. */
-async function runRead<T>(surface: AgentSurface, { dc }: ReadOptions, act: () => Promise<T>): Promise<T> {
+async function runRead<T>(call: EndpointCall, act: () => Promise<T>): Promise<T> {
   try {
-    expectLocalDatacenter(surface, dc)
+    expectLocalDatacenter(call)
     return await act()
   } catch (cause) {
     throw new FailedRead('the query was not executed', { cause })

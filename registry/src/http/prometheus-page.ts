@@ -1,7 +1,7 @@
 /** Metrics in Prometheus' text format (0.0.4), with Consul's names or with our own. */
 import { prometheusNames } from '../agent/metrics/prometheus-names.ts'
 import type { MetricSeries } from '../agent/metrics/telemetry.ts'
-import type { HttpResponse } from './endpoint.ts'
+import type { HttpResponse } from './response.ts'
 
 type Labels = Readonly<Record<string, string>>
 

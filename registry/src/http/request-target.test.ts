@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { encodedPath, parsePath, parseQuery } from './request-target.ts'
+import { SingleNode } from '../../test/api/single-node.ts'
+import { encodedPath, parsePath } from './request-target.ts'
 
 describe('request targets', () => {
   const paths: [raw: string, path: string][] = [
@@ -62,7 +63,10 @@ describe('request targets', () => {
     )
   })
 
-  it('carry their query in UTF-8; a plus is a blank there, and only there', () => {
-    assert.equal(parseQuery('note=a+b%20c%C3%A9').get('note'), 'a b cé')
+  it('carry their query in UTF-8; a plus is a blank there, and only there', async () => {
+    const node = new SingleNode()
+    await node.request('PUT', '/v1/agent/maintenance?enable=true&reason=a+b%20c%C3%A9')
+    assert.equal(node.surface.local.checks()[0]?.result.notes, 'a b cé')
+    assert.deepEqual(parsePath('/a+b'), { kind: 'path', path: '/a+b' })
   })
 })

@@ -45,11 +45,6 @@ export function encodedPath(path: string): string {
   return encodeURI(path).replace(/[?#]/g, encodeURIComponent)
 }
 
-/** Query parameters; a missing `=` is an empty value, `+` is a space. */
-export function parseQuery(raw: string): URLSearchParams {
-  return new URLSearchParams(raw)
-}
-
 /** Undefined when a `%` is not followed by two hexadecimal digits. */
 function percentDecoded(raw: string): Uint8Array | undefined {
   const bytes = Buffer.from(raw, 'latin1')

@@ -1,14 +1,16 @@
 /** The token of a request: its secret, as clients of Consul send it, and what it may do. */
-import type { AclSurface, TokenAccess } from '../agent/surface.ts'
-import type { HttpRequest, RequestHeaders } from './request.ts'
+
+import type { TokenAccess } from '../agent/surface.ts'
+import type { EndpointCall } from './endpoint.ts'
+import type { RequestHeaders } from './request.ts'
+import { splitTarget } from './request-target.ts'
 
 /** Of a forwarded request without a secret: the key of the default token of the agent that the client asked. Never from clients. */
 export const tokenKeyHeader = 'x-rollcall-token-key'
 
-type TokenBearer = Pick<HttpRequest, 'headers' | 'forwardedBy'>
-
 /** @throws AclNotFound */
-export function accessOf(acl: AclSurface, { headers, forwardedBy }: TokenBearer, query: URLSearchParams): TokenAccess {
+export function accessOf({ surface: { acl }, request, query }: EndpointCall): TokenAccess {
+  const { headers, forwardedBy } = request
   const secret = requestSecret(query, headers)
   if (secret !== '' || forwardedBy === undefined) return acl.access(secret)
   return acl.forwardedAccess(headers[tokenKeyHeader] ?? '')
@@ -24,7 +26,7 @@ export function requestSecret(query: URLSearchParams, headers: RequestHeaders): 
   return ''
 }
 
-/** For logs: the requests for tokens of before Consul 1.4 have a secret in their paths. */
-export function pathWithoutSecret(path: string): string {
-  return path.replace(/(\/v1\/acl\/(?:destroy|clone|info)\/).+/, '$1<hidden>')
+/** The path of a request, for logs. */
+export function loggedPath({ endpoint, route, name, request }: EndpointCall): string {
+  return endpoint.hasSecretName && name !== '' ? `${route.path}<hidden>` : splitTarget(request.target).path
 }

@@ -2,11 +2,13 @@
  * Caches the responses of hot endpoints, encoded. A change of the topic that a response was made from deletes it before the next
  * read. Freshness is still established for every request.
  */
-import type { AgentSurface, Freshness, ReadResult } from '../agent/surface.ts'
+
+import type { Freshness, ReadResult } from '../agent/surface.ts'
 import { BoundedCache } from '../bounded-cache.ts'
 import type { Topic } from '../store/view.ts'
-import type { HttpResponse } from './endpoint.ts'
-import { lastContactMillis } from './store-reads.ts'
+import type { Answer, EndpointCall } from './endpoint.ts'
+import type { HttpResponse } from './response.ts'
+import { lastContactMillis, parseReadOptions } from './store-reads.ts'
 
 /** Bytes, roughly, of all entries. */
 const sizeMax = 8 * 1024 * 1024
@@ -38,53 +40,27 @@ export function sharingOf(query: string): Sharing | undefined {
   return blocking.test(query) ? 'polled' : undefined
 }
 
-/** A read whose response can be cached. */
-interface CacheableRead {
-  /** A change of it makes the response outdated. */
-  topic(): Topic
-  /** Called once the response is there. */
-  freshness(): Freshness
-  /** Never rejects. */
-  make(): HttpResponse | Promise<HttpResponse>
-}
-
 interface CachedResponse {
   response: HttpResponse
   /** What the request asked for. */
   freshness: Freshness
 }
 
-/** The responses of all tables, which share one limit. */
-export type SharedResponses = BoundedCache<string, CachedResponse>
-
-export function sharedResponses(): SharedResponses {
-  return new BoundedCache(sizeMax)
-}
-
 export class ResponseCache {
-  readonly #surface: Pick<AgentSurface, 'read' | 'readNow' | 'view'>
-  readonly #responses: SharedResponses
-  readonly #scope: string
-
-  constructor(surface: Pick<AgentSurface, 'read' | 'readNow' | 'view'>, responses: SharedResponses, scope = '') {
-    this.#surface = surface
-    this.#responses = responses
-    this.#scope = scope
-  }
+  readonly #responses = new BoundedCache<string, CachedResponse>(sizeMax)
 
   has(key: string): boolean {
-    return this.#responses.get(this.#scope + key) !== undefined
+    return this.#responses.get(key) !== undefined
   }
 
-  /** @param name the same for requests with the same response */
-  respond(name: string, read: CacheableRead): HttpResponse | Promise<HttpResponse> {
-    const key = this.#scope + name
+  /** @param key the same for requests with the same response @param make never rejects */
+  respond(key: string, call: EndpointCall, make: () => Answer): Answer {
     const cached = this.#responses.get(key)
-    if (cached === undefined) return this.#fill(key, read)
-    const now = this.#surface.readNow(cached.freshness)
+    if (cached === undefined) return this.#fill(key, call, make)
+    const now = call.surface.readNow(cached.freshness)
     if (now !== undefined) return withFreshness(cached.response, now)
-    const refill = () => this.#fill(key, read)
-    return this.#surface.read(cached.freshness).then(
+    const refill = () => this.#fill(key, call, make)
+    return call.surface.read(cached.freshness).then(
       // It may have changed since.
       (result) => (this.#responses.get(key) === cached ? withFreshness(cached.response, result) : refill()),
       // The endpoint knows how to refuse this.
@@ -92,10 +68,11 @@ export class ResponseCache {
     )
   }
 
-  #fill(key: string, { topic, freshness, make }: CacheableRead): HttpResponse | Promise<HttpResponse> {
+  #fill(key: string, call: EndpointCall, make: () => Answer): Answer {
+    const topic = call.endpoint.cacheTopic?.(call.name) as Topic
     // Before the state is read, so that no change falls between.
     let changed = false
-    const unwatch = this.#surface.view.watch(topic(), () => {
+    const unwatch = call.surface.view.watch(topic, () => {
       changed = true
       this.#responses.delete(key)
     })
@@ -106,7 +83,8 @@ export class ResponseCache {
         return response
       }
       const reusable: HttpResponse = { ...response, reusable: true }
-      const entry = { response: reusable, freshness: freshness() }
+      // The endpoint has accepted the same parameters, so this does not throw.
+      const entry = { response: reusable, freshness: parseReadOptions(call).freshness }
       this.#responses.set(key, entry, overhead + response.body.length, unwatch)
       return reusable
     }

@@ -1,7 +1,10 @@
 /** Common headers and gzip for every response of an endpoint. A response may be shared, and is therefore not changed. */
+
 import { BoundedCache } from '../bounded-cache.ts'
-import { type HttpOptions, type HttpResponse, jsonType } from './endpoint.ts'
+import type { ApiContext } from './endpoint.ts'
+import type { HttpServices } from './http-options.ts'
 import type { HttpRequest } from './request.ts'
+import { type HttpResponse, jsonType } from './response.ts'
 
 /**
  * Consul 1.8 compresses every body: a key of 95 bytes becomes 104. A body that fits into one packet gains nothing and costs
@@ -14,12 +17,9 @@ const cacheMax = 4 * 1024 * 1024
 
 export type ResponseEncoder = (response: HttpResponse, request: HttpRequest) => HttpResponse | Promise<HttpResponse>
 
-export function responseEncoder({
-  gzip,
-  compression,
-  responseHeaders = {},
-  translateWanAddresses,
-}: HttpOptions): ResponseEncoder {
+export function responseEncoder({ settings, services }: ApiContext): ResponseEncoder {
+  const { responseHeaders, translateWanAddresses } = settings
+  const { gzip, compression } = services
   const commonHeaders = {
     ...responseHeaders,
     Vary: 'Accept-Encoding',
@@ -59,10 +59,10 @@ export function acceptsGzip(header: string | undefined): boolean {
 
 /** Many clients watch the same, and get the same text when it changes. */
 class GzipCache {
-  readonly #gzip: NonNullable<HttpOptions['gzip']>
+  readonly #gzip: NonNullable<HttpServices['gzip']>
   readonly #cache = new BoundedCache<string, Promise<Uint8Array>>(cacheMax)
 
-  constructor(gzip: NonNullable<HttpOptions['gzip']>) {
+  constructor(gzip: NonNullable<HttpServices['gzip']>) {
     this.#gzip = gzip
   }
 

@@ -1,35 +1,30 @@
 import assert from 'node:assert/strict'
 import { SingleNode } from '../../test/api/single-node.ts'
-import { PermissionDenied, TooManyRequests } from '../errors.ts'
-import { bufferedRequest } from './request.ts'
-import { securityEndpoints } from './security.ts'
+import { PermissionDenied } from '../errors.ts'
 
 describe('hosts that want to join', () => {
   it('have to wait after a few wrong tokens, each address for itself', async () => {
     const node = new SingleNode()
     let asked = 0
-    const admit = async () => {
+    node.surface.security.admit = async () => {
       asked++
       throw new PermissionDenied('this join token is not known')
     }
-    const surface = { ...node.surface, security: { ...node.surface.security, admit } }
-    const join = securityEndpoints(surface, node.options).find(({ path }) => path.endsWith('/join'))!.verbs.POST!
     const from = async (address: string) => {
-      const body = Buffer.from('{"Secret":"x","Node":"n","PublicKey":"k"}')
-      const { signal } = new AbortController()
-      const headers = { 'content-length': String(body.length) }
-      const request = bufferedRequest({ method: 'POST', target: '/', headers, body, signal, address })
-      return join({ name: '', query: new URLSearchParams(), request, pretty: false })
+      const body = '{"Secret":"x","Node":"n","PublicKey":"k"}'
+      const { status, text } = await node.request('POST', '/v1/rollcall/security/join', body, {}, address)
+      return `${status} ${text}`
     }
-    for (let n = 0; n < 5; n++) await assert.rejects(from('10.0.0.1'), PermissionDenied)
-    await assert.rejects(
-      from('10.0.0.1'),
-      new TooManyRequests('too many join tokens from your address were wrong; try again in 10 seconds'),
+    const denied = '403 this join token is not known'
+    for (let n = 0; n < 5; n++) assert.equal(await from('10.0.0.1'), denied)
+    assert.equal(
+      await from('10.0.0.1'),
+      '429 too many join tokens from your address were wrong; try again in 10 seconds',
     )
     assert.equal(asked, 5)
-    await assert.rejects(from('10.0.0.2'), PermissionDenied)
+    assert.equal(await from('10.0.0.2'), denied)
     node.now += 10_000
-    await assert.rejects(from('10.0.0.1'), PermissionDenied)
-    await assert.rejects(from('10.0.0.1'), TooManyRequests)
+    assert.equal(await from('10.0.0.1'), denied)
+    assert.match(await from('10.0.0.1'), /^429 too many join tokens/)
   })
 })

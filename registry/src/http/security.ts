@@ -2,56 +2,58 @@
  * `/v1/rollcall/security`: how far the cluster is protected, and how hosts come in. `registry secure` uses it. Join tokens and the
  * secrets that a new host gets are in responses only, never in a log.
  */
-import type { AgentSurface } from '../agent/surface.ts'
+
 import { BadRequest, PermissionDenied, TooManyRequests } from '../errors.ts'
 import { formatDuration, parseDuration } from '../health/duration.ts'
 import { SecretAttempts } from '../secret-attempts.ts'
 import { type SecurityStage, securityStages } from '../store/cluster-security.ts'
 import { readBody } from './body.ts'
 import { JsonFields, parseJson } from './decode-json.ts'
-import { type Endpoint, type EndpointCall, type HttpOptions, type HttpResponse, json } from './endpoint.ts'
+import { always, type EndpointCall, type Endpoints } from './endpoint.ts'
+import type { HttpServices } from './http-options.ts'
 import { needs } from './permissions.ts'
-import { ofThisDatacenter } from './store-reads.ts'
+import { type HttpResponse, json } from './response.ts'
 
 const joinTokenLifeDefault = '1h'
 const joinTokenLifeMax = 30 * 86_400_000
 
-export function securityEndpoints(surface: AgentSurface, options: HttpOptions): Endpoint[] {
-  // Other agents do not have the authority's key, nor the hashes of join tokens.
-  const needsServer = () => true
-  const attempts = new SecretAttempts(options.clock)
-  return [
-    {
-      path: '/v1/rollcall/security',
-      needsServer,
-      permissions: { read: needs('operator', 'read'), write: needs('acl', 'write') },
-      verbs: {
-        GET: ofThisDatacenter(surface, (call) => status(surface, call)),
-        PUT: ofThisDatacenter(surface, (call) => protect(surface, call)),
-      },
-    },
-    {
-      path: '/v1/rollcall/security/join-token',
-      needsServer,
-      permissions: needs('acl', 'write'),
-      verbs: { PUT: ofThisDatacenter(surface, (call) => addJoinToken(surface, options, call)) },
-    },
-    {
-      path: '/v1/rollcall/security/join',
-      needsServer,
-      permissions: 'open',
-      verbs: { POST: (call) => join(surface, attempts, call) },
-    },
-  ]
+/** Other agents do not have the authority's key, nor the hashes of join tokens. */
+const atServer = { needsServer: always, datacenter: 'checked' } as const
+
+export const securityEndpoints: Endpoints = {
+  'GET /v1/rollcall/security': {
+    summary: 'How far the cluster is protected, and what hinders the next stage.',
+    permission: needs('operator', 'read'),
+    ...atServer,
+    answer: status,
+  },
+  'PUT /v1/rollcall/security': {
+    summary: 'Protects the cluster, as `registry secure` does.',
+    permission: needs('acl', 'write'),
+    ...atServer,
+    answer: protect,
+  },
+  'PUT /v1/rollcall/security/join-token': {
+    summary: 'Makes a token with which a host joins a protected cluster.',
+    permission: needs('acl', 'write'),
+    ...atServer,
+    answer: addJoinToken,
+  },
+  'POST /v1/rollcall/security/join': {
+    summary: 'Lets a host with a join token in: its certificate, keys and tokens.',
+    permission: 'open',
+    needsServer: always,
+    answer: join,
+  },
 }
 
 async function fieldsOf(call: EndpointCall): Promise<JsonFields> {
-  const body = await readBody(call.request)
+  const body = await readBody(call)
   return new JsonFields(body.length === 0 ? {} : parseJson(body), '')
 }
 
-async function status(surface: AgentSurface, call: EndpointCall): Promise<HttpResponse> {
-  const { stage, target, obstacles, authority, tokenless } = await surface.security.status()
+async function status(call: EndpointCall): Promise<HttpResponse> {
+  const { stage, target, obstacles, authority, tokenless } = await call.surface.security.status()
   return json(call, {
     Stage: stage,
     Target: target,
@@ -67,16 +69,16 @@ async function status(surface: AgentSurface, call: EndpointCall): Promise<HttpRe
 }
 
 /** `Target`: 4 for tokens that need not be shown yet, 5 for those that must. */
-async function protect(surface: AgentSurface, call: EndpointCall): Promise<HttpResponse> {
+async function protect(call: EndpointCall): Promise<HttpResponse> {
   const target = (await fieldsOf(call)).integer('Target')
   if (!Object.values(securityStages).includes(target as SecurityStage)) {
     throw new BadRequest(`Target: expected a stage from 1 to 5, received ${target}`)
   }
-  await surface.security.protect(target as SecurityStage)
-  return status(surface, call)
+  await call.surface.security.protect(target as SecurityStage)
+  return status(call)
 }
 
-async function addJoinToken(surface: AgentSurface, options: HttpOptions, call: EndpointCall): Promise<HttpResponse> {
+async function addJoinToken(call: EndpointCall): Promise<HttpResponse> {
   const fields = await fieldsOf(call)
   const role = fields.text('Role') || 'server'
   if (role !== 'server' && role !== 'client')
@@ -87,12 +89,15 @@ async function addJoinToken(surface: AgentSurface, options: HttpOptions, call: E
   }
   const uses = fields.integer('Uses') || 1
   if (uses < 1) throw new BadRequest(`Uses: expected at least 1, received ${uses}`)
-  const token = await surface.security.addJoinToken({ role, uses, expires: options.clock.wall() + lasts })
+  const token = await call.surface.security.addJoinToken({ role, uses, expires: call.services.clock.wall() + lasts })
   return json(call, { Token: token, Role: role, Uses: uses, TTL: formatDuration(lasts) })
 }
 
+const joinAttempts = ({ clock }: HttpServices) => new SecretAttempts(clock)
+
 /** Open to everybody, so a client with wrong join tokens has to wait. */
-async function join(surface: AgentSurface, attempts: SecretAttempts, call: EndpointCall): Promise<HttpResponse> {
+async function join(call: EndpointCall): Promise<HttpResponse> {
+  const attempts = call.once(joinAttempts)
   const { client, forwardedBy } = call.request
   const from = client.address ?? forwardedBy ?? ''
   const pause = Math.ceil(attempts.pause(from) / 1000)
@@ -103,7 +108,7 @@ async function join(surface: AgentSurface, attempts: SecretAttempts, call: Endpo
   const [secret, node, publicKey] = [fields.text('Secret'), fields.text('Node'), fields.text('PublicKey')]
   if (secret === '' || node === '' || publicKey === '') throw new BadRequest('expected Secret, Node and PublicKey')
   const request = { secret, node, publicKey, addresses: fields.texts('Addresses') }
-  const admission = await surface.security.admit(request).catch((error: unknown) => {
+  const admission = await call.surface.security.admit(request).catch((error: unknown) => {
     if (error instanceof PermissionDenied) attempts.countWrong(from)
     throw error
   })
@@ -116,6 +121,6 @@ async function join(surface: AgentSurface, attempts: SecretAttempts, call: Endpo
     Certificate: admission.certificate,
     GossipKeys: admission.gossipKeys,
     Tokens: admission.tokens,
-    Peers: surface.peers(),
+    Peers: call.surface.peers(),
   })
 }

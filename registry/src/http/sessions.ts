@@ -2,7 +2,7 @@
  * `/v1/session/`: the sessions that hold locks. Unlike Consul 1.8, accepts field names in snake_case, as everywhere
  * here.
  */
-import type { AgentSurface } from '../agent/surface.ts'
+
 import { BadRequest, Refused } from '../errors.ts'
 import { formatDuration, parseDuration } from '../health/duration.ts'
 import { type Millis, type Session, type SessionDefinition, serfHealthId } from '../model.ts'
@@ -10,12 +10,12 @@ import { parseSessionId } from '../store/sessions.ts'
 import type { Indexed, StoreView } from '../store/view.ts'
 import { readBody } from './body.ts'
 import { decodeError, JsonFields, parseJson } from './decode-json.ts'
-import { type Endpoint, type EndpointCall, type HttpOptions, type HttpResponse, json, text } from './endpoint.ts'
+import type { EndpointCall, Endpoints } from './endpoint.ts'
+import type { HttpServices } from './http-options.ts'
 import { listResponse } from './list-response.ts'
-import { expectLocalDatacenter, FailedRead, parseReadOptions, readStore, waitForChange } from './store-reads.ts'
+import { type HttpResponse, json, text } from './response.ts'
+import { expectLocalDatacenter, FailedRead, readStore, waitForChange } from './store-reads.ts'
 
-/** Consul's default of `session_ttl_min`. */
-const ttlMinDefault: Millis = 10_000
 const ttlMax: Millis = 24 * 3_600_000
 const ownNodeMax: Millis = 5_000
 /** Nanoseconds. */
@@ -28,46 +28,44 @@ const secondsBelow = 1000
  */
 const nanosecondsMax = 2 ** 63 - 2 ** 10
 
-export function sessionEndpoints(surface: AgentSurface, options: HttpOptions): Endpoint[] {
-  const read = (look: (view: StoreView) => Indexed<Session[]>, call: EndpointCall) =>
-    answerRead(surface, options, call, look)
-  return [
-    { path: '/v1/session/create', permissions: 'rows', verbs: { PUT: (call) => create(surface, options, call) } },
-    { path: '/v1/session/destroy/', permissions: 'rows', verbs: { PUT: (call) => destroy(surface, call) } },
-    { path: '/v1/session/renew/', permissions: 'rows', verbs: { PUT: (call) => renew(surface, call) } },
-    {
-      path: '/v1/session/info/',
-      permissions: 'rows',
-      verbs: {
-        GET: (call) => {
-          requireSession(call.name)
-          return read((view) => readSession(view, call.name), call)
-        },
-      },
-    },
-    {
-      path: '/v1/session/node/',
-      permissions: 'rows',
-      verbs: {
-        GET: (call) => {
-          if (call.name === '') throw new BadRequest('Missing node name')
-          return read((view) => view.nodeSessions(call.name), call)
-        },
-      },
-    },
-    { path: '/v1/session/list', permissions: 'rows', verbs: { GET: (call) => read((view) => view.sessions(), call) } },
-  ]
+const changesSessions = { permission: 'rows', refusesNamespace: true } as const
+const readsSessions = { ...changesSessions, failsWithIndex: true } as const
+
+export const sessionEndpoints: Endpoints = {
+  'PUT /v1/session/create': { summary: 'Makes a session.', ...changesSessions, answer: create },
+  'PUT /v1/session/destroy/:session': {
+    summary: 'Ends a session, and releases its locks.',
+    ...changesSessions,
+    answer: destroy,
+  },
+  'PUT /v1/session/renew/:session': { summary: 'Begins the TTL of a session anew.', ...changesSessions, answer: renew },
+  'GET /v1/session/info/:session': { summary: 'One session.', ...readsSessions, answer: info },
+  'GET /v1/session/node/:node': {
+    summary: 'Sessions of a node.',
+    ...readsSessions,
+    subject: 'session',
+    answer: ofNode,
+  },
+  'GET /v1/session/list': {
+    summary: 'All sessions.',
+    ...readsSessions,
+    answer: (call) => answerRead(call, (view) => view.sessions()),
+  },
 }
 
-async function answerRead(
-  surface: AgentSurface,
-  options: HttpOptions,
-  call: EndpointCall,
-  look: (view: StoreView) => Indexed<Session[]>,
-): Promise<HttpResponse> {
-  const question = { topics: [{ kind: 'sessions' as const }], read: look }
-  const { value, headers } = await readStore(surface, options, parseReadOptions(call, options), call, question)
-  return listResponse(call, options, { rows: value, toJson: consulSession }, headers)
+function info(call: EndpointCall) {
+  requireSession(call.name)
+  return answerRead(call, (view) => readSession(view, call.name))
+}
+
+function ofNode(call: EndpointCall) {
+  if (call.name === '') throw new BadRequest('Missing node name')
+  return answerRead(call, (view) => view.nodeSessions(call.name))
+}
+
+async function answerRead(call: EndpointCall, read: (view: StoreView) => Indexed<Session[]>): Promise<HttpResponse> {
+  const { value, headers } = await readStore(call, { topics: [{ kind: 'sessions' }], read })
+  return listResponse(call, { rows: value, toJson: consulSession }, headers)
 }
 
 function readSession(view: StoreView, name: string): Indexed<Session[]> {
@@ -77,16 +75,17 @@ function readSession(view: StoreView, name: string): Indexed<Session[]> {
   return { index, value: value === undefined ? [] : [value] }
 }
 
-async function create(surface: AgentSurface, options: HttpOptions, call: EndpointCall): Promise<HttpResponse> {
-  const bytes = await readBody(call.request)
+async function create(call: EndpointCall): Promise<HttpResponse> {
+  const { surface } = call
+  const bytes = await readBody(call)
   const given = bytes.length === 0 ? {} : parseJson(bytes)
-  const session = sessionDefinition(given, call.request.forwardedBy ?? surface.identity.name, options)
-  expectLocalDatacenter(surface, call.query.get('dc') ?? '')
+  const session = sessionDefinition(given, call.request.forwardedBy ?? surface.identity.name, call.services)
+  expectLocalDatacenter(call)
   if (session.node === '') throw new Refused('Must provide Node')
   const { behavior, ttl } = session
   if (behavior !== 'release' && behavior !== 'delete') throw new Refused(`Invalid Behavior setting '${behavior}'`)
-  const lasts = ttlOf(ttl, options.sessionTtlMin ?? ttlMinDefault)
-  if (session.node === surface.identity.name) await waitForOwnNode(surface, options, call)
+  const lasts = ttlOf(ttl, call.settings.sessionTtlMin)
+  if (session.node === surface.identity.name) await waitForOwnNode(call)
   await surface.write({ type: 'session.create', session: { ...session, behavior, lasts } })
   return json(call, { ID: session.id })
 }
@@ -95,37 +94,30 @@ async function create(surface: AgentSurface, options: HttpOptions, call: Endpoin
  * A starting agent is not in the catalog yet. Consul rejects its sessions until then; here they wait up to
  * `ownNodeMax`.
  */
-async function waitForOwnNode(surface: AgentSurface, options: HttpOptions, { request }: EndpointCall): Promise<void> {
-  const { name: node } = surface.identity
+async function waitForOwnNode(call: EndpointCall): Promise<void> {
+  const { name: node } = call.surface.identity
   const known = () => {
-    const { value, leftOut } = surface.view.nodeChecks(node)
+    const { value, leftOut } = call.surface.view.nodeChecks(node)
     // A token that may not read the node cannot see whether it is complete; the write then says so.
     return leftOut === true || value.some(({ id }) => id === serfHealthId)
   }
   if (known()) return
-  await waitForChange(
-    surface,
-    options,
-    ownNodeMax,
-    request.client,
-    [{ kind: 'node', node }],
-    (over) => known() || over || undefined,
-  )
+  await waitForChange(call, ownNodeMax, [{ kind: 'node', node }], (over) => known() || over || undefined)
 }
 
-async function destroy(surface: AgentSurface, call: EndpointCall): Promise<HttpResponse> {
+async function destroy(call: EndpointCall): Promise<HttpResponse> {
   requireSession(call.name)
-  expectLocalDatacenter(surface, call.query.get('dc') ?? '')
+  expectLocalDatacenter(call)
   const id = requestedId(call.name)
   // No session has an id that is no UUID, and destroying an unknown session succeeds.
   if (!id.includes('-')) return json(call, true)
-  return json(call, (await surface.write({ type: 'session.destroy', id })).value)
+  return json(call, (await call.surface.write({ type: 'session.destroy', id })).value)
 }
 
-async function renew(surface: AgentSurface, call: EndpointCall): Promise<HttpResponse> {
+async function renew(call: EndpointCall): Promise<HttpResponse> {
   requireSession(call.name)
-  expectLocalDatacenter(surface, call.query.get('dc') ?? '')
-  const session = await surface.renewSession(requestedId(call.name))
+  expectLocalDatacenter(call)
+  const session = await call.surface.renewSession(requestedId(call.name))
   if (session === undefined) return text(404, `Session id '${call.name}' not found`)
   return json(call, [consulSession(session)])
 }
@@ -147,7 +139,7 @@ function requestedId(name: string, failure: (refused: Refused) => Error = (refus
 type RequestedSession = Omit<SessionDefinition, 'behavior' | 'lasts'> & { behavior: string }
 
 /** The requested session with Consul's defaults: this node, its serfHealth check, 15 s of lock-delay, and release. */
-function sessionDefinition(body: unknown, node: string, { random }: HttpOptions): RequestedSession {
+function sessionDefinition(body: unknown, node: string, { random }: HttpServices): RequestedSession {
   const fields = new JsonFields(body, '')
   const has = (name: string) => Object.keys(body ?? {}).some((each) => each.toLowerCase() === name.toLowerCase())
   const list = <T>(name: string, read: () => T[], absent: T[] | null) =>

@@ -3,58 +3,51 @@
  * is answered as if it were alone, and the others get its response. No client waits shorter than it asked for, nor more than
  * a sixteenth longer: one that comes too late for that begins a new poll, which the next may join.
  */
-import type { AgentSurface, Freshness } from '../agent/surface.ts'
+
 import { inBatches } from '../io/batches.ts'
 import type { Millis } from '../model.ts'
-import { clientClosedRequest, type HttpOptions, type HttpResponse } from './endpoint.ts'
+import type { Answer, EndpointCall } from './endpoint.ts'
+import type { HttpServices } from './http-options.ts'
 import type { HttpClient } from './request.ts'
-import { freshView } from './store-reads.ts'
+import { clientClosedRequest, type HttpResponse } from './response.ts'
+import { freshView, parseReadOptions } from './store-reads.ts'
 
 /** So many clients get their response before the event loop has a turn. */
 const batchSize = 16
 
-interface BlockingRead {
-  client: HttpClient
-  freshness(): Freshness
-  /** Never rejects. */
-  make(client: HttpClient): HttpResponse | Promise<HttpResponse>
-}
+/** Never rejects. */
+type Make = (client: HttpClient) => Answer
 
 export class SharedPolls {
-  readonly #surface: AgentSurface
-  readonly #options: HttpOptions
+  readonly #services: HttpServices
   /** The latest of each key. */
   readonly #polls = new Map<string, SharedPoll>()
 
-  constructor(surface: AgentSurface, options: HttpOptions) {
-    this.#surface = surface
-    this.#options = options
+  constructor(services: HttpServices) {
+    this.#services = services
   }
 
   /** @param key the same for requests with the same response */
-  respond(key: string, read: BlockingRead): HttpResponse | Promise<HttpResponse> {
+  respond(key: string, call: EndpointCall, make: Make): Answer {
+    const { surface, request } = call
     const poll = this.#polls.get(key)
-    const begin = () => this.#begin(key, read)
-    if (poll === undefined || !this.#isJoinable(poll)) return begin()
+    const begin = () => this.#begin(key, call, make)
+    const isJoinable = ({ joinableUntil, cluster }: SharedPoll) =>
+      this.#services.clock.now() <= joinableUntil && cluster === surface.identity.cluster
+    if (poll === undefined || !isJoinable(poll)) return begin()
+    // The endpoint has accepted the same parameters for the poll, so this does not throw.
+    const { freshness } = parseReadOptions(call)
     // Settled for each client before it waits, as `readStore` does.
-    return freshView(this.#surface, {
-      freshness: read.freshness(),
-      maxStale: Number.POSITIVE_INFINITY,
-      cached: false,
-    }).then(
-      () => (this.#isJoinable(poll) ? poll.join(read.client) : begin()),
+    return freshView(surface, { freshness, maxStale: Number.POSITIVE_INFINITY, cached: false }).then(
+      () => (isJoinable(poll) ? poll.join(request.client) : begin()),
       // The endpoint knows how to refuse this.
       begin,
     )
   }
 
-  #isJoinable({ joinableUntil, cluster }: SharedPoll): boolean {
-    return this.#options.clock.now() <= joinableUntil && cluster === this.#surface.identity.cluster
-  }
-
-  #begin(key: string, { client, make }: BlockingRead): HttpResponse | Promise<HttpResponse> {
-    const poll: SharedPoll = new SharedPoll(this.#options, () => {
-      poll.cluster = this.#surface.identity.cluster
+  #begin(key: string, { surface, request: { client } }: EndpointCall, make: Make): Answer {
+    const poll: SharedPoll = new SharedPoll(this.#services, () => {
+      poll.cluster = surface.identity.cluster
       this.#polls.set(key, poll)
     })
     const response = make(poll)
@@ -77,14 +70,14 @@ class SharedPoll implements HttpClient {
   cluster = ''
   joinableUntil: Millis = Number.NEGATIVE_INFINITY
   readonly #waiters = new Set<Waiter>()
-  readonly #options: HttpOptions
+  readonly #services: HttpServices
   readonly #parked: () => void
   readonly #abandoned = new AbortController()
   #ended = false
 
   /** @param parked called when the poll begins to wait */
-  constructor(options: HttpOptions, parked: () => void) {
-    this.#options = options
+  constructor(services: HttpServices, parked: () => void) {
+    this.#services = services
     this.#parked = parked
   }
 
@@ -108,7 +101,7 @@ class SharedPoll implements HttpClient {
   join(client: HttpClient): Promise<HttpResponse> {
     return new Promise((resolve) => {
       const waiter = { resolve }
-      if (this.#waiters.size > 0) this.#options.addParkedQueries?.(1)
+      if (this.#waiters.size > 0) this.#services.addParkedQueries?.(1)
       this.#waiters.add(waiter)
       client.onDisconnect(() => this.#leave(waiter))
     })
@@ -119,7 +112,7 @@ class SharedPoll implements HttpClient {
     waiter.resolve(noClient)
     if (this.#ended) return
     if (this.#waiters.size > 0) {
-      this.#options.addParkedQueries?.(-1)
+      this.#services.addParkedQueries?.(-1)
       return
     }
     this.joinableUntil = Number.NEGATIVE_INFINITY
@@ -130,9 +123,9 @@ class SharedPoll implements HttpClient {
     this.#ended = true
     this.joinableUntil = Number.NEGATIVE_INFINITY
     const others = this.#waiters.size - 1
-    if (others > 0) this.#options.addParkedQueries?.(-others)
+    if (others > 0) this.#services.addParkedQueries?.(-others)
     const shared: HttpResponse = others > 0 ? { ...response, reusable: true } : response
-    const turn = async () => this.#options.wakeTurn?.()
+    const turn = async () => this.#services.wakeTurn?.()
     await inBatches(this.#waiters, batchSize, turn, (waiter) => {
       this.#waiters.delete(waiter)
       waiter.resolve(shared)

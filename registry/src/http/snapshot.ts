@@ -12,46 +12,53 @@ import type { StoreView } from '../store/view.ts'
 import { readArchive, writeArchive } from './archive.ts'
 import { bodyChunks, readBody } from './body.ts'
 import { forwardRequest } from './datacenter-forwarding.ts'
-import { type Endpoint, type EndpointCall, empty, type HttpOptions, type HttpResponse, text } from './endpoint.ts'
+import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { needs } from './permissions.ts'
+import { empty, type HttpResponse, text } from './response.ts'
 import { StateReader, statePieces } from './state-records.ts'
 import { expectLocalDatacenter, freshView, indexHeaders, parseReadOptions } from './store-reads.ts'
 
 const shortMax = 64 * 1024
 
-/** Empty when the process cannot compress. */
-export function snapshotEndpoints(surface: AgentSurface, options: HttpOptions): Endpoint[] {
-  const { compression } = options
-  if (compression === undefined) return []
-  return [
-    {
-      path: '/v1/snapshot',
-      // An archive has the secrets of tokens, if there are any.
-      needsServer: ({ request }) =>
-        request.method === 'GET' &&
-        (surface.view.acl.index > 1 || surface.view.queries().value.some(({ tokenHash }) => tokenHash !== undefined)),
-      permissions: needs('acl', 'write'),
-      verbs: {
-        GET: (call) => save(surface, options, compression, call),
-        PUT: (call) => restore(surface, options, compression, call),
-      },
-      forward: { PUT: (call, datacenter) => restoreElsewhere(surface, options, compression, call, datacenter) },
-    },
-    { path: partPath, permissions: needs('acl', 'write'), verbs: { PUT: (call) => applyPart(surface, call) } },
-  ]
+/** An archive has the secrets of tokens, if there are any. */
+const hasSecrets = ({ surface: { view } }: EndpointCall) =>
+  view.acl.index > 1 || view.queries().value.some(({ tokenHash }) => tokenHash !== undefined)
+
+export const snapshotEndpoints: Endpoints = {
+  'GET /v1/snapshot': {
+    summary: 'The whole state of the cluster, as an archive.',
+    permission: needs('acl', 'write'),
+    hasArchive: true,
+    needsServer: hasSecrets,
+    answer: save,
+  },
+  'PUT /v1/snapshot': {
+    summary: 'Replaces the state of the cluster by that of an archive.',
+    permission: needs('acl', 'write'),
+    hasArchive: true,
+    datacenter: 'checked',
+    forward: restoreElsewhere,
+    answer: restore,
+  },
 }
 
-async function save(
-  surface: AgentSurface,
-  options: HttpOptions,
-  packing: Compression,
-  call: EndpointCall,
-): Promise<HttpResponse> {
-  const read = parseReadOptions(call, options)
-  expectLocalDatacenter(surface, read.dc)
-  const fresh = await freshView(surface, read)
+export const snapshotPartEndpoints: Endpoints = {
+  'PUT /v1/snapshot/part': {
+    summary: 'A part of an archive that is restored from another datacenter. For agents alone.',
+    permission: needs('acl', 'write'),
+    bodyLimit: () => ({ option: 'kv_max_value_size', bytes: partMax }),
+    answer: applyPart,
+  },
+}
+
+async function save(call: EndpointCall): Promise<HttpResponse> {
+  const { compression: packing } = call.services
+  if (packing === undefined) return empty(404)
+  const read = parseReadOptions(call)
+  expectLocalDatacenter(call)
+  const fresh = await freshView(call.surface, read)
   const stale = read.freshness === 'stale'
-  const { index, pieces } = await stateArchive(surface, fresh.view, options.clock.wall(), packing, stale)
+  const { index, pieces } = await stateArchive(call.surface, fresh.view, call.services.clock.wall(), packing, stale)
   return {
     status: 200,
     headers: { 'Content-Type': 'application/x-gzip', ...indexHeaders(index, fresh, read) },
@@ -89,61 +96,47 @@ export async function checkArchive(
   await readState(packed, packing, new StateReader(identity.datacenter, acl.digest), async () => {})
 }
 
-function restore(
-  surface: AgentSurface,
-  options: HttpOptions,
-  packing: Compression,
-  call: EndpointCall,
-): Promise<HttpResponse> {
-  expectLocalDatacenter(surface, call.query.get('dc') ?? '')
-  const { identity, view, snapshots } = surface
+function restore(call: EndpointCall): Promise<HttpResponse> {
+  const { identity, view, snapshots } = call.surface
   const target = { datacenter: identity.datacenter, level: async () => view.level }
-  return restoreArchive(surface, options, packing, call, target, (read) => snapshots.restore(read))
+  return restoreArchive(call, target, (read) => snapshots.restore(read))
 }
 
 /**
  * An archive is as large as the state, but a forwarded request must fit in one frame. So we read it here and send its
  * parts.
  */
-function restoreElsewhere(
-  surface: AgentSurface,
-  options: HttpOptions,
-  packing: Compression,
-  call: EndpointCall,
-  datacenter: string,
-): Promise<HttpResponse> {
+function restoreElsewhere(call: EndpointCall, datacenter: string): Promise<HttpResponse> {
   const write = async (command: Command) => {
     // Every level reads the encoding of the first.
-    const errand = { call, datacenter, method: 'PUT', path: partPath, body: encodeCommand(command) } as const
-    const { status, body } = await forwardRequest(surface, errand)
+    const part = { datacenter, path: '/v1/snapshot/part', body: encodeCommand(command) }
+    const { status, body } = await forwardRequest(call, part)
     const text = Buffer.from(body).toString()
     if (status !== 200) throw new Refused(`datacenter ${datacenter} refused a part of the snapshot: ${status} ${text}`)
     return { index: Number(text) }
   }
-  const target = { datacenter, level: () => levelOf(surface, call, datacenter) }
-  return restoreArchive(surface, options, packing, call, target, (read) => surface.snapshots.restore(read, write))
+  const target = { datacenter, level: () => levelOf(call, datacenter) }
+  return restoreArchive(call, target, (read) => call.surface.snapshots.restore(read, write))
 }
 
 /** The level of another datacenter. Agents of the first build do not tell it. */
-async function levelOf(surface: AgentSurface, call: EndpointCall, datacenter: string): Promise<Level> {
-  const errand = { call, datacenter, method: 'GET', path: '/v1/rollcall/levels' } as const
-  const { status, body } = await forwardRequest(surface, errand)
+async function levelOf(call: EndpointCall, datacenter: string): Promise<Level> {
+  const { status, body } = await forwardRequest(call, { datacenter, method: 'GET', path: '/v1/rollcall/levels' })
   if (status === 404) return firstLevel
   const text = Buffer.from(body).toString()
   if (status !== 200) throw new Refused(`datacenter ${datacenter} does not tell its level: ${status} ${text}`)
   return (JSON.parse(text) as { Level: Level }).Level
 }
 
-/** Receives the parts of a restore from an agent of another datacenter. Not part of Consul's API. */
-const partPath = '/v1/snapshot/part'
 /** Must fit in a frame. */
 const partMax = 8 * 1024 * 1024
 
-async function applyPart(surface: AgentSurface, { request }: EndpointCall): Promise<HttpResponse> {
-  if (request.forwardedBy === undefined) return empty(404)
-  const command = decodeCommand(await readBody(request, { option: 'kv_max_value_size', bytes: partMax }))
+/** Receives the parts of a restore from an agent of another datacenter. */
+async function applyPart(call: EndpointCall): Promise<HttpResponse> {
+  if (call.request.forwardedBy === undefined) return empty(404)
+  const command = decodeCommand(await readBody(call))
   if (!command.type.startsWith('replacement.')) throw new BadRequest(`expected a part, received ${command.type}`)
-  return text(200, String((await surface.write(command)).index))
+  return text(200, String((await call.surface.write(command)).index))
 }
 
 /** The cluster to restore. */
@@ -153,17 +146,16 @@ interface RestoreTarget {
 }
 
 async function restoreArchive(
-  surface: AgentSurface,
-  options: HttpOptions,
-  packing: Compression,
   call: EndpointCall,
   target: RestoreTarget,
   put: (give: StateSource) => Promise<Index>,
 ): Promise<HttpResponse> {
-  const kept = await surface.snapshots.spool(bodyChunks(call.request))
+  const { compression: packing } = call.services
+  if (packing === undefined) return empty(404)
+  const kept = await call.surface.snapshots.spool(bodyChunks(call.request))
   try {
     const read = (take: (part: StatePart) => Promise<void>) =>
-      readState(kept.read(), packing, new StateReader(target.datacenter, surface.acl.digest), take)
+      readState(kept.read(), packing, new StateReader(target.datacenter, call.surface.acl.digest), take)
     let aclRows = 0
     // Verify the whole archive before any of it is used.
     const { meta, leftOut } = await read(async ({ rows }) => {
@@ -172,7 +164,9 @@ async function restoreArchive(
     const hasAccess = aclRows > 0 && (await target.level()) >= aclLevel
     if (aclRows > 0 && !hasAccess) leftOut.set('tokens, policies and roles', aclRows)
     for (const [what, count] of leftOut) {
-      options.log('warn', 'consul', `the snapshot has ${what}, which this cluster does without: left out`, { count })
+      call.services.log('warn', 'consul', `the snapshot has ${what}, which this cluster does without: left out`, {
+        count,
+      })
     }
     const index = await put((take) =>
       read(({ rows, pairs }) =>
@@ -183,7 +177,7 @@ async function restoreArchive(
         }),
       ),
     )
-    options.log('info', 'consul', 'Restored snapshot', { id: meta.ID, index })
+    call.services.log('info', 'consul', 'Restored snapshot', { id: meta.ID, index })
   } finally {
     await kept.remove()
   }

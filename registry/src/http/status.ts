@@ -1,15 +1,18 @@
 /** `/v1/status/`: the leader and the voters. Works without a leader. */
-import type { AgentSurface } from '../agent/surface.ts'
-import { type Endpoint, type EndpointCall, json } from './endpoint.ts'
-import { expectLocalDatacenter } from './store-reads.ts'
+import type { Endpoints } from './endpoint.ts'
+import { json } from './response.ts'
 
-export function statusEndpoints(surface: AgentSurface): Endpoint[] {
-  const local = (answer: () => unknown) => (call: EndpointCall) => {
-    expectLocalDatacenter(surface, call.query.get('dc') ?? '')
-    return json(call, answer())
-  }
-  return [
-    { path: '/v1/status/leader', permissions: 'open', verbs: { GET: local(() => surface.leader()) } },
-    { path: '/v1/status/peers', permissions: 'open', verbs: { GET: local(() => surface.peers()) } },
-  ]
+export const statusEndpoints: Endpoints = {
+  'GET /v1/status/leader': {
+    summary: 'Address of the leader.',
+    permission: 'open',
+    datacenter: 'checked',
+    answer: (call) => json(call, call.surface.leader()),
+  },
+  'GET /v1/status/peers': {
+    summary: 'Addresses of the servers that vote.',
+    permission: 'open',
+    datacenter: 'checked',
+    answer: (call) => json(call, call.surface.peers()),
+  },
 }

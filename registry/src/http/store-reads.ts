@@ -7,10 +7,10 @@ import { BadRequest, NoLeader, NoPath, Refused } from '../errors.ts'
 import { parseDuration } from '../health/duration.ts'
 import type { Index, Millis, Node } from '../model.ts'
 import type { Indexed, StoreView, Topic } from '../store/view.ts'
-import type { EndpointCall, HttpOptions, HttpResponse } from './endpoint.ts'
+import type { EndpointCall } from './endpoint.ts'
 import { filterOf } from './filter.ts'
 import type { FilterSchema } from './filter-selector.ts'
-import { ClientDisconnected, type HttpClient } from './request.ts'
+import { ClientDisconnected } from './request.ts'
 
 export interface ReadOptions {
   /** A blocking query returns when the index is above this; 0: not blocking. */
@@ -21,7 +21,6 @@ export interface ReadOptions {
   maxStale: Millis
   /** `?cached`: this node's store serves as the cache. */
   cached: boolean
-  dc: string
 }
 
 /** A read that failed after its parameters were parsed; Consul's catalog and health responses then have index 1. */
@@ -29,26 +28,21 @@ export class FailedRead extends Error {
   override name = 'FailedRead'
 }
 
-const waitDefault = 300_000
-const waitMax = 600_000
-
 /** @throws BadRequest in Consul's words */
-export function parseReadOptions(call: EndpointCall, options: HttpOptions): ReadOptions {
-  const { query } = call
-  const longest = options.waitMax ?? waitMax
+export function parseReadOptions(call: EndpointCall): ReadOptions {
+  const { query, settings } = call
   const read: ReadOptions = {
     index: 0,
-    wait: options.waitDefault ?? waitDefault,
+    wait: settings.waitDefault,
     freshness: 'default',
     maxStale: Number.POSITIVE_INFINITY,
     cached: false,
-    dc: '',
   }
   if (query.size === 0) return read
   const wait = query.get('wait')
   if (wait) {
     const duration = parseDurationOr(wait, 'Invalid wait time')
-    if (duration > 0) read.wait = Math.min(duration, longest)
+    if (duration > 0) read.wait = Math.min(duration, settings.waitMax)
   }
   const index = query.get('index')
   if (index) {
@@ -74,9 +68,8 @@ export function parseReadOptions(call: EndpointCall, options: HttpOptions): Read
     const { maxStale } = read
     applyCacheControl(read, call.request.headers['cache-control'])
     // As in Consul, `Cache-Control` is validated all the same.
-    if (options.useCache === false) Object.assign(read, { cached: false, maxStale })
+    if (!settings.useCache) Object.assign(read, { cached: false, maxStale })
   }
-  read.dc = query.get('dc') ?? ''
   return read
 }
 
@@ -109,16 +102,8 @@ function applyCacheControl(read: ReadOptions, control: string | undefined): void
 }
 
 /** @throws NoPath when `dc` is another datacenter: requests for known ones were forwarded before (`datacenter-forwarding.ts`) */
-export function expectLocalDatacenter(surface: AgentSurface, dc: string): void {
+export function expectLocalDatacenter({ surface, query }: EndpointCall, dc = query.get('dc') ?? ''): void {
   if (dc !== '' && dc !== surface.identity.datacenter) throw new NoPath()
-}
-
-/** For an endpoint that reads nothing else from its query with `parseReadOptions`, which sees to it. */
-export function ofThisDatacenter(surface: AgentSurface, answer: (call: EndpointCall) => Promise<HttpResponse>) {
-  return (call: EndpointCall): Promise<HttpResponse> => {
-    expectLocalDatacenter(surface, call.query.get('dc') ?? '')
-    return answer(call)
-  }
 }
 
 export interface StoreReadResult<T> {
@@ -145,24 +130,23 @@ export interface StoreRead<T> {
  * the client starts over. A stale read blocks, for its store may only be behind. A query also returns when the store is
  * restored from another cluster meanwhile.
  *
- * @throws FailedRead with the reason as its cause; ClientDisconnected
+ * @throws BadRequest for the parameters; FailedRead with the reason as its cause; ClientDisconnected
  */
 export async function readStore<T>(
-  surface: AgentSurface,
-  options: HttpOptions,
-  read: ReadOptions,
   call: EndpointCall,
   storeRead: StoreRead<T>,
+  read = parseReadOptions(call),
 ): Promise<StoreReadResult<T>> {
+  const { surface } = call
   try {
-    expectLocalDatacenter(surface, read.dc)
+    expectLocalDatacenter(call)
     const fresh = await freshView(surface, read)
     if (storeRead.filterSchema !== undefined) filterOf(call.query, storeRead.filterSchema)
     if (read.index === 0) {
       const found = storeRead.read(fresh.view)
       return { ...found, headers: { ...indexHeaders(found.index, fresh, read), ...leftOutHeader(found) } }
     }
-    const found = await blockingRead(surface, options, read, call.request.client, storeRead)
+    const found = await blockingRead(call, read, storeRead)
     const now = await surface.read('stale')
     return { ...found, headers: { ...indexHeaders(found.index, now, read), ...leftOutHeader(found) } }
   } catch (error) {
@@ -182,15 +166,10 @@ export async function freshView(
   return fresh.lastContact > read.maxStale ? surface.read('default') : fresh
 }
 
-function blockingRead<T>(
-  surface: AgentSurface,
-  options: HttpOptions,
-  read: ReadOptions,
-  client: HttpClient,
-  storeRead: StoreRead<T>,
-): Promise<Indexed<T>> {
+function blockingRead<T>(call: EndpointCall, read: ReadOptions, storeRead: StoreRead<T>): Promise<Indexed<T>> {
+  const { surface } = call
   const { cluster } = surface.identity
-  return waitForChange(surface, options, read.wait, client, storeRead.topics, (over) => {
+  return waitForChange(call, read.wait, storeRead.topics, (over) => {
     const found = storeRead.read(surface.view)
     if (over || found.index > read.index) return found
     // After a recovery the store may come from another history, in which what the client read at its index never happened.
@@ -208,24 +187,24 @@ function blockingRead<T>(
  * @throws ClientDisconnected; what `look` throws
  */
 export async function waitForChange<T>(
-  surface: Pick<AgentSurface, 'waitForChange'>,
-  options: HttpOptions,
+  call: Pick<EndpointCall, 'services' | 'request'> & { surface: Pick<AgentSurface, 'waitForChange'> },
   wait: Millis,
-  client: HttpClient,
   topics: Topic[],
   look: (over: boolean) => T | undefined,
 ): Promise<T> {
-  const deadline = options.clock.now() + wait + (options.random.fraction() * wait) / 16
+  const { surface, services, request } = call
+  const { client } = request
+  const deadline = services.clock.now() + wait + (services.random.fraction() * wait) / 16
   const { signal } = client
   for (let first = true; ; first = false) {
     if (signal.aborted) throw new ClientDisconnected('the client disconnected while waiting')
-    const left = deadline - options.clock.now()
-    const found = look(left <= 0 || options.isStopping?.() === true)
+    const left = deadline - services.clock.now()
+    const found = look(left <= 0 || services.isStopping?.() === true)
     if (found !== undefined) return found
     if (first) client.onParked?.(deadline - wait)
     // In the same turn as `look`, so that no change is missed.
     await surface.waitForChange(topics, Math.max(0, left), signal)
-    await options.wakeTurn?.()
+    await services.wakeTurn?.()
   }
 }
 

@@ -1,8 +1,3 @@
-/**
- * `/v1/txn`: up to 128 operations on keys and the catalog, applied atomically. Transactions that only read bypass the
- * log, like other reads.
- */
-import type { AgentSurface } from '../agent/surface.ts'
 import { BadRequest } from '../errors.ts'
 import type { Applied } from '../store/command.ts'
 import type { Operation, OperationResult, ReadOperation } from '../store/operation.ts'
@@ -11,10 +6,11 @@ import { readBody, transactionLimit, valueLimit } from './body.ts'
 import { catalogService, nodeIdError, uuidError } from './catalog.ts'
 import { catalogCheck } from './catalog-check.ts'
 import { decodeError, JsonFields, parseJsonExactly } from './decode-json.ts'
-import { type Endpoint, type EndpointCall, type HttpOptions, type HttpResponse, json, text } from './endpoint.ts'
+import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { consulPair } from './kv.ts'
 import { type OptionalRead, readTransaction, writeTransaction } from './optional-reads.ts'
 import { isUnspecifiedAddress } from './registration.ts'
+import { type HttpResponse, json, text } from './response.ts'
 import { consulCheck, consulNode, nodeService } from './response-shapes.ts'
 import { expectLocalDatacenter, freshView, lastContactMillis, parseReadOptions } from './store-reads.ts'
 import { writeCause } from './write-cause.ts'
@@ -22,18 +18,25 @@ import { writeCause } from './write-cause.ts'
 /** Consul's limit from 1.14 on; 64 before. */
 const operationsMax = 128
 
-export function txnEndpoints(surface: AgentSurface, options: HttpOptions): Endpoint[] {
-  return [{ path: '/v1/txn', permissions: 'rows', verbs: { PUT: (call) => txn(surface, options, call) } }]
+export const txnEndpoints: Endpoints = {
+  'PUT /v1/txn': {
+    summary:
+      'Up to 128 operations on keys, nodes, services and checks, all of them or none. A token needs the rights of its operations.',
+    permission: 'rows',
+    bodyLimit: transactionLimit,
+    answer: txn,
+  },
 }
 
-async function txn(surface: AgentSurface, options: HttpOptions, call: EndpointCall): Promise<HttpResponse> {
-  const bytes = await readBody(call.request, transactionLimit(options))
+async function txn(call: EndpointCall): Promise<HttpResponse> {
+  const { surface } = call
+  const bytes = await readBody(call)
   const given = withTxnErrors(() => listOf(bytes))
   if (given.length > operationsMax) {
     return text(413, `Transaction contains too many operations (${given.length} > ${operationsMax})`)
   }
   const read = withTxnErrors(() => given.flatMap((each) => operationOf(each, surface.identity.datacenter)))
-  const { bytes: valueMax } = valueLimit(options)
+  const { bytes: valueMax } = valueLimit(call.settings)
   for (const each of read) {
     const size = 'value' in each ? each.value.length : 0
     if (size > valueMax && 'key' in each) {
@@ -45,9 +48,9 @@ async function txn(surface: AgentSurface, options: HttpOptions, call: EndpointCa
   const operations = read.flatMap((each) => ('wrong' in each ? [] : [each]))
   const refused: Applied | undefined = wrong.length === 0 ? undefined : { value: false, errors: wrong }
   if (read.every((each) => ('wrong' in each ? each.reads : readsOnly(each)))) {
-    return answerReads(surface, options, call, operations as (ReadOperation | OptionalRead)[], refused)
+    return answerReads(call, operations as (ReadOperation | OptionalRead)[], refused)
   }
-  expectLocalDatacenter(surface, call.query.get('dc') ?? '')
+  expectLocalDatacenter(call)
   const done =
     refused ??
     (await writeTransaction(surface.view, operations, (all) =>
@@ -58,15 +61,13 @@ async function txn(surface: AgentSurface, options: HttpOptions, call: EndpointCa
 
 /** Does not block, and returns no index. */
 async function answerReads(
-  surface: AgentSurface,
-  options: HttpOptions,
   call: EndpointCall,
   operations: readonly (ReadOperation | OptionalRead)[],
   refused: Applied | undefined,
 ): Promise<HttpResponse> {
-  const read = parseReadOptions(call, options)
-  expectLocalDatacenter(surface, read.dc)
-  const fresh = await freshView(surface, { ...read, cached: false })
+  const read = parseReadOptions(call)
+  expectLocalDatacenter(call)
+  const fresh = await freshView(call.surface, { ...read, cached: false })
   const { view, knownLeader } = fresh
   const lastContact = lastContactMillis(fresh)
   const done = refused ?? readTransaction(view, operations)

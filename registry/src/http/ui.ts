@@ -1,54 +1,38 @@
-/** `/v1/internal/ui/`: undocumented endpoints of Consul's web page, which other dashboards use too. */
-import type { AgentSurface } from '../agent/surface.ts'
 import { BadRequest } from '../errors.ts'
 import type { Check, Instance, Node, Service, ServiceName } from '../model.ts'
 import { byBytes } from '../store/table.ts'
-import type { CatalogView, Indexed, StoreView } from '../store/view.ts'
+import type { CatalogView, Indexed, StoreView, Topic } from '../store/view.ts'
 import { encode } from './encode-json.ts'
-import { type Endpoint, type EndpointCall, empty, type HttpOptions, type HttpResponse, json } from './endpoint.ts'
+import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { filterOf } from './filter.ts'
 import { checkSchema, checkServiceNodeSchema, type FilterSchema, serviceSchema } from './filter-selector.ts'
 import { forEachSliced, jsonPieces, listResponse, piecesResponse } from './list-response.ts'
 import { ClientDisconnected } from './request.ts'
+import { empty, type HttpResponse, json } from './response.ts'
 import { checkServiceNode, consulCheck, consulNode, nodeService } from './response-shapes.ts'
-import { FailedRead, parseReadOptions, readStore, type StoreRead } from './store-reads.ts'
+import { FailedRead, readStore } from './store-reads.ts'
 
-export function uiEndpoints(surface: AgentSurface, options: HttpOptions): Endpoint[] {
-  const found = <T>(call: EndpointCall, question: StoreRead<T>) =>
-    readStore(surface, options, parseReadOptions(call, options), call, question)
-  const question: StoreRead<CatalogView> = {
-    topics: [{ kind: 'nodes' }, { kind: 'services' }, { kind: 'checks' }],
-    read: wholeCatalog,
-  }
-  const known = new SummaryCache()
-  return [
-    {
-      path: '/v1/internal/ui/services',
-      permissions: 'rows',
-      verbs: {
-        GET: async (call) => {
-          const { value, headers } = await found(call, { ...question, filterSchema: checkServiceNodeSchema })
-          return services(options, call, value, known, headers)
-        },
-      },
-    },
-    {
-      path: '/v1/internal/ui/nodes',
-      permissions: 'rows',
-      verbs: {
-        GET: async (call) => {
-          const { value, headers } = await found(call, { ...question, filterSchema: nodeDetailsSchema })
-          return listResponse(
-            call,
-            options,
-            { rows: allNodeDetails(value), toJson: nodeDetails, filterSchema: nodeDetailsSchema },
-            headers,
-          )
-        },
-      },
-    },
-    { path: '/v1/internal/ui/node/', permissions: 'rows', verbs: { GET: (call) => node(call, found) } },
-  ]
+const readsRows = { permission: 'rows', refusesNamespace: true } as const
+
+export const uiEndpoints: Endpoints = {
+  'GET /v1/internal/ui/services': {
+    summary: 'Services, each with the numbers of its checks by status.',
+    ...readsRows,
+    answer: services,
+  },
+  'GET /v1/internal/ui/nodes': { summary: 'Nodes with their services and checks.', ...readsRows, answer: nodes },
+  'GET /v1/internal/ui/node/:node': { summary: 'A node with its services and checks.', ...readsRows, answer: node },
+}
+
+async function nodes(call: EndpointCall): Promise<HttpResponse> {
+  const filterSchema = nodeDetailsSchema
+  const { value, headers } = await readCatalog(call, filterSchema)
+  return listResponse(call, { rows: allNodeDetails(value), toJson: nodeDetails, filterSchema }, headers)
+}
+
+function readCatalog(call: EndpointCall, filterSchema: FilterSchema) {
+  const topics: Topic[] = [{ kind: 'nodes' }, { kind: 'services' }, { kind: 'checks' }]
+  return readStore(call, { topics, read: wholeCatalog, filterSchema })
 }
 
 /** The catalog as it is now, and the index of its last change. */
@@ -72,20 +56,16 @@ interface NodeDetails {
  * Summaries of all services, by name. Names that differ only in case are listed separately, though they share their
  * instances.
  */
-async function services(
-  options: HttpOptions,
-  call: EndpointCall,
-  catalog: CatalogView,
-  known: SummaryCache,
-  headers: Record<string, string>,
-): Promise<HttpResponse> {
+async function services(call: EndpointCall): Promise<HttpResponse> {
+  const { value: catalog, headers } = await readCatalog(call, checkServiceNodeSchema)
+  const known = call.once(summaryCache)
   const keep = filterOf(call.query, checkServiceNodeSchema)
   const all: Summary[] = []
   try {
-    await forEachSliced(call, options, catalog.everyInstance(), (instances) => {
+    await forEachSliced(call, catalog.everyInstance(), (instances) => {
       // Usually one of thousands of services has changed: the others come from the cache.
       const some = keep && instances.filter((instance) => keep(checkServiceNode(instance)))
-      all.push(...(some === undefined ? known.of(instances) : summaries(some)))
+      all.push(...(some === undefined ? known(instances) : summaries(some)))
     })
   } catch (error) {
     if (error instanceof ClientDisconnected) throw error
@@ -94,7 +74,6 @@ async function services(
   all.sort((one, other) => byBytes(one.name, other.name))
   return piecesResponse(
     call,
-    options,
     jsonPieces('[', all, ({ text }) => text, ']'),
     headers,
   )
@@ -107,17 +86,9 @@ interface Summary {
 }
 
 /** Caches summaries for as long as the store returns the same instances. */
-class SummaryCache {
-  readonly #known = new WeakMap<readonly Instance[], Summary[]>()
-
-  of(instances: readonly Instance[]): Summary[] {
-    let found = this.#known.get(instances)
-    if (found === undefined) {
-      found = summaries(instances)
-      this.#known.set(instances, found)
-    }
-    return found
-  }
+function summaryCache(): (instances: readonly Instance[]) => Summary[] {
+  const known = new WeakMap<readonly Instance[], Summary[]>()
+  return (instances) => known.get(instances) ?? (known.set(instances, summaries(instances)).get(instances) as Summary[])
 }
 
 function summaries(instances: readonly Instance[]): Summary[] {
@@ -125,13 +96,10 @@ function summaries(instances: readonly Instance[]): Summary[] {
   return [...named].map(([name, some]) => ({ name, text: encode(summary(name, some)) }))
 }
 
-async function node(
-  call: EndpointCall,
-  found: <T>(call: EndpointCall, question: StoreRead<T>) => Promise<{ value: T; headers: Record<string, string> }>,
-): Promise<HttpResponse> {
+async function node(call: EndpointCall): Promise<HttpResponse> {
   const { name } = call
   if (name === '') throw new BadRequest('Missing node name')
-  const { value, headers } = await found(call, {
+  const { value, headers } = await readStore(call, {
     topics: [{ kind: 'node', node: name }],
     read: (view) => view.node(name),
   })

@@ -1,14 +1,14 @@
-/** `GET /v1/operator/usage`, from Consul 1.14 on: counts of nodes, services and instances. */
-import type { AgentSurface } from '../agent/surface.ts'
 import type { CatalogView } from '../store/view.ts'
 import { forwardRequest } from './datacenter-forwarding.ts'
-import { type EndpointCall, type HttpOptions, type HttpResponse, json } from './endpoint.ts'
+import type { EndpointCall } from './endpoint.ts'
 import { forEachSliced } from './list-response.ts'
+import { type HttpResponse, json } from './response.ts'
 import { effectiveConsistency, lastContactMillis, parseReadOptions, readStore } from './store-reads.ts'
 
-export async function usage(surface: AgentSurface, options: HttpOptions, call: EndpointCall): Promise<HttpResponse> {
-  const read = parseReadOptions(call, options)
-  const { value, index, headers } = await readStore(surface, options, read, call, {
+export async function usage(call: EndpointCall): Promise<HttpResponse> {
+  const { surface } = call
+  const read = parseReadOptions(call)
+  const { value, index, headers } = await readStore(call, {
     topics: [{ kind: 'services' }, { kind: 'nodes' }],
     read: () => {
       const value = surface.wholeCatalog()
@@ -16,10 +16,10 @@ export async function usage(surface: AgentSurface, options: HttpOptions, call: E
     },
   })
   const { datacenter } = surface.identity
-  const found: Record<string, unknown> = { [datacenter]: await countUsage(options, call, value) }
+  const found: Record<string, unknown> = { [datacenter]: await countUsage(call, value) }
   if (call.query.has('global')) {
     for (const other of await surface.datacenters.names()) {
-      if (other !== datacenter) found[other] = await usageOf(surface, call, other)
+      if (other !== datacenter) found[other] = await usageOf(call, other)
     }
   }
   const fresh = await surface.read('stale')
@@ -37,12 +37,12 @@ export async function usage(surface: AgentSurface, options: HttpOptions, call: E
   return json(call, body, headers)
 }
 
-async function countUsage(options: HttpOptions, call: EndpointCall, catalog: CatalogView): Promise<unknown> {
+async function countUsage(call: EndpointCall, catalog: CatalogView): Promise<unknown> {
   const nodes = catalog.nodes().value
   const names = new Set<string>()
   let instances = 0
   let own = 0
-  await forEachSliced(call, options, nodes, ({ name }) => {
+  await forEachSliced(call, nodes, ({ name }) => {
     for (const service of catalog.node(name).value?.services ?? []) {
       names.add(service.name)
       instances++
@@ -66,10 +66,9 @@ async function countUsage(options: HttpOptions, call: EndpointCall, catalog: Cat
 }
 
 /** The counts that another datacenter reports. @throws DatacenterLost, NoPath */
-async function usageOf(surface: AgentSurface, call: EndpointCall, datacenter: string): Promise<unknown> {
+async function usageOf(call: EndpointCall, datacenter: string): Promise<unknown> {
   const query = new URLSearchParams(call.query)
   query.delete('global')
-  const path = '/v1/operator/usage'
-  const { body } = await forwardRequest(surface, { call: { ...call, query }, datacenter, method: 'GET', path })
+  const { body } = await forwardRequest({ ...call, query }, { datacenter })
   return JSON.parse(Buffer.from(body).toString()).Usage?.[datacenter]
 }

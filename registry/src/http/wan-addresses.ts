@@ -7,13 +7,9 @@ type Row = Record<string, unknown>
 /** Strings for a node, address and port for a service. */
 type Tagged = Record<string, string | { Address: string; Port: number }> | null
 
-/** The paths on which Consul translates addresses; those of its web page are not among them. */
-const translated =
-  /^\/v1\/(?:catalog\/(?:nodes$|service\/|connect\/|node\/|node-services\/)|health\/(?:service|connect|ingress)\/|query\/.*\/execute$)/
-
 /** @param datacenter the local one: the result of a prepared query may come from it */
-export function withWanAddresses(path: string, answer: ForwardedResponse, datacenter: string): ForwardedResponse {
-  if (answer.status !== 200 || !translated.test(path)) return answer
+export function withWanAddresses(answer: ForwardedResponse, datacenter: string): ForwardedResponse {
+  if (answer.status !== 200) return answer
   const text = Buffer.from(answer.body).toString()
   const value = JSON.parse(text)
   if (value?.Datacenter === datacenter) return answer

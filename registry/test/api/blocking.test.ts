@@ -170,7 +170,7 @@ describe('blocking queries', () => {
     const node = new SingleNode()
     await put(node, 'a', '1')
     const client = new AbortController()
-    const answer = node.app.request(`/v1/kv/a?index=${node.index}&wait=10s`, { signal: client.signal })
+    const answer = node.fetch(`/v1/kv/a?index=${node.index}&wait=10s`, { signal: client.signal })
     await settle()
     assert.equal(node.parked, 1)
     client.abort()

@@ -140,10 +140,10 @@ describe('?dc=', () => {
     // Larger than one piece, however well it is compressed.
     const value = Buffer.from(Array.from({ length: 200_000 }, (_, at) => (at * at * 31 + (at >> 7)) % 251))
     other.apply({ type: 'kv.set', key: 'there', value, flags: '0' })
-    const saved = await node.app.request('/v1/snapshot?dc=dc2')
+    const saved = await node.fetch('/v1/snapshot?dc=dc2')
     const archive = await saved.arrayBuffer()
     other.apply({ type: 'kv.delete', key: 'there' })
-    const restored = await node.app.request('/v1/snapshot?dc=dc2', { method: 'PUT', body: archive })
+    const restored = await node.fetch('/v1/snapshot?dc=dc2', { method: 'PUT', body: archive })
     assert.equal(restored.status, 200)
     assert.deepEqual(other.store.kv('there').value?.value, value)
     assert.equal(node.store.kv('there').value, undefined)
@@ -154,18 +154,18 @@ describe('?dc=', () => {
     const value = randomBytes(500_000)
     for (let at = 0; at < 20; at++)
       other.apply({ type: 'kv.set', key: `long/${at}`, value: value.subarray(at * 3), flags: '0' })
-    const archive = await (await node.app.request('/v1/snapshot?dc=dc2')).arrayBuffer()
+    const archive = await (await node.fetch('/v1/snapshot?dc=dc2')).arrayBuffer()
     assert.ok(archive.byteLength > 8 * 1024 * 1024)
     other.apply({ type: 'kv.delete', key: 'long/', recurse: true })
     sent.length = 0
-    const restored = await node.app.request('/v1/snapshot?dc=dc2', { method: 'PUT', body: archive })
+    const restored = await node.fetch('/v1/snapshot?dc=dc2', { method: 'PUT', body: archive })
     assert.equal(restored.status, 200)
     assert.equal(other.store.kvWithPrefix('long/').value.length, 20)
     assert.ok(sent.every(({ request }) => request.body.length < 4 * 1024 * 1024))
     assert.equal(node.store.kvWithPrefix('').value.length, 0)
     // An invalid snapshot is detected before anything is sent, and changes nothing.
     sent.length = 0
-    const refused = await node.app.request('/v1/snapshot?dc=dc2', { method: 'PUT', body: new Uint8Array(9_000_000) })
+    const refused = await node.fetch('/v1/snapshot?dc=dc2', { method: 'PUT', body: new Uint8Array(9_000_000) })
     assert.deepEqual([refused.status, sent.length], [500, 0])
     assert.equal((await other.request('PUT', '/v1/snapshot/part', 'x')).status, 404)
   })
@@ -224,7 +224,7 @@ describe('?dc=', () => {
   it('an abandoned blocking query ends there', async () => {
     const { node, other } = two()
     const client = new AbortController()
-    const waiting = node.app.request('/v1/kv/x?dc=dc2&wait=60s&index=1', { signal: client.signal })
+    const waiting = node.fetch('/v1/kv/x?dc=dc2&wait=60s&index=1', { signal: client.signal })
     await other.advance(100)
     assert.equal(other.parked, 1)
     client.abort()

@@ -153,7 +153,7 @@ describe('whatever is asked', () => {
     // As the server passes it: the request line beside the parsed URL, and nothing in it that its parser refuses.
     const line = target.replace(/[^\x21-\x7e]/gu, encodeURIComponent)
     const request = { ...requestFor(method, line), ...(carries && sent !== undefined && { body: Buffer.from(sent) }) }
-    const asking = node.app.request('/', { method }, { request })
+    const asking = node.dispatcher.dispatch(request)
     let status: number | undefined
     void Promise.resolve(asking).then((response) => {
       status = response.status

@@ -1,6 +1,6 @@
 /** Generates valid and invalid HTTP requests, reproducibly from a seed, and parses the answers. */
-import type { Endpoint } from '../../src/http/endpoint.ts'
-import { allEndpoints } from '../../src/http/endpoints.ts'
+
+import type { Route } from '../../src/http/router.ts'
 import type { Random } from '../../src/io/random.ts'
 import type { SingleNode } from './single-node.ts'
 
@@ -84,12 +84,12 @@ const broken = [
 
 export class HttpFuzzer {
   readonly #random: Random
-  readonly #endpoints: readonly Endpoint[]
+  readonly #endpoints: readonly Route[]
 
-  constructor(random: Random, { surface, options }: SingleNode) {
+  constructor(random: Random, { dispatcher }: SingleNode) {
     this.#random = random
     // Most ACL endpoints behave alike: one of them is enough.
-    this.#endpoints = allEndpoints(surface, options).filter(({ path }) => !/^\/v1\/acl\/(?!token$)/.test(path))
+    this.#endpoints = dispatcher.context.router.routes.filter(({ path }) => !/^\/v1\/acl\/(?!token$)/.test(path))
   }
 
   /** One to four requests on one connection. */
@@ -115,7 +115,7 @@ export class HttpFuzzer {
     const random = this.#random
     const endpoint = this.#one(this.#endpoints)
     const method = random.chance(0.8)
-      ? this.#one(Object.keys(endpoint.verbs))
+      ? this.#one([...endpoint.verbs.keys()])
       : this.#one(['GET', 'PUT', 'POST', 'DELETE', 'HEAD', 'OPTIONS', 'PATCH', 'TRACE', 'SEARCH'])
     const lines = [`${method} ${this.#target(endpoint)} HTTP/1.${random.chance(0.1) ? 0 : 1}`, 'Host: x']
     let sound = true
@@ -138,7 +138,7 @@ export class HttpFuzzer {
     return { bytes: Buffer.concat([Buffer.from(`${lines.join('\r\n')}\r\n\r\n`, 'latin1'), body]), method, sound }
   }
 
-  #target({ path }: Endpoint): string {
+  #target({ path }: Route): string {
     const random = this.#random
     let target = path
     if (path.endsWith('/') || random.chance(0.05)) target += this.#word()

@@ -77,7 +77,7 @@ describe('long lists', () => {
   })
 
   const get = async (single: SingleNode, path: string, headers = {}) => {
-    const answer = await single.app.request(path, { headers })
+    const answer = await single.fetch(path, { headers })
     assert.equal(answer.status, 200, path)
     return Buffer.from(await answer.arrayBuffer())
   }
@@ -145,7 +145,7 @@ describe('long lists', () => {
   })
 
   it('end with the client that asked for them', async () => {
-    const answer = await busy.app.request('/v1/internal/ui/nodes')
+    const answer = await busy.fetch('/v1/internal/ui/nodes')
     const reader = answer.body?.getReader()
     await reader?.read()
     await reader?.cancel()

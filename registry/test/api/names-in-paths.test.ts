@@ -3,7 +3,6 @@
  * read or changed.
  */
 import assert from 'node:assert/strict'
-import { allEndpoints } from '../../src/http/endpoints.ts'
 import { requestFor, SingleNode } from './single-node.ts'
 
 /** Cleaning the path changes each of these names. */
@@ -24,7 +23,7 @@ const verbs = ['GET', 'PUT', 'DELETE', 'POST'] as const
 
 describe('a name that is unclean in a path', () => {
   const node = new SingleNode()
-  const named = allEndpoints(node.surface, node.options).filter(({ path }) => path.endsWith('/'))
+  const named = node.dispatcher.context.router.routes.filter(({ path }) => path.endsWith('/'))
   const state = () =>
     JSON.stringify([node.index, node.surface.local.services(), node.surface.local.checks(), node.joined])
 
@@ -43,7 +42,7 @@ describe('a name that is unclean in a path', () => {
             const url = `${path}${name}${query}`
             const asked = `${verb} ${url}`
             const request = requestFor(verb, url)
-            const { status } = await node.app.request('/', { method: verb }, { request })
+            const { status } = await node.dispatcher.dispatch(request)
             assert.ok(status === 301 || status === 400, `${asked}: ${status}`)
             const hot = await node.dispatcher.dispatchHot(request)
             assert.equal(hot?.status ?? status, status, asked)
@@ -56,8 +55,8 @@ describe('a name that is unclean in a path', () => {
 
   it('is refused where a client that follows would delete everything under another one', async () => {
     const remove = async (url: string) => {
-      const answer = await node.app.request('/', { method: 'DELETE' }, { request: requestFor('DELETE', url) })
-      return [answer.status, answer.headers.get('Location') ?? (await answer.text())]
+      const answer = await node.dispatcher.dispatch(requestFor('DELETE', url))
+      return [answer.status, answer.headers.Location ?? answer.body]
     }
     const refused = (named: string, other: string) => [
       400,

@@ -285,11 +285,10 @@ describe('every endpoint', () => {
   it('has a row among the permissions', async () => {
     const { node } = await recordedNode()
     const rows = [...recorded.rows, ...others].map(({ request }) => request.replace(/\?.*/, '').split(' '))
-    const isFor = (path: string, asked = '') => (path.endsWith('/') ? asked.startsWith(path) : asked === path)
-    const servedBy = (asked = '') => node.dispatcher.endpoints.find(({ path }) => isFor(path, asked))
-    const missing = node.dispatcher.endpoints.flatMap((endpoint) =>
-      Object.keys(endpoint.verbs)
-        .filter((verb) => !rows.some(([method, path]) => method === verb && servedBy(path) === endpoint))
+    const { router } = node.dispatcher.context
+    const missing = router.routes.flatMap((endpoint) =>
+      [...endpoint.verbs.keys()]
+        .filter((verb) => !rows.some(([method, path = '']) => method === verb && router.find(path) === endpoint))
         .map((verb) => `${verb} ${endpoint.path}`),
     )
     assert.deepEqual(missing, [])

@@ -220,9 +220,9 @@ function testListener({ serve, connect }: Transport): void {
   it('takes no more for a connection with many bodies of unknown length than for one', async () => {
     const closing = new Set<unknown>()
     class Observed extends Dispatcher {
-      override dispatchDirectly(request: HttpRequest) {
+      override dispatch(request: HttpRequest) {
         if (request.body instanceof IncomingMessage) closing.add(request.body.socket.destroySoon)
-        return super.dispatchDirectly(request)
+        return super.dispatch(request)
       }
     }
     const other = await serve(new Observed(node.surface, node.options), { host: '127.0.0.1', port: 0 })

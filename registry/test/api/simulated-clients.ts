@@ -33,7 +33,7 @@ export class SimulatedClients {
         init.signal?.addEventListener('abort', () => reject(new Error('aborted'))),
       )
       if (link.is === 'silent') return vanished
-      const answer = await Promise.race([vanished, this.node.app.request(url, init)])
+      const answer = await Promise.race([vanished, this.node.fetch(url, init)])
       const [, id] = /session\/renew\/(.*)$/.exec(url) ?? []
       if (id !== undefined && answer.status === 200) this.renewed.set(id, this.node.now)
       return link.is === 'there' ? answer : vanished

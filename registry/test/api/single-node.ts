@@ -27,14 +27,12 @@ import type {
   ReadResult,
   WriteResult,
 } from '../../src/agent/surface.ts'
-import { clusterStatusSteps } from '../../src/diagnosis/cluster-status.ts'
-import { serviceStatus } from '../../src/diagnosis/service-status.ts'
 import { NoLeader, NoPath, NotFound, Refused } from '../../src/errors.ts'
 import { origin } from '../../src/gossip/coordinate.ts'
 import { Gossip, lanConfig } from '../../src/gossip/gossip.ts'
-import { httpApp } from '../../src/http/app.ts'
 import { Dispatcher } from '../../src/http/dispatcher.ts'
-import type { HttpOptions } from '../../src/http/endpoint.ts'
+import { fetchFrom, fetchResponse } from '../../src/http/fetch-adapter.ts'
+import type { HttpServices, HttpSettings } from '../../src/http/http-options.ts'
 import { bufferedRequest, emptyBody, type HttpRequest } from '../../src/http/request.ts'
 import type { Io, LogLevel } from '../../src/io/io.ts'
 import { aesGcm } from '../../src/io/node-cipher.ts'
@@ -92,7 +90,7 @@ export function requestFor(method: string, target: string): HttpRequest {
 }
 
 /** The options of the HTTP API, and those of the node. */
-export interface SingleNodeOptions extends Partial<HttpOptions> {
+export interface SingleNodeOptions extends Partial<HttpServices & HttpSettings> {
   /** false: a server that never had a leader, and so has an empty store */
   hasLeader?: boolean
   /** Of the cluster; the newest unless given. */
@@ -137,8 +135,7 @@ export class SingleNode {
   readonly acl: AccessControl
   /** Other datacenters use it too. */
   readonly queries: Queries
-  readonly options: HttpOptions
-  readonly app: ReturnType<typeof httpApp>
+  readonly options: HttpServices & Partial<HttpSettings>
   readonly dispatcher: Dispatcher
 
   constructor({
@@ -170,8 +167,6 @@ export class SingleNode {
       addParkedQueries: (more) => {
         this.parked += more
       },
-      clusterStatus: async (surface) => clusterStatusSteps(surface, this.options),
-      serviceStatus: async (surface, service) => serviceStatus(surface, service, this.options.clock.wall()),
       log: (level, _area, message, fields) => this.logged.push({ level, message, fields }),
       ...options,
     }
@@ -195,8 +190,7 @@ export class SingleNode {
       isCurrent: () => this.hasLeader,
     })
     this.surface = this.#surface(elsewhere)
-    this.dispatcher = new Dispatcher(this.surface, this.options)
-    this.app = httpApp(this.dispatcher)
+    this.dispatcher = new Dispatcher(this.surface, this.options, this.options)
     if (hasLeader) {
       if (level > firstLevel) this.store.apply(this.#index, encodeCommand({ type: 'level.set', level }))
       this.apply({ type: 'catalog.register', node: this.node, service: consulService(), checks: [serfHealth()] })
@@ -224,6 +218,11 @@ export class SingleNode {
     await settle()
   }
 
+  /** @param url may be a path */
+  fetch(url: string, init?: RequestInit): Promise<Response> {
+    return fetchFrom(this.dispatcher, new Request(new URL(url, 'http://localhost'), init))
+  }
+
   /** @param from the client's address */
   async request(
     method: string,
@@ -245,7 +244,7 @@ export class SingleNode {
       signal: new AbortController().signal,
       address: from,
     })
-    const response = await this.app.request('/', { method }, { request })
+    const response = fetchResponse(await this.dispatcher.dispatch(request))
     const text = await response.text()
     return { status: response.status, headers: response.headers, text, json: () => JSON.parse(text) }
   }

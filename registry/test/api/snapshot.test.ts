@@ -11,7 +11,7 @@ const session = '6ddeb1e7-e746-3f88-ea56-a58fc603490c'
 
 function asking(node: SingleNode) {
   return async (method: string, path: string, body?: string | Uint8Array) => {
-    const response = await node.app.request(path, { method, ...(body === undefined ? {} : { body: body as string }) })
+    const response = await node.fetch(path, { method, ...(body === undefined ? {} : { body: body as string }) })
     return { status: response.status, headers: response.headers, bytes: new Uint8Array(await response.arrayBuffer()) }
   }
 }

@@ -107,7 +107,7 @@ function testListener({ serve, connect }: Transport): void {
   it('a snapshot that takes longer than other bodies may, as long as more of it comes', async () => {
     await open({ timeouts: { headers: 150, request: 300, every: 20 } })
     await node.request('PUT', '/v1/kv/a', '1')
-    const saved = Buffer.from(await (await node.app.request('/v1/snapshot')).arrayBuffer())
+    const saved = Buffer.from(await (await node.fetch('/v1/snapshot')).arrayBuffer())
     await node.request('PUT', '/v1/kv/a', '2')
     const begun = (path: string) => {
       const socket = dial()

@@ -102,7 +102,7 @@ describe('snapshots beside a real Consul', () => {
       node.apply({ type: 'acl.token.set', token: token(2, secret, { roles: [aclUuid(1)], expires }), create: true })
       const denied = 'dddddddd-0000-4000-8000-000000000004'
       node.apply({ type: 'acl.token.set', token: token(3, denied, { policies: [aclUuid(1)] }), create: true })
-      writeFileSync(file, new Uint8Array(await (await node.app.request('/v1/snapshot')).arrayBuffer()))
+      writeFileSync(file, new Uint8Array(await (await node.fetch('/v1/snapshot')).arrayBuffer()))
       const atGuarded = `-http-addr=${guarded.address}`
       await snapshot('restore', atGuarded, '-token=aaaaaaaa-0000-4000-8000-000000000001', file)
       const put = (by: string) => guarded.request('PUT', `/v1/kv/a?token=${by}`, 'x')
@@ -115,7 +115,7 @@ describe('snapshots beside a real Consul', () => {
 
       await snapshot('save', atGuarded, `-token=${management.secret}`, file)
       const other = new SingleNode()
-      const answer = await other.app.request('/v1/snapshot', { method: 'PUT', body: readFileSync(file) })
+      const answer = await other.fetch('/v1/snapshot', { method: 'PUT', body: readFileSync(file) })
       assert.equal(answer.status, 200)
       const withoutStamps = ({ store }: SingleNode) =>
         [store.acl.tokens(), store.acl.policies(), store.acl.roles()].flat().map((row) => {

@@ -5,9 +5,7 @@ import { dnsDefaults, dnsSettings } from '../../src/dns/dns-options.ts'
 import { type Message, types } from '../../src/dns/message.ts'
 import { RemoteDatacenters } from '../../src/dns/remote-datacenters.ts'
 import { dnsResponder, type Responder } from '../../src/dns/responder.ts'
-import { httpApp } from '../../src/http/app.ts'
 import { Dispatcher } from '../../src/http/dispatcher.ts'
-import type { HttpOptions } from '../../src/http/endpoint.ts'
 import type { Io } from '../../src/io/io.ts'
 import { Random } from '../../src/io/random.ts'
 import { firstLevel, type Level } from '../../src/levels.ts'
@@ -25,7 +23,6 @@ export interface Life {
   agent: Agent
   /** The agent's own store. */
   store: Store
-  app: ReturnType<typeof httpApp>
   dispatcher: Dispatcher
   dns: Responder
 }
@@ -176,13 +173,11 @@ export class Agents {
     Agent.open(io, this.#agentOptions(station)).then(
       (agent) => {
         if (!current()) return
-        const options: HttpOptions = { clock: io.clock, random: io.random, log: io.log, sessionTtlMin: 1000 }
-        const dispatcher = new Dispatcher(agent, options)
+        const dispatcher = new Dispatcher(agent, io, { sessionTtlMin: 1000 })
         const life: Life = {
           agent,
           store: this.#watched(station, agent),
           dispatcher,
-          app: httpApp(dispatcher),
           dns: dnsResponder({
             view: () => agent.view,
             random: new Random(this.#options.random.word()),

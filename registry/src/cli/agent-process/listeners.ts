@@ -1,13 +1,11 @@
 /** Opens the listeners for clients: HTTP, the port of the command line, and DNS. [door] */
 import type { Agent } from '../../agent/agent.ts'
 import type { Telemetry } from '../../agent/metrics/telemetry.ts'
-import type { ClusterStatusShape, ServiceInstancesShape } from '../../api/shapes.ts'
 import type { OwnFacts } from '../../diagnosis/own-facts.ts'
 import { DnsMetrics } from '../../dns/dns-metrics.ts'
 import { dnsServer } from '../../dns/server.ts'
-import { transactionLimit } from '../../http/body.ts'
 import { Dispatcher } from '../../http/dispatcher.ts'
-import type { HttpOptions } from '../../http/endpoint.ts'
+import type { HttpServices, HttpSettings } from '../../http/http-options.ts'
 import { RequestTimes } from '../../http/request-times.ts'
 import { ConnectionLimit } from '../../http/server/connection-limit.ts'
 import { type ServeOptions, serve } from '../../http/server/listener.ts'
@@ -54,17 +52,16 @@ export async function openListeners(
   options: ListenerOptions,
 ): Promise<ListeningPorts> {
   const { logger, closers, telemetry } = options
-  const http = httpOptions(config, agent, io, options)
   const connections = new ConnectionLimit(config.http.connectionsPerClient, logger.log)
   telemetry.add(() => [{ type: 'gauge', name: 'http.connections', value: connections.size }])
-  const dispatcher = new Dispatcher(agent, http)
+  const dispatcher = new Dispatcher(agent, httpServices(agent, io, options), httpSettings(config))
   const shared = { log: logger.log, connections }
   agent.datacenters.setForwardHandler((request, signal) => dispatcher.dispatchForwarded(request, signal))
   const ports: ListeningPorts = { http: -1, https: -1, dns: -1, rpc: -1 }
   // Closed last: names are found until the end.
   if (config.ports.dns >= 0) ports.dns = await openDns(config, agent, io, options)
   const web = webPage(config, agent, io, options)
-  const served = { ...shared, web, bodyMax: transactionLimit(http).bytes }
+  const served = { ...shared, web }
   ports.http = await openHttp('http', dispatcher, served, config, options)
   const openHttps = (own: AgentConfig) =>
     openHttp('https', dispatcher, { ...served, tls: () => options.tls.https }, own, options)
@@ -112,13 +109,22 @@ async function openHttpsOfCluster(
   return open(config)
 }
 
-/** The options of the HTTP endpoints. */
-function httpOptions(
-  config: AgentConfig,
-  agent: Agent,
-  io: NodeIo,
-  { logger, reload, telemetry, facts, notifications }: ListenerOptions,
-): HttpOptions {
+function httpSettings(config: AgentConfig): HttpSettings {
+  const { responseHeaders, blockEndpoints, useCache, bodies, rates, writers } = config.http
+  return {
+    remoteScripts: config.scripts.remote,
+    pretty: config.dev,
+    sessionTtlMin: config.sessionTtlMin,
+    waitDefault: config.waits.default,
+    waitMax: config.waits.max,
+    translateWanAddresses: config.translateWanAddresses,
+    mayWrite: writeAccessFilter(writers),
+    ...{ responseHeaders, blockEndpoints, useCache, bodies, rates },
+  }
+}
+
+function httpServices(agent: Agent, io: NodeIo, options: ListenerOptions): HttpServices {
+  const { logger, reload, telemetry, facts, notifications } = options
   const times = new RequestTimes(io.clock)
   telemetry.add(() => times.metrics())
   return {
@@ -131,30 +137,11 @@ function httpOptions(
     log: logger.log,
     logs: logger,
     reload: () => reload.run(),
-    remoteScripts: config.scripts.remote,
-    pretty: config.dev,
-    sessionTtlMin: config.sessionTtlMin,
-    waitDefault: config.waits.default,
-    waitMax: config.waits.max,
     gzip: gzipped,
     compression,
-    responseHeaders: config.http.responseHeaders,
-    blockEndpoints: config.http.blockEndpoints,
-    mayWrite: writeAccessFilter(config.http.writers),
-    useCache: config.http.useCache,
-    bodies: config.http.bodies,
-    rates: config.http.rates,
-    translateWanAddresses: config.translateWanAddresses,
     telemetry,
     requestTimes: times,
-    clusterStatus: async (surface): Promise<Iterable<ClusterStatusShape | undefined>> => {
-      const { clusterStatusSteps } = await import('../../diagnosis/cluster-status.ts')
-      return clusterStatusSteps(surface, facts)
-    },
-    serviceStatus: async (surface, service): Promise<ServiceInstancesShape> => {
-      const { serviceStatus } = await import('../../diagnosis/service-status.ts')
-      return serviceStatus(surface, service, io.clock.wall())
-    },
+    facts,
     testNotification: () => notifications.test(),
     host: hostFacts,
   }

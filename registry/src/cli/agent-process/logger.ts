@@ -2,7 +2,7 @@
  * Formats the log as text (`    2026/11/25 09:03:30 [INFO] raft: …`, like Consul) or JSON, and passes its entries to
  * followers (`monitor`), each with a level of its own.
  */
-import type { LogEntry, LogFeed, LogSubscriber } from '../../http/endpoint.ts'
+import type { LogEntry, LogFeed, LogSubscriber } from '../../http/http-options.ts'
 import type { Log, LogLevel } from '../../io/io.ts'
 import { oneLine } from '../../one-line.ts'
 

@@ -1,7 +1,7 @@
 /** The page of `ui_dir`: files of a folder, as Consul serves them. Unknown paths get its `index.html`, whose script knows them. [door] */
 import { serveStatic } from '@hono/node-server/serve-static'
 import { Hono } from 'hono'
-import type { Mount } from '../../http/app.ts'
+import type { Mount } from '../../http/mount.ts'
 
 export function staticPage(root: string, folder: string): Mount['respond'] {
   const app = new Hono()

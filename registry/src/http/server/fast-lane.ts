@@ -1,7 +1,7 @@
 /**
  * The fast lane for plain GETs and PUTs. Clients that read or write small things again and again keep a connection for it; Node's
  * parser and its two streams for each request cost as much as a write does, and several times what a read does. So each connection begins here: a request that can be
- * read in one way only (`plain-request.ts`) and that the dispatcher answers without the framework is answered here. At the
+ * read in one way only (`plain-request.ts`) and that is for a hot endpoint is answered here. At the
  * first other request the connection, with those bytes, is Node's for good.
  *
  * What holds for connections in Node's hands must hold here: one request at a time, timeouts, backpressure, half-closed
@@ -12,8 +12,8 @@ import type { Socket } from 'node:net'
 import { pipeline } from 'node:stream/promises'
 import type { Millis } from '../../model.ts'
 import type { Dispatched } from '../dispatcher.ts'
-import { clientClosedRequest, type HttpResponse } from '../endpoint.ts'
 import type { HttpClient, HttpRequest } from '../request.ts'
+import { clientClosedRequest, type HttpResponse } from '../response.ts'
 import { PlainRequestParser } from './plain-request.ts'
 
 interface FastLaneOptions {

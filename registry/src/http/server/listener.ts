@@ -2,22 +2,24 @@
  * The listener under the HTTP API: sockets, limits, and an orderly end. A new connection begins in the fast lane, which reads
  * plain GETs and PUTs itself; at the first other request Node's parser takes it over. [door]
  */
+
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import { type AddressInfo, Server as NetServer, type Socket } from 'node:net'
 import type { Duplex } from 'node:stream'
 import type { Log } from '../../io/io.ts'
 import type { TlsCredentials } from '../../io/node-tls-credentials.ts'
 import type { Millis } from '../../model.ts'
-import type { Mount } from '../app.ts'
-import { bodyLimitDefault } from '../body.ts'
+import { transactionLimit } from '../body.ts'
 import type { Dispatcher } from '../dispatcher.ts'
-import { type HttpResponse, text } from '../endpoint.ts'
+import type { Mount } from '../mount.ts'
+import { mountResponse } from '../mount.ts'
+import { type HttpResponse, text } from '../response.ts'
 import type { ConnectionLimit } from './connection-limit.ts'
 import { FastLane } from './fast-lane.ts'
 import { httpsAcceptor } from './https-acceptor.ts'
 import { lingerBeforeClosing } from './lingering-close.ts'
 import { type NodeListener, nodeRequest, writeResponse } from './node-request.ts'
-import { bringsArchive, handleParseErrors, type LatestRequest } from './parse-errors.ts'
+import { handleParseErrors, type LatestRequest } from './parse-errors.ts'
 import { StalledResponses } from './stalled-responses.ts'
 
 export interface HttpListener {
@@ -43,8 +45,6 @@ export interface ServeOptions {
   connections?: ConnectionLimit
   /** For clients that send slowly. */
   timeouts?: Timeouts
-  /** A client that sends `Expect: 100-continue` is told to send a body up to this length. */
-  bodyMax?: number
   /** The web page. */
   web?: Mount | undefined
   /** The present credentials: clients speak TLS. */
@@ -74,7 +74,7 @@ const keepAliveMillis = 120_000
 
 /** @throws Error that names the address, the port and the option when it cannot listen */
 export async function serve(dispatcher: Dispatcher, options: ServeOptions): Promise<HttpListener> {
-  const { log, connections, timeouts = timeoutsDefault, bodyMax = bodyLimitDefault } = options
+  const { log, connections, timeouts = timeoutsDefault } = options
   const latest = new WeakMap<Duplex, LatestRequest>()
   let isClosing = false
   const respond = responder(dispatcher, options.web, () => isClosing)
@@ -117,8 +117,10 @@ export async function serve(dispatcher: Dispatcher, options: ServeOptions): Prom
     if (secure === undefined) fastLane.take(socket)
     else secure.accept(socket)
   })
-  handleParseErrors(server, { latest, parse, pauseMax: timeouts.request })
-  handleExpectations(server, bodyMax)
+  const bringsArchive = ({ method = '', url = '' }: IncomingMessage) =>
+    dispatcher.routeOf(url)?.verbs.get(method)?.hasArchive === true
+  handleParseErrors(server, { latest, parse, pauseMax: timeouts.request, bringsArchive })
+  handleExpectations(server, transactionLimit(dispatcher.context.settings).bytes, bringsArchive)
   await listen(server, options)
   // Such as no file descriptors left: open connections are still served.
   server.on('error', (error) => log?.('error', 'http', `accept failed: ${error.message}`))
@@ -144,38 +146,45 @@ function responder(
     if (isClosing()) outgoing.shouldKeepAlive = false
     writeResponse(outgoing, response)
   }
-  let framework: Promise<NodeListener> | undefined
-  // Its modules, and the web's Request and Response that they need, take megabytes.
-  const loadFramework = async () =>
-    (await import('./framework-listener.ts')).frameworkListener(dispatcher, web, isClosing)
-  /** Another release may have been installed in the place of this one, which still runs. */
-  const refuse = (outgoing: ServerResponse, { message }: Error) => {
-    framework = undefined
-    dispatcher.options.log('error', 'http', `a part of the program cannot be loaded; restart this agent: ${message}`)
-    writeResponse(outgoing, text(500, 'A part of the agent cannot be loaded: restart it', { Connection: 'close' }))
+  const { log } = dispatcher.context.services
+  let page: Promise<NodeListener> | undefined
+  const respondWithPage = (mount: Mount, incoming: IncomingMessage, outgoing: ServerResponse) => {
+    // The page reads the host as it was sent. Hono would make a URL of it, and refuse ports that Consul takes.
+    incoming.headers.host = 'localhost'
+    // Hono's modules, and the web's Request and Response that they need, take megabytes.
+    page ??= import('./page-listener.ts').then(({ pageListener }) => pageListener(mount, log, isClosing))
+    page.then(
+      (listen) => listen(incoming, outgoing),
+      // Another release may have been installed in the place of this one, which still runs.
+      ({ message }: Error) => {
+        page = undefined
+        log('error', 'http', `a part of the program cannot be loaded; restart this agent: ${message}`)
+        writeResponse(outgoing, lastText(500, 'A part of the agent cannot be loaded: restart it'))
+      },
+    )
   }
   return (incoming, outgoing) => {
     const { host } = incoming.headers
-    if (incoming.httpVersion === '1.1' && host === undefined) {
-      writeResponse(outgoing, text(400, '400 Bad Request: missing required Host header', { Connection: 'close' }))
-      return
-    }
-    const isHost = ordinaryHost.test(host ?? '')
-    const response = isHost ? dispatcher.dispatchDirectly(nodeRequest(incoming, outgoing)) : undefined
-    if (response === undefined) {
-      // Nothing depends on the host; the framework would make a URL of it, and refuse ports that Consul takes.
-      if (host !== undefined && isHost) incoming.headers.host = 'localhost'
-      framework ??= loadFramework()
-      framework.then(
-        (listen) => listen(incoming, outgoing),
-        (error: Error) => refuse(outgoing, error),
-      )
-    } else if (response instanceof Promise) void response.then((settled) => respond(outgoing, settled))
+    if (incoming.httpVersion === '1.1' && host === undefined)
+      return writeResponse(outgoing, lastText(400, '400 Bad Request: missing required Host header'))
+    const request = nodeRequest(incoming, outgoing)
+    if (!request.target.startsWith('/') || !isHost(host ?? ''))
+      return respond(outgoing, lastText(400, '400 Bad Request'))
+    const ofPage = web && mountResponse(web, request)
+    const response =
+      ofPage === undefined || dispatcher.routeOf(request.target) !== undefined ? dispatcher.dispatch(request) : ofPage
+    if (response === 'mounted') respondWithPage(web as Mount, incoming, outgoing)
+    else if (response instanceof Promise) void response.then((settled) => respond(outgoing, settled))
     else respond(outgoing, response)
   }
 }
 
-const ordinaryHost = /^[\w.:[\]-]*$/
+const lastText = (status: number, message: string) => text(status, message, { Connection: 'close' })
+
+/** A name or an address, perhaps with a port. */
+function isHost(host: string): boolean {
+  return /^[\w.:[\]-]*$/.test(host) || URL.parse(`http://${host}`)?.hostname === host.replace(/:\d+$/, '').toLowerCase()
+}
 
 /**
  * What the server does with a new connection, taken from it so that the fast lane comes first. The documentation of the event
@@ -205,7 +214,11 @@ function isAdmitted(connections: ConnectionLimit, socket: Socket): boolean {
 }
 
 /** `Expect: 100-continue`: a client need not send a body that would be refused. A snapshot has limits of its own. */
-function handleExpectations(server: Server, bodyMax: number): void {
+function handleExpectations(
+  server: Server,
+  bodyMax: number,
+  bringsArchive: (incoming: IncomingMessage) => boolean,
+): void {
   server.on('checkContinue', (incoming: IncomingMessage, outgoing: ServerResponse) => {
     const announced = Number(incoming.headers['content-length'] ?? 0)
     if (announced <= bodyMax || bringsArchive(incoming)) outgoing.writeContinue()

@@ -1,15 +1,21 @@
 /** Requests and responses of Node's HTTP server as those of the dispatcher. [door] */
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { pipeline } from 'node:stream'
-import { clientClosedRequest, type HttpResponse } from '../endpoint.ts'
 import type { HttpClient, HttpRequest, RequestHeaders } from '../request.ts'
+import { clientClosedRequest, type HttpResponse } from '../response.ts'
 
 export type NodeListener = (incoming: IncomingMessage, outgoing: ServerResponse) => unknown
 
 export function nodeRequest(incoming: IncomingMessage, outgoing: ServerResponse): HttpRequest {
   const { method = '', url = '', headers } = incoming
   const client = new NodeClient(incoming, outgoing)
-  return { method, target: url, headers: headers as RequestHeaders, body: incoming, client }
+  return { method, target: originForm(url), headers: headers as RequestHeaders, body: incoming, client }
+}
+
+/** Clients that take the agent for a proxy send a whole URL (RFC 9112 §3.2.2). */
+function originForm(target: string): string {
+  const url = target.startsWith('/') ? null : URL.parse(target)
+  return url !== null && /^https?:$/.test(url.protocol) ? url.pathname + url.search : target
 }
 
 class NodeClient implements HttpClient {

@@ -22,11 +22,14 @@ interface ParseErrorOptions {
   parse(socket: Socket): void
   /** How long an archive may pause while it is sent. */
   pauseMax: Millis
+  /** An archive is as large as the state, and takes as long as it takes, if only more of it comes. */
+  bringsArchive(incoming: IncomingMessage): boolean
 }
 
 const requestTimeout = 'ERR_HTTP_REQUEST_TIMEOUT'
 
-export function handleParseErrors(server: Server, { latest, parse, pauseMax }: ParseErrorOptions): void {
+export function handleParseErrors(server: Server, options: ParseErrorOptions): void {
+  const { latest, parse, pauseMax, bringsArchive } = options
   const refused = new WeakSet<Duplex>()
   server.on('clientError', (error: ParseError, socket) => {
     if (!socket.writable || error.code === 'ECONNRESET') {
@@ -51,11 +54,6 @@ export function handleParseErrors(server: Server, { latest, parse, pauseMax }: P
     else if (due !== undefined) due.once('close', () => refuse(error, socket))
     else refuse(error, socket)
   })
-}
-
-/** As large as the state: an archive takes as long as it takes, if only more of it comes. */
-export function bringsArchive({ url }: IncomingMessage): boolean {
-  return url?.startsWith('/v1/snapshot') === true
 }
 
 /** The last response that is due for a request that came whole; only the latest request may be incomplete. */

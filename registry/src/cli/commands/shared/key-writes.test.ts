@@ -16,7 +16,7 @@ function agent() {
     requests.push(`${init.method} ${new URL(url).pathname}`)
     most = Math.max(most, ++now)
     try {
-      return (await node.app.request(url, init as RequestInit)) as Awaited<ReturnType<Fetch>>
+      return (await node.fetch(url, init as RequestInit)) as Awaited<ReturnType<Fetch>>
     } finally {
       now--
     }

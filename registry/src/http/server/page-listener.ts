@@ -1,23 +1,15 @@
-/**
- * Requests that Hono routes: the web page, and whatever is not plainly the path of an endpoint. Loaded with the first of them. [door]
- */
+/** Passes requests of Node's server to the web page, which is a Hono application. Loaded with the first of them. [door] */
+
 import { type IncomingMessage, type ServerResponse, STATUS_CODES } from 'node:http'
 import { getRequestListener, RequestError } from '@hono/node-server'
-import { httpApp, type Mount } from '../app.ts'
-import type { Dispatcher } from '../dispatcher.ts'
-import { clientClosedRequest } from '../endpoint.ts'
-import { type NodeListener, nodeRequest } from './node-request.ts'
+import type { Log } from '../../io/io.ts'
+import type { Mount } from '../mount.ts'
+import type { NodeListener } from './node-request.ts'
 
 /** @param isClosing the response is the connection's last */
-export function frameworkListener(
-  dispatcher: Dispatcher,
-  web: Mount | undefined,
-  isClosing: () => boolean,
-): NodeListener {
-  const app = httpApp(dispatcher, web)
+export function pageListener(web: Mount, log: Log, isClosing: () => boolean): NodeListener {
   const fetch = async (raw: Request, incoming: IncomingMessage, outgoing: ServerResponse): Promise<Response> => {
-    const response = await app.fetch(raw, { request: nodeRequest(incoming, outgoing), host: () => sentHost(incoming) })
-    if (response.status === clientClosedRequest) outgoing.destroy()
+    const response = await web.respond(raw, { host: sentHost(incoming), address: incoming.socket.remoteAddress })
     if (isClosing()) outgoing.shouldKeepAlive = false
     return response
   }
@@ -26,9 +18,10 @@ export function frameworkListener(
     {
       // HTTP/1.0 requests without a Host header are fine, as health checks of load balancers send them.
       hostname: 'localhost',
-      // The application handles its own errors; what ends here is a target or a host no URL can be made of.
+      // The application handles its own errors; a part of it may fail to load, and of some targets no URL can be made.
       errorHandler: (error) => {
         const status = error instanceof RequestError ? 400 : 500
+        if (status === 500) log('error', 'http', `Request error: ${(error as Error).message}`)
         return new Response(`${status} ${STATUS_CODES[status]}`, {
           status,
           headers: { 'Content-Type': 'text/plain; charset=utf-8', Connection: 'close' },

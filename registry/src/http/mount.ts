@@ -1,0 +1,27 @@
+/** An application of its own below a path, like the web page: which requests are for it, and which are led to it. */
+import { redirect } from './path-redirect.ts'
+import type { HttpRequest } from './request.ts'
+import { parsePath, splitTarget } from './request-target.ts'
+import { empty, type HttpResponse } from './response.ts'
+
+export interface Mount {
+  /** Ends in `/`. */
+  root: string
+  respond(
+    request: Request,
+    client: { host: string | undefined; address: string | undefined },
+  ): Response | Promise<Response>
+}
+
+/** `mounted`: the application answers. Undefined: the request has nothing to do with it. */
+export function mountResponse({ root }: Mount, request: HttpRequest): HttpResponse | 'mounted' | undefined {
+  const { method, target, headers } = request
+  const { path: sent } = splitTarget(target)
+  const parsed = sent.includes('%') ? parsePath(sent) : undefined
+  const path = parsed?.kind === 'path' ? parsed.path : sent
+  const isRead = method === 'GET' || method === 'HEAD'
+  if (isRead && `${path}/` === root) return redirect(root, 'GET', '')
+  if (`${path}/`.startsWith(root)) return 'mounted'
+  // Browsers ask for HTML; scripts and health checks expect the greeting of the API.
+  return isRead && path === '/' && headers.accept?.includes('text/html') ? empty(302, { Location: root }) : undefined
+}
