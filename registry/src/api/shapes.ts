@@ -1,4 +1,7 @@
-/** Requests and responses of the HTTP API in Consul's spelling, with the fields that this repository reads. */
+/**
+ * The JSON of requests and answers of the HTTP API, in Consul's spelling. The functions of the endpoints name these types, as the client
+ * does, so the compiler sees when the two differ. An answer may have more fields than clients read.
+ */
 import type { CheckStatus } from '../model.ts'
 
 export interface KvPairShape {

@@ -9,6 +9,7 @@ import type { Index, Millis } from '../model.ts'
 import { connect as connectByFlags } from './agent-connection.ts'
 import { timing } from './command-timing.ts'
 
+export type * from '../api/acl-shapes.ts'
 export * from '../api/shapes.ts'
 export type * from '../client/acl.ts'
 export {

@@ -1,6 +1,7 @@
 /** `PUT /v1/acl/bootstrap`: the first management token, which needs no other. */
 
 import { type AclTokenDefinition, managementPolicyId } from '../acl/model.ts'
+import type { AclTokenShape } from '../api/acl-shapes.ts'
 import { PermissionDenied, Refused } from '../errors.ts'
 import { parseUuid } from '../store/uuid.ts'
 import { expectAclLevel } from './acl-requests.ts'
@@ -21,7 +22,7 @@ export const aclBootstrapEndpoints: Endpoints = {
   },
 }
 
-async function bootstrap(call: EndpointCall): Promise<HttpResponse> {
+async function bootstrap(call: EndpointCall): Promise<HttpResponse<AclTokenShape>> {
   const { surface } = call
   const secret = (await chosenSecret(call)) ?? surface.acl.newSecret()
   const token: AclTokenDefinition = {

@@ -2,6 +2,7 @@
 
 import { managementPolicyId } from '../acl/model.ts'
 import { readPolicy } from '../acl/policy-rules.ts'
+import type { AclPolicyShape } from '../api/acl-shapes.ts'
 import { BadRequest, Refused } from '../errors.ts'
 import {
   aclBody,
@@ -36,12 +37,12 @@ export const aclPolicyEndpoints: Endpoints = {
   'DELETE /v1/acl/policy/:policy': { summary: 'Deletes a policy.', ...changes, answer: remove },
 }
 
-function list(call: EndpointCall): Promise<HttpResponse> {
+function list(call: EndpointCall): Promise<HttpResponse<AclPolicyShape[]>> {
   const { digest } = call.surface.acl
   return readAcl(call, (view) => ({ body: view.policies().map((policy) => policyShape(policy, digest, false)) }))
 }
 
-function read(call: EndpointCall, by: 'ID' | 'Name'): Promise<HttpResponse> {
+function read(call: EndpointCall, by: 'ID' | 'Name'): Promise<HttpResponse<AclPolicyShape>> {
   const { name, surface } = call
   if (name === '') throw new BadRequest(`Bad request: Missing policy ${by}`)
   return readAcl(call, (view) => {
@@ -51,8 +52,8 @@ function read(call: EndpointCall, by: 'ID' | 'Name'): Promise<HttpResponse> {
 }
 
 /** Creates a policy, or replaces the one in the path. */
-async function write(call: EndpointCall): Promise<HttpResponse> {
-  const fields = await aclBody(call, ['ID', 'Name', 'Description', 'Rules', 'Datacenters'])
+async function write(call: EndpointCall): Promise<HttpResponse<AclPolicyShape>> {
+  const fields = await aclBody<keyof AclPolicyShape>(call, ['ID', 'Name', 'Description', 'Rules', 'Datacenters'])
   const create = call.name === ''
   const given = fields.text('ID')
   if (create && given !== '') throw new BadRequest('Bad request: Cannot specify the ID when creating a new policy')

@@ -31,18 +31,18 @@ export function mayAcl(call: EndpointCall, access: Access): boolean {
 }
 
 /** A response, given the headers of the read. */
-type Respond = (headers: Record<string, string>) => HttpResponse
+type Respond = (headers: Record<string, string>) => HttpResponse<never>
 
 /**
  * Answers a read of the tables, which takes `acl:read` and may block like every other (`?index`).
  * @param look returns the body, or makes a response of its own
  * @throws FailedRead
  */
-export async function readAcl(
+export async function readAcl<Json>(
   call: EndpointCall,
-  look: (view: AclView) => { body: unknown } | Respond,
+  look: (view: AclView) => { body: Json } | Respond,
   needed: Access | 'nothing' = 'read',
-): Promise<HttpResponse> {
+): Promise<HttpResponse<Json>> {
   const question = {
     topics: [{ kind: 'acl' as const }],
     read: ({ acl }: StoreView) => {
@@ -59,9 +59,12 @@ export async function readAcl(
  * @param known names of fields; those that clients send back unchanged are known as well
  * @throws BadRequest
  */
-export async function aclBody(call: EndpointCall, known: readonly string[]): Promise<JsonFields> {
+export async function aclBody<Field extends string>(
+  call: EndpointCall,
+  known: readonly Field[],
+): Promise<JsonFields<Field>> {
   const value = parseJson(await readBody(call))
-  const fields = new JsonFields(value, '')
+  const fields = new JsonFields<Field>(value, '')
   const isKnown = (given: string) => [...known, ...returned].some((name) => sameFieldName(given, name))
   const unknown = Object.keys(value ?? {}).find((given) => !isKnown(given))
   if (unknown !== undefined) throw decodeError(`json: unknown field ${JSON.stringify(unknown)}`)

@@ -1,5 +1,6 @@
 /** `/v1/acl/role` and `/v1/acl/roles`: policies and identities that several tokens share. */
 
+import type { AclRoleShape } from '../api/acl-shapes.ts'
 import { BadRequest, Refused } from '../errors.ts'
 import { grantFields, grantsOf } from './acl-grants.ts'
 import { aclBody, aclId, aclRead, aclWrite, decoding, expectAclName, readAcl, writeAcl } from './acl-requests.ts'
@@ -27,7 +28,7 @@ export const aclRoleEndpoints: Endpoints = {
   'DELETE /v1/acl/role/:role': { summary: 'Deletes a role.', ...changes, answer: remove },
 }
 
-function list(call: EndpointCall): Promise<HttpResponse> {
+function list(call: EndpointCall): Promise<HttpResponse<AclRoleShape[]>> {
   const policy = call.query.get('policy') ?? ''
   return readAcl(call, (view) => {
     const rows = view.roles().filter(({ policies }) => policy === '' || policies.includes(policy))
@@ -35,7 +36,7 @@ function list(call: EndpointCall): Promise<HttpResponse> {
   })
 }
 
-function read(call: EndpointCall, by: 'ID' | 'Name'): Promise<HttpResponse> {
+function read(call: EndpointCall, by: 'ID' | 'Name'): Promise<HttpResponse<AclRoleShape>> {
   const { name, surface } = call
   if (name === '') throw new BadRequest(`Bad request: Missing role ${by}`)
   return readAcl(call, (view) => {
@@ -45,9 +46,9 @@ function read(call: EndpointCall, by: 'ID' | 'Name'): Promise<HttpResponse> {
 }
 
 /** Creates a role, or replaces the one in the path. */
-async function write(call: EndpointCall): Promise<HttpResponse> {
+async function write(call: EndpointCall): Promise<HttpResponse<AclRoleShape>> {
   const { surface } = call
-  const fields = await aclBody(call, ['ID', 'Name', 'Description', ...grantFields])
+  const fields = await aclBody<keyof AclRoleShape>(call, ['ID', 'Name', 'Description', ...grantFields])
   const given = fields.text('ID')
   if (given !== '' && given !== call.name) {
     throw new BadRequest('Bad request: Role ID in URL and payload do not match')

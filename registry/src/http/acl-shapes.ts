@@ -83,7 +83,7 @@ function grantShapes(grants: Grants & { roles?: string[] }, view: AclView) {
     })),
     NodeIdentities: nodeIdentities.map(({ node, datacenter }) => ({ NodeName: node, Datacenter: datacenter })),
   }
-  return Object.fromEntries(Object.entries(lists).filter(([, rows]) => rows.length > 0))
+  return Object.fromEntries(Object.entries(lists).filter(([, rows]) => rows.length > 0)) as Partial<typeof lists>
 }
 
 /** RFC 3339 as Go writes it: without zeros at the end. 0: Go's zero time. */

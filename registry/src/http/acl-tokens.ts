@@ -1,6 +1,7 @@
 /** `/v1/acl/token` and `/v1/acl/tokens`. Secrets are chosen here, and shown to those alone who may write ACLs, or have the secret. */
 
 import { type AclToken, type AclTokenDefinition, type AclView, anonymousAccessor, type Grants } from '../acl/model.ts'
+import type { AclTokenShape } from '../api/acl-shapes.ts'
 import { AclNotFound, BadRequest, Refused } from '../errors.ts'
 import { parseUuid } from '../store/uuid.ts'
 import { grantFields, grantsOf, rolesOf } from './acl-grants.ts'
@@ -15,7 +16,7 @@ import { type HttpResponse, json } from './response.ts'
 
 const lookup = 'failed acl token lookup'
 const hidden = '<hidden>'
-const tokenFields = [
+const tokenFields: (keyof AclTokenShape)[] = [
   'AccessorID',
   'SecretID',
   'Description',
@@ -72,13 +73,13 @@ function isSharedToken({ surface: { acl, view }, name, request }: EndpointCall):
   }
 }
 
-function change(call: EndpointCall): Promise<HttpResponse> {
+function change(call: EndpointCall): Promise<HttpResponse<AclTokenShape>> {
   const [accessor = '', action] = call.name.split('/', 2)
   if (call.name === '') return createToken(call)
   return action === 'clone' ? cloneToken(call, accessor) : updateToken(call)
 }
 
-function list(call: EndpointCall): Promise<HttpResponse> {
+function list(call: EndpointCall): Promise<HttpResponse<AclTokenShape[]>> {
   const [policy, role, method] = ['policy', 'role', 'authmethod'].map((name) => call.query.get(name) ?? '')
   return readAcl(call, (view) => {
     if ([policy, role, method].filter((each) => each !== '').length > 1) {
@@ -96,7 +97,7 @@ function list(call: EndpointCall): Promise<HttpResponse> {
   })
 }
 
-function read(call: EndpointCall): Promise<HttpResponse> {
+function read(call: EndpointCall): Promise<HttpResponse<AclTokenShape>> {
   if (call.name === '') throw new BadRequest('Bad request: Missing token ID')
   return readAcl(call, (view) => {
     const token = liveToken(call, view, aclId(call.name, lookup))
@@ -107,7 +108,7 @@ function read(call: EndpointCall): Promise<HttpResponse> {
 }
 
 /** The token of the request, which every token may read. Who has sent no secret does not learn that of the agent's default token. */
-function readOwn(call: EndpointCall): Promise<HttpResponse> {
+function readOwn(call: EndpointCall): Promise<HttpResponse<AclTokenShape>> {
   const { acl } = call.surface
   const hasSecret = requestSecret(call.query, call.request.headers) !== ''
   const look = (view: AclView) => {
@@ -119,7 +120,7 @@ function readOwn(call: EndpointCall): Promise<HttpResponse> {
   return readAcl(call, look, 'nothing')
 }
 
-async function createToken(call: EndpointCall): Promise<HttpResponse> {
+async function createToken(call: EndpointCall): Promise<HttpResponse<AclTokenShape>> {
   const { surface } = call
   const fields = await aclBody(call, tokenFields)
   const { acl: view } = (await surface.read('default')).view
@@ -137,7 +138,7 @@ async function createToken(call: EndpointCall): Promise<HttpResponse> {
 }
 
 /** Replaces everything but secret, expiry and `Local`: what the body leaves out is gone, as in Consul. */
-async function updateToken(call: EndpointCall): Promise<HttpResponse> {
+async function updateToken(call: EndpointCall): Promise<HttpResponse<AclTokenShape>> {
   const fields = await aclBody(call, tokenFields)
   const given = fields.text('AccessorID')
   if (given !== '' && given !== call.name) {
@@ -158,7 +159,7 @@ async function updateToken(call: EndpointCall): Promise<HttpResponse> {
 }
 
 /** Makes a token with the same grants and the same end. */
-async function cloneToken(call: EndpointCall, accessor: string): Promise<HttpResponse> {
+async function cloneToken(call: EndpointCall, accessor: string): Promise<HttpResponse<AclTokenShape>> {
   const { surface } = call
   const fields = await aclBody(call, tokenFields)
   const { acl: view } = (await surface.read('default')).view
@@ -193,7 +194,11 @@ async function remove(call: EndpointCall): Promise<HttpResponse> {
   return json(call, true)
 }
 
-async function write(call: EndpointCall, token: AclTokenDefinition, create: boolean): Promise<HttpResponse> {
+async function write(
+  call: EndpointCall,
+  token: AclTokenDefinition,
+  create: boolean,
+): Promise<HttpResponse<AclTokenShape>> {
   await writeAcl(call, { type: 'acl.token.set', token, create })
   const { acl: view } = call.surface.view
   const written = view.token(token.accessor) ?? { ...token, createIndex: 0, modifyIndex: 0 }

@@ -10,6 +10,7 @@ import { tokenAuthorizer } from '../acl/token-authorizer.ts'
 import { DryRun, dryRunSurface } from '../agent/acl/dry-run.ts'
 import { restrictedSurface } from '../agent/acl/restricted-surface.ts'
 import type { AgentSurface, TokenAccess } from '../agent/surface.ts'
+import type { AclReasonShape } from '../api/acl-shapes.ts'
 import { AclNotFound, BadRequest, PermissionDenied } from '../errors.ts'
 import { aclId, expectAcl } from './acl-requests.ts'
 import { readBody } from './body.ts'
@@ -43,7 +44,7 @@ interface Attempt {
   notes: string[]
 }
 
-async function explain(call: EndpointCall): Promise<HttpResponse> {
+async function explain(call: EndpointCall): Promise<HttpResponse<AclReasonShape>> {
   const { acl } = call.surface
   const [request, name] = [call.query.get('request') ?? '', call.query.get('name') ?? '']
   if ((request === '') === (name === '')) {
@@ -64,8 +65,10 @@ async function explain(call: EndpointCall): Promise<HttpResponse> {
   const isTold = ({ need }: AskedNeed) => need.name === '' || `${request}${name}`.includes(need.name)
   const told = asked.filter((each) => each.ruling.allowed || each.need === attempt.refused || isTold(each))
   const leftOut = told.length < asked.length ? ['Rows that the token may not read are left out'] : []
+  // Neither a request nor DNS has one of the agent's other tokens.
+  const origin = access.origin as AclReasonShape['Token']['Origin']
   return json(call, {
-    Token: { AccessorID: access.accessor, Description: access.description, Origin: access.origin },
+    Token: { AccessorID: access.accessor, Description: access.description, Origin: origin },
     DefaultPolicy: acl.defaultPolicy,
     Allowed: !isRefused,
     Needs: told.map(({ need, ruling }) => needShape(need, ruling)),

@@ -5,6 +5,7 @@
 
 import { hostTokenAccessors } from '../agent/security/host-tokens.ts'
 import type { AgentSurface } from '../agent/surface.ts'
+import type { AgentServiceShape, CheckShape, MemberShape, SelfShape } from '../api/shapes.ts'
 import { BadRequest, NotFound, PermissionDenied, Refused } from '../errors.ts'
 import { isMaintenance } from '../health/worst-status.ts'
 import { type CheckStatus, isLive } from '../model.ts'
@@ -117,7 +118,7 @@ export const localEndpoints: Endpoints = {
   },
 }
 
-function selfShape(surface: AgentSurface): unknown {
+function selfShape(surface: AgentSurface) {
   const { identity } = surface
   const own = surface.ownMember()
   return {
@@ -134,7 +135,7 @@ function selfShape(surface: AgentSurface): unknown {
     Member: own === undefined ? null : consulMember(own),
     Stats: surface.statistics(),
     Meta: identity.meta,
-  }
+  } satisfies Omit<SelfShape, 'Member'> & Record<'Coord' | 'Member', unknown>
 }
 
 /** From Consul 1.11 on. There is no build date or commit: the agent runs from source. */
@@ -142,7 +143,7 @@ function version({ identity }: AgentSurface): unknown {
   return { SHA: '', BuildDate: '', HumanVersion: identity.version, FIPS: '' }
 }
 
-function members(call: EndpointCall): HttpResponse {
+function members(call: EndpointCall): HttpResponse<MemberShape[]> {
   const { surface, query } = call
   const segment = query.get('segment') ?? ''
   if (segment !== '' && segment !== '_all') {
@@ -157,14 +158,14 @@ function members(call: EndpointCall): HttpResponse {
   return json(call, keep === undefined ? all : all.filter(keep), headers)
 }
 
-function services(call: EndpointCall): HttpResponse {
+function services(call: EndpointCall): HttpResponse<Record<string, AgentServiceShape>> {
   const keep = filterOf(call.query, serviceSchema)
   const all = sortedServices(call.surface).map(agentService)
   const kept = keep === undefined ? all : all.filter(keep)
   return json(call, Object.fromEntries(kept.map((each) => [each.ID, each])))
 }
 
-function checks(call: EndpointCall): HttpResponse {
+function checks(call: EndpointCall): HttpResponse<Record<string, CheckShape>> {
   const { surface } = call
   let keep: ReturnType<typeof filterOf>
   try {
@@ -182,7 +183,7 @@ function checks(call: EndpointCall): HttpResponse {
 }
 
 /** One service; with `?hash=`, waits until its content hash differs. */
-async function service(call: EndpointCall): Promise<HttpResponse> {
+async function service(call: EndpointCall): Promise<HttpResponse<AgentServiceShape>> {
   const { surface, name, query } = call
   const look = () => {
     const found = localServices(surface).get(name)

@@ -1,3 +1,4 @@
+import type { CatalogServiceShape, NodeShape } from '../api/shapes.ts'
 import { BadRequest, Refused } from '../errors.ts'
 import type { Node, NodeDefinition, Service, ServiceDefinition } from '../model.ts'
 import type { Command } from '../store/command.ts'
@@ -117,7 +118,7 @@ export function catalogRead(call: EndpointCall): CatalogRead {
   }
 }
 
-async function nodes(call: EndpointCall): Promise<HttpResponse> {
+async function nodes(call: EndpointCall): Promise<HttpResponse<NodeShape[]>> {
   const read = catalogRead(call)
   const order = nearSorter<Node>(call.surface, call.query, ({ name }) => name)
   const matches = nodeMetaFilter(call.query)
@@ -176,7 +177,7 @@ function* namesOf(locations: Iterable<Location>): Generator<TaggedName[]> {
 
 const locationTexts = () => new JsonCache((all: readonly Location[]) => all.map(serviceNode))
 
-async function service(call: EndpointCall): Promise<HttpResponse> {
+async function service(call: EndpointCall): Promise<HttpResponse<CatalogServiceShape[]>> {
   const read = catalogRead(call)
   const { surface, name, query } = call
   if (name === '') throw new BadRequest('Missing service name')

@@ -1,3 +1,4 @@
+import type { ClusterEventShape } from '../api/shapes.ts'
 import { BadRequest, Refused } from '../errors.ts'
 import { parseRfc3339, rfc3339Time } from '../go-time.ts'
 import { parseDuration } from '../health/duration.ts'
@@ -20,7 +21,7 @@ export const clusterEventEndpoints: Endpoints = {
   },
 }
 
-async function list(call: EndpointCall): Promise<HttpResponse> {
+async function list(call: EndpointCall): Promise<HttpResponse<ClusterEventShape[]>> {
   const read = parseReadOptions(call)
   const limit = limitOf(call.query)
   const matches = matcherOf(call.query, call.services.clock.wall())
@@ -96,7 +97,7 @@ function invalid(name: string, text: string, expected: string): BadRequest {
   return new BadRequest(`Invalid ${name} ${JSON.stringify(text)}: expected ${expected}`)
 }
 
-function eventShape(event: ClusterEvent): unknown {
+function eventShape(event: ClusterEvent): ClusterEventShape {
   return {
     ID: event.id,
     Index: event.index,

@@ -1,3 +1,4 @@
+import type { DatacenterCoordinatesShape, NodeCoordinateShape } from '../api/shapes.ts'
 import { BadRequest, Refused } from '../errors.ts'
 import { isCoordinate } from '../gossip/coordinate.ts'
 import type { Coordinate, NodeCoordinate } from '../model.ts'
@@ -38,14 +39,14 @@ export const coordinateEndpoints: Endpoints = {
 
 /** In Consul's spelling. */
 export function consulCoordinate({ vector, error, adjustment, height }: Coordinate) {
-  return { Vec: vector, Error: error, Adjustment: adjustment, Height: height }
+  return { Vec: [...vector], Error: error, Adjustment: adjustment, Height: height }
 }
 
 export function consulNodeCoordinate({ node: name, segment, coordinate }: NodeCoordinate) {
   return { Node: name, Segment: segment, Coord: consulCoordinate(coordinate) }
 }
 
-async function datacenters(call: EndpointCall): Promise<HttpResponse> {
+async function datacenters(call: EndpointCall): Promise<HttpResponse<DatacenterCoordinatesShape[]>> {
   const all = await call.surface.coordinates.datacenters()
   return json(
     call,
@@ -57,7 +58,7 @@ async function datacenters(call: EndpointCall): Promise<HttpResponse> {
   )
 }
 
-async function nodes(call: EndpointCall): Promise<HttpResponse> {
+async function nodes(call: EndpointCall): Promise<HttpResponse<NodeCoordinateShape[]>> {
   const { value, headers } = await readStore(call, {
     topics: [{ kind: 'coordinates' }],
     read: (view) => view.coordinates(),
@@ -65,7 +66,7 @@ async function nodes(call: EndpointCall): Promise<HttpResponse> {
   return listResponse(call, { rows: inSegment(call, value), toJson: consulNodeCoordinate }, headers)
 }
 
-async function node(call: EndpointCall): Promise<HttpResponse> {
+async function node(call: EndpointCall): Promise<HttpResponse<NodeCoordinateShape[]>> {
   const { name } = call
   const { value, headers } = await readStore(call, {
     topics: [{ kind: 'coordinates', node: name }],

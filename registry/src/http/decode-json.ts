@@ -87,8 +87,11 @@ export function decodeError(reason: string): BadRequest {
   return new BadRequest(`Request decode failed: ${reason}`)
 }
 
-/** A JSON object with typed access to its members. A missing member, or null, is the zero value of its type. */
-export class JsonFields {
+/**
+ * A JSON object with typed access to its members. A missing member, or null, is the zero value of its type. `Field` is the keys of
+ * a request's type in `api/`, where there is one: no other field can be read then.
+ */
+export class JsonFields<Field extends string = string> {
   readonly #where: string
   readonly #value: Readonly<Record<string, unknown>>
   readonly #names: readonly string[]
@@ -110,18 +113,18 @@ export class JsonFields {
     this.#names = Object.keys(value)
   }
 
-  has(name: string): boolean {
+  has(name: Field): boolean {
     return this.#get(name) !== undefined
   }
 
-  text(name: string): string {
+  text(name: Field): string {
     const value = this.#get(name)
     if (value === undefined) return ''
     if (typeof value !== 'string') throw this.#mismatch(value, name, 'string')
     return value
   }
 
-  boolean(name: string): boolean {
+  boolean(name: Field): boolean {
     const value = this.#get(name)
     if (value === undefined) return false
     if (typeof value !== 'boolean') throw this.#mismatch(value, name, 'bool')
@@ -129,7 +132,7 @@ export class JsonFields {
   }
 
   /** @param digits also accepts a string of digits: old clients send ports that way */
-  integer(name: string, digits: 'digits' | 'numbers' = 'numbers'): number {
+  integer(name: Field, digits: 'digits' | 'numbers' = 'numbers'): number {
     const value = this.#get(name)
     if (value === undefined) return 0
     if (digits === 'digits' && typeof value === 'string' && /^-?\d{1,9}$/.test(value)) return Number(value)
@@ -138,21 +141,21 @@ export class JsonFields {
   }
 
   /** The value as it was sent; undefined when missing or null. */
-  any(name: string): unknown {
+  any(name: Field): unknown {
     return this.#get(name)
   }
 
   /** Any finite number. */
-  float(name: string): number {
+  float(name: Field): number {
     return this.#float(this.#get(name) ?? 0, name)
   }
 
-  floats(name: string): number[] {
+  floats(name: Field): number[] {
     return this.list(name).map((value) => this.#float(value ?? 0, name))
   }
 
   /** Up to 2^64; above 2^53 as a bigint, for which the body must be parsed with `parseJsonExactly`. */
-  unsigned(name: string, type = 'uint64'): number | bigint {
+  unsigned(name: Field, type = 'uint64'): number | bigint {
     const value = this.#get(name)
     if (value === undefined) return 0
     if (typeof value === 'bigint') return value
@@ -165,7 +168,7 @@ export class JsonFields {
   }
 
   /** Go's syntax, or nanoseconds as a number. '' is 0. */
-  duration(name: string): Millis {
+  duration(name: Field): Millis {
     const value = this.#get(name)
     if (value === undefined || value === '') return 0
     if (typeof value === 'number') return Math.trunc(value) / 1e6
@@ -177,7 +180,7 @@ export class JsonFields {
     }
   }
 
-  texts(name: string): string[] {
+  texts(name: Field): string[] {
     return this.list(name).map((value) => {
       if (value === null) return ''
       if (typeof value !== 'string') throw this.#mismatch(value, name, 'string')
@@ -185,7 +188,7 @@ export class JsonFields {
     })
   }
 
-  list(name: string): unknown[] {
+  list(name: Field): unknown[] {
     const value = this.#get(name)
     if (value === undefined) return []
     if (!Array.isArray(value)) throw this.#mismatch(value, name, '[]interface {}')
@@ -193,14 +196,14 @@ export class JsonFields {
   }
 
   /** Null when missing: Consul distinguishes that from an empty map. Keys keep their spelling. */
-  map<T>(name: string, read: (value: unknown, key: string) => T): Record<string, T> | null {
+  map<T>(name: Field, read: (value: unknown, key: string) => T): Record<string, T> | null {
     const value = this.#get(name)
     if (value === undefined) return null
     if (typeof value !== 'object' || Array.isArray(value)) throw this.#mismatch(value, name, 'map[string]string')
     return Object.fromEntries(Object.entries(value as object).map(([key, member]) => [key, read(member, key)]))
   }
 
-  textMap(name: string): Record<string, string> | null {
+  textMap(name: Field): Record<string, string> | null {
     return this.map(name, (value) => {
       if (value === null) return ''
       if (typeof value !== 'string') throw this.#mismatch(value, name, 'string')
@@ -208,7 +211,7 @@ export class JsonFields {
     })
   }
 
-  object(name: string, where = this.#path(name)): JsonFields {
+  object(name: Field, where = this.#path(name)): JsonFields {
     return new JsonFields(this.#get(name), where)
   }
 

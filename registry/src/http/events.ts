@@ -1,3 +1,4 @@
+import type { EventShape } from '../api/shapes.ts'
 import { BadRequest } from '../errors.ts'
 import type { Millis, UserEvent } from '../model.ts'
 import { readBody } from './body.ts'
@@ -20,7 +21,7 @@ export const eventEndpoints: Endpoints = {
   },
 }
 
-async function fire(call: EndpointCall): Promise<HttpResponse> {
+async function fire(call: EndpointCall): Promise<HttpResponse<EventShape>> {
   const { surface, name, query } = call
   if (name === '') throw new BadRequest('Missing name')
   expectLocalDatacenter(call)
@@ -39,7 +40,7 @@ async function fire(call: EndpointCall): Promise<HttpResponse> {
  * The index identifies the last event and has no order: a blocking query returns as soon as the index differs. Only
  * events that pass the filter `name` count. (As in Consul, `node`, `service` and `tag` have no effect here.)
  */
-async function list(call: EndpointCall): Promise<HttpResponse> {
+async function list(call: EndpointCall): Promise<HttpResponse<EventShape[]>> {
   const { surface, query } = call
   const read = parseReadOptions(call)
   const name = query.get('name') ?? ''
@@ -73,7 +74,7 @@ export function eventIndex(events: readonly UserEvent[]): bigint {
   return BigInt(`0x${digits.slice(0, 16)}`) ^ BigInt(`0x${digits.slice(16)}`)
 }
 
-function eventShape({ id, name, payload, nodeFilter, serviceFilter, tagFilter, ltime }: UserEvent): unknown {
+function eventShape({ id, name, payload, nodeFilter, serviceFilter, tagFilter, ltime }: UserEvent): EventShape {
   return {
     ID: id,
     Name: name,

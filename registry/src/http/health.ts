@@ -1,5 +1,6 @@
 /** `/v1/health/`: instances with the checks that decide whether they are healthy, and checks alone. */
 
+import type { CheckShape, ServiceEntryShape } from '../api/shapes.ts'
 import { BadRequest } from '../errors.ts'
 import type { Check, Instance } from '../model.ts'
 import { folded } from '../store/table.ts'
@@ -53,7 +54,7 @@ const instanceTexts = () => ({
   passing: new JsonCache((all: readonly Instance[]) => all.filter(isPassing).map(checkServiceNode)),
 })
 
-async function service(call: EndpointCall): Promise<HttpResponse> {
+async function service(call: EndpointCall): Promise<HttpResponse<ServiceEntryShape[]>> {
   const read = catalogRead(call)
   const { surface, query } = call
   const order = nearSorter<Instance>(surface, query, ({ node }) => node.name)
@@ -85,7 +86,7 @@ async function checks(
   subject: string,
   topic: Topic,
   look: (view: StoreView) => Indexed<Iterable<Check>>,
-): Promise<HttpResponse> {
+): Promise<HttpResponse<CheckShape[]>> {
   const read = catalogRead(call)
   required(call, `Missing ${subject}`)
   const meta = nodeMetaFilter(call.query)

@@ -1,5 +1,7 @@
 /** `/v1/operator/keyring`: lists and changes the keys of gossip encryption on all members. */
+
 import type { AgentSurface, KeyChange, KeyOperation, KeyReport } from '../agent/surface.ts'
+import type { KeyringShape } from '../api/shapes.ts'
 import { BadRequest, Refused } from '../errors.ts'
 import { readBody } from './body.ts'
 import { JsonFields, parseJson } from './decode-json.ts'
@@ -48,7 +50,7 @@ async function change(call: EndpointCall, type: KeyChange): Promise<HttpResponse
   return empty()
 }
 
-async function list(call: EndpointCall): Promise<HttpResponse> {
+async function list(call: EndpointCall): Promise<HttpResponse<KeyringShape[]>> {
   checkRelayFactor(call.query)
   const pools = await runKeyOperation(call.surface, { type: 'list', localOnly: isLocalOnly(call.query) })
   return json(call, pools.map(poolShape))
@@ -69,7 +71,7 @@ async function runKeyOperation(surface: AgentSurface, operation: KeyOperation): 
   return pools
 }
 
-function poolShape({ wan, datacenter, keys, primaryKeys, members }: KeyReport): unknown {
+function poolShape({ wan, datacenter, keys, primaryKeys, members }: KeyReport): KeyringShape {
   const counts = (of: Record<string, number>) =>
     Object.fromEntries(Object.entries(of).sort(([one], [other]) => (one < other ? -1 : 1)))
   return {

@@ -1,3 +1,4 @@
+import type { KvPairShape } from '../api/shapes.ts'
 import { BadRequest } from '../errors.ts'
 import type { KvPair } from '../model.ts'
 import type { Command } from '../store/command.ts'
@@ -9,6 +10,9 @@ import { listResponse } from './list-response.ts'
 import type { Permission } from './permissions.ts'
 import { empty, type HttpResponse, json } from './response.ts'
 import { expectLocalDatacenter, FailedRead, parseReadOptions, parseUint64, readStore } from './store-reads.ts'
+
+/** `Flags` is a number of 64 bits here, which the client reads as text. */
+type SentPair = Omit<KvPairShape, 'Flags'>
 
 /** A list has the keys that the token may read. */
 const readOfKeys: Permission = ({ name, query }) =>
@@ -40,7 +44,7 @@ export const kvEndpoints: Endpoints = {
   },
 }
 
-async function get(call: EndpointCall): Promise<HttpResponse> {
+async function get(call: EndpointCall): Promise<HttpResponse<SentPair[] | string[]>> {
   const read = parseReadOptions(call)
   const { query, name: key } = call
   const keys = query.has('keys')
@@ -146,7 +150,7 @@ export function consulPair(pair: KvPair) {
   }
 }
 
-function raw(pair: KvPair, headers: Record<string, string>): HttpResponse {
+function raw(pair: KvPair, headers: Record<string, string>): HttpResponse<never> {
   return {
     status: 200,
     headers: {

@@ -1,6 +1,7 @@
 /** `/v1/rollcall/levels`: which formats the cluster uses, which builds its agents run, and what keeps it from the next level. */
 
 import type { LevelStatus } from '../agent/surface.ts'
+import type { LevelsShape } from '../api/shapes.ts'
 import type { Endpoints } from './endpoint.ts'
 import { operatorRead, operatorWrite } from './operator.ts'
 import { whileAclEnabled } from './permissions.ts'
@@ -20,7 +21,7 @@ export const levelEndpoints: Endpoints = {
   },
 }
 
-function levelShape({ level, newest, agents, obstacles }: LevelStatus): unknown {
+function levelShape({ level, newest, agents, obstacles }: LevelStatus): LevelsShape {
   return {
     Level: level,
     NewestLevel: newest,

@@ -1,6 +1,13 @@
 /** `/v1/operator/raft/` and `/v1/operator/autopilot/`: the Raft servers, and how Autopilot adds and removes them. */
 
 import type { ClockDifference, HealthReport, RaftServer, ServerHealth } from '../agent/surface.ts'
+import type {
+  AutopilotHealthShape,
+  AutopilotShape,
+  AutopilotStateShape,
+  ClockShape,
+  RaftConfigurationShape,
+} from '../api/shapes.ts'
 import { BadRequest } from '../errors.ts'
 import { rfc3339Time } from '../go-time.ts'
 import { formatDuration, parseDuration } from '../health/duration.ts'
@@ -71,22 +78,22 @@ export const clockEndpoints: Endpoints = {
   },
 }
 
-async function health(call: EndpointCall): Promise<HttpResponse> {
+async function health(call: EndpointCall): Promise<HttpResponse<AutopilotHealthShape>> {
   const { healthy, failureTolerance, servers } = await call.surface.operator.health()
   const shape = { Healthy: healthy, FailureTolerance: failureTolerance, Servers: servers.map(healthShape) }
   return json(call, shape, undefined, healthy ? 200 : 429)
 }
 
 /** Other servers: how many seconds the clock of each is ahead of that of the agent that answers. */
-const clockShape = ({ name, ahead }: ClockDifference) => ({ Node: name, Ahead: ahead / 1000 })
+const clockShape = ({ name, ahead }: ClockDifference): ClockShape => ({ Node: name, Ahead: ahead / 1000 })
 
-async function raftConfiguration({ surface, query }: EndpointCall): Promise<unknown> {
+async function raftConfiguration({ surface, query }: EndpointCall): Promise<RaftConfigurationShape> {
   const servers = await surface.operator.servers(query.has('stale'))
   // Consul 1.8 always answers 0.
   return { Servers: servers.map(serverShape), Index: 0 }
 }
 
-function serverShape({ id, name, address, leader, voter }: RaftServer): unknown {
+function serverShape({ id, name, address, leader, voter }: RaftServer) {
   const known = name !== ''
   return {
     ID: id,
@@ -117,7 +124,7 @@ async function transferLeader(call: EndpointCall): Promise<HttpResponse> {
   return json(call, { Success: true })
 }
 
-async function autopilotConfiguration({ surface, query }: EndpointCall): Promise<unknown> {
+async function autopilotConfiguration({ surface, query }: EndpointCall): Promise<AutopilotShape> {
   const { view } = await surface.read(query.has('stale') ? 'stale' : 'default')
   const row = view.autopilot()
   const stamps = { CreateIndex: row?.createIndex ?? 0, ModifyIndex: row?.modifyIndex ?? 0 }
@@ -125,7 +132,7 @@ async function autopilotConfiguration({ surface, query }: EndpointCall): Promise
 }
 
 /** In Consul's spelling, with durations as text. */
-export function configurationShape(configuration: AutopilotConfiguration): unknown & object {
+export function configurationShape(configuration: AutopilotConfiguration) {
   return {
     CleanupDeadServers: configuration.cleanupDeadServers,
     LastContactThreshold: formatDuration(configuration.lastContactThreshold),
@@ -158,7 +165,11 @@ function casIndex(text: string): Index {
 async function readConfiguration(call: EndpointCall): Promise<AutopilotConfiguration> {
   const bytes = await readBody(call)
   try {
-    const fields = new JsonFields(parseJsonExactly(bytes), 'AutopilotConfiguration', 'api.AutopilotConfiguration')
+    const fields = new JsonFields<keyof AutopilotShape>(
+      parseJsonExactly(bytes),
+      'AutopilotConfiguration',
+      'api.AutopilotConfiguration',
+    )
     return {
       cleanupDeadServers: fields.boolean('CleanupDeadServers'),
       lastContactThreshold: readable(fields, 'LastContactThreshold'),
@@ -183,7 +194,7 @@ const safe = (value: number | bigint): number => Math.min(Number(value), Number.
 const durationMax: Millis = 9_223_372_036_854
 
 /** Consul's api.ReadableDuration: Go's syntax in quotes, or nanoseconds. */
-function readable(fields: JsonFields, name: string): Millis {
+function readable(fields: JsonFields<keyof AutopilotShape>, name: keyof AutopilotShape): Millis {
   const value = fields.any(name)
   if (value === undefined) return 0
   if (typeof value === 'string') return parseDuration(value)
@@ -196,7 +207,7 @@ function readable(fields: JsonFields, name: string): Millis {
   throw new BadRequest(`strconv.ParseFloat: parsing ${JSON.stringify(JSON.stringify(value))}: invalid syntax`)
 }
 
-function healthShape(server: ServerHealth): unknown {
+function healthShape(server: ServerHealth) {
   return {
     ID: server.id,
     Name: server.name,
@@ -214,7 +225,7 @@ function healthShape(server: ServerHealth): unknown {
 }
 
 /** `operator/autopilot/state`, from Consul 1.9 on. */
-function stateShape({ healthy, failureTolerance, servers }: HealthReport): unknown {
+function stateShape({ healthy, failureTolerance, servers }: HealthReport): AutopilotStateShape {
   return {
     Healthy: healthy,
     FailureTolerance: failureTolerance,
@@ -225,7 +236,7 @@ function stateShape({ healthy, failureTolerance, servers }: HealthReport): unkno
   }
 }
 
-function stateServerShape(server: ServerHealth): unknown {
+function stateServerShape(server: ServerHealth) {
   return {
     ID: server.id,
     Name: server.name,

@@ -6,6 +6,7 @@
 
 import { validateTemplate } from '../agent/queries/queries.ts'
 import type { ReadResult } from '../agent/surface.ts'
+import type { PreparedQueryShape, QueryExecutionShape } from '../api/shapes.ts'
 import { type BadRequest, NotFound, Refused } from '../errors.ts'
 import { parseDuration } from '../health/duration.ts'
 import type { Instance, Millis, PreparedQuery, PreparedQueryDefinition } from '../model.ts'
@@ -75,13 +76,13 @@ function onlyRead({ name }: EndpointCall, verb: Verb): HttpResponse | undefined 
   return text(405, `method ${verb} not allowed`, { Allow: 'GET' })
 }
 
-async function list(call: EndpointCall): Promise<HttpResponse> {
+async function list(call: EndpointCall): Promise<HttpResponse<PreparedQueryShape[]>> {
   const question = { topics: [{ kind: 'queries' as const }], read: (view: ReadResult['view']) => view.queries() }
   const { value, headers } = await readWithConsistency(call, question)
   return json(call, value.map(consulQuery), headers)
 }
 
-async function get(call: EndpointCall): Promise<HttpResponse> {
+async function get(call: EndpointCall): Promise<HttpResponse<PreparedQueryShape[]>> {
   const { value, headers } = await readWithConsistency(call, {
     topics: [{ kind: 'queries' as const }],
     read: (view: ReadResult['view']) => {
@@ -127,7 +128,7 @@ async function remove(call: EndpointCall): Promise<HttpResponse> {
   return empty()
 }
 
-async function execute(call: EndpointCall, name: string): Promise<HttpResponse> {
+async function execute(call: EndpointCall, name: string): Promise<HttpResponse<QueryExecutionShape>> {
   const { surface, query, request } = call
   const read = parseReadOptions(call)
   const limit = limitOf(query.get('limit') ?? '')

@@ -2,7 +2,9 @@
  * Parses registrations of services and checks with an agent: JSON in all of Consul's spellings, with Consul's defaults
  * and error messages. The definitions in configuration files are parsed here too.
  */
+
 import { isDeepStrictEqual } from 'node:util'
+import type { CheckRegistration, ServiceRegistration } from '../api/shapes.ts'
 import { BadRequest, Refused } from '../errors.ts'
 import { type CheckDefinition, type CheckKind, runsProgram } from '../health/check-definition.ts'
 import type { CheckStatus, Millis, ServiceAddress, ServiceDefinition } from '../model.ts'
@@ -81,7 +83,7 @@ export function dnsWarnings({ name, tags }: Pick<ServiceDefinition, 'name' | 'ta
   return warnings
 }
 
-function readService(fields: JsonFields): ServiceDefinition {
+function readService(fields: JsonFields<keyof ServiceRegistration>): ServiceDefinition {
   const name = fields.text('Name')
   return {
     id: fields.text('ID') || name,
@@ -222,7 +224,7 @@ interface GivenCheck {
   deregisterAfter: Millis
 }
 
-function readCheck(fields: JsonFields): GivenCheck {
+function readCheck(fields: JsonFields<keyof CheckRegistration | 'ID'>): GivenCheck {
   return {
     id: fields.text('CheckID') || fields.text('ID'),
     name: fields.text('Name'),

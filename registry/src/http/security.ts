@@ -3,6 +3,7 @@
  * secrets that a new host gets are in responses only, never in a log.
  */
 
+import type { JoinTokenRequest, SecurityShape } from '../api/shapes.ts'
 import { BadRequest, PermissionDenied, TooManyRequests } from '../errors.ts'
 import { formatDuration, parseDuration } from '../health/duration.ts'
 import { SecretAttempts } from '../secret-attempts.ts'
@@ -47,12 +48,12 @@ export const securityEndpoints: Endpoints = {
   },
 }
 
-async function fieldsOf(call: EndpointCall): Promise<JsonFields> {
+async function fieldsOf<Field extends string = string>(call: EndpointCall): Promise<JsonFields<Field>> {
   const body = await readBody(call)
   return new JsonFields(body.length === 0 ? {} : parseJson(body), '')
 }
 
-async function status(call: EndpointCall): Promise<HttpResponse> {
+async function status(call: EndpointCall): Promise<HttpResponse<SecurityShape>> {
   const { stage, target, obstacles, authority, tokenless } = await call.surface.security.status()
   return json(call, {
     Stage: stage,
@@ -69,7 +70,7 @@ async function status(call: EndpointCall): Promise<HttpResponse> {
 }
 
 /** `Target`: 4 for tokens that need not be shown yet, 5 for those that must. */
-async function protect(call: EndpointCall): Promise<HttpResponse> {
+async function protect(call: EndpointCall): Promise<HttpResponse<SecurityShape>> {
   const target = (await fieldsOf(call)).integer('Target')
   if (!Object.values(securityStages).includes(target as SecurityStage)) {
     throw new BadRequest(`Target: expected a stage from 1 to 5, received ${target}`)
@@ -79,7 +80,7 @@ async function protect(call: EndpointCall): Promise<HttpResponse> {
 }
 
 async function addJoinToken(call: EndpointCall): Promise<HttpResponse> {
-  const fields = await fieldsOf(call)
+  const fields = await fieldsOf<keyof JoinTokenRequest>(call)
   const role = fields.text('Role') || 'server'
   if (role !== 'server' && role !== 'client')
     throw new BadRequest(`Role: expected server or client, received "${role}"`)

@@ -3,6 +3,7 @@
  * here.
  */
 
+import type { SessionRequest, SessionShape } from '../api/shapes.ts'
 import { BadRequest, Refused } from '../errors.ts'
 import { formatDuration, parseDuration } from '../health/duration.ts'
 import { type Millis, type Session, type SessionDefinition, serfHealthId } from '../model.ts'
@@ -63,7 +64,10 @@ function ofNode(call: EndpointCall) {
   return answerRead(call, (view) => view.nodeSessions(call.name))
 }
 
-async function answerRead(call: EndpointCall, read: (view: StoreView) => Indexed<Session[]>): Promise<HttpResponse> {
+async function answerRead(
+  call: EndpointCall,
+  read: (view: StoreView) => Indexed<Session[]>,
+): Promise<HttpResponse<SessionShape[]>> {
   const { value, headers } = await readStore(call, { topics: [{ kind: 'sessions' }], read })
   return listResponse(call, { rows: value, toJson: consulSession }, headers)
 }
@@ -75,7 +79,7 @@ function readSession(view: StoreView, name: string): Indexed<Session[]> {
   return { index, value: value === undefined ? [] : [value] }
 }
 
-async function create(call: EndpointCall): Promise<HttpResponse> {
+async function create(call: EndpointCall): Promise<HttpResponse<Pick<SessionShape, 'ID'>>> {
   const { surface } = call
   const bytes = await readBody(call)
   const given = bytes.length === 0 ? {} : parseJson(bytes)
@@ -114,7 +118,7 @@ async function destroy(call: EndpointCall): Promise<HttpResponse> {
   return json(call, (await call.surface.write({ type: 'session.destroy', id })).value)
 }
 
-async function renew(call: EndpointCall): Promise<HttpResponse> {
+async function renew(call: EndpointCall): Promise<HttpResponse<SessionShape[]>> {
   requireSession(call.name)
   expectLocalDatacenter(call)
   const session = await call.surface.renewSession(requestedId(call.name))
@@ -140,9 +144,9 @@ type RequestedSession = Omit<SessionDefinition, 'behavior' | 'lasts'> & { behavi
 
 /** The requested session with Consul's defaults: this node, its serfHealth check, 15 s of lock-delay, and release. */
 function sessionDefinition(body: unknown, node: string, { random }: HttpServices): RequestedSession {
-  const fields = new JsonFields(body, '')
+  const fields = new JsonFields<keyof SessionRequest | 'Checks'>(body, '')
   const has = (name: string) => Object.keys(body ?? {}).some((each) => each.toLowerCase() === name.toLowerCase())
-  const list = <T>(name: string, read: () => T[], absent: T[] | null) =>
+  const list = <T>(name: 'Checks' | 'NodeChecks' | 'ServiceChecks', read: () => T[], absent: T[] | null) =>
     has(name) ? (fields.has(name) ? read() : null) : absent
   const checks = list('Checks', () => fields.texts('Checks'), [serfHealthId])
   const nodeChecks = list('NodeChecks', () => fields.texts('NodeChecks'), [serfHealthId])

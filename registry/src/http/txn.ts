@@ -1,3 +1,4 @@
+import type { KvOperation } from '../api/shapes.ts'
 import { BadRequest } from '../errors.ts'
 import type { Applied } from '../store/command.ts'
 import type { Operation, OperationResult, ReadOperation } from '../store/operation.ts'
@@ -174,7 +175,7 @@ function operationOf(given: unknown, datacenter: string): [] | [Operation | Opti
   }
 }
 
-function kvOperation(fields: JsonFields): Operation | OptionalRead | InvalidOperation {
+function kvOperation(fields: JsonFields<keyof KvOperation>): Operation | OptionalRead | InvalidOperation {
   const verb = fields.text('Verb')
   const key = fields.text('Key')
   const value = bytesOf(fields)

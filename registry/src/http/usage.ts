@@ -1,3 +1,4 @@
+import type { UsageShape } from '../api/shapes.ts'
 import type { CatalogView } from '../store/view.ts'
 import { forwardRequest } from './datacenter-forwarding.ts'
 import type { EndpointCall } from './endpoint.ts'
@@ -5,7 +6,7 @@ import { forEachSliced } from './list-response.ts'
 import { type HttpResponse, json } from './response.ts'
 import { effectiveConsistency, lastContactMillis, parseReadOptions, readStore } from './store-reads.ts'
 
-export async function usage(call: EndpointCall): Promise<HttpResponse> {
+export async function usage(call: EndpointCall): Promise<HttpResponse<UsageShape>> {
   const { surface } = call
   const read = parseReadOptions(call)
   const { value, index, headers } = await readStore(call, {
@@ -16,7 +17,7 @@ export async function usage(call: EndpointCall): Promise<HttpResponse> {
     },
   })
   const { datacenter } = surface.identity
-  const found: Record<string, unknown> = { [datacenter]: await countUsage(call, value) }
+  const found: UsageShape['Usage'] = { [datacenter]: await countUsage(call, value) }
   if (call.query.has('global')) {
     for (const other of await surface.datacenters.names()) {
       if (other !== datacenter) found[other] = await usageOf(call, other)
@@ -37,7 +38,7 @@ export async function usage(call: EndpointCall): Promise<HttpResponse> {
   return json(call, body, headers)
 }
 
-async function countUsage(call: EndpointCall, catalog: CatalogView): Promise<unknown> {
+async function countUsage(call: EndpointCall, catalog: CatalogView) {
   const nodes = catalog.nodes().value
   const names = new Set<string>()
   let instances = 0
@@ -66,7 +67,7 @@ async function countUsage(call: EndpointCall, catalog: CatalogView): Promise<unk
 }
 
 /** The counts that another datacenter reports. @throws DatacenterLost, NoPath */
-async function usageOf(call: EndpointCall, datacenter: string): Promise<unknown> {
+async function usageOf(call: EndpointCall, datacenter: string): Promise<UsageShape['Usage'][string]> {
   const query = new URLSearchParams(call.query)
   query.delete('global')
   const { body } = await forwardRequest({ ...call, query }, { datacenter })

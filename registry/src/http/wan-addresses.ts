@@ -18,6 +18,7 @@ export function withWanAddresses(answer: ForwardedResponse, datacenter: string):
 }
 
 /** Translates a row of any of these answers, or a value that contains rows. */
+export function toWanAddresses<Json>(value: Json): Json
 export function toWanAddresses(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(toWanAddresses)
   if (typeof value !== 'object' || value === null) return value

@@ -2,6 +2,7 @@
  * Makes the policies, roles and tokens of this datacenter those of the primary one, command by command. What others refer to is
  * written first and deleted last. Local tokens are left alone.
  */
+
 import { policyHash, roleHash, tokenHash } from '../../acl/content-hash.ts'
 import {
   type AclPolicyDefinition,
@@ -13,18 +14,19 @@ import {
   type Grants,
   managementPolicyId,
 } from '../../acl/model.ts'
+import type { AclPolicyShape, AclRoleShape, AclTokenShape } from '../../api/acl-shapes.ts'
 import type { AclCommand } from '../../store/acl-commands.ts'
 import type { Result } from '../../store/command.ts'
 import type { PrimaryReader } from './primary-reader.ts'
-import { type PolicyJson, policyOf, type RoleJson, roleOf, type TokenJson, tokenOf, wallTime } from './primary-rows.ts'
+import { policyOf, roleOf, tokenOf, wallTime } from './primary-rows.ts'
 import { rowDifferences } from './row-differences.ts'
 
 /** The lists of the primary datacenter. */
 interface PrimaryLists {
-  policies: PolicyJson[]
-  roles: RoleJson[]
+  policies: AclPolicyShape[]
+  roles: AclRoleShape[]
   /** Undefined: tokens are not copied. */
-  tokens: TokenJson[] | undefined
+  tokens: AclTokenShape[] | undefined
 }
 
 interface PrimaryCopyOptions {
@@ -79,7 +81,7 @@ export class PrimaryCopy {
     throw new Error(`not copied: ${first}${others}`)
   }
 
-  #tokenChanges(tokens: readonly TokenJson[], acl: AclView) {
+  #tokenChanges(tokens: readonly AclTokenShape[], acl: AclView) {
     const { digest } = this.#options
     const listed = new Set(tokens.map(({ AccessorID }) => AccessorID))
     const ours = acl
@@ -101,7 +103,7 @@ export class PrimaryCopy {
   }
 
   async #readPolicy(id: string, signal: AbortSignal) {
-    const found = await this.#options.reader.row<PolicyJson>('policy', id, signal)
+    const found = await this.#options.reader.row<AclPolicyShape>('policy', id, signal)
     return found && (() => this.#setPolicy(policyOf(found)))
   }
 
@@ -130,7 +132,7 @@ export class PrimaryCopy {
   }
 
   async #readToken(accessor: string, gone: ReadonlySet<string>, signal: AbortSignal) {
-    const found = await this.#options.reader.row<TokenJson>('token', accessor, signal)
+    const found = await this.#options.reader.row<AclTokenShape>('token', accessor, signal)
     if (found === undefined) return undefined
     const secret = found.SecretID ?? hiddenSecret
     if (secret === hiddenSecret) {
@@ -165,7 +167,7 @@ export class PrimaryCopy {
   }
 }
 
-const listedRow = ({ ID, Name, Hash }: PolicyJson | RoleJson) => ({ id: ID, name: Name, hash: Hash })
+const listedRow = ({ ID, Name, Hash }: AclPolicyShape | AclRoleShape) => ({ id: ID, name: Name, hash: Hash })
 
 /** Everything that a token keeps for good. */
 function isSameToken(known: AclToken, token: AclTokenDefinition): boolean {

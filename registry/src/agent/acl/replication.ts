@@ -2,6 +2,8 @@
  * The leader of a secondary datacenter copies access control from the primary one: policies and roles always, tokens if they are to
  * count here. Waits there for changes, so they arrive within moments. While the primary is lost the copy goes on counting.
  */
+
+import type { AclPolicyShape, AclRoleShape, AclTokenShape } from '../../api/acl-shapes.ts'
 import { NotLeader } from '../../errors.ts'
 import type { Io } from '../../io/io.ts'
 import type { Index, Millis } from '../../model.ts'
@@ -13,7 +15,6 @@ import type { AclReplicationStatus, DatacentersSurface } from '../surface.ts'
 import type { AccessControl } from './access-control.ts'
 import { PrimaryCopy } from './primary-copy.ts'
 import { PrimaryReader } from './primary-reader.ts'
-import type { PolicyJson, RoleJson, TokenJson } from './primary-rows.ts'
 
 interface AclReplicationOptions {
   io: Pick<Io, 'clock' | 'random' | 'log'>
@@ -115,9 +116,9 @@ export class AclReplication {
     if (acl.tokens.get('replication') === '') {
       throw new Error('this server has no replication token: set acl.tokens.replication')
     }
-    const policies = await this.#reader.list<PolicyJson>('policies', this.#index, signal)
-    const roles = await this.#reader.list<RoleJson>('roles', 0, signal)
-    const tokens = copiesTokens ? await this.#reader.list<TokenJson>('tokens', 0, signal) : undefined
+    const policies = await this.#reader.list<AclPolicyShape>('policies', this.#index, signal)
+    const roles = await this.#reader.list<AclRoleShape>('roles', 0, signal)
+    const tokens = copiesTokens ? await this.#reader.list<AclTokenShape>('tokens', 0, signal) : undefined
     const lists = { policies: policies.rows, roles: roles.rows, tokens: tokens?.rows }
     const before = view.acl.index
     const changes = await this.#copy.update(lists, signal)

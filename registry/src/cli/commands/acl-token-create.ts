@@ -1,5 +1,5 @@
 /** `acl token create`: makes a token. */
-import type { AclTokenRequest } from '../../client/acl.ts'
+import type { AclTokenRequest } from '../../api/acl-shapes.ts'
 import { parseDuration } from '../../health/duration.ts'
 import { type Command, during, type Invocation, WrongUsage } from '../command.ts'
 import { aclFlags } from './shared/acl-flags.ts'

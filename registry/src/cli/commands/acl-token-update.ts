@@ -1,5 +1,5 @@
 /** `acl token update`: changes a token. */
-import type { AclTokenShape } from '../../client/acl.ts'
+import type { AclTokenShape } from '../../api/acl-shapes.ts'
 import { type Command, CommandFailed, during, type Invocation, WrongUsage } from '../command.ts'
 import { confirmed } from '../confirmation.ts'
 import { aclFlags } from './shared/acl-flags.ts'

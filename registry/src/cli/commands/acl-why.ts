@@ -1,7 +1,7 @@
 /** `acl why`: why a request, or a question to DNS, is allowed or refused to a token. */
 import type { Access, Resource } from '../../acl/access.ts'
 import { allowingRule } from '../../acl/rules.ts'
-import type { AclReasonShape } from '../../client/acl.ts'
+import type { AclReasonShape } from '../../api/acl-shapes.ts'
 import { needText } from '../access-advice.ts'
 import { datacenterFlag } from '../agent-connection.ts'
 import { type Command, CommandFailed, during, type Invocation, WrongUsage } from '../command.ts'

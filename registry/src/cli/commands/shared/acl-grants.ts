@@ -5,7 +5,7 @@ import type {
   AclTokenRequest,
   NodeIdentityShape,
   ServiceIdentityShape,
-} from '../../../client/acl.ts'
+} from '../../../api/acl-shapes.ts'
 import { CommandFailed, during, type Invocation } from '../../command.ts'
 import type { Flag } from '../../flags.ts'
 import { policyId, roleId } from './acl-names.ts'

@@ -1,5 +1,5 @@
 /** Tokens, policies and roles as Consul prints them, which scripts parse, as lines or as JSON. */
-import type { AclGrantsShape, AclPolicyShape, AclRoleShape, AclTokenShape } from '../../../client/acl.ts'
+import type { AclGrantsShape, AclPolicyShape, AclRoleShape, AclTokenShape } from '../../../api/acl-shapes.ts'
 import type { Invocation } from '../../command.ts'
 import { printedAsJson } from '../../format-flag.ts'
 
