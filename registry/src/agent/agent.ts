@@ -14,6 +14,7 @@
  * `surface.ts` has what HTTP and DNS may call. There are no timers in here: `tick` advances every part, so the simulator
  * can run whole clusters.
  */
+
 import type { AclTokenDefinition, AclView } from '../acl/model.ts'
 import { Refused, Stopped } from '../errors.ts'
 import type { GossipEvent } from '../gossip/gossip.ts'
@@ -70,7 +71,7 @@ import { Observer } from './rpc/observer.ts'
 import type { Replication } from './rpc/replication.ts'
 import { RpcChannel } from './rpc/rpc-channel.ts'
 import { ServerReplication } from './rpc/server-replication.ts'
-import { Protection, type ProtectionParts } from './security/protection.ts'
+import { type AgentParts, Protection } from './security/protection.ts'
 import { unprotected } from './security/unprotected.ts'
 import { ServerRole } from './server-role.ts'
 import { Operator } from './servers/operator.ts'
@@ -213,63 +214,62 @@ export class Agent implements AgentSurface {
     this.#forcedLeaves = new ForcedLeaves(io, deadlines, pools)
     this.keys = openKeyRotation({ io, deadlines, agent: options, pools, keyrings })
 
-    /** Each part below takes of these what its options name. */
-    const shared = {
-      io,
-      deadlines,
-      rpc,
-      replication,
-      forward,
-      pools,
-      store,
+    const { acl } = this
+    const expectServer = serverExpectation(options)
+    const read = (freshness: Freshness) => this.read(freshness)
+    const write = (command: Command, tokenKey?: string) => this.write(command, tokenKey)
+    const datacenters = new DatacenterRouter({
+      ...{ io, deadlines, rpc, datacenter, server, servers, acl },
       view: store,
-      datacenter,
-      server,
-      servers,
-      acl: this.acl,
-      expectServer: serverExpectation(options),
-      authorize,
-      read: (freshness: Freshness) => this.read(freshness),
-      write: (command: Command, tokenKey?: string) => this.write(command, tokenKey),
-      restart: this.#restart.resolve,
-    }
-    this.datacenters = new DatacenterRouter({
-      ...shared,
       wan: () => pools.members('wan'),
       hold: options.rpcHold,
       queries: () => this.queries,
       distance: (datacenter) => this.coordinates.distanceTo(datacenter),
     })
-    this.queries = new Queries({ io, view: () => store, datacenter, datacenters: this.datacenters })
+    this.datacenters = datacenters
+    this.queries = new Queries({ io, view: () => store, datacenter, datacenters })
     this.coordinates = new Coordinates({
-      ...shared,
+      ...{ io, deadlines, rpc, forward, replication, datacenter, acl, authorize, servers },
+      view: store,
       node: name,
       lan: pools.lan.gossip,
       wan: pools.wan?.gossip,
       allServersKnown: () => this.#server?.knowsAllServers() === true,
     })
-    this.snapshots = new Snapshots(shared)
+    this.snapshots = new Snapshots({ io, replication, write })
     this.events = new Events({
-      ...shared,
+      io,
       deadlines: this.#clientDeadlines,
       node: name,
       services: () => localState.services(),
       gossip: (fire) => pools.lan.fire(fire),
     })
     this.#antiEntropy = new AntiEntropy({
-      ...shared,
+      ...{ io, deadlines, replication, server, read, write, acl },
+      view: store,
       local: localState,
       node: nodeDefinition(options, nodeFile.id),
       outputInterval: options.checkUpdateInterval,
     })
-    this.local = new Registrations(localState, this.#antiEntropy, this.acl)
-    if (replica !== undefined)
-      this.#server = new ServerRole({ ...shared, agent: options, nodeFile, replica, datacenters: this.datacenters })
+    this.local = new Registrations(localState, this.#antiEntropy, acl)
+    this.#server =
+      replica &&
+      new ServerRole({
+        ...{ io, deadlines, rpc, nodeFile, store, replica, replication, forward, pools, acl, datacenters, read },
+        agent: options,
+        restart: this.#restart.resolve,
+      })
     const { leaderLoop } = this.#server ?? {}
-    this.operator = new Operator({ ...shared, replica, leaderLoop, self: options.name, clock: io.clock })
+    const operator = new Operator({
+      ...{ expectServer, forward, replication, rpc, pools, datacenter, replica, leaderLoop },
+      self: name,
+      clock: io.clock,
+    })
+    this.operator = operator
     const members = () => pools.members('lan')
-    this.levels = new Levels({ ...shared, operator: this.operator, leaderLoop, members, level })
-    this.#protection = openProtection(options, { ...shared, keyrings })
+    this.levels = new Levels({ forward, replication, rpc, operator, members, level, expectServer, leaderLoop })
+    const parts = { io, expectServer, rpc, forward, replication, store, pools, keyrings, acl }
+    this.#protection = openProtection(options, parts)
     this.security = this.#protection ?? unprotected()
     this.dns = new DnsAccess(this, io.log)
   }
@@ -653,12 +653,9 @@ function nodeMeta({ nodeMeta }: AgentOptions): Record<string, string> {
 }
 
 /** Undefined: the process cannot make certificates. */
-function openProtection(
-  agent: AgentOptions,
-  shared: Omit<ConstructorParameters<typeof Protection>[0], keyof ProtectionParts | 'node' | 'domain' | 'addresses'>,
-): Protection | undefined {
-  const { protection, name, domain, advertise } = agent
-  if (protection === undefined) return undefined
+function openProtection(agent: AgentOptions, parts: AgentParts): Protection | undefined {
+  const { protection, name, datacenter, server, domain, advertise } = agent
   const addresses = [...new Set(Object.values(advertise).map(({ host }) => host))]
-  return new Protection({ ...shared, ...protection, node: name, domain: domain.replace(/\.$/, ''), addresses })
+  const self = { node: name, datacenter, server, domain: domain.replace(/\.$/, ''), addresses }
+  return protection && new Protection({ ...parts, ...protection, ...self })
 }

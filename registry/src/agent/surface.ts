@@ -70,22 +70,19 @@ export interface Identity {
 
 export type Pool = 'lan' | 'wan'
 
-export interface AgentSurface {
+/** The agent's account of itself. */
+export interface SelfSurface {
   readonly identity: Identity
+  /** `Stats` of `GET /v1/agent/self`. */
+  statistics(): Record<string, Record<string, string>>
+  /** `DebugConfig` of `GET /v1/agent/self`. */
+  configuration(): Record<string, unknown>
+}
+
+/** Reads and writes of the replicated state. */
+export interface StateSurface {
   /** This node's store as it is now; never waits. */
   readonly view: StoreView
-  readonly local: LocalSurface
-  /** Gossip encryption keys of all members. */
-  readonly keys: KeysSurface
-  /** The servers and their health. */
-  readonly operator: OperatorSurface
-  /** The formats that the cluster uses, and the builds of its agents. */
-  readonly levels: LevelsSurface
-  readonly events: EventsSurface
-  /** What the sender of a request may do. */
-  readonly acl: AclSurface
-  /** How far the cluster is protected. */
-  readonly security: SecuritySurface
   /**
    * Writes through the log, from any node. Resolves when this node's store has the change.
    * @param tokenKey of the token that asks for it; the server that writes it checks what that may do. '': the anonymous one
@@ -93,13 +90,6 @@ export interface AgentSurface {
    * allow it, PermissionDenied, AclNotFound, BadRequest, Busy, Stopped
    */
   write(command: Command, tokenKey?: string): Promise<WriteResult>
-  /**
-   * Makes the first management token, or another one if a file of the leader permits it. Resolves when this node's store has it.
-   * @throws Refused, NoLeader, Stopped
-   */
-  bootstrapAcl(token: AclTokenDefinition): Promise<void>
-  /** How far the leader has copied access control from the primary datacenter. @throws NoLeader, Stopped */
-  aclReplication(): Promise<AclReplicationStatus>
   /** Restarts the TTL of a session at the leader. Undefined: the session does not exist. @throws NoLeader, Stopped */
   renewSession(id: SessionId): Promise<Session | undefined>
   /** @throws NoLeader for default and consistent. */
@@ -112,10 +102,12 @@ export interface AgentSurface {
    * @throws Stopped
    */
   waitForChange(topics: readonly Topic[], wait: Millis, signal?: AbortSignal): Promise<void>
-  readonly coordinates: CoordinatesSurface
-  readonly queries: QueriesSurface
-  readonly snapshots: SnapshotsSurface
-  readonly datacenters: DatacentersSurface
+  /** Everything in the catalog as of now, to count it: for those who may see the state of the cluster. */
+  wholeCatalog(): CatalogView
+}
+
+/** The agents of the cluster, as this one knows them, and which of them are servers. */
+export interface MembersSurface {
   members(pool: Pool): Member[]
   /** This agent, as the LAN pool knows it. */
   ownMember(): Member | undefined
@@ -135,12 +127,33 @@ export interface AgentSurface {
   leader(): string
   /** `host:port` of every voter. */
   peers(): string[]
-  /** Everything in the catalog as of now, to count it: for those who may see the state of the cluster. */
-  wholeCatalog(): CatalogView
-  /** `Stats` of `GET /v1/agent/self`. */
-  statistics(): Record<string, Record<string, string>>
-  /** `DebugConfig` of `GET /v1/agent/self`. */
-  configuration(): Record<string, unknown>
+}
+
+/** The whole. Code that needs one of the parts above takes that. */
+export interface AgentSurface extends SelfSurface, StateSurface, MembersSurface {
+  readonly local: LocalSurface
+  /** Gossip encryption keys of all members. */
+  readonly keys: KeysSurface
+  /** The servers and their health. */
+  readonly operator: OperatorSurface
+  /** The formats that the cluster uses, and the builds of its agents. */
+  readonly levels: LevelsSurface
+  readonly events: EventsSurface
+  /** What the sender of a request may do. */
+  readonly acl: AclSurface
+  /** How far the cluster is protected. */
+  readonly security: SecuritySurface
+  /**
+   * Makes the first management token, or another one if a file of the leader permits it. Resolves when this node's store has it.
+   * @throws Refused, NoLeader, Stopped
+   */
+  bootstrapAcl(token: AclTokenDefinition): Promise<void>
+  /** How far the leader has copied access control from the primary datacenter. @throws NoLeader, Stopped */
+  aclReplication(): Promise<AclReplicationStatus>
+  readonly coordinates: CoordinatesSurface
+  readonly queries: QueriesSurface
+  readonly snapshots: SnapshotsSurface
+  readonly datacenters: DatacentersSurface
 }
 
 /** Addresses are `host:port` of the LAN pool. */

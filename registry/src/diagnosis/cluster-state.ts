@@ -2,9 +2,10 @@
  * The cluster as pages show it: hosts in the order of their names, each with its instances and their health, and how many servers
  * answer. Made from this agent's copy of the catalog and from gossip, without asking anybody.
  */
+
 import { isHealthy } from '../agent/datacenters/lookup.ts'
 import { agentLevels } from '../agent/levels/agent-levels.ts'
-import type { AgentSurface } from '../agent/surface.ts'
+import type { MembersSurface, SelfSurface } from '../agent/surface.ts'
 import { addressText } from '../io/address.ts'
 import {
   type Check,
@@ -18,17 +19,20 @@ import {
   type Service,
   type ServiceName,
   serviceMaintenancePrefix,
+  type Term,
 } from '../model.ts'
 import { majority } from '../raft/quorum.ts'
 import { folded } from '../store/table.ts'
-import type { StoreView } from '../store/view.ts'
+import type { CatalogReads, EventReads } from '../store/view.ts'
 import { type Health, healthOf, silent } from './health.ts'
 
 /** The parts of an agent by which the cluster is judged. None of them asks another agent. */
-export type ClusterSurface = Pick<
-  AgentSurface,
-  'identity' | 'view' | 'members' | 'leader' | 'peers' | 'poolFaults' | 'configuration' | 'snapshots'
->
+export interface ClusterSurface
+  extends SelfSurface,
+    Pick<MembersSurface, 'members' | 'leader' | 'peers' | 'poolFaults'> {
+  readonly view: CatalogReads & EventReads
+  readonly snapshots: { readonly term: Term }
+}
 
 export interface InstanceState {
   service: Service
@@ -90,7 +94,7 @@ export function clusterState(surface: ClusterSurface, hidesOutput = false): Clus
  */
 export function* clusterStateSteps(
   surface: ClusterSurface,
-  catalog: Pick<StoreView, 'nodes' | 'node'>,
+  catalog: Pick<CatalogReads, 'nodes' | 'node'>,
   hidesOutput = false,
 ): Generator<undefined, ClusterState> {
   const leader = surface.leader()
@@ -142,7 +146,7 @@ export const byService = ({ service: one }: InstanceState, { service: other }: I
   byName(one.name, other.name) || one.port - other.port
 
 interface HostReader {
-  catalog: Pick<StoreView, 'node'>
+  catalog: Pick<CatalogReads, 'node'>
   onlyPassing: boolean
   hidesOutput: boolean
   /** The first one of each service: names that differ in case alone are one for DNS and the API. */
@@ -232,7 +236,7 @@ function countInstances({ instances, isSilent }: HostState, services: Map<Servic
 }
 
 /** Whether there are hosts that the reader may not see. Servers among them count as well: nothing is known against them. */
-export const hidesHosts = (view: StoreView): boolean => view.nodes().leftOut === true
+export const hidesHosts = (view: CatalogReads): boolean => view.nodes().leftOut === true
 
 function serverCounts(voters: readonly string[], members: readonly Member[], isPartial: boolean): ServerCounts {
   const known = membersByRpcAddress(members)
@@ -248,7 +252,7 @@ export class ChangeTimes {
   readonly #events: Iterable<ClusterEvent>
   #times: Map<string, number> | undefined
 
-  constructor(view: StoreView) {
+  constructor(view: EventReads) {
     this.#events = view.clusterEvents().value
   }
 

@@ -1,7 +1,7 @@
 /** When instances began to be as they are: registered, or with another health, as far as the log of events goes back. */
 import type { ClusterEventKind, Instance } from '../model.ts'
 import { folded } from '../store/table.ts'
-import type { StoreView } from '../store/view.ts'
+import type { EventReads } from '../store/view.ts'
 
 const keyOf = (node: string, instance: string) => `${folded(node)}\0${instance}`
 
@@ -19,7 +19,7 @@ export class LastChanges {
   /** Of instances, and of hosts under ''. */
   readonly #times = new Map<string, number>()
 
-  constructor(view: StoreView) {
+  constructor(view: EventReads) {
     for (const { kind, node, instance, at } of view.clusterEvents().value) {
       if (irrelevant.has(kind) || node === '') continue
       const key = keyOf(node, instance)

@@ -2,7 +2,7 @@
 
 import type { Access } from '../acl/access.ts'
 import type { AclView } from '../acl/model.ts'
-import type { AgentSurface } from '../agent/surface.ts'
+import type { StateSurface } from '../agent/surface.ts'
 import { BadRequest, PermissionDenied, Refused } from '../errors.ts'
 import { type AclCommand, aclLevel } from '../store/acl-commands.ts'
 import { parseUuid } from '../store/uuid.ts'
@@ -115,7 +115,7 @@ export async function writeAcl({ surface }: EndpointCall, command: AclCommand): 
 }
 
 /** @throws Refused while agents of an older build are in the cluster */
-export function expectAclLevel({ view: { level } }: AgentSurface): void {
+export function expectAclLevel({ view: { level } }: StateSurface): void {
   if (level < aclLevel) {
     const remedy = '"registry operator levels" says what that waits for'
     throw new Refused(`access control needs level ${aclLevel} of the cluster, which has level ${level}; ${remedy}`)

@@ -1,6 +1,6 @@
 /** `/v1/agent/health/service/`: the health of a local service as one word and a status code, for load balancers. */
 
-import type { AgentSurface, LocalCheck } from '../agent/surface.ts'
+import type { AgentSurface, LocalCheck, SelfSurface } from '../agent/surface.ts'
 import { Refused } from '../errors.ts'
 import { isMaintenance } from '../health/worst-status.ts'
 import type { ServiceDefinition } from '../model.ts'
@@ -65,7 +65,7 @@ function healthOf(surface: AgentSurface, service: ServiceDefinition) {
 }
 
 /** On these paths Consul writes the definition with all its zero values, and leaves the type empty. */
-function shapedCheck(surface: AgentSurface, check: LocalCheck, service: ServiceDefinition) {
+function shapedCheck(surface: SelfSurface, check: LocalCheck, service: ServiceDefinition) {
   const ofService = check.result.serviceId === '' ? undefined : service
   const shaped = agentCheck(surface.identity.name, check, ofService)
   return {

@@ -4,7 +4,7 @@
  */
 
 import { hostTokenAccessors } from '../agent/security/host-tokens.ts'
-import type { AgentSurface } from '../agent/surface.ts'
+import type { AgentSurface, MembersSurface, SelfSurface, StateSurface } from '../agent/surface.ts'
 import type { AgentServiceShape, CheckShape, MemberShape, SelfShape } from '../api/shapes.ts'
 import { BadRequest, NotFound, PermissionDenied, Refused } from '../errors.ts'
 import { isMaintenance } from '../health/worst-status.ts'
@@ -139,7 +139,7 @@ function selfShape(surface: AgentSurface) {
 }
 
 /** From Consul 1.11 on. There is no build date or commit: the agent runs from source. */
-function version({ identity }: AgentSurface): unknown {
+function version({ identity }: SelfSurface): unknown {
   return { SHA: '', BuildDate: '', HumanVersion: identity.version, FIPS: '' }
 }
 
@@ -333,7 +333,11 @@ async function forceLeave({ surface, name, query }: EndpointCall): Promise<HttpR
 }
 
 /** What the cluster gave to a host that is gone. */
-async function removeTokens(surface: AgentSurface, host: string, accessors: readonly string[]): Promise<HttpResponse> {
+async function removeTokens(
+  surface: StateSurface & MembersSurface,
+  host: string,
+  accessors: readonly string[],
+): Promise<HttpResponse> {
   if (surface.members('lan').some((member) => member.name === host && isLive(member))) {
     return text(200, `${host} is not known to have failed yet, so it keeps its tokens; ask again when it is`)
   }

@@ -3,8 +3,9 @@
  * and so do all rows when that node has none; as in Consul, that is no error. Uses the coordinates at the time of the
  * answer: a change of them wakes no blocking query.
  */
+
 import { sortByRoundTrip } from '../agent/queries/sort-by-round-trip.ts'
-import type { AgentSurface } from '../agent/surface.ts'
+import type { SelfSurface, StateSurface } from '../agent/surface.ts'
 import type { NodeName } from '../model.ts'
 
 /**
@@ -13,7 +14,7 @@ import type { NodeName } from '../model.ts'
  * @param nodeOf the node of a row; rows of one node must be adjacent
  */
 export function nearSorter<Row>(
-  surface: AgentSurface,
+  surface: SelfSurface & StateSurface,
   query: URLSearchParams,
   nodeOf: (row: Row) => NodeName,
 ): ((rows: readonly Row[]) => Row[]) | undefined {

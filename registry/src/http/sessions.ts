@@ -8,7 +8,7 @@ import { BadRequest, Refused } from '../errors.ts'
 import { formatDuration, parseDuration } from '../health/duration.ts'
 import { type Millis, type Session, type SessionDefinition, serfHealthId } from '../model.ts'
 import { parseSessionId } from '../store/sessions.ts'
-import type { Indexed, StoreView } from '../store/view.ts'
+import type { Indexed, SessionReads, StoreView } from '../store/view.ts'
 import { readBody } from './body.ts'
 import { decodeError, JsonFields, parseJson } from './decode-json.ts'
 import type { EndpointCall, Endpoints } from './endpoint.ts'
@@ -72,7 +72,7 @@ async function answerRead(
   return listResponse(call, { rows: value, toJson: consulSession }, headers)
 }
 
-function readSession(view: StoreView, name: string): Indexed<Session[]> {
+function readSession(view: SessionReads, name: string): Indexed<Session[]> {
   const { index, value } = view.session(
     requestedId(name, (refused) => new FailedRead('no such id', { cause: refused })),
   )

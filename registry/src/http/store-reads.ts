@@ -2,7 +2,8 @@
  * Reads of the store over HTTP: the parameters that all of them share (`index`, `wait`, `stale`, `consistent`, `max_stale`,
  * `cached`, `dc`, `node-meta`), and blocking queries. `near` is in `near.ts`.
  */
-import type { AgentSurface, Freshness, ReadResult } from '../agent/surface.ts'
+
+import type { AgentSurface, Freshness, ReadResult, StateSurface } from '../agent/surface.ts'
 import { BadRequest, NoLeader, NoPath, Refused } from '../errors.ts'
 import { parseDuration } from '../health/duration.ts'
 import type { Index, Millis, Node } from '../model.ts'
@@ -157,7 +158,7 @@ export async function readStore<T>(
 
 /** The store, as fresh as the read requires. @throws NoLeader */
 export async function freshView(
-  surface: AgentSurface,
+  surface: StateSurface,
   read: Pick<ReadOptions, 'freshness' | 'maxStale' | 'cached'>,
 ): Promise<ReadResult> {
   const fresh = await surface.read(read.cached ? 'stale' : read.freshness)

@@ -1,7 +1,7 @@
 import { BadRequest } from '../errors.ts'
 import type { Check, Instance, Node, Service, ServiceName } from '../model.ts'
 import { byBytes } from '../store/table.ts'
-import type { CatalogView, Indexed, StoreView, Topic } from '../store/view.ts'
+import type { CatalogReads, CatalogView, Indexed, Topic } from '../store/view.ts'
 import { encode } from './encode-json.ts'
 import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { filterOf } from './filter.ts'
@@ -36,7 +36,7 @@ function readCatalog(call: EndpointCall, filterSchema: FilterSchema) {
 }
 
 /** The catalog as it is now, and the index of its last change. */
-function wholeCatalog(view: StoreView): Indexed<CatalogView> {
+function wholeCatalog(view: CatalogReads): Indexed<CatalogView> {
   const value = view.catalogSnapshot()
   const { index } = value.eachCheckInState('any')
   return { index: Math.max(value.nodes().index, value.taggedNames().index, index), value }

@@ -108,7 +108,7 @@ export interface KeysSnapshot {
 }
 
 /** The catalog as of one moment, for answers produced in several steps; later changes do not affect it. */
-export interface CatalogView extends Pick<StoreView, 'nodes' | 'node'> {
+export interface CatalogView extends Pick<CatalogReads, 'nodes' | 'node'> {
   /** `checksInState`, as an iterator. */
   eachCheckInState(state: string): Indexed<Iterable<Check>>
   /** `services`, one service at a time, in folded order. Names that differ only in case come together. */
@@ -117,11 +117,8 @@ export interface CatalogView extends Pick<StoreView, 'nodes' | 'node'> {
   everyInstance(): Iterable<readonly Instance[]>
 }
 
-export interface StoreView {
-  /** The last index applied here. */
-  readonly index: Index
-  /** The level of the cluster: newer formats must not be written yet. */
-  readonly level: Level
+/** Keys and their values. */
+export interface KeyReads {
   /** The index of a missing key is that of the last change or deletion of any key. */
   kv(key: string): Indexed<KvPair | undefined>
   /** In key order (by bytes of UTF-8). Deletions under the prefix move its index (tombstones). */
@@ -132,6 +129,10 @@ export interface StoreView {
   keysFrom(key: string): Iterable<string>
   /** `kvWithPrefix` and `kvKeys`, for answers that take more than one turn of the event loop. */
   keysSnapshot(prefix: string): Indexed<KeysSnapshot>
+}
+
+/** Nodes, services and checks. */
+export interface CatalogReads {
   /** In name order. */
   nodes(): Indexed<Node[]>
   /**
@@ -163,6 +164,10 @@ export interface StoreView {
   checksInState(state: string): Indexed<Check[]>
   /** The current catalog, for answers that take more than one turn of the event loop. */
   catalogSnapshot(): CatalogView
+}
+
+/** Sessions and their locks. */
+export interface SessionReads {
   /** In id order. The index of all answers about sessions is when one was last created or ended; watch topic `sessions`. */
   sessions(): Indexed<Session[]>
   /** In id order. */
@@ -170,23 +175,43 @@ export interface StoreView {
   session(id: SessionId): Indexed<Session | undefined>
   /** The keys whose lock the session holds, in key order. No topic tells of their changes alone. */
   lockedKeys(session: SessionId): string[]
+  /** In key order. A delay starts when the session that holds the key ends. */
+  lockDelays(): LockDelay[]
+}
+
+/** Network coordinates. */
+export interface CoordinateReads {
   /** In node, then segment order. Watch topic `coordinates`. */
   coordinates(): Indexed<NodeCoordinate[]>
   /** In segment order. Watch topic `coordinates` of that node. */
   nodeCoordinates(node: NodeName): Indexed<NodeCoordinate[]>
+}
+
+/** Prepared queries. */
+export interface QueryReads {
   /** In id order. The index of all answers about prepared queries is their last change; watch topic `queries`. */
   queries(): Indexed<PreparedQuery[]>
   /** `id` in its stored form. */
   query(id: string): Indexed<PreparedQuery | undefined>
   /** The query or template with exactly this name, otherwise the template with the longest name that is a prefix of it. */
   resolveQuery(name: string): PreparedQuery | undefined
+}
+
+/** The log of events. */
+export interface EventReads {
   /**
    * What happened in the cluster, the newest first; at level 3 and above (`eventsLevel`). The rows are those of this moment, and
    * are looked up as they are taken, so taking the first few costs little. Watch topic `clusterEvents`.
    */
   clusterEvents(): Indexed<Iterable<ClusterEvent>>
-  /** In key order. A delay starts when the session that holds the key ends. */
-  lockDelays(): LockDelay[]
+}
+
+/** The whole. Code that needs one of the parts above takes that. */
+export interface StoreView extends KeyReads, CatalogReads, SessionReads, CoordinateReads, QueryReads, EventReads {
+  /** The last index applied here. */
+  readonly index: Index
+  /** The level of the cluster: newer formats must not be written yet. */
+  readonly level: Level
   /** Undefined until it is first set. */
   autopilot(): AutopilotRow | undefined
   readonly acl: AclView

@@ -1,5 +1,6 @@
 /** What surrounds each page: navigation, search, and whether what is shown is up to date. */
-import type { AgentSurface } from '../agent/surface.ts'
+
+import type { MembersSurface } from '../agent/surface.ts'
 import { membersByRpcAddress } from '../diagnosis/cluster-state.ts'
 import { address } from '../diagnosis/links.ts'
 import { type Html, html } from './html.ts'
@@ -54,7 +55,7 @@ export function frameState({ surface, token, signIn, extent }: PageAccess, build
 }
 
 /** The name of the leader, its address if gossip does not know it, '' while there is none. */
-function leaderName(surface: AgentSurface): string {
+function leaderName(surface: MembersSurface): string {
   const leader = surface.leader()
   return membersByRpcAddress(surface.members('lan')).get(leader)?.name ?? leader
 }

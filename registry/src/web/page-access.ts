@@ -2,10 +2,11 @@
  * What the browser of a request may see and do: the agent as the token of its sign-in may use it. This is looked up for each
  * rendering, so a page that is left open follows the rights, and shows nothing more once the token is gone.
  */
+
 import type { Need } from '../acl/access.ts'
 import { tokenRules } from '../acl/token-authorizer.ts'
 import { restrictedSurface } from '../agent/acl/restricted-surface.ts'
-import type { AgentSurface, TokenAccess } from '../agent/surface.ts'
+import type { AgentSurface, SelfSurface, StateSurface, TokenAccess } from '../agent/surface.ts'
 import { AclNotFound, PermissionDenied } from '../errors.ts'
 
 export interface PageAccess {
@@ -57,7 +58,10 @@ const nobody: TokenAccess = {
 const shown = ['node', 'service', 'key', 'session'] as const
 
 /** @throws AclNotFound */
-function extentOf({ view, identity }: AgentSurface, { accessor, authorizer }: TokenAccess): PageAccess['extent'] {
+function extentOf(
+  { view, identity }: SelfSurface & StateSurface,
+  { accessor, authorizer }: TokenAccess,
+): PageAccess['extent'] {
   if (shown.every((resource) => authorizer.allowsAllBelow(resource, 'read', ''))) return 'everything'
   // By the default policy, or the rules of a token that is not in the state.
   if (shown.some((resource) => authorizer.allows(resource, 'read', ''))) return 'part'

@@ -2,6 +2,7 @@
  * What writing a command takes, in Consul's terms. `restricted-surface.ts` asks for every command of a client, and the server that
  * proposes a command for another agent asks again. A command that no client may write takes `operator:write`.
  */
+
 import type { Access, Authorizer, Need, Resource } from '../../acl/access.ts'
 import { Refused } from '../../errors.ts'
 import {
@@ -15,7 +16,7 @@ import {
 import type { Command } from '../../store/command.ts'
 import type { Operation, OperationError } from '../../store/operation.ts'
 import { normalizedId } from '../../store/sessions.ts'
-import type { StoreView } from '../../store/view.ts'
+import type { CatalogReads, SessionReads, StoreView } from '../../store/view.ts'
 import { hostOf } from '../security/host-tokens.ts'
 
 type Question = Pick<Authorizer, 'allows' | 'allowsAllBelow'>
@@ -153,14 +154,18 @@ function missingBelow(token: Question, prefix: string): Need | undefined {
 }
 
 /** The store finds a node whatever the case of its name, rules do not: the name that it has counts as well. */
-function nodeNeeds(resource: 'node' | 'session', name: NodeName, view: StoreView): Need[] {
+function nodeNeeds(resource: 'node' | 'session', name: NodeName, view: CatalogReads): Need[] {
   const known = view.node(name).value?.node.name ?? name
   return [...new Set([known, name])].map((each) => need(resource, 'write', each))
 }
 
 type Registration = Extract<Command, { type: 'catalog.register' }>
 
-function registrationOn(name: NodeName, view: StoreView, what: Pick<Registration, 'service' | 'checks'>): Registration {
+function registrationOn(
+  name: NodeName,
+  view: CatalogReads,
+  what: Pick<Registration, 'service' | 'checks'>,
+): Registration {
   const known = view.node(name).value?.node
   const node: NodeDefinition = known ?? {
     id: '',
@@ -204,7 +209,7 @@ function checkNeed({ serviceId }: CheckResult, node: NodeName, nameOf: (id: Serv
  */
 export function missingForReplacedChecks(
   { node, checks }: Pick<Registration, 'node' | 'checks'>,
-  view: StoreView,
+  view: CatalogReads,
   token: Question,
 ): Need | undefined {
   const known = view.node(node.name).value
@@ -228,7 +233,7 @@ type Deregistration = Extract<Command, { type: 'catalog.deregister' }>
 /** The service's permission suffices for its instance and checks, and the node's for everything on it. */
 function deregistrationNeed(
   { node, serviceId, checkId }: Omit<Deregistration, 'type'>,
-  view: StoreView,
+  view: CatalogReads,
   token: Question,
 ): Need {
   const known = view.node(node).value
@@ -241,7 +246,7 @@ function deregistrationNeed(
 }
 
 /** For a refused deregistration: what is not there has no permission that could be missing. @throws Refused in Consul's words */
-export function expectKnown({ node, serviceId, checkId }: Deregistration, view: StoreView): void {
+export function expectKnown({ node, serviceId, checkId }: Deregistration, view: CatalogReads): void {
   const { services = [], checks = [] } = view.node(node).value ?? {}
   if (serviceId !== undefined) {
     if (!services.some(({ id }) => id === serviceId)) throw new Refused(`Unknown service '${serviceId}'`)
@@ -250,7 +255,7 @@ export function expectKnown({ node, serviceId, checkId }: Deregistration, view: 
   }
 }
 
-function sessionNeed(id: SessionId, view: StoreView): Need | undefined {
+function sessionNeed(id: SessionId, view: SessionReads): Need | undefined {
   const session = view.session(normalizedId(id)).value
   return session && need('session', 'write', session.node)
 }
@@ -258,7 +263,7 @@ function sessionNeed(id: SessionId, view: StoreView): Need | undefined {
 /** A query without a name belongs to its session. Undefined: nobody's, since the session is gone. */
 export function queryNeed(
   { name, session, template }: { name: string; session: string; template: { type: string } },
-  view: StoreView,
+  view: SessionReads,
   access: Access,
 ): Need | undefined {
   if (isNamed({ name, template })) return need('query', access, name)

@@ -3,11 +3,12 @@
  * endpoint or page can show or change more than the token may, whatever it asks for. What an endpoint needs as a whole stands in
  * its row of the table (`http/permissions.ts`).
  */
+
 import type { Access, Resource } from '../../acl/access.ts'
 import { PermissionDenied } from '../../errors.ts'
 import { aclLevel } from '../../store/acl-commands.ts'
 import { attributed, type Command } from '../../store/command.ts'
-import type { AgentSurface, OperatorSurface, Pool, SecuritySurface, TokenAccess } from '../surface.ts'
+import type { AgentSurface, OperatorSurface, Pool, SecuritySurface, StateSurface, TokenAccess } from '../surface.ts'
 import { expectKnown, missingForReplacedChecks, missingPermission, need } from './command-permissions.ts'
 import { queryRights } from './query-rights.ts'
 import { restrictedLocal } from './restricted-local.ts'
@@ -142,7 +143,7 @@ export function restrictedSurface(agent: AgentSurface, access: TokenAccess): Age
 function restrictedReads(
   agent: AgentSurface,
   view: AgentSurface['view'],
-): Pick<AgentSurface, 'read' | 'readNow' | 'waitForChange'> {
+): Pick<StateSurface, 'read' | 'readNow' | 'waitForChange'> {
   return {
     // Each read passes here, also one from the cache: an async function would take three turns more.
     read: (freshness) =>

@@ -3,6 +3,7 @@
  * authoritative for its own node). `differences` is pure and returns the commands; `CatalogSync.run` writes them. Rows that
  * belong to the leader (the check `serfHealth`, on servers the service `consul`) are not touched.
  */
+
 import { AclNotFound, NoLeader, PermissionDenied, Refused, Stopped } from '../../errors.ts'
 import type { Log } from '../../io/io.ts'
 import {
@@ -18,7 +19,7 @@ import {
   serfHealthId,
 } from '../../model.ts'
 import type { Command } from '../../store/command.ts'
-import type { StoreView } from '../../store/view.ts'
+import type { CatalogReads, StoreView } from '../../store/view.ts'
 import type { AccessControl } from '../acl/access-control.ts'
 import type { LocalSurface } from '../surface.ts'
 import type { LocalState } from './local-state.ts'
@@ -147,7 +148,7 @@ function checkDifferences(
  * Why this node must not be registered now: another live agent has its name or its id. The store would refuse the one and
  * accept the other, and each retry would be one more entry of the log. Undefined once the other agent has failed.
  */
-export function identityConflict(node: NodeDefinition, view: StoreView): string | undefined {
+export function identityConflict(node: NodeDefinition, view: CatalogReads): string | undefined {
   const isLive = (name: string) =>
     view.nodeChecks(name).value.some(({ id, status }) => id === serfHealthId && status !== 'critical')
   const named = view.node(node.name).value?.node

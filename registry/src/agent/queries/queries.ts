@@ -3,6 +3,7 @@
  * datacenters. Only the last takes time. Another datacenter that is asked never forwards the query, so it cannot travel in
  * circles. The rules are those of Consul 1.8.
  */
+
 import { Refused } from '../../errors.ts'
 import type { Clock, Log } from '../../io/io.ts'
 import type { Random } from '../../io/random.ts'
@@ -15,7 +16,7 @@ import type {
   PreparedQueryService,
 } from '../../model.ts'
 import { isTemplate, parseQueryId } from '../../store/prepared-queries.ts'
-import type { StoreView } from '../../store/view.ts'
+import type { CatalogReads, StoreView } from '../../store/view.ts'
 import type { DatacentersSurface, QueriesSurface, QueryParameters, QueryResult, QueryRights } from '../surface.ts'
 import { QueryTemplate } from './query-template.ts'
 import { sortByRoundTrip } from './sort-by-round-trip.ts'
@@ -175,7 +176,7 @@ export function validateTemplate(query: PreparedQueryDefinition): void {
 const nodeOf = ({ node }: Instance): NodeName => node.name
 
 /** Healthy instances that match the query, in the catalog's order. */
-function instancesOf(view: StoreView, wanted: PreparedQueryService, connect: boolean): Instance[] {
+function instancesOf(view: CatalogReads, wanted: PreparedQueryService, connect: boolean): Instance[] {
   if (connect || wanted.connect) return []
   const tags = (wanted.tags ?? []).map((tag) => tag.toLowerCase())
   const required = tags.filter((tag) => !tag.startsWith('!'))
@@ -199,7 +200,7 @@ function has(meta: Readonly<Record<string, string>> | null, wanted: Readonly<Rec
 }
 
 /** The node from which distances are measured; '' for none. */
-function referenceNode(view: StoreView, near: string, { agent, ip }: QueryParameters): NodeName {
+function referenceNode(view: CatalogReads, near: string, { agent, ip }: QueryParameters): NodeName {
   if (near === '_agent') return agent
   if (near !== '_ip') return near
   return ip === '' ? '' : (view.nodes().value.find(({ address }) => address === ip)?.name ?? '')

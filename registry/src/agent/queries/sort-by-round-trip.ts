@@ -1,8 +1,9 @@
 /** Estimated round trips between nodes, by the coordinates in the catalog, and rows sorted by them. */
+
 import { type CoordinatesBySegment, roundTrip } from '../../gossip/coordinate.ts'
 import type { Millis, NodeName } from '../../model.ts'
 import { folded } from '../../store/table.ts'
-import type { StoreView } from '../../store/view.ts'
+import type { CoordinateReads, StoreView } from '../../store/view.ts'
 
 /** Keeps the order of nodes without coordinates, and of all rows if `self` has none. */
 export function sortByRoundTrip<Row>(
@@ -32,6 +33,6 @@ export function roundTripsFrom(view: StoreView, self: NodeName): ((node: NodeNam
   }
 }
 
-function coordinatesOf(view: StoreView, node: NodeName): CoordinatesBySegment {
+function coordinatesOf(view: CoordinateReads, node: NodeName): CoordinatesBySegment {
   return new Map(view.nodeCoordinates(node).value.map(({ segment, coordinate }) => [segment, coordinate]))
 }

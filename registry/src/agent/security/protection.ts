@@ -46,7 +46,8 @@ export interface ProtectionParts {
   takesPlain(): boolean
 }
 
-interface ProtectionOptions extends ProtectionParts {
+/** The parts of the agent that protection uses and changes. */
+export interface AgentParts {
   io: Io
   expectServer: ExpectServer
   rpc: RpcChannel
@@ -56,6 +57,9 @@ interface ProtectionOptions extends ProtectionParts {
   pools: Pools
   keyrings: Keyrings
   acl: AccessControl
+}
+
+interface ProtectionOptions extends ProtectionParts, AgentParts {
   node: NodeName
   datacenter: string
   domain: string

@@ -2,8 +2,9 @@
  * Searches everything that has a name: services with their tags, hosts, instances, checks, sessions, keys and pages. Each search
  * reads the rows anew: that takes milliseconds, and an index would cost every agent memory for a page that nobody looks at.
  */
+
 import { isHealthy } from '../../agent/datacenters/lookup.ts'
-import type { AgentSurface } from '../../agent/surface.ts'
+import type { AgentSurface, SelfSurface, StateSurface } from '../../agent/surface.ts'
 import type { Tone } from '../../diagnosis/health.ts'
 import { healthOf } from '../../diagnosis/health.ts'
 import { instanceName } from '../../diagnosis/instance-names.ts'
@@ -18,7 +19,7 @@ import {
   serfHealthId,
 } from '../../model.ts'
 import { nearestWord } from '../../nearest-word.ts'
-import type { CatalogView, StoreView } from '../../store/view.ts'
+import type { CatalogReads, CatalogView, StoreView } from '../../store/view.ts'
 import { count } from '../../words/counts.ts'
 import { findKeys } from '../pages/keys/key-search.ts'
 import { NameMatcher, type Rank, ranks } from './name-matcher.ts'
@@ -79,7 +80,7 @@ export function nearestName(view: StoreView, words: string): string | undefined 
 function serviceGroup(
   matcher: NameMatcher,
   services: ReadonlyMap<ServiceName, ReadonlySet<string>>,
-  surface: AgentSurface,
+  surface: SelfSurface & StateSurface,
 ): ResultCollector {
   const group = new ResultCollector('Services', address('services', { q: matcher.text }))
   const onlyPassing = surface.configuration().DNSOnlyPassing === true
@@ -103,7 +104,7 @@ function answers(instances: readonly Instance[], onlyPassing: boolean): { tone: 
   return { tone: 'warn', words: `${answering} of ${length} instances ${answering === 1 ? 'answers' : 'answer'}` }
 }
 
-function hostGroup(matcher: NameMatcher, view: StoreView): ResultCollector {
+function hostGroup(matcher: NameMatcher, view: CatalogReads): ResultCollector {
   const group = new ResultCollector('Hosts', address('hosts', { q: matcher.text }))
   for (const { name, address } of view.nodes().value) {
     const rank = matcher.rank(name) ?? matcher.rank(address)

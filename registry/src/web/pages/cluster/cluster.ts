@@ -1,5 +1,6 @@
 /** How the servers agree, how many of them may be lost, and what to do then. Shows what this agent knows while there is no leader. */
-import type { AgentSurface } from '../../../agent/surface.ts'
+
+import type { AgentSurface, SelfSurface } from '../../../agent/surface.ts'
 import { clusterState } from '../../../diagnosis/cluster-state.ts'
 import { count, listed, spelled } from '../../../words/counts.ts'
 import { type Html, html } from '../../html.ts'
@@ -75,7 +76,7 @@ ${encrypted !== undefined && html`<dt>Gossip</dt><dd>${encrypted === 'true' ? 'e
 }
 
 /** @param certificates how many this agent shows to others */
-function tlsText(surface: AgentSurface, certificates: number): Html | string {
+function tlsText(surface: SelfSurface, certificates: number): Html | string {
   if (certificates > 0) return 'this agent has a certificate'
   if (surface.configuration().VerifyOutgoing === true) return 'this agent speaks it to servers'
   return html`off: what agents send each other can be read on its way. <code>registry secure</code> turns it on`

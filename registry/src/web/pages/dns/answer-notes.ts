@@ -1,10 +1,11 @@
 /** Why DNS answers as it does, as rows of a list: what was left out and by which check, or what may have been meant. */
+
 import type { DnsFacts } from '../../../agent/dns-facts.ts'
 import { leftOutReason } from '../../../diagnosis/left-out.ts'
 import { address } from '../../../diagnosis/links.ts'
 import { nearNames } from '../../../diagnosis/near-names.ts'
 import type { Instance } from '../../../model.ts'
-import type { StoreView } from '../../../store/view.ts'
+import type { CatalogReads, StoreView } from '../../../store/view.ts'
 import { count, listed } from '../../../words/counts.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import type { DnsAnswer, DnsSubject } from '../../web-dns.ts'
@@ -154,7 +155,7 @@ function outsideNotes(name: string, { view, facts: { domain, recursors, followsH
 }
 
 /** The name of ours that somebody left the end off. */
-function withDomain(name: string, view: StoreView, domain: string): string | undefined {
+function withDomain(name: string, view: CatalogReads, domain: string): string | undefined {
   if (/\.(service|node|query)$/.test(name)) return `${name}.${domain}`
   const service = name.slice(name.lastIndexOf('.') + 1)
   return view.instances(service).value.length > 0 ? `${name}.service.${domain}` : undefined

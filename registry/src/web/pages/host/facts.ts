@@ -1,10 +1,11 @@
 /** What is known of a host besides its health: its part in the cluster, its registrator, metadata, distances and sessions. */
+
 import { roundTripsFrom } from '../../../agent/queries/sort-by-round-trip.ts'
 import type { ChangeTimes, HostState } from '../../../diagnosis/cluster-state.ts'
 import { isHeartbeat } from '../../../diagnosis/health.ts'
 import { address, hostLink, sessionAddress } from '../../../diagnosis/links.ts'
 import { time } from '../../../diagnosis/phrase.ts'
-import type { StoreView } from '../../../store/view.ts'
+import type { SessionReads, StoreView } from '../../../store/view.ts'
 import { count } from '../../../words/counts.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import { roundTripText } from '../../parts/durations.ts'
@@ -66,7 +67,7 @@ ${others.length > shown.length && html`<p class="soft">The nearest ${shown.lengt
 const sessionsMax = 10
 
 /** Undefined where there are none. */
-export function sessions(view: StoreView, { node }: HostState): Html | undefined {
+export function sessions(view: SessionReads, { node }: HostState): Html | undefined {
   const all = view.nodeSessions(node.name).value
   if (all.length === 0) return undefined
   const row = ({ id, name }: (typeof all)[number]) => {

@@ -5,11 +5,11 @@
 
 import { time } from '../../../diagnosis/phrase.ts'
 import type { Index } from '../../../model.ts'
-import type { StoreView } from '../../../store/view.ts'
+import type { EventReads } from '../../../store/view.ts'
 import { type Content, html } from '../../html.ts'
 
 /** `between … and …`, `at …`, `after …` or `before …`; undefined when no event says anything. */
-export function timeAt(view: StoreView, index: Index): Content {
+export function timeAt(view: EventReads, index: Index): Content {
   let after: number | undefined
   let before: number | undefined
   for (const event of view.clusterEvents().value) {

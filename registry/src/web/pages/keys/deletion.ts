@@ -7,7 +7,7 @@
 import { hostLink, keyAddress } from '../../../diagnosis/links.ts'
 import { LeadershipLost, NoLeader } from '../../../errors.ts'
 import type { Index } from '../../../model.ts'
-import type { StoreView } from '../../../store/view.ts'
+import type { SessionReads } from '../../../store/view.ts'
 import { count } from '../../../words/counts.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import type { FormRequest, FormResult, Page, PageContext } from '../../page.ts'
@@ -57,7 +57,7 @@ function keyList(keys: readonly ListedKey[], folder: string): Html {
   }`
 }
 
-function lockWarning(view: StoreView, keys: readonly ListedKey[]): Html | undefined {
+function lockWarning(view: SessionReads, keys: readonly ListedKey[]): Html | undefined {
   const listed = new Set(keys.map(({ key }) => key))
   const holders = view.sessions().value.flatMap(({ id, node }) => {
     const locked = view.lockedKeys(id).filter((key) => listed.has(key))

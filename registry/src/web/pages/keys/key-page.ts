@@ -2,7 +2,7 @@
 
 import { address, hostLink, keyAddress } from '../../../diagnosis/links.ts'
 import type { KvPair } from '../../../model.ts'
-import type { StoreView } from '../../../store/view.ts'
+import type { SessionReads, StoreView } from '../../../store/view.ts'
 import { count } from '../../../words/counts.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import type { Page, PageContext } from '../../page.ts'
@@ -86,7 +86,7 @@ function valueBlock({ key, value }: KvPair, text: ValueText | undefined, pretty:
 ${pretty ?? text.text}</pre>${views}`
 }
 
-function summary(view: StoreView, { session, value }: KvPair, text: ValueText | undefined): Content {
+function summary(view: SessionReads, { session, value }: KvPair, text: ValueText | undefined): Content {
   const holder = session && view.session(session).value
   if (holder) return html`Locked by ${hostLink(holder.node)}${holder.name !== '' && ` for “${holder.name}”`}.`
   if (value.length === 0) return 'Some applications only look whether the key is there.'

@@ -1,7 +1,7 @@
 /** Keys and folders in rows, each with the beginning of its value or the number of its keys. */
 
 import { hostLink, keyAddress } from '../../../diagnosis/links.ts'
-import type { StoreView } from '../../../store/view.ts'
+import type { KeyReads, SessionReads, StoreView } from '../../../store/view.ts'
 import { count } from '../../../words/counts.ts'
 import { type Html, html } from '../../html.ts'
 import { valueAddress } from './addresses.ts'
@@ -33,7 +33,7 @@ function folderRow(view: StoreView, entry: string, folder: string): Html {
 <td class="soft">${isMore && 'more than '}${count(keys, 'key')}</td><td class="wide"></td></tr>`
 }
 
-function keyRow(view: StoreView, key: string, folder: string): Html | undefined {
+function keyRow(view: KeyReads & SessionReads, key: string, folder: string): Html | undefined {
   const pair = view.kv(key).value
   if (pair === undefined) return undefined
   const { value, session } = pair

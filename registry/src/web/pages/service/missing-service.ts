@@ -4,7 +4,7 @@ import { serviceLink } from '../../../diagnosis/links.ts'
 import { nearNames } from '../../../diagnosis/near-names.ts'
 import { time } from '../../../diagnosis/phrase.ts'
 import type { ClusterEvent } from '../../../model.ts'
-import type { StoreView } from '../../../store/view.ts'
+import type { EventReads } from '../../../store/view.ts'
 import { type Html, html } from '../../html.ts'
 import type { PageContext } from '../../page.ts'
 import { eventList } from '../../parts/event-list.ts'
@@ -25,7 +25,7 @@ ${firstService(surface, name)}`
 }
 
 /** How the last instance ended: by itself, or with its host. */
-function end([last, ...earlier]: readonly ClusterEvent[], view: StoreView): Html | undefined {
+function end([last, ...earlier]: readonly ClusterEvent[], view: EventReads): Html | undefined {
   if (last === undefined) return undefined
   const gone = [last, ...earlier].find(({ kind }) => kind === 'service-deregistered')
   if (last === gone) return html`The last one ended ${time(gone.at, 'ago')}. `

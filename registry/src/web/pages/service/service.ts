@@ -1,4 +1,5 @@
 /** One service: whether it answers, why not on all instances, and under which names it is found. */
+
 import { isHealthy } from '../../../agent/datacenters/lookup.ts'
 import { dnsFacts } from '../../../agent/dns-facts.ts'
 import { ChangeTimes } from '../../../diagnosis/cluster-state.ts'
@@ -14,7 +15,7 @@ import { address } from '../../../diagnosis/links.ts'
 import { time } from '../../../diagnosis/phrase.ts'
 import type { ClusterEvent, Instance, ServiceName } from '../../../model.ts'
 import { folded } from '../../../store/table.ts'
-import type { StoreView } from '../../../store/view.ts'
+import type { EventReads } from '../../../store/view.ts'
 import { count } from '../../../words/counts.ts'
 import { type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
@@ -69,7 +70,7 @@ ${instanceTable(heard, changes)}
 }
 
 /** The newest first. */
-function* eventsOf(view: StoreView, name: ServiceName, max: number): Generator<ClusterEvent> {
+function* eventsOf(view: EventReads, name: ServiceName, max: number): Generator<ClusterEvent> {
   const wanted = folded(name)
   let found = 0
   for (const event of view.clusterEvents().value) {

@@ -1,11 +1,12 @@
 /** All services: whether they answer, and where they run. */
+
 import { dnsFacts } from '../../../agent/dns-facts.ts'
 import { byName } from '../../../diagnosis/cluster-state.ts'
 import { LastChanges } from '../../../diagnosis/last-changes.ts'
 import { address, serviceLink } from '../../../diagnosis/links.ts'
 import { time } from '../../../diagnosis/phrase.ts'
 import { consulServiceId } from '../../../model.ts'
-import type { StoreView } from '../../../store/view.ts'
+import type { CatalogReads, StoreView } from '../../../store/view.ts'
 import { count, listed, spelled } from '../../../words/counts.ts'
 import { type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
@@ -119,7 +120,7 @@ function headline(all: readonly ServiceSummary[]): string {
   return `${spelled(partly.length)} services answer on some of their instances only`
 }
 
-function totals(all: readonly ServiceSummary[], view: StoreView): string {
+function totals(all: readonly ServiceSummary[], view: CatalogReads): string {
   const sum = (of: (summary: ServiceSummary) => number) => all.reduce((total, each) => total + of(each), 0)
   const [instances, answering] = [sum((each) => each.instances), sum((each) => each.answering)]
   const rest =
