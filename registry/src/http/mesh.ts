@@ -66,6 +66,11 @@ export const meshEndpoints: Endpoints = {
     permission: 'open',
     answer: () => Promise.reject(new FailedRead('there are no roots', { cause: new Refused(disabled) })),
   },
+  'GET /v1/connect/ca/configuration': {
+    summary: 'Refused: the mesh is off.',
+    permission: 'open',
+    answer: () => Promise.reject(new Refused(disabled)),
+  },
 }
 
 /**

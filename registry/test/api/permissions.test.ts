@@ -216,6 +216,7 @@ const others: Row[] = [
   guarded('POST /v1/discovery-chain/web', 'service:read', '500'),
   everyone('GET /v1/agent/connect/ca/roots', '500'),
   everyone('GET /v1/connect/ca/roots', '500'),
+  everyone('GET /v1/connect/ca/configuration', '500'),
   guarded('PUT /v1/acl/policy/00000000-0000-0000-0000-000000000009', 'acl:write', '500', { Name: 'x' }),
   guarded('GET /v1/acl/role/00000000-0000-0000-0000-000000000009', 'acl:read', '404'),
   guarded('PUT /v1/acl/role/00000000-0000-0000-0000-000000000009', 'acl:write', '500', { Name: 'x' }),
