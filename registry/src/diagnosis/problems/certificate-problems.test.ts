@@ -20,4 +20,12 @@ describe('certificates', () => {
     assert.match(await before(-1), /✕ ?The certificate of golden ended on 2027-01-31/)
     assert.match(await before(1, { file: undefined }), /The cluster should have renewed it/)
   })
+
+  it('are a problem before they begin, which is what a host with a wrong clock sees', async () => {
+    assert.doesNotMatch(await before(365), /certificate/)
+    assert.match(
+      await before(366),
+      /✕ ?The certificate of golden is not valid yet It begins at 2026-01-31 00:00:00 UTC/,
+    )
+  })
 })

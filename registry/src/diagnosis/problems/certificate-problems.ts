@@ -1,8 +1,9 @@
-/** Certificates of this agent that end soon, or have ended: other agents and clients then refuse its connections. */
+/** Certificates of this agent that end soon, have ended, or have not begun: connections are then refused. */
+
 import { rfc3339Time } from '../../go-time.ts'
 import type { Millis } from '../../model.ts'
 import type { OwnFacts, PresentedCertificate } from '../own-facts.ts'
-import { code, phrase } from '../phrase.ts'
+import { code, phrase, time } from '../phrase.ts'
 import type { Problem } from './problem.ts'
 
 const warnBefore: Millis = 28 * 86_400_000
@@ -12,7 +13,10 @@ export function certificateProblems(
   { certificates, clock }: Pick<OwnFacts, 'certificates' | 'clock'>,
 ): Problem[] {
   const now = clock.wall()
-  return (certificates?.() ?? []).filter((each) => endsSoon(each, now)).map((each) => problemOf(agent, each, now))
+  return (certificates?.() ?? []).flatMap((each) => {
+    if (now < each.notBefore) return [notValidYet(agent, each)]
+    return endsSoon(each, now) ? [problemOf(agent, each, now)] : []
+  })
 }
 
 /** Of a certificate that lives for days, in the last third of its life. */
@@ -35,5 +39,18 @@ function problemOf(agent: string, { file, notAfter }: PresentedCertificate, now:
     title: isOver ? `The certificate of ${agent} ended on ${day}` : `The certificate of ${agent} ends on ${day}`,
     detail: phrase`${isOver ? 'Others refuse its connections.' : 'From then on, others refuse its connections.'} ${remedy}`,
     next: { address: 'cluster', label: 'See the cluster' },
+  }
+}
+
+/** A host without a battery for its clock may start in the past. */
+function notValidYet(agent: string, { file, notBefore }: PresentedCertificate): Problem {
+  return {
+    id: `certificate-early-${file ?? 'issued'}`,
+    topic: 'host',
+    host: agent,
+    tone: 'bad',
+    title: `The certificate of ${agent} is not valid yet`,
+    detail: phrase`It begins at ${time(notBefore)}. Either the clock of this host is behind, or that of the host that made the certificate was ahead.`,
+    next: { address: 'cluster', label: 'See the cluster', command: 'date -u', on: agent },
   }
 }
