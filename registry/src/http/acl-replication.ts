@@ -1,3 +1,4 @@
+/** `GET /v1/acl/replication`: how far this datacenter has copied access control from the primary one. */
 import { timeShape } from './acl-shapes.ts'
 import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { json } from './response.ts'

@@ -1,3 +1,4 @@
+/** `/v1/catalog/`: nodes and services of the cluster, and registration without an agent. */
 import type { CatalogServiceShape, NodeShape } from '../api/shapes.ts'
 import { BadRequest, Refused } from '../errors.ts'
 import type { Node, NodeDefinition, Service, ServiceDefinition } from '../model.ts'

@@ -1,3 +1,7 @@
+/**
+ * `/v1/rollcall/events`: what happened in the cluster, the newest last. A blocking query returns what came after its index and
+ * nothing else, so a client that passes the index on gets each event once: `docs/reference/events.md`.
+ */
 import type { ClusterEventShape } from '../api/shapes.ts'
 import { BadRequest, Refused } from '../errors.ts'
 import { parseRfc3339, rfc3339Time } from '../go-time.ts'

@@ -1,3 +1,4 @@
+/** `/v1/coordinate/`: network coordinates of the nodes in the catalog, and of the servers of all datacenters. */
 import type { DatacenterCoordinatesShape, NodeCoordinateShape } from '../api/shapes.ts'
 import { BadRequest, Refused } from '../errors.ts'
 import { isCoordinate } from '../gossip/coordinate.ts'

@@ -1,3 +1,4 @@
+/** `/v1/event/…`: fires user events into the gossip of this datacenter, and lists those that this agent received. */
 import type { EventShape } from '../api/shapes.ts'
 import { BadRequest } from '../errors.ts'
 import type { Millis, UserEvent } from '../model.ts'

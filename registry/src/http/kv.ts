@@ -1,3 +1,4 @@
+/** `/v1/kv/`: keys and values, and locks on keys: `?acquire=` and `?release=` name a session. */
 import type { KvPairShape } from '../api/shapes.ts'
 import { BadRequest } from '../errors.ts'
 import type { KvPair } from '../model.ts'

@@ -1,3 +1,4 @@
+/** `/v1/rollcall/notify/test`: whether messages about problems reach their receiver. */
 import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { operatorWrite } from './operator.ts'
 import { json, text } from './response.ts'

@@ -78,7 +78,7 @@ describe('answers on their way out', () => {
     }
   })
 
-  it('are the same compressed as they are plain, through the framework too', async () => {
+  it('are the same compressed as they are plain', async () => {
     for (let n = 0; n < 50; n++) {
       const service = { Node: `n${n}`, Address: '10.0.0.1', Service: { Service: 'web', Tags: ['<&>', 'grün'] } }
       await ask('PUT', '/v1/catalog/register', {}, JSON.stringify(service))

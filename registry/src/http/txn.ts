@@ -1,3 +1,7 @@
+/**
+ * `/v1/txn`: up to 128 operations on keys and the catalog, applied atomically. Transactions that only read bypass the
+ * log, like other reads.
+ */
 import type { KvOperation } from '../api/shapes.ts'
 import { BadRequest } from '../errors.ts'
 import type { Applied } from '../store/command.ts'

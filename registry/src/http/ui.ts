@@ -1,3 +1,4 @@
+/** `/v1/internal/ui/`: undocumented endpoints of Consul's web page, which other dashboards use too. */
 import { BadRequest } from '../errors.ts'
 import type { Check, Instance, Node, Service, ServiceName } from '../model.ts'
 import { byBytes } from '../store/table.ts'

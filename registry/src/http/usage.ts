@@ -1,3 +1,4 @@
+/** `GET /v1/operator/usage`, from Consul 1.14 on: counts of nodes, services and instances. */
 import type { UsageShape } from '../api/shapes.ts'
 import type { CatalogView } from '../store/view.ts'
 import { forwardRequest } from './datacenter-forwarding.ts'

@@ -188,7 +188,7 @@ export interface CoordinateReads {
 }
 
 /** Prepared queries. */
-export interface QueryReads {
+interface QueryReads {
   /** In id order. The index of all answers about prepared queries is their last change; watch topic `queries`. */
   queries(): Indexed<PreparedQuery[]>
   /** `id` in its stored form. */
