@@ -83,6 +83,7 @@ export const catalogEndpoints: Endpoints = {
     summary: 'Names of the known datacenters, that of the agent first, then by distance.',
     permission: 'open',
     datacenter: 'ignored',
+    failsWithIndex: true,
     answer: async (call) => json(call, await call.surface.datacenters.names()),
   },
   'PUT /v1/catalog/register': {

@@ -17,6 +17,7 @@ export const coordinateEndpoints: Endpoints = {
     summary: 'Network coordinates of the servers of all datacenters.',
     permission: 'open',
     datacenter: 'ignored',
+    failsWithIndex: true,
     answer: datacenters,
   },
   'GET /v1/coordinate/nodes': {

@@ -49,7 +49,7 @@ export const httpSettingsDefault: HttpSettings = {
   useCache: true,
 }
 
-/** The API inside a process, for watches and tests, lacks the optional services. An endpoint without its service answers 404. */
+/** The API inside a process, for watches and tests, lacks the optional services. Endpoints that need one then refuse. */
 export interface HttpServices {
   clock: Clock
   /** Spreads the end of long polls, and makes ids. */

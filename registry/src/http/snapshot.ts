@@ -46,6 +46,7 @@ export const snapshotPartEndpoints: Endpoints = {
   'PUT /v1/snapshot/part': {
     summary: 'A part of an archive that is restored from another datacenter. For agents alone.',
     permission: needs('acl', 'write'),
+    datacenter: 'ignored',
     bodyLimit: () => ({ option: 'kv_max_value_size', bytes: partMax }),
     answer: applyPart,
   },

@@ -1,7 +1,7 @@
 /**
  * A page: its address, and a function that renders it from the agent's state. The same function serves the first request, a
  * browser without JavaScript, and every live update, so it must give the same text for the same state: times are written with
- * `phrase.ts`, which the browser turns into "4 minutes ago".
+ * `diagnosis/phrase.ts`, which the browser turns into "4 minutes ago".
  */
 import type { AgentSurface } from '../agent/surface.ts'
 import type { SecretAttempts } from '../secret-attempts.ts'

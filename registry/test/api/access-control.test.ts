@@ -222,6 +222,18 @@ describe('requests under access control', () => {
     assert.equal(await ask(token('node_prefix "" { policy = "read" }')), 200)
   })
 
+  it('a read of keys counts as a list exactly where it is answered with one', async () => {
+    const { node } = guarded()
+    assert.equal((await node.request('GET', '/v1/kv/a?%72ecurse')).status, 404)
+    assert.equal((await node.request('GET', '/v1/kv/a?keys.x')).status, 403)
+  })
+
+  it('a blocked path is blocked also when ?id= gives its name', async () => {
+    const node = new SingleNode({ blockEndpoints: ['/v1/agent/service/deregister/web'] })
+    const statusOf = async (rest: string) => (await node.request('PUT', `/v1/agent/service/deregister/${rest}`)).status
+    assert.deepEqual([await statusOf('web'), await statusOf('?id=web'), await statusOf('?id=db')], [403, 403, 200])
+  })
+
   it('a prepared query finds what its own token may read, for everybody, and nothing once that is gone', async () => {
     const { node, token, accessors } = guarded()
     const reader = token('node_prefix "" { policy = "read" } service_prefix "" { policy = "read" }')

@@ -237,7 +237,7 @@ describe('?near=', () => {
     assert.deepEqual(answer.json().map(nodeOf), ['n4', 'n1', 'n2', 'n3', 'n5'])
   })
 
-  it('is the same where Hono does not route', async () => {
+  it('is the same in the fast lane', async () => {
     const single = await places()
     for (const path of ['/v1/health/service/web', '/v1/catalog/service/web']) {
       const get = (target: string) => single.dispatcher.dispatchHot(requestFor('GET', target))

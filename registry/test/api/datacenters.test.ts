@@ -104,7 +104,7 @@ describe('?dc=', () => {
     assert.deepEqual([status, text], [500, 'No path to datacenter'])
   })
 
-  it('is seen where Hono does not route, too', async () => {
+  it('is seen in the fast lane, too', async () => {
     const { node, sent } = two()
     const answer = await node.dispatcher.dispatchHot(requestFor('GET', '/v1/health/service/consul?dc=dc2'))
     assert.match(Buffer.from(answer!.body).toString(), /"Node":"golden2"/)
@@ -168,6 +168,7 @@ describe('?dc=', () => {
     const refused = await node.fetch('/v1/snapshot?dc=dc2', { method: 'PUT', body: new Uint8Array(9_000_000) })
     assert.deepEqual([refused.status, sent.length], [500, 0])
     assert.equal((await other.request('PUT', '/v1/snapshot/part', 'x')).status, 404)
+    assert.deepEqual([(await node.request('PUT', '/v1/snapshot/part?dc=dc2', 'x')).status, sent.length], [404, 0])
   })
 
   it('a session there is not begun at the agent that happens to answer', async () => {

@@ -65,7 +65,7 @@ function testListener({ serve, connect }: Transport): void {
   const odd: [request: string, status: number][] = [
     ['GET /v1/kv/%zz HTTP/1.1\r\nHost: x\r\n', 400],
     ['GET /v1/kv/%00 HTTP/1.1\r\nHost: x\r\n', 400],
-    // Consul does not find such a key; the framework could not parse the URL.
+    // Consul does not find such a key; no URL can be made of its target.
     ['GET /v1/kv/a\\b HTTP/1.1\r\nHost: x\r\n', 404],
     ['GET /v1/kv/x HTTP/1.1\r\nHost: bad host\r\n', 400],
     ['GET /v1/kv/x HTTP/1.1\r\nHost: HOST_1.node.consul:8500\r\n', 404],

@@ -44,7 +44,7 @@ function testListener({ serve, connect }: Transport): void {
 
   for (const [name, path] of [
     ['directly', '/v1/kv/a'],
-    ['through the framework', '/v1/catalog/register'],
+    ['through the parser of Node', '/v1/catalog/register'],
   ] as const)
     it(`a client that sends no more after its change: it is done and answered, ${name}`, async () => {
       await open()

@@ -9,19 +9,28 @@ import type { NodeListener } from './node-request.ts'
 /** @param isClosing the response is the connection's last */
 export function pageListener(web: Mount, log: Log, isClosing: () => boolean): NodeListener {
   const fetch = async (raw: Request, incoming: IncomingMessage, outgoing: ServerResponse): Promise<Response> => {
-    const response = await web.respond(raw, { host: sentHost(incoming), address: incoming.socket.remoteAddress })
-    if (isClosing()) outgoing.shouldKeepAlive = false
-    return response
+    try {
+      return await web.respond(raw, { host: sentHost(incoming), address: incoming.socket.remoteAddress })
+    } catch (error) {
+      // The application handles its own errors, but a part of it may fail to load.
+      const { message, stack } = error as Error
+      log('error', 'http', `Request error: ${message}`, {
+        request: `${raw.method} ${new URL(raw.url).pathname}`,
+        stack,
+      })
+      return new Response(message, { status: 500, headers: { 'Content-Type': 'text/plain; charset=utf-8' } })
+    } finally {
+      if (isClosing()) outgoing.shouldKeepAlive = false
+    }
   }
   return getRequestListener(
     (raw, { incoming, outgoing }) => fetch(raw, incoming as IncomingMessage, outgoing as ServerResponse),
     {
       // HTTP/1.0 requests without a Host header are fine, as health checks of load balancers send them.
       hostname: 'localhost',
-      // The application handles its own errors; a part of it may fail to load, and of some targets no URL can be made.
+      // For a target of which no URL can be made.
       errorHandler: (error) => {
         const status = error instanceof RequestError ? 400 : 500
-        if (status === 500) log('error', 'http', `Request error: ${(error as Error).message}`)
         return new Response(`${status} ${STATUS_CODES[status]}`, {
           status,
           headers: { 'Content-Type': 'text/plain; charset=utf-8', Connection: 'close' },
