@@ -6,7 +6,7 @@ import { Random } from '../io/random.ts'
 
 describe('an agent that has no cluster yet', () => {
   it('reports the metadata of its node that it will register in the catalog', async () => {
-    const world = new World(1, { settleTurns: 3 })
+    const world = new World(1)
     const fail = (error: Error) => assert.fail(error)
     const agents = new Agents({ world, ledger: new Ledger(), random: new Random(1), replica: {}, fail })
     agents.add('s1', { server: true, expect: 3 })

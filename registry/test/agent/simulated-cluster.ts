@@ -11,7 +11,7 @@ import { World } from '../sim/world.ts'
  * @param replica internal settings, such as the interval of snapshots
  */
 export async function simulatedCluster(seed: number, servers: number, replica: AgentsOptions['replica'] = {}) {
-  const world = new World(seed, { settleTurns: 3 })
+  const world = new World(seed)
   world.logging = true
   const failures: Error[] = []
   const fail = (error: Error) => void failures.push(error)

@@ -15,7 +15,7 @@ const web = '{"Name":"web","Port":80}'
 
 /** @param level the highest that the agents know at first */
 async function cluster(level?: Level) {
-  const world = new World(1, { settleTurns: 3 })
+  const world = new World(1)
   let failure: Error | undefined
   const fail = (error: Error) => {
     failure ??= error

@@ -9,7 +9,7 @@ const management = '6a1f9a0e-4d1b-4c53-8f3c-0a5f6f7a1b2c'
 
 /** A server and another agent in each. */
 async function two() {
-  const world = new World(1, { settleTurns: 3 })
+  const world = new World(1)
   let failure: Error | undefined
   const fail = (error: Error) => {
     failure ??= error

@@ -13,7 +13,7 @@ const way = (from: string, to: string): Millis =>
   ways[[sites[from], sites[to]].sort().join('')] ?? (from === to ? 0 : 0.5)
 
 async function cluster(seed: number) {
-  const world = new World(seed, { settleTurns: 3 })
+  const world = new World(seed)
   const ledger = new Ledger()
   let failure: Error | undefined
   const fail = (error: Error) => {
@@ -95,7 +95,7 @@ describe('whole agents and distances', () => {
   })
 
   it('each datacenter lists the others by their distance from it', async () => {
-    const world = new World(5, { settleTurns: 3 })
+    const world = new World(5)
     let failure: Error | undefined
     const fail = (error: Error) => {
       failure ??= error

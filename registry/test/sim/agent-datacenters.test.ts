@@ -9,7 +9,7 @@ import { World } from './world.ts'
 
 /** Three servers and another agent in each. One server of dc2 has the address of one of dc1. */
 async function two(seed = 1) {
-  const world = new World(seed, { settleTurns: 3, logging: true })
+  const world = new World(seed, { logging: true })
   let failure: Error | undefined
   const fail = (error: Error) => {
     failure ??= error

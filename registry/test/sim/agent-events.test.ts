@@ -12,7 +12,7 @@ const lossy: NetworkFaults = { loss: 0.2, duplicate: 0.1, delayMin: 0.2, delayMa
 
 async function pool(seed: number) {
   const random = new Random(seed)
-  const world = new World(seed, { settleTurns: 3 })
+  const world = new World(seed)
   let failure: Error | undefined
   const fail = (error: Error) => {
     failure ??= error

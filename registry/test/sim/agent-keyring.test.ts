@@ -17,7 +17,7 @@ const lively: NetworkFaults = { loss: 0, duplicate: 0.05, delayMin: 0.2, delayMa
 
 /** Three servers and two other agents, with a write every 50 ms. */
 async function pool(seed: number, encrypt: (name: string) => Encrypt) {
-  const world = new World(seed, { settleTurns: 3, logging: true })
+  const world = new World(seed, { logging: true })
   const encryption = new Map<string, Encrypt>()
   let failure: Error | undefined
   const fail = (error: Error) => {
@@ -48,7 +48,8 @@ async function pool(seed: number, encrypt: (name: string) => Encrypt) {
   const write = () => {
     const value = String(writes.begun++)
     const at = names[writes.begun % names.length] as string
-    void agents.request(at, 'PUT', `/v1/kv/${value}`, value).then((answer) => {
+    // An agent that is being restarted never answers, and the next write must not wait long for that.
+    void agents.request(at, 'PUT', `/v1/kv/${value}`, value, 2000).then((answer) => {
       if (answer?.status === 200) writes.acknowledged++
       else writes.failed++
       world.after(50, write)

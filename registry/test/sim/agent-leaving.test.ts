@@ -27,7 +27,7 @@ const certificates: ProtectionParts['certificates'] = {
 }
 
 async function protectedCluster() {
-  const world = new World(1, { settleTurns: 3 })
+  const world = new World(1)
   let failure: Error | undefined
   const fail = (error: Error) => {
     failure ??= error

@@ -20,7 +20,7 @@ const protection = {
 
 describe('an agent whose leader has an older build', () => {
   it('says that the cluster is open, and what protection needs', async () => {
-    const world = new World(1, { settleTurns: 3 })
+    const world = new World(1)
     const fail = (error: Error) => {
       throw error
     }

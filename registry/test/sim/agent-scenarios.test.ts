@@ -9,7 +9,7 @@ import { World } from './world.ts'
 
 /** Three servers with a leader, all of them voters, and one other agent. */
 async function cluster(seed = 1, levelMax?: Level) {
-  const world = new World(seed, { settleTurns: 3 })
+  const world = new World(seed)
   const ledger = new Ledger()
   let failure: Error | undefined
   const fail = (error: Error) => {

@@ -28,7 +28,7 @@ export function openScene(
   stations: Readonly<Record<string, NewStation>>,
   { seed = 1, severalClusters = false, encrypt }: SceneOptions = {},
 ) {
-  const world = new World(seed, { settleTurns: 3, logging: true })
+  const world = new World(seed, { logging: true })
   let failure: Error | undefined
   const fail = (error: Error) => {
     failure ??= error

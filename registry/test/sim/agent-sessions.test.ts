@@ -11,7 +11,7 @@ const ttl = 4_000
 const slack = 1_000
 
 async function cluster(servers: number, seed = 1) {
-  const world = new World(seed, { settleTurns: 3 })
+  const world = new World(seed)
   let failure: Error | undefined
   const fail = (error: Error) => {
     failure ??= error

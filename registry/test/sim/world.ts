@@ -69,11 +69,8 @@ export class World {
 
   readonly #events: Event[] = []
   #order = 0
-  /** hono needs up to three turns of the real event loop for a request; promises alone need none. */
-  readonly #settleTurns: number
 
-  constructor(seed: number, options: { logging?: boolean; settleTurns?: number } = {}) {
-    this.#settleTurns = options.settleTurns ?? 0
+  constructor(seed: number, options: { logging?: boolean } = {}) {
     this.random = new Random(seed)
     this.logging = options.logging ?? false
     this.network = new SimulatedNetwork({
@@ -269,7 +266,6 @@ export class World {
    */
   runWhile(condition: () => boolean, patience: Millis, step: Millis = 10): Promise<boolean> {
     const end = this.now + patience
-    if (this.#settleTurns > 0) return this.#runSlowly(condition, end, step)
     return new Promise((resolve, reject) => {
       // In a turn of its own: within a chain of promises, the other chains would not go on.
       setImmediate(() => {
@@ -288,15 +284,6 @@ export class World {
         }
       })
     })
-  }
-
-  async #runSlowly(condition: () => boolean, end: Millis, step: Millis): Promise<boolean> {
-    while (condition()) {
-      if (this.now >= end) return false
-      const next = Math.min(end, this.now + step)
-      while (this.#happens(next)) for (let turns = 0; turns < this.#settleTurns; turns++) await turn()
-    }
-    return true
   }
 
   /** Runs the next event up to `time`; false: there is none, and the time is now `time`. */
@@ -348,11 +335,6 @@ export class World {
  * one, because a turn of the event loop takes ten times as long. Has no effect within such a chain.
  */
 const settle = (process as typeof process & { _tickCallback(): void })._tickCallback
-
-/** Waits for a turn of the real event loop: by then every chain of promises has reached its next event. */
-function turn(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve))
-}
 
 /** The real cipher, with nonces from a random source of its own: encryption does not change the rest of the run. */
 function chanceOf(seed: number): (bytes: Uint8Array) => void {

@@ -7,7 +7,7 @@ import type { Millis } from '../../model.ts'
 
 /** Servers with a leader, all of them voting; `starts` says with what error a start ended. */
 async function cluster(size: 1 | 3) {
-  const world = new World(1, { settleTurns: 3, logging: true })
+  const world = new World(1, { logging: true })
   const failures: Error[] = []
   const fail = (error: Error) => {
     failures.push(error)
