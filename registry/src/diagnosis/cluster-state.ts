@@ -69,6 +69,8 @@ interface ServerCounts {
   answering: number
   /** How many of them may be lost before nothing can be written. */
   spare: number
+  /** Names of the voters that gossip does not hear, or their addresses. */
+  away: string[]
 }
 
 export interface ClusterState {
@@ -118,7 +120,7 @@ export function* clusterStateSteps(
     yield
   }
   hosts.sort((one, other) => byName(one.node.name, other.node.name))
-  const servers = serverCounts(surface.peers(), [...members.values()], catalog.nodes().leftOut === true)
+  const servers = serverCounts(surface.peers(), membersByRpcAddress([...members.values()]), hidesHosts(catalog))
   return { hosts, services, servers, hasLeader: leader !== '' }
 }
 
@@ -236,15 +238,21 @@ function countInstances({ instances, isSilent }: HostState, services: Map<Servic
 }
 
 /** Whether there are hosts that the reader may not see. Servers among them count as well: nothing is known against them. */
-export const hidesHosts = (view: CatalogReads): boolean => view.nodes().leftOut === true
+export const hidesHosts = (view: Pick<CatalogReads, 'nodes'>): boolean => view.nodes().leftOut === true
 
-function serverCounts(voters: readonly string[], members: readonly Member[], isPartial: boolean): ServerCounts {
-  const known = membersByRpcAddress(members)
-  const answering = voters.filter((address) => {
-    const member = known.get(address)
-    return member === undefined ? isPartial : isLive(member)
-  }).length
-  return { voters: voters.length, answering, spare: answering - majority(voters.length) }
+/** @param members as `membersByRpcAddress` returns them @param isPartial as `hidesHosts` does */
+export function serverCounts(
+  voters: readonly string[],
+  members: ReadonlyMap<string, Member>,
+  isPartial: boolean,
+): ServerCounts {
+  const away = voters.flatMap((address) => {
+    const member = members.get(address)
+    if (member === undefined) return isPartial ? [] : [address]
+    return isLive(member) ? [] : [member.name]
+  })
+  const answering = voters.length - away.length
+  return { voters: voters.length, answering, spare: answering - majority(voters.length), away: away.sort(byName) }
 }
 
 /** When a host was lost, or a check turned, as far as the log of events goes back. */

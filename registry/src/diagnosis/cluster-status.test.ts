@@ -92,4 +92,23 @@ describe('the status of a cluster', () => {
     assert.deepEqual(commandOf('register'), ['registry services -- register', ''])
     assert.deepEqual(commandOf('..'), ['registry services ..', ''])
   })
+
+  it('gives each problem its topic, its place and its beginning', () => {
+    const reader = new PageReader()
+    reader.node.options.clock.wall = () => 60_000
+    const failing = { id: 'docker', status: 'critical', output: 'connection refused' }
+    reader.register({ name: 'host1', services: [{ name: 'redis', checks: [failing] }] })
+    reader.register({ name: 'host2', services: [{ name: 'web', checks: [failing] }] })
+    reader.register({ name: 'host3', services: [{ name: 'web', checks: [failing] }] })
+    reader.register({ name: 'host4' })
+    reader.register({ name: 'host4', serfHealth: 'critical' })
+    assert.deepEqual(
+      statusOf(reader).Problems.map(({ Topic, Node, Service, Since }) => [Topic, Node, Service, Since]),
+      [
+        ['members', 'host4', '', '1970-01-01T00:01:00Z'],
+        ['services', 'host1', 'redis', '1970-01-01T00:01:00Z'],
+        ['services', '', 'web', '1970-01-01T00:01:00Z'],
+      ],
+    )
+  })
 })

@@ -1,31 +1,18 @@
 /** What an agent knows of the servers by itself, for answers that do not wait for a leader. */
 import type { KnownServersShape } from '../api/shapes.ts'
 import { rfc3339Time } from '../go-time.ts'
-import { isLive, type Member } from '../model.ts'
-import { majority } from '../raft/quorum.ts'
+import type { Member } from '../model.ts'
 import { folded } from '../store/table.ts'
 import type { ClusterSurface } from './cluster-state.ts'
-import { byName, hidesHosts, membersByRpcAddress } from './cluster-state.ts'
+import { hidesHosts, membersByRpcAddress, serverCounts } from './cluster-state.ts'
 
 export function knownServers(surface: ClusterSurface): KnownServersShape {
   const members = membersByRpcAddress(surface.members('lan'))
-  const peers = surface.peers()
-  // Nothing is known against those that the reader may not see.
-  const isPartial = hidesHosts(surface.view)
-  const away = peers.filter((address) => {
-    const member = members.get(address)
-    return member === undefined ? !isPartial : !isLive(member)
-  })
-  const answering = peers.length - away.length
+  const { voters, answering, spare, away } = serverCounts(surface.peers(), members, hidesHosts(surface.view))
   return {
     Agent: surface.identity.name,
     Leader: leaderShape(surface, members),
-    Servers: {
-      Voters: peers.length,
-      Answering: answering,
-      Spare: answering - majority(peers.length),
-      Away: away.map((address) => members.get(address)?.name ?? address).sort(byName),
-    },
+    Servers: { Voters: voters, Answering: answering, Spare: spare, Away: away },
   }
 }
 

@@ -65,7 +65,7 @@ export const forwardToPrimary: Step = (call, next) => {
     const whole = { ...call, request: { ...request, body } }
     if (!changesShared(whole)) return next(whole)
     if (request.headers[primaryHeader] === undefined)
-      return forwarded(whole, { datacenter: primary.datacenter, body, toPrimary: true })
+      return forwarded(whole, { datacenter: primary.datacenter, toPrimary: true })
     throw new Refused(
       `datacenter "${surface.identity.datacenter}" was asked as the primary one, but has "${primary.datacenter}" for that: primary_datacenter has to be the same everywhere`,
     )

@@ -60,8 +60,10 @@ export class Dispatcher {
     const settings = { ...httpSettingsDefault, ...given }
     const router = new Router(endpointSections.flatMap(({ endpoints }) => endpoints))
     const made = new Map<unknown, unknown>()
-    const once = <T>(make: (services: HttpServices) => T) =>
-      (made.get(make) ?? made.set(make, make(services)).get(make)) as T
+    const once = <T>(make: (services: HttpServices) => T) => {
+      if (!made.has(make)) made.set(make, make(services))
+      return made.get(make) as T
+    }
     this.context = { surface, settings, services, router, once }
     this.#access = new RequestAccess(this.context)
     const encode = responseEncoder(this.context)

@@ -56,6 +56,19 @@ export function endpointCall(
   const query = new URLSearchParams(queryText)
   const name = path.slice(route.path.length) || (endpoint.takesId && query.get('id')) || ''
   const pretty = settings.pretty || query.has('pretty')
-  const [scope, isShared] = ['', false]
-  return { surface, settings, services, router, once, route, endpoint, name, query, request, pretty, scope, isShared }
+  return {
+    surface,
+    settings,
+    services,
+    router,
+    once,
+    route,
+    endpoint,
+    name,
+    query,
+    request,
+    pretty,
+    scope: '',
+    isShared: false,
+  }
 }

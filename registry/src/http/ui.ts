@@ -89,7 +89,10 @@ interface Summary {
 /** Caches summaries for as long as the store returns the same instances. */
 function summaryCache(): (instances: readonly Instance[]) => Summary[] {
   const known = new WeakMap<readonly Instance[], Summary[]>()
-  return (instances) => known.get(instances) ?? (known.set(instances, summaries(instances)).get(instances) as Summary[])
+  return (instances) => {
+    if (!known.has(instances)) known.set(instances, summaries(instances))
+    return known.get(instances) as Summary[]
+  }
 }
 
 function summaries(instances: readonly Instance[]): Summary[] {

@@ -119,7 +119,11 @@ function httpSettings(config: AgentConfig): HttpSettings {
     waitMax: config.waits.max,
     translateWanAddresses: config.translateWanAddresses,
     mayWrite: writeAccessFilter(writers),
-    ...{ responseHeaders, blockEndpoints, useCache, bodies, rates },
+    responseHeaders,
+    blockEndpoints,
+    useCache,
+    bodies,
+    rates,
   }
 }
 
