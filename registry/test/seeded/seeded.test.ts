@@ -24,8 +24,8 @@ const firstSeed: Readonly<Record<number, number>> = {
   24: 10_001,
   25: 20_001,
   26: 2,
-  27: 7,
-  28: 7,
+  27: 28,
+  28: 55,
   29: 10_013,
 }
 /** The limits for simulations of agents are far above what is needed; those of the others take ten seconds at most. */
