@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict'
+import { typedDuration, typedHost, typedText, typedTruth } from './typed-values.ts'
+
+describe('values as people type them', () => {
+  it('drops blanks, a carriage return and one pair of quotes', () => {
+    const typed = ['blue', ' blue\r', '"blue"', "'blue' ", '“blue”', '" blue "']
+    assert.deepEqual(new Set(typed.map(typedText)), new Set(['blue']))
+    for (const kept of ['"a" or "b"', '"open', "it's"]) assert.equal(typedText(kept), kept)
+  })
+
+  it('reads a truth in its usual spellings, and names what is none', () => {
+    for (const text of ['true', 'True', '1', 'yes', 'ON', '"true"']) assert.equal(typedTruth(text).value, true, text)
+    for (const text of ['false', 'FALSE\r', '0', 'no', 'off']) assert.equal(typedTruth(text).value, false, text)
+    assert.equal(typedTruth('maybe').mistake, 'must be true or false, got "maybe"')
+  })
+
+  it('reads a duration, in seconds where it has no unit', () => {
+    const expected = { '10': '10s', '"10s"': '10s', '10 s': '10s', '1min': '60s', '1d': '86400s', '1h30m': '1h30m' }
+    for (const [text, value] of Object.entries(expected)) assert.deepEqual(typedDuration(text), { value }, text)
+    assert.equal(typedDuration('250 ms').value, '0.25s')
+    for (const text of ['', 'soon', '1,5s', '-1s', '3 weeks']) assert.match(typedDuration(text).mistake ?? '', /10s/)
+  })
+
+  it('reads a host, and says what to write in place of a subnet, a port or a URL', () => {
+    const expected = { '"10.0.0.5"': '10.0.0.5', '[fd00::1]': 'fd00::1', 'db_1.example.com. ': 'db_1.example.com.' }
+    for (const [text, value] of Object.entries(expected)) assert.deepEqual(typedHost(text), { value }, text)
+    for (const text of ['10.0.0.5/24', '10.0.0.5:5432', 'http://10.0.0.5:80/x']) {
+      assert.match(typedHost(text).mistake ?? '', /; write 10\.0\.0\.5$/, text)
+    }
+    for (const text of ['', '10,0,0,5', '10.0.0.256', '10.0.5', 'a b']) {
+      assert.equal(typedHost(text).mistake, `must be an IP address or a host name, got "${text}"`)
+    }
+  })
+})
