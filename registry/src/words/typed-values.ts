@@ -44,13 +44,22 @@ export function typedDuration(text: string): Typed<string> {
 /** An IP address or a host name, without port and without the brackets of an IPv6 address. */
 export function typedHost(text: string): Typed<string> {
   const plain = typedText(text).replace(/^\[(.*:.*)\]$/, '$1')
-  if (isHost(plain)) return { value: plain }
-  const bare = plain
+  return isHost(plain) ? { value: plain } : { mistake: hostMistake(text) }
+}
+
+/** The host in a URL, before a port, or before the length of a network. Undefined when there is none. */
+export function hostIn(text: string): string | undefined {
+  const bare = typedText(text)
     .replace(/^[a-z][a-z\d+.-]*:\/\//i, '')
     .replace(/\/.*$/, '')
-    .replace(/^(?:\[(.*)\]|([^:]*)):\d+$/, '$1$2')
-  const advice = isHost(bare) ? `; write ${bare}` : ''
-  return { mistake: `must be an IP address or a host name, got ${JSON.stringify(text)}${advice}` }
+    .replace(/^\[(.*:.*)\](?::\d+)?$|^([^:]*):\d+$/, '$1$2')
+  return isHost(bare) ? bare : undefined
+}
+
+/** For a text that `isHost` refuses; continues a sentence like `mistake`. */
+export function hostMistake(text: string): string {
+  const meant = hostIn(text)
+  return `must be an IP address or a host name, got ${JSON.stringify(text)}${meant === undefined ? '' : `; write ${meant}`}`
 }
 
 /** Whether a program can connect to this text as it stands. */
