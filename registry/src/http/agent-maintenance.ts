@@ -3,6 +3,7 @@
 import { BadRequest, NotFound } from '../errors.ts'
 import type { CheckDefinition } from '../health/check-definition.ts'
 import { nodeMaintenanceId, serviceMaintenancePrefix } from '../model.ts'
+import { typedTruth } from '../words/typed-values.ts'
 import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { localServices, ofLocalState } from './local-services.ts'
 import { needsOnAgent, needsOnLocalService } from './permissions.ts'
@@ -60,8 +61,8 @@ async function setMaintenance(call: EndpointCall, check: CheckDefinition): Promi
 function enableParameter(query: URLSearchParams): boolean {
   const value = query.get('enable')
   if (value === null || value === '') throw new BadRequest('Missing value for enable')
-  if (/^(1|t|T|true|TRUE|True)$/.test(value)) return true
-  if (/^(0|f|F|false|FALSE|False)$/.test(value)) return false
+  const truth = typedTruth(value).value
+  if (truth !== undefined) return truth
   throw new BadRequest(`Invalid value for enable: ${JSON.stringify(value)}`)
 }
 

@@ -9,6 +9,7 @@ import type { AgentServiceShape, CheckShape, MemberShape, SelfShape } from '../a
 import { BadRequest, NotFound, PermissionDenied, Refused } from '../errors.ts'
 import { isMaintenance } from '../health/worst-status.ts'
 import { type CheckStatus, isLive } from '../model.ts'
+import { typedTruth } from '../words/typed-values.ts'
 import { readBody } from './body.ts'
 import { consulCoordinate } from './coordinates.ts'
 import { JsonFields, parseJson } from './decode-json.ts'
@@ -216,7 +217,7 @@ function contentHash(content: string): string {
 async function registerService(call: EndpointCall): Promise<HttpResponse> {
   const { service, checks } = serviceRegistration(parseJson(await readBody(call)), scriptsOf(call))
   for (const warning of dnsWarnings(service)) call.services.log('warn', 'agent', warning)
-  const replace = /^(1|t|T|true|TRUE|True)$/.test(call.query.get('replace-existing-checks') ?? '')
+  const replace = typedTruth(call.query.get('replace-existing-checks') ?? '').value === true
   await call.surface.local.registerService(service, checks, replace, writeCause(call))
   return empty()
 }

@@ -5,6 +5,7 @@ import { BadRequest } from '../errors.ts'
 import type { Check, Instance } from '../model.ts'
 import { folded } from '../store/table.ts'
 import type { Indexed, StoreView, Topic } from '../store/view.ts'
+import { typedTruth } from '../words/typed-values.ts'
 import { catalogRead, readsCatalog } from './catalog.ts'
 import { always, type EndpointCall, type Endpoints } from './endpoint.ts'
 import { checkSchema, checkServiceNodeSchema } from './filter-selector.ts'
@@ -109,13 +110,13 @@ function isPassing(instance: Instance): boolean {
   return instance.checks.every(({ status }) => status === 'passing')
 }
 
-/** `?passing`, alone or with a value that Go parses as a boolean. */
+/** `?passing`, alone or with a truth as its value. */
 export function passingOnly(query: URLSearchParams): boolean {
   const value = query.get('passing')
   if (value === null) return false
-  if (value === '' || /^(1|t|T|true|TRUE|True)$/.test(value)) return true
-  if (/^(0|f|F|false|FALSE|False)$/.test(value)) return false
-  throw new BadRequest('Invalid value for ?passing')
+  const truth = value === '' || typedTruth(value).value
+  if (truth === undefined) throw new BadRequest('Invalid value for ?passing')
+  return truth
 }
 
 function required({ name }: EndpointCall, missing: string): string {

@@ -56,8 +56,8 @@ describe('the monitor', () => {
     assert.match(text((await reader.read()).value), /^\S+ \[INFO\] {2}agent: b\n$/)
   })
 
-  it('speaks JSON with ?logjson, whatever its value', async () => {
-    for (const query of ['?logjson', '?logjson=false']) {
+  it('speaks JSON with ?logjson, alone or with a value', async () => {
+    for (const query of ['?logjson', '?logjson=true', '?logjson=x']) {
       const { logs, listen } = agent()
       const { reader } = await listen(query)
       logs.log('info', 'agent', 'joining', { b: 2, a: new Error('no') })

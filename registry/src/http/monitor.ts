@@ -7,6 +7,7 @@
 import { BadRequest } from '../errors.ts'
 import type { LogLevel } from '../io/io.ts'
 import { oneLine } from '../one-line.ts'
+import { typedTruth } from '../words/typed-values.ts'
 import type { EndpointCall, Endpoints } from './endpoint.ts'
 import type { LogEntry } from './http-options.ts'
 import { needsOnAgent } from './permissions.ts'
@@ -43,7 +44,7 @@ function monitor({ query, request: { client }, services: { logs, log } }: Endpoi
   const format = query.has('logjson') ? jsonLine : textLine
   const buffer = new LineBuffer(format)
   for (const entry of logs.latest(Number(tail), level)) buffer.push(entry)
-  if (query.get('follow') === 'false') buffer.end()
+  if (typedTruth(query.get('follow') ?? '').value === false) buffer.end()
   let unfollow = () => {}
   let isOver = false
   const over = () => {

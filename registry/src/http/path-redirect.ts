@@ -1,5 +1,6 @@
 /** Responses to a path that is not clean: a redirect to the clean one, as in Consul, or a refusal. */
 
+import { parseQuery } from './query-switches.ts'
 import { encodedPath, parsePath, splitTarget } from './request-target.ts'
 import { empty, type HttpResponse, text } from './response.ts'
 
@@ -18,8 +19,7 @@ export function uncleanPathResponse(method: string, target: string): HttpRespons
  */
 function refusedDelete({ path, from }: { path: string; from: string }, method: string, query: string) {
   const keys = '/v1/kv/'
-  if (method !== 'DELETE' || !`${path}/`.startsWith(keys) || !new URLSearchParams(query).has('recurse'))
-    return undefined
+  if (method !== 'DELETE' || !`${path}/`.startsWith(keys) || !parseQuery(query).has('recurse')) return undefined
   // Slashes before the path alone: the key is the one that was named.
   if (from.replace(/^\/+/, '/') === path) return undefined
   const [named, other] = [from, path].map((each) => JSON.stringify(each.slice(keys.length)))

@@ -12,6 +12,7 @@ import { parseDuration } from '../health/duration.ts'
 import type { Instance, Millis, PreparedQuery, PreparedQueryDefinition } from '../model.ts'
 import { hiddenToken, missingQuery } from '../store/prepared-queries.ts'
 import { parseSessionId } from '../store/sessions.ts'
+import { typedTruth } from '../words/typed-values.ts'
 import { readBody } from './body.ts'
 import { decodeError, JsonFields, parseJson } from './decode-json.ts'
 import { sorted } from './encode-json.ts'
@@ -203,8 +204,8 @@ function limitOf(given: string): number {
 }
 
 function connectOf(given: string): boolean {
-  if (given === '' || /^(0|f|F|false|FALSE|False)$/.test(given)) return false
-  if (/^(1|t|T|true|TRUE|True)$/.test(given)) return true
+  const truth = typedTruth(given || 'false').value
+  if (truth !== undefined) return truth
   const wrong = `strconv.ParseBool: parsing ${JSON.stringify(given)}: invalid syntax`
   throw new Refused(`Error parsing 'connect' value: ${wrong}`)
 }

@@ -1,5 +1,7 @@
 /** Finds the endpoints of a path: those of exactly that path, or else of its longest prefix. */
+
 import type { ApiContext, Endpoint, EndpointCall, Endpoints } from './endpoint.ts'
+import { parseQuery } from './query-switches.ts'
 import type { HttpRequest } from './request.ts'
 
 export interface Route {
@@ -53,7 +55,7 @@ export function endpointCall(
   queryText: string,
 ): EndpointCall {
   const endpoint = route.verbs.get(request.method) ?? (route.verbs.values().next().value as Endpoint)
-  const query = new URLSearchParams(queryText)
+  const query = parseQuery(queryText)
   const name = path.slice(route.path.length) || (endpoint.takesId && query.get('id')) || ''
   const pretty = settings.pretty || query.has('pretty')
   return {
