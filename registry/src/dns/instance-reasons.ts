@@ -1,7 +1,9 @@
 /** Explains a DNS response: for each instance of the service, why it is in the answer or left out. Pure. */
+
 import { isMaintenance } from '../health/worst-status.ts'
 import { parseIp } from '../ip.ts'
 import type { Check, Node, Service } from '../model.ts'
+import { hostMistake, isHost } from '../words/typed-values.ts'
 import { type Message, type ResourceRecord, types } from './message.ts'
 import { typeText } from './presentation.ts'
 
@@ -26,8 +28,8 @@ export interface InstanceReason {
   /** `address:port` */
   where: string
   answered: boolean
-  /** `question`: it asks for another tag or kind of address. `room`: the answer has enough without it. */
-  leftOutBy?: 'check' | 'question' | 'room'
+  /** `question`: it asks for another tag or kind of address. `address`: it is none. `room`: the answer has enough without it. */
+  leftOutBy?: 'check' | 'question' | 'address' | 'room'
   why: string
 }
 
@@ -51,6 +53,8 @@ export function instanceReasons(
     if (check !== undefined) return { ...reason, leftOutBy: 'check', why: `left out: ${checkText(check)}` }
     const other = lacking ?? ofOtherFamily(address, asked)
     if (other !== undefined) return { ...reason, leftOutBy: 'question', why: `left out: ${other}` }
+    if (!isHost(address))
+      return { ...reason, leftOutBy: 'address', why: `not reachable: its address ${hostMistake(address)}` }
     return isNamed(records, message, address, asked.type, service.port)
       ? { ...reason, answered: true, why: 'in the answer' }
       : { ...reason, leftOutBy: 'room', why: crowded }

@@ -1,5 +1,7 @@
-/** Questions as people type them: `web`, `web.service.consul SRV`, `10.0.0.1`. */
+/** Questions as people type them: `web`, `web.service.consul SRV`, `10.0.0.1`, a URL. */
+
 import { parseIp } from '../ip.ts'
+import { hostIn } from '../words/typed-values.ts'
 import { classes, type Question } from './message.ts'
 import { nameFrom } from './name.ts'
 import { typeFrom } from './presentation.ts'
@@ -9,7 +11,8 @@ import { typeFrom } from './presentation.ts'
  * @param type by default PTR for an address, else A
  * @returns a string: what is wrong
  */
-export function questionFrom(text: string, type: string | undefined, domain: string): Question | string {
+export function questionFrom(typed: string, type: string | undefined, domain: string): Question | string {
+  const text = hostIn(typed) ?? typed
   const octets = parseIp(text)
   const number = typeFrom(type ?? (octets === undefined ? 'A' : 'PTR'))
   if (number === undefined) return `Expected a type such as A, AAAA, SRV, TXT or PTR, received "${type}"`

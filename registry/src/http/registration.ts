@@ -8,6 +8,7 @@ import type { CheckRegistration, ServiceRegistration } from '../api/shapes.ts'
 import { BadRequest, Refused } from '../errors.ts'
 import { type CheckDefinition, type CheckKind, runsProgram } from '../health/check-definition.ts'
 import type { CheckStatus, Millis, ServiceAddress, ServiceDefinition } from '../model.ts'
+import { hostMistake, isHost } from '../words/typed-values.ts'
 import { JsonFields } from './decode-json.ts'
 
 export interface ServiceWithChecks {
@@ -65,11 +66,11 @@ export function checkRegistration(body: unknown, scripts: ScriptPolicy = remoteS
 }
 
 /**
- * Warnings about names that DNS cannot ask for; like Consul, we log them and accept the registration. Unlike Consul, not about
- * underscores: DNS answers such names.
+ * Warnings about names that DNS cannot ask for, and addresses that lead nowhere; like Consul, we accept the registration. Unlike
+ * Consul, not about underscores: DNS answers such names.
  */
-export function dnsWarnings({ name, tags }: Pick<ServiceDefinition, 'name' | 'tags'>): string[] {
-  const warnings: string[] = []
+export function dnsWarnings({ name, tags, address }: Pick<ServiceDefinition, 'name' | 'tags' | 'address'>): string[] {
+  const warnings = addressWarnings(name, address)
   const look = (what: string, label: string) => {
     const problem = /[^A-Za-z0-9_-]/.test(label)
       ? 'due to invalid characters. Valid characters include all alpha-numerics, dashes and underscores.'
@@ -81,6 +82,12 @@ export function dnsWarnings({ name, tags }: Pick<ServiceDefinition, 'name' | 'ta
   look('Service name', name)
   for (const tag of tags) look('Service tag', tag)
   return warnings
+}
+
+/** One warning if DNS would answer with a name that leads nowhere. @param address '' is that of the node */
+export function addressWarnings(service: string, address: string): string[] {
+  if (address === '' || isHost(address)) return []
+  return [`DNS leads nowhere for the service ${JSON.stringify(service)}: its address ${hostMistake(address)}`]
 }
 
 function readService(fields: JsonFields<keyof ServiceRegistration>): ServiceDefinition {

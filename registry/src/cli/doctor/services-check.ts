@@ -1,6 +1,6 @@
 /** Do all services answer, and can everybody ask for them? */
 import type { CheckShape, ClusterProblemShape } from '../../client/client.ts'
-import { dnsWarnings } from '../../http/registration.ts'
+import { addressWarnings, dnsWarnings } from '../../http/registration.ts'
 import { serviceMaintenancePrefix } from '../../model.ts'
 import { shellWord } from '../../words/shell-word.ts'
 import { agentAddress } from '../agent-connection.ts'
@@ -12,12 +12,14 @@ export const servicesCheck: DoctorCheck = {
   run: ({ agent, client, given, environment }) =>
     withAgent({ agent }, async (answer) => {
       const checks = Object.values((await client.agent.checks().catch(() => ({ value: {} }))).value)
+      const local = Object.values((await client.agent.services().catch(() => ({ value: {} }))).value)
       const { base, socketPath } = agentAddress(given, environment)
       const url = socketPath === undefined ? base : `--unix-socket ${shellWord(socketPath)} http://agent`
       const names = (answer.status?.Services ?? []).map(({ Name }) => Name)
       const found = [
         ...problemsAbout('services', answer, { remedy: (problem) => remedyFor(problem, checks, url) }),
         ...judgeNames(names),
+        ...judgeAddresses(local),
       ]
       return found.length > 0 ? found : [ok(`every service answers: ${names.length}`)]
     }),
@@ -47,10 +49,17 @@ export function remedyFor(
 /** A name with spaces, dots or more than 63 characters is found over HTTP alone. */
 export function judgeNames(names: readonly string[]): Finding[] {
   return names
-    .filter((name) => dnsWarnings({ name, tags: [] }).length > 0)
+    .filter((name) => dnsWarnings({ name, tags: [], address: '' }).length > 0)
     .map((name) => ({
       status: 'warning',
       text: `DNS cannot ask for the service ${JSON.stringify(name)}`,
       advice: `Register it as "${name.replace(/[^A-Za-z0-9_-]+/g, '-').slice(0, 63)}".`,
     }))
+}
+
+/** Of the services that are registered at this agent. */
+export function judgeAddresses(services: readonly { ID: string; Address: string }[]): Finding[] {
+  return services
+    .flatMap(({ ID, Address }) => addressWarnings(ID, Address))
+    .map((text) => ({ status: 'warning', text, advice: 'Register it again with the address alone.' }))
 }

@@ -20,7 +20,7 @@ interface Circumstances {
 
 /** Instances of the service that are not in the answer, each with its reason. */
 export function leftOutNotes({ instances }: Pick<DnsAnswer, 'instances'>, all: readonly Instance[]): Html[] {
-  const unfit = instances.filter(({ leftOutBy }) => leftOutBy === 'check' || leftOutBy === 'question')
+  const unfit = instances.filter(({ leftOutBy }) => leftOutBy !== undefined && leftOutBy !== 'room')
   const [crowded, ...others] = instances.filter(({ leftOutBy }) => leftOutBy === 'room')
   const notes = unfit.slice(0, reasonsMax).map(({ where, node, id, leftOutBy, why }) => {
     const instance = leftOutBy === 'check' && all.find((each) => each.service.id === id && each.node.name === node)

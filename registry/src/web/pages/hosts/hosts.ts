@@ -1,4 +1,5 @@
 /** All hosts: whether they answer, what runs on them, and how far away they are. */
+
 import { roundTripsFrom } from '../../../agent/queries/sort-by-round-trip.ts'
 import { ChangeTimes, type ClusterState, clusterState, type HostState } from '../../../diagnosis/cluster-state.ts'
 import type { Tone } from '../../../diagnosis/health.ts'
@@ -6,6 +7,7 @@ import { address, hostLink } from '../../../diagnosis/links.ts'
 import { time } from '../../../diagnosis/phrase.ts'
 import type { Millis } from '../../../model.ts'
 import { count, listed, spelled } from '../../../words/counts.ts'
+import { hostIn } from '../../../words/typed-values.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { type ColumnHead, columnHeads } from '../../parts/column-heads.ts'
@@ -151,7 +153,8 @@ ${sorted.length > shown.length && html`<p class="soft">${shown.length} of ${coun
 
 function isFound({ host: { node, instances } }: HostRow, search: string): boolean {
   const isIn = (text: string) => text.toLowerCase().includes(search)
-  return search === '' || isIn(node.name) || isIn(node.address) || instances.some(({ service }) => isIn(service.name))
+  const isAt = isIn(node.address) || hostIn(search) === node.address
+  return search === '' || isIn(node.name) || isAt || instances.some(({ service }) => isIn(service.name))
 }
 
 function tableRow(row: HostRow, times: ChangeTimes, agent: string): Html {
