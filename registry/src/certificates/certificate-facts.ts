@@ -1,6 +1,8 @@
 /** Reads certificates in PEM format, with Node's own parser: cheap enough for the start of an agent. [door] */
+
 import { X509Certificate } from 'node:crypto'
 import { BadRequest } from '../errors.ts'
+import { certificatesIn } from './pem.ts'
 
 export interface CertificateFacts {
   /** The common name; '' if the certificate has none. */
@@ -42,10 +44,7 @@ export function certificateFacts(source: string | Uint8Array): CertificateFacts 
 
 /** The first certificate of the text. */
 export function parseCertificate(source: string | Uint8Array): X509Certificate {
-  const [block] =
-    typeof source === 'string'
-      ? (/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/.exec(source) ?? [])
-      : [source]
+  const [block] = typeof source === 'string' ? certificatesIn(source) : [source]
   if (block === undefined) throw new BadRequest('expected a certificate in PEM format (-----BEGIN CERTIFICATE-----)')
   try {
     return new X509Certificate(block)

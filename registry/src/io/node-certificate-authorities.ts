@@ -3,9 +3,11 @@
  * machine, where companies add their own. The latter are read from the same places as by Go programs. Node can read them
  * itself, but only from one place, and it prints a warning when the folder is missing, as in small images.
  */
+
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { SecureContext } from 'node:tls'
+import { certificatesIn } from '../certificates/pem.ts'
 
 /** Debian, Fedora, openSUSE, Alpine. The first existing file is used, unless SSL_CERT_FILE names another. */
 const bundles = [
@@ -28,15 +30,13 @@ export function certificateAuthorities(): string[] {
   const found = [...getCACertificates('default')]
   const known = new Set(found.map(withoutBlanks))
   const { SSL_CERT_FILE: file, SSL_CERT_DIR: named } = process.env
-  const bundle = file ? textOf(file) : bundles.map(textOf).find((text) => text !== '')
-  const texts = (named ? named.split(':') : folders).flatMap((folder) => filesOf(folder).map(textOf))
-  for (const text of [bundle ?? '', ...texts]) {
-    for (const [pem] of text.matchAll(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g)) {
-      const key = withoutBlanks(pem)
-      if (known.has(key)) continue
-      known.add(key)
-      if (isCertificate(pem)) found.push(pem)
-    }
+  const bundle = file ? certificatesOf(file) : bundles.map(certificatesOf).find((each) => each.length > 0)
+  const others = (named ? named.split(':') : folders).flatMap(filesOf).flatMap(certificatesOf)
+  for (const pem of [...(bundle ?? []), ...others]) {
+    const key = withoutBlanks(pem)
+    if (known.has(key)) continue
+    known.add(key)
+    if (isCertificate(pem)) found.push(pem.trimEnd())
   }
   return found
 }
@@ -55,17 +55,17 @@ function filesOf(folder: string): string[] {
   }
 }
 
-/** Returns '' for unreadable files: most machines have only one of these places. */
-function textOf(path: string): string {
+/** None for unreadable files: most machines have only one of these places. */
+function certificatesOf(path: string): string[] {
   try {
-    return readFileSync(path, 'latin1')
+    return certificatesIn(readFileSync(path))
   } catch {
-    return ''
+    return []
   }
 }
 
-/** A single damaged certificate would invalidate the whole list. */
-function isCertificate(pem: string): boolean {
+/** A single damaged certificate would invalidate a whole list. */
+export function isCertificate(pem: string): boolean {
   const { X509Certificate } = process.getBuiltinModule('node:crypto')
   try {
     return new X509Certificate(pem) !== undefined

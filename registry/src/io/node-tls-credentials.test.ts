@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict'
+import { createPrivateKey } from 'node:crypto'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { CertificateFiles } from '../../test/certificates/certificate-files.ts'
-import { readIdentity } from './node-tls-credentials.ts'
+import { savedForms } from '../../test/certificates/saved-forms.ts'
+import { credentialsOf, readIdentity } from './node-tls-credentials.ts'
 import type { TlsFiles } from './tls-settings.ts'
 
 describe('certificate files', () => {
@@ -43,5 +45,42 @@ describe('certificate files', () => {
     writeFileSync(join(folder, 'more', 'ca.crt'), readFileSync(files.caFile))
     const { authorities } = readIdentity({ ...settings, caFile: '', caPath: folder })
     assert.equal(authorities, readFileSync(files.caFile, 'utf8').trim())
+  })
+
+  it('are read however they were saved', () => {
+    const clean = readIdentity(settings)
+    for (const [form, save] of Object.entries(savedForms)) {
+      const [caFile = '', certFile = '', keyFile = ''] = [clean.authorities, clean.certificate, clean.key].map(
+        (pem, at) => {
+          writeFileSync(join(files.folder, `saved-${at}`), save(pem))
+          return join(files.folder, `saved-${at}`)
+        },
+      )
+      assert.deepEqual(readIdentity({ ...settings, caFile, certFile, keyFile }), clean, form)
+    }
+  })
+
+  it('may be joined without a line end', () => {
+    const { certificate, authorities } = readIdentity(settings)
+    const certFile = join(files.folder, 'chain.pem')
+    writeFileSync(certFile, certificate.trim() + authorities)
+    const chain = {
+      ...settings,
+      certFile,
+      minVersion: 'TLSv1.2',
+      ciphers: '',
+      verifyIncoming: true,
+      handshakeTimeout: 1,
+    } as const
+    assert.ok(credentialsOf(chain, readIdentity(chain)).hasCertificate)
+  })
+
+  it('with an encrypted key are refused for that', () => {
+    const keyFile = join(files.folder, 'encrypted.pem')
+    for (const type of ['pkcs8', 'sec1'] as const) {
+      const key = createPrivateKey(readFileSync(settings.keyFile))
+      writeFileSync(keyFile, key.export({ type, format: 'pem', cipher: 'aes-128-cbc', passphrase: 'secret' }))
+      refuses({ keyFile }, /it is encrypted with a password; .*openssl pkey.* \(\S+encrypted.pem\)$/)
+    }
   })
 })

@@ -2,10 +2,12 @@
  * The certificates and the key of one interface, from files or as texts, with errors in Consul's words. Credentials never change: a
  * reload makes new ones, and whoever accepts or opens connections asks for the present ones each time.
  */
+
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls'
+import { certificatesIn, keyFault, privateKeyIn } from '../certificates/pem.ts'
 import { BadRequest } from '../errors.ts'
 import type { TlsFiles, TlsIdentity, TlsSettings } from './tls-settings.ts'
 
@@ -19,13 +21,10 @@ export interface TlsCredentials<Settings extends TlsSettings = TlsSettings> {
   readonly hasCertificate: boolean
 }
 
-const certificateBlock = /-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g
-const keyBlock = /-----BEGIN [A-Z ]*PRIVATE KEY-----/
-
 /** @throws BadRequest that names the file, in Consul's words */
 export function readIdentity(files: TlsFiles): TlsIdentity {
   const { certFile, keyFile } = files
-  const authorities = readAuthorities(files).join('\n')
+  const authorities = readAuthorities(files).join('').trimEnd()
   return { authorities, ...(certFile === '' ? { certificate: '', key: '' } : readPair(certFile, keyFile)) }
 }
 
@@ -39,7 +38,7 @@ export function credentialsOf<Settings extends TlsSettings>(
   const isOld = minVersion === 'TLSv1' || minVersion === 'TLSv1.1'
   const suites = ciphers === '' && !isOld ? '' : `${tls13Suites}:${ciphers || 'DEFAULT'}`
   const options: SecureContextOptions = {
-    ...(authorities === '' ? {} : { ca: authorities.match(certificateBlock) ?? [] }),
+    ...(authorities === '' ? {} : { ca: certificatesIn(authorities) }),
     ...(certificate === '' ? {} : { cert: certificate, key }),
     ...(suites === '' ? {} : { ciphers: isOld ? `${suites}:@SECLEVEL=0` : suites }),
     minVersion,
@@ -61,7 +60,7 @@ function readAuthorities({ caFile, caPath }: TlsFiles): string[] {
   const files = caFile === '' ? filesBelow(caPath) : [caFile]
   if (files.length === 0) throw new BadRequest(`Error loading from CAPath: no CAs found in ${caPath}`)
   return files.flatMap((path) => {
-    const found = read(path, (reason) => `Error loading from ${path}: ${reason}`).match(certificateBlock) ?? []
+    const found = certificatesIn(read(path, (reason) => `Error loading from ${path}: ${reason}`))
     // Not what the file has: that may be a key.
     if (found.length === 0) throw new BadRequest(`Couldn't parse PEM of ${path}: expected -----BEGIN CERTIFICATE-----`)
     for (const pem of found) parsed(pem, (reason) => `Couldn't parse PEM of ${path}: ${reason}`)
@@ -82,35 +81,34 @@ function filesBelow(folder: string): string[] {
 
 function readPair(certFile: string, keyFile: string): { certificate: string; key: string } {
   const failed = (reason: string) => `Failed to load cert/key pair: ${reason}`
-  const certificate = read(certFile, failed)
-  const key = read(keyFile, failed)
-  const [first] = certificate.match(certificateBlock) ?? []
+  const [certBytes, keyBytes] = [read(certFile, failed), read(keyFile, failed)]
+  const key = privateKeyIn(keyBytes)
+  const chain = certificatesIn(certBytes)
+  const [first] = chain.map((pem) => parsed(pem, (reason) => failed(`${reason} (${certFile})`)))
   if (first === undefined) {
-    const switched = keyBlock.test(certificate) ? ', but did find a private key; PEM inputs may have been switched' : ''
+    const switched = privateKeyIn(certBytes) ? ', but did find a private key; PEM inputs may have been switched' : ''
     throw new BadRequest(
       failed(`tls: failed to find certificate PEM data in certificate input${switched} (${certFile})`),
     )
   }
-  if (!keyBlock.test(key)) {
-    const switched = certificateBlock.test(key) ? '; found a certificate; PEM inputs may have been switched' : ''
+  if (key === undefined) {
+    const switched =
+      certificatesIn(keyBytes).length > 0 ? '; found a certificate; PEM inputs may have been switched' : ''
     throw new BadRequest(
       failed(`tls: failed to find PEM block with a private key in key input${switched} (${keyFile})`),
     )
   }
-  const parsedFirst = parsed(first, (reason) => failed(`${reason} (${certFile})`))
-  if (!parsedFirst.checkPrivateKey(privateKey(key, keyFile))) {
+  if (!first.checkPrivateKey(privateKey(key, keyFile))) {
     throw new BadRequest(failed(`tls: private key does not match public key (${certFile}, ${keyFile})`))
   }
-  return { certificate, key }
+  return { certificate: chain.join(''), key }
 }
 
 function privateKey(pem: string, path: string) {
   try {
     return createPrivateKey(pem)
   } catch (error) {
-    const { code } = error as NodeJS.ErrnoException
-    const reason = code === 'ERR_MISSING_PASSPHRASE' ? 'it is encrypted with a password' : 'it is damaged'
-    throw pairError(`tls: failed to parse private key: ${reason} (${path})`, error)
+    throw pairError(`tls: failed to parse private key: ${keyFault(pem)} (${path})`, error)
   }
 }
 
@@ -126,9 +124,9 @@ function parsed(pem: string, failed: (reason: string) => string): X509Certificat
   }
 }
 
-function read(path: string, failed: (reason: string) => string): string {
+function read(path: string, failed: (reason: string) => string): Buffer {
   try {
-    return readFileSync(path, 'latin1')
+    return readFileSync(path)
   } catch (error) {
     throw new BadRequest(failed(`open ${path}: ${systemReason(error)}`), { cause: error })
   }

@@ -1,5 +1,7 @@
 /** Files of certificates and their private keys. They are never overwritten: nobody can make a lost key again. [door] */
+
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { pemBlocks } from '../../../certificates/pem.ts'
 
 interface CertificateFiles {
   certificateFile: string
@@ -31,7 +33,7 @@ function write(path: string, text: string, mode: number): void {
 /** @throws Error in the words of Consul, which scripts may know */
 export function readPem(what: string, path: string): string {
   try {
-    return readFileSync(path, 'latin1')
+    return pemBlocks(readFileSync(path)).join('')
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException
     const reason = code === 'ENOENT' ? `open ${path}: no such file or directory` : message
