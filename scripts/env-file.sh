@@ -2,6 +2,8 @@
 #
 #   env_read FILE              the file's values are then in env_values[KEY]; a file that is missing has none
 #   env_write FILE KEY VALUE…  gives keys new values; every other line stays as it is, byte for byte
+#   env_profiles TEXT          prints a list of profiles as Compose reads it
+#   env_doubts FOLDER          prints a line for each setting that the Compose files of the folder would pass over
 #
 # Understood are a byte-order mark, lines that end in CRLF, `export KEY=`, blanks around `=`, values in quotes, ` # comment`
 # and ${OTHER}, ${OTHER:-default}, $OTHER. docker-compose 1.29 and Docker Compose 2 read a few forms differently, such as
@@ -117,4 +119,30 @@ env_write() { # FILE KEY VALUE...
     rm -f "$new"
     return 1
   }
+}
+
+env_profiles() { # TEXT
+  local text=$1 mark name
+  local -a names=() words
+  for mark in , ';' '“' '”' '„' '"' "'" $'\r' $'\n'; do text=${text//"$mark"/ }; done
+  read -ra words <<<"$text"
+  for name in "${words[@]}"; do
+    # Profiles of the user's own files keep their letter case.
+    [[ ! ${name,,} =~ ^(app|client|socket-proxy)$ ]] || name=${name,,}
+    names+=("$name")
+  done
+  (IFS=, && echo "${names[*]}")
+}
+
+env_doubts() { # FOLDER
+  local key name
+  local -a names
+  for key in "${!env_values[@]}"; do
+    if [[ $key != "${key^^}" ]] && grep -qsx -- "#\?${key^^}=.*" "$1/.env.example"; then echo "$key has no effect: write ${key^^}"; fi
+  done
+  IFS=, read -ra names <<<"$(env_profiles "${env_values[COMPOSE_PROFILES]:-}")"
+  for name in "${names[@]}"; do
+    cat "$1"/*.y*ml | grep -A3 profiles: | grep -wF -- "$name" >/dev/null ||
+      echo "COMPOSE_PROFILES has \"$name\", which no Compose file here has: expected app, client or socket-proxy"
+  done
 }

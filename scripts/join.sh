@@ -131,6 +131,7 @@ use_only_env_file
 env_read "$env_file" || fail 'cannot read compose/.env, see above'
 says() { [[ -n ${env_values[$1]+set} ]]; }
 was() { printf %s "${env_values[$1]:-}"; }
+env_doubts "$root/compose" | while read -r doubt; do say "compose/.env: $doubt"; done
 
 if [[ -n $hand_out ]]; then
   public_ip=$(was PUBLIC_IP | tr -d '[]') compose_file=$(was COMPOSE_FILE) management=${CONSUL_HTTP_TOKEN:-}
@@ -161,8 +162,7 @@ gid=$(was DOCKER_GID)
 gid=${gid:-$(stat -L -c %g "$socket")}
 
 # --with changes only the profiles of the demo's programs; others stay.
-profiles=$(was COMPOSE_PROFILES)
-profiles=${profiles//[[:space:]]/}
+profiles=$(env_profiles "$(was COMPOSE_PROFILES)")
 if ((${#with[@]} > 0)); then
   profiles=$(tr , '\n' <<<"$profiles" | awk '$0 != "" && $0 != "app" && $0 != "client"'; printf '%s\n' "${with[@]}")
   profiles=$(sort -u <<<"$profiles" | paste -sd, -)
