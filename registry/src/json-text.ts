@@ -78,12 +78,18 @@ export function duplicateNames(text: string): string[] {
 /** Explains why the text does not begin with a JSON token. */
 function describeMistake(text: string): string {
   const [first = ''] = text
-  if (/[“”„‟«»‘’‚‛]/u.test(first)) return `${first} is a typographic quotation mark; write " instead`
-  if (first === "'") return `texts stand in double quotes; write " instead of '`
+  const quote = quoteMistake(first)
+  if (quote !== undefined) return quote
   if (/^(\/[/*]|#)/.test(text)) return 'JSON has no comments; remove this one'
   if (first === '"')
     return `expected a text with its end on the same line and "\\\\" for a backslash, received ${shown(text)}`
   return `expected JSON, received ${shown(/^[\w.+-]+/.exec(text)?.[0] ?? first)}`
+}
+
+/** Undefined unless the character is a quotation mark that neither JSON nor HCL has. */
+export function quoteMistake(character: string): string | undefined {
+  if (/[“”„‟«»‘’‚‛]/u.test(character)) return `${character} is a typographic quotation mark; write " instead`
+  return character === "'" ? `texts stand in double quotes; write " instead of '` : undefined
 }
 
 const shown = (text: string) => JSON.stringify(/^[^\r\n]{0,40}/.exec(text)?.[0])

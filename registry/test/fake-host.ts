@@ -8,6 +8,7 @@ import { assert } from '../src/errors.ts'
 export function fakeHost(files: Record<string, string | Uint8Array> = {}, addresses = ['10.0.77.22']): HostSystem {
   return {
     hostname: () => 'host1',
+    home: () => '/home/me',
     readFile: (path) => {
       const text = files[path]
       if (text === undefined) throw new Error(`ENOENT: no such file or directory, open '${path}'`)

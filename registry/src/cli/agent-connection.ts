@@ -1,9 +1,11 @@
 /** Connects a command to its agent: by flags, then the environment, then loopback. */
+
 import { Client, type Fetch } from '../client/client.ts'
 import { timerDelay } from '../io/timer-delay.ts'
 import type { Millis } from '../model.ts'
+import { typedText, typedTruth } from '../words/typed-values.ts'
 import { type Environment, tlsSource, tokenSource } from './agent-credentials.ts'
-import { type Flag, parseBool } from './flags.ts'
+import type { Flag } from './flags.ts'
 import { InvalidConnection } from './invalid-connection.ts'
 import { transport } from './transport.ts'
 
@@ -31,7 +33,7 @@ export const connectionFlags: readonly Flag[] = [
     name: 'token-file',
     takes: 'value',
     value: 'path',
-    help: 'A file with the token, which counts before -token. Also CONSUL_HTTP_TOKEN_FILE, and this before -token, too.',
+    help: 'A file with the token, or with all that "acl token create" prints; # begins a comment. It counts before -token. Also CONSUL_HTTP_TOKEN_FILE, and this before -token, too.',
   },
   {
     name: 'ca-file',
@@ -83,11 +85,13 @@ export const idleStaleFlag: Flag = { ...staleFlag, help: 'Accepted, and without 
 
 /** Flags win over the environment, the HTTP address over that of the command line port. */
 const addressGiven = (given: ReadonlyMap<string, string>, environment: Environment): string =>
-  given.get('http-addr') ||
-  given.get('rpc-addr') ||
-  environment.CONSUL_HTTP_ADDR ||
-  environment.CONSUL_RPC_ADDR ||
-  '127.0.0.1:8500'
+  typedText(
+    given.get('http-addr') ||
+      given.get('rpc-addr') ||
+      environment.CONSUL_HTTP_ADDR ||
+      environment.CONSUL_RPC_ADDR ||
+      '127.0.0.1:8500',
+  )
 
 /** The host of an address without a port, for which HTTP uses port 80. Undefined for any other address. */
 export function hostWithoutPort(given: ReadonlyMap<string, string>, environment: Environment): string | undefined {
@@ -100,22 +104,28 @@ export function agentAddress(
   environment: Environment,
 ): { base: string; socketPath?: string } {
   const address = addressGiven(given, environment)
-  const [, scheme, rest = address] = /^([a-z]+):\/\/(.*)$/s.exec(address) ?? []
+  const [, typedScheme, rest = address] = /^([a-z]+):\/\/(.*)$/is.exec(address) ?? []
+  const scheme = typedScheme?.toLowerCase()
   if (scheme === 'unix') return { base: 'http://unix', socketPath: rest }
   if (scheme !== undefined && scheme !== 'http' && scheme !== 'https') {
     throw new InvalidConnection(`Unknown protocol scheme: ${scheme}; expected http, https or unix`)
   }
   // As in Consul, this overrides http://, too.
-  const isTls = scheme === 'https' || parseBool(environment.CONSUL_HTTP_SSL ?? '') === true
-  const base = `${isTls ? 'https' : 'http'}://${rest}`
+  const isTls = scheme === 'https' || asksForTls(environment)
+  // The address may be that of the web page, copied from a browser.
+  const base = `${isTls ? 'https' : 'http'}://${rest.replace(/^([^/]*)\/ui(\/.*)?$/, '$1')}`
   if (!URL.canParse(base))
     throw new InvalidConnection(`expected an address such as 127.0.0.1:8500, received "${address}"`)
   return { base }
 }
 
+/** Only by the words that Consul takes: scripts with `yes` work with agents that have no TLS. */
+const asksForTls = ({ CONSUL_HTTP_SSL: text = '' }: Environment) => /^(1|t|true)$/i.test(typedText(text))
+
 /** No error: release 0.1.0 took no notice of the variable, and scripts may have set it to anything. */
-function warnOfUnclearTls({ CONSUL_HTTP_SSL: text }: Environment): void {
-  if (!text || parseBool(text) !== undefined) return
+function warnOfUnclearTls(environment: Environment): void {
+  const { CONSUL_HTTP_SSL: text } = environment
+  if (!text || asksForTls(environment) || typedTruth(text).value === false) return
   console.error(`Warning: CONSUL_HTTP_SSL: expected true or false, received "${text}"; it counts as false`)
 }
 

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
-import { mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type Server, type ServerOptions } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { savedForms } from '../../test/certificates/saved-forms.ts'
 import {
   type CertificateAuthority,
   type CertificateRequest,
@@ -72,6 +73,17 @@ describe('a connection by TLS', () => {
     rmSync(folder, { recursive: true })
   })
 
+  it('reads certificates and keys however they were saved', async () => {
+    for (const [form, save] of Object.entries(savedForms)) {
+      const saved = (name: string) => {
+        writeFileSync(path(`saved-${name}`), save(readFileSync(path(name), 'utf8')))
+        return path(`saved-${name}`)
+      }
+      const given = { 'ca-file': saved('ca.pem'), 'client-cert': saved('cert.pem'), 'client-key': saved('key.pem') }
+      assert.equal(await ask(closed, given), 'leader', form)
+    }
+  })
+
   it('trusts the authority of a file or a folder, by flags and environment', async () => {
     const [ca, cas] = [path('ca.pem'), path('cas')]
     assert.equal(await ask(open, { 'ca-file': ca }), 'leader')
@@ -128,7 +140,10 @@ describe('a connection by TLS', () => {
     refused(`lstat ${none}: no such file or directory`, { 'ca-path': none })
     refused(`open ${none}: no such file or directory`, { 'client-cert': none, 'client-key': key })
     writeFileSync(path('other-key.pem'), newPrivateKey())
-    refused('tls: private key does not match public key', { 'client-cert': cert, 'client-key': path('other-key.pem') })
+    refused(`tls: private key does not match public key (${cert}, ${path('other-key.pem')})`, {
+      'client-cert': cert,
+      'client-key': path('other-key.pem'),
+    })
     refused('CONSUL_HTTP_SSL_VERIFY: expected true or false, received "maybe"', {}, { CONSUL_HTTP_SSL_VERIFY: 'maybe' })
   })
 

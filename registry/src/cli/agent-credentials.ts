@@ -2,12 +2,14 @@
  * What a client shows to its agent, and whom it trusts: the token, certificates and keys of flags, environment and files. Files are read
  * again for every request, so a token or a certificate that was renewed needs no restart of the program.
  */
+
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { PeerCertificate, SecureContext } from 'node:tls'
-import { certificateAuthorities } from '../io/node-certificate-authorities.ts'
+import { certificatesIn, keyFault, privateKeyIn } from '../certificates/pem.ts'
+import { certificateAuthorities, isCertificate } from '../io/node-certificate-authorities.ts'
 import { decodeTextFile } from '../text-file.ts'
-import { parseBool } from './flags.ts'
+import { typedText, typedTruth } from '../words/typed-values.ts'
 import { InvalidConnection } from './invalid-connection.ts'
 
 export type Environment = Readonly<Record<string, string | undefined>>
@@ -26,25 +28,49 @@ export interface TlsSettings {
  * @throws InvalidConnection if a file cannot be read now; later the last token counts until it can
  */
 export function tokenSource(given: ReadonlyMap<string, string>, environment: Environment): () => string {
-  const token = given.get('token') || environment.CONSUL_HTTP_TOKEN || ''
-  const path = given.get('token-file') || environment.CONSUL_HTTP_TOKEN_FILE
-  if (!path) return () => token
-  return lastSuccess(() => decodeTextFile(read('Error loading token file: ', path), path).trim() || token)
+  const token = setting(given, environment, 'token', 'CONSUL_HTTP_TOKEN') ?? ''
+  const path = setting(given, environment, 'token-file', 'CONSUL_HTTP_TOKEN_FILE')
+  return path === undefined ? () => token : lastSuccess(() => tokenIn(path) || token)
+}
+
+/** The value of a flag, else of its variable. */
+const setting = (given: ReadonlyMap<string, string>, environment: Environment, flag: string, variable: string) =>
+  typedText(given.get(flag) || environment[variable] || '') || undefined
+
+/** The file may have comments beside the token, or all that `acl token create` prints. '' for an empty one. */
+function tokenIn(path: string): string {
+  const text = decodeTextFile(read('Error loading token file: ', path), path).trim()
+  const all = text.split(/\s*[\r\n]\s*/)
+  const lines = all.length === 1 ? all : all.filter((line) => !line.startsWith('#'))
+  const printed = /^\s*"?SecretID"?:\s*"?([^\s"]+)/m.exec(text)?.[1]
+  if (printed !== undefined || lines.length <= 1) return printed ?? typedText(lines[0] ?? '')
+  throw new InvalidConnection(
+    `Error loading token file: expected one token in ${path}, found ${lines.length} lines; begin the others with #`,
+  )
+}
+
+function emptyNote(path: string): string {
+  try {
+    return tokenIn(typedText(path)) === '' ? ', which is empty' : ''
+  } catch {
+    return ''
+  }
 }
 
 /** Where that token comes from, for messages: `CONSUL_HTTP_TOKEN`. Undefined: there is none. */
 export function tokenOrigin(given: ReadonlyMap<string, string>, environment: Environment): string | undefined {
   const { CONSUL_HTTP_TOKEN_FILE: file, CONSUL_HTTP_TOKEN: token } = environment
   const isFlag = Boolean(given.get('token'))
-  if (given.get('token-file')) return `-token-file ${given.get('token-file')}`
-  if (file) return `CONSUL_HTTP_TOKEN_FILE ${file}${isFlag ? ', which counts before -token' : ''}`
+  const flagFile = given.get('token-file')
+  if (flagFile) return `-token-file ${flagFile}${emptyNote(flagFile)}`
+  if (file) return `CONSUL_HTTP_TOKEN_FILE ${file}${emptyNote(file) || (isFlag ? ', which counts before -token' : '')}`
   if (isFlag) return '-token'
   return token ? 'CONSUL_HTTP_TOKEN' : undefined
 }
 
 /** The same for TLS. @throws InvalidConnection also for a certificate without a key, and for variables with another value than a truth */
 export function tlsSource(given: ReadonlyMap<string, string>, environment: Environment): () => TlsSettings {
-  const value = (flag: string, name: string) => given.get(flag) || environment[name] || undefined
+  const value = (flag: string, name: string) => setting(given, environment, flag, name)
   const caFile = value('ca-file', 'CONSUL_CACERT')
   const caPath = value('ca-path', 'CONSUL_CAPATH')
   const certFile = value('client-cert', 'CONSUL_CLIENT_CERT')
@@ -61,10 +87,10 @@ export function tlsSource(given: ReadonlyMap<string, string>, environment: Envir
   let known: { files: string; secureContext: SecureContext } | undefined
   return lastSuccess(() => {
     const ca = authoritiesIn(caFile, caPath)
-    const pair = certFile && keyFile ? { cert: read('', certFile), key: read('', keyFile) } : {}
-    const files = JSON.stringify([ca, pair.cert?.toString('latin1'), pair.key?.toString('latin1')])
+    const pair = certFile && keyFile ? pairIn(certFile, keyFile) : undefined
+    const files = JSON.stringify([ca, pair])
     // Made again only when a file has changed: it takes longer than to read the files.
-    if (known?.files !== files) known = { files, secureContext: secureContext({ ca, ...pair }) }
+    if (known?.files !== files) known = { files, secureContext: secureContext(ca, pair) }
     return { ...fixed, secureContext: known.secureContext }
   })
 }
@@ -73,7 +99,7 @@ export function tlsSource(given: ReadonlyMap<string, string>, environment: Envir
 function truthOf(environment: Environment, name: string): boolean | undefined {
   const text = environment[name]
   if (!text) return undefined
-  const truth = parseBool(text)
+  const truth = typedTruth(text).value
   if (truth === undefined) throw new InvalidConnection(`${name}: expected true or false, received "${text}"`)
   return truth
 }
@@ -95,11 +121,25 @@ function lastSuccess<T>(make: () => T): () => T {
 function authoritiesIn(file: string | undefined, folder: string | undefined): string[] | undefined {
   if (file === undefined && folder === undefined) return undefined
   const files = [...(file === undefined ? [] : [file]), ...(folder === undefined ? [] : filesIn(folder))]
-  return files.map((path) => {
-    const text = read('Error loading CA File: ', path).toString('latin1')
-    if (text.includes('-----BEGIN CERTIFICATE-----')) return text
+  return files.flatMap((path) => {
+    const found = certificatesIn(read('Error loading CA File: ', path))
+    if (found.some(isCertificate)) return found
     throw new InvalidConnection(`Error loading CA File: Couldn't parse PEM in: ${path}`)
   })
+}
+
+interface ClientPair {
+  cert: string
+  key: string
+  /** For messages. */
+  paths: string
+}
+
+function pairIn(certFile: string, keyFile: string): ClientPair {
+  const [cert, key] = [certificatesIn(read('', certFile)).join(''), privateKeyIn(read('', keyFile))]
+  if (cert !== '' && key !== undefined) return { cert, key, paths: `${certFile}, ${keyFile}` }
+  const [kind, path] = cert === '' ? ['certificate', certFile] : ['private key', keyFile]
+  throw new InvalidConnection(`expected certificates and a key in PEM format: ${path} has no ${kind}`)
 }
 
 function filesIn(folder: string): string[] {
@@ -112,17 +152,19 @@ function filesIn(folder: string): string[] {
   }
 }
 
-function secureContext(files: { ca: string[] | undefined; cert?: Buffer; key?: Buffer }): SecureContext {
+function secureContext(ca: string[] | undefined, pair: ClientPair | undefined): SecureContext {
   // An import statement would also load TLS for commands that do not use it.
   const { createSecureContext } = process.getBuiltinModule('node:tls')
   try {
-    return createSecureContext({ ...files, ca: files.ca ?? certificateAuthorities() })
+    return createSecureContext({ cert: pair?.cert, key: pair?.key, ca: ca ?? certificateAuthorities() })
   } catch (error) {
+    if (pair === undefined) throw error
     const mismatch = (error as NodeJS.ErrnoException).code === 'ERR_OSSL_X509_KEY_VALUES_MISMATCH'
-    const reason = mismatch
-      ? 'tls: private key does not match public key'
-      : `expected certificates and a key in PEM format, without a passphrase: ${(error as Error).message}`
-    throw new InvalidConnection(reason, { cause: error })
+    const fault = isCertificate(pair.cert)
+      ? `failed to parse private key: ${keyFault(pair.key)}`
+      : 'the certificate is damaged'
+    const reason = mismatch ? 'private key does not match public key' : fault
+    throw new InvalidConnection(`tls: ${reason} (${pair.paths})`, { cause: error })
   }
 }
 

@@ -1,14 +1,17 @@
 /** Runs one command line: finds the command, parses its flags, runs it and reports its errors. */
+
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Fetch } from '../client/client.ts'
 import type { Millis } from '../model.ts'
+import { typedTruth } from '../words/typed-values.ts'
 import { AccessNotes } from './access-notes.ts'
 import { connect, type Environment, staleFlag } from './agent-connection.ts'
 import { plainStyle, styleFor } from './colour.ts'
 import { type Command, CommandFailed, type Invocation, RemediableError, WrongUsage } from './command.ts'
 import { type CommandEntry, commands, commandTable } from './command-table.ts'
 import { flagsOf, parseWords, runsProgram, textPositions } from './command-words.ts'
-import { parseBool, unknownFlag } from './flags.ts'
+import { homePath } from './config/host-system.ts'
+import { unknownFlag } from './flags.ts'
 import { commandHelp, commandIn, groupHelp } from './help.ts'
 import { InvalidConnection } from './invalid-connection.ts'
 import { ProgressLine, type Terminal } from './progress.ts'
@@ -88,6 +91,9 @@ async function call(
   const { calledAs, environment, out, err } = around
   const flags = flagsOf(command)
   const parsed = parseWords(command, words, calledAs)
+  for (const given of parsed.values) {
+    if (flags.some(({ name, value }) => name === given.name && value === 'path')) given.value = homePath(given.value)
+  }
   const flagValues = new Map(parsed.values.map(({ name, value }) => [name, value]))
   if (flagValues.has('help') || flagValues.has('h')) {
     out(commandHelp(row, command, calledAs))
@@ -239,7 +245,7 @@ function acceptsArguments(
 ): boolean {
   if (word === undefined) return true
   // `-enable false` means `-enable` to Go's flags: the opposite of what the user wants.
-  const opposite = !readOnly && parseBool(word) === false
+  const opposite = !readOnly && typedTruth(word).value === false
   const remedy = opposite ? `write -option=${word}` : `usage: ${calledAs} ${usage}`
   err(`${opposite ? 'Error' : 'Warning'}: "${word}" is not expected; ${remedy}`)
   return !opposite

@@ -1,5 +1,7 @@
 /** Parses flags like Go's flag package, which Consul uses, and formats their help. */
+
 import { nearestWord } from '../nearest-word.ts'
+import { typedTruth } from '../words/typed-values.ts'
 
 /** A flag as Go's flag package parses it, as in Consul: `-x`, `--x`, `-x value`, `-x=value`. */
 export interface Flag {
@@ -44,11 +46,15 @@ export function parseFlags(
     const match = /^--?(?<name>[^=-][^=]*)(?:=(?<value>.*))?$/s.exec(word)
     const { name = '', value } = (match?.groups ?? {}) as { name?: string; value?: string }
     const flag = known.get(name)
+    // Web pages and word processors replace hyphens.
+    const [, dashed = ''] = /^[\u2010-\u2015\u2212]+-?([^=]+)/.exec(word) ?? []
+    if (!isArgument && known.has(dashed))
+      parsed.mistakes.push(`${word[0]}${dashed} begins with a typographic dash; write -${dashed}`)
     // Behind an argument an unknown flag may be another argument, such as a name that begins with a dash.
-    if (match === null || isArgument || (position > 0 && flag === undefined)) parsed.args.push(word)
+    else if (match === null || isArgument || (position > 0 && flag === undefined)) parsed.args.push(word)
     else if (flag === undefined) parsed.mistakes.push(unknownFlag(name, flags))
     else if (flag.takes === 'nothing') {
-      const truth = parseBool(value ?? 'true')
+      const truth = typedTruth(value ?? 'true').value
       if (truth === undefined) parsed.mistakes.push(`-${name}: expected true or false, received "${value}"`)
       else parsed.values.push({ name, value: String(truth) })
     } else if (value !== undefined) parsed.values.push({ name, value })
@@ -98,13 +104,6 @@ function suggestedFlag(name: string, flags: readonly string[]): string | undefin
   if (synonym !== undefined) return synonym
   const [beginning, ...others] = flags.filter((flag) => flag.startsWith(name))
   return beginning !== undefined && others.length === 0 ? beginning : nearestWord(name, flags)
-}
-
-/** Go's strconv.ParseBool. */
-export function parseBool(text: string): boolean | undefined {
-  if (['1', 't', 'T', 'true', 'TRUE', 'True'].includes(text)) return true
-  if (['0', 'f', 'F', 'false', 'FALSE', 'False'].includes(text)) return false
-  return undefined
 }
 
 /** In the given order: what is typed on the left, the explanation on the right. */

@@ -11,3 +11,10 @@ export function keyValueFlag({ allValues }: Pick<Invocation, 'allValues'>, flag:
     }),
   )
 }
+
+/** For values that look like a list. They count as they stand, as in Consul. @param several how a second item begins or looks */
+export function listWarnings(flag: string, values: readonly string[], several: RegExp): string[] {
+  return values
+    .filter((value) => several.test(value))
+    .map((value) => `-${flag}: "${value}" is one value; for several, repeat the flag`)
+}

@@ -22,9 +22,11 @@ export function isUnsafeInPath(name: string, last = true): boolean {
 }
 
 /**
- * The path of a local service or check. An id that is unsafe in a path goes into the query, which Consul does not
- * support.
+ * The path of a local service or check. An id that is unsafe in a path, or has a character that agents refuse there, goes into
+ * the query, which Consul does not support.
  */
 export function agentPath(prefix: string, id: string): { path: string; query: { id?: string } } {
-  return isUnsafeInPath(id) ? { path: prefix, query: { id } } : { path: prefix + encodeURIComponent(id), query: {} }
+  return isUnsafeInPath(id) || /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u.test(id)
+    ? { path: prefix, query: { id } }
+    : { path: prefix + encodeURIComponent(id), query: {} }
 }

@@ -29,8 +29,9 @@ function headersIn(file: string): Record<string, string> {
   for (const [at, line] of linesOf('notify.headers_file', file).entries()) {
     const [, name = '', value = ''] = /^([!#$%&'*+.^_`|~0-9A-Za-z-]+):\s*([\x20-\x7e]+)$/.exec(line) ?? []
     if (name === '') {
+      const remedy = /[^\t -~]/.test(line) ? '; a header has only ASCII characters' : ''
       throw new BadRequest(
-        `notify.headers_file: expected lines such as "Authorization: Bearer …" in ${file}, and line ${at + 1} is none`,
+        `notify.headers_file: expected lines such as "Authorization: Bearer …" in ${file}, and line ${at + 1} is none${remedy}`,
       )
     }
     headers[name] = value

@@ -71,7 +71,7 @@ async function runUntilEnd(words: readonly string[], asConsul: boolean): Promise
     return 0
   }
   if ('mistakes' in configured) {
-    for (const mistake of configured.mistakes) console.error(`==> ${mistake}`)
+    for (const line of [...configured.mistakes, ...configured.warnings]) console.error(`==> ${line}`)
     return 1
   }
   const { config } = configured

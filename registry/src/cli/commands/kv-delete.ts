@@ -1,5 +1,7 @@
 /** `kv delete`: deletes a key, or all keys under a prefix. */
+
 import { isUnsafeInPath } from '../../client/path.ts'
+import { shellWord } from '../../words/shell-word.ts'
 import { datacenterFlag, idleStaleFlag } from '../agent-connection.ts'
 import { type Command, type Invocation, tooManyArguments, WrongUsage } from '../command.ts'
 import { confirmed } from '../confirmation.ts'
@@ -19,7 +21,7 @@ export const kvDelete: Command = {
     { name: 'yes', takes: 'nothing', help: 'Delete all keys there are without asking.' },
   ],
   async run(call: Invocation) {
-    const { client, flagValues, args, out, err } = call
+    const { client, calledAs, flagValues, args, out, err } = call
     const recurse = flagValues.get('recurse') === 'true'
     const cas = flagValues.get('cas') === 'true'
     const [text] = args
@@ -34,6 +36,11 @@ export const kvDelete: Command = {
     if (recurse && key === '' && flagValues.get('yes') !== 'true') {
       const detail = async () => `: ${(await client.kv.keys('')).value.length}`
       if (!(await confirmed(call, { warning: 'the prefix is empty, so this deletes all keys', detail }))) return 1
+    }
+    if (recurse && key.endsWith('*') && calledAs !== 'consul' && (await client.kv.keys(key)).value.length === 0) {
+      const meant = shellWord(key.replace(/\*+$/, ''))
+      err(`Error! No key begins with ${key}, and "*" is no wildcard; write kv delete -recurse ${meant}`)
+      return 1
     }
     const index = cas ? { cas: Number(modifyIndex) } : {}
     const done =

@@ -114,9 +114,12 @@ async function mayRemove(call: Invocation, removals: readonly KeyChange[], opera
   return confirmedOrYes(call, `DATA does not have these keys ${place}: ${removals.length} would be deleted.`)
 }
 
-/** JSON or plain text, in which no line begins like JSON. */
-const parseKeys = (text: string, prefix: string): KeyOperations =>
-  /^\s*(?:[[{]|$)/.test(text) ? parseExport(text, prefix) : parseKeyText(text, prefix)
+/** JSON, or plain text. JSON below a comment or in a fence of Markdown is JSON with a mistake: as plain text it would be one odd key. */
+function parseKeys(text: string, prefix: string): KeyOperations {
+  const first = text.split(/[\r\n]/).find((line) => !/^\s*(?:#|\/\/|```|$)/.test(line)) ?? ''
+  const isJson = /^\s*(?:[[{]|$)/.test(text) || /^\s*[[{]\s*(?:[{"]|$)/.test(first)
+  return isJson ? parseExport(text, prefix) : parseKeyText(text, prefix)
+}
 
 /** Field names match in any case, as in Go. */
 export function parseExport(text: string, prefix = ''): KeyOperations {

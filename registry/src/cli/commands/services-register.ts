@@ -1,10 +1,12 @@
 /** `services register`: registers services, given by flags or by the definitions of configuration files. */
+
 import { existsSync } from 'node:fs'
 import type { ServiceRegistration } from '../../api/shapes.ts'
 import { parseAddress } from '../../io/address.ts'
 import { shellWord } from '../../words/shell-word.ts'
+import { typedHost, typedText } from '../../words/typed-values.ts'
 import { type Command, type Invocation, WrongUsage } from '../command.ts'
-import { keyValueFlag } from '../key-value-flags.ts'
+import { keyValueFlag, listWarnings } from '../key-value-flags.ts'
 import { ignoredFlags, serviceName, servicesInFiles } from './shared/service-files.ts'
 
 export const register: Command = {
@@ -57,16 +59,26 @@ export const register: Command = {
 
 /** @throws Error that names the flag and its value */
 function fromFlags(call: Invocation): ServiceRegistration {
-  const { flagValues, allValues } = call
+  const { calledAs, flagValues, allValues, err } = call
   const port = flagValues.get('port')
   if (port !== undefined && !(/^\d{1,5}$/.test(port) && Number(port) < 65_536)) {
     throw new Error(`-port: expected a number from 0 to 65535, received "${port}"`)
   }
   const tagged = Object.entries(keyValueFlag(call, 'tagged-address')).map(([tag, text]) => {
-    const { host, port } = parseAddress(text, 0)
+    const { host, port } = parseAddress(typedText(text), 0)
     return [tag, { Address: host, Port: port }] as const
   })
-  const texts = { ID: flagValues.get('id'), Address: flagValues.get('address'), Kind: flagValues.get('kind') }
+  const address = flagValues.get('address')
+  const host = address ? typedHost(address) : undefined
+  // Consul takes any text.
+  if (host?.mistake && calledAs !== 'consul') throw new Error(`-address ${host.mistake}`)
+  const warnings = [
+    ...(host?.mistake ? [`-address ${host.mistake}`] : []),
+    ...listWarnings('tag', allValues('tag'), /^[\w.-]+(,[\w.-]+)+$/),
+    ...listWarnings('meta', allValues('meta'), /,[\w-]+=/),
+  ]
+  for (const warning of warnings) err(`Warning: ${warning}`)
+  const texts = { ID: flagValues.get('id'), Address: host?.value ?? address, Kind: flagValues.get('kind') }
   return {
     Name: flagValues.get('name') ?? '',
     ...Object.fromEntries(Object.entries(texts).filter(([, value]) => value)),

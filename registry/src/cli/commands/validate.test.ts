@@ -39,6 +39,16 @@ describe('validate', () => {
     assert.match(complained, /^check "two" is of the service "db", which no file defines: .* registered over HTTP$/)
   })
 
+  it('reads certificates: an unusable file is a mistake, a missing one may be on the host of the agent', async () => {
+    const withAuthority = (path: string) => validated(`{${server}, "verify_outgoing": true, "ca_file": "${path}"}`)
+    const unusable = await withAuthority(join(folder, 'agent.json'))
+    assert.equal(unusable.code, 1)
+    assert.match(unusable.complained, /^Config validation failed: Couldn't parse PEM of /)
+    const missing = await withAuthority('/nowhere/ca.pem')
+    assert.equal(missing.code, 0)
+    assert.match(missing.complained, /^an agent of this user does not start on this host: .*\/nowhere\/ca.pem/)
+  })
+
   it('ends with 1 and every mistake', async () => {
     const { code, complained } = await validated('{"server": "yes"}')
     assert.equal(code, 1)

@@ -1,13 +1,16 @@
 /** `validate`: reads configuration files like the agent, and reports the same mistakes and warnings. */
+
 import type { Definitions } from '../../agent/local/definitions.ts'
+import { AgentTls } from '../agent-process/agent-tls.ts'
 import { type Command, type Invocation, WrongUsage } from '../command.ts'
+import type { AgentConfig } from '../config/agent-config.ts'
 import { configure } from '../config/configure.ts'
 import { hostSystem } from '../config/host-system.ts'
 
 export const validate: Command = {
   usage: 'validate [options] FILE_OR_FOLDER...',
   help: `Every mistake is named with its file and key. What the agent would be given as flags is missing here: all that must be known,
-such as data_dir, has to stand in the files.
+such as data_dir, has to stand in the files. Certificates and keys are read too; one that cannot be opened here gets a warning.
 
     $ registry validate /etc/rollcall`,
   offline: true,
@@ -27,16 +30,31 @@ such as data_dir, has to stand in the files.
     const format = flagValues.get('config-format')
     if (format !== undefined) words.push(`-config-format=${format}`)
     const configured = configure(words, hostSystem, false)
-    if ('mistakes' in configured) {
-      err(`Config validation failed: ${configured.mistakes.join('\n')}`)
+    if ('help' in configured) return 0
+    const { mistakes, warnings } = 'config' in configured ? findingsOf(configured.config) : configured
+    if (mistakes.length > 0) {
+      err(`Config validation failed: ${[...mistakes, ...warnings].join('\n')}`)
       return 1
     }
-    if (flagValues.get('quiet') === 'true' || !('config' in configured)) return 0
-    const { warnings, definitions } = configured.config
-    for (const warning of [...warnings, ...checksWithoutService(definitions)]) err(warning)
+    if (flagValues.get('quiet') === 'true') return 0
+    for (const warning of warnings) err(warning)
     out('Configuration is valid!')
     return 0
   },
+}
+
+/** Also reads certificates, as the agent does at its start. */
+function findingsOf(config: AgentConfig): { mistakes: string[]; warnings: string[] } {
+  const warnings = [...config.warnings, ...checksWithoutService(config.definitions)]
+  try {
+    new AgentTls(config.tls, (warning) => warnings.push(warning))
+  } catch (error) {
+    const { message, cause } = error as Error
+    if ((cause as NodeJS.ErrnoException | undefined)?.syscall === undefined) return { mistakes: [message], warnings }
+    // A file that cannot be opened is no mistake: configurations are validated on other machines, and by other users.
+    warnings.push(`an agent of this user does not start on this host: ${message}`)
+  }
+  return { mistakes: [], warnings }
 }
 
 /** Checks of services that no file defines: the agent starts only if it has the service from elsewhere. */

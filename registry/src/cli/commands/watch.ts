@@ -1,12 +1,13 @@
 /** `watch`: shows a state of the agent, or runs a program each time it changes. [door] */
+
 import { watch as follow, type WatchResult } from '../../client/watch.ts'
 import { watchTarget } from '../../client/watch-target.ts'
 import { shellWord } from '../../words/shell-word.ts'
+import { typedTruth } from '../../words/typed-values.ts'
 import { datacenterFlag, staleFlag } from '../agent-connection.ts'
 import { Child } from '../child-process.ts'
 import { type Command, type Invocation, WrongUsage } from '../command.ts'
 import { interruptSignal, timing } from '../command-timing.ts'
-import { parseBool } from '../flags.ts'
 
 export const watch: Command = {
   usage: 'watch [options] [CHILD…]',
@@ -42,7 +43,7 @@ the newest state. An agent that goes away is waited for. A child that fails ends
   ],
   async run({ client, calledAs, flagValues, allValues, args, out, err }: Invocation) {
     const only = flagValues.get('passingonly') ?? ''
-    if (only !== '' && parseBool(only) === undefined)
+    if (only !== '' && typedTruth(only).value === undefined)
       throw new WrongUsage(`-passingonly: expected true or false, received "${only}"`)
     const type = flagValues.get('type')
     const parameters = {
@@ -51,7 +52,7 @@ the newest state. An agent that goes away is waited for. A child that fails ends
       prefix: flagValues.get('prefix'),
       [type === 'agent_service' ? 'service_id' : 'service']: flagValues.get('service'),
       tag: allValues('tag').length === 0 ? undefined : allValues('tag'),
-      passingonly: only === '' ? undefined : parseBool(only),
+      passingonly: typedTruth(only).value,
       state: flagValues.get('state'),
       name: flagValues.get('name'),
     }

@@ -53,13 +53,23 @@ function readFolderInto(files: ParsedFiles, path: string, reading: FileReadOptio
   for (const name of names.sort()) {
     const inside = `${path.replace(/\/+$/, '')}/${name}`
     const named = formatOf(name)
-    if (host.isFolder(inside)) {
+    // Lock files of Emacs, and what macOS puts beside each file of an archive.
+    if (/^\.[#_]/.test(name)) warnings.push(`skipping file ${inside}, which an editor or macOS has left there`)
+    else if (host.isFolder(inside)) {
       if (named === undefined) continue
       warnings.push(`skipping ${inside}, a folder; Docker makes one where the file that it shall mount is missing`)
-    } else if (format !== undefined || named !== undefined) readFileInto(files, inside, reading)
-    else warnings.push(`skipping file ${inside}, extension must be .hcl or .json, or -config-format must be given`)
+    } else if (format !== undefined || named !== undefined) {
+      const original = name.replace(copyMark, '')
+      if (original !== name && names.includes(original)) {
+        warnings.push(`${inside} looks like a copy of ${original}, and is read too; move it out of ${path}`)
+      }
+      readFileInto(files, inside, reading)
+    } else warnings.push(`skipping file ${inside}, extension must be .hcl or .json, or -config-format must be given`)
   }
 }
+
+/** The mark of a copy in the name of a file: `web_old.json`, `web - Copy.json`, `web (1).json`. */
+const copyMark = /(?:[ ._-]+\(?(?:old|bak|orig|copy)[ _-]?\d*\)?| ?\(\d+\))(?=\.\w+$)/i
 
 /** By the extension, in any case. */
 function formatOf(name: string): ConfigFormat | undefined {
@@ -141,7 +151,8 @@ export function readTextInto(
     if (option === undefined) {
       const isRepeated = Array.isArray(value) && table.some((each) => each.key.startsWith(`${key.toLowerCase()}.`))
       const reason = isRepeated ? `'${key}' expected a map, got 'slice'; give it once` : `invalid config key ${key}`
-      mistakes.push(`failed to parse ${path}: ${reason}`)
+      const hint = key.toLowerCase() === 'name' ? '; a service is written as {"service": {…}}' : ''
+      mistakes.push(`failed to parse ${path}: ${reason}${hint}`)
       continue
     }
     const read = fromFile(option, value)

@@ -359,7 +359,7 @@ describe('configuration of the agent', () => {
 
   it('several agents may stand in one text', () => {
     for (const several of ['10.0.0.1,node2:8301', '10.0.0.1; node2:8301,', ' 10.0.0.1 node2:8301 ']) {
-      const given = config(['-data-dir=/d', `-retry-join=${several}`, `-recursor=${several}`])
+      const given = config(['-data-dir=/d', '-dns-port=-1', `-retry-join=${several}`, `-recursor=${several}`])
       assert.deepEqual(given.retryJoin, ['10.0.0.1', 'node2:8301'])
       assert.deepEqual(given.recursors, given.retryJoin)
     }

@@ -2,11 +2,13 @@
  * Reads flags and files into one validated configuration. Later ones win: defaults, files in order, flags; lists are
  * concatenated. All mistakes are collected, so that one start reports them all.
  */
+
 import type { ScriptRules } from '../../agent/local/definitions.ts'
 import { type Flag, flagsHelp, parseFlags } from '../flags.ts'
+import { listWarnings } from '../key-value-flags.ts'
 import type { AgentConfig } from './agent-config.ts'
 import { type ConfigFormat, type ParsedFiles, readPathInto, readTextInto } from './config-files.ts'
-import type { HostSystem } from './host-system.ts'
+import { type HostSystem, homePath } from './host-system.ts'
 import {
   type AgentOption,
   type OptionKey,
@@ -21,7 +23,8 @@ import { reportUnsupported, setUnsupportedFlag, unsupportedFlags } from './unsup
 import { validateConfig } from './validation/validate-config.ts'
 import { readWatches } from './watch-definitions.ts'
 
-export type ConfigureResult = { config: AgentConfig } | { mistakes: string[] } | { help: string }
+/** The `warnings` beside mistakes are about files: one that was skipped may have what is missing. */
+export type ConfigureResult = { config: AgentConfig } | { mistakes: string[]; warnings: string[] } | { help: string }
 
 const table: readonly AgentOption[] = optionTable
 
@@ -73,8 +76,9 @@ export function configure(words: readonly string[], host: HostSystem, asConsul: 
   const reading = { host: host, format: formatOf(parsed.values, mistakes), mistakes, warnings }
   for (const { name, value } of parsed.values) {
     // As in Consul, either flag takes a file or a folder.
-    if (name === 'config-file' || name === 'config-dir') readPathInto(files, value, reading)
+    if (name === 'config-file' || name === 'config-dir') readPathInto(files, homePath(value, host), reading)
   }
+  const ofFiles = [...warnings]
   const fromFlags: OptionValues = new Map()
   for (const { name, value } of parsed.values) {
     const flag = name === 'dc' ? 'datacenter' : name
@@ -82,13 +86,15 @@ export function configure(words: readonly string[], host: HostSystem, asConsul: 
     setUnsupportedFlag(files.unsupported, name, value)
     const option = table.find((candidate) => candidate.flag === flag)
     if (option !== undefined) setFromFlag(fromFlags, option, value, mistakes)
+    if (option?.kind === 'map') warnings.push(...listWarnings(name, [value], /,[\w-]+:/))
   }
   for (const [key, value] of fromFlags) values.set(key, mergedValue(value, values.get(key)))
   // After the other flags, as in Consul.
   for (const { name, value } of parsed.values) {
     if (name === 'hcl') readTextInto(files, { path: '-hcl', text: value, format: 'hcl' }, mistakes)
   }
-  if (files.incomplete) return { mistakes: [...files.encodingErrors, ...mistakes] }
+  if (files.incomplete) return { mistakes: [...files.encodingErrors, ...mistakes], warnings: ofFiles }
+  expandHome(values, host, warnings)
   // Not a mistake: an agent may have started for years with such a byte in a comment.
   warnings.push(...files.encodingErrors)
   const explicitPorts = {
@@ -99,7 +105,7 @@ export function configure(words: readonly string[], host: HostSystem, asConsul: 
   for (const [key, value] of [...(dev ? devDefaults : []), ...defaults]) if (!values.has(key)) values.set(key, value)
   reportUnsupported(files.unsupported, mistakes, warnings)
   const scripts = scriptRules(values)
-  const defined = readDefinitions(files.definitions, scripts, mistakes)
+  const defined = readDefinitions(files.definitions, scripts, mistakes, warnings)
   const definitions = values.get('server') === true ? withoutConsulService(defined, warnings) : defined
   const watches = readWatches(files.definitions, mistakes)
   const config = validateConfig(values, {
@@ -113,7 +119,20 @@ export function configure(words: readonly string[], host: HostSystem, asConsul: 
     explicitPorts,
     asConsul,
   })
-  return mistakes.length > 0 ? { mistakes } : { config }
+  return mistakes.length > 0 ? { mistakes, warnings: ofFiles } : { config }
+}
+
+/** Keys whose value is a path. */
+const pathKey = /[._](dir|folder|file|path)$/
+
+function expandHome(values: OptionValues, host: HostSystem, warnings: string[]): void {
+  for (const [key, value] of values) {
+    if (!pathKey.test(key) || typeof value !== 'string' || !value.startsWith('~/')) continue
+    values.set(key, homePath(value, host))
+    if (values.get(key) === value) {
+      warnings.push(`${key}: "${value}" is in the folder called "~" where the agent is started; give the whole path`)
+    }
+  }
 }
 
 function formatOf(given: readonly { name: string; value: string }[], mistakes: string[]): ConfigFormat | undefined {

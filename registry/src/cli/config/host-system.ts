@@ -1,11 +1,13 @@
 /** The files, the name and the addresses of this host. [door] */
 import { readdirSync, readFileSync, statSync } from 'node:fs'
-import { hostname } from 'node:os'
+import { homedir, hostname } from 'node:os'
 import { type HostAddress, hostAddresses } from './addresses/host-addresses.ts'
 
 /** What the configuration needs of the host. An interface, so that tests can replace it. */
 export interface HostSystem {
   hostname(): string
+  /** The home folder of the user. */
+  home(): string
   /** @throws the error of the system */
   readFile(path: string): Uint8Array
   /** @returns the names in the folder @throws the error of the system */
@@ -18,10 +20,16 @@ export interface HostSystem {
 
 export const hostSystem: HostSystem = {
   hostname,
+  home: homedir,
   readFile: (path) => readFileSync(path),
   readFolder: (path) => readdirSync(path),
   isFolder,
   addresses: hostAddresses,
+}
+
+/** Expands `~/`, which shells leave as it is behind `=`. Not where there is a folder called `~`: an agent may have its data in it. */
+export function homePath(path: string, host = hostSystem): string {
+  return path.startsWith('~/') && !host.isFolder('~') ? host.home().replace(/\/$/, '') + path.slice(1) : path
 }
 
 /** False also for paths that do not exist or cannot be accessed: reading them reports why. */

@@ -91,7 +91,7 @@ export const optionGroups = [
         flag: 'client',
         kind: 'text',
         default: '127.0.0.1',
-        help: 'Addresses, separated by spaces, that HTTP, DNS and the command line port listen on.',
+        help: 'Addresses, separated by spaces or commas, that HTTP, DNS and the command line port listen on.',
       },
       {
         key: 'addresses.http',

@@ -1,5 +1,4 @@
 /** The values of options from flags and files before validation, by key, and how they are merged. */
-import { parseBool } from '../flags.ts'
 import type { AgentOption } from './option-table.ts'
 
 export type OptionValue = boolean | number | string | string[] | Record<string, string>
@@ -31,7 +30,7 @@ export function setFromFlag(values: OptionValues, option: AgentOption, text: str
       return
     }
     case 'boolean':
-      values.set(option.key, parseBool(text) === true)
+      values.set(option.key, text === 'true')
       return
     case 'number':
     case 'port':

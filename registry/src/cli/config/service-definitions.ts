@@ -7,6 +7,7 @@ import type { Definitions, ScriptRules } from '../../agent/local/definitions.ts'
 import type { CheckDefinition } from '../../health/check-definition.ts'
 import { parseDuration } from '../../health/duration.ts'
 import {
+  addressWarnings,
   checkRegistration,
   type ScriptPolicy,
   type ServiceWithChecks,
@@ -101,7 +102,12 @@ export function isDefinitionKey(key: string): boolean {
 }
 
 /** Reads services and checks, not watches. Skips invalid definitions and adds their errors to `mistakes`. */
-export function readDefinitions(given: readonly RawDefinition[], rules: ScriptRules, mistakes: string[]): Definitions {
+export function readDefinitions(
+  given: readonly RawDefinition[],
+  rules: ScriptRules,
+  mistakes: string[],
+  warnings: string[] = [],
+): Definitions {
   const scripts: ScriptPolicy = rules.files
     ? 'allowed'
     : {
@@ -111,6 +117,14 @@ export function readDefinitions(given: readonly RawDefinition[], rules: ScriptRu
   const services: ServiceWithChecks[] = []
   const checks: CheckDefinition[] = []
   const tokens = { services: new Map<ServiceId, string>(), checks: new Map<CheckId, string>() }
+  const paths = new Map<string, string>()
+  const warnOfRepeat = (what: string, path: string) => {
+    const before = paths.get(what)
+    paths.set(what, path)
+    if (before === undefined) return
+    const places = before === path ? `twice in ${path}` : `in ${before} and in ${path}`
+    warnings.push(`${what} is defined ${places}; the last counts. Remove one, or give it another id`)
+  }
   for (const { path, key, value } of given) {
     if (key === 'watches') continue
     const many = Array.isArray(value)
@@ -123,11 +137,15 @@ export function readDefinitions(given: readonly RawDefinition[], rules: ScriptRu
         const token = tokenOf(each)
         if (isService) {
           const defined = serviceRegistration(each, scripts)
+          const { id, address } = defined.service
           services.push(defined)
-          if (token !== '') tokens.services.set(defined.service.id, token)
+          warnOfRepeat(`service "${id}"`, path)
+          warnings.push(...addressWarnings(id, address).map((warning) => `${path}: ${warning}`))
+          if (token !== '') tokens.services.set(id, token)
         } else {
           const check = checkRegistration(each, scripts)
           checks.push(check)
+          warnOfRepeat(`check "${check.id}"`, path)
           if (token !== '') tokens.checks.set(check.id, token)
         }
       } catch (error) {

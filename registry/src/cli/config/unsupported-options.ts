@@ -2,7 +2,7 @@
  * Options of Consul, up to its newest version, that this agent does not support. Files and wrappers written for Consul have
  * them, and mostly lose nothing. Where the user would rely on a protection that is missing, the agent does not start.
  */
-import { type Flag, parseBool } from '../flags.ts'
+import type { Flag } from '../flags.ts'
 
 interface UnsupportedOption {
   /** Path in a configuration file, with everything below it. */
@@ -235,7 +235,7 @@ export function setUnsupportedFlag(given: Map<string, unknown>, name: string, te
   const found = unsupportedOptions.find(({ flag }) => flag?.name === name)
   if (found === undefined) return
   const number = /^-?\d+$/.test(text) ? Number(text) : text
-  given.set(found.key, found.flag?.takes === 'nothing' ? parseBool(text) : number)
+  given.set(found.key, found.flag?.takes === 'nothing' ? text === 'true' : number)
 }
 
 /** Adds refused options to `mistakes`, and those without effect to `warnings`. */

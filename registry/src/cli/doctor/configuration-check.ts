@@ -29,7 +29,7 @@ export const configurationCheck: DoctorCheck = {
     }
     if (source.isHidden) return [skipped('only root and the user of the agent may read its files')]
     const configured = configure(source.words, systemIn(source.folder), false)
-    if ('mistakes' in configured) return judgeConfiguration({ source, ...configured, warnings: [], options: undefined })
+    if ('mistakes' in configured) return judgeConfiguration({ source, ...configured, options: undefined })
     if (!('config' in configured)) return [skipped('the agent only shows its help')]
     const { config } = configured
     const isAsked = source.isRunning && asked.kind === 'agent' && (await askedAgent(context)) !== undefined

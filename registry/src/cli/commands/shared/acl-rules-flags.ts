@@ -27,6 +27,9 @@ export async function rulesGiven(call: Invocation): Promise<string> {
   const { client, flagValues } = call
   const [rules = '', token = ''] = ['rules', 'from-token'].map((flag) => flagValues.get(flag))
   if (rules !== '' && token !== '') throw new Error('Cannot specify both -rules and -from-token')
+  if (/^[\w./~-]+\.(hcl|json)$/i.test(rules)) {
+    throw new Error(`expected rules, received "${rules}"; a file is named with "@": -rules=@${rules}`)
+  }
   if (token === '') return textOrFile(call, rules)
   const named = (await textOrFile(call, token)).trim()
   return legacyRules(client.acl, flagValues.get('token-secret') === 'true' ? { secret: named } : { accessor: named })

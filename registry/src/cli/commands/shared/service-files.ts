@@ -19,10 +19,10 @@ export function servicesInFiles({ args, err }: Pick<Invocation, 'args' | 'err'>)
   const mistakes: string[] = []
   const warnings: string[] = []
   for (const path of args) readPathInto(files, path, { host: hostSystem, format: undefined, mistakes, warnings })
-  for (const warning of warnings) err(warning)
   mistakes.unshift(...files.encodingErrors)
   // The agent decides whether checks may run programs.
-  const { services, checks } = readDefinitions(files.definitions, { remote: true, files: true }, mistakes)
+  const { services, checks } = readDefinitions(files.definitions, { remote: true, files: true }, mistakes, warnings)
+  for (const warning of warnings) err(warning)
   for (const mistake of mistakes) err(`Error: ${mistake}`)
   if (mistakes.length > 0) return undefined
   if (checks.length > 0) err('Checks that stand beside services are left out; write them into a service.')

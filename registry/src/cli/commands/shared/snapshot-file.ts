@@ -18,11 +18,10 @@ export async function openSnapshot(file: string, err: (line: string) => void): P
   }
   try {
     const handle = await open(file)
-    if ((await handle.stat()).isFile() && (await beginning(handle)) === 'fffe') {
+    const wrong = (await handle.stat()).isFile() ? otherKind(file, await beginning(handle)) : undefined
+    if (wrong !== undefined) {
       await handle.close()
-      throw new Error(
-        `${file} is UTF-16, as PowerShell's ">" writes it: its bytes are lost; have "save" write the file`,
-      )
+      throw wrong
     }
     return handle.createReadStream()
   } catch (error) {
@@ -31,8 +30,19 @@ export async function openSnapshot(file: string, err: (line: string) => void): P
   }
 }
 
-/** The first two bytes in hex, without moving the file position. */
+/** Files that are taken for snapshots, by their first bytes. */
+function otherKind(file: string, start: string): Error | undefined {
+  if (start.startsWith('\xff\xfe')) {
+    return new Error(`${file} is UTF-16, as PowerShell's ">" writes it: its bytes are lost; have "save" write the file`)
+  }
+  if (start.startsWith('PK')) return new Error(`${file} is a zip archive; unpack it, and give the snapshot in it`)
+  if (start.startsWith('meta.json\0')) return new Error(`${file} was unpacked; pack it again with gzip`)
+  if (/^\s*[[{]\s*["{]/.test(start)) return new Error(`${file} is JSON; keys of "kv export" are read by "kv import"`)
+  return undefined
+}
+
+/** The first bytes, a character each, without moving the file position. */
 async function beginning(file: FileHandle): Promise<string> {
-  const { buffer } = await file.read(Buffer.alloc(2), 0, 2, 0)
-  return buffer.toString('hex')
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(16), 0, 16, 0)
+  return buffer.toString('latin1', 0, bytesRead)
 }

@@ -1,6 +1,8 @@
 /** Resolves -bind, -advertise and -client to addresses of this host. */
+
 import { isIP } from 'node:net'
 import { BadRequest } from '../../../errors.ts'
+import { typedText } from '../../../words/typed-values.ts'
 import type { HostSystem } from '../host-system.ts'
 import { isSpecial, networksByRfc, within } from './address-filters.ts'
 import { expandTemplates } from './address-templates.ts'
@@ -38,15 +40,16 @@ export function oneAddress(key: string, given: string, host: HostSystem, mistake
 
 const examples = '{{ GetPrivateIP }}, {{ GetPublicIP }} or {{ GetInterfaceIP "eth0" }}'
 
-/** Expands templates and splits at blanks. Undefined after an invalid template, which is in `mistakes` then. */
+/** Expands templates and splits at blanks, commas and semicolons. Undefined after an invalid template, which is in `mistakes` then. */
 function expandedWords(
   key: string,
   given: string,
   { host, mistakes, missed }: { host: HostSystem; mistakes: string[]; missed: string[] },
 ): string[] | undefined {
   try {
-    return expandTemplates(given, given.includes('{{') ? host.addresses() : [], missed)
+    return expandTemplates(typedText(given), given.includes('{{') ? host.addresses() : [], missed)
       .split(/\s+/)
+      .flatMap((word) => (word.startsWith(socketScheme) ? word : word.split(/[,;]/).map(typedText)))
       .filter((word) => word !== '')
   } catch (error) {
     if (!(error instanceof BadRequest)) throw error
@@ -72,15 +75,21 @@ export function peerAddresses(
   given: readonly string[],
   { host, mistakes, warnings }: AddressContext,
 ): string[] {
+  // `ip address` prints 10.0.0.1/24. A server that finds nobody there would begin a cluster of its own.
+  const withoutNetwork = (word: string) => {
+    const address = word.replace(/\/\d+$/, '')
+    if (address === word || isIP(address) === 0) return word
+    warnings.push(`${key}: "${word}" is read as ${address}; leave out the length of the network`)
+    return address
+  }
   return given.flatMap((each) => {
     // Cloud auto-join: validation refuses it and shows the whole string.
     if (/\bprovider=/.test(each)) return [each]
     const missed: string[] = []
     const words = expandedWords(key, each, { host, mistakes, missed }) ?? []
     if (missed.length > 0) warnings.push(`${key}: ${nothingFound(missed, host)}; it is left out`)
-    const several = words.flatMap((word) => word.split(/[,;]/)).filter((word) => word !== '')
     // Keep an empty string, mostly an unset variable, for validation to report.
-    return several.length === 0 && missed.length === 0 ? [each] : several
+    return words.length === 0 && missed.length === 0 ? [each] : words.map(withoutNetwork)
   })
 }
 

@@ -9,7 +9,7 @@ import { validateAcl } from './validate-acl.ts'
 import { validateAddresses, validatePorts } from './validate-addresses.ts'
 import { validateAutopilot } from './validate-autopilot.ts'
 import { validateBackup } from './validate-backup.ts'
-import { validateDns } from './validate-dns.ts'
+import { checkDnsStart, validateDns } from './validate-dns.ts'
 import { validateEncryption } from './validate-encryption.ts'
 import { validateGossip } from './validate-gossip.ts'
 import { validateHttp } from './validate-http.ts'
@@ -48,7 +48,7 @@ export function validateConfig(values: OptionValues, context: ValidationContext)
   if ((tls.rpc.verifyOutgoing || tls.rpc.verifyIncoming) && !has('encrypt')) {
     notes.push('TLS is for requests to servers; gossip is readable unless the agents have a key (encrypt)')
   }
-  return {
+  const config: AgentConfig = {
     ...role,
     ...validateNode(reader, context),
     ...validateAddresses(reader, context, notes),
@@ -86,4 +86,6 @@ export function validateConfig(values: OptionValues, context: ValidationContext)
     warnings,
     notes,
   }
+  if (mistakes.length === 0) checkDnsStart(config, context)
+  return config
 }

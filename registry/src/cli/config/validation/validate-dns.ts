@@ -1,7 +1,10 @@
 /** `dns_config`, and the limit of DNS queries. */
-import { isRecursorStrategy } from '../../../dns/dns-options.ts'
+
+import { dnsSettings, isRecursorStrategy } from '../../../dns/dns-options.ts'
 import type { AgentConfig } from '../agent-config.ts'
+import { agentDnsOptions } from '../agent-dns-options.ts'
 import type { OptionReader } from '../option-reader.ts'
+import type { ValidationContext } from './validation-context.ts'
 
 export function validateDns(
   { text, isTrue, number, list, map, duration, parsedDuration, requireNonNegative }: OptionReader,
@@ -45,5 +48,15 @@ export function validateDns(
     recursorStrategy: isRecursorStrategy(strategy) ? strategy : 'sequential',
     queriesPerClient: Math.max(0, number('limits.dns_max_queries_per_client')),
     recursorTimeout: duration('dns_config.recursor_timeout', 1),
+  }
+}
+
+/** Parses domains and recursors as DNS does at its start. An agent without DNS starts whatever they are. */
+export function checkDnsStart(config: AgentConfig, { mistakes, warnings }: ValidationContext): void {
+  try {
+    dnsSettings(agentDnsOptions(config))
+  } catch (error) {
+    const found = config.ports.dns < 0 ? warnings : mistakes
+    found.push((error as Error).message)
   }
 }

@@ -1,6 +1,8 @@
 /** Encryption of gossip. */
+
 import { parseKey } from '../../../agent/encryption/keyring.ts'
 import type { BadRequest } from '../../../errors.ts'
+import { typedText } from '../../../words/typed-values.ts'
 import type { AgentConfig } from '../agent-config.ts'
 import type { OptionReader } from '../option-reader.ts'
 
@@ -15,7 +17,7 @@ export function validateEncryption({ text, isTrue }: OptionReader, mistakes: str
 
 /** Ignores blanks, a byte-order mark and quotes around the key, which files and shells leave there. */
 function encryptKey(given: string, mistakes: string[]): string | undefined {
-  const key = given.trim().replace(/^(["'])(.*)\1$/s, '$2')
+  const key = typedText(given)
   if (key === '') return undefined
   try {
     return parseKey(key).text
@@ -26,7 +28,9 @@ function encryptKey(given: string, mistakes: string[]): string | undefined {
     const where = found === undefined || /[A-Za-z0-9+/=]/.test(found) ? '' : `, where ${JSON.stringify(found)} stands`
     const remedy = key.startsWith('@')
       ? `give what is in the file, as in -encrypt "$(cat ${key.slice(1)})"`
-      : '"registry keygen" makes one'
+      : /^([A-Za-z\d+/]{22}|[A-Za-z\d+/]{43})$/.test(key)
+        ? 'the "=" at its end is missing'
+        : '"registry keygen" makes one'
     mistakes.push(`encrypt has invalid key: ${message}${where}; ${remedy}`)
     return undefined
   }

@@ -1,6 +1,8 @@
 /** The agents to join, and the recursors of DNS. */
+
 import type { BadRequest } from '../../../errors.ts'
 import { parseAddress } from '../../../io/address.ts'
+import { hostMistake, isHost } from '../../../words/typed-values.ts'
 import { peerAddresses } from '../addresses/agent-addresses.ts'
 import type { OptionReader } from '../option-reader.ts'
 import type { ValidationContext } from './validation-context.ts'
@@ -13,7 +15,7 @@ export function validateJoining(
   const { mistakes } = checking
   const hosts = (key: 'start_join' | 'start_join_wan' | 'retry_join' | 'retry_join_wan' | 'recursors') => {
     const addresses = peerAddresses(key, list(key), checking)
-    for (const address of addresses) checkAddress(key, address, mistakes)
+    for (const address of addresses) checkAddress(key, address, checking)
     return addresses
   }
   for (const key of ['start_join_wan', 'retry_join_wan'] as const) {
@@ -34,7 +36,7 @@ export function validateJoining(
   }
 }
 
-function checkAddress(key: string, address: string, mistakes: string[]): void {
+function checkAddress(key: string, address: string, { mistakes, warnings }: ValidationContext): void {
   if (/\bprovider=/.test(address)) {
     const instead = 'there is no cloud auto-join; give addresses, or a name that has them all'
     const received = JSON.stringify(address)
@@ -42,7 +44,9 @@ function checkAddress(key: string, address: string, mistakes: string[]): void {
     return
   }
   try {
-    parseAddress(address, 1)
+    const { host } = parseAddress(address, 1)
+    // No mistake: the agent may find its cluster by other addresses, or know it from before.
+    if (!isHost(host) && key !== 'recursors') warnings.push(`${key} ${hostMistake(host)}; no agent is found there`)
   } catch (error) {
     mistakes.push(`${key}: ${(error as BadRequest).message}`)
   }

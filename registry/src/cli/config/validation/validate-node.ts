@@ -1,5 +1,7 @@
 /** The names, metadata and data directory of the node. */
+
 import { metadataPairError } from '../../../http/registration.ts'
+import { typedText } from '../../../words/typed-values.ts'
 import type { OptionReader } from '../option-reader.ts'
 import type { ValidationContext } from './validation-context.ts'
 
@@ -23,7 +25,17 @@ export function validateNode({ text, map }: OptionReader, { host, dev, mistakes,
   }
   const dataDir = text('data_dir')
   if (dataDir === '' && !dev) mistakes.push('data_dir cannot be empty')
-  const domain = (key: 'domain' | 'alt_domain') => text(key).replace(/\.+$/, '').toLowerCase()
+  const domain = (key: 'domain' | 'alt_domain') => {
+    const name = typedText(text(key))
+      .replace(/^\.+|\.+$/g, '')
+      .toLowerCase()
+    if (/[^\w.-]/.test(name)) {
+      warnings.push(
+        `${key} must be a name such as "consul", got ${JSON.stringify(text(key))}; resolvers do not ask for it`,
+      )
+    }
+    return name
+  }
   return {
     nodeName,
     nodeId: nodeId || undefined,

@@ -1,7 +1,9 @@
 /** The filters and sinks of metrics. */
+
 import type { BadRequest } from '../../../errors.ts'
 import { parseAddress } from '../../../io/address.ts'
 import type { Address } from '../../../model.ts'
+import { typedText } from '../../../words/typed-values.ts'
 import type { AgentConfig } from '../agent-config.ts'
 import type { OptionReader } from '../option-reader.ts'
 
@@ -23,7 +25,7 @@ export function validateTelemetry(
 function sinkAddress(key: string, address: string, mistakes: string[]): Address | undefined {
   if (address === '') return undefined
   try {
-    return parseAddress(address, 8125)
+    return parseAddress(typedText(address), 8125)
   } catch (error) {
     mistakes.push(`${key}: ${(error as BadRequest).message}`)
     return undefined

@@ -1,6 +1,6 @@
 /**
  * TLS: both spellings become the settings of HTTPS and of the connections between agents. Files are not read here, so that a
- * configuration can be validated on another machine.
+ * configuration can be validated on another machine; `validate` reads those that it finds.
  */
 import type { TlsVersion } from '../../../io/tls-settings.ts'
 import type { AgentConfig } from '../agent-config.ts'

@@ -1,4 +1,5 @@
 /** The web page: `ui` and its relatives, and the `ui_config` of newer Consuls. */
+import { hostIn, hostMistake, typedText } from '../../../words/typed-values.ts'
 import type { WebConfig } from '../agent-config.ts'
 import type { OptionReader } from '../option-reader.ts'
 
@@ -13,9 +14,18 @@ export function validateWeb(
   return {
     root: root(text('ui_config.content_path') || text('ui_content_path'), warnings),
     folder: text('ui_config.dir') || text('ui_dir') || undefined,
-    hostNames: list('ui_config.host_names').map((name) => name.toLowerCase().replace(/\.$/, '')),
+    hostNames: list('ui_config.host_names').flatMap((given) => hostNames(given, warnings)),
     dashboard: dashboard(map('ui_config.dashboard_url_templates').service ?? '', warnings),
   }
+}
+
+/** As browsers send them. One text may list several, and each may be an address copied from a browser. */
+function hostNames(given: string, warnings: string[]): string[] {
+  return (typedText(given).match(/[^\s,;]+/g) ?? []).map((word) => {
+    const name = hostIn(word)
+    if (name === undefined) warnings.push(`ui_config.host_names ${hostMistake(word)}`)
+    return (name ?? word).toLowerCase().replace(/\.$/, '')
+  })
 }
 
 /** Between slashes, as Consul takes it with and without them. */
