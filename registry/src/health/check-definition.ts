@@ -9,6 +9,8 @@ export interface CheckDefinition {
   serviceId: ServiceId
   /** Before the first result: Consul's default is critical. */
   initialStatus: CheckStatus
+  /** The registration itself says critical, so `successesBeforePassing` counts from the first result on. */
+  isCriticalGiven?: true
   initialOutput: string
   /** The number of consecutive results that change the status; 0 and 1 both mean at once. */
   successesBeforePassing: number

@@ -164,15 +164,20 @@ describe('checks', () => {
   })
 
   describe('a probed check', () => {
-    it('first runs somewhere within its interval, not all at once', () => {
-      for (let each = 0; each < 200; each++) checks.set(tcp({ id: `c${each}` }), 1_000)
-      const firsts: number[] = []
-      for (let now = 1_000; now <= 11_000; now += 1_000) firsts.push(checks.startDueProbes(now).length)
+    it('first runs within three seconds, and then somewhere within its interval, not all at once', () => {
+      for (let each = 0; each < 200; each++) checks.set(tcp({ id: `c${each}` }, 600_000), 0)
+      const run = (now: number) => {
+        const due = checks.startDueProbes(now)
+        for (const { id, run } of due) checks.reportProbe(id, run, { status: 'passing', output: '' }, now)
+        return due.length
+      }
+      assert.equal(run(3_000), 200)
+      const seconds = Array.from({ length: 10 }, (_, minute) => run(3_000 + (minute + 1) * 60_000))
       assert.equal(
-        firsts.reduce((sum, count) => sum + count),
+        seconds.reduce((sum, count) => sum + count),
         200,
       )
-      for (const count of firsts.slice(1)) assert.ok(count > 5 && count < 45, `${firsts}`)
+      for (const count of seconds) assert.ok(count > 5 && count < 45, `${seconds}`)
     })
 
     it('requests the probe of its definition', () => {
@@ -208,23 +213,59 @@ describe('checks', () => {
       assert.equal(checks.startDueProbes(ended + 1_000).length, 1)
     })
 
-    it('takes the first result at once, whatever the thresholds', () => {
+    const thresholds = { successesBeforePassing: 3, failuresBeforeWarning: 2, failuresBeforeCritical: 3 }
+    /** The status after each of three equal results. */
+    const course = (result: CheckStatus) => {
+      let now = 0
+      return [1, 2, 3].map(() => {
+        now = probe(checks, now, result)
+        return statusOf(checks).status
+      })
+    }
+
+    it('without a given status takes the first result at once, whatever the thresholds', () => {
       for (const status of ['passing', 'critical'] as const) {
-        checks.set(
-          tcp({
-            id: status,
-            initialStatus: 'warning',
-            successesBeforePassing: 3,
-            failuresBeforeCritical: 3,
-          }),
-          0,
-        )
+        checks.remove('c')
+        checks.set(tcp(thresholds), 0)
+        probe(checks, 0, status, 'first')
+        assert.deepEqual(statusOf(checks), { status, output: 'first' })
       }
-      for (const { id, run } of checks.startDueProbes(10_000)) {
-        checks.reportProbe(id, run, { status: id as CheckStatus, output: 'first' }, 10_000)
-      }
-      assert.deepEqual(statusOf(checks, 'passing'), { status: 'passing', output: 'first' })
-      assert.deepEqual(statusOf(checks, 'critical'), { status: 'critical', output: 'first' })
+    })
+
+    for (const [given, result, expected] of [
+      [{ initialStatus: 'passing' }, 'critical', ['passing', 'warning', 'critical']],
+      [{ initialStatus: 'warning' }, 'passing', ['warning', 'warning', 'passing']],
+      [{ isCriticalGiven: true }, 'passing', ['critical', 'critical', 'passing']],
+      [{ isCriticalGiven: true }, 'critical', ['critical', 'critical', 'critical']],
+    ] as const) {
+      it(`counts ${result} results from the status that its registration gives: ${JSON.stringify(given)}`, () => {
+        checks.set(tcp({ ...thresholds, ...given }), 0)
+        assert.deepEqual(course(result), expected)
+      })
+    }
+
+    it('that begins as passing has whole intervals between its failures', () => {
+      checks.set(tcp({ ...thresholds, initialStatus: 'passing' }), 0)
+      const first = probe(checks, 0, 'critical')
+      assert.equal(probe(checks, first, 'critical') - first, 10_000)
+    })
+
+    it('that passes keeps its patience when it gets another definition', () => {
+      checks.set(tcp(thresholds), 0)
+      probe(checks, 0, 'passing')
+      checks.set(tcp(thresholds, 5_000), 0, checks.get('c'))
+      assert.deepEqual(course('critical'), ['passing', 'warning', 'critical'])
+    })
+
+    it('takes the first result at once after a restart, while its last status is not known', () => {
+      checks.set(tcp({ ...thresholds, initialStatus: 'passing' }), 0, undefined, true)
+      assert.deepEqual(course('critical'), ['critical', 'critical', 'critical'])
+    })
+
+    it('that is critical does not get better by failing', () => {
+      checks.set(tcp(thresholds), 0, undefined, true)
+      checks.resume({ id: 'c', serviceId: 'web', status: 'critical', output: 'down' })
+      assert.deepEqual(course('critical'), ['critical', 'critical', 'critical'])
     })
 
     it('turns after as many results in a row as its thresholds say, and keeps its output until then', () => {
@@ -428,10 +469,10 @@ describe('checks', () => {
   })
 
   describe('two thousand at once', () => {
-    it('are spread over their interval, each runs once in it, and stay so', () => {
+    it('are spread over their intervals after the first one, each runs once in it, and stay so', () => {
       const count = 2_000
       for (let nth = 0; nth < count; nth++) checks.set({ ...tcp(), id: `c${nth}` }, 0)
-      for (let round = 0; round < 3; round++) {
+      for (let round = 0; round < 4; round++) {
         const ran = new Set<string>()
         let most = 0
         for (let now = round * 10_000; now < (round + 1) * 10_000; now += 100) {
@@ -443,7 +484,7 @@ describe('checks', () => {
           }
         }
         // 20 in each tenth of a second if they are spread evenly; a few more by chance.
-        assert.ok(most <= 45, `${most} began in one moment`)
+        assert.ok(round === 0 || most <= 45, `${most} began in one moment`)
         assert.ok(ran.size >= count * 0.99, `only ${ran.size} ran in round ${round}`)
       }
     })
@@ -486,7 +527,7 @@ describe('checks', () => {
       const given = { ...how, interval, timeout: 0 } as CheckDefinition['how']
       checks.set(definition({ how: given, initialStatus: 'passing', failuresBeforeCritical: 3 }), 0)
       assert.equal(statusOf(checks).status, 'passing')
-      let now = probe(checks, 0, 'passing')
+      let now = probe(checks, probe(checks, 0, 'passing'), 'passing')
       for (const expected of ['passing', 'passing', 'critical']) {
         const before = now
         now = probe(checks, now, 'critical')

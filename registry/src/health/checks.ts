@@ -22,8 +22,8 @@ export interface CheckState {
   output: string
 }
 
-/** After a restart of the agent, all checks are probed within this time, whatever their intervals are. */
-const restartSpread: Millis = 3000
+/** A check is first probed within this time, whatever its interval is. In Consul that takes up to an interval. */
+const firstProbeWithin: Millis = 3000
 /** The shortest interval between two probes, whatever the definition asks for. */
 const intervalMin: Millis = 1000
 /** The timeout of a probe whose definition has none. */
@@ -51,13 +51,15 @@ interface LastStatus {
 interface TrackedCheck extends CheckState {
   /** When the next probe may start; never for a TTL check. */
   dueAt: Millis
+  /** A random moment of the first interval: the second probe starts then, or an interval later if that is too soon. */
+  secondDueAt: Millis
   /** The running probe. `outdated`: this process stood still meanwhile, so the outcome will be ignored. */
   probe: { run: number; outdated: boolean } | undefined
   /** When a TTL check expires; infinite after that, until it is refreshed. */
   expiresAt: Millis
   /** The output of a TTL check's last report. */
   lastOutput: string
-  /** Consecutive results. Both begin at their thresholds, so that the first result counts at once. */
+  /** Consecutive results. A count that begins at its threshold lets the first result count at once. */
   successes: number
   failures: number
   /** There was this check before the agent restarted, and it has no result since. */
@@ -95,19 +97,22 @@ export class Checks {
     if (existing !== undefined && isDeepStrictEqual(existing.definition, definition)) return
     const { how } = definition
     const awaitsStatus = isRestarted || existing?.isRestarted === true
+    const status = restored?.status ?? definition.initialStatus
+    // Thresholds count from a status that was given or found. Neither is the default, nor the one that `resume` will replace.
+    const hasStatus = !awaitsStatus && (status !== 'critical' || definition.isCriticalGiven === true)
+    // A random delay keeps checks that were registered together from always running together.
+    const phase = isProbed(how) ? this.#random.fraction() : 0
     this.#checks.set(definition.id, {
       definition,
-      status: restored?.status ?? definition.initialStatus,
+      status,
       output: this.#outputs.discard ? '' : (restored?.output ?? definition.initialOutput),
-      // A random delay keeps checks that were registered together from always running together.
-      dueAt: isProbed(how)
-        ? now + this.#random.fraction() * Math.min(intervalOf(how), awaitsStatus ? restartSpread : intervalOf(how))
-        : Number.POSITIVE_INFINITY,
+      dueAt: isProbed(how) ? now + phase * Math.min(intervalOf(how), firstProbeWithin) : Number.POSITIVE_INFINITY,
+      secondDueAt: isProbed(how) ? now + phase * intervalOf(how) : now,
       probe: undefined,
       expiresAt: how.type === 'ttl' ? now + how.ttl : Number.POSITIVE_INFINITY,
       lastOutput: '',
-      successes: definition.successesBeforePassing,
-      failures: definition.failuresBeforeCritical,
+      successes: hasStatus && status !== 'passing' ? 0 : definition.successesBeforePassing,
+      failures: hasStatus && status !== 'critical' ? 0 : definition.failuresBeforeCritical,
       isRestarted: awaitsStatus && (isProbed(how) || how.type === 'alias'),
       criticalSince: undefined,
     })
@@ -173,16 +178,19 @@ export class Checks {
       life.dueAt = now
       return
     }
-    life.dueAt = now + intervalOf(life.definition.how)
     life.isRestarted = false
     // A warning counts as a success here: only critical results are failures.
     const failed = outcome.status === 'critical'
+    const interval = intervalOf(life.definition.how)
+    // A check that is about to turn critical gets whole intervals: its program may still be starting.
+    const shift = failed && life.status !== 'critical' ? 0 : Math.max(0, life.secondDueAt - now)
+    life.dueAt = now + (shift >= intervalMin ? shift : interval + shift)
     life.successes = failed ? 0 : life.successes + 1
     life.failures = failed ? life.failures + 1 : 0
     const { successesBeforePassing, failuresBeforeCritical, failuresBeforeWarning } = life.definition
     if (failed ? life.failures >= failuresBeforeCritical : life.successes >= successesBeforePassing) {
       this.#update(life, outcome.status, outcome.output, now)
-    } else if (failed && failuresBeforeWarning !== undefined && life.failures >= failuresBeforeWarning) {
+    } else if (life.status !== 'critical' && life.failures >= (failuresBeforeWarning ?? Number.POSITIVE_INFINITY)) {
       this.#update(life, 'warning', outcome.output, now)
     }
   }

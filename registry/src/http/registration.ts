@@ -301,6 +301,7 @@ function checkDefinition(check: GivenCheck, id: string, name: string, serviceId:
     notes: check.notes,
     serviceId,
     initialStatus: check.status === '' ? 'critical' : (check.status as CheckStatus),
+    ...(check.status === 'critical' && check.successBeforePassing > 1 ? { isCriticalGiven: true } : {}),
     initialOutput: '',
     successesBeforePassing: Math.max(0, check.successBeforePassing),
     failuresBeforeCritical: Math.max(0, check.failuresBeforeCritical),
