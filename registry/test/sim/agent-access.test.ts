@@ -1,5 +1,6 @@
 /** Access control in a cluster of whole agents: three servers that deny, and an agent whose own configuration says nothing of it. */
 import assert from 'node:assert/strict'
+import type { LocalService } from '../../src/agent/surface.ts'
 import { PermissionDenied } from '../../src/errors.ts'
 import { Random } from '../../src/io/random.ts'
 import { type Level, newestLevel } from '../../src/levels.ts'
@@ -52,8 +53,99 @@ async function cluster(level?: Level) {
   }
   const client = () => agents.station('c1').life!.agent
   await until('a leader', () => agents.running().length === 4 && client().leader() !== '', 15_000)
-  return { agents, until, settled, ask, client }
+  return { world, agents, until, settled, ask, client }
 }
+
+/** The service `web` of c1, passing, with a token of its own. @param agentRules of the token of that agent */
+async function withWeb(agentRules: string) {
+  const scene = await cluster()
+  const { until, ask, client, settled } = scene
+  await until('the first token', () => client().view.acl.bootstrapped > 0, 15_000)
+  const manage = async (method: string, path: string, body?: object) => {
+    const answer = await ask(
+      path.startsWith('acl') ? 's1' : 'c1',
+      method,
+      `/v1/${path}?token=${management}`,
+      JSON.stringify(body),
+    )
+    assert.match(answer, /^200 /)
+    return JSON.parse(answer.slice(4) || '{}')
+  }
+  await manage('PUT', 'acl/policy', { Name: 'agent', Rules: `node "c1" { policy = "write" }\n${agentRules}` })
+  const own = await manage('PUT', 'acl/token', { Policies: [{ Name: 'agent' }] })
+  await client().acl.setAgentToken('agent', own.SecretID)
+  const { SecretID, AccessorID } = await manage('PUT', 'acl/token', { ServiceIdentities: [{ ServiceName: 'web' }] })
+  await until('the token', () => client().view.acl.token(AccessorID) !== undefined, 5000)
+  const registration = '{"Name":"web","Port":80,"Check":{"TTL":"1h","Status":"passing"}}'
+  assert.equal(await ask('c1', 'PUT', `/v1/agent/service/register?token=${SecretID}`, registration), '200 ')
+  const status = () =>
+    client()
+      .view.instances('web')
+      .value[0]?.checks.find(({ id }) => id === 'service:web')?.status
+  const becomes = (wanted: string | undefined) => until(`web to be ${wanted}`, () => status() === wanted, 15_000)
+  await becomes('passing')
+  return {
+    ...{ ...scene, status, becomes, own },
+    deleteToken: () => manage('DELETE', `acl/token/${AccessorID}`),
+    denyToken: () => manage('PUT', `acl/token/${AccessorID}`, { ServiceIdentities: [] }),
+    report: (said: 'passing' | 'critical') => settled(client().local.updateTtl('service:web', said, '')),
+  }
+}
+
+describe('a service whose token does not work any more', () => {
+  const allServices = 'service_prefix "" { policy = "write" }'
+
+  it("goes on with the agent's token when its own has ended, also after its agent has left and come back", async () => {
+    const { agents, until, client, deleteToken, report, becomes, own } = await withWeb(allServices)
+    await deleteToken()
+    for (const status of ['critical', 'passing'] as const) {
+      await report(status)
+      await becomes(status)
+    }
+    void agents.leave('c1')
+    await until('its end', () => !agents.isUp('c1') && agents.leader()?.life.store.node('c1').value === undefined, 9000)
+    agents.start('c1')
+    await until('its start', () => agents.station('c1').life !== undefined, 5000)
+    await client().acl.setAgentToken('agent', own.SecretID)
+    await becomes('passing')
+  })
+
+  it('leaves the catalog when it fails, where the agent may write its node alone', async () => {
+    const { world, deleteToken, report, becomes, status } = await withWeb('')
+    await deleteToken()
+    await world.runFor(2000)
+    assert.equal(status(), 'passing')
+    await report('critical')
+    await becomes(undefined)
+  })
+
+  it('leaves the catalog when it fails with a token that is denied, and the end of that token does not bring it back', async () => {
+    const { world, denyToken, deleteToken, report, becomes, status } = await withWeb(allServices)
+    await denyToken()
+    await report('critical')
+    await becomes(undefined)
+    await report('passing')
+    await world.runFor(2000)
+    await deleteToken()
+    await world.runFor(3000)
+    assert.equal(status(), undefined)
+  })
+
+  it('is not written with the token of the agent unless the catalog has had it as it is', async () => {
+    const { world, client, settled } = await withWeb(allServices)
+    const unknown = client().acl.signInKey('no such token')
+    await settled(client().local.registerService(service('db'), [], false, '', unknown))
+    const [{ definition }] = client().local.services() as [LocalService]
+    await settled(client().local.registerService({ ...definition, port: 666 }, [], false, '', unknown))
+    await world.runFor(3000)
+    assert.deepEqual(
+      client()
+        .view.node('c1')
+        .value?.services.map(({ id, port }) => `${id}:${port}`),
+      ['web:80'],
+    )
+  })
+})
 
 describe('access control in a cluster', () => {
   it('an agent that has none itself follows the servers, and passes on the tokens of its clients', async () => {

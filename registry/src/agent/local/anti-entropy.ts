@@ -12,6 +12,7 @@ import type { Deadlines } from '../deadlines.ts'
 import { Reconciler } from '../reconciler.ts'
 import type { Replication } from '../rpc/replication.ts'
 import type { Freshness, ReadResult, WriteResult } from '../surface.ts'
+import { AcceptedRegistrations } from './accepted-registrations.ts'
 import { CatalogSync } from './catalog-sync.ts'
 import type { LocalState } from './local-state.ts'
 
@@ -36,12 +37,13 @@ interface AntiEntropyOptions {
   outputInterval: Millis
   read(freshness: Freshness): Promise<ReadResult>
   write(command: Command, tokenKey: string): Promise<WriteResult>
-  acl: Pick<AccessControl, 'ownKey' | 'accessorOf' | 'tokens'>
+  acl: Pick<AccessControl, 'ownKey' | 'accessorOf' | 'digest' | 'tokens'>
 }
 
 export class AntiEntropy {
   readonly #options: AntiEntropyOptions
   readonly #catalogSync: CatalogSync
+  readonly #accepted: AcceptedRegistrations
   readonly #reconciler: Reconciler
   /** Callers of `sync`, each with the number of the first run that may resolve it. */
   readonly #waiters = new Set<{ run: number; resolve(): void }>()
@@ -54,11 +56,13 @@ export class AntiEntropy {
   constructor(options: AntiEntropyOptions) {
     this.#options = options
     const { io, replication, local, node, server, outputInterval, read, write, acl } = options
+    this.#accepted = new AcceptedRegistrations(io)
     this.#catalogSync = new CatalogSync({
       node,
       server,
       local,
       syncedTags: local.syncedTags,
+      accepted: this.#accepted,
       view: async () => {
         if (replication.leader === '') throw new NoLeader()
         return (await read('default')).view
@@ -108,6 +112,7 @@ export class AntiEntropy {
     if (revision !== this.#revision) this.#reconciler.wake()
     this.#revision = revision
     this.#reconciler.tick(now)
+    this.#accepted.tick(now)
   }
 
   /** Begins a comparison now, or as soon as the one under way has ended. */
@@ -140,6 +145,7 @@ export class AntiEntropy {
   async stop(): Promise<void> {
     this.#stopped = true
     await this.#reconciler.stop()
+    await this.#accepted.flush()
   }
 
   async #run(): Promise<void> {

@@ -6,6 +6,7 @@ import { Random } from '../../io/random.ts'
 import type { CheckResult, Millis, NodeDefinition, ServiceDefinition } from '../../model.ts'
 import { type Command, dated, encodeCommand } from '../../store/command.ts'
 import { Store } from '../../store/store.ts'
+import { AcceptedRegistrations } from './accepted-registrations.ts'
 import { CatalogSync, differences, identityConflict, type LocalNode } from './catalog-sync.ts'
 import { LocalState } from './local-state.ts'
 
@@ -170,7 +171,8 @@ describe('the catalog while an agent restarts', () => {
       ...{ node, server: false, local, syncedTags: local.syncedTags, log: () => {}, now: () => now, outputInterval: 0 },
       view: async () => store,
       write: async (command) => write(command),
-      acl: { ownKey: () => '', accessorOf: () => '' },
+      accepted: new AcceptedRegistrations(io),
+      acl: { ownKey: () => '', accessorOf: () => '', digest: String },
     })
     const run = async (time: Millis) => {
       for (const end = now + time; now < end; now += 100) {

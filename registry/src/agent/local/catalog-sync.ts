@@ -2,6 +2,9 @@
  * One run of anti-entropy: makes the catalog's rows of this node the same as what is registered here (Consul §6.1: an agent is
  * authoritative for its own node). `differences` is pure and returns the commands; `CatalogSync.run` writes them. Rows that
  * belong to the leader (the check `serfHealth`, on servers the service `consul`) are not touched.
+ *
+ * When the token of a registration has ended, the agent's own writes what the leader had accepted (`accepted-registrations.ts`). It
+ * never stands in for a token that exists and is denied.
  */
 
 import { AclNotFound, NoLeader, PermissionDenied, Refused, Stopped } from '../../errors.ts'
@@ -22,9 +25,10 @@ import type { Command } from '../../store/command.ts'
 import type { CatalogReads, StoreView } from '../../store/view.ts'
 import type { AccessControl } from '../acl/access-control.ts'
 import type { LocalSurface } from '../surface.ts'
+import type { AcceptedRegistrations } from './accepted-registrations.ts'
 import type { LocalState } from './local-state.ts'
 import type { Registered } from './registration-notes.ts'
-import { nodeRemedy, type RegisteredTokens, registrationKeys, registrationRemedy } from './registration-tokens.ts'
+import { nodeRemedy, type RegisteredTokens, registrationKey, registrationRemedy } from './registration-tokens.ts'
 import type { SyncedTags } from './synced-tags.ts'
 
 /** A command that removes one difference, and what to log once it is written. */
@@ -209,6 +213,24 @@ function subjectOf(command: Command): Registered | undefined {
   return check && { check: check.id }
 }
 
+/** A check of a service counts as accepted when its service does. */
+const digestKey = (serviceId: ServiceId, checkId: CheckId = '') =>
+  serviceId === '' ? `check ${checkId}` : `service ${serviceId}`
+
+function digestKeyOf(command: Command): string {
+  if (command.type !== 'catalog.register') return ''
+  const [check] = command.checks
+  return digestKey(command.service?.id ?? check?.serviceId ?? '', check?.id)
+}
+
+/** The instance that the catalog shows as healthy for as long as this command is not written, although it is critical. */
+function hiddenFailure(command: Command, catalog: CatalogNode): ServiceId | undefined {
+  if (command.type !== 'catalog.register') return undefined
+  const failed = command.checks.find(({ status }) => status === 'critical')?.serviceId
+  const isShown = catalog?.checks.some(({ serviceId, status }) => serviceId === failed && status === 'critical')
+  return isShown ? undefined : catalog?.services.find(({ id }) => id === failed)?.id
+}
+
 /** Why the catalog differs although no client wanted it to: after a restart, or after somebody else has changed it. */
 function causeOf(command: Command, catalog: CatalogNode): string {
   if (command.type === 'catalog.deregister' && command.serviceId !== undefined) return 'its agent does not have it'
@@ -222,11 +244,12 @@ interface CatalogSyncOptions {
   server: boolean
   local: LocalSurface & Pick<LocalState, 'resumeChecks' | 'causes'> & RegisteredTokens
   syncedTags: SyncedTags
+  accepted: AcceptedRegistrations
   /** At least as new as this agent's last acknowledged write, or the next run would undo that. */
   view: () => Promise<StoreView>
   /** @param tokenKey '' for the anonymous token @throws PermissionDenied, AclNotFound */
   write: (command: Command, tokenKey: string) => Promise<unknown>
-  acl: Pick<AccessControl, 'ownKey' | 'accessorOf'>
+  acl: Pick<AccessControl, 'ownKey' | 'accessorOf' | 'digest'>
   now: () => Millis
   log: Log
   /** How long a change of a check's output alone may wait. Consul's `check_update_interval`: 5 minutes. */
@@ -236,10 +259,12 @@ interface CatalogSyncOptions {
 export class CatalogSync {
   readonly #options: CatalogSyncOptions
   readonly #matched = new WeakMap<ServiceDefinition, Service>()
+  readonly #digests = new WeakMap<ServiceDefinition, string>()
   readonly #outputDue = new Map<string, Millis>()
   /** What no token may write, and when the log said so. */
   readonly #blocked = new Map<string | undefined, Millis>()
   #consulSeen = false
+  #lacksToken = false
 
   constructor(options: CatalogSyncOptions) {
     this.#options = options
@@ -248,6 +273,11 @@ export class CatalogSync {
   /** On a server: the leader has not registered this server's `consul` service yet, as far as this agent knows. */
   get awaitsConsulService(): boolean {
     return this.#options.server && !this.#consulSeen
+  }
+
+  /** The catalog shows an instance as healthy that is critical or gone, and no token here may change that. */
+  get lacksToken(): boolean {
+    return this.#lacksToken
   }
 
   /** Compares everything once and writes the differences. Rejects if a write failed; it is always safe to run again. */
@@ -272,23 +302,32 @@ export class CatalogSync {
         this.#consulSeen = true
         log('info', 'agent', `Synced service '${consulServiceId}'`)
       }
+      const steps = differences(localNode, catalogNode)
+      const digests = await this.#noteAccepted(localNode, catalogNode)
+      const failures = new Set<ServiceId>()
+      let keepsRemoved = false
       const writeStep = async ({ command, logMessage, syncsTagsOf }: Difference) => {
         const subject = subjectOf(command)
         const cause = subject && local.causes.get(subject)
-        const written = await this.#write({ ...command, cause: cause ?? causeOf(command, catalogNode) } as Command)
-        if (!written) return
+        if (!(await this.#write({ ...command, cause: cause ?? causeOf(command, catalogNode) } as Command, digests))) {
+          const failed = hiddenFailure(command, catalogNode)
+          if (failed !== undefined) failures.add(failed)
+          keepsRemoved ||= command.type === 'catalog.deregister' && command.serviceId !== undefined
+          return
+        }
         if (subject !== undefined && local.causes.get(subject) === cause) local.causes.set(subject, undefined)
         if (syncsTagsOf !== undefined) syncedTags.record(syncsTagsOf)
         if (command.type === 'catalog.register') for (const { id } of command.checks) this.#outputDue.delete(id)
         log('info', 'agent', logMessage)
       }
-      const steps = differences(localNode, catalogNode)
       // The node must exist before its services. Those are written concurrently, so that they share the log's disk writes.
       if (catalogNode === undefined) for (const step of steps.splice(0, 1)) await writeStep(step)
       while (steps.length > 0) {
         const outcomes = await Promise.allSettled(steps.splice(0, concurrentWritesMax).map(writeStep))
         for (const outcome of outcomes) if (outcome.status === 'rejected') throw outcome.reason
       }
+      const withdrawn = await Promise.all([...failures].map((id) => this.#withdraw(id)))
+      this.#lacksToken = keepsRemoved || withdrawn.includes(false)
     } catch (error) {
       if (error instanceof Stopped) throw error
       const reason = (error as Error).message
@@ -297,34 +336,95 @@ export class CatalogSync {
     }
   }
 
-  /** Resolves to false when no token of the registration may do this: the others go on, and the next comparison tries again. */
-  async #write(command: Command): Promise<boolean> {
-    const { write, local, acl, log, node, now } = this.#options
-    const registered = subjectOf(command)
-    const keys = registrationKeys(command, registered, local, acl)
-    for (const key of keys) {
-      try {
-        await write(command, key)
-        this.#blocked.delete(JSON.stringify(registered))
-        return true
-      } catch (error) {
-        if (!(error instanceof PermissionDenied || error instanceof AclNotFound)) throw error
-      }
+  /**
+   * Notes which services and node checks the catalog has as they are here. Returns their digests, by `digestKey`; none while this agent
+   * has no token that could stand in for theirs.
+   */
+  async #noteAccepted({ services, checks }: LocalNode, catalog: CatalogNode): Promise<ReadonlyMap<string, string>> {
+    const { acl, accepted } = this.#options
+    const digests = new Map<string, string>()
+    if (acl.ownKey('work') === '') return digests
+    const rows = new Map(catalog?.services.map((row) => [row.id, row]))
+    const held: string[] = []
+    for (const service of services) {
+      const digest = this.#digests.get(service) ?? acl.digest(JSON.stringify([service.id, serviceFields(service)]))
+      this.#digests.set(service, digest)
+      digests.set(digestKey(service.id), digest)
+      if (rows.has(service.id) && this.#matched.get(service) === rows.get(service.id)) held.push(digest)
     }
+    for (const { id } of checks.filter(({ serviceId }) => serviceId === '')) {
+      const key = digestKey('', id)
+      digests.set(key, key)
+      if (catalog?.checks.some((row) => row.id === id && row.serviceId === '') === true) held.push(key)
+    }
+    await accepted.keepOnly(new Set(digests.values()))
+    for (const digest of held) accepted.set(digest, true)
+    return digests
+  }
+
+  /**
+   * Resolves to false when no token may do this: the others go on, and the next comparison tries again.
+   * @param digests as `#noteAccepted` returns them
+   */
+  async #write(command: Command, digests: ReadonlyMap<string, string>): Promise<boolean> {
+    const { local, acl, accepted } = this.#options
+    const registered = subjectOf(command)
+    const key = registrationKey(registered, local, acl)
+    const own = acl.ownKey('work')
+    const digest = digests.get(digestKeyOf(command))
+    const refusal = await this.#attempt(command, key)
+    const hasEnded = refusal instanceof AclNotFound
+    // A refused check says nothing about its service, which may have another token.
+    const isOfServiceCheck =
+      registered !== undefined && 'check' in registered && digest !== digestKey('', registered.check)
+    if (digest !== undefined && !hasEnded && !isOfServiceCheck) accepted.set(digest, refusal === undefined)
+    const mayStandIn =
+      command.type === 'catalog.deregister' || (hasEnded && digest !== undefined && accepted.has(digest))
+    if (refusal === undefined || (mayStandIn && own !== key && (await this.#attempt(command, own)) === undefined)) {
+      this.#blocked.delete(JSON.stringify(registered))
+      return true
+    }
+    this.#logBlocked(command, key, hasEnded)
+    return false
+  }
+
+  /** Resolves to the refusal of the token; undefined: it is written. */
+  async #attempt(command: Command, key: string): Promise<PermissionDenied | AclNotFound | undefined> {
+    try {
+      await this.#options.write(command, key)
+      return undefined
+    } catch (error) {
+      if (error instanceof PermissionDenied || error instanceof AclNotFound) return error
+      throw error
+    }
+  }
+
+  /** An instance whose failure cannot be written is removed, which the right to write the node allows. */
+  async #withdraw(serviceId: ServiceId): Promise<boolean> {
+    const { node, acl, log } = this.#options
+    const cause = 'it fails its check, and no token of it may write that'
+    const command: Command = { type: 'catalog.deregister', node: node.name, serviceId, cause }
+    const isDone = (await this.#attempt(command, acl.ownKey('work'))) === undefined
+    if (isDone) log('warn', 'agent', `Deregistered service '${serviceId}': ${cause}`)
+    return isDone
+  }
+
+  #logBlocked(command: Command, key: string, hasEnded: boolean): void {
+    const { local, acl, log, node, now } = this.#options
+    const registered = subjectOf(command)
     // Every registration of another service leads here again.
     const subject = JSON.stringify(registered)
-    if (now() - (this.#blocked.get(subject) ?? Number.NEGATIVE_INFINITY) < blockedLogInterval) return false
+    if (now() - (this.#blocked.get(subject) ?? Number.NEGATIVE_INFINITY) < blockedLogInterval) return
     this.#blocked.set(subject, now())
-    const accessorID = acl.accessorOf(keys[0]!)
+    const accessorID = acl.accessorOf(key)
     const change = command.type === 'catalog.deregister' ? 'deregistration' : 'registration'
     if (registered === undefined)
       log('warn', 'agent', 'Node info update blocked by ACLs', { node: node.id, accessorID, remedy: nodeRemedy })
     else {
       const kind = 'service' in registered ? 'Service' : 'Check'
-      const remedy = change === 'registration' ? registrationRemedy(registered, local) : nodeRemedy
+      const remedy = change === 'registration' ? registrationRemedy(registered, local, hasEnded) : nodeRemedy
       log('warn', 'agent', `${kind} ${change} blocked by ACLs`, { ...registered, accessorID, remedy })
     }
-    return false
   }
 
   #outputMayWait(id: string): boolean {

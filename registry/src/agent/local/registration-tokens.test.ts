@@ -8,6 +8,7 @@ import type { NodeDefinition, ServiceDefinition } from '../../model.ts'
 import { type Command, encodeCommand } from '../../store/command.ts'
 import { Store } from '../../store/store.ts'
 import type { AgentTokenSecrets } from '../acl/agent-tokens.ts'
+import { AcceptedRegistrations } from './accepted-registrations.ts'
 import { CatalogSync } from './catalog-sync.ts'
 import { type Definitions, noDefinitions } from './definitions.ts'
 import { LocalState } from './local-state.ts'
@@ -68,7 +69,9 @@ describe('tokens of registrations', () => {
     }
     const sync = new CatalogSync({
       ...{ node, server: false, local, syncedTags: local.syncedTags, now: () => 0, log, outputInterval: 0 },
+      accepted: new AcceptedRegistrations(io as Io),
       acl: {
+        digest: String,
         ownKey: (kind) => own[kind === 'work' ? 'agent' : kind] ?? '',
         accessorOf: (key) => `accessor of ${key}`,
       },
@@ -132,6 +135,27 @@ describe('tokens of registrations', () => {
     const again = await start({ agent: 'a', default: 'd' })
     await again.sync.run()
     assert.deepEqual(asked, ['-late d', '-late a'])
+  })
+
+  it("a check of the node goes on with the agent's token when its own is gone", async () => {
+    const { local, sync } = await start({ agent: 'a' })
+    await sync.run()
+    refusals = { c: 'gone' }
+    await local.updateTtl('disk', 'critical', 'full')
+    await sync.run()
+    assert.deepEqual(asked, ['disk c', 'disk a'])
+  })
+
+  it('the log says to register again what has a token that does not exist', async () => {
+    refusals = { y: 'gone' }
+    const { local, sync } = await start({ agent: 'a' })
+    await local.registerService(service('new'), [], false, '', 'y')
+    await sync.run()
+    assert.equal(
+      logged[0]?.[1]?.remedy,
+      'the token of this service does not exist: register the service again with another one',
+    )
+    await local.deregisterService('new')
   })
 
   it('services of files have their own token, that for files, or the default one', async () => {

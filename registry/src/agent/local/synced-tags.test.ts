@@ -5,6 +5,7 @@ import { Random } from '../../io/random.ts'
 import type { NodeDefinition, ServiceDefinition } from '../../model.ts'
 import { type Command, encodeCommand } from '../../store/command.ts'
 import { Store } from '../../store/store.ts'
+import { AcceptedRegistrations } from './accepted-registrations.ts'
 import { CatalogSync } from './catalog-sync.ts'
 import { noDefinitions } from './definitions.ts'
 import { LocalState } from './local-state.ts'
@@ -72,7 +73,8 @@ class Host {
       now: () => 0,
       log: () => {},
       outputInterval: 0,
-      acl: { ownKey: () => '', accessorOf: () => '' },
+      accepted: new AcceptedRegistrations(this.#io),
+      acl: { ownKey: () => '', accessorOf: () => '', digest: String },
     })
   }
 
