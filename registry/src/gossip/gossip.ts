@@ -222,6 +222,14 @@ export class Gossip {
     this.#tickDeparture()
   }
 
+  /** Adds a member that was known before a restart as failed, unless it is known. Any news that it sends itself overrules this. */
+  addFailed({ name, address, tags }: Pick<Member, 'name' | 'address' | 'tags'>, now: Millis): void {
+    this.#advance(now)
+    if (this.#membership.members.entry(name) !== undefined) return
+    const record = { standing: 'failed', name, address, tags, incarnation: 0, from: '', age: 0 } as const
+    this.#membership.mergeRecord(record, this.#name, this.#now)
+  }
+
   /** Changes our tags; others see an `update`. @throws BadRequest when the tags do not fit a packet */
   setTags(tags: Record<string, string>, now: Millis): void {
     this.#advance(now)

@@ -9,6 +9,7 @@ import type { GossipEvent } from '../../gossip/gossip.ts'
 import type { Io } from '../../io/io.ts'
 import type { Level } from '../../levels.ts'
 import type { AutopilotConfiguration, Member, Millis, NodeId, NodeName } from '../../model.ts'
+import { majority } from '../../raft/quorum.ts'
 import type { Replica } from '../../replica/replica.ts'
 import { aclLevel } from '../../store/acl-commands.ts'
 import type { Command } from '../../store/command.ts'
@@ -16,7 +17,7 @@ import type { StoreView } from '../../store/view.ts'
 import type { Deadlines } from '../deadlines.ts'
 import { agentLevels, commonLevel, obstacle } from '../levels/agent-levels.ts'
 import { LevelRise } from '../levels/level-rise.ts'
-import { AbsenceTimeouts, serverAbsenceTimeout } from '../members/absence-timeouts.ts'
+import { AbsenceTimeouts, serverAbsenceTimeout, unheardTimeout } from '../members/absence-timeouts.ts'
 import type { Pools } from '../members/pools.ts'
 import { withoutStaleNames } from '../members/stale-names.ts'
 import { Reconciler } from '../reconciler.ts'
@@ -44,7 +45,7 @@ const leavingTimeout: Millis = 30_000
 /** A server that an operator removed is added again after about this time, if it is alive. */
 const readmissionDelay: Millis = 10_000
 const healthInterval: Millis = 1_000
-/** Between two looks for deletions to forget, restores that were given up, and tokens that have expired. */
+/** Between two looks for deletions to forget, restores that were given up, tokens that have expired, and missing hosts. */
 const removalInterval: Millis = 500
 /** How long an operator's request to raise the level may take. */
 const levelTimeout: Millis = 5_000
@@ -81,6 +82,7 @@ export class LeaderLoop {
   readonly #tombstones = new Tombstones()
   readonly #absences = new AbsenceTimeouts()
   readonly #serverAbsences = new AbsenceTimeouts(serverAbsenceTimeout)
+  readonly #unheard = new AbsenceTimeouts(unheardTimeout)
   /** Servers that leave, and until when they are not added again. */
   readonly #leaving = new Map<NodeId, Millis>()
   readonly #healths = new ServerHealths()
@@ -164,6 +166,7 @@ export class LeaderLoop {
         this.#reapTombstones(now)
         this.#dropAbandonedRestore(now)
         this.#removeExpiredTokens()
+        this.#failUnheardHosts(now)
       }
     }
     for (const [id, until] of this.#leaving) if (now >= until) this.#leaving.delete(id)
@@ -175,6 +178,7 @@ export class LeaderLoop {
     this.#tombstones.reset()
     this.#absences.reset()
     this.#serverAbsences.reset()
+    this.#unheard.reset()
     this.#healths.reset()
     this.#abandonedRestores.reset()
     this.#levelRise.reset()
@@ -381,6 +385,20 @@ export class LeaderLoop {
       this.#nextRunAt = Number.POSITIVE_INFINITY
       this.wake()
     })
+  }
+
+  /** Hosts of the catalog that have not come back with this server have failed, as if gossip had seen them go. */
+  #failUnheardHosts(now: Millis): void {
+    const { pools, replica, view } = this.#options
+    const hosts = pools.unheard().filter(({ name, tags }) => view.node(name).value?.node.id === tags.id)
+    if (hosts.length === 0) return
+    // Otherwise it is the gossip of this server that does not work, and the others may know better.
+    const voters = replica.status.configuration.servers.filter(({ voter }) => voter)
+    const heard = pools.servers().filter(({ id }) => voters.some((voter) => voter.id === id))
+    const names = heard.length >= majority(voters.length) ? hosts.map(({ name }) => name) : []
+    const isOver = this.#unheard.update(names, new Set(), now)
+    const failed = hosts.filter(({ name }) => isOver(name))
+    if (failed.length > 0) pools.declareFailed(failed)
   }
 
   #reapTombstones(now: Millis): void {

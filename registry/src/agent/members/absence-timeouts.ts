@@ -8,6 +8,8 @@ import type { Millis, NodeName } from '../../model.ts'
 const absenceTimeout: Millis = 60_000
 /** Shorter for servers: a dead voter is missing from every majority, and a live one is easily added again. */
 export const serverAbsenceTimeout: Millis = 20_000
+/** For a member from before this server's start: by then it has answered if it runs. Gossip takes as long to find a failure. */
+export const unheardTimeout: Millis = 5_000
 
 export class AbsenceTimeouts {
   readonly #timeout: Millis

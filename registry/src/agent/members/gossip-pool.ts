@@ -82,6 +82,11 @@ export class GossipPool {
     return known
   }
 
+  addFailed(member: Pick<Member, 'name' | 'address' | 'tags'>): void {
+    this.gossip.addFailed(member, this.#io.clock.now())
+    this.#flush()
+  }
+
   /** Fires a user event. This agent receives it before the call returns. @throws what `act` throws */
   fire(act: (gossip: Gossip, now: Millis) => UserEvent): UserEvent {
     const fired = act(this.gossip, this.#io.clock.now())

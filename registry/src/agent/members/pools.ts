@@ -1,6 +1,6 @@
 /**
  * The gossip pools of one agent: `lan` with all agents of its datacenter, and on servers `wan` with the servers of all
- * datacenters. Lists members, joins and leaves, and saves the members' addresses, so that a restarted agent finds them again.
+ * datacenters. Lists members, joins and leaves, and saves the members, so that a restarted agent finds them again, or misses them.
  */
 import { Refused } from '../../errors.ts'
 import { Gossip, type GossipEvent, lanConfig, wanConfig } from '../../gossip/gossip.ts'
@@ -16,7 +16,7 @@ import type { Keyrings } from '../encryption/keyring-file.ts'
 import { levelRefusal, levelTags } from '../levels/agent-levels.ts'
 import { type ServerMember, serverOf } from '../servers/bootstrap.ts'
 import { JoinAttempts } from '../servers/join-attempts.ts'
-import type { NodeFile } from '../storage/node-file.ts'
+import type { KnownHost, NodeFile } from '../storage/node-file.ts'
 import type { Pool } from '../surface.ts'
 import { GossipLog } from './gossip-log.ts'
 import { GossipPool } from './gossip-pool.ts'
@@ -37,6 +37,7 @@ interface PoolsOptions {
 }
 
 const savedMembersMax = 64
+const savedHostsMax = 1_000
 /** Collects changes, so that a hundred joins at once are one write to the disk. */
 const savePause: Millis = 5_000
 /** By then gossip has declared a dead member as failed, even if few are left to confirm it. */
@@ -55,12 +56,15 @@ export class Pools {
   readonly protection: GossipProtection
   readonly #wanJoins: WanJoins | undefined
   readonly #serverRejoin: ServerRejoin
+  /** Members from before this start of which gossip has said nothing since. */
+  readonly #unheard: Map<NodeName, KnownHost>
   #left = false
   #stopped = false
   #saveScheduled = false
 
   constructor(options: PoolsOptions) {
     this.#options = options
+    this.#unheard = new Map(options.nodeFile.hosts.map((host) => [host.name, host]))
     this.attempts = new JoinAttempts(() => options.io.clock.now())
     this.#log = new GossipLog(options.io, options.agent)
     const { verifyIncoming = true, verifyOutgoing = true } = options.agent.encrypt ?? {}
@@ -72,6 +76,7 @@ export class Pools {
       new GossipPool({ ...options.io, network }, pool, this.#gossip(pool), (event) => {
         this.#log.event(pool, event)
         if (pool === 'lan' && 'member' in event) {
+          this.#unheard.delete(event.member.name)
           this.#saveMembers()
           this.#serverRejoin.wake()
         }
@@ -197,6 +202,20 @@ export class Pools {
     }
   }
 
+  /** On a server: the members from before this start that gossip does not know. After a power cut of all, nobody else tells of them. */
+  unheard(): KnownHost[] {
+    return [...this.#unheard.values()].filter(({ name }) => this.lan.gossip.get(name) === undefined)
+  }
+
+  /** Makes failed members of these. Others learn of such members only by an exchange of states. */
+  declareFailed(hosts: readonly KnownHost[]): void {
+    for (const host of hosts) {
+      this.#unheard.delete(host.name)
+      this.lan.addFailed(host)
+    }
+    for (const { address } of this.others().slice(0, savedMembersMax)) this.lan.join(address).catch(() => {})
+  }
+
   /** Leaves both pools and saves no more addresses. Resolves when the leave was broadcast. */
   async leave(): Promise<void> {
     this.#left = true
@@ -291,7 +310,15 @@ export class Pools {
     const saved = others.sort((a, b) => rank(a) - rank(b)).slice(0, savedMembersMax)
     // Also this agent's own address: when all hosts get new addresses, another member may have it then.
     const addresses = [...saved.map(({ address }) => address), this.#options.agent.advertise.lan]
-    void this.#options.nodeFile.saveMembers(addresses.map(addressText))
+    void this.#options.nodeFile.saveMembers(addresses.map(addressText), this.#knownHosts())
+  }
+
+  #knownHosts(): KnownHost[] {
+    const { server, name: self } = this.#options.agent
+    if (!server) return []
+    const members = this.members('lan').filter(({ name, status }) => name !== self && status !== 'left')
+    const hosts = [...members, ...this.unheard()].slice(0, savedHostsMax)
+    return hosts.map(({ name, address, tags }) => ({ name, address, tags }))
   }
 }
 

@@ -3,8 +3,9 @@
  * addresses of other members.
  */
 import { Corrupt, TooNew } from '../../errors.ts'
+import { unfitReason } from '../../gossip/message.ts'
 import type { Io } from '../../io/io.ts'
-import type { NodeId } from '../../model.ts'
+import type { Member, NodeId } from '../../model.ts'
 import type { Configuration } from '../../raft/message.ts'
 import type { WanAddress } from '../members/wan-joins.ts'
 import { loadJson, saveJson } from './json-file.ts'
@@ -13,12 +14,27 @@ const file = 'node.json'
 const formatVersion = 1
 const uuid = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/
 
-type Field = 'format' | 'id' | 'members' | 'wan' | 'left' | 'cluster' | 'voters' | 'former' | 'build' | 'abandoned'
+type Field =
+  | 'format'
+  | 'id'
+  | 'members'
+  | 'hosts'
+  | 'wan'
+  | 'left'
+  | 'cluster'
+  | 'voters'
+  | 'former'
+  | 'build'
+  | 'abandoned'
+
+export type KnownHost = Pick<Member, 'name' | 'address' | 'tags'>
 
 export interface NodeFile {
   readonly id: NodeId
   /** `host:port` of LAN members, and last of this agent itself. */
   readonly members: string[]
+  /** On a server: the other LAN members, also failed ones. An older build drops them. */
+  readonly hosts: readonly KnownHost[]
   /** Servers of other datacenters. */
   readonly wan: WanAddress[]
   /** The id was created at this start. */
@@ -40,7 +56,7 @@ export interface NodeFile {
   /** Makes the id durable. To be called after `expectMatchingLog`, and before any other agent learns the id. */
   saveId(): Promise<void>
   /** Resolves when this list, or a newer one, is durable. A disk error is only logged, since agents can be joined again. */
-  saveMembers(members: string[]): Promise<void>
+  saveMembers(members: string[], hosts?: readonly KnownHost[]): Promise<void>
   /** As `saveMembers`, for servers of other datacenters. */
   saveWan(wan: WanAddress[]): Promise<void>
   /** Records that this agent has left: the next start does not rejoin the saved members, unless `rejoin_after_leave` is set. */
@@ -75,9 +91,7 @@ export async function openNodeFile(io: Io, given: NodeId | undefined, rejoin = f
   // As in Serf, the members are dropped at the next start without `rejoin`, not at the leave.
   const forgotten = loaded?.left === true && !rejoin
   let left = false
-  let members: string[] = []
-  if (!forgotten && Array.isArray(loaded?.members)) members = loaded.members.filter((each) => typeof each === 'string')
-  let wan = forgotten ? [] : wanAddresses(loaded?.wan)
+  let { members, hosts, wan } = knownAgents(forgotten ? undefined : loaded)
   let cluster = typeof loaded?.cluster === 'string' ? loaded.cluster : ''
   let voters = typeof loaded?.voters === 'number' ? loaded.voters : 0
   let former = typeof loaded?.former === 'string' ? (loaded.former as NodeId | '') : ''
@@ -90,6 +104,7 @@ export async function openNodeFile(io: Io, given: NodeId | undefined, rejoin = f
       format: formatVersion,
       id,
       members,
+      hosts: hosts.length > 0 ? hosts : undefined,
       wan,
       left,
       cluster,
@@ -125,6 +140,9 @@ export async function openNodeFile(io: Io, given: NodeId | undefined, rejoin = f
     get members() {
       return members
     },
+    get hosts() {
+      return hosts
+    },
     get wan() {
       return wan
     },
@@ -143,9 +161,10 @@ export async function openNodeFile(io: Io, given: NodeId | undefined, rejoin = f
     get build() {
       return build
     },
-    saveMembers(wanted) {
-      if (JSON.stringify(wanted) === JSON.stringify(members)) return saving
+    saveMembers(wanted, hostsNow = []) {
+      if (JSON.stringify([wanted, hostsNow]) === JSON.stringify([members, hosts])) return saving
       members = wanted
+      hosts = hostsNow
       return save()
     },
     saveWan(wanted) {
@@ -188,6 +207,20 @@ export async function openNodeFile(io: Io, given: NodeId | undefined, rejoin = f
 }
 
 /** Skips invalid entries. */
+function knownAgents(loaded: Partial<Record<Field, unknown>> = {}): Pick<NodeFile, 'members' | 'hosts' | 'wan'> {
+  return {
+    members: Array.isArray(loaded.members) ? loaded.members.filter((each) => typeof each === 'string') : [],
+    hosts: Array.isArray(loaded.hosts) ? loaded.hosts.filter(isKnownHost) : [],
+    wan: wanAddresses(loaded.wan),
+  }
+}
+
+function isKnownHost(loaded: Partial<KnownHost> | null): loaded is KnownHost {
+  const { name, address, tags } = loaded ?? {}
+  if (typeof name !== 'string' || typeof address?.host !== 'string' || !tags) return false
+  return Object.values(tags).every((each) => typeof each === 'string') && unfitReason(name, address, tags) === undefined
+}
+
 function wanAddresses(loaded: unknown): WanAddress[] {
   if (!Array.isArray(loaded)) return []
   return loaded.flatMap((each: Partial<WanAddress> | null) => {
