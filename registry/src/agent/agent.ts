@@ -250,6 +250,8 @@ export class Agent implements AgentSurface {
       local: localState,
       node: nodeDefinition(options, nodeFile.id),
       outputInterval: options.checkUpdateInterval,
+      hasCertificateEnded: () => this.#protection?.hasCertificateEnded === true,
+      tell: (tag) => pools.lan.setTag('sync', tag),
     })
     this.local = new Registrations(localState, this.#antiEntropy, acl)
     this.#server =

@@ -5,6 +5,7 @@
 
 import { isHealthy } from '../agent/datacenters/lookup.ts'
 import { agentLevels } from '../agent/levels/agent-levels.ts'
+import { syncFaultOf } from '../agent/members/sync-faults.ts'
 import type { MembersSurface, SelfSurface } from '../agent/surface.ts'
 import { addressText } from '../io/address.ts'
 import {
@@ -50,6 +51,8 @@ export interface HostState {
   /** The version of Rollcall; '' when it is not known. */
   build: string
   isSilent: boolean
+  /** Why its agent, which runs, cannot write to the catalog. */
+  syncFault?: ReturnType<typeof syncFaultOf>
   /** Of the host, not of its instances. */
   checks: readonly Check[]
   health: Health
@@ -183,6 +186,7 @@ function hostState(
   return {
     node,
     isSilent,
+    syncFault: member && syncFaultOf(member),
     checks: own,
     health: isSilent ? { ...silent, cause: ownHealth.cause } : ownHealth,
     instances: services

@@ -70,6 +70,7 @@ export function situation(members: Member[], changes: Partial<Situation> = {}): 
     heard: () => true,
     stable: () => true,
     gone: () => true,
+    isCutOff: () => false,
     accuser: () => '',
     dead: () => false,
     ...changes,

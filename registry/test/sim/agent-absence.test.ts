@@ -1,6 +1,7 @@
 /** Hosts whose rows in the catalog nobody keeps true: they stay off after a power cut, or run and reach no server. */
 import assert from 'node:assert/strict'
 import { ChangeTimes, clusterState } from '../../src/diagnosis/cluster-state.ts'
+import { plainText } from '../../src/diagnosis/plain-text.ts'
 import { clusterProblems } from '../../src/diagnosis/problems/problems.ts'
 import { openScene } from './agent-scene.ts'
 
@@ -29,7 +30,11 @@ async function cluster(clients = ['c1']) {
     for (const name of back) agents.start(name)
     await until('a leader', () => agents.leader() !== undefined, 15_000)
   }
-  return { ...scene, agent, inDns, problems, powerCut }
+  /** Gossip goes on. */
+  const cutOff = (...cut: string[]) => {
+    world.network.isBlocked = (from, channel) => channel === 'rpc' && cut.includes(from)
+  }
+  return { ...scene, cutOff, agent, inDns, problems, powerCut }
 }
 
 describe('after a power cut of all hosts', () => {
@@ -79,5 +84,50 @@ describe('in a cluster that runs', () => {
       await world.runFor(10_000)
     }
     assert.deepEqual(said(/marking health critical/), [])
+  })
+})
+
+describe('an agent that runs and reaches no server', () => {
+  it('has its instances out of DNS after a minute, also when it or the leader starts again, until it writes again', async () => {
+    const { agents, world, until, inDns, problems, cutOff } = await cluster()
+    cutOff('c1')
+    await world.runFor(55_000)
+    assert.equal(inDns(), 'c1 s1 s2 s3')
+    await until('its instance to leave', () => inDns() === 's1 s2 s3', 15_000)
+    assert.deepEqual(
+      problems().map(({ title, detail }) => `${plainText(title)}: ${plainText(detail)}`),
+      [
+        'c1 runs, but cannot write to the catalog: It reaches no server that has a leader. DNS leaves out its 1 instance.',
+      ],
+    )
+    for (const name of ['c1', agents.leader()!.name]) {
+      agents.down(name, true)
+      agents.start(name)
+    }
+    await world.runFor(10_000)
+    assert.equal(inDns(), 's1 s2 s3')
+    cutOff()
+    await until('its return', () => inDns() === 'c1 s1 s2 s3' && problems().length === 0, 5000)
+  })
+
+  it('is named, and stays in DNS, when the others reach none either', async () => {
+    const { world, inDns, problems, cutOff } = await cluster(['c1', 'c2'])
+    cutOff('c1', 'c2')
+    await world.runFor(80_000)
+    assert.equal(inDns(), 'c1 c2 s1 s2 s3')
+    assert.deepEqual(
+      problems().map(({ host }) => host),
+      ['c1', 'c2'],
+    )
+  })
+
+  it('stays in DNS when there was no leader for minutes', async () => {
+    const { world, until, said, problems, allFollow, cutOff } = await cluster()
+    cutOff('s1', 's2', 's3')
+    await world.runFor(100_000)
+    cutOff()
+    await until('a leader', allFollow, 10_000)
+    await world.runFor(35_000)
+    assert.deepEqual([said(/cannot write/), problems()], [[], []])
   })
 })

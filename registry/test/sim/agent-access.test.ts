@@ -1,6 +1,7 @@
 /** Access control in a cluster of whole agents: three servers that deny, and an agent whose own configuration says nothing of it. */
 import assert from 'node:assert/strict'
 import type { LocalService } from '../../src/agent/surface.ts'
+import { clusterState } from '../../src/diagnosis/cluster-state.ts'
 import { PermissionDenied } from '../../src/errors.ts'
 import { Random } from '../../src/io/random.ts'
 import { type Level, newestLevel } from '../../src/levels.ts'
@@ -117,6 +118,16 @@ describe('a service whose token does not work any more', () => {
     assert.equal(status(), 'passing')
     await report('critical')
     await becomes(undefined)
+  })
+
+  it('has its agent tell the others when it fails and no token at all may write that', async () => {
+    const { agents, until, client, deleteToken, report } = await withWeb('')
+    await deleteToken()
+    await client().acl.setAgentToken('agent', '')
+    await report('critical')
+    const fault = () =>
+      clusterState(agents.leader()!.life.agent).hosts.find(({ node }) => node.name === 'c1')?.syncFault
+    await until('its fault', () => fault()?.kind === 'token', 35_000)
   })
 
   it('leaves the catalog when it fails with a token that is denied, and the end of that token does not bring it back', async () => {

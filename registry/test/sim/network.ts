@@ -74,6 +74,8 @@ export class SimulatedNetwork {
   readonly #connections = new Map<string, Connection>()
   readonly #cuts = new Set<string>()
   readonly #clogs = new Map<string, Millis>()
+  /** Whether the frames of a node on a channel find no connection, as behind a firewall. */
+  isBlocked: (from: string, channel: Channel) => boolean = () => false
   /** Called for every frame that a node sends, even if it is lost. */
   onFrameSent: ((bytes: Uint8Array) => void) | undefined
 
@@ -202,7 +204,7 @@ export class SimulatedNetwork {
       fail(`no connection to ${addressText(to)}: refused`, 'ECONNREFUSED')
       return
     }
-    if (this.isCut(from.node, owner) || this.isCut(owner, from.node)) {
+    if (this.isCut(from.node, owner) || this.isCut(owner, from.node) || this.isBlocked(from.node, channel)) {
       fail(`no connection to ${addressText(to)}: timed out`, 'ETIMEDOUT')
       return
     }

@@ -16,6 +16,7 @@ import {
 import type { Command } from '../../store/command.ts'
 import type { StoreView } from '../../store/view.ts'
 import { withoutStaleNames } from '../members/stale-names.ts'
+import { cutOffCheck, cutOffCheckId, reachesLeader, syncFaultOf } from '../members/sync-faults.ts'
 import { serverOf } from '../servers/bootstrap.ts'
 import type { ServerSituation } from '../servers/server-changes.ts'
 
@@ -26,6 +27,8 @@ export interface CatalogSituation extends Pick<ServerSituation, 'configuration' 
   view: StoreView
   /** Gossip has not known this node for long enough to deregister it. */
   gone: (name: NodeName) => boolean
+  /** This member has not been able to write for long enough to take its instances out of DNS (`members/sync-faults.ts`). */
+  isCutOff: (name: NodeName) => boolean
   /** The member that first got no answer from this one; '' if that is not known. */
   accuser: (name: NodeName) => NodeName
 }
@@ -72,6 +75,7 @@ export function catalogDuties(situation: CatalogSituation): Duty[] {
       } else if (!isUpToDate(known, member, true)) {
         duties.push(register(member, true, known?.node, arrivalCause(member)))
       }
+      if (known?.node.id === member.tags.id) duties.push(...cutOffDuties(known, member, situation))
     } else if (known !== undefined && member.status === 'failed' && !isUpToDate(known, member, false)) {
       duties.push(register(member, false, known.node, failureCause(known, situation.accuser(member.name))))
     }
@@ -104,6 +108,22 @@ function stillVotes(former: NodeId, member: Member, situation: CatalogSituation)
 }
 
 type Known = ReturnType<StoreView['node']>['value']
+
+function cutOffDuties(known: Known, member: Member, { isCutOff }: CatalogSituation): Duty[] {
+  const check = known?.checks.find(({ id }) => id === cutOffCheckId)
+  if (check !== undefined && reachesLeader(member)) {
+    const command: Command = { type: 'catalog.deregister', node: member.name, checkId: cutOffCheckId }
+    return [{ log: `member '${member.name}' writes again`, command }]
+  }
+  const words = isCutOff(member.name) ? syncFaultOf(member)?.words : undefined
+  if (known === undefined || words === undefined || words === check?.output) return []
+  return [
+    {
+      log: `member '${member.name}' cannot write, marking it critical: ${words}`,
+      command: { type: 'catalog.register', node: known.node, skipNodeUpdate: true, checks: [cutOffCheck(words)] },
+    },
+  ]
+}
 
 const replacedCause = 'another agent has its name: the host came back with an empty disk, or another one took the name'
 

@@ -6,6 +6,7 @@ import { autopilotDefault } from '../../model.ts'
 import { type Command, encodeCommand } from '../../store/command.ts'
 import { Store } from '../../store/store.ts'
 import { AbsenceTimeouts } from '../members/absence-timeouts.ts'
+import { cutOffMembers } from '../members/sync-faults.ts'
 import { duties, LeaderDuties } from './leader-duties.ts'
 
 describe('the leader', () => {
@@ -31,6 +32,27 @@ describe('the leader', () => {
     assert.equal(store.instances('consul').value.length, 2)
     performDuties(store, situation([member('host1'), member('host2')]))
     assert.equal(store.nodeChecks('host2').value[0]?.status, 'passing')
+  })
+
+  it('marks an agent that cannot write, and removes the mark only when that agent says that it can', () => {
+    const store = new Store()
+    const host = member('host2', { server: false })
+    const outputsWith = (tags: object) => {
+      const members = [member('host1'), { ...host, tags: { ...host.tags, ...tags } }]
+      performDuties(store, situation(members, { isCutOff: () => true }))
+      return store.nodeChecks('host2').value.flatMap(({ status, output }) => (status === 'critical' ? [output] : []))
+    }
+    const ended = ['Its certificate has ended, and the servers refuse it.']
+    assert.deepEqual([{}, { sync: 'certificate' }, {}, { sync: 'ok' }].map(outputsWith), [[], ended, ended, []])
+  })
+
+  it('takes the fault for that of the servers when half of the other agents reach none, unless they know better', () => {
+    const cutOff = (...faults: string[]) =>
+      cutOffMembers(faults.map((sync, nth) => member(`host${nth}`, { tags: { role: 'node', sync } }))).length
+    assert.equal(cutOff('servers'), 1)
+    assert.equal(cutOff('servers', 'servers', '', ''), 0)
+    assert.equal(cutOff('servers', 'servers', '', '', 'token'), 2)
+    assert.equal(cutOff('certificate', 'certificate'), 2)
   })
 
   it('does not register a member that had failed before it was known', () => {

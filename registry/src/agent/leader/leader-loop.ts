@@ -20,6 +20,7 @@ import { LevelRise } from '../levels/level-rise.ts'
 import { AbsenceTimeouts, serverAbsenceTimeout, unheardTimeout } from '../members/absence-timeouts.ts'
 import type { Pools } from '../members/pools.ts'
 import { withoutStaleNames } from '../members/stale-names.ts'
+import { cutOffMembers, syncFaultDelay } from '../members/sync-faults.ts'
 import { Reconciler } from '../reconciler.ts'
 import type { Forward } from '../rpc/forward.ts'
 import type { RpcChannel } from '../rpc/rpc-channel.ts'
@@ -83,6 +84,7 @@ export class LeaderLoop {
   readonly #absences = new AbsenceTimeouts()
   readonly #serverAbsences = new AbsenceTimeouts(serverAbsenceTimeout)
   readonly #unheard = new AbsenceTimeouts(unheardTimeout)
+  readonly #cutOff = new AbsenceTimeouts(syncFaultDelay)
   /** Servers that leave, and until when they are not added again. */
   readonly #leaving = new Map<NodeId, Millis>()
   readonly #healths = new ServerHealths()
@@ -179,6 +181,7 @@ export class LeaderLoop {
     this.#absences.reset()
     this.#serverAbsences.reset()
     this.#unheard.reset()
+    this.#cutOff.reset()
     this.#healths.reset()
     this.#abandonedRestores.reset()
     this.#levelRise.reset()
@@ -311,6 +314,9 @@ export class LeaderLoop {
     const known = new Set(members.flatMap(({ tags, status }) => (status === 'failed' ? [] : [tags.id ?? ''])))
     const dead = this.#serverAbsences.update(ids, known, now)
     if (ids.some((id) => !known.has(id) && !dead(id))) deadlines.at(now + serverAbsenceTimeout, () => this.wake())
+    const cutOff = cutOffMembers(members).map(({ name }) => name)
+    const isCutOff = this.#cutOff.update(cutOff, new Set(), now)
+    if (!cutOff.every(isCutOff)) deadlines.at(now + syncFaultDelay, () => this.wake())
     const { healthy } = this.health()
     const autopilot = this.#autopilot
     const stabilization = now - this.#bootstrappedAt < bootstrapPeriod ? 0 : autopilot.serverStabilizationTime
@@ -329,6 +335,7 @@ export class LeaderLoop {
       heard: (id) => replica.hasRecentContact(id),
       stable: (id) => this.#healths.isStable(id, stabilization, now),
       gone: this.#absences.update(nodes, names, now),
+      isCutOff,
       accuser: (name) => this.#accusers.get(name) ?? '',
       dead,
     }

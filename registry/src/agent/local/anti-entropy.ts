@@ -2,13 +2,14 @@
  * When this node's rows of the catalog are compared with the services and checks registered here: soon after a change on
  * either side, once a minute, and after a failure with a growing pause. `catalog-sync.ts` does one comparison.
  */
-import { NoLeader, Stopped } from '../../errors.ts'
+import { LeadershipLost, NoLeader, Stopped } from '../../errors.ts'
 import type { Io } from '../../io/io.ts'
 import { consulServiceId, type Millis, type NodeDefinition } from '../../model.ts'
 import type { Command } from '../../store/command.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { AccessControl } from '../acl/access-control.ts'
 import type { Deadlines } from '../deadlines.ts'
+import { cutOffCheckId, type SyncFault, SyncReport } from '../members/sync-faults.ts'
 import { Reconciler } from '../reconciler.ts'
 import type { Replication } from '../rpc/replication.ts'
 import type { Freshness, ReadResult, WriteResult } from '../surface.ts'
@@ -38,6 +39,9 @@ interface AntiEntropyOptions {
   read(freshness: Freshness): Promise<ReadResult>
   write(command: Command, tokenKey: string): Promise<WriteResult>
   acl: Pick<AccessControl, 'ownKey' | 'accessorOf' | 'digest' | 'tokens'>
+  hasCertificateEnded(): boolean
+  /** Sets the gossip tag `sync` (`members/sync-faults.ts`). */
+  tell(tag: string | undefined): void
 }
 
 export class AntiEntropy {
@@ -45,6 +49,9 @@ export class AntiEntropy {
   readonly #catalogSync: CatalogSync
   readonly #accepted: AcceptedRegistrations
   readonly #reconciler: Reconciler
+  readonly #report: SyncReport
+  /** The last comparison did not get through to a leader, or there was none yet. */
+  #isCutOff = true
   /** Callers of `sync`, each with the number of the first run that may resolve it. */
   readonly #waiters = new Set<{ run: number; resolve(): void }>()
   #runs = 0
@@ -75,6 +82,11 @@ export class AntiEntropy {
       now: () => io.clock.now(),
       log: io.log,
       outputInterval,
+    })
+    this.#report = new SyncReport({
+      fault: () => this.#fault(),
+      isMarked: () => options.view.nodeChecks(node.name).value.some(({ id }) => id === cutOffCheckId),
+      tell: options.tell,
     })
     this.#reconciler = new Reconciler({
       work: () => this.#run(),
@@ -113,6 +125,7 @@ export class AntiEntropy {
     this.#revision = revision
     this.#reconciler.tick(now)
     this.#accepted.tick(now)
+    this.#report.tick(now)
   }
 
   /** Begins a comparison now, or as soon as the one under way has ended. */
@@ -148,10 +161,20 @@ export class AntiEntropy {
     await this.#accepted.flush()
   }
 
+  #fault(): SyncFault | undefined {
+    const { replication, hasCertificateEnded } = this.#options
+    if (this.#isCutOff || replication.leader === '') return hasCertificateEnded() ? 'certificate' : 'servers'
+    return this.#catalogSync.lacksToken ? 'token' : undefined
+  }
+
   async #run(): Promise<void> {
     const run = ++this.#runs
     try {
       await this.#catalogSync.run()
+      this.#isCutOff = false
+    } catch (error) {
+      this.#isCutOff = error instanceof NoLeader || error instanceof LeadershipLost
+      throw error
     } finally {
       // Also after a failure: the retry may take long, and the registrations are on disk.
       for (const waiter of [...this.#waiters]) {

@@ -82,6 +82,14 @@ export class GossipPool {
     return known
   }
 
+  /** Undefined removes the tag. Sends nothing unless it changes. */
+  setTag(name: string, value: string | undefined): void {
+    const { [name]: before, ...others } = this.gossip.self.tags
+    if (before === value) return
+    this.gossip.setTags(value === undefined ? others : { ...others, [name]: value }, this.#io.clock.now())
+    this.#flush()
+  }
+
   addFailed(member: Pick<Member, 'name' | 'address' | 'tags'>): void {
     this.gossip.addFailed(member, this.#io.clock.now())
     this.#flush()

@@ -156,6 +156,13 @@ export class Protection implements SecuritySurface {
     return this.#founding !== undefined
   }
 
+  /** Of an agent that is no server; a server makes its next one itself. */
+  get hasCertificateEnded(): boolean {
+    const { io, certificates, server } = this.#options
+    if (this.#identity === undefined || server) return false
+    return certificates.facts(this.#identity.tls.certificate).until <= io.clock.wall()
+  }
+
   async status(): Promise<SecurityStatus> {
     if (!(await this.#hasLevel())) return this.#status()
     return (await this.#options.forward.requestLeader('security', {}, async () => this.#status())) as SecurityStatus
@@ -344,10 +351,7 @@ export class Protection implements SecuritySurface {
 
   /** For an agent that is no server: others refuse it once its certificate has expired. @throws Refused that says how it comes back */
   #expectValidity(): void {
-    const { io, certificates, server } = this.#options
-    if (this.#identity === undefined || server) return
-    const { until } = certificates.facts(this.#identity.tls.certificate)
-    if (until > io.clock.wall()) return
+    if (!this.hasCertificateEnded) return
     throw new Refused(
       'its certificate has expired, and servers refuse it: "registry secure join-token -client" on a server makes a token; stop this agent, and give it to "registry secure join" here',
     )

@@ -97,10 +97,8 @@ export async function openNodeFile(io: Io, given: NodeId | undefined, rejoin = f
   let former = typeof loaded?.former === 'string' ? (loaded.former as NodeId | '') : ''
   let isLogAbandoned = loaded?.abandoned === true
   const isNew = loaded === undefined && given === undefined
-  const write = () => {
-    // An older build drops it, and so goes on with the log.
-    const abandoned = isLogAbandoned || undefined
-    return saveJson(io.disk, file, {
+  const write = () =>
+    saveJson(io.disk, file, {
       format: formatVersion,
       id,
       members,
@@ -111,9 +109,9 @@ export async function openNodeFile(io: Io, given: NodeId | undefined, rejoin = f
       voters,
       former,
       build,
-      abandoned,
+      // An older build drops it, and so goes on with the log.
+      abandoned: isLogAbandoned || undefined,
     })
-  }
   let saving: Promise<void> = Promise.resolve()
   let stale = false
   const save = () => {

@@ -1,5 +1,7 @@
-/** Hosts that are silent, in maintenance or fail a check of their own, each with what that does to its instances. */
+/** Hosts that are silent, cannot write, are in maintenance or fail a check of their own, each with what that does to its instances. */
 
+import { cutOffCheckId, type SyncFault } from '../../agent/members/sync-faults.ts'
+import type { NodeName } from '../../model.ts'
 import { count, shortened } from '../../words/counts.ts'
 import { shellWord } from '../../words/shell-word.ts'
 import type { ChangeTimes, ClusterState, HostState } from '../cluster-state.ts'
@@ -64,9 +66,47 @@ function agreement({ servers: { voters, answering, spare }, hasLeader }: Cluster
 
 const namesOf = (hosts: readonly HostState[]) => shortened(hosts.map(({ node }) => node.name))
 
+const syncRemedies: Record<SyncFault, (host: NodeName) => Pick<NextStep, 'command' | 'on'>> = {
+  certificate: () => ({ command: 'registry secure join-token -client' }),
+  servers: (on) => ({ command: 'registry doctor', on }),
+  token: (on) => ({ command: 'registry acl set-agent-token agent SECRET', on }),
+}
+
+/** Hosts that run and cannot write to the catalog. Without a leader none can. An agent that has started again has only the leader's check. */
+export function unsyncedHosts({ hosts, hasLeader }: ClusterState): Problem[] {
+  const unsynced = hosts.filter((host) => !host.isSilent && (isCutOff(host) || (hasLeader && host.syncFault)))
+  const each = (host: HostState): Problem => {
+    const { node, syncFault, checks, instances } = host
+    const words = syncFault?.words ?? checks.find(({ id }) => id === cutOffCheckId)?.output
+    return {
+      id: `unsynced/${hostAddress(node.name)}`,
+      topic: 'members',
+      host: node.name,
+      tone: 'bad',
+      title: `${node.name} runs, but cannot write to the catalog`,
+      detail: `${words} ${effectOn(instances)}`.trim(),
+      next: {
+        address: hostAddress(node.name),
+        label: 'See the host',
+        ...syncRemedies[syncFault?.kind ?? 'servers'](node.name),
+      },
+    }
+  }
+  return foldedAbove(unsynced, each, () => ({
+    id: 'unsynced',
+    topic: 'members',
+    tone: 'bad',
+    title: `${count(unsynced.length, 'host')} run, but cannot write to the catalog`,
+    detail: phrase`${namesOf(unsynced)}. The first: ${each(unsynced[0] as HostState).detail}`,
+    next: { address: address('hosts'), label: 'See the hosts' },
+  }))
+}
+
+const isCutOff = ({ health }: HostState) => health.cause?.id === cutOffCheckId
+
 /** Hosts that are there, with a check of their own that does not pass. */
 export function unwellHosts({ hosts }: ClusterState): Problem[] {
-  const unwell = hosts.filter(({ isSilent, health }) => !isSilent && health.tone !== 'good')
+  const unwell = hosts.filter((host) => !host.isSilent && host.health.tone !== 'good' && !isCutOff(host))
   return foldedAbove(unwell, unwellHost, () => ({
     id: 'unwell',
     topic: 'members',

@@ -5,7 +5,7 @@ import { backupProblems } from './backup-problems.ts'
 import { certificateProblems } from './certificate-problems.ts'
 import { buildProblems, leaderProblems, serverProblems } from './cluster-problems.ts'
 import { diskProblems } from './disk-problems.ts'
-import { silentHosts, unwellHosts } from './host-problems.ts'
+import { silentHosts, unsyncedHosts, unwellHosts } from './host-problems.ts'
 import { instanceProblems } from './instance-problems.ts'
 import { messageProblems } from './message-problems.ts'
 import type { Problem } from './problem.ts'
@@ -31,6 +31,7 @@ export function clusterProblems(state: ClusterState, times: ChangeTimes): Proble
   const problems = [
     ...leaderProblems(state),
     ...silentHosts(state, times),
+    ...unsyncedHosts(state),
     ...services,
     ...registrators,
     ...unwellHosts(state),

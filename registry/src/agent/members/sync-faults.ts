@@ -1,0 +1,74 @@
+/**
+ * An agent that is alive in gossip and cannot write says nothing about its services any more. Only that agent knows it, and gossip is
+ * the way that it has left: it sets the tag `sync`. The leader then gives its node a critical check, which takes its instances out of
+ * DNS. Anti-entropy removes that check like any row that the agent does not have. Agents of older builds set no tag, and get no check.
+ */
+import { type CheckResult, isLive, type Member, type Millis } from '../../model.ts'
+
+const faultWords = {
+  certificate: 'Its certificate has ended, and the servers refuse it.',
+  servers: 'It reaches no server that has a leader.',
+  token: 'An instance there has failed or ended, and no token of its agent may write that.',
+}
+export type SyncFault = keyof typeof faultWords
+
+export const cutOffCheckId = '_agent_cut_off'
+/** The agent waits this long before it tells of a fault, and the leader as long again within its own term: elections do not count. */
+export const syncFaultDelay: Millis = 30_000
+
+/** The fault of which a live member tells, with its words. */
+export function syncFaultOf(member: Member): { kind: SyncFault; words: string } | undefined {
+  const kind = member.tags.sync as SyncFault
+  return isLive(member) && Object.hasOwn(faultWords, kind) ? { kind, words: faultWords[kind] } : undefined
+}
+
+/** Whether this member says that it reaches the leader. No tag says nothing: the agent may just have started. */
+export const reachesLeader = ({ tags }: Member) => tags.sync === 'ok' || tags.sync === 'token'
+
+/**
+ * The members that are cut off by a fault on their own side. When several agents that are no servers reach none, and they are half of
+ * them or more, the fault is probably the servers': their instances stay.
+ */
+export function cutOffMembers(members: readonly Member[]): Member[] {
+  const clients = members.filter((member) => isLive(member) && member.tags.role !== 'consul')
+  const unserved = clients.filter(({ tags }) => tags.sync === 'servers')
+  const spared = new Set(unserved.length > 1 && 2 * unserved.length >= clients.length ? unserved : [])
+  return members.filter((member) => syncFaultOf(member) !== undefined && !reachesLeader(member) && !spared.has(member))
+}
+
+export function cutOffCheck(output: string): CheckResult {
+  const name = 'Agent writes to the catalog'
+  return { id: cutOffCheckId, name, status: 'critical', notes: '', output, serviceId: '', type: '', definition: {} }
+}
+
+interface SyncReportOptions {
+  /** As it is now. */
+  fault(): SyncFault | undefined
+  /** Whether the catalog has the leader's check for this node. */
+  isMarked(): boolean
+  /** Undefined removes the tag. */
+  tell(tag: string | undefined): void
+}
+
+const reportInterval: Millis = 1_000
+
+/** Keeps the tag of this agent. `ok` asks the leader to remove its check, which the tokens of the agent may not be allowed to. */
+export class SyncReport {
+  readonly #options: SyncReportOptions
+  #faultySince: Millis | undefined
+  #dueAt: Millis = 0
+
+  constructor(options: SyncReportOptions) {
+    this.#options = options
+  }
+
+  tick(now: Millis): void {
+    if (now < this.#dueAt) return
+    this.#dueAt = now + reportInterval
+    const { fault, isMarked, tell } = this.#options
+    const present = fault()
+    this.#faultySince = present === undefined ? undefined : (this.#faultySince ?? now)
+    if (this.#faultySince === undefined) tell(isMarked() ? 'ok' : undefined)
+    else tell(now - this.#faultySince >= syncFaultDelay ? present : undefined)
+  }
+}
