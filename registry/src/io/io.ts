@@ -70,6 +70,8 @@ export interface PeerProof {
   datacenter?: string
   /** Of a client: the host for which a cluster that protects itself has issued the certificate. */
   node?: string
+  /** The certificate of that host has ended. It may ask for its successor, and nothing else that it sends counts. */
+  hasEnded?: true
 }
 
 /** @param proof on the rpc channel, and never on the others */

@@ -13,7 +13,7 @@ import { addressText } from './address.ts'
 import { FrameDecoder, frameHeader } from './frames.ts'
 import type { ApparentSource, Channel, FrameReceiver, Log, Network, PeerProof, Reply, SourcePort } from './io.ts'
 import { LogThrottle } from './log-throttle.ts'
-import { type PeerTls, proofOf, secureConnection } from './node-peer-tls.ts'
+import { endedProofOf, type PeerTls, proofOf, secureConnection } from './node-peer-tls.ts'
 import { refuseConnection, TlsAcceptor } from './node-tls-acceptor.ts'
 import type { TlsCredentials } from './node-tls-credentials.ts'
 import { tlsFailure } from './node-tls-errors.ts'
@@ -303,11 +303,13 @@ export class NodeNetwork implements Network {
       // Those who have one prove with it what they are.
       requestCertificate: true,
       onSecure: (socket, { settings }) => {
-        if (settings.verifyIncoming && !socket.authorized) {
+        const isRefused = settings.verifyIncoming && !socket.authorized
+        const proof = isRefused ? endedProofOf(socket, tls) : proofOf(socket, tls)
+        if (isRefused && proof === undefined) {
           const reason = refusedCertificate(socket)
           warn(remoteText(socket) ?? '', `refused a TLS connection, verify_incoming is set: ${reason}`)
           refuseConnection(socket, `${refusalPrefix}${reason}`)
-        } else this.#accept('rpc', socket, undefined, proofOf(socket, tls))
+        } else this.#accept('rpc', socket, undefined, proof)
       },
       onPlain: (socket, first) => {
         if (tls.credentials()?.settings.verifyIncoming === true) {

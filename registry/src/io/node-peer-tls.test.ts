@@ -138,6 +138,26 @@ describe('TLS between agents', () => {
     })
   })
 
+  it('verify_incoming lets in the certificate of a client host that ended within three months, and says that it ended', async () => {
+    const server = await open(await ours.settings('server.dc1.consul', { verifyIncoming: true }))
+    const asked = async (issuer: CertificateFiles, name: string, issued: number) =>
+      exchange(
+        await open({ ...(await ours.settings(undefined, verified)), ...(await issuer.issue(name, issued)) }),
+        server,
+      )
+    const host = 'c1.client.dc1.consul'
+    assert.deepEqual(await asked(ours, host, 95), { role: 'client', node: 'c1', hasEnded: true })
+    for (const [issuer, name, issued] of [
+      [ours, host, 105],
+      [ours, host, -5],
+      [others, host, 20],
+      [ours, 'client.dc1.consul', 20],
+      [ours, 'server.dc1.consul', 20],
+    ] as const) {
+      assert.match(String(await asked(issuer, name, issued)), /failed to verify client certificate/)
+    }
+  })
+
   it('new connections use new credentials', async () => {
     const server = await open()
     const client = await open(await ours.settings('client.dc1.consul', verified))

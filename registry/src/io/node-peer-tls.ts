@@ -2,10 +2,10 @@
  * TLS between agents: on the port of servers, which take both kinds of connections until `verify_incoming` refuses plain ones.
  * Gossip is not covered, over UDP or TCP: its key seals both (docs/development/decisions/0025-tls-between-agents.md).
  */
-import type { X509Certificate } from 'node:crypto'
+import { X509Certificate } from 'node:crypto'
 import type { Socket } from 'node:net'
 import { checkServerIdentity, connect, type TLSSocket } from 'node:tls'
-import type { Address } from '../model.ts'
+import type { Address, Millis } from '../model.ts'
 import type { PeerProof } from './io.ts'
 import type { TlsCredentials } from './node-tls-credentials.ts'
 import type { RpcTlsSettings } from './tls-settings.ts'
@@ -49,6 +49,22 @@ export function proofOf(socket: TLSSocket, { datacenter, domain }: PeerTls): Pee
   if (named !== undefined) return { role: 'server', datacenter: named }
   const node = namedClient(certificate, { datacenter, domain })
   return { role: 'client', ...(node !== undefined && { node }) }
+}
+
+/** For this long after its end, the certificate of a host without a server still proves which host that is. */
+const successorPeriod: Millis = 90 * 86_400_000
+
+/** For a client that OpenSSL has refused: whether the only fault of its certificate is that it has ended lately. */
+export function endedProofOf(socket: TLSSocket, peers: PeerTls): PeerProof | undefined {
+  const certificate = socket.getPeerX509Certificate()
+  const node = certificate && namedClient(certificate, peers)
+  if (certificate === undefined || node === undefined) return undefined
+  const age = Date.now() - Date.parse(certificate.validTo)
+  if (!(age >= 0 && age <= successorPeriod)) return undefined
+  // OpenSSL names the last fault that it finds, so "expired" does not say that the signature is right.
+  const authorities = [peers.credentials()?.options.ca ?? []].flat().map((pem) => new X509Certificate(pem))
+  const isOurs = authorities.some((each) => certificate.checkIssued(each) && certificate.verify(each.publicKey))
+  return isOurs ? { role: 'client', node, hasEnded: true } : undefined
 }
 
 /** The node in `<node>.client.<datacenter>.<domain>`. */

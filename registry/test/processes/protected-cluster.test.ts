@@ -3,8 +3,11 @@ import assert from 'node:assert/strict'
 import { Resolver } from 'node:dns/promises'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { loadFounding } from '../../src/agent/security/founding.ts'
 import { loadIdentity, saveIdentity } from '../../src/agent/security/host-identity.ts'
+import { certificateNames } from '../../src/agent/security/identity-grants.ts'
 import {
+  type CertificateAuthority,
   createCertificateAuthority,
   issueCertificate,
   newPrivateKey,
@@ -17,6 +20,7 @@ describe('a cluster that begins protected', () => {
   const [first, second, observer, late] = cluster.hosts as [Host, Host, Host, Host]
   const tokenFile = (host: Host, name: string) => join(host.dataDir, 'security/tokens', name)
   let management = ''
+  let authority: CertificateAuthority | undefined
   const ask = (host: Host, secret: string, ...words: string[]) =>
     run(words, undefined, { CONSUL_HTTP_ADDR: `${host.address}:8500`, CONSUL_HTTP_TOKEN: secret })
   /** As the operator. */
@@ -33,6 +37,9 @@ describe('a cluster that begins protected', () => {
     const { code, output } = await run(['secure', 'init', `-data-dir=${first.dataDir}`, `-node=${first.name}`])
     assert.equal(code, 0, output)
     management = /again: (\S+)/.exec(output)?.[1] ?? ''
+    const disk = await NodeDisk.open(first.dataDir)
+    authority = (await loadFounding(disk))?.authority
+    await disk.close()
     first.start('-server', '-bootstrap-expect=3')
     await until('the tokens of the first host', () => existsSync(tokenFile(first, 'registrator')), 45_000)
   })
@@ -148,19 +155,20 @@ describe('a cluster that begins protected', () => {
     assert.doesNotMatch((await manage(first, 'members')).output, /host4/)
   })
 
-  /** As if the host had been off for two months. */
-  const outdate = async (host: Host) => {
+  /** As if the host had been off for two months. @param issuer default: not the authority of the cluster */
+  const outdate = async (host: Host, issuer?: CertificateAuthority, changes: { agentToken?: string } = {}) => {
     await host.process?.signal('SIGTERM')
     const disk = await NodeDisk.open(host.dataDir)
     const identity = await loadIdentity(disk)
     assert.ok(identity !== undefined)
     const now = Date.now() - 60 * 86_400_000
     const key = newPrivateKey()
-    const certificate = await issueCertificate(await createCertificateAuthority({ days: 3650, now }), {
-      ...{ key, commonName: host.name, dnsNames: ['localhost'], addresses: [] },
+    const dnsNames = certificateNames({ node: host.name, role: 'client', datacenter: 'dc1', domain: 'consul' })
+    const certificate = await issueCertificate(issuer ?? (await createCertificateAuthority({ days: 3650, now })), {
+      ...{ key, commonName: host.name, dnsNames, addresses: [] },
       ...{ usages: ['server', 'client'], days: 14, now },
     })
-    await saveIdentity(disk, { ...identity, tls: { ...identity.tls, certificate, key } })
+    await saveIdentity(disk, { ...identity, ...changes, tls: { ...identity.tls, certificate, key } })
     await disk.close()
   }
 
@@ -170,9 +178,16 @@ describe('a cluster that begins protected', () => {
     await until('a write there', async () => (await manage(second, 'kv', 'put', 'back', 'b')).code === 0, 45_000)
   })
 
-  it('another agent is told to join again, and comes back with a new token', async () => {
-    await outdate(observer)
+  it('another agent gets the successor of its certificate from a server', async () => {
+    await outdate(observer, authority)
+    await observer.start(`-retry-join=${first.address}`).shows(/this host has a new certificate/, 45_000)
+    await until('a read there', async () => (await manage(observer, 'kv', 'get', 'back')).output === 'b\n', 45_000)
+  })
+
+  it('without a token of its own host it is told to join again, and comes back with a new token', async () => {
+    await outdate(observer, authority, { agentToken: readFileSync(tokenFile(second, 'agent'), 'utf8').trim() })
     const told = observer.start(`-retry-join=${first.address}`)
+    await told.shows(/its certificate has expired.*this host was removed/, 45_000)
     await told.shows(/its certificate has expired.*"registry secure join-token -client"/, 45_000)
     await told.signal('SIGTERM')
     const token = await joinToken('-client')

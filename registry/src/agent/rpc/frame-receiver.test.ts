@@ -8,6 +8,7 @@ describe('messages of Raft', () => {
     { role: 'server', datacenter: 'dc2' },
     { role: 'client' },
     undefined,
+    { role: 'client', node: 'c1', hasEnded: true },
   ]
   const received = (serversAreNamed?: () => boolean) => {
     const log: string[] = []
@@ -30,18 +31,18 @@ describe('messages of Raft', () => {
   }
 
   it('are taken from servers of this datacenter alone where these have certificates that name them', () => {
-    assert.deepEqual(received(() => true).taken, [true, false, false, false])
+    assert.deepEqual(received(() => true).taken, [true, false, false, false, false])
     assert.match(
       received(() => true).log.join('\n'),
       /^dropped a message of Raft: .*not name a server of datacenter dc1$/,
     )
   })
 
-  it('are taken from all others, too, where servers have none', () => {
-    assert.deepEqual(received(), { taken: [true, true, true, true], log: [] })
+  it('are taken from all others, too, where servers have none, but never with a certificate that has ended', () => {
+    assert.deepEqual(received(), { taken: [true, true, true, true, false], log: [] })
     assert.deepEqual(
       received(() => false),
-      { taken: [true, true, true, true], log: [] },
+      { taken: [true, true, true, true, false], log: [] },
     )
   })
 })

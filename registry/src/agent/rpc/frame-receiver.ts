@@ -32,6 +32,7 @@ export function frameReceiver(
   const throttle = new LogThrottle(log)
   const isServer = (proof: PeerProof | undefined) => proof?.role === 'server' && proof.datacenter === datacenter
   return (bytes, reply, from, proof) => {
+    if (proof?.hasEnded === true && bytes[0] !== frameKind.request) return
     if (bytes[0] !== frameKind.raft) rpc.receive(bytes, reply, proof)
     else if (!serversAreNamed() || isServer(proof)) replica?.receive(bytes)
     else {

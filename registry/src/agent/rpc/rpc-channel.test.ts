@@ -206,3 +206,18 @@ describe('requests between agents', () => {
     assert.equal(await another, 8, 'nor what it was not asked as the leader')
   })
 })
+
+describe('an agent whose certificate has ended', () => {
+  it('may ask for its successor and for nothing else', async () => {
+    const [client, server] = [agent(1), agent(2)]
+    const ask = (method: string) => {
+      server.rpc.register(method, () => 'served')
+      const answer = client.rpc.request(there, method, null, 1000)
+      const reply: Reply = (bytes) => client.rpc.receive(bytes, () => {})
+      server.rpc.receive(client.sent.at(-1)!.bytes, reply, { role: 'client', node: 'c1', hasEnded: true })
+      return answer
+    }
+    assert.equal(await ask('successor'), 'served')
+    for (const method of ['follow', 'write', 'identity']) await assert.rejects(ask(method), Refused)
+  })
+})

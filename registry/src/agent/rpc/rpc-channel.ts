@@ -243,6 +243,9 @@ export class RpcChannel {
     const [method, argument] = body
     let result: unknown[] | PackedReply
     try {
+      if (proof?.hasEnded === true && method !== 'successor') {
+        throw new errors.Refused('the certificate of this agent has expired')
+      }
       const serve = this.#methods.get(String(method))
       if (serve === undefined) throw new errors.BadRequest(`unknown request "${String(method)}"; is this agent older?`)
       const value = await serve(argument, proof)

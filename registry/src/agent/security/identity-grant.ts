@@ -14,6 +14,12 @@ export interface IdentityRequest {
   withTokens: boolean
 }
 
+/** Of a host without a server whose certificate has ended. Sent between agents: field names must stay. */
+export interface SuccessorRequest extends Pick<IdentityRequest, 'publicKey' | 'addresses'> {
+  /** Sign-in key of the token that the cluster gave to its agent. That token ends when the host is removed. */
+  tokenKey: string
+}
+
 /** Sent between agents: field names must stay. */
 export interface IdentityGrant {
   stage: SecurityStage

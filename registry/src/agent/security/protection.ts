@@ -2,7 +2,7 @@
  * Follows the cluster from open to protected, and renews this host's certificate (`store/cluster-security.ts` has the stages). Looks
  * at the whole state each time, so it can be interrupted anywhere. What it reaches is on the disk before it counts.
  */
-import { secretHash } from '../../acl/secret-hash.ts'
+import { secretHash, signInKeyHash } from '../../acl/secret-hash.ts'
 import { BadRequest, PermissionDenied, Refused } from '../../errors.ts'
 import type { Io, PeerProof } from '../../io/io.ts'
 import { canonicalIp } from '../../ip.ts'
@@ -28,8 +28,8 @@ import type { RpcChannel } from '../rpc/rpc-channel.ts'
 import type { Admission, AdmissionRequest, JoinTerms, SecurityStatus, SecuritySurface } from '../surface.ts'
 import { type Founding, removeFounding } from './founding.ts'
 import { type ClusterTls, clusterTls, connectionRules, type HostIdentity, saveIdentity } from './host-identity.ts'
-import { hostTokenAccessors, removeHostTokens, renewedHostPolicies, saveHostTokens } from './host-tokens.ts'
-import type { IdentityGrant, IdentityRequest } from './identity-grant.ts'
+import { hostOf, hostTokenAccessors, removeHostTokens, renewedHostPolicies, saveHostTokens } from './host-tokens.ts'
+import type { IdentityGrant, IdentityRequest, SuccessorRequest } from './identity-grant.ts'
 import { type CertificateMaker, certificateNames, IdentityGrants } from './identity-grants.ts'
 import { joinTokenText } from './join-token.ts'
 import { type Arrival, StageProgress } from './stage-progress.ts'
@@ -72,6 +72,8 @@ const interval: Millis = 2_000
 const progressInterval: Millis = 500
 /** Until then a host with an expired join token hears that it has expired. */
 const expiredTokenMemory: Millis = 86_400_000
+/** A server that has no leader says so before. */
+const successorTimeout: Millis = 10_000
 
 export class Protection implements SecuritySurface {
   readonly #options: ProtectionOptions
@@ -116,6 +118,7 @@ export class Protection implements SecuritySurface {
     store.watch({ kind: 'security' }, () => this.#reconciler.wake())
     if (!options.server) return
     rpc.register('identity', (body, proof) => this.#grantTo(identityRequest(body), proof))
+    rpc.register('successor', (body, proof) => this.#grantSuccessor(body, proof))
     rpc.register('security', () => this.#status())
     rpc.register('secure', async (body, proof) => {
       // Also where certificates are configured by hand, and the cluster has not begun.
@@ -333,11 +336,10 @@ export class Protection implements SecuritySurface {
     const { store, io, node, forward, replication } = this.#options
     const { security } = store.security
     if (this.#isLeaving) return
-    if (security === undefined) return this.#expectValidity()
-    await this.#renewIdentity(security).catch((error: Error) => {
-      this.#expectValidity()
-      throw error
-    })
+    // With a leader the servers still take this agent: its connection is older, or they ask for no certificates yet.
+    if (this.hasCertificateEnded && replication.leader === '') await this.#fetchSuccessor()
+    if (security === undefined) return
+    await this.#renewIdentity(security)
     if (this.#applied < security.stage) await this.#apply(security)
     const { stage, target } = security
     const told = `${stage} in ${replication.term}`
@@ -349,17 +351,57 @@ export class Protection implements SecuritySurface {
     this.#told = told
   }
 
-  /** For an agent that is no server: others refuse it once its certificate has expired. @throws Refused that says how it comes back */
-  #expectValidity(): void {
-    if (!this.hasCertificateEnded) return
+  /** Asks each server in turn: with a certificate that has ended, this agent does not learn which one leads. @throws Refused */
+  async #fetchSuccessor(): Promise<void> {
+    const { certificates, rpc, pools, acl, addresses } = this.#options
+    const known = this.#identity as HostIdentity
+    const key = certificates.newKey()
+    const publicKey = certificates.publicKey(key)
+    const request: SuccessorRequest = { publicKey, addresses, tokenKey: acl.signInKey(known.agentToken) }
+    let reason = 'no server is known'
+    for (const { rpcAddress } of pools.servers()) {
+      const answer = await rpc
+        .request(rpcAddress, 'successor', request, successorTimeout)
+        .catch((error: Error) => error)
+      if (typeof answer === 'string')
+        return this.#useIdentity({ ...known, tls: { ...known.tls, certificate: answer, key } })
+      reason = (answer as Error).message
+    }
     throw new Refused(
-      'its certificate has expired, and servers refuse it: "registry secure join-token -client" on a server makes a token; stop this agent, and give it to "registry secure join" here',
+      `its certificate has expired, and it gets no other (${reason}): "registry secure join-token -client" on a server makes a token; stop this agent, and give it to "registry secure join" here`,
     )
+  }
+
+  /** A certificate alone, for the same name and role: no tokens and no gossip keys. */
+  async #grantSuccessor(body: unknown, proof: PeerProof | undefined): Promise<string> {
+    const { io, store, forward } = this.#options
+    const fields = { publicKey: 'string', addresses: 'object', tokenKey: 'string' } as const
+    const { publicKey, addresses, tokenKey } = parseFields<SuccessorRequest>(body, fields)
+    const node = proof?.node
+    if (node === undefined) throw new Refused('expected the certificate of a host of this cluster')
+    // This server may not know of a removal yet.
+    await forward.waitUntilFresh(false)
+    const token = store.acl.tokenByHash(signInKeyHash(io.cipher.sha256, tokenKey))
+    const isOfAgent = token !== undefined && token.nodeIdentities.length > 0
+    if (!isOfAgent || !sameName(hostOf(token, store.acl) ?? '', node)) {
+      throw new Refused('this host was removed from the cluster, or the token of its agent was')
+    }
+    io.log('info', 'security', 'a host whose certificate had expired gets another one', { node })
+    return this.#grants.certificateFor({ node, role: 'client', publicKey, addresses, withTokens: false })
+  }
+
+  async #useIdentity(identity: HostIdentity): Promise<void> {
+    const { io, acl } = this.#options
+    await saveIdentity(io.disk, identity)
+    this.#identity = identity
+    acl.tokens.useGiven(identity.agentToken)
+    this.#options.useTls(clusterTls(identity))
+    io.log('info', 'security', 'this host has a new certificate of the cluster')
   }
 
   /** Fetches a certificate or tokens where this host has none that count. */
   async #renewIdentity(security: ClusterSecurity): Promise<void> {
-    const { io, certificates, node, server, addresses, forward, acl } = this.#options
+    const { io, certificates, node, server, addresses, forward } = this.#options
     const known = this.#identity
     const isExpired = known !== undefined && certificates.facts(known.tls.certificate).until <= io.clock.wall()
     // Nobody would answer this server; it has the authority's key itself. Tokens can wait.
@@ -383,12 +425,8 @@ export class Protection implements SecuritySurface {
       agentToken: grant.tokens.agent ?? known?.agentToken ?? '',
     }
     await saveHostTokens(io.disk, grant.tokens)
-    await saveIdentity(io.disk, identity)
-    this.#identity = identity
-    acl.tokens.useGiven(identity.agentToken)
+    await this.#useIdentity(identity)
     this.#gossipKey = grant.gossipKeys?.[0] ?? this.#gossipKey
-    this.#options.useTls(clusterTls(identity))
-    io.log('info', 'security', 'this host has a new certificate of the cluster')
   }
 
   /** Of this authority, not half over, and for the name and the addresses that this host has now. */
