@@ -27,6 +27,8 @@ const own: readonly [pattern: RegExp, instead: string][] = [
     /("CheckID":"(?:g-mytcp|service:g-redis2:1|service:g-sa)","Name":"[^"]*"),"Status":"\w+","Notes":"","Output":"(?:[^"\\]|\\.)*"/g,
     '$1,#',
   ],
+  // These had not run yet in Consul; here they may have, and stay critical.
+  [/("CheckID":"g-(?:http|grpc|docker)","Name":"[^"]*","Status":"\w+","Notes":""),"Output":"(?:[^"\\]|\\.)*"/g, '$1,#'],
   [/"(CreateTime|ExpirationTime|Hash)":"[^"]*"/g, '"$1":"#"'],
   [/reset index: \d+/g, 'reset index: #'],
   [/"Output":"TTL expired"/g, '"Output":""'],

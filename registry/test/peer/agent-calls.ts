@@ -1,16 +1,26 @@
 /** Random calls about services and checks of the agent that is asked. */
+import { once } from 'node:events'
+import { type AddressInfo, createServer } from 'node:net'
 import fc from 'fast-check'
 import { get, type Made, oneOf, perhaps, put, query } from './words.ts'
 
 /** Each service has checks of its own: one that another has is refused by ours. */
 const id = oneOf('own1', 'own1', 'own2')
 const status = oneOf('passing', 'warning', 'critical')
+/** Never answers: our agent runs a new check at once, and Consul somewhere in its interval. */
+const mute = createServer((socket) =>
+  socket
+    .unref()
+    .resume()
+    .on('error', () => {}),
+)
+await once(mute.listen(0, '127.0.0.1').unref(), 'listening')
 /** Nothing that is looked at would be done so soon. */
 const how = oneOf<object>(
   { TTL: '10h' },
   { TTL: '10h' },
   { TTL: '10h' },
-  { HTTP: 'http://127.0.0.1:1', Interval: '9999h' },
+  { HTTP: `http://127.0.0.1:${(mute.address() as AddressInfo).port}`, Interval: '9999h', Timeout: '10h' },
   { TTL: '0s' },
   {},
 )
