@@ -56,12 +56,18 @@ const webPage: Plugin = {
   name: 'web page',
   setup({ onLoad }) {
     onLoad({ filter: /web-page\/load-assets\.ts$/ }, async () => {
-      const bytes = (part: Uint8Array) => `Buffer.from('${Buffer.from(part).toString('base64')}', 'base64')`
-      const files = (await buildAssets()).map(
-        ({ name, type, text, brotli, gzip }) =>
-          `{ name: '${name}', type: '${type}', text: ${bytes(text)}, brotli: ${bytes(brotli)}, gzip: ${bytes(gzip)} }`,
-      )
-      return { contents: `export const loadAssets = async () => [${files.join(', ')}]` }
+      const files = (await buildAssets()).map(({ name, type, brotli }) => [
+        name,
+        type,
+        Buffer.from(brotli).toString('base64'),
+      ])
+      // One encoding of each file: the others take a millisecond to make, and would not shrink in a package.
+      const contents = `import { brotliDecompressSync, gzipSync } from 'node:zlib'
+        export const loadAssets = async () => ${JSON.stringify(files)}.map(([name, type, base64]) => {
+          const brotli = Buffer.from(base64, 'base64'), text = brotliDecompressSync(brotli)
+          return { name, type, text, brotli, gzip: gzipSync(text, { level: 9 }) }
+        })`
+      return { contents }
     })
   },
 }
