@@ -81,7 +81,8 @@ export function typePages(beginning: Beginning): void {
 /** Starts a server of Consul on that host, and has `systemctl` stop and start it, as where Consul is a service. */
 function consulService(program: string, host: HostName): string {
   const options = `-server -bootstrap-expect=3 -data-dir=consul-data -bind=${addresses[host]} -retry-join=${addresses.host1}`
-  return `PATH=$PATH:${dirname(program)}
+  // First: node_modules/.bin has a `consul` of our own.
+  return `PATH=${dirname(program)}:$PATH
     systemctl() {
       case $1 in
         start) consul agent ${options} >consul.log 2>&1 & consul=$! ;;
