@@ -1,45 +1,72 @@
 /**
  * The health check that the settings `SERVICE_CHECK_…` define. One per service: the first of http, https, script or cmd, ttl,
- * tcp, grpc. Durations are passed on unchanged; the registry validates them.
+ * tcp, grpc. A value that the agent would refuse is left out with a warning, since a refusal would cost the whole service.
  */
 import type { CheckRegistration } from 'registry/client'
-import type { Metadata } from './metadata.ts'
+import { typedDuration, typedTruth } from 'registry/typed-values'
+import { isTrue, type Metadata } from './metadata.ts'
 
-interface CheckTarget {
+export interface CheckTarget {
   serviceId: string
   /** Address that the check connects to; never ''. */
   address: string
   port: number
+  /** Whether the port can answer a check of this kind. */
+  speaks(kind: 'tcp' | 'http' | 'https' | 'grpc'): boolean
 }
 
+/** @param key of the setting, without the prefix */
+type OnMistake = (key: string, mistake: string) => void
+
+const statuses = ['passing', 'warning', 'critical'] as const
+
 /** Undefined: no check is configured. */
-export function configuredCheck(values: Metadata['values'], target: CheckTarget): CheckRegistration | undefined {
-  const how = checkMethod(values, target)
+export function configuredCheck(
+  values: Metadata['values'],
+  target: CheckTarget,
+  onMistake: OnMistake,
+): CheckRegistration | undefined {
+  const duration = (key: string) => {
+    const text = values.get(`check_${key}`)
+    if (!text) return undefined
+    const { value, mistake } = typedDuration(text)
+    if (mistake !== undefined) onMistake(`check_${key}`, `${mistake}; it is left out`)
+    return value
+  }
+  const how = checkMethod(values, target, duration('ttl'))
   if (how === undefined) return undefined
-  const text = (key: string) => values.get(`check_${key}`) || undefined
   const check: CheckRegistration = { CheckID: `service:${target.serviceId}`, ...how }
-  if (how.TTL === undefined) check.Interval = text('interval') ?? '10s'
-  const timeout = text('timeout')
+  if (how.TTL === undefined) check.Interval = duration('interval') ?? '10s'
+  const timeout = duration('timeout')
   if (timeout !== undefined && how.TTL === undefined) check.Timeout = timeout
-  const status = text('initial_status')
-  // The registry validates the status.
-  if (status !== undefined) check.Status = status as NonNullable<CheckRegistration['Status']>
-  const deregisterAfter = text('deregister_after')
+  const given = values.get('check_initial_status')
+  const status = statuses.find((each) => each === given?.toLowerCase())
+  if (status !== undefined) check.Status = status
+  else if (given)
+    onMistake('check_initial_status', `must be passing, warning or critical, got "${given}"; it is left out`)
+  const deregisterAfter = duration('deregister_after')
   if (deregisterAfter !== undefined) check.DeregisterCriticalServiceAfter = deregisterAfter
   return check
 }
 
-function checkMethod(values: Metadata['values'], { address, port }: CheckTarget): CheckRegistration | undefined {
+function checkMethod(
+  values: Metadata['values'],
+  { address, port, speaks }: CheckTarget,
+  ttl: string | undefined,
+): CheckRegistration | undefined {
   const text = (key: string) => values.get(`check_${key}`) || undefined
+  const isOn = (key: string) => isTrue(text(key))
   const authority = `${address.includes(':') ? `[${address}]` : address}:${port}`
+  const connection = speaks('tcp') ? { TCP: authority } : undefined
+  const unverified = isOn('tls_skip_verify') && { TLSSkipVerify: true }
   for (const scheme of ['http', 'https'] as const) {
-    const path = text(scheme)
-    if (path === undefined) continue
+    if (!isOn(scheme)) continue
+    if (!speaks(scheme)) return connection
     const method = text(`${scheme}_method`)
     return {
-      HTTP: `${scheme}://${authority}${path.startsWith('/') ? '' : '/'}${path}`,
-      ...(method === undefined ? {} : { Method: method }),
-      ...(scheme === 'https' && text('tls_skip_verify') !== undefined ? { TLSSkipVerify: true } : {}),
+      HTTP: `${scheme}://${authority}${pathOf(text(scheme) as string)}`,
+      ...(method !== undefined && { Method: method }),
+      ...(scheme === 'https' && unverified),
     }
   }
   const script = text('script') ?? text('cmd')
@@ -47,14 +74,15 @@ function checkMethod(values: Metadata['values'], { address, port }: CheckTarget)
     const line = script.replaceAll('$SERVICE_IP', address).replaceAll('$SERVICE_PORT', String(port))
     return { Args: ['/bin/sh', '-c', line] }
   }
-  const ttl = text('ttl')
   if (ttl !== undefined) return { TTL: ttl }
-  if (text('tcp') !== undefined) return { TCP: authority }
-  if (text('grpc') === undefined) return undefined
-  if (text('grpc_use_tls') === undefined) return { GRPC: authority }
-  return {
-    GRPC: authority,
-    GRPCUseTLS: true,
-    ...(text('tls_skip_verify') === undefined ? {} : { TLSSkipVerify: true }),
-  }
+  if (isOn('tcp')) return connection
+  if (!isOn('grpc')) return undefined
+  if (!speaks('grpc')) return connection
+  return { GRPC: authority, ...(isOn('grpc_use_tls') && { GRPCUseTLS: true, ...unverified }) }
+}
+
+/** `true`, as for TCP, is the root. Of a whole URL the path counts: its host is the container's own view. */
+function pathOf(text: string): string {
+  const path = typedTruth(text).value === true ? '' : text.replace(/^https?:\/\/[^/?]*/i, '')
+  return path.startsWith('/') ? path : `/${path}`
 }

@@ -3,10 +3,18 @@
  * container list only marks a container as dirty; `refresh` inspects the dirty ones, and all of them after a lost event stream.
  * Losing the engine forgets nothing.
  */
+
 import type { Millis } from 'registry/model'
 import type { Container } from './container.ts'
 import { ExitedContainers, StoppingContainers } from './container-exits.ts'
-import { type ContainerSummary, type Engine, InspectError, type Subscription } from './engine.ts'
+import {
+  type ContainerSummary,
+  type Engine,
+  EngineTimeout,
+  InspectError,
+  type Subscription,
+  usualSetUp,
+} from './engine.ts'
 import { Inspections, type InspectResults } from './inspections.ts'
 import type { Log } from './log.ts'
 import type { Metrics } from './metrics.ts'
@@ -20,6 +28,7 @@ interface WatchOptions {
   keepInspected: boolean
   /** Called when a `refresh` may find something new; undefined: does not subscribe to events. */
   onChange: (() => void) | undefined
+  onStreamEnd?: () => void
 }
 
 /** Undefined: this engine is no manager of the swarm and cannot inspect its services. */
@@ -32,6 +41,10 @@ export class ContainerWatch {
   readonly #ended = new ExitedContainers()
   #subscription: Subscription | undefined
   #identity: { id: string; name: string } | undefined
+  /** As of the last connection. */
+  setUp = usualSetUp
+  /** The event stream has ended or a connection failed, and the engine has not answered since. A slow engine does not count. */
+  isDisconnected = false
   #containers: Map<string, Container> | undefined
   #listed = new Map<string, ContainerSummary>()
   /** Why inspecting a container failed, by its id. */
@@ -133,7 +146,10 @@ export class ContainerWatch {
       this.#needsFullScan = false
       await this.#refreshContainers(dirty, all)
       await this.#refreshSwarmServices((id) => all || dirty.has(id))
+      this.isDisconnected = this.#subscription === undefined && this.#options.onChange !== undefined
     } catch (error) {
+      const hasAnswered = 'statusCode' in (error as Error)
+      this.isDisconnected ||= !hasAnswered && !(error instanceof EngineTimeout)
       this.#needsFullScan = true
       this.close()
       throw error
@@ -147,6 +163,7 @@ export class ContainerWatch {
     const identity = await engine.identity()
     if (this.#identity?.id !== identity.id) log('info', `watching engine ${identity.id} of ${identity.name}`)
     else log('info', 'watching Docker again')
+    this.setUp = await engine.setUp()
     this.#identity = identity
   }
 
@@ -167,6 +184,8 @@ export class ContainerWatch {
         metrics.streamEnds++
         log('warn', `lost Docker: ${reason.message}`)
         this.#subscription = undefined
+        this.isDisconnected = true
+        this.#options.onStreamEnd?.()
         onChange()
       },
     )

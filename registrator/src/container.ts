@@ -30,6 +30,8 @@ export interface Network {
   id: string
   address: string
   address6: string
+  /** The host's address in it, or a router's. */
+  gateway?: string
 }
 
 export interface Container {
@@ -40,6 +42,8 @@ export interface Container {
   hostname: string
   /** The image as given to `docker run`: name, tag, digest or id. */
   image: string
+  /** The arguments of its entry point. */
+  command?: string[]
   env: string[]
   labels: Record<string, string>
   /**
@@ -52,6 +56,8 @@ export interface Container {
   /** The signal of `docker stop`, and the time until the container is killed; may be infinite. */
   stop: { signal: number | undefined; timeout: Millis }
   exposed: ExposedPort[]
+  /** TCP ports that Compose has passed on from `expose:` as they were written, without a protocol. */
+  bareExposed?: number[]
   published: PublishedPort[]
   /** bridge, host, none, container:ID, or a network's name or id. */
   networkMode: string
@@ -82,6 +88,7 @@ export interface InspectResponse {
   Config: {
     Hostname?: string
     Image: string
+    Cmd?: string[] | null
     Env?: string[] | null
     Labels?: Record<string, string> | null
     ExposedPorts?: Record<string, object> | null
@@ -93,7 +100,10 @@ export interface InspectResponse {
   NetworkSettings: {
     IPAddress?: string
     Ports?: Record<string, { HostIp: string; HostPort: string }[] | null> | null
-    Networks?: Record<string, { NetworkID?: string; IPAddress: string; GlobalIPv6Address?: string } | null> | null
+    Networks?: Record<
+      string,
+      { NetworkID?: string; IPAddress: string; GlobalIPv6Address?: string; Gateway?: string } | null
+    > | null
   }
 }
 
@@ -104,6 +114,7 @@ export function containerFromInspect(inspected: InspectResponse): Container {
     name: inspected.Name.replace(/^\//, ''),
     hostname: Config.Hostname ?? '',
     image: Config.Image,
+    command: Config.Cmd ?? [],
     env: Config.Env ?? [],
     labels: Config.Labels ?? {},
     state: {
@@ -114,6 +125,9 @@ export function containerFromInspect(inspected: InspectResponse): Container {
     startedAt: State.StartedAt ?? '',
     stop: { signal: signalNumber(Config.StopSignal || 'TERM'), timeout: stopTimeoutOf(Config.StopTimeout) },
     exposed: portsOf(Config.ExposedPorts),
+    bareExposed: Object.keys(Config.ExposedPorts ?? {})
+      .filter((key) => /^\d+$/.test(key))
+      .map(Number),
     published: portsOf(NetworkSettings.Ports).flatMap((exposed) => {
       const bindings = bindingsOf(NetworkSettings.Ports?.[`${exposed.port}/${exposed.protocol}`] ?? [])
       return bindings.length === 0 ? [] : [{ ...exposed, bindings }]
@@ -173,7 +187,15 @@ function networksOf(settings: InspectResponse['NetworkSettings']): Container['ne
   const networks = Object.entries(settings.Networks ?? {}).flatMap(([name, network]) =>
     network === null
       ? []
-      : [{ name, id: network.NetworkID ?? '', address: network.IPAddress, address6: network.GlobalIPv6Address ?? '' }],
+      : [
+          {
+            name,
+            id: network.NetworkID ?? '',
+            address: network.IPAddress,
+            address6: network.GlobalIPv6Address ?? '',
+            ...(network.Gateway && { gateway: network.Gateway }),
+          },
+        ],
   )
   // Engines before 1.9 have one network and no map.
   if (networks.length === 0 && settings.IPAddress) {

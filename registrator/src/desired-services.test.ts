@@ -1,17 +1,9 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import type { CheckRegistration } from 'registry/client'
-import { usualRules } from '../test/rules.ts'
+import { imageRules as rules } from '../test/rules.ts'
 import { type Container, containerFromInspect, type InspectResponse } from './container.ts'
 import { type DesiredService, desiredServices, type ServiceRules } from './desired-services.ts'
-
-const rules: ServiceRules = {
-  ...usualRules,
-  owner: { id: 'host1', engine: 'ENGINE' },
-  hostname: 'host1',
-  hostAddress: '10.0.0.5',
-  pageOf: () => '',
-}
 
 interface Recorded {
   title: string
@@ -56,6 +48,14 @@ const ours: Record<string, { why: string; services: Partial<Expected>[] }> = {
     why: 'the network it was started in, not any',
     services: [{ ID: 'host1:twonets:80', IP: '172.17.0.2', Port: 80 }],
   },
+  'container: netns with EXPOSE': { why: 'other hosts do not reach an address inside of this one', services: [] },
+  'SERVICE_IGNORE=false still ignores': {
+    why: 'false means no',
+    services: [
+      { ID: 'host1:redis.0:6379', Name: 'api', Port: 10000, IP: '10.0.0.5', Tags: [], Attrs: {}, Check: null },
+    ],
+  },
+  grpc: { why: 'false means no', services: [{ Check: { GRPC: '192.0.2.9:10000', Interval: '10s' } }] },
   'loopback binding': { why: 'other hosts would find themselves there', services: [] },
   'port published twice': { why: 'the lowest, not any', services: [{ ID: 'host1:dual:80', Port: 8005 }] },
   'tags order and escaping': {
@@ -160,6 +160,7 @@ describe('desiredServices', () => {
       'registrator-engine': 'ENGINE',
       'registrator-container': base.id,
       'registrator-image': base.image,
+      'registrator-application': 'team/api port 6379',
     })
   })
 
@@ -183,7 +184,8 @@ describe('desiredServices', () => {
       desiredServices(containers, some)
         .services.filter((service) => service.ID.includes(':web:'))
         .map((service) => `${service.Address}:${service.Port}`)
-    assert.deepEqual(at([guest, holder], rules), ['10.0.0.5:8080', '172.31.99.2:81'])
+    assert.deepEqual(at([guest, holder], rules), ['10.0.0.5:8080'])
+    assert.deepEqual(at([{ ...guest, networkMode: 'container:pod' }, holder], rules), ['10.0.0.5:8080'], 'by name')
     assert.deepEqual(at([guest, holder], { ...rules, internal: true }), ['172.31.99.2:80', '172.31.99.2:81'])
     assert.deepEqual(at([guest], rules), [], 'without its holder it has no network')
   })
@@ -218,7 +220,7 @@ describe('desiredServices', () => {
     const { '': blank, wide: cut } = wide.services[0]!.Meta
     assert.deepEqual([blank, cut], [undefined, 'é'.repeat(256)], 'the registry counts bytes')
     assert.equal(wide.warnings.length, 2)
-    const many = Array.from({ length: 80 }, (_, at) => `SERVICE_KEY${at}=${at}`)
+    const many = Array.from({ length: 80 }, (_, at) => `SERVICE_FACT${at}=${at}`)
     const crowded = desiredServices([named('a', { env: many })], rules)
     assert.equal(Object.keys(crowded.services[0]!.Meta).length, 64)
     assert.equal(crowded.warnings.length, 1)

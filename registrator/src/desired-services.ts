@@ -1,21 +1,30 @@
 /**
- * The services that should be registered for an engine's containers: a pure function of the containers and the options. The rules
- * are those of gliderlabs/registrator, except where its result could not work; the test against its recorded results lists these
- * cases. One service for each published port; settings (`SERVICE_…`) in environment and labels change or suppress it.
+ * The services that should be registered for an engine's containers: a pure function of the containers and the options. One service for
+ * each port that other hosts reach (`endpoints.ts`), under the names of `service-names.ts`; settings (`SERVICE_…`) in environment and
+ * labels change or suppress it. With names of images the rules are those of gliderlabs/registrator, except where its result could not
+ * work; the test against its recorded results lists these cases.
  */
+
 import { type CheckRegistration, isUnsafeInPath, type ServiceRegistration } from 'registry/client'
 import { type Millis, privateNetworkTag } from 'registry/model'
-import { configuredCheck } from './configured-check.ts'
+import { typedTruth } from 'registry/typed-values'
+import { composeServiceOf } from './compose-labels.ts'
+import { type CheckTarget, configuredCheck } from './configured-check.ts'
 import type { Container, ExposedPort } from './container.ts'
 import { type DockerCheckResult, type DockerCheckRules, dockerCheckResult } from './docker-check.ts'
 import { type AddressRules, type Endpoint, endpointsOf } from './endpoints.ts'
-import { isTrue, type Metadata, splitList } from './metadata.ts'
+import { databasePorts, isOfOtherProtocol } from './known-ports.ts'
+import { isTrue, type Metadata, metadataOf, misspelledSettings, splitList } from './metadata.ts'
+import { Neighbours } from './neighbours.ts'
 import { type Owner, ownerMeta } from './owner.ts'
 import { additionsFromLabels, type LabelAdditions } from './program-labels.ts'
+import { serviceMeta } from './service-meta.ts'
+import { type Candidate, type NamingRules, type PortNames, type ServiceName, serviceNames } from './service-names.ts'
 import { swarmServiceId } from './swarm.ts'
 import { createCommonTags, type PageOf } from './tags.ts'
+import { hiddenTag } from './traefik-labels.ts'
 
-export interface ServiceRules extends AddressRules, DockerCheckRules {
+export interface ServiceRules extends AddressRules, DockerCheckRules, NamingRules {
   owner: Owner
   /** First part of each service id. */
   hostname: string
@@ -25,8 +34,6 @@ export interface ServiceRules extends AddressRules, DockerCheckRules {
   tags: string
   /** Web pages for `httpGet` in templates. */
   pageOf: PageOf
-  /** `SERVICE_NAME=a,b` registers two services. */
-  severalNames: boolean
   /** on-success: a container that exited with a failure stays registered until it is removed. */
   deregister: 'always' | 'on-success'
   /** 0: no heartbeat. */
@@ -44,7 +51,8 @@ interface Decision {
   port: string
   /** The rule that chose the address. */
   addressRule: string
-  outcome: { service: DesiredService } | { ignored: string }
+  /** `withheld`: variables that are not in its Meta. */
+  outcome: { service: DesiredService; nameRule: string; withheld: string[] } | { ignored: string }
 }
 
 export interface Desired {
@@ -63,6 +71,13 @@ export function nothingDesired(): Desired {
   return { services: [], dockerChecks: new Map(), retained: new Set(), warnings: [], decisions: [] }
 }
 
+/** A running container, with its ports. */
+interface Examined extends Candidate {
+  /** All ports that have an address, with the reason why some are no services. */
+  endpoints: ReadonlyMap<Endpoint, string | undefined>
+  warn(warning: string): void
+}
+
 /**
  * @param containers all of the engine's, including stopped ones; a container may share the network of another one
  * @param unknown ids of containers and swarm services that exist but could not be inspected
@@ -73,72 +88,31 @@ export function desiredServices(
   unknown: ReadonlySet<string> = new Set(),
 ): Desired {
   const desired: Desired = { ...nothingDesired(), retained: new Set(unknown) }
-  const byId = new Map(containers.map((container) => [container.id, container]))
-  const ids = new Set<string>()
-  const commonTagsOf = createCommonTags(rules.tags, rules.pageOf)
+  const neighbours = new Neighbours(containers)
+  const warnings = new Set<string>()
+  const examined: Examined[] = []
   for (const container of containers.slice().sort(byName)) {
     if (!container.state.running) {
       if (rules.deregister === 'on-success' && isFailure(container.state.exitCode)) desired.retained.add(container.id)
-      continue
-    }
-    if (dependencyIds(container).some((id) => unknown.has(id))) {
-      desired.retained.add(container.id)
-      continue
-    }
-    const condition = dockerCheckResult(container, rules)
-    const { endpoints, warnings } = endpointsOf(container, byId, rules)
-    const warn = (warning: string) => desired.warnings.push(`container ${container.name}: ${warning}`)
-    warnings.forEach(warn)
-    let common: string[] | undefined = []
-    try {
-      if (endpoints.length > 0) common = commonTagsOf(container)
-    } catch (error) {
-      warn(`it goes without what -tags says: ${(error as Error).message}`)
-    }
-    if (common === undefined) desired.retained.add(container.id)
-    const registered = endpoints.filter((endpoint) => ignoreReason(endpoint, rules) === undefined)
-    const { additionsFor, warnings: labelWarnings } = additionsFromLabels(container, registered, rules.labels)
-    // A port that settings ignore is meant to be missing.
-    if (registered.length > 0 || endpoints.length === 0) labelWarnings.forEach(warn)
-    // A port with several bindings counts once.
-    const severalPorts = endpoints.filter(({ binding }) => binding === 0).length > 1
-    for (const endpoint of endpoints) {
-      const { metadata, addressRule } = endpoint
-      const decide = (outcome: Decision['outcome']) =>
-        desired.decisions.push({ container: container.id, port: portText(endpoint), addressRule, outcome })
-      const reason =
-        condition === 'absent' ? 'it is paused, stopping or not healthy yet' : ignoreReason(endpoint, rules)
-      if (condition === 'absent' || reason !== undefined || common === undefined) {
-        decide({ ignored: reason ?? 'it waits for a page that -tags asks for' })
-        continue
-      }
-      for (const name of namesOf(container, endpoint, severalPorts, rules)) {
-        const id = idOf(container, endpoint, name, rules, ids)
-        const wanted = metadata.values.get('id')
-        if (wanted && wanted !== id && name.index === 0) {
-          const instead = id === undefined ? 'this port is no service' : `this port is ${id}`
-          const port = portText(endpoint)
-          desired.warnings.push(`container ${container.name}, port ${port}: id ${wanted} is taken, and ${instead}`)
-        }
-        if (id === undefined) continue
-        if (isUnsafeInPath(id)) {
-          warn(`Consul's own agents never take out a service with the id "${id}", which no path can name; ours do`)
-        }
-        ids.add(id)
-        if (!/^[\w-]{1,63}$/.test(name.text)) {
-          warn(
-            `DNS cannot ask for the name "${name.text}": give it letters, digits and dashes with ${rules.prefix}NAME`,
-          )
-        }
-        const additions = additionsFor(endpoint)
-        const service = serviceOf(container, endpoint, { id, name: name.text, common, additions }, rules, warn)
-        desired.services.push(service)
-        if (condition !== undefined) desired.dockerChecks.set(id, condition)
-        decide({ service })
-      }
-    }
+    } else if (dependencyIds(container).some((id) => unknown.has(id))) desired.retained.add(container.id)
+    else
+      examined.push(
+        examine(container, neighbours, rules, (text) =>
+          warnings.add(`container ${container.name}${text.startsWith(',') ? '' : ': '}${text}`),
+        ),
+      )
   }
-  return desired
+  const names = serviceNames(examined, rules)
+  const context = {
+    desired,
+    rules,
+    neighbours,
+    ids: new Set<string>(),
+    commonTagsOf: createCommonTags(rules.tags, rules.pageOf),
+  }
+  for (const each of examined) addServices(each, names.get(each.container.id) as PortNames, context)
+  unhideSharedNames(desired, rules)
+  return { ...desired, warnings: [...warnings] }
 }
 
 /** Ids of the container whose network it shares, and of the swarm service whose labels apply to it. */
@@ -146,40 +120,193 @@ function dependencyIds(container: Container): string[] {
   return [/^container:(.+)$/.exec(container.networkMode)?.[1], swarmServiceId(container)].flatMap((id) => id ?? [])
 }
 
+function examine(container: Container, neighbours: Neighbours, rules: ServiceRules, warn: Examined['warn']): Examined {
+  const { endpoints: all, warnings } = endpointsOf(container, neighbours, rules)
+  warnings.forEach(warn)
+  const endpoints = new Map(all.map((endpoint) => [endpoint, ignoreReason(container, endpoint, neighbours, rules)]))
+  const ports = all.filter((endpoint) => endpoints.get(endpoint) === undefined)
+  if (ports.length > 0) misspelledSettings(container, rules.prefix).forEach(warn)
+  const lentPorts = new Map<Endpoint, string>()
+  for (const guest of neighbours.guestsOf(container)) {
+    const served = new Set(examine(guest, neighbours, rules, () => {}).ports.map(portText))
+    for (const port of ports)
+      if (served.has(portText(port)) && !port.metadata.values.get('name')) lentPorts.set(port, guest.name)
+  }
+  // A port with several bindings counts once.
+  const severalPorts = all.filter(({ binding, isBare }) => binding === 0 && !isBare).length > 1
+  return { container, ports, severalPorts, lentPorts, endpoints, warn }
+}
+
 function ignoreReason(
-  { metadata: { values }, isLoopbackOnly, address }: Endpoint,
-  { prefix, explicit }: ServiceRules,
+  container: Container,
+  endpoint: Endpoint,
+  neighbours: Neighbours,
+  rules: ServiceRules,
 ): string | undefined {
-  if (values.get('ignore')) return `${prefix}IGNORE`
+  const { prefix, explicit } = rules
+  const { values, ofPort } = endpoint.metadata
+  if (isTrue(values.get('ignore'))) return `${prefix}IGNORE`
   if (explicit && !values.get('name')) return `it has no ${prefix}NAME, and only what has one counts (-explicit)`
-  return isLoopbackOnly
-    ? `it is published at ${address}, which only this host reaches; ${prefix}IP gives it another address`
-    : undefined
+  if (endpoint.unreachable !== undefined || endpoint.isPublished) return endpoint.unreachable
+  if (composeServiceOf(container)?.isOneOff)
+    return '"docker compose run" made it, for another command than the service has'
+  // A Redis that is called `queue` serves.
+  const server = databasePorts.has(endpoint.port) ? undefined : neighbours.serverOf(container)
+  if (server === undefined || ofPort.size > 0 || typedTruth(values.get('ignore') ?? '').value === false)
+    return undefined
+  const name = values.get('name')
+  if (name && name !== metadataOf(server, endpoint, prefix).values.get('name')) return undefined
+  return `it seems to be a worker, and the port to be that of ${server.name}, which has the same image; ${prefix}IGNORE=false registers it`
+}
+
+interface ServicesContext {
+  desired: Desired
+  rules: ServiceRules
+  neighbours: Neighbours
+  /** Of the services so far. */
+  ids: Set<string>
+  commonTagsOf: ReturnType<typeof createCommonTags>
+}
+
+function addServices(examined: Examined, namesOf: PortNames, context: ServicesContext): void {
+  const { container, endpoints, warn } = examined
+  const { desired, rules, neighbours, ids } = context
+  const condition = dockerCheckResult(container, neighbours.networkHolderOf(container), rules)
+  let common: string[] | undefined = []
+  try {
+    if (endpoints.size > 0) common = context.commonTagsOf(container)
+  } catch (error) {
+    warn(`it goes without what -tags says: ${(error as Error).message}`)
+  }
+  if (common === undefined) desired.retained.add(container.id)
+  const names = new Map([...endpoints].map(([endpoint, reason]) => [endpoint, reason ?? namesOf(endpoint)]))
+  const registered = examined.ports.filter((port) => typeof names.get(port) !== 'string')
+  const { additionsFor, warnings: labelWarnings } = additionsFromLabels(container, registered, rules)
+  // A port that settings ignore is meant to be missing.
+  if (registered.length > 0 || endpoints.size === 0) labelWarnings.forEach(warn)
+  const shared = neighbours.sharedAliasOf(container)
+  if (shared !== undefined) {
+    warn(
+      `the name ${shared.alias} may lead it to ${shared.other.name} of another project, which is in the network rollcall, too: leave a project's own parts out of that network`,
+    )
+  }
+  for (const [endpoint, found] of names) {
+    const port = portText(endpoint)
+    const decide = (outcome: Decision['outcome']) =>
+      desired.decisions.push({ container: container.id, port, addressRule: endpoint.addressRule, outcome })
+    if (condition === 'absent') decide({ ignored: 'it is paused, stopping or not healthy yet' })
+    else if (typeof found === 'string') decide({ ignored: found })
+    else if (common === undefined) decide({ ignored: 'it waits for a page that -tags asks for' })
+    if (condition === 'absent' || typeof found === 'string' || common === undefined) continue
+    let firstId: string | undefined
+    for (const [index, name] of found.entries()) {
+      const id = idOf(container, endpoint, index === 0 ? undefined : name.text, rules, ids)
+      const wanted = endpoint.metadata.values.get('id')
+      if (wanted && wanted !== id && index === 0) {
+        warn(
+          `, port ${port}: id ${wanted} is taken, and ${id === undefined ? 'this port is no service' : `this port is ${id}`}`,
+        )
+      }
+      if (id === undefined) continue
+      if (isUnsafeInPath(id)) {
+        warn(`Consul's own agents never take out a service with the id "${id}", which no path can name; ours do`)
+      }
+      ids.add(id)
+      firstId ??= id
+      if (!/^[\w-]{1,63}$/.test(name.text)) {
+        warn(`DNS cannot ask for the name "${name.text}": give it letters, digits and dashes with ${rules.prefix}NAME`)
+      }
+      const parts = {
+        id,
+        firstId,
+        name,
+        common,
+        additions: additionsFor(endpoint),
+        registered,
+        sharedAlias: shared?.alias,
+      }
+      const { service, withheld } = serviceOf(examined, endpoint, parts, rules)
+      desired.services.push(service)
+      if (condition !== undefined) desired.dockerChecks.set(id, condition)
+      decide({ service, nameRule: name.rule, withheld })
+    }
+  }
+}
+
+/**
+ * Traefik joins the switches of all instances of a name, so one `traefik.enable=false` could take the sites of others off the web.
+ * Without the tag, a Traefik with `exposedByDefault: false` leaves that instance alone, too.
+ */
+function unhideSharedNames({ services }: Desired, { claims }: ServiceRules): void {
+  const isRouting = (tag: string) => tag !== hiddenTag && tag.startsWith('traefik.')
+  const routed = new Set(services.flatMap(({ Name, Tags }) => (Tags.some(isRouting) ? Name : [])))
+  for (const service of services) {
+    const { Name, Tags } = service
+    if (!Tags.includes(hiddenTag) || Tags.some(isRouting)) continue
+    if (routed.has(Name) || claims.isRouted(Name)) service.Tags = Tags.filter((tag) => tag !== hiddenTag)
+  }
+}
+
+interface ServiceParts {
+  id: string
+  /** Of the port's first name. */
+  firstId: string
+  name: ServiceName
+  /** From `-tags`. */
+  common: readonly string[]
+  additions: LabelAdditions
+  /** All ports of the container that are services. */
+  registered: readonly Endpoint[]
+  sharedAlias: string | undefined
 }
 
 function serviceOf(
-  container: Container,
+  { container, warn }: Examined,
   endpoint: Endpoint,
-  { id, name, common, additions }: { id: string; name: string; common: readonly string[]; additions: LabelAdditions },
+  { id, firstId, name, common, additions, registered, sharedAlias }: ServiceParts,
   rules: ServiceRules,
-  warn: (warning: string) => void,
-): DesiredService {
+): { service: DesiredService; withheld: string[] } {
   const { metadata, reachablePort: Port } = endpoint
   const TaggedAddresses = taggedAddressesOf(endpoint)
-  const attributes = new Map([...metadata.values, ...additions.attributes, ...metadata.values])
   const weights = weightsOf(metadata, warn)
-  return {
+  const marks = { ...name.marks, sharedAlias, image: container.image }
+  // While a port has two names, Traefik, Fabio and Prometheus go on seeing it once.
+  const attributes = name.isAdded ? new Map() : additions.attributes
+  const tags = tagsOf(endpoint, common, additions.tags).filter(
+    (tag) => !name.isAdded || tag === hiddenTag || !/^(traefik\.|urlprefix-)/i.test(tag),
+  )
+  const odd = splitList(metadata.values.get('tags') ?? '').find(
+    (tag) => /^[^=]*[\s;[\]"]/.test(tag) && !/^(traefik\.|urlprefix-)/.test(tag),
+  )
+  if (odd !== undefined)
+    warn(`${JSON.stringify(odd)} is one tag: separate those of ${rules.prefix}TAGS by commas alone`)
+  const { meta, withheld } = serviceMeta({ metadata, attributes, marks }, rules, warn)
+  if (withheld.length > 0 && rules.naming !== 'project') {
+    const variables = withheld.map((key) => rules.prefix + key.toUpperCase()).join(', ')
+    warn(
+      `variables that look secret are not published: ${variables}. Former releases published them: see "Secrets" in docs/registrator.md`,
+    )
+  }
+  const service = {
     ID: id,
-    Name: name,
+    Name: name.text,
     Address: endpoint.address,
     Port,
-    Tags: tagsOf(endpoint, metadata, common, additions.tags),
-    Meta: { ...withImage(metaOf(attributes, rules, warn), container), ...ownerMeta(rules.owner, container.id) },
+    Tags: tags,
+    Meta: { ...meta, ...ownerMeta(rules.owner, container.id) },
     EnableTagOverride: isTrue(metadata.values.get('enable_tag_override')),
     ...(weights === undefined ? {} : { Weights: weights }),
     ...(Object.keys(TaggedAddresses).length === 0 ? {} : { TaggedAddresses }),
-    Checks: checksOf(id, endpoint, metadata, rules),
+    // Programs and operators know the former id: its reports and its maintenance count for both names.
+    Checks: checksOf(
+      id,
+      name.isAdded
+        ? { CheckID: `service:${id}`, AliasService: firstId }
+        : configuredCheckOf(id, endpoint, registered, rules, warn),
+      rules,
+    ),
   }
+  return { service, withheld }
 }
 
 function taggedAddressesOf({ dualStack, privateAddress, port, reachablePort: Port }: Endpoint) {
@@ -194,50 +321,28 @@ function isFailure(exitCode: number): boolean {
   return exitCode !== 0 && !(exitCode > 128 && exitCode < 255)
 }
 
-/** A service name, and its index among the names of the same port. */
-interface ServiceName {
-  text: string
-  index: number
-}
-
-/** Undefined: another container's `SERVICE_ID` has taken even this port's generated id. */
+/**
+ * Undefined: another container's `SERVICE_ID` has taken even this port's generated id.
+ * @param furtherName undefined for the first name of the port
+ */
 function idOf(
   container: Container,
   { port, protocol, binding, reachablePort, metadata }: Endpoint,
-  name: ServiceName,
+  furtherName: string | undefined,
   rules: ServiceRules,
   taken: ReadonlySet<string>,
 ): string | undefined {
   const parts = [rules.hostname, container.name, port, ...(protocol === 'tcp' ? [] : [protocol])]
   if (binding > 0) parts.push(reachablePort)
-  if (name.index > 0) parts.push(name.text)
+  if (furtherName !== undefined) parts.push(furtherName)
   const own = parts.join(':')
   // If several ports or containers have the same SERVICE_ID, the first gets it: an id names one instance.
   return [metadata.values.get('id') || own, own].find((id) => !taken.has(id))
 }
 
-function namesOf(
-  container: Container,
-  { port, metadata: { values, ofPort } }: Endpoint,
-  severalPorts: boolean,
-  rules: ServiceRules,
-): ServiceName[] {
-  const given = values.get('name') || imageName(container.image)
-  const names = rules.severalNames ? splitList(given) : [given]
-  const suffix = severalPorts && !ofPort.has('name') ? `-${port}` : ''
-  return names.map((name, index) => ({ text: `${name}${suffix}`, index }))
-}
-
-/** `localhost:5000/team/api:1.2` gives `api`; an image without a name gives its short id. */
-function imageName(image: string): string {
-  if (image.startsWith('sha256:')) return image.slice('sha256:'.length).slice(0, 12)
-  return (image.split('@')[0] as string).split('/').at(-1)?.split(':')[0] as string
-}
-
 /** Of tags for Traefik with the same key, the setting's counts, then the label's, then that of the option `-tags`. */
 function tagsOf(
-  { protocol }: Endpoint,
-  { values }: Metadata,
+  { protocol, metadata: { values } }: Endpoint,
   common: readonly string[],
   labelled: readonly string[],
 ): string[] {
@@ -251,9 +356,37 @@ function tagsOf(
   return [...new Set([...own, ...without(common, added), ...(protocol === 'udp' ? ['udp'] : []), ...added])]
 }
 
-function checksOf(id: string, endpoint: Endpoint, { values }: Metadata, rules: ServiceRules): CheckRegistration[] {
+/** A check for all ports of a container is about its web server, and could never pass at a port of another protocol. */
+function protocolTest(endpoint: Endpoint, registered: readonly Endpoint[]): CheckTarget['speaks'] {
+  const { port, protocol, reachablePort, metadata } = endpoint
+  const tcp = registered.filter((each) => each.protocol === 'tcp')
+  const hasTcp = protocol === 'tcp' || tcp.some((each) => each.port === port && each.reachablePort === reachablePort)
+  return (kind) => {
+    const isOwn = metadata.ofPort.has(`check_${kind}`)
+    if (!hasTcp) return isOwn && !endpoint.isPublished
+    return (
+      kind === 'tcp' ||
+      isOwn ||
+      !isOfOtherProtocol(port, kind) ||
+      tcp.every((each) => isOfOtherProtocol(each.port, kind))
+    )
+  }
+}
+
+function configuredCheckOf(
+  id: string,
+  endpoint: Endpoint,
+  registered: readonly Endpoint[],
+  rules: ServiceRules,
+  warn: Examined['warn'],
+): CheckRegistration | undefined {
   const address = endpoint.address || rules.hostAddress
-  const check = configuredCheck(values, { serviceId: id, address, port: endpoint.reachablePort })
+  const target = { serviceId: id, address, port: endpoint.reachablePort, speaks: protocolTest(endpoint, registered) }
+  const onMistake = (key: string, mistake: string) => warn(`${rules.prefix}${key.toUpperCase()} ${mistake}`)
+  return configuredCheck(endpoint.metadata.values, target, onMistake)
+}
+
+function checksOf(id: string, check: CheckRegistration | undefined, rules: ServiceRules): CheckRegistration[] {
   const checks = check === undefined ? [] : [check]
   if (rules.ttl > 0) {
     // Agents do not return a check's TTL. With the TTL in the name, `plan` detects a changed one.
@@ -267,52 +400,6 @@ function checksOf(id: string, endpoint: Endpoint, { values }: Metadata, rules: S
 /** Id of the TTL check that the registrator keeps passing with `-ttl`. */
 export function heartbeatId(serviceId: string): string {
   return `service:${serviceId}:heartbeat`
-}
-
-const notMeta = new Set([
-  ...['id', 'name', 'tags', 'ignore', 'enable_tag_override', 'weight_passing', 'weight_warning'],
-  ...['ip', 'network', 'all_bindings'],
-])
-/** For people: the registry's web page shows the image. What the container says itself comes first where there is no room. */
-function withImage(meta: Record<string, string>, { image }: Container): Record<string, string> {
-  return Object.keys(meta).length < metaPairsMax ? { ...meta, 'registrator-image': image } : meta
-}
-
-/** Consul's limits: 64 pairs, keys of 128 and values of 512 bytes. Three of the 64 pairs are the owner's mark. */
-const metaPairsMax = 64 - 3
-const metaKeyMax = 128
-const metaValueMax = 512
-
-/** All other settings become Meta, changed to fit Consul's limits: one invalid key would fail the whole registration. */
-function metaOf(
-  values: ReadonlyMap<string, string>,
-  rules: ServiceRules,
-  warn: (warning: string) => void,
-): Record<string, string> {
-  const meta: Record<string, string> = {}
-  for (const [key, value] of values) {
-    if (notMeta.has(key) || key.startsWith('check_')) continue
-    if (key === '') {
-      warn(`an attribute without a name is left out: ${rules.prefix} alone says nothing`)
-      continue
-    }
-    const legal = key
-      .replace(/[^A-Za-z0-9_-]/g, '_')
-      .replace(/^consul-/, 'consul_')
-      .slice(0, metaKeyMax)
-    if (Object.keys(meta).length === metaPairsMax) {
-      warn(`more than ${metaPairsMax} attributes, ${key} and later ones are left out`)
-      break
-    }
-    if (legal !== key) warn(`attribute ${key} is registered as ${legal}`)
-    const bytes = Buffer.from(value)
-    if (bytes.length > metaValueMax) warn(`attribute ${key} is cut at ${metaValueMax} bytes`)
-    // In stream mode the decoder drops an incomplete character at the end.
-    meta[legal] = new TextDecoder('utf-8', { ignoreBOM: true }).decode(bytes.subarray(0, metaValueMax), {
-      stream: true,
-    })
-  }
-  return meta
 }
 
 /** DNS weights of the instance while its checks pass and while they warn; 1 by default. */

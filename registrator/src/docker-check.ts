@@ -3,8 +3,9 @@
  * a pause, and the time between the stop signal and the exit. The registrator updates it. Checks that the registry runs itself
  * (`SERVICE_CHECK_…`) are in `configured-check.ts`.
  */
+
 import type { CheckRegistration } from 'registry/client'
-import { drainingOutput } from 'registry/model'
+import { dockerCheckHours, dockerCheckId, drainingOutput, unconfirmedOutput } from 'registry/container-marks'
 import type { Container } from './container.ts'
 
 export interface DockerCheckResult {
@@ -21,9 +22,15 @@ export interface DockerCheckRules {
   drain: 'critical' | 'deregister' | 'off'
 }
 
-/** Undefined: no such check; 'absent': the container has no services for now. */
+export const unconfirmed: DockerCheckResult = { status: 'critical', output: unconfirmedOutput }
+
+/**
+ * Undefined: no such check; 'absent': the container has no services for now.
+ * @param holder the container that owns its network
+ */
 export function dockerCheckResult(
-  { state, health }: Container,
+  { name, state, health, startedAt }: Container,
+  holder: Container | undefined,
   rules: DockerCheckRules,
 ): DockerCheckResult | 'absent' | undefined {
   if (state.stopping === true && rules.drain !== 'off') {
@@ -32,6 +39,13 @@ export function dockerCheckResult(
   if (state.paused && rules.paused !== 'keep') {
     return rules.paused === 'deregister' ? 'absent' : { status: 'critical', output: 'The container is paused' }
   }
+  // The container's own HEALTHCHECK asks at 127.0.0.1, and goes on passing.
+  if (holder !== undefined && holder.networkMode !== 'host' && isLater(holder.startedAt, startedAt)) {
+    return {
+      status: 'critical',
+      output: `${holder.name} started after it, and it is still in the former network: docker restart ${name}`,
+    }
+  }
   if (health === undefined || rules.health === 'off') return undefined
   if (rules.health === 'register') return health.status === 'healthy' ? undefined : 'absent'
   const passing = health.status === 'healthy'
@@ -39,13 +53,12 @@ export function dockerCheckResult(
   return { status: passing ? 'passing' : 'critical', output: words || `Docker says ${health.status}` }
 }
 
-export function dockerCheckId(serviceId: string): string {
-  return `service:${serviceId}:docker`
+/** Compares two times of one engine. It writes them in one zone, and leaves out zeros at the end of the fraction. */
+function isLater(one: string, other: string): boolean {
+  const sortable = (time: string) => time.slice(0, 19) + (/\.(\d+)/.exec(time)?.[1] ?? '').padEnd(9, '0')
+  return sortable(one) > sortable(other)
 }
 
-/** Ten years: the status has to hold while the registrator is away, without heartbeats. */
-const dockerCheckTtl = '87600h'
-
 export function dockerCheckRegistration(serviceId: string, { status }: DockerCheckResult): CheckRegistration {
-  return { CheckID: dockerCheckId(serviceId), Name: 'Docker', TTL: dockerCheckTtl, Status: status }
+  return { CheckID: dockerCheckId(serviceId), Name: 'Docker', TTL: `${dockerCheckHours}h`, Status: status }
 }

@@ -1,7 +1,8 @@
 /**
- * `Engine` over Docker's API, with dockerode: four requests and the event stream. Each request has its own deadline, because
+ * `Engine` over Docker's API, with dockerode: a few requests and the event stream. Each request has its own deadline, because
  * dockerode never settles a request whose connection breaks in the middle of the body. Keeps no state of containers.
  */
+
 import { once } from 'node:events'
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import type { IncomingMessage } from 'node:http'
@@ -10,7 +11,14 @@ import { join } from 'node:path'
 import Docker from 'dockerode'
 import type { Millis } from 'registry/model'
 import { type Container, containerFromInspect, type InspectResponse, type Protocol } from './container.ts'
-import { type ContainerSummary, type Engine, InspectError, type Subscription } from './engine.ts'
+import {
+  type ContainerSummary,
+  type Engine,
+  EngineTimeout,
+  InspectError,
+  type Subscription,
+  usualSetUp,
+} from './engine.ts'
 import { signalNumber } from './signals.ts'
 import type { SwarmService } from './swarm.ts'
 
@@ -37,7 +45,8 @@ const events = {
  * @throws Error when `host` has another form, or a file of DOCKER_CERT_PATH cannot be read
  */
 export function dockerEngine(host: string | undefined, deadline: Millis = callDeadline): Engine {
-  const docker = dockerAt(engineAddressOf(host))
+  const place = engineAddressOf(host)
+  const docker = dockerAt(place)
   const inTime = <T>(call: Call<T>) => withDeadline(deadline, call)
   return {
     async identity() {
@@ -47,6 +56,20 @@ export function dockerEngine(host: string | undefined, deadline: Millis = callDe
       const [{ ID, Name }, again] = await Promise.all([ask(), ask()])
       // Podman returns a new id with each response. The mark on registrations needs a stable one.
       return { id: ID === again.ID ? ID : Name, name: Name }
+    },
+    async setUp() {
+      type Info = { LiveRestoreEnabled?: boolean; BuildahVersion?: string }
+      const [info, bridge] = await Promise.all([
+        inTime((abortSignal) => docker.info({ abortSignal } as never) as unknown as Promise<Info>).catch(
+          () => undefined,
+        ),
+        inTime(() => docker.getNetwork('bridge').inspect()).catch(() => undefined),
+      ])
+      return {
+        bridgeAddress: bridge?.IPAM?.Config?.[0]?.Gateway ?? usualSetUp.bridgeAddress,
+        keepsContainers: info === undefined || info.LiveRestoreEnabled === true || info.BuildahVersion !== undefined,
+        isLocal: place.socketPath !== undefined,
+      }
     },
     async list() {
       const containers = await inTime((abortSignal) => docker.listContainers({ all: true, abortSignal }))
@@ -261,12 +284,8 @@ function statusOf(error: unknown): number | undefined {
 
 /** For inspections: an HTTP error or a timeout concerns one container only; other errors mean that the engine is unreachable. */
 function inspectErrorIfReachable(error: unknown): unknown {
-  if (statusOf(error) === undefined && !(error instanceof DockerTimeout)) return error
+  if (statusOf(error) === undefined && !(error instanceof EngineTimeout)) return error
   return new InspectError((error as Error).message.trim(), { cause: error })
-}
-
-class DockerTimeout extends Error {
-  override name = 'NoAnswer'
 }
 
 async function withDeadline<T>(deadline: Millis, call: Call<T>): Promise<T> {
@@ -277,7 +296,7 @@ async function withDeadline<T>(deadline: Millis, call: Call<T>): Promise<T> {
   let timer: NodeJS.Timeout | undefined
   const end = new Promise<never>((_, reject) => {
     timer = setTimeout(() => {
-      reject(new DockerTimeout(`no answer from Docker within ${deadline} ms`))
+      reject(new EngineTimeout(`no answer from Docker within ${deadline} ms`))
       abort.abort()
     }, deadline)
   })

@@ -3,8 +3,12 @@
  * Pure. The rules are those of gliderlabs/registrator, except where its address could not work; the test against its recorded
  * results lists these cases.
  */
+
+import { hostIn, typedHost } from 'registry/typed-values'
 import type { Binding, Container, ExposedPort, Network } from './container.ts'
-import { isTrue, type Metadata, metadataOf } from './metadata.ts'
+import { portRanges, rangeText } from './known-ports.ts'
+import { isTrue, type Metadata, metadataOf, namedPorts } from './metadata.ts'
+import type { Neighbours } from './neighbours.ts'
 import { isPrivateNetwork } from './network/private-address.ts'
 import type { LabelProgram } from './program-labels.ts'
 import { traefikPorts } from './traefik-labels.ts'
@@ -14,6 +18,8 @@ export interface AddressRules {
   hostAddress: string
   /** The option `-ip`, which overrides `hostAddress`. */
   ip: string | undefined
+  /** The address of docker0. */
+  bridgeAddress: string
   /** Register exposed ports at the container's address. */
   internal: boolean
   /** With `internal`: the network's name or id; undefined: the network the container was started in. */
@@ -42,8 +48,12 @@ export interface Endpoint extends ExposedPort {
   addressRule: string
   /** Index among the bindings of a port that is published several times. */
   binding: number
-  /** Published on a loopback address: clients on other hosts would connect to themselves. */
-  isLoopbackOnly: boolean
+  /** Somebody has published it, and so says that a program listens there. Other ports are known from the image. */
+  isPublished: boolean
+  /** Known from `bareExposed` alone. Names by image do not count it, or an upgrade would change them. */
+  isBare?: boolean
+  /** Why clients on other hosts would not reach this container there. */
+  unreachable: string | undefined
 }
 
 interface ContainerEndpoints {
@@ -53,28 +63,54 @@ interface ContainerEndpoints {
   warnings: string[]
 }
 
-/** @param byId all containers of the engine: a container may share the network of another one */
-export function endpointsOf(
-  container: Container,
-  byId: ReadonlyMap<string, Container>,
-  rules: AddressRules,
-): ContainerEndpoints {
-  const { networkMode } = container
-  if (networkMode === 'none') return { endpoints: [], warnings: [] }
-  const holder = networkMode.startsWith('container:') ? byId.get(networkMode.slice('container:'.length)) : container
-  if (holder === undefined || !holder.state.running) return { endpoints: [], warnings: [] }
-  const place: EndpointContext = { container, holder, rules }
+/** So many neighbouring ports would keep the agent busy for minutes, and are no services under any scheme of naming. */
+const hugeRangeMin = 1000
+
+export function endpointsOf(container: Container, neighbours: Neighbours, rules: AddressRules): ContainerEndpoints {
+  const holder = neighbours.networkHolderOf(container)
+  if (container.networkMode === 'none' || holder === undefined || !holder.state.running)
+    return { endpoints: [], warnings: [] }
   const warnings = new Set<string>()
-  const endpoints = portsOf(container, rules).flatMap((exposed) => {
+  const place: EndpointContext = {
+    container,
+    holder,
+    rules,
+    gateways: neighbours.gateways,
+    warn: (text) => warnings.add(text),
+  }
+  const endpoints = withoutHugeRanges(portsOf(place), place).flatMap(({ range, ...exposed }) => {
     const metadata = metadataOf(container, exposed, rules.prefix)
     const found =
       holder.networkMode === 'host' ? hostNetworkEndpoints(place, exposed) : bridgeEndpoints(place, exposed, metadata)
     if (typeof found === 'string') warnings.add(found)
     return typeof found === 'string'
       ? []
-      : found.map((each) => withAddressOverride(place, { ...exposed, ...each }, metadata))
+      : found.map((each) => ({
+          ...withAddressOverride(place, { ...exposed, ...each }, metadata),
+          ...(range && { unreachable: range }),
+        }))
   })
   return { endpoints, warnings: [...warnings] }
+}
+
+/** The first port stands for each such range, with the reason why it is no service. Ports with names of their own stay. */
+function withoutHugeRanges(
+  ports: ExposedPort[],
+  { container, rules }: EndpointContext,
+): (ExposedPort & { range?: string })[] {
+  const ranges = portRanges(ports, hugeRangeMin)
+  if (ranges.length === 0) return ports
+  const named = new Set(namedPorts(container, rules.prefix).map(({ port }) => port))
+  const dropped = new Set(ranges.flat().filter(({ port }) => !named.has(port)))
+  const firsts = new Map(ranges.map((range) => [range.find((port) => dropped.has(port)), range]))
+  return ports.flatMap((port) => {
+    const range = firsts.get(port)
+    if (range === undefined) return dropped.has(port) ? [] : port
+    return {
+      ...port,
+      range: `it is one of the range ${rangeText(range)}; ${rules.prefix}${port.port}_NAME makes a service of such a port`,
+    }
+  })
 }
 
 interface EndpointContext {
@@ -82,10 +118,12 @@ interface EndpointContext {
   /** The container that owns the network: another one with `--network=container:…`, else `container` itself. */
   holder: Container
   rules: AddressRules
+  gateways: ReadonlySet<string>
+  warn(warning: string): void
 }
 
 type EndpointAddress = Pick<Endpoint, 'address' | 'reachablePort' | 'addressRule'> &
-  Partial<Pick<Endpoint, 'dualStack' | 'privateAddress' | 'binding' | 'isLoopbackOnly'>>
+  Partial<Pick<Endpoint, 'dualStack' | 'privateAddress' | 'binding' | 'isPublished' | 'unreachable'>>
 
 function hostNetworkEndpoints({ rules }: EndpointContext, { port }: ExposedPort): EndpointAddress[] {
   // In the host's network every exposed port is a port of the host.
@@ -96,7 +134,7 @@ function hostNetworkEndpoints({ rules }: EndpointContext, { port }: ExposedPort)
 
 /** A string is the reason why the port has no address although its settings ask for one. */
 function bridgeEndpoints(
-  { container, holder, rules }: EndpointContext,
+  { container, holder, rules, gateways }: EndpointContext,
   exposed: ExposedPort,
   { values }: Metadata,
 ): EndpointAddress[] | string {
@@ -106,7 +144,10 @@ function bridgeEndpoints(
   const inside = rules.internal || wanted !== undefined
   const privateNetwork = holder.networks.find(isPrivateNetwork)
   if (!inside && bindings.length > 0) {
-    const isOnlyHere = ({ address }: Binding) => isLoopback(address) && !isLoopback(rules.ip ?? rules.hostAddress)
+    // Each host has a loopback and a docker0 of its own, so that clients elsewhere would reach themselves.
+    const isOwn = (address: string) => isLoopback(address) || address === rules.bridgeAddress || gateways.has(address)
+    const hostAddress = rules.ip ?? rules.hostAddress
+    const isOnlyHere = ({ address }: Binding) => isOwn(address) && address !== hostAddress && !isLoopback(hostAddress)
     const first = bindings.find((binding) => !isOnlyHere(binding)) ?? (bindings[0] as Binding)
     return (isTrue(values.get('all_bindings')) ? bindings : [first]).map((published, binding) => ({
       ...(published.address === ''
@@ -115,14 +156,16 @@ function bridgeEndpoints(
       reachablePort: published.port,
       privateAddress: privateNetwork?.address,
       binding,
-      isLoopbackOnly: isOnlyHere(published),
+      isPublished: true,
+      unreachable: isOnlyHere(published)
+        ? `it is published at ${published.address}, which only this host reaches; ${rules.prefix}IP gives it another address`
+        : undefined,
     }))
   }
   if (!inside && privateNetwork !== undefined) {
     const addressRule = `its address in the private network ${privateNetwork.name}`
     return [{ address: privateNetwork.address, reachablePort: exposed.port, addressRule }]
   }
-  // Exposed but not published: reachable only if the container shares the network of another one, at that one's address.
   if (!inside && holder === container) return []
   const network = networkOf(holder, wanted)
   if (network === undefined) {
@@ -135,7 +178,12 @@ function bridgeEndpoints(
   const address = (rules.ipv6 && ipv6) || ipv4 || ipv6
   const whose = holder === container ? 'its address' : `the address of ${holder.name}, whose network it shares,`
   const dualStack = ipv4 !== '' && ipv6 !== '' ? { ipv4, ipv6 } : undefined
-  return [{ address, reachablePort: exposed.port, dualStack, addressRule: `${whose} in the network ${name}` }]
+  // It stays in the list, since the names of images depend on the number of ports.
+  const unreachable = inside ? undefined : `${holder.name}, whose network it shares, does not publish it`
+  const addressRule = `${whose} in the network ${name}`
+  return [
+    { address, reachablePort: exposed.port, dualStack, addressRule, isPublished: bindings.length > 0, unreachable },
+  ]
 }
 
 function isLoopback(address: string): boolean {
@@ -149,7 +197,7 @@ function addressOfHost({ ip, hostAddress }: AddressRules): Pick<Endpoint, 'addre
 
 /** An address from a setting (`SERVICE_IP`) or from the label of `-useIpFromLabel` overrides the computed one. */
 function withAddressOverride(
-  { container, rules }: EndpointContext,
+  { container, rules, warn }: EndpointContext,
   found: ExposedPort & EndpointAddress,
   metadata: Metadata,
 ): Endpoint {
@@ -157,7 +205,8 @@ function withAddressOverride(
     dualStack: undefined,
     privateAddress: undefined,
     binding: 0,
-    isLoopbackOnly: false,
+    isPublished: false,
+    unreachable: undefined,
     ...found,
     metadata,
   }
@@ -166,17 +215,23 @@ function withAddressOverride(
     address,
     addressRule,
     dualStack: undefined,
-    isLoopbackOnly: false,
+    unreachable: undefined,
   })
   const said = metadata.values.get('ip')
-  if (said) return at(said, `${rules.prefix}IP`)
+  // `0.0.0.0` is meant for the program, as the address to listen at.
+  const host = said && !['0.0.0.0', '::'].includes(said) ? hostIn(said) : undefined
+  if (host !== undefined) return at(host, `${rules.prefix}IP`)
+  if (said)
+    warn(
+      `${rules.prefix}IP ${typedHost(said).mistake ?? `must be an address that others reach, got "${said}"`}; it is left out`,
+    )
   const label = addressFromLabel(container, rules)
   return label === undefined ? endpoint : at(label, `the label ${rules.ipLabel}`)
 }
 
 /** The label may hold an address with a prefix length, like `10.0.0.5/24`. */
 function addressFromLabel({ labels }: Container, { ipLabel }: AddressRules): string | undefined {
-  return (ipLabel === undefined ? undefined : labels[ipLabel]?.replace(/\/\d+$/, '')) || undefined
+  return ipLabel === undefined ? undefined : hostIn(labels[ipLabel] ?? '')
 }
 
 /** The network in which Traefik reaches the container, if it is in that one. */
@@ -197,11 +252,18 @@ function bindingsOf(holder: Container, { port, protocol }: ExposedPort): readonl
   return holder.published.find((each) => each.port === port && each.protocol === protocol)?.bindings ?? []
 }
 
-/** Exposed and published ports, or else those that labels name, sorted by port, then protocol. */
-function portsOf({ exposed, published, labels }: Container, rules: AddressRules): ExposedPort[] {
-  const named = exposed.length + published.length === 0 && rules.labels.has('traefik') ? traefikPorts(labels) : []
-  const ports = new Map(
-    [...exposed, ...published, ...named].map(({ port, protocol }) => [`${port}/${protocol}`, { port, protocol }]),
-  )
+/** Exposed and published ports, or else those that labels and settings name, sorted by port, then protocol. */
+function portsOf({ container, holder, rules }: EndpointContext): ExposedPort[] {
+  const { exposed, published, labels } = container
+  const named: ExposedPort[] = []
+  if (exposed.length + published.length === 0) {
+    if (rules.labels.has('traefik')) named.push(...traefikPorts(labels))
+    const hasNoPublishing = holder.networkMode === 'host' || holder !== container
+    if (named.length === 0 && hasNoPublishing) named.push(...namedPorts(container, rules.prefix))
+  }
+  const ports = new Map<string, Pick<Endpoint, 'port' | 'protocol' | 'isBare'>>()
+  for (const port of container.bareExposed ?? []) ports.set(`${port}/tcp`, { port, protocol: 'tcp', isBare: true })
+  for (const { port, protocol } of [...exposed, ...published, ...named])
+    ports.set(`${port}/${protocol}`, { port, protocol })
   return [...ports.values()].sort((one, other) => one.port - other.port || (one.protocol < other.protocol ? -1 : 1))
 }

@@ -8,6 +8,8 @@ export interface Engine {
    * when the engine does not answer in time.
    */
   identity(): Promise<{ id: string; name: string }>
+  /** How the engine is set up. Never rejects: an engine that does not tell has Docker's defaults. */
+  setUp(): Promise<EngineSetUp>
   /** All containers by id, including stopped ones. */
   list(): Promise<Map<string, ContainerSummary>>
   /** Undefined: the container does not exist any more. @throws InspectError */
@@ -22,10 +24,26 @@ export interface Engine {
   subscribe(onChange: OnEngineEvent, onEnd: (reason: Error) => void): Promise<Subscription>
 }
 
+interface EngineSetUp {
+  /** The address of docker0. */
+  bridgeAddress: string
+  /** Containers go on running while the engine restarts: Docker with live-restore, and Podman. */
+  keepsContainers: boolean
+  /** It is reached by a socket of this host, so that a lost connection is no fault of the network or of a proxy. */
+  isLocal: boolean
+}
+
+export const usualSetUp: EngineSetUp = { bridgeAddress: '172.17.0.1', keepsContainers: false, isLocal: true }
+
 export interface ContainerSummary {
   name: string
   /** Differs when the container's state, health, name, ports or networks have changed. */
   fingerprint: string
+}
+
+/** The engine has taken a request, and does not answer in time. */
+export class EngineTimeout extends Error {
+  override name = 'NoAnswer'
 }
 
 /** The engine is reachable, but cannot inspect this one container or service. */

@@ -1,6 +1,8 @@
 /** Executes the steps of a plan at an agent. Does not retry: the next reconciliation plans again. */
+
 import type { Client } from 'registry/client'
-import { dockerCheckId, dockerCheckRegistration } from './docker-check.ts'
+import { dockerCheckId, unconfirmedOutput } from 'registry/container-marks'
+import { dockerCheckRegistration } from './docker-check.ts'
 import type { Step } from './plan.ts'
 
 /** An agent answers a registration when the cluster has committed it, and commits concurrent ones together. */
@@ -46,7 +48,9 @@ async function executeStep(step: Step, { agent }: Client, reason: string | undef
       return agent.deregisterService(step.id, { reason })
     case 'tell': {
       const { id, condition, isNew } = step
-      if (isNew) await agent.registerCheck({ ...dockerCheckRegistration(id, condition), ServiceID: id })
+      // A registration has no output, and without the mark's DNS would say that the name does not exist.
+      const first = condition.output === unconfirmedOutput ? { ...condition, status: 'passing' as const } : condition
+      if (isNew) await agent.registerCheck({ ...dockerCheckRegistration(id, first), ServiceID: id })
       return agent.updateCheck(dockerCheckId(id), condition.status, condition.output, reason)
     }
     case 'forget':

@@ -1,13 +1,25 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
-import type { CheckShape } from 'registry/client'
-import { containerFromInspect, type InspectResponse } from './container.ts'
-import { nothingDesired } from './desired-services.ts'
-import { explanation } from './explain.ts'
+import type { AgentServiceShape, CheckShape } from 'registry/client'
+import { imageRules, usualRules } from '../test/rules.ts'
+import { type Container, containerFromInspect, type InspectResponse } from './container.ts'
+import { type Desired, desiredServices, nothingDesired } from './desired-services.ts'
+import { explanation as explanationOf } from './explain.ts'
 
 const [recorded] = JSON.parse(readFileSync(new URL('../test/data/containers.json', import.meta.url), 'utf8')) as {
   inspect: InspectResponse
 }[]
+
+function explanation(
+  which: string,
+  containers: Container[],
+  desired: Desired,
+  checks?: Record<string, CheckShape>,
+  labels = usualRules.labels,
+) {
+  const registered = checks && { checks, services: { web: { Service: 'web' } as AgentServiceShape } }
+  return explanationOf(which, { containers, desired, registered }, { ...usualRules, labels })
+}
 
 describe('explanation', () => {
   const named = (name: string, id: string) => ({ ...containerFromInspect(recorded!.inspect), name, id })
@@ -30,7 +42,7 @@ describe('explanation', () => {
     const exposed = (networkMode: string) => ({ ...named('web', 'a1b2'), published: [], networkMode })
     const last = (networkMode: string) => explanation('web', [exposed(networkMode)], nothingDesired())?.at(-1)
     assert.equal(last('none'), '  6379/tcp  not registered: the container has no network')
-    assert.match(last('container:gone') ?? '', /whose network it shares does not run$/)
+    assert.match(last('container:gone') ?? '', /whose network it shares no longer exists/)
     assert.match(last('bridge') ?? '', /exposed and not published/)
   })
 
@@ -45,7 +57,12 @@ describe('explanation', () => {
   it('says what the checks of a service say, and whatever else keeps it out of answers', () => {
     const http = { CheckID: 'service:web', HTTP: 'http://10.0.77.22:8000/health', Interval: '10s' }
     const service = { ID: 'web', Name: 'web', Address: '10.0.77.22', Port: 8000, Tags: [], Meta: {}, Checks: [http] }
-    const decision = { container: 'a1b2', port: '80/tcp', addressRule: 'the option -ip', outcome: { service } }
+    const decision = {
+      container: 'a1b2',
+      port: '80/tcp',
+      addressRule: 'the option -ip',
+      outcome: { service, nameRule: 'the image', withheld: [] },
+    }
     const desired = { ...nothingDesired(), decisions: [decision] }
     const check = (id: string, status: string, output: string, more: Partial<CheckShape> = {}): CheckShape => ({
       ...{ Node: 'host1', CheckID: id, Name: '', Status: status, Notes: '', Output: output },
@@ -55,7 +72,7 @@ describe('explanation', () => {
     const linesWith = (...checks: CheckShape[]) =>
       explanation('web', containers, desired, Object.fromEntries(checks.map((each) => [each.CheckID, each])))
         ?.map((line) => line.trim())
-        .filter((line) => !/^(web|80\/tcp|address|not in DNS)/.test(line))
+        .filter((line) => !/^(web|80\/tcp|name|address|not in DNS)/.test(line))
     const definition = 'check: {"HTTP":"http://10.0.77.22:8000/health","Interval":"10s"}'
     assert.deepEqual(linesWith(), [definition])
     assert.deepEqual(linesWith(check('service:web', 'critical', 'HTTP GET: 404 Not Found Output: a\npage')), [
@@ -80,6 +97,22 @@ describe('explanation', () => {
       definition,
       'check by others, Service Maintenance Mode: critical: upgrade',
       'check of the node, Node Maintenance Mode: critical',
+    ])
+  })
+
+  it('does not show a service that the agent lacks as registered, and gives the reason of a refusal', () => {
+    const container = { ...named('web', 'a1b2'), env: ['SERVICE_REGION=eu', 'SERVICE_DB_PASSWORD=Zb7pQ2'] }
+    const desired = desiredServices([container], imageRules)
+    const result = { containers: [container], desired, registered: { services: {}, checks: {} } }
+    const lines = (refusal: string) =>
+      explanationOf('web', result, usualRules, new Map([['host1:web:6379', refusal]])) ?? []
+    assert.match(lines('')[2] ?? '', /^ {4}not registered: the agent does not have it/)
+    assert.deepEqual(lines('Scripts are disabled').slice(2, 7), [
+      '    not registered: the agent refuses it: Scripts are disabled',
+      "    address: the host's address, as the agent has it",
+      '    name: the image',
+      '    Meta: region=eu (from a variable)',
+      '    not published: SERVICE_DB_PASSWORD; a label of that name would be',
     ])
   })
 

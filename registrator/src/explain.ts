@@ -1,27 +1,29 @@
 /** The output of `registrator explain`: for each port of a container its service, the rules that decided, and the checks' results. */
 import type { CheckShape } from 'registry/client'
+import { containerMarks, dockerCheckId } from 'registry/container-marks'
 import type { Container } from './container.ts'
-import type { Desired, DesiredService } from './desired-services.ts'
-import { dockerCheckId } from './docker-check.ts'
-import type { LabelProgram } from './program-labels.ts'
-import type { SyncResult } from './service-sync.ts'
+import type { DesiredService } from './desired-services.ts'
+import { Neighbours } from './neighbours.ts'
+import type { GivenRules, Registered, SyncResult } from './service-sync.ts'
 
 /** Limit for a check's output, which may be a whole web page. */
 const outputLengthMax = 200
+/** More ports with one reason are one line. */
+const portsListedMax = 8
 
 /**
  * @param which name or beginning of the id of a container
- * @param checks of the agent, by id; undefined: the agent did not answer
- * @param programs whose labels are registered
+ * @param refusals why the agent refused registrations, by their ids
  * @returns undefined when no such container exists
  */
 export function explanation(
   which: string,
-  containers: readonly Container[],
-  { decisions, dockerChecks, warnings }: Pick<Desired, 'decisions' | 'dockerChecks' | 'warnings'>,
-  checks?: SyncResult['checks'],
-  programs?: ReadonlySet<LabelProgram>,
+  { containers, desired, registered }: Omit<SyncResult, 'unregistered'>,
+  { labels: programs, prefix }: Pick<GivenRules, 'labels' | 'prefix'>,
+  refusals: ReadonlyMap<string, string> = new Map(),
 ): string[] | undefined {
+  const { decisions, dockerChecks, warnings } = desired
+  const checks = registered?.checks
   const saidOf = (name: string) => warnings.filter((warning) => /^container ([^:, ]+)/.exec(warning)?.[1] === name)
   const container = containers.find(({ name }) => name === which) ?? containers.find(({ id }) => id.startsWith(which))
   // A container that could not be inspected appears only in a warning.
@@ -30,40 +32,82 @@ export function explanation(
   const life = state.running ? (state.paused ? 'paused' : 'running') : `ended with ${state.exitCode}`
   const lines = [`${name} (${id.slice(0, 12)}) of ${image}, ${life}, network ${networkMode}`]
   const own = decisions.filter((decision) => decision.container === id)
+  const ignored = new Map<string, string[]>()
+  const ignore = (port: string, reason: string) => ignored.get(reason)?.push(port) ?? ignored.set(reason, [port])
   for (const { port, addressRule, outcome } of own) {
     if ('ignored' in outcome) {
-      lines.push(`  ${port}  not registered: ${outcome.ignored}`)
+      ignore(port, outcome.ignored)
       continue
     }
-    const { ID, Name, Address, Port, Tags } = outcome.service
-    lines.push(
-      `  ${port}  ${Name} at ${Address || 'the node'}:${Port}, id ${ID}${Tags.length > 0 ? `, tags ${Tags.join(', ')}` : ''}`,
-    )
-    lines.push(...outage(ID, checks).map((line) => `    ${line}`))
-    lines.push(`    address: ${addressRule}`)
-    lines.push(...checkLines(outcome.service, checks).map((line) => `    ${line}`))
+    const { service, nameRule, withheld } = outcome
+    const { ID, Name, Address, Port, Tags } = service
+    const tags = Tags.length > 0 ? `, tags ${Tags.join(', ')}` : ''
+    lines.push(`  ${port}  ${Name} at ${Address || 'the node'}:${Port}, id ${ID}${tags}`)
     const condition = dockerChecks.get(ID)
-    if (condition !== undefined) lines.push(`    Docker says ${condition.status}: ${condition.output}`)
+    const details = [
+      ...absence(service, registered, refusals.get(ID)),
+      ...outage(ID, checks),
+      `address: ${addressRule}`,
+      `name: ${nameRule}`,
+      ...metaLines(service, withheld, prefix),
+      ...checkLines(service, checks),
+      ...(condition === undefined ? [] : [`Docker says ${condition.status}: ${condition.output}`]),
+    ]
+    lines.push(...details.map((line) => `    ${line}`))
   }
-  const mentioned = new Set(own.map(({ port }) => port))
-  const publishedPorts = published.map(({ port, protocol }) => `${port}/${protocol}`)
-  for (const { port, protocol } of state.running ? exposed : []) {
+  const mentioned = new Set([
+    ...own.map(({ port }) => port),
+    ...published.map(({ port, protocol }) => `${port}/${protocol}`),
+  ])
+  const bare = (container.bareExposed ?? []).map((port) => ({ port, protocol: 'tcp' }))
+  const unreachable = unreachableReason(container, containers)
+  // In the host's network every port has an address: those without a decision are of a range.
+  for (const { port, protocol } of state.running && networkMode !== 'host' ? [...exposed, ...bare] : []) {
     const text = `${port}/${protocol}`
-    if (!mentioned.has(text) && !publishedPorts.includes(text)) {
-      lines.push(`  ${text}  not registered: ${unreachableReason(container, containers)}`)
-    }
+    if (!mentioned.has(text)) ignore(text, unreachable)
+    mentioned.add(text)
   }
-  if (lines.length === 1)
-    lines.push(state.running ? '  no port is published or exposed' : '  what does not run is no service')
-  if (programs?.has('traefik') === false && Object.keys(container.labels).some((key) => key.startsWith('traefik.'))) {
+  for (const [reason, ports] of ignored) {
+    const listed = ports.length > portsListedMax ? [`${ports[0]} and ${ports.length - 1} more`] : ports
+    lines.push(...listed.map((port) => `  ${port}  not registered: ${reason}`))
+  }
+  if (lines.length === 1) {
+    const advice =
+      networkMode === 'host'
+        ? `: name the port with ${prefix}8080_NAME=…, or with expose: ["8080/tcp"] in its Compose file`
+        : ''
+    lines.push(state.running ? `  no port is published or exposed${advice}` : '  what does not run is no service')
+  }
+  if (!programs.has('traefik') && Object.keys(container.labels).some((key) => key.startsWith('traefik.'))) {
     lines.push('  labels for Traefik are not registered: -labels=traefik,prometheus does that')
   }
   const ofAll = warnings.filter((warning) => !warning.startsWith('container '))
   return [...lines, ...[...saidOf(name), ...ofAll].map((warning) => `  warning: ${warning}`)]
 }
 
+/** Nothing while the agent has the service under this name. */
+function absence({ ID, Name }: DesiredService, registered: Registered | undefined, refusal = ''): string[] {
+  if (registered === undefined) return []
+  if (refusal !== '') return [`not registered: the agent refuses it: ${refusal}`]
+  if (registered.services[ID]?.Service === Name) return []
+  return ["not registered: the agent does not have it. The registrator's log says why, if one runs with these options"]
+}
+
+/** The Meta that comes from the container, which everybody who reaches an agent may read. */
+function metaLines({ Meta }: DesiredService, withheld: readonly string[], prefix: string): string[] {
+  const variables = Meta[containerMarks.variables]?.split(',') ?? []
+  const pairs = Object.entries(Meta)
+    .filter(([key]) => !key.startsWith('registrator-'))
+    .map(([key, value]) => `${key}=${value}${variables.includes(key) ? ' (from a variable)' : ''}`)
+  const names = withheld.map((key) => prefix + key.toUpperCase())
+  return [
+    ...(pairs.length === 0 ? [] : [`Meta: ${pairs.join(', ')}`]),
+    ...(names.length === 0 ? [] : [`not published: ${names.join(', ')}; a label of that name would be`]),
+  ]
+}
+
 /** Why DNS does not return the service; nothing while it does. */
-function outage(service: string, checks: SyncResult['checks'] = {}): string[] {
+function outage(service: string, checks: Registered['checks'] = {}): string[] {
   const failing = Object.values(checks).filter(
     ({ ServiceID, Status }) => Status === 'critical' && (ServiceID === service || ServiceID === ''),
   )
@@ -73,7 +117,7 @@ function outage(service: string, checks: SyncResult['checks'] = {}): string[] {
 }
 
 /** Checks that decide whether DNS returns the service, with their results; without the Docker check. */
-function checkLines({ ID, Checks }: DesiredService, checks: SyncResult['checks'] = {}): string[] {
+function checkLines({ ID, Checks }: DesiredService, checks: Registered['checks'] = {}): string[] {
   const own = Checks.flatMap(({ CheckID = '', Name: _, ...check }) => {
     const actual = checks[CheckID]
     return [
@@ -112,11 +156,11 @@ function adviceOn({ Status, Output }: CheckShape): string[] {
 }
 
 /** Why an exposed port has no address. */
-function unreachableReason({ networkMode }: Container, containers: readonly Container[]): string {
-  if (networkMode === 'none') return 'the container has no network'
-  const holder = /^container:(.+)$/.exec(networkMode)?.[1]
-  const holds = containers.some(({ id, state }) => id === holder && state.running)
-  return holder !== undefined && !holds
-    ? 'the container whose network it shares does not run'
-    : 'it is exposed and not published (docker run -p, or -internal here)'
+function unreachableReason(container: Container, containers: readonly Container[]): string {
+  if (container.networkMode === 'none') return 'the container has no network'
+  const holder = new Neighbours(containers).networkHolderOf(container)
+  if (holder === undefined) return 'the container whose network it shares no longer exists: make this one anew'
+  return holder.state.running
+    ? 'it is exposed and not published (docker run -p, or -internal here)'
+    : 'the container whose network it shares does not run'
 }

@@ -32,6 +32,8 @@ import { StaleSocketTimer } from './stale-socket.ts'
 const readyWithin: Millis = 30_000
 const pageWithin: Millis = 10_000
 const answerWithin: Millis = 5_000
+/** A Docker that stops signals all its containers within this time. The agent waits longer. */
+const lastEventsWithin: Millis = 300
 /** An interrupted `docker exec` leaves its process running, so `explain` needs an end of its own. */
 const explainWithin: Millis = 60_000
 
@@ -215,8 +217,11 @@ async function explain(container: string, options: CommandLineOptions): Promise<
       failed = true
     }
     // The desired services may be known even if the run has failed.
-    const { containers = [], desired, checks } = sync.lastResult ?? {}
-    const lines = desired && explanation(container, containers, desired, checks, options.rules.labels)
+    const { lastResult } = sync
+    const refusals = new Map<string, string>()
+    // Consul does not tell.
+    for (const id of lastResult?.unregistered ?? []) refusals.set(id, await of.client.agent.refusal(id).catch(() => ''))
+    const lines = lastResult && explanation(container, lastResult, options.rules, refusals)
     if (lines === undefined) continue
     for (const line of lines) console.log(line)
     return failed ? 1 : 0
@@ -255,7 +260,8 @@ async function run(options: CommandLineOptions): Promise<void> {
       process.exit(0)
     }
     setTimeout(cut, deregister ? 4500 : 1500).unref()
-    const stopped = registrators.map(({ registrator }) => registrator.stop({ deregister }))
+    const lastEvents = new Promise((elapsed) => setTimeout(elapsed, lastEventsWithin))
+    const stopped = registrators.map(({ registrator }) => registrator.stop({ deregister, lastEvents }))
     for (const outcome of await Promise.allSettled(stopped)) {
       if (outcome.status === 'rejected') log('error', (outcome.reason as Error).message)
     }

@@ -14,6 +14,19 @@ function mistakesOf(args: string[]): { mistakes: string[]; usage: boolean } {
 }
 
 describe('parseOptions of the registrator', () => {
+  it('takes values without the quotes and blanks around them', () => {
+    const { registry, rules } = optionsOf([
+      '-ip="10.0.0.5"',
+      '-names=both\r',
+      '-internal=no',
+      'consul://127.0.0.1:9500\r',
+    ])
+    assert.deepEqual(
+      [registry, rules.ip, rules.naming, rules.internal],
+      ['http://127.0.0.1:9500', '10.0.0.5', 'both', false],
+    )
+  })
+
   it('needs only the address of a registry', () => {
     const options = optionsOf(['consul://127.0.0.1:8500'])
     assert.equal(options.registry, 'http://127.0.0.1:8500')
@@ -34,6 +47,7 @@ describe('parseOptions of the registrator', () => {
       ipv6: false,
       prefix: 'SERVICE_',
       labels: new Set(['prometheus']),
+      naming: undefined,
       severalNames: false,
       ttl: 0,
     })
@@ -73,6 +87,7 @@ describe('parseOptions of the registrator', () => {
       ipv6: false,
       prefix: 'SERVICE_',
       labels: new Set(['prometheus']),
+      naming: undefined,
       severalNames: false,
       ttl: 30_000,
     })

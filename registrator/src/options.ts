@@ -2,16 +2,19 @@
  * The command line, with the syntax of gliderlabs/registrator: `-x v`, `-x=v`, `--x=v`, switches without a value (`-x=false` turns
  * one off), options before the registry's address. One table defines the options; all mistakes are reported at once.
  */
+
+import { namingSchemes } from 'registry/container-marks'
 import type { Millis } from 'registry/model'
-import type { ServiceRules } from './desired-services.ts'
+import { typedText, typedTruth } from 'registry/typed-values'
 import { type Level, type LogOptions, levels } from './log.ts'
 import { servicePrefix } from './metadata.ts'
 import { type LabelProgram, labelPrograms } from './program-labels.ts'
+import type { GivenRules } from './service-sync.ts'
 
 export interface CommandLineOptions {
   /** `http://host:port`, `https://host:port` or `unix:///path`. */
   registry: string
-  rules: Omit<ServiceRules, 'owner' | 'hostname' | 'hostAddress' | 'pageOf'>
+  rules: GivenRules
   hostname: string | undefined
   id: string
   adopt: boolean
@@ -56,6 +59,11 @@ const table: readonly Option[] = [
   { name: 'internal', help: "register exposed ports at the container's address" },
   { name: 'network', value: 'NAME', help: 'with -internal: the address in this network (the one it was started in)' },
   { name: 'ipv6', help: 'register the IPv6 address of containers that have both' },
+  {
+    name: 'names',
+    value: namingSchemes.join('|'),
+    help: 'how containers are named (as the cluster does; beside Consul: image)',
+  },
   { name: 'explicit', help: 'register only ports that were given a name' },
   { name: 'tags', value: 'A,B', help: "tags for every service; Go's {{templates}} see the container" },
   { name: 'useIpFromLabel', value: 'LABEL', help: 'container label that holds the address to register' },
@@ -182,6 +190,7 @@ export function parseOptions(words: readonly string[], env: Record<string, strin
     registry: '',
     rules: {
       ip,
+      naming: values.has('names') ? choice('names', namingSchemes) : undefined,
       internal: isOn('internal'),
       explicit: isOn('explicit'),
       tags: text('tags') ?? '',
@@ -287,7 +296,7 @@ function enginesOf(text: string | undefined, mistakes: string[]): CommandLineOpt
 
 function labelProgramsOf(text: string, mistakes: string[]): Set<LabelProgram> {
   const isProgram = (word: string): word is LabelProgram => (labelPrograms as readonly string[]).includes(word)
-  const words = text
+  const words = typedText(text)
     .toLowerCase()
     .split(/[\s,]+/)
     .filter((word) => word !== '')
@@ -319,11 +328,11 @@ function read(args: readonly string[]): { values: Map<string, string>; rest: str
     const option = table.find((candidate) => candidate.name === (name === 'h' ? 'help' : name))
     if (option === undefined) mistakes.push(`unknown option ${word.split('=')[0]}`)
     else if (option.value === undefined) {
-      const given = attached ?? 'true'
-      if (!/^(true|false|1|0)$/.test(given)) mistakes.push(`-${name} must be true or false, got "${given}"`)
-      values.set(option.name, given === '1' ? 'true' : given)
-    } else if (attached !== undefined) values.set(name, attached)
-    else if (at + 1 < args.length) values.set(name, args[++at] as string)
+      const { value, mistake } = typedTruth(attached ?? 'true')
+      if (mistake !== undefined) mistakes.push(`-${name} ${mistake}`)
+      values.set(option.name, String(value))
+    } else if (attached !== undefined) values.set(name, typedText(attached))
+    else if (at + 1 < args.length) values.set(name, typedText(args[++at] as string))
     else mistakes.push(`-${name} needs a value: ${option.value}`)
   }
   if (args[at] === '--') at++
@@ -337,10 +346,11 @@ function read(args: readonly string[]): { values: Map<string, string>; rest: str
  * `consul://` alone means CONSUL_HTTP_ADDR, or else the agent on this machine. The default port is Consul's.
  * @throws Error that says what was expected
  */
-export function registryUrl(text: string, fromEnvironment: string | undefined): string {
+export function registryUrl(typed: string, variable = ''): string {
+  const [text, fromEnvironment] = [typedText(typed), typedText(variable)]
   const path = /^consul-unix:\/\/(\/.+)$/.exec(text)?.[1]
   if (path !== undefined) return `unix://${path}`
-  if (text === 'consul://' && fromEnvironment?.includes('://')) return fromEnvironment
+  if (text === 'consul://' && fromEnvironment.includes('://')) return fromEnvironment
   const [, scheme = '', given = ''] = /^(consul|consul-tls|http|https):\/\/([^/]*)\/?$/.exec(text) ?? []
   const secure = scheme === 'https' || scheme === 'consul-tls'
   const authority = given || fromEnvironment || '127.0.0.1:8500'

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { unconfirmedOutput } from 'registry/container-marks'
 import { AgentDouble } from '../../test/double/agent.ts'
 import { Bench, redis0 } from '../test/bench.ts'
 
@@ -51,8 +52,62 @@ describe('Registrator when others do not answer', () => {
     assert.equal(bench.engine.subscriptions, 2)
   })
 
+  it('marks its services as unconfirmed when Docker stops its containers, until it has seen them again', async () => {
+    const bench = new Bench()
+    bench.engine.run('redis.0', 10_000)
+    await bench.pass(100)
+    bench.engine.lose()
+    await bench.pass(5000)
+    assert.deepEqual([bench.registered, bench.condition], [[redis0], `critical: ${unconfirmedOutput}`])
+    bench.engine.down = false
+    await bench.pass(1100)
+    assert.deepEqual([bench.registered, bench.condition], [[redis0], undefined])
+  })
+
+  it('does so, too, when it is stopped together with Docker, and not when it is stopped alone', async () => {
+    for (const withDocker of [false, true]) {
+      const bench = new Bench()
+      bench.engine.run('redis.0', 10_000)
+      await bench.pass(100)
+      const stopped = bench.registrator.stop({ deregister: false, lastEvents: bench.pass(100) })
+      if (withDocker) bench.engine.signal('redis.0', 'TERM')
+      await stopped
+      assert.equal(bench.condition, withDocker ? `critical: ${unconfirmedOutput}` : undefined)
+    }
+  })
+
+  it('does so at once when the events end, though the next request waits for the next Docker, as with systemd', async () => {
+    const bench = new Bench()
+    bench.engine.run('redis.0', 10_000)
+    await bench.pass(100)
+    bench.engine.subscribe = () => new Promise(() => {})
+    bench.engine.lose()
+    await bench.pass(100)
+    assert.equal(bench.condition, `critical: ${unconfirmedOutput}`)
+  })
+
+  it("leaves the agent's mark on a service while it cannot look at the container", async () => {
+    const bench = new Bench()
+    bench.engine.keepsContainers = true
+    bench.engine.run('redis.0', 10_000, { health: { status: 'healthy', output: 'fine' } })
+    await bench.pass(100)
+    bench.engine.lose()
+    await bench.pass(5000)
+    assert.equal(bench.condition, 'passing: fine', 'with live-restore the containers go on')
+    Object.assign(bench.agent.checks['service:host1:redis.0:6379:docker']!, {
+      Status: 'critical',
+      Output: unconfirmedOutput,
+    })
+    await bench.pass(5000)
+    assert.equal(bench.condition, `critical: ${unconfirmedOutput}`)
+    bench.engine.down = false
+    await bench.pass(1100)
+    assert.equal(bench.condition, 'passing: fine')
+  })
+
   it('keeps the agent right with what it knew while Docker is away', async () => {
     const bench = new Bench()
+    bench.engine.keepsContainers = true
     bench.engine.run('redis.0', 10_000)
     await bench.pass(100)
     bench.engine.lose()

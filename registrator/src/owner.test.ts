@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { Client } from 'registry/client'
 import { AgentDouble } from '../../test/double/agent.ts'
 import { Bench, redis0 } from '../test/bench.ts'
+import { usualRules } from '../test/rules.ts'
 import { explanation } from './explain.ts'
 
 describe('services of others', () => {
@@ -33,8 +34,8 @@ describe('services of others', () => {
     await bench.pass(10_000)
     assert.deepEqual(bench.registered, ['host1:redis.0:6379 mine :1'])
     assert.equal(bench.lines.filter((line) => line.startsWith('warn:')).length, 1)
-    const { containers, desired } = bench.registrator.lastResult!
-    assert.match(explanation('redis.0', containers, desired)?.at(-1) ?? '', /its id .* is registered by somebody else/)
+    const lines = explanation('redis.0', bench.registrator.lastResult!, usualRules)
+    assert.match(lines?.at(-1) ?? '', /its id .* is registered by somebody else/)
     await client.agent.deregisterService('host1:redis.0:6379')
     await bench.pass(3100)
     assert.deepEqual(bench.registered, [redis0])

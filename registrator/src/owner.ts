@@ -2,6 +2,8 @@
  * The owner of a registration, recorded in its Meta. A registrator changes and removes only services that carry its own id and
  * the id of its engine. So several registrators can share one agent, and one registrator can serve several engines.
  */
+import { containerMarks } from 'registry/container-marks'
+
 export interface Owner {
   /** The registrator's id. Not the host name: if that changed, the old services would be orphaned. */
   id: string
@@ -11,7 +13,7 @@ export interface Owner {
 
 const idKey = 'registrator-id'
 const engineKey = 'registrator-engine'
-const containerKey = 'registrator-container'
+const containerKey = containerMarks.container
 
 type Meta = Record<string, string> | null | undefined
 

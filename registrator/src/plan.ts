@@ -2,10 +2,12 @@
  * Compares the desired services with those registered at the agent, and returns the steps that make them equal. Pure; remembers
  * nothing of earlier steps. The field names of a step appear in the log.
  */
+
 import type { AgentServiceShape, CheckShape } from 'registry/client'
+import { dockerCheckId, unconfirmedOutput } from 'registry/container-marks'
 import { privateNetworkTag } from 'registry/model'
 import { type Desired, type DesiredService, heartbeatId } from './desired-services.ts'
-import { type DockerCheckResult, dockerCheckId, dockerCheckRegistration } from './docker-check.ts'
+import { type DockerCheckResult, dockerCheckRegistration, unconfirmed } from './docker-check.ts'
 import { containerIdOf, hasNoOwner, isOfOtherEngine, isOwned, type Owner } from './owner.ts'
 
 export type Step =
@@ -72,6 +74,19 @@ export function plan(
   return { steps, conflicts }
 }
 
+/** The agent, or a registrator that saw Docker stop, has marked the service as unconfirmed. */
+export const isMarked = (check: CheckShape | undefined): boolean => check?.Output === unconfirmedOutput
+
+/** For when Docker stops its containers: they come back at other ports and addresses, before a registrator can tell. */
+export function withdrawal(
+  services: Readonly<Record<string, AgentServiceShape>>,
+  checks: Readonly<Record<string, CheckShape>>,
+  owner: Owner,
+): Step[] {
+  const own = Object.values(services).filter(({ Meta }) => isOwned(Meta, owner))
+  return own.flatMap(({ ID }) => conditionSteps(ID, unconfirmed, checks))
+}
+
 function conditionSteps(
   id: string,
   condition: DockerCheckResult | undefined,
@@ -79,7 +94,8 @@ function conditionSteps(
 ): Step[] {
   const actual = checks[dockerCheckId(id)]
   if (condition === undefined) return actual === undefined ? [] : [{ kind: 'forget', id }]
-  return actual?.Status === condition.status ? [] : [{ kind: 'tell', id, condition, isNew: actual === undefined }]
+  const isSame = actual?.Status === condition.status && isMarked(actual) === (condition.output === unconfirmedOutput)
+  return isSame ? [] : [{ kind: 'tell', id, condition, isNew: actual === undefined }]
 }
 
 /** Why a service has to be registered again; undefined if nothing differs. */

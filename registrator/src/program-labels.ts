@@ -1,4 +1,5 @@
 /** What labels that were written for other programs add to the services of a container. */
+import type { NamingScheme } from 'registry/container-marks'
 import type { Container, ExposedPort } from './container.ts'
 import { prometheusAttributes } from './prometheus-labels.ts'
 import { type RegisteredPort, traefikTags } from './traefik-labels.ts'
@@ -16,9 +17,9 @@ export interface LabelAdditions {
 export function additionsFromLabels(
   { labels }: Pick<Container, 'labels'>,
   ports: readonly RegisteredPort[],
-  programs: ReadonlySet<LabelProgram>,
+  { labels: programs, naming }: { labels: ReadonlySet<LabelProgram>; naming: NamingScheme },
 ): { additionsFor: (port: ExposedPort) => LabelAdditions; warnings: string[] } {
-  const traefik = programs.has('traefik') ? traefikTags(labels, ports) : undefined
+  const traefik = programs.has('traefik') ? traefikTags(labels, ports, naming === 'project') : undefined
   const prometheus = prometheusAttributes(programs.has('prometheus') ? labels : {}, ports)
   return {
     additionsFor: (port) => ({ tags: traefik?.tagsOf(port) ?? [], attributes: prometheus.attributesOf(port) }),

@@ -3,6 +3,7 @@
  * with `prometheus-` as in Prometheus' own example. They keep their names, as far as the registry takes them: `prometheus_io_scrape`.
  * One port of the container gets them, and the label that names it is left out: Prometheus asks the port of the instance.
  */
+import { typedText, typedTruth } from 'registry/typed-values'
 import type { Container, ExposedPort } from './container.ts'
 
 const pattern = /^prometheus(?:\.io\/|[-_.])(.+)$/
@@ -20,8 +21,8 @@ export function prometheusAttributes(labels: Container['labels'], ports: readonl
   let named = ''
   for (const key of Object.keys(labels).sort()) {
     const property = pattern.exec(key)?.[1]
-    if (property === 'port') named = (labels[key] as string).trim()
-    else if (property !== undefined) attributes.set(key.replace(/[^\w-]/g, '_'), labels[key] as string)
+    if (property === 'port') named = typedText(labels[key] as string)
+    else if (property !== undefined) attributes.set(key.replace(/[^\w-]/g, '_'), typedText(labels[key] as string))
   }
   const scraped = ports
     .filter(({ port, protocol }) => protocol === 'tcp' && (named === '' || String(port) === named))
@@ -34,7 +35,9 @@ export function prometheusAttributes(labels: Container['labels'], ports: readonl
 }
 
 const isSwitchedOff = (labels: Container['labels']) =>
-  Object.keys(labels).some((key) => pattern.exec(key)?.[1] === 'scrape' && labels[key]?.trim() === 'false')
+  Object.keys(labels).some(
+    (key) => pattern.exec(key)?.[1] === 'scrape' && typedTruth(labels[key] as string).value === false,
+  )
 
 const missingPort = (named: string) =>
   named === ''

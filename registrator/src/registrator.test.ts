@@ -18,6 +18,7 @@ describe('Registrator', () => {
       'registrator-engine': 'ENGINE',
       'registrator-container': 'redis.0',
       'registrator-image': 'library/redis:7',
+      'registrator-application': 'redis port 6379',
     })
   })
 

@@ -42,17 +42,20 @@ export class Registrator {
   readonly #heartbeat: Reconciler
   #now: Millis = 0
   #resyncAt: Millis | undefined
+  readonly #startedAt: Millis
+  #namingAskedAt: Millis = 0
   #failure: string | undefined
 
   constructor(options: RegistratorOptions) {
     this.#options = options
+    this.#startedAt = options.clock()
     const { random, rules } = options
     this.#sync = new ServiceSync(options, this.metrics, () => this.#reconcileNow())
     this.#reconciler = new Reconciler({
       work: () => this.#reconcile(),
       every: options.reconcileInterval,
       backOffMin: 200,
-      backOffMax: 3000,
+      backOffMax: 1000,
       random,
       onFailure: (error) => this.#logFailure((error as Error).message),
       onIdle: () => this.#reconciler.tick(options.clock()),
@@ -78,14 +81,31 @@ export class Registrator {
       this.#sync.requestFullScan()
       this.#reconciler.wake()
     }
+    // After a reboot the services wait for this answer. A host without a cluster is asked less and less often.
+    if (
+      this.#sync.awaitsNaming &&
+      now - this.#namingAskedAt > Math.min(Math.max(200, (now - this.#startedAt) / 10), 3000)
+    ) {
+      this.#namingAskedAt = now
+      this.#reconciler.wake()
+    }
     this.#reconciler.tick(now)
     if (rules.ttl > 0 && !this.#options.dryRun) this.#heartbeat.tick(now)
   }
 
-  /** @param deregister removes this registrator's services; otherwise they stay for the next registrator */
-  async stop({ deregister }: { deregister: boolean }): Promise<void> {
-    this.#sync.close()
-    await Promise.all([this.#reconciler.stop(), this.#heartbeat.stop()])
+  /**
+   * @param deregister removes this registrator's services; otherwise they stay for the next registrator
+   * @param lastEvents resolves when the engine has had the time to tell that it stops other containers, too
+   */
+  async stop({ deregister, lastEvents }: { deregister: boolean; lastEvents?: Promise<unknown> }): Promise<void> {
+    const stopped = Promise.all([this.#reconciler.stop(), this.#heartbeat.stop()])
+    try {
+      // Before the end of a reconciliation, which may be waiting for the engine.
+      if (!deregister) await Promise.resolve(lastEvents).then(() => this.#sync.withdrawIfEngineStops())
+    } finally {
+      this.#sync.close()
+    }
+    await stopped
     if (deregister) await this.#sync.deregisterAll()
   }
 

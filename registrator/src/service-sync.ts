@@ -5,7 +5,9 @@
  *
  * `run` must not overlap with itself. `registrator.ts` calls it repeatedly; `explain` and `-once` call it once, without events.
  */
+
 import { type AgentServiceShape, type CheckShape, type Client, UnexpectedAnswer } from 'registry/client'
+import { dockerCheckId, type NamingScheme } from 'registry/container-marks'
 import type { Container } from './container.ts'
 import { ContainerWatch } from './container-watch.ts'
 import {
@@ -20,18 +22,27 @@ import type { Engine } from './engine.ts'
 import { executeSteps, stepDescription, stepLogFields, stepServiceId } from './execute-steps.ts'
 import type { Log } from './log.ts'
 import type { Metrics } from './metrics.ts'
+import { NameLookup } from './name-lookup.ts'
 import { containerIdOf, foreignOwnerText, type Owner } from './owner.ts'
 import { type FetchPage, PageCache } from './page-cache.ts'
-import { plan, type Step } from './plan.ts'
+import { isMarked, plan, type Step, withdrawal } from './plan.ts'
 import { StepCauses } from './step-causes.ts'
 import { withSwarmServices } from './swarm.ts'
 import { hasTemplates } from './tags.ts'
 
+/** The part that the command line sets; the rest comes from the engine and the agent. */
+export type GivenRules = Omit<
+  ServiceRules,
+  'owner' | 'hostname' | 'hostAddress' | 'bridgeAddress' | 'pageOf' | 'naming' | 'claims'
+> & {
+  /** Undefined: the cluster's. */
+  naming: NamingScheme | undefined
+}
+
 export interface SyncOptions {
   engine: Engine
   client: Client
-  /** The part that the command line sets; the rest comes from the engine and the agent. */
-  rules: Omit<ServiceRules, 'owner' | 'hostname' | 'hostAddress' | 'pageOf'>
+  rules: GivenRules
   /** For `httpGet` in templates of tags. */
   fetchPage: FetchPage
   /** Undefined: the engine's host name. */
@@ -48,6 +59,8 @@ export interface SyncOptions {
 
 /** A template may compute the address of a page from another page, and so on. */
 const pageRoundsMax = 3
+/** A container that is set apart has another name, about which there is another question. */
+const claimRoundsMax = 2
 
 interface Identity {
   owner: Owner
@@ -55,7 +68,7 @@ interface Identity {
 }
 
 /** By id. */
-interface Registered {
+export interface Registered {
   services: Record<string, AgentServiceShape>
   checks: Record<string, CheckShape>
 }
@@ -64,8 +77,10 @@ interface Registered {
 export interface SyncResult {
   containers: Container[]
   desired: Desired
-  /** The agent's checks by id, read before anything was changed; undefined: the agent did not answer. */
-  checks: Record<string, CheckShape> | undefined
+  /** Read before anything was changed; undefined: the agent did not answer. */
+  registered: Registered | undefined
+  /** Ids of the services that the agent did not have as desired. */
+  unregistered: string[]
 }
 
 /** The registry is reachable and rejected at least one change. */
@@ -79,10 +94,12 @@ export class ServiceSync {
   readonly #onChange: (() => void) | undefined
   readonly #watch: ContainerWatch
   readonly #pages: PageCache
+  readonly #names: NameLookup
   readonly #causes = new StepCauses()
   #containers: Container[] = []
   #desired: Desired | undefined
-  #checks: Registered['checks'] | undefined
+  #registered: Registered | undefined
+  #unregistered: string[] = []
   /** Services that get heartbeats: the desired ones, and the retained ones whose container runs. */
   #heartbeatServiceIds: string[] = []
   #agent: { name: string; address: string } | undefined
@@ -94,7 +111,11 @@ export class ServiceSync {
     this.#options = options
     this.#metrics = metrics
     this.#onChange = onChange
-    this.#watch = new ContainerWatch({ engine, log, metrics, keepInspected: hasTemplates(rules.tags), onChange })
+    // At once: where systemd holds Docker's socket, the next request waits until Docker is back, and its containers with it.
+    const onStreamEnd = () => void (this.#hasEngineStopped && this.#withdraw().catch(() => {}))
+    const keepInspected = hasTemplates(rules.tags)
+    this.#watch = new ContainerWatch({ engine, log, metrics, keepInspected, onChange, onStreamEnd })
+    this.#names = new NameLookup(options.client)
     this.#pages = new PageCache(fetchPage, (url, error) => log('warn', `no page at ${url} for -tags: ${error.message}`))
   }
 
@@ -113,9 +134,21 @@ export class ServiceSync {
     this.#watch.close()
   }
 
+  /** The agent has not told how containers are named, so none is registered yet. */
+  get awaitsNaming(): boolean {
+    return (this.#options.rules.naming ?? this.#names.scheme) === undefined
+  }
+
   /** Undefined before the first run that reached the engine. */
   get lastResult(): SyncResult | undefined {
-    return this.#desired && { containers: this.#containers, desired: this.#desired, checks: this.#checks }
+    return (
+      this.#desired && {
+        containers: this.#containers,
+        desired: this.#desired,
+        registered: this.#registered,
+        unregistered: this.#unregistered,
+      }
+    )
   }
 
   /**
@@ -123,39 +156,32 @@ export class ServiceSync {
    * @throws RegistryRefusal when the registry rejected a step, Error when the engine or the agent does not answer
    */
   async run(): Promise<number> {
-    let steps = 0
-    let engineFailure: Error | undefined
-    const { ip } = this.#options.rules
-    const registered = this.#fetchRegistered()
-    // Read each time: the agent's address may have changed.
-    const agent = ip === undefined ? this.#fetchLocalAgent() : undefined
-    // Avoids an unhandled rejection when the result is not used.
-    for (const answer of [registered, agent]) answer?.catch(() => {})
-    try {
-      await this.#watch.refresh()
-    } catch (error) {
-      engineFailure = error as Error
-    }
+    const answers = Promise.all([
+      this.#fetchRegistered(),
+      // Read each time: the agent's address may have changed.
+      this.#options.rules.ip === undefined ? this.#fetchLocalAgent() : undefined,
+      this.#names.refresh(),
+    ])
+    // Avoids an unhandled rejection while the engine is asked.
+    answers.catch(() => {})
+    const engineFailure = await this.#watch.refresh().catch((error: Error) => error)
     const { containers: own, services } = this.#watch
     const identity = this.#identity
+    let steps = 0
     // Without the engine, the last known containers still define what the agent should have.
     if (own !== undefined && identity !== undefined) {
-      this.#agent = await agent
-      const hostAddress = ip ?? this.#agent?.address ?? ''
-      const known = { ...identity, hostAddress, pageOf: this.#pages.pageOf }
-      const rules = { ...this.#options.rules, ...known }
-      const containers = withSwarmServices(own, services, rules.internal)
-      this.#containers = containers
-      this.#desired = this.#computeDesired(containers, rules)
-      const onChange = this.#onChange
-      if (onChange !== undefined) void this.#pages.fetchMissing().then((some) => some && onChange())
-      for (let round = 0; !onChange && round < pageRoundsMax && (await this.#pages.fetchMissing()); round++) {
-        this.#desired = this.#computeDesired(containers, rules)
-      }
+      this.#containers = withSwarmServices(own, services, this.#options.rules.internal)
+      const [registered, agent] = await answers.catch(async (error) => {
+        // For `explain`.
+        if (this.#onChange === undefined) this.#desired = await this.#findDesired(identity, {})
+        throw error
+      })
+      this.#agent = agent
+      this.#desired = await this.#findDesired(identity, registered.services)
       this.#metrics.containers = own.length
       this.#metrics.services = this.#desired.services.length
       try {
-        steps = await this.#applyDesired(this.#desired, identity, await registered)
+        steps = await this.#applyDesired(this.#desired, identity, registered, engineFailure === undefined)
       } catch (error) {
         // The lost engine is the more important failure, and is thrown below.
         if (engineFailure === undefined || !(error instanceof RegistryRefusal)) throw error
@@ -165,12 +191,23 @@ export class ServiceSync {
     return steps
   }
 
+  /**
+   * For the end of this process: if Docker is what stops it, the other containers get their stop signals, too, and their services are
+   * marked as unconfirmed. Does not ask the engine: with systemd a new connection would start it again.
+   */
+  async withdrawIfEngineStops(): Promise<void> {
+    const { setUp, isDisconnected, containers = [] } = this.#watch
+    const serving = new Set(this.#desired?.services.map(({ Meta }) => containerIdOf(Meta)))
+    const stopping = containers.filter(({ id, state }) => serving.has(id) && (state.stopping || !state.running))
+    if (!setUp.keepsContainers && (isDisconnected || stopping.length > serving.size / 2)) await this.#withdraw()
+  }
+
   /** Deregisters all services of this registrator and engine. */
   async deregisterAll(): Promise<void> {
     const identity = this.#identity
     if (identity === undefined) return
     const cause = 'the registrator ends, and takes its services along'
-    await this.#applyDesired(nothingDesired(), identity, await this.#fetchRegistered(), cause)
+    await this.#applyDesired(nothingDesired(), identity, await this.#fetchRegistered(), true, cause)
   }
 
   /** Keeps the TTL checks passing. @throws Error when the agent does not answer or lacks one of the checks */
@@ -188,10 +225,56 @@ export class ServiceSync {
     if (failure !== undefined) throw failure
   }
 
-  #computeDesired(containers: readonly Container[], rules: ServiceRules): Desired {
-    const desired = desiredServices(containers, rules, new Set(this.#watch.unknown))
-    desired.warnings.push(...this.#watch.warnings, ...this.#addressWarnings(desired))
+  get #hasEngineStopped(): boolean {
+    const { isDisconnected, setUp } = this.#watch
+    return isDisconnected && setUp.isLocal && !setUp.keepsContainers
+  }
+
+  async #withdraw(): Promise<number> {
+    const identity = this.#identity
+    if (identity === undefined) return 0
+    const { services, checks } = await this.#fetchRegistered()
+    return this.#execute(withdrawal(services, checks, identity.owner), () => 'Docker has stopped')
+  }
+
+  async #findDesired(identity: Identity, services: Registered['services']): Promise<Desired> {
+    const compute = () => this.#computeDesired(identity, services)
+    let desired = compute()
+    const onChange = this.#onChange
+    if (onChange !== undefined) void this.#pages.fetchMissing().then((some) => some && onChange())
+    for (let round = 0; !onChange && round < pageRoundsMax && (await this.#pages.fetchMissing()); round++)
+      desired = compute()
+    // A container is new: it must not have a name that another application has, even for a moment.
+    for (let round = 0; round < claimRoundsMax && this.#names.isIncomplete; round++) {
+      await this.#names.refresh()
+      desired = compute()
+    }
     return desired
+  }
+
+  #computeDesired(identity: Identity, services: Registered['services']): Desired {
+    const given = this.#options.rules
+    const rules: ServiceRules = {
+      ...given,
+      ...identity,
+      hostAddress: given.ip ?? this.#agent?.address ?? '',
+      bridgeAddress: this.#watch.setUp.bridgeAddress,
+      pageOf: this.#pages.pageOf,
+      naming: given.naming ?? this.#names.scheme ?? 'image',
+      claims: this.#names.claims(services, identity.owner),
+    }
+    const desired = desiredServices(this.#containers, rules, new Set(this.#watch.unknown))
+    desired.warnings.push(...this.#watch.warnings, ...this.#addressWarnings(desired))
+    if (!this.awaitsNaming) return desired
+    const ignored =
+      'the agent has not told how the cluster names containers: it knows no cluster yet, or does not answer'
+    return {
+      ...nothingDesired(),
+      retained: new Set([...desired.retained, ...desired.services.map(({ Meta }) => containerIdOf(Meta))]),
+      decisions: desired.decisions.map((each) =>
+        'service' in each.outcome ? { ...each, outcome: { ignored } } : each,
+      ),
+    }
   }
 
   /** Undefined until the engine has returned its id. */
@@ -232,23 +315,27 @@ export class ServiceSync {
 
   /**
    * Executes all steps, whichever of them fail.
+   * @param isCurrent the engine has just shown these containers
    * @param cause of all steps; undefined: the containers are
    * @throws one error that names all failures
    */
   async #applyDesired(
     desired: Desired,
     identity: Identity,
-    { services, checks }: Registered,
+    registered: Registered,
+    isCurrent: boolean,
     cause?: string,
   ): Promise<number> {
-    const { client, adopt, dryRun, log } = this.#options
-    this.#checks = checks
+    const { adopt } = this.#options
+    const { services, checks } = registered
+    this.#registered = registered
     const ended = new Set(this.#containers.flatMap(({ id, state }) => (state.running ? [] : [id])))
     const stays = (container: string) => desired.retained.has(container) && !ended.has(container)
     const retained = Object.values(services).filter(({ Meta }) => stays(containerIdOf(Meta)))
     this.#heartbeatServiceIds = [...desired.services, ...retained].map(({ ID }) => ID)
     const options = { owner: identity.owner, adopt: adopt ? { hostname: identity.hostname } : undefined }
     const { steps, conflicts } = plan(desired, services, checks, options)
+    this.#unregistered = steps.filter(({ kind }) => kind === 'register').map(stepServiceId)
     for (const service of conflicts) {
       desired.warnings.push(
         `container ${this.#containerNameOf(service)}: its id ${service.ID} is ` +
@@ -256,14 +343,23 @@ export class ServiceSync {
       )
     }
     this.#logNewWarnings(desired.warnings)
+    if (cause === undefined && this.#hasEngineStopped) return this.#withdraw()
+    // Only a look at the container confirms a service.
+    const due = isCurrent ? steps : steps.filter((step) => !isMarked(checks[dockerCheckId(stepServiceId(step))]))
+    this.#causes.begin(this.#containers)
+    const count = await this.#execute(due, (step) => cause ?? this.#causes.of(step, services))
+    this.#causes.end()
+    return count
+  }
+
+  async #execute(steps: readonly Step[], causeOf: (step: Step) => string | undefined): Promise<number> {
+    const { client, dryRun, log } = this.#options
     if (dryRun) {
       for (const step of steps) log('info', `would ${stepDescription(step)}`, { step })
       return steps.length
     }
     const failures: string[] = []
     let answered = true
-    this.#causes.begin(this.#containers)
-    const causeOf = (step: Step) => cause ?? this.#causes.of(step, services)
     await executeSteps(steps, client, causeOf, (step, error) => {
       this.#metrics.countWrite(step.kind, error === undefined ? 'done' : 'failed')
       if (error === undefined) return log('info', stepDescription(step), stepLogFields(step))
@@ -272,7 +368,6 @@ export class ServiceSync {
       answered &&= error instanceof UnexpectedAnswer
     })
     if (failures.length > 0) throw new (answered ? RegistryRefusal : Error)(failures.sort().join('; '))
-    this.#causes.end()
     return steps.length
   }
 

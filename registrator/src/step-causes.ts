@@ -3,7 +3,7 @@
  * images only; environment and labels may hold passwords.
  */
 import type { AgentServiceShape } from 'registry/client'
-import { drainingOutput } from 'registry/model'
+import { drainingOutput } from 'registry/container-marks'
 import type { Container } from './container.ts'
 import { containerIdOf } from './owner.ts'
 import type { Step } from './plan.ts'

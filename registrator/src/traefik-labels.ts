@@ -6,6 +6,7 @@
  *
  * Traefik skips a service of the catalog on all hosts if one instance has a switch that it cannot read; such a container gets no tags.
  */
+import { typedText } from 'registry/typed-values'
 import type { Container, ExposedPort } from './container.ts'
 
 /** A port of a container that is registered, with the port under which clients reach it. */
@@ -51,8 +52,19 @@ const prefix = 'traefik.'
 const switchPattern = /^traefik\.(enable|consulcatalog\.(?:canary|connect))$/i
 const elementPattern = /^traefik\.(http|tcp|udp)\.([^.]+)\.([^.]+)\.(.+)$/i
 
-/** @param ports of the container that are registered */
-export function traefikTags(labels: Container['labels'], ports: readonly RegisteredPort[]): TraefikTags {
+/** The only tag of a container that Traefik is not to serve. */
+export const hiddenTag = 'traefik.enable=false'
+
+/**
+ * @param ports of the container that are registered
+ * @param namesServices routers without a service get one of their own. Otherwise Traefik gives them all instances of the catalog's
+ * service, which may be those of other sites. All hosts of a cluster have to agree on it: Traefik drops a router that has two services
+ */
+export function traefikTags(
+  labels: Container['labels'],
+  ports: readonly RegisteredPort[],
+  namesServices = false,
+): TraefikTags {
   const tags = new Map<string, string[]>()
   const warnings: string[] = []
   const result = { tagsOf: (port: ExposedPort) => tags.get(keyOf(port)) ?? [], warnings }
@@ -61,15 +73,15 @@ export function traefikTags(labels: Container['labels'], ports: readonly Registe
     .sort()
   const switches: string[] = []
   for (const key of own.filter((each) => switchPattern.test(each))) {
-    const value = goBoolean(labels[key] as string)
+    const value = goBoolean(typedText(labels[key] as string))
     if (value === undefined) {
       warnings.push(`its labels for Traefik have no effect: ${key} must be true or false, got "${labels[key]}"`)
       return result
     }
     switches.push(`${key.toLowerCase()}=${value}`)
   }
-  if (switches.includes('traefik.enable=false')) {
-    for (const port of ports) tags.set(keyOf(port), ['traefik.enable=false'])
+  if (switches.includes(hiddenTag)) {
+    for (const port of ports) tags.set(keyOf(port), [hiddenTag])
     return result
   }
   const elements = own.flatMap((key) => elementOf(key, labels[key] as string))
@@ -83,7 +95,9 @@ export function traefikTags(labels: Container['labels'], ports: readonly Registe
   }
   const claims = (['http', 'tcp', 'udp'] as const).flatMap((protocol) => {
     const section = elements.filter((element) => element.protocol === protocol)
-    return section.length === 0 ? [] : claimsOf(section, ports, protocol, warnings)
+    return section.length === 0
+      ? []
+      : claimsOf(namesServices ? withService(section) : section, ports, protocol, warnings)
   })
   const certificates = own.filter((key) => /^traefik\.tls\./i.test(key)).map((key) => `${key}=${labels[key]}`)
   // Without routers and services Traefik makes a router by its default rule.
@@ -92,6 +106,14 @@ export function traefikTags(labels: Container['labels'], ports: readonly Registe
     tags.set(keyOf(port), [...switches, ...claimed.sort(), ...certificates])
   }
   return result
+}
+
+/** With a service that is called like the first router that needs one: containers of one site may be in projects of any name. */
+function withService(section: readonly ElementLabel[]): readonly ElementLabel[] {
+  const routers = Map.groupBy(ofKind(section, 'routers'), ({ name }) => name)
+  const [router] = [...routers.values()].find((labels) => !settingOf(labels, 'service')) ?? []
+  if (router === undefined || ofKind(section, 'services').length > 0) return section
+  return [...section, ...elementOf(`traefik.${router.protocol}.services.${router.name}.loadbalancer.server.port`, '')]
 }
 
 /** The labels of one protocol that belong to one port. */
@@ -223,7 +245,7 @@ function transportOf(protocol: Protocol): 'tcp' | 'udp' {
   return protocol === 'udp' ? 'udp' : 'tcp'
 }
 
-/** The spellings that Traefik understands. */
+/** The spellings that Traefik understands: with others, its Docker provider does not serve the container either. */
 function goBoolean(text: string): boolean | undefined {
   if (['1', 't', 'T', 'TRUE', 'true', 'True'].includes(text)) return true
   return ['0', 'f', 'F', 'FALSE', 'false', 'False'].includes(text) ? false : undefined

@@ -1,8 +1,9 @@
 /** Test bench: a registrator with doubles of engine and agent, and a clock that the test moves. */
+
 import { Client } from 'registry/client'
 import { AgentDouble } from '../../test/double/agent.ts'
 import type { Container } from '../src/container.ts'
-import { type Engine, InspectError, type OnEngineEvent, type Subscription } from '../src/engine.ts'
+import { type Engine, InspectError, type OnEngineEvent, type Subscription, usualSetUp } from '../src/engine.ts'
 import { Metrics } from '../src/metrics.ts'
 import { Registrator, type RegistratorOptions } from '../src/registrator.ts'
 import { ServiceSync } from '../src/service-sync.ts'
@@ -29,6 +30,12 @@ class EngineDouble implements Engine {
   async identity() {
     this.#answer()
     return { id: this.id, name: 'host1' }
+  }
+
+  keepsContainers = false
+
+  async setUp() {
+    return { ...usualSetUp, keepsContainers: this.keepsContainers }
   }
 
   async list() {

@@ -78,7 +78,7 @@ describe('the registrator as a process', () => {
     assert.match(explained.output, /^redis\.0 \(\w{12}\) of \S+, running, network bridge\n/)
     assert.match(
       explained.output,
-      /^ {2}6379\/tcp {2}api at 10\.0\.77\.17:10000, id host3:redis\.0:6379\n {4}address: the option -ip$/m,
+      /^ {2}6379\/tcp {2}api at 10\.0\.77\.17:10000, id host3:redis\.0:6379\n {4}not registered: the agent does not have it.*\n {4}address: the option -ip$/m,
     )
     assert.equal(await start(['explain', 'nobody', registry], env).ended, 1)
     const dry = ['-hostname=host3', '-ip=10.0.77.17', '-dry-run', '-once', '-log-format=json', registry]

@@ -1,8 +1,10 @@
+import type { ServiceRules } from '../src/desired-services.ts'
 import type { RegistratorOptions } from '../src/registrator.ts'
 
 /** The registrator's rules with default options. */
 export const usualRules: RegistratorOptions['rules'] = {
   ip: undefined,
+  naming: undefined,
   internal: false,
   explicit: false,
   tags: '',
@@ -17,4 +19,16 @@ export const usualRules: RegistratorOptions['rules'] = {
   labels: new Set(['prometheus']),
   severalNames: false,
   ttl: 0,
+}
+
+/** The same with what engine and agent add, beside Consul. */
+export const imageRules: ServiceRules = {
+  ...usualRules,
+  owner: { id: 'host1', engine: 'ENGINE' },
+  hostname: 'host1',
+  hostAddress: '10.0.0.5',
+  bridgeAddress: '172.17.0.1',
+  pageOf: () => '',
+  naming: 'image',
+  claims: { holdersOf: () => [], isApart: () => false, isFormer: () => false, isRouted: () => false },
 }

@@ -10,6 +10,7 @@
  *  2  values of keys are bytes instead of base64
  *  3  the log of cluster events: commands say when and why they were written, and snapshots have the events
  *  4  access control: tokens, policies and roles
+ *  5  how the cluster names the services of containers
  *
  * A new format gets the next number here, and a line. The code that writes it asks for the cluster's level (`StoreView.level`).
  */
@@ -17,4 +18,4 @@ export type Level = number
 
 export const firstLevel: Level = 1
 /** The highest level that this build knows. */
-export const newestLevel: Level = 4
+export const newestLevel: Level = 5

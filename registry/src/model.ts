@@ -334,9 +334,6 @@ export const nodeMaintenanceId = '_node_maintenance'
 /** With the service's id after it, the id of the check that puts a service into maintenance; always critical. */
 export const serviceMaintenancePrefix = '_service_maintenance:'
 
-/** What the check of a container says between its stop signal and its end. Registrators of every build write it. */
-export const drainingOutput = 'The container is being stopped'
-
 export const isLive = ({ status }: Pick<Member, 'status'>) => status === 'alive' || status === 'suspect'
 
 /** The leader's own service; every server has one. */

@@ -482,10 +482,10 @@ describe('the registrator on a real engine', () => {
       registrator = startRegistrator('-tags={{nothing}}', 'consul://')
       const expose = (name: string, ports: string, ...words: string[]) =>
         docker('run', '-d', '--network=host', '--name', name, `--expose=${ports}`, ...words, 'small')
-      expose('many', '8000-8199')
+      expose('many', '8000-8199', '-e', 'SERVICE_8000-8199_TAGS=wanted')
       expose('first', '8200', '-e', 'SERVICE_ID=one', '-l', 'SERVICE_a.b/ü=1')
       expose('second', '8201', '-e', 'SERVICE_ID=one')
-      expose('soon', '8202', '-e', 'SERVICE_CHECK_TCP=1', '-e', 'SERVICE_CHECK_INTERVAL=soon')
+      expose('script', '8202', '-e', 'SERVICE_CHECK_SCRIPT=true')
       expose('good', '8203')
       await until('all but one are there', async () => Object.keys(await services()).length === 203, patience)
       const ids = Object.keys(await services()).filter((id) => !id.startsWith('host1:many:'))
@@ -495,10 +495,10 @@ describe('the registrator on a real engine', () => {
         /container good: it goes without what -tags says: function "nothing" not defined/,
         /container first: attribute a\.b\/ü is registered as a_b__/,
         /container second, port 8201\/tcp: id one is taken, and this port is host1:second:8201/,
-        /register host1:soon:8202 of container soon: .*400 .*soon/,
+        /register host1:script:8202 of container script: .*Scripts are disabled/,
       ])
         await until(`it says ${said}`, () => said.test(registrator.output))
-      remove('many', 'first', 'second', 'soon', 'good')
+      remove('many', 'first', 'second', 'script', 'good')
       await exactly({})
     })
 

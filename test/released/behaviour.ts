@@ -1,7 +1,7 @@
 /** What the released surface does: settings, containers and requests, each with what comes of it. */
 import { containerFromInspect, type InspectResponse } from '../../registrator/src/container.ts'
 import { desiredServices } from '../../registrator/src/desired-services.ts'
-import { usualRules } from '../../registrator/test/rules.ts'
+import { imageRules } from '../../registrator/test/rules.ts'
 import { configure } from '../../registry/src/cli/config/configure.ts'
 import { debugConfig } from '../../registry/src/cli/config/debug-config.ts'
 import { SingleNode } from '../../registry/test/api/single-node.ts'
@@ -96,13 +96,7 @@ export function containersRegistered(): { settings: Record<string, string>; serv
         Networks: { bridge: { IPAddress: '172.31.99.2', GlobalIPv6Address: '' } },
       },
     }
-    const { services } = desiredServices([containerFromInspect(inspected as unknown as InspectResponse)], {
-      ...usualRules,
-      owner: { id: 'host1', engine: 'ENGINE' },
-      hostname: 'host1',
-      hostAddress: '10.0.0.5',
-      pageOf: () => '',
-    })
+    const { services } = desiredServices([containerFromInspect(inspected as unknown as InspectResponse)], imageRules)
     return { settings, services: JSON.parse(JSON.stringify(services)) as unknown[] }
   })
 }

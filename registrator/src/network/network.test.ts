@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import type { CatalogServiceShape } from 'registry/client'
-import { usualRules } from '../../test/rules.ts'
+import { imageRules } from '../../test/rules.ts'
 import { containerFromInspect } from '../container.ts'
 import { desiredServices } from '../desired-services.ts'
 import { foreignRoutes, noSubnetText } from './foreign-routes.ts'
@@ -322,7 +322,7 @@ describe('routes of a host', () => {
 
 describe('a container of the private network', () => {
   const rules = {
-    ...usualRules,
+    ...imageRules,
     owner: { id: 'r', engine: 'E' },
     hostname: 'host1',
     hostAddress: '10.0.77.22',

@@ -20,6 +20,8 @@ export interface AgentOptions {
   bootstrapExpect: number
   /** The process starts again with the same disk when the agent asks for it (`Agent.restartDue`). Default: false. */
   canRestart?: boolean
+  /** Differs after each boot of the host (`local/container-guard.ts`). Absent: the agent takes its containers for unchanged. */
+  bootId?: string | undefined
   /** The addresses at which other agents reach this one. */
   advertise: { rpc: Address; lan: Address; wan: Address }
   nodeMeta: Record<string, string>

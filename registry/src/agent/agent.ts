@@ -44,6 +44,7 @@ import { type AgentTokenSecrets, AgentTokens } from './acl/agent-tokens.ts'
 import { checkCommand } from './acl/command-check.ts'
 import { DnsAccess } from './acl/dns-access.ts'
 import type { AgentOptions } from './agent-options.ts'
+import { ContainerNames } from './container-names.ts'
 import { Coordinates } from './coordinates.ts'
 import { DatacenterRouter } from './datacenters/datacenter-router.ts'
 import { Deadlines } from './deadlines.ts'
@@ -55,6 +56,7 @@ import { LeaderChanges } from './leader/leader-changes.ts'
 import type { RenewReply } from './leader/sessions.ts'
 import { Levels } from './levels/levels.ts'
 import { AntiEntropy } from './local/anti-entropy.ts'
+import { ContainerGuard, mayHaveRebooted } from './local/container-guard.ts'
 import type { Definitions } from './local/definitions.ts'
 import { LocalState } from './local/local-state.ts'
 import { Registrations } from './local/registrations.ts'
@@ -117,6 +119,8 @@ export class Agent implements AgentSurface {
   readonly #localState: LocalState
   readonly #antiEntropy: AntiEntropy
   readonly local: LocalSurface
+  readonly containers: ContainerGuard
+  readonly names: ContainerNames
   readonly keys: KeyRotation
   readonly operator: Operator
   readonly levels: Levels
@@ -162,7 +166,9 @@ export class Agent implements AgentSurface {
     const replica = options.server ? await openServerLog(io, options, nodeFile, store) : undefined
     await nodeFile.saveId()
     await Snapshots.clear(io)
+    const hasDoubts = await mayHaveRebooted(io, options.bootId)
     const agent = new Agent(io, options, { nodeFile, store, localState, keyrings, tokens, replica })
+    if (hasDoubts) agent.containers.beginDoubts()
     agent.#start()
     return agent
   }
@@ -246,14 +252,16 @@ export class Agent implements AgentSurface {
     })
     this.#antiEntropy = new AntiEntropy({
       ...{ io, deadlines, replication, server, read, write, acl },
-      view: store,
-      local: localState,
+      ...{ view: store, local: localState },
       node: nodeDefinition(options, nodeFile.id),
       outputInterval: options.checkUpdateInterval,
       hasCertificateEnded: () => this.#protection?.hasCertificateEnded === true,
       tell: (tag) => pools.lan.setTag('sync', tag),
     })
     this.local = new Registrations(localState, this.#antiEntropy, acl)
+    const own = { io, deadlines, node: name, view: store, antiEntropy: this.#antiEntropy, replication, lan: pools.lan }
+    this.containers = new ContainerGuard({ ...own, local: localState, bootId: options.bootId })
+    this.names = new ContainerNames({ ...own, write: (command) => write(command, acl.ownKey('work')) })
     this.#server =
       replica &&
       new ServerRole({
@@ -307,6 +315,7 @@ export class Agent implements AgentSurface {
     this.#clientDeadlines.tick(now)
     this.#localState.tick(now)
     this.#antiEntropy.tick(now)
+    this.containers.tick(now)
     this.#server?.tick(now)
     this.coordinates.tick(now)
     this.dns.tick(now)
@@ -565,7 +574,7 @@ export class Agent implements AgentSurface {
     const stopping = [this.#antiEntropy.stop(), this.#protection?.stop(), this.#server?.stop()]
     this.#deadlines.stop()
     await Promise.all(stopping)
-    await Promise.all([this.#nodeFile.flush(), this.#localState.flush()])
+    await Promise.all([this.#nodeFile.flush(), this.#localState.flush(), this.containers.stop()])
   }
 
   #onGossip(pool: Pool, event: GossipEvent): void {

@@ -2,8 +2,10 @@
  * The interfaces through which `http/`, `dns/` and commands use an agent. `Agent` and its parts implement them; tests may
  * implement them with a single store. Imports no implementation, so that those can import this file.
  */
+
 import type { Authorizer } from '../acl/access.ts'
 import type { AclTokenDefinition } from '../acl/model.ts'
+import type { NamingScheme } from '../container-marks.ts'
 import type { CheckDefinition } from '../health/check-definition.ts'
 import type { Level } from '../levels.ts'
 import type {
@@ -24,6 +26,7 @@ import type {
   PreparedQueryService,
   ServiceDefinition,
   ServiceId,
+  ServiceName,
   Session,
   SessionId,
   Term,
@@ -129,9 +132,32 @@ export interface MembersSurface {
   peers(): string[]
 }
 
+/** The use of a name by containers. */
+export interface NameClaim {
+  /** Applications whose containers have it although nobody chose it, the oldest first. `serviceId`: '' on other nodes. */
+  holders: { application: string; serviceId: ServiceId; isAlive: boolean }[]
+  /** An instance has it by its image, and loses it with the scheme `project`. */
+  isFormer: boolean
+  /** An instance has tags with which Traefik serves it. */
+  isRouted: boolean
+}
+
+/** How the cluster names the services of containers. */
+export interface NamesSurface {
+  /** Undefined until this agent has the state of a cluster. */
+  readonly scheme: NamingScheme | undefined
+  /** Takes the right to read the service alone: tokens of registrators need none for nodes. */
+  claimOf(service: ServiceName): NameClaim
+  /** Whether the scheme is `both`, and the name ends with it. Answers about such names are not cached. */
+  isFormer(service: ServiceName): boolean
+  /** A program has asked for a former name. @param client its address, and how it asked */
+  noteQuery(service: ServiceName, client: string): void
+}
+
 /** The whole. Code that needs one of the parts above takes that. */
 export interface AgentSurface extends SelfSurface, StateSurface, MembersSurface {
   readonly local: LocalSurface
+  readonly names: NamesSurface
   /** Gossip encryption keys of all members. */
   readonly keys: KeysSurface
   /** The servers and their health. */

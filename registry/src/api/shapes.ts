@@ -2,6 +2,7 @@
  * The JSON of requests and answers of the HTTP API, in Consul's spelling. The functions of the endpoints name these types, as the client
  * does, so the compiler sees when the two differ. An answer may have more fields than clients read.
  */
+import type { NamingScheme } from '../container-marks.ts'
 import type { CheckStatus } from '../model.ts'
 
 export interface KvPairShape {
@@ -609,4 +610,28 @@ export interface QueryExecutionShape {
   Datacenter: string
   /** Number of other datacenters that were queried. */
   Failovers: number
+}
+
+export interface NamesShape {
+  Scheme: NamingScheme
+  /** Names that end with the scheme `project`, and those that replace them. */
+  FormerNames: { Name: string; NewNames: string[] }[]
+  /** Programs that asked for them, the latest first. */
+  Uses: { Name: string; Node: string; Client: string; Time: string }[]
+}
+
+export interface NameClaimsShape {
+  /** Null until the agent has the state of a cluster. */
+  Scheme: NamingScheme | null
+  Claims: NameClaimShape[]
+}
+
+export interface NameClaimShape {
+  Name: string
+  /** Applications whose containers have this name although nobody chose it, the oldest first. `ServiceID`: '' on other nodes. */
+  Holders: { Application: string; ServiceID: string; IsAlive: boolean }[]
+  /** An instance has it by its image, and loses it with the scheme `project`. */
+  IsFormer: boolean
+  /** An instance has tags with which Traefik serves it. */
+  IsRouted: boolean
 }

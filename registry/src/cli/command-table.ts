@@ -59,6 +59,7 @@ const commandTopics: readonly CommandTopic[] = [
       ['kv edit PREFIX/', 'Edit one key or many in an editor; "kv export" has them in a file'],
       ['maint on', 'Take this host or a service out of service; "maint off" ends it'],
       ['services register', 'Register what runs in no container'],
+      ['names', 'Name containers after their projects, or after their images'],
       ['lock PREFIX COMMAND', 'Run a program on one host at a time'],
       ['exec COMMAND', 'Run a command on many hosts'],
     ],
@@ -412,6 +413,11 @@ export const commands: readonly CommandEntry[] = [
     summary: 'Shows what the agent logs, as it does',
     readOnly: true,
     load: async () => (await import('./commands/monitor.ts')).monitor,
+  },
+  {
+    name: 'names',
+    summary: 'Shows or changes how the services of containers are named',
+    load: async () => (await import('./commands/names.ts')).names,
   },
   {
     name: 'network',

@@ -25,6 +25,8 @@ import {
   type KvPairShape,
   type LevelsShape,
   type MemberShape,
+  type NameClaimsShape,
+  type NamesShape,
   type NodeCoordinateShape,
   type NodeShape,
   type PreparedQueryRequest,
@@ -42,6 +44,7 @@ import {
   textOf,
   type UsageShape,
 } from '../api/shapes.ts'
+import type { NamingScheme } from '../container-marks.ts'
 import type { Index, Millis } from '../model.ts'
 import { AclClient } from './acl.ts'
 import { agentPath } from './path.ts'
@@ -229,6 +232,11 @@ export class Client {
     join: (address: string, pool: 'lan' | 'wan' = 'lan'): Promise<void> =>
       this.#put(`/v1/agent/join/${encodeURIComponent(address)}`, { wan: pool === 'wan' ? 1 : undefined }),
     leave: (): Promise<void> => this.#put('/v1/agent/leave'),
+    /** The scheme of names, and the applications that have these names. */
+    nameClaims: async (names: readonly string[]): Promise<NameClaimsShape> =>
+      (await this.#read<NameClaimsShape>('/v1/rollcall/names/claims', { name: names })).value,
+    /** Why the agent refused the last registration with this id; '' if it did not. */
+    refusal: async (id: string): Promise<string> => (await this.#read<string>('/v1/rollcall/refusal', { id })).value,
     /** Reloads the agent's configuration. */
     reload: (): Promise<void> => this.#put('/v1/agent/reload'),
     /** The metrics of the last full interval, as the agent sends them. */
@@ -407,6 +415,10 @@ export class Client {
       const response = await this.#ok({ method: 'PUT', path: '/v1/rollcall/levels/raise' })
       return this.#json<{ Level: number }>(response).Level
     },
+    /** How the services of containers are named, and which programs still ask for former names. */
+    names: async (options: QueryOptions = {}): Promise<NamesShape> =>
+      (await this.#read<NamesShape>('/v1/rollcall/names', {}, options)).value,
+    setNaming: (scheme: NamingScheme): Promise<void> => this.#put('/v1/rollcall/names', { scheme }),
     /** What happened in the cluster, the newest last; with an index, what came after it. */
     events: (
       which: Partial<Record<'service' | 'node' | 'kind' | 'since' | 'limit', string | number | undefined>> = {},

@@ -7,12 +7,12 @@ import { isHealthy } from '../agent/datacenters/lookup.ts'
 import { agentLevels } from '../agent/levels/agent-levels.ts'
 import { syncFaultOf } from '../agent/members/sync-faults.ts'
 import type { MembersSurface, SelfSurface } from '../agent/surface.ts'
+import { drainingOutput, isUnconfirmed } from '../container-marks.ts'
 import { addressText } from '../io/address.ts'
 import {
   type Check,
   type ClusterEvent,
   consulServiceId,
-  drainingOutput,
   isLive,
   type Member,
   type Node,
@@ -23,15 +23,17 @@ import {
   type Term,
 } from '../model.ts'
 import { majority } from '../raft/quorum.ts'
+import type { Naming } from '../store/naming.ts'
 import { folded } from '../store/table.ts'
-import type { CatalogReads, EventReads } from '../store/view.ts'
+import type { CatalogReads, EventReads, StoreView } from '../store/view.ts'
+import { withoutSecrets } from '../words/secrets.ts'
 import { type Health, healthOf, silent } from './health.ts'
 
 /** The parts of an agent by which the cluster is judged. None of them asks another agent. */
 export interface ClusterSurface
   extends SelfSurface,
     Pick<MembersSurface, 'members' | 'leader' | 'peers' | 'poolFaults'> {
-  readonly view: CatalogReads & EventReads
+  readonly view: CatalogReads & EventReads & Pick<StoreView, 'naming'>
   readonly snapshots: { readonly term: Term }
 }
 
@@ -82,6 +84,7 @@ export interface ClusterState {
   services: ReadonlyMap<ServiceName, ServiceCounts>
   servers: ServerCounts
   hasLeader: boolean
+  naming: Naming
 }
 
 /** @param hidesOutput leaves out what checks say */
@@ -124,7 +127,7 @@ export function* clusterStateSteps(
   }
   hosts.sort((one, other) => byName(one.node.name, other.node.name))
   const servers = serverCounts(surface.peers(), membersByRpcAddress([...members.values()]), hidesHosts(catalog))
-  return { hosts, services, servers, hasLeader: leader !== '' }
+  return { hosts, services, servers, hasLeader: leader !== '', naming: surface.view.naming }
 }
 
 /** A member that the leader has not written into the catalog yet, or cannot while there is none. */
@@ -197,7 +200,7 @@ function hostState(
         const isLeftOut = !isHealthy({ checks: all }, onlyPassing)
         const health = healthOf(all)
         return {
-          service: inFirstSpelling(service, spellings),
+          service: inFirstSpelling(withoutSecrets(service), spellings),
           checks,
           health: isSilent ? { ...silent, cause: health.cause } : health,
           isLeftOut,
@@ -206,9 +209,9 @@ function hostState(
   }
 }
 
-/** The words of the registrator stay: they say that a container is being stopped. */
+/** The words of the registrator stay: they say that a container is being stopped, or was not seen yet. */
 const withoutOutput = (check: Check): Check =>
-  check.output === '' || check.output === drainingOutput ? check : { ...check, output: '' }
+  check.output === '' || check.output === drainingOutput || isUnconfirmed(check) ? check : { ...check, output: '' }
 
 /** As `AgentSurface.leader` and `peers` have it. */
 const rpcAddress = ({ address, tags }: Member) => addressText({ host: address.host, port: Number(tags.port) })

@@ -1,5 +1,8 @@
 /** An event of the cluster as a sentence with its cause. */
-import { type ClusterEvent, drainingOutput } from '../model.ts'
+
+import { drainingOutput } from '../container-marks.ts'
+import type { ClusterEvent } from '../model.ts'
+import { shownCause } from '../words/secrets.ts'
 import { maintenanceReason, type Tone } from './health.ts'
 import { instanceName } from './instance-names.ts'
 import { hostLink, keyAddress, policyLink, roleLink, serviceLink, tokenAddress } from './links.ts'
@@ -142,7 +145,7 @@ const ownWords: ReadonlyMap<string, string> = new Map([
 
 /** With the instance that it is about: a host may have several of a service. */
 function causeOf({ cause, service, instance }: ClusterEvent): string {
-  const words = ownWords.get(cause) ?? maintenanceReason({ notes: cause })
+  const words = ownWords.get(cause) ?? maintenanceReason({ notes: shownCause(cause) })
   const name = instanceName(instance)
   if (name === service || words.includes(name)) return words
   return words === '' ? name : `${name}: ${words}`

@@ -1,6 +1,8 @@
 /** The health of an instance or a host in one word, with the check that decides it. */
+
+import { drainingOutput, isUnconfirmed } from '../container-marks.ts'
 import { isMaintenance, worstStatus } from '../health/worst-status.ts'
-import { type Check, drainingOutput, serfHealthId } from '../model.ts'
+import { type Check, serfHealthId } from '../model.ts'
 
 export type Tone = 'good' | 'warn' | 'bad'
 
@@ -42,6 +44,12 @@ export function healthOf(checks: readonly Check[]): Health {
 /** With this check the registrator shows for each of its services that it works (`registrator -ttl`). */
 export const isHeartbeat = ({ id, serviceId }: Pick<Check, 'id' | 'serviceId'>) =>
   id === `service:${serviceId}:heartbeat`
+
+/** The check which shows that the registrator of these instances does not work: its heartbeat, or a service that it has yet to confirm. */
+export function registratorFault(instances: readonly { checks: readonly Check[] }[]): Check | undefined {
+  const checks = instances.flatMap((instance) => instance.checks)
+  return checks.find(isUnconfirmed) ?? checks.find((check) => check.status === 'critical' && isHeartbeat(check))
+}
 
 /** Why an operator began it; '' where no reason was given, for which the API, as Consul's, writes a sentence of its own. */
 export function maintenanceReason({ notes }: Pick<Check, 'notes'>): string {

@@ -1,4 +1,5 @@
-/** What a check said, within a sentence. Terminals get colours and moves of the cursor with it; these are left out. */
+/** What a check said, within a sentence. Terminals get colours and moves of the cursor with it; these are left out, like secrets in URLs. */
+import { shownText } from '../words/secrets.ts'
 
 const escapeCharacter = String.fromCharCode(27)
 /** ECMA-48: colours, moves of the cursor, titles. */
@@ -7,7 +8,8 @@ const terminalSequence = new RegExp(
   'gu',
 )
 
-export const plainOutput = (output: string) => output.replaceAll(terminalSequence, '').replaceAll(/\r\n?/g, '\n').trim()
+export const plainOutput = (output: string) =>
+  shownText(output).replaceAll(terminalSequence, '').replaceAll(/\r\n?/g, '\n').trim()
 
 const lineMax = 160
 

@@ -9,6 +9,7 @@ import type { ServiceInstancesShape } from '../api/shapes.ts'
 import { rfc3339Time } from '../go-time.ts'
 import { worstStatus } from '../health/worst-status.ts'
 import type { Instance } from '../model.ts'
+import { shownTag } from '../words/secrets.ts'
 import type { ClusterSurface } from './cluster-state.ts'
 import { ChangeTimes } from './cluster-state.ts'
 import { dnsNames } from './dns-names.ts'
@@ -57,7 +58,7 @@ function instanceShape({ node, service, checks }: Instance, times: ChangeTimes) 
     Node: node.name,
     Address: service.address || node.address,
     Port: service.port,
-    Tags: service.tags,
+    Tags: service.tags.map(shownTag),
     Status: worstStatus(checks) as 'passing' | 'warning' | 'critical',
     Health: word,
     Reason: cause === undefined ? '' : reasonOf(word, cause),

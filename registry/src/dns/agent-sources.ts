@@ -1,5 +1,6 @@
 /** What an agent answers DNS from, at its port and on its web page: its store, prepared queries, other datacenters and recursors. */
-import type { AgentSurface, DatacentersSurface, QueriesSurface } from '../agent/surface.ts'
+
+import type { AgentSurface, DatacentersSurface, NamesSurface, QueriesSurface } from '../agent/surface.ts'
 import type { Io } from '../io/io.ts'
 import type { DnsSettings } from './dns-options.ts'
 import { PreparedQueries } from './prepared-queries.ts'
@@ -7,12 +8,15 @@ import type { RecursorLookup } from './recursors.ts'
 import { RemoteDatacenters } from './remote-datacenters.ts'
 import type { ResponderOptions } from './responder.ts'
 import { hasLeaderContact, type LeaderContact } from './staleness-stage.ts'
+import type { Doubts } from './tracked-catalog.ts'
 
 /** An agent, or as much of one as there is. */
 export interface AnsweringAgent extends Pick<AgentSurface, 'view'>, Partial<LeaderContact> {
   readonly identity?: Pick<AgentSurface['identity'], 'name'>
   readonly datacenters?: Pick<DatacentersSurface, 'knows' | 'lookUp' | 'executeQuery'>
   readonly queries?: Omit<QueriesSurface, 'execute' | 'restrictedTo'>
+  readonly names?: NamesSurface
+  readonly doubts?: Doubts | undefined
   /** The token of DNS does not exist. */
   readonly lacksToken?: boolean
 }
@@ -29,6 +33,8 @@ export function agentSources(
   return {
     view: () => agent.view,
     lacksToken: () => agent.lacksToken === true,
+    names: agent.names,
+    doubts: () => agent.doubts,
     random: io.random,
     settings,
     recursors,

@@ -3,9 +3,11 @@
  * store holds now, also during an election or behind a partition. Aliases that lead out of the store are listed in `unresolved`;
  * `resolver.ts` looks them up and `withResolved` adds what it found. Times to live come from `ttl.ts`.
  */
+
 import { isHealthy } from '../agent/datacenters/lookup.ts'
 import { wanAddresses } from '../agent/datacenters/wan-addresses.ts'
 import type { LookupQuery, LookupResult, QueryResult } from '../agent/surface.ts'
+import { isUnconfirmed } from '../container-marks.ts'
 import type { Random } from '../io/random.ts'
 import { formatIp, parseIp } from '../ip.ts'
 import { type Instance, type Node, privateNetworkTag } from '../model.ts'
@@ -272,7 +274,7 @@ class Lookup {
   prepared(executed: QueryResult): Resolution {
     const { instances } = executed
     return instances.length === 0
-      ? this.#noSuchName()
+      ? (this.#failIfUnconfirmed(executed.service, undefined) ?? this.#noSuchName())
       : this.#instances(instances, preparedQueryTtl(this.#settings, executed))
   }
 
@@ -283,7 +285,9 @@ class Lookup {
     if (!this.#settings.privateNetwork || service === undefined || domain.length > 0 || type === types.PTR)
       return undefined
     const instances = this.#healthy(service, undefined)
-    return instances.length === 0 ? undefined : this.#instances(instances, serviceTtl(this.#settings, service))
+    return instances.length === 0
+      ? this.#failIfUnconfirmed(service, undefined)
+      : this.#instances(instances, serviceTtl(this.#settings, service))
   }
 
   #notOurs(): Resolution {
@@ -308,6 +312,12 @@ class Lookup {
   /** SERVFAIL while the store never had data from a leader: it cannot tell that a name does not exist, and another server may. */
   #failIfStoreIsEmpty(): Resolution | undefined {
     return this.#view.index === 0 ? emptyResolution(rcodes.SERVFAIL) : undefined
+  }
+
+  /** SERVFAIL, which makes clients try again, while a container of the service comes back from a restart of Docker. */
+  #failIfUnconfirmed(service: string, tag: string | undefined): Resolution | undefined {
+    const instances = this.#view.instances(service, tag === undefined ? [] : [tag]).value
+    return instances.some(({ checks }) => checks.some(isUnconfirmed)) ? emptyResolution(rcodes.SERVFAIL) : undefined
   }
 
   #startOfAuthority(zone: Name): Resolution {
@@ -402,7 +412,12 @@ class Lookup {
   #service(service: string, tag: string | undefined, onlySrv: boolean): Resolution {
     const instances = this.#healthy(service, tag)
     // Also when all instances are critical: NXDOMAIN, as in Consul.
-    if (instances.length === 0) return this.#hasNamesBelow(service, tag) ? this.#noData() : this.#noSuchName()
+    if (instances.length === 0) {
+      return (
+        this.#failIfUnconfirmed(service, tag) ??
+        (this.#hasNamesBelow(service, tag) ? this.#noData() : this.#noSuchName())
+      )
+    }
     if (onlySrv && this.#question.type !== types.SRV) return this.#noData()
     return this.#instances(instances, serviceTtl(this.#settings, service))
   }

@@ -2,6 +2,7 @@
  * Finds the records that answer a question, wherever they are: in this node's store (`answer.ts`), by a prepared query, in another
  * datacenter, or, for aliases that lead out of our domain, from a recursor. Returns no promise when the store is enough.
  */
+import type { NamesSurface } from '../agent/surface.ts'
 import type { Random } from '../io/random.ts'
 import type { StoreView, Topic } from '../store/view.ts'
 import {
@@ -23,12 +24,15 @@ import { type PreparedQueries, type PreparedQueryOutcome, subnetAddress } from '
 import type { Query } from './query.ts'
 import type { RecursorLookup } from './recursors.ts'
 import type { RemoteDatacenters } from './remote-datacenters.ts'
-import { TrackedCatalog } from './tracked-catalog.ts'
+import { type Doubts, TrackedCatalog } from './tracked-catalog.ts'
 
 export interface ResolverOptions {
   view: () => StoreView
   /** The token of DNS does not exist, so nothing is found, whatever there is. Absent: no token is needed. */
   lacksToken?: () => boolean
+  /** Of an agent that has just started: its store may have the addresses of containers from before a reboot. */
+  doubts?: () => Doubts | undefined
+  names?: NamesSurface | undefined
   random: Random
   settings: DnsSettings
   /** Undefined: names outside our domain are refused. */
@@ -59,8 +63,10 @@ export class Resolver {
     const { view, recursors, preparedQueries, remoteDatacenters } = this.#options
     const { question } = query
     const store = view()
-    const catalog = new TrackedCatalog(store)
+    const doubts = this.#options.doubts?.()
+    const catalog = new TrackedCatalog(store, doubts)
     const resolution = this.#answer(question, catalog)
+    const isNoted = this.#noteFormerNames(catalog.topics, query)
     const { remote, belowDatacenter, preparedQuery } = resolution
     // Answers about other datacenters are not cached: which ones there are does not move with the store.
     if (remote !== undefined) {
@@ -80,7 +86,7 @@ export class Resolver {
     if (recursors !== undefined && resolution.forwardable) return 'forward'
     if (this.#isIncomplete(resolution)) return this.#complete(resolution).then((late) => ({ query, resolution: late }))
     // SOA answers show the serial, which moves with every change. In other answers it does not matter.
-    const isCacheable = question.type !== types.SOA && store.index > 0 && !resolution.randomized
+    const isCacheable = question.type !== types.SOA && store.index > 0 && !resolution.randomized && !doubts && !isNoted
     return { query, resolution, topics: isCacheable ? catalog.topics : undefined }
   }
 
@@ -88,6 +94,14 @@ export class Resolver {
   dependsOnStore({ question }: Query): boolean {
     const { remote, belowDatacenter, rcode } = this.#answer(question)
     return remote === undefined && belowDatacenter === undefined && rcode !== rcodes.REFUSED
+  }
+
+  /** @returns whether the answer was made from a former name */
+  #noteFormerNames(topics: readonly Topic[], { client }: Query): boolean {
+    const { names } = this.#options
+    const former = topics.find((topic) => topic.kind === 'service' && names?.isFormer(topic.service))
+    if (former?.kind === 'service') names?.noteQuery(former.service, `${client || 'a program'} by DNS`)
+    return former !== undefined
   }
 
   #answer(question: Question, catalog: Parameters<typeof answer>[1] = this.#options.view()): Resolution {
@@ -110,10 +124,10 @@ export class Resolver {
     }
     const resolution = this.#queryAnswer(question, unknown, outcome)
     if (this.#isIncomplete(resolution)) return this.#complete(resolution).then(answered)
-    const isCacheable = typeof outcome === 'object' && !outcome.ordered && !resolution.randomized
-    const topics: Topic[] | undefined = isCacheable
-      ? [{ kind: 'queries' }, { kind: 'service', service: outcome.service }]
-      : undefined
+    if (typeof outcome !== 'object') return answered(resolution)
+    const read: Topic[] = [{ kind: 'queries' }, { kind: 'service', service: outcome.service }]
+    const isNoted = this.#noteFormerNames(read, query)
+    const topics = outcome.ordered || resolution.randomized || isNoted || this.#options.doubts?.() ? undefined : read
     return { query: scoped, resolution, topics }
   }
 
@@ -122,7 +136,9 @@ export class Resolver {
     if (outcome === 'unknown') return unknown
     if (outcome === undefined) return emptyResolution(rcodes.SERVFAIL)
     const { view, random, settings } = this.#options
-    return answerPreparedQuery(question, outcome, view(), random, settings)
+    const doubts = outcome.datacenter === settings.datacenter ? this.#options.doubts?.() : undefined
+    const found = doubts ? { ...outcome, instances: outcome.instances.filter((each) => !doubts(each)) } : outcome
+    return answerPreparedQuery(question, found, new TrackedCatalog(view(), doubts), random, settings)
   }
 
   /** @param depth how many more names, each leading to the next, may be looked up */

@@ -1,4 +1,7 @@
 /** A view of the store that records which topics were read: an answer made from it is valid until one of them changes. */
+
+import { unconfirmedOutput } from '../container-marks.ts'
+import type { Check, Instance } from '../model.ts'
 import type { StoreView, Topic } from '../store/view.ts'
 
 /** The part of a store's view that DNS reads. */
@@ -7,12 +10,23 @@ export type CatalogReader = Pick<
   'index' | 'node' | 'nodes' | 'hasNodeBelow' | 'nodeByAddress' | 'serviceByAddress' | 'instances'
 >
 
+/** Whether the address of an instance may be another container's by now (`agent/local/container-guard.ts`). */
+export type Doubts = (instance: Instance) => boolean
+
+/** The instance as it will be once the store has caught up. */
+function unconfirmed(instance: Instance): Instance {
+  const mark = { status: 'critical', output: unconfirmedOutput } as Check
+  return { ...instance, checks: [...instance.checks, mark] }
+}
+
 export class TrackedCatalog implements CatalogReader {
   readonly #view: CatalogReader
+  readonly #doubts: Doubts | undefined
   readonly topics: Topic[] = []
 
-  constructor(view: CatalogReader) {
+  constructor(view: CatalogReader, doubts?: Doubts) {
     this.#view = view
+    this.#doubts = doubts
   }
 
   /** Not a topic: it moves with every change, and shows only as the serial of SOA records, where an old one does no harm. */
@@ -47,6 +61,8 @@ export class TrackedCatalog implements CatalogReader {
 
   readonly instances: CatalogReader['instances'] = (service, tags) => {
     this.topics.push({ kind: 'service', service })
-    return this.#view.instances(service, tags)
+    const found = this.#view.instances(service, tags)
+    const doubts = this.#doubts
+    return doubts ? { ...found, value: found.value.map((each) => (doubts(each) ? unconfirmed(each) : each)) } : found
   }
 }

@@ -6,6 +6,7 @@
 import { hostTokenAccessors } from '../agent/security/host-tokens.ts'
 import type { AgentSurface, MembersSurface, SelfSurface, StateSurface } from '../agent/surface.ts'
 import type { AgentServiceShape, CheckShape, MemberShape, SelfShape } from '../api/shapes.ts'
+import { BoundedCache } from '../bounded-cache.ts'
 import { BadRequest, NotFound, PermissionDenied, Refused } from '../errors.ts'
 import { isMaintenance } from '../health/worst-status.ts'
 import { type CheckStatus, isLive } from '../model.ts'
@@ -69,6 +70,14 @@ export const agentEndpoints: Endpoints = {
     summary: 'Makes the agent read its configuration files again.',
     ...changesAgent,
     answer: reload,
+  },
+}
+
+export const refusalEndpoints: Endpoints = {
+  'GET /v1/rollcall/refusal': {
+    summary: 'Why the agent refused the last registration of the service `?id=`; an empty text if it did not.',
+    ...readsAgent,
+    answer: (call) => json(call, call.once(refusals).get(call.query.get('id') ?? '') ?? ''),
   },
 }
 
@@ -214,12 +223,24 @@ function contentHash(content: string): string {
   return hash.toString(16).padStart(16, '0')
 }
 
+/** Why the last registration with each id was refused. */
+const refusals = () => new BoundedCache<string, string>(256 * 1024)
+
 async function registerService(call: EndpointCall): Promise<HttpResponse> {
-  const { service, checks } = serviceRegistration(parseJson(await readBody(call)), scriptsOf(call))
-  for (const warning of dnsWarnings(service)) call.services.log('warn', 'agent', warning)
-  const replace = typedTruth(call.query.get('replace-existing-checks') ?? '').value === true
-  await call.surface.local.registerService(service, checks, replace, writeCause(call))
-  return empty()
+  const body = parseJson(await readBody(call))
+  const { ID: id } = (body ?? {}) as { ID?: unknown }
+  try {
+    const { service, checks } = serviceRegistration(body, scriptsOf(call))
+    for (const warning of dnsWarnings(service)) call.services.log('warn', 'agent', warning)
+    const replace = typedTruth(call.query.get('replace-existing-checks') ?? '').value === true
+    await call.surface.local.registerService(service, checks, replace, writeCause(call))
+    call.once(refusals).delete(service.id)
+    return empty()
+  } catch (error) {
+    const { message } = error as Error
+    if (typeof id === 'string') call.once(refusals).set(id, message, 100 + id.length + message.length)
+    throw error
+  }
 }
 
 function scriptsOf({ settings }: EndpointCall): ScriptPolicy {

@@ -183,6 +183,7 @@ async function service(call: EndpointCall): Promise<HttpResponse<CatalogServiceS
   const read = catalogRead(call)
   const { surface, name, query } = call
   if (name === '') throw new BadRequest('Missing service name')
+  noteFormerName(call)
   const tags = query.getAll('tag')
   const meta = nodeMetaFilter(query)
   const matches = meta && (({ node }: Location) => meta(node))
@@ -338,4 +339,11 @@ async function deregister(call: EndpointCall): Promise<HttpResponse> {
     cause: writeCause(call),
   })
   return json(call, true)
+}
+
+/** For requests that name a service. */
+export function noteFormerName({ surface, name, request }: EndpointCall): void {
+  if (!surface.names.isFormer(name)) return
+  const program = request.headers['user-agent']?.split(' ')[0]
+  surface.names.noteQuery(name, `${request.client.address ?? 'a program'} by HTTP${program ? ` (${program})` : ''}`)
 }

@@ -2,6 +2,7 @@
  * `/v1/rollcall/events`: what happened in the cluster, the newest last. A blocking query returns what came after its index and
  * nothing else, so a client that passes the index on gets each event once: `docs/reference/events.md`.
  */
+
 import type { ClusterEventShape } from '../api/shapes.ts'
 import { BadRequest, Refused } from '../errors.ts'
 import { parseRfc3339, rfc3339Time } from '../go-time.ts'
@@ -10,6 +11,7 @@ import { type ClusterEvent, clusterEventKinds, type Index } from '../model.ts'
 import { eventsLevel } from '../store/cluster-events.ts'
 import { folded } from '../store/table.ts'
 import type { Indexed, StoreView } from '../store/view.ts'
+import { shownCause } from '../words/secrets.ts'
 import type { EndpointCall, Endpoints } from './endpoint.ts'
 import type { FilterSchema } from './filter-selector.ts'
 import { listResponse } from './list-response.ts'
@@ -114,7 +116,7 @@ function eventShape(event: ClusterEvent): ClusterEventShape {
     CheckName: event.checkName,
     Key: event.key,
     Status: event.status,
-    Cause: event.cause,
+    Cause: shownCause(event.cause),
     Count: event.count,
     Since: time(event.since),
     By: event.by,

@@ -9,7 +9,7 @@ import { aclRoleEndpoints } from './acl-roles.ts'
 import { aclRuleEndpoints } from './acl-rules.ts'
 import { aclTokenEndpoints } from './acl-tokens.ts'
 import { aclWhyEndpoints } from './acl-why.ts'
-import { agentEndpoints, localEndpoints } from './agent.ts'
+import { agentEndpoints, localEndpoints, refusalEndpoints } from './agent.ts'
 import { agentHealthEndpoints } from './agent-health.ts'
 import { maintenanceEndpoints } from './agent-maintenance.ts'
 import { agentTokenEndpoints } from './agent-tokens.ts'
@@ -27,6 +27,7 @@ import { levelEndpoints } from './levels.ts'
 import { meshEndpoints } from './mesh.ts'
 import { metricsEndpoints, prometheusEndpoints } from './metrics.ts'
 import { monitorEndpoints } from './monitor.ts'
+import { namingEndpoints } from './names.ts'
 import { notificationEndpoints } from './notifications.ts'
 import { clockEndpoints, operatorEndpoints } from './operator.ts'
 import { preparedQueryEndpoints } from './prepared-queries.ts'
@@ -97,6 +98,8 @@ export const endpointSections: readonly EndpointSection[] = [
       securityEndpoints,
       clockEndpoints,
       levelEndpoints,
+      namingEndpoints,
+      refusalEndpoints,
       notificationEndpoints,
       prometheusEndpoints,
       snapshotPartEndpoints,

@@ -6,7 +6,7 @@ import type { Check, Instance } from '../model.ts'
 import { folded } from '../store/table.ts'
 import type { Indexed, StoreView, Topic } from '../store/view.ts'
 import { typedTruth } from '../words/typed-values.ts'
-import { catalogRead, readsCatalog } from './catalog.ts'
+import { catalogRead, noteFormerName, readsCatalog } from './catalog.ts'
 import { always, type EndpointCall, type Endpoints } from './endpoint.ts'
 import { checkSchema, checkServiceNodeSchema } from './filter-selector.ts'
 import { JsonCache } from './json-cache.ts'
@@ -60,6 +60,7 @@ async function service(call: EndpointCall): Promise<HttpResponse<ServiceEntrySha
   const { surface, query } = call
   const order = nearSorter<Instance>(surface, query, ({ node }) => node.name)
   const name = required(call, 'Missing service name')
+  noteFormerName(call)
   const tags = query.getAll('tag')
   const datacenter = query.get('dc') ?? ''
   // As in Consul, an unknown datacenter is reported before an invalid value of `?passing`.

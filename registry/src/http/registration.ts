@@ -8,6 +8,7 @@ import type { CheckRegistration, ServiceRegistration } from '../api/shapes.ts'
 import { BadRequest, Refused } from '../errors.ts'
 import { type CheckDefinition, type CheckKind, runsProgram } from '../health/check-definition.ts'
 import type { CheckStatus, Millis, ServiceAddress, ServiceDefinition } from '../model.ts'
+import { shownTag } from '../words/secrets.ts'
 import { hostMistake, isHost } from '../words/typed-values.ts'
 import { JsonFields } from './decode-json.ts'
 
@@ -80,7 +81,7 @@ export function dnsWarnings({ name, tags, address }: Pick<ServiceDefinition, 'na
     if (problem) warnings.push(`${what} ${JSON.stringify(label)} will not be discoverable via DNS ${problem}`)
   }
   look('Service name', name)
-  for (const tag of tags) look('Service tag', tag)
+  for (const tag of tags) look('Service tag', shownTag(tag))
   return warnings
 }
 

@@ -72,13 +72,15 @@ export class ResponseCache {
     const topic = call.endpoint.cacheTopic?.(call.name) as Topic
     // Before the state is read, so that no change falls between.
     let changed = false
+    // Requests for former names are counted.
+    const isObserved = 'service' in topic && call.surface.names.isFormer(topic.service)
     const unwatch = call.surface.view.watch(topic, () => {
       changed = true
       this.#responses.delete(key)
     })
     const add = (response: HttpResponse) => {
       // The index of a 404 or an empty list moves with changes of other things.
-      if (changed || response.status !== 200 || response.body.length <= emptyMax) {
+      if (changed || isObserved || response.status !== 200 || response.body.length <= emptyMax) {
         unwatch()
         return response
       }

@@ -1,13 +1,12 @@
 /** `/v1/snapshot`: saves the whole state as an archive, and replaces the state with that of an archive. */
+
 import type { AgentSurface, StatePart, StateSource } from '../agent/surface.ts'
 import { BadRequest, Refused } from '../errors.ts'
 import type { Compression } from '../io/io.ts'
 import { firstLevel, type Level } from '../levels.ts'
 import type { Index, Millis } from '../model.ts'
 import { agentKeysPrefix } from '../notifications/notification-state.ts'
-import { aclLevel } from '../store/acl-commands.ts'
-import { type Command, decodeCommand, encodeCommand } from '../store/command.ts'
-import type { ReplacementRow } from '../store/replacement.ts'
+import { type Command, decodeCommand, encodeCommand, neededLevel } from '../store/command.ts'
 import type { StoreView } from '../store/view.ts'
 import { readArchive, writeArchive } from './archive.ts'
 import { bodyChunks, readBody } from './body.ts'
@@ -157,13 +156,16 @@ async function restoreArchive(
   try {
     const read = (take: (part: StatePart) => Promise<void>) =>
       readState(kept.read(), packing, new StateReader(target.datacenter, call.surface.acl.digest), take)
-    let aclRows = 0
+    const newer: [type: string, needed: Level][] = []
     // Verify the whole archive before any of it is used.
     const { meta, leftOut } = await read(async ({ rows }) => {
-      aclRows += rows.filter(isAboutAccess).length
+      for (const row of rows) if (neededLevel(row) > firstLevel) newer.push([row.type, neededLevel(row)])
     })
-    const hasAccess = aclRows > 0 && (await target.level()) >= aclLevel
-    if (aclRows > 0 && !hasAccess) leftOut.set('tokens, policies and roles', aclRows)
+    const level = newer.length > 0 ? await target.level() : firstLevel
+    for (const [type] of newer.filter(([, needed]) => needed > level)) {
+      const what = type === 'naming.set' ? 'names of projects for containers' : 'tokens, policies and roles'
+      leftOut.set(what, (leftOut.get(what) ?? 0) + 1)
+    }
     for (const [what, count] of leftOut) {
       call.services.log('warn', 'consul', `the snapshot has ${what}, which this cluster does without: left out`, {
         count,
@@ -172,7 +174,7 @@ async function restoreArchive(
     const index = await put((take) =>
       read(({ rows, pairs }) =>
         take({
-          rows: hasAccess ? rows : rows.filter((row) => !isAboutAccess(row)),
+          rows: rows.filter((row) => neededLevel(row) <= level),
           // Agents would tell of problems that were there then.
           pairs: pairs.filter(([key]) => !key.startsWith(agentKeysPrefix)),
         }),
@@ -184,8 +186,6 @@ async function restoreArchive(
   }
   return empty()
 }
-
-const isAboutAccess = ({ type }: ReplacementRow) => type.startsWith('acl.')
 
 async function readState(
   packed: AsyncIterable<Uint8Array>,

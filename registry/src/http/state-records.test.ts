@@ -44,6 +44,14 @@ describe('the state in records of Consul', () => {
     )
   })
 
+  it('has the naming of containers, which is by image where an archive does not say', () => {
+    for (const scheme of ['image', 'both', 'project'] as const) {
+      const log = new Log()
+      log.apply({ type: 'naming.set', scheme })
+      assert.equal(restored(log.store).store.naming.scheme, scheme)
+    }
+  })
+
   it('may be cut anywhere', () => {
     const log = new Log()
     log.register(node('n1', { meta: { __proto__: 'a' } as never }))

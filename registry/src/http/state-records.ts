@@ -3,8 +3,10 @@
  * can restore Consul's backups, and Consul ours. What only Consul has (intentions, certificates, configuration
  * entries) is skipped; the indexes in an archive are not used.
  */
+
 import { pack } from 'msgpackr/pack'
 import type { StatePart } from '../agent/surface.ts'
+import { isNamingScheme } from '../container-marks.ts'
 import { Refused } from '../errors.ts'
 import { parseDuration } from '../health/duration.ts'
 import type {
@@ -59,7 +61,11 @@ const pieceBytes = 64 * 1024
  * @param digest of `AclSurface`
  */
 export function* statePieces(everything: StateExport, digest: Digest): Generator<Uint8Array> {
-  let records: Uint8Array[] = [pack({ LastIndex: packableInteger(everything.index) })]
+  const { index, naming } = everything
+  // Consul refuses a record that it does not know, and skips a field.
+  let records: Uint8Array[] = [
+    pack({ LastIndex: packableInteger(index), ...(naming !== 'image' && { RollcallNaming: naming }) }),
+  ]
   let bytes = 0
   for (const [kind, record] of recordsOf(everything, digest)) {
     const packed = pack(record)
@@ -180,9 +186,11 @@ export class StateReader {
     this.#records.add(piece)
     for (let value = this.#next(); value !== undefined; value = this.#next()) {
       if (!this.#begun) {
-        if (typeof (value as { LastIndex?: unknown } | null)?.LastIndex !== 'number') {
+        const { LastIndex, RollcallNaming: scheme } = (value ?? {}) as Record<string, unknown>
+        if (typeof LastIndex !== 'number') {
           throw new Refused('failed to restore snapshot: expected the state to begin with its LastIndex')
         }
+        if (isNamingScheme(scheme)) this.#part.rows.push({ type: 'naming.set', scheme })
         this.#begun = true
       } else if (this.#kind === undefined) {
         if (typeof value !== 'number') throw new Refused('failed to restore snapshot: expected the kind of a record')

@@ -2,6 +2,7 @@
  * Commands of the Raft log and their results. A command is a complete decision: applying it needs no clock, no randomness and
  * no I/O. Field names and types are the format of the log: never rename them.
  */
+
 import { pack } from 'msgpackr/pack'
 import { unpack } from 'msgpackr/unpack'
 import { BadRequest } from '../errors.ts'
@@ -42,6 +43,7 @@ import {
   validateService,
   validateSession,
 } from './command-validation.ts'
+import { type NamingCommand, namingLevel, namingShapes } from './naming.ts'
 import { type Operation, type OperationError, type OperationResult, validateOperation } from './operation.ts'
 import { type ReplacementPair, type ReplacementRow, replacementRows } from './replacement.ts'
 import { writtenCommand } from './value-encoding.ts'
@@ -111,6 +113,7 @@ export type Command =
   | ({ type: 'event.add'; kind: ClusterEventKind; node: NodeName } & Occasion)
   | (AclCommand & Occasion)
   | (SecurityCommand & Occasion)
+  | NamingCommand
 
 /** The result of a command that the state accepted. */
 export interface Applied {
@@ -204,8 +207,9 @@ export function asDecoded(sent: LoggedCommand): LoggedCommand | undefined {
 
 /** The level that a cluster must have before the command is in its log: agents of older builds would stop at it. */
 export function neededLevel(command: Command): Level {
-  const isNew = ({ type }: Command) => type.startsWith('acl.') || type.startsWith('security.')
-  return isNew(command) || (command.type === 'replacement.add' && command.rows.some(isNew)) ? aclLevel : firstLevel
+  if (command.type === 'replacement.add') return Math.max(firstLevel, ...command.rows.map(neededLevel))
+  if (command.type.startsWith('naming.')) return namingLevel
+  return command.type.startsWith('acl.') || command.type.startsWith('security.') ? aclLevel : firstLevel
 }
 
 /** The command with the time, if it can make an event. */
@@ -316,6 +320,7 @@ const shapes: Readonly<Record<Command['type'], (command: Fields) => void>> = {
   },
   ...aclShapes,
   ...securityShapes,
+  ...namingShapes,
 }
 
 function sender(value: unknown): void {

@@ -32,6 +32,8 @@ export const replacementRows = [
   'acl.token.set',
   'acl.policy.set',
   'acl.role.set',
+  // From `namingLevel` on.
+  'naming.set',
 ] as const
 /** In order of dependency: nodes, then their services and checks, then sessions, then queries. Access control in any order. */
 export type ReplacementRow = Extract<Command, { type: (typeof replacementRows)[number] }>
@@ -89,6 +91,8 @@ export function restoredState(index: Index, next: StoreState, before: StoreState
     clusterEvents: before.clusterEvents,
     acls: restoredAclState(index, next.acls, before.acls),
     security: before.security,
+    // The programs of the archive's time know its names.
+    naming: next.naming,
     origins: before.origins,
     replacement: undefined,
   }

@@ -3,6 +3,7 @@
  * first, then sections of rows in key order, then an end with the number of rows. Rows of keys are stored in their own binary
  * format. Names of sections and fields are part of the format: never rename them.
  */
+
 import { pack } from 'msgpackr/pack'
 import { unpack } from 'msgpackr/unpack'
 import type { AclPolicy, AclRole, AclToken } from '../acl/model.ts'
@@ -20,6 +21,7 @@ import { type CoordinateRow, type CoordinatesState, coordinateKey } from './coor
 import { InternPool } from './intern.ts'
 import type { KvState, Tombstone } from './kv.ts'
 import type { Hold, LockDelay } from './locks.ts'
+import { type Naming, namingLevel, namingOf } from './naming.ts'
 import { Pairs } from './pairs.ts'
 import type { PreparedQueriesState } from './prepared-queries.ts'
 import type { ReplacementProgress } from './replacement.ts'
@@ -31,13 +33,14 @@ import { readValue } from './value-encoding.ts'
 import type { OriginRow } from './write-deduplication.ts'
 
 /**
- * Format versions. 8: access control. 7: the log of events. 6: the level of the cluster, once it is above 1. 5: a replacement in
+ * Format versions. 9: the naming of containers. 8: access control. 7: the log of events. 6: the level of the cluster, once it is above 1. 5: a replacement in
  * progress, and the index since the last one. 4: coordinates, prepared queries and the autopilot configuration. 3: keys in their
  * binary format, in frames of their own. 2: sessions and locks. A version 1 without these is the same as 2.
  *
  * A cluster of level 1 has agents that read no version above 5, and they get snapshots from the others.
  */
-const version = 8
+const version = 9
+const versionOfFourthLevel = 8
 const versionOfThirdLevel = 7
 const versionOfSecondLevel = 6
 const versionOfFirstLevel = 5
@@ -60,6 +63,7 @@ export interface StoreState {
   clusterEvents: ClusterEventsState
   acls: AclState
   security: SecurityState
+  naming: Naming
   origins: OriginRow[]
   /** A state that is being restored and will replace this one. */
   replacement: (ReplacementProgress & { state: StoreState }) | undefined
@@ -94,6 +98,8 @@ interface Header {
   /** Absent before version 8. */
   acls?: Pick<AclState, 'changed' | 'bootstrapped'>
   security?: SecurityState
+  /** Absent before version 9. */
+  naming?: Naming
   origins: OriginRow[]
 }
 
@@ -140,6 +146,7 @@ export function* writeSnapshot(state: StoreState, sha256?: Sha256): Generator<Ui
           acls: { changed: state.acls.changed, bootstrapped: state.acls.bootstrapped },
           security: hiding === undefined ? state.security : stateWithoutSecrets(state.security),
         }),
+    ...(state.level < namingLevel ? {} : { naming: state.naming }),
     origins: state.origins,
   }
   yield* frame(header)
@@ -195,7 +202,8 @@ export function* writeSnapshot(state: StoreState, sha256?: Sha256): Generator<Ui
 function versionOf(level: Level): Pick<Header, 'version' | 'level'> {
   if (level === firstLevel) return { version: versionOfFirstLevel }
   if (level < eventsLevel) return { version: versionOfSecondLevel, level }
-  return { version: level < aclLevel ? versionOfThirdLevel : version, level }
+  if (level < aclLevel) return { version: versionOfThirdLevel, level }
+  return { version: level < namingLevel ? versionOfFourthLevel : version, level }
 }
 
 type Sections = [string, Iterable<unknown>, (row: never) => number][]
@@ -350,6 +358,7 @@ export class SnapshotReader {
             ? freshAclState()
             : { ...header.acls, tokens: aclTokens.table, policies: aclPolicies.table, roles: aclRoles.table },
         security: header.security ?? noSecurity,
+        naming: header.naming ?? namingOf('image'),
         origins: header.origins,
         replacement: this.#nested && {
           id: this.#nested.id,

@@ -6,11 +6,11 @@
  * The words made here are part of the replicated state: agents of all builds that share a level must write the same.
  */
 import { isDeepStrictEqual } from 'node:util'
+import { drainingOutput } from '../container-marks.ts'
 import {
   type Check,
   type ClusterEvent,
   consulServiceId,
-  drainingOutput,
   type NodeName,
   nodeMaintenanceId,
   type Service,

@@ -2,6 +2,7 @@
  * The replicated state machine: keys, catalog, sessions and prepared queries. Synchronous and deterministic: the same log gives
  * the same state, and the same bytes from `snapshot()`. It knows nothing of terms, leaders, time or files.
  */
+
 import type { AclView } from '../acl/model.ts'
 import { assert, TooNew } from '../errors.ts'
 import { firstLevel, type Level, newestLevel } from '../levels.ts'
@@ -32,6 +33,7 @@ import { type Applied, type Command, decodeCommand, type LoggedCommand, levelOf,
 import { Coordinates } from './coordinates.ts'
 import { Kv, pairsWithHolders } from './kv.ts'
 import type { LockDelay } from './locks.ts'
+import { applyNaming, type Naming, namingLevel, namingOf } from './naming.ts'
 import type { ReadOperation } from './operation.ts'
 import { PreparedQueryTable } from './prepared-queries.ts'
 import {
@@ -69,6 +71,7 @@ export class Store implements StoreView {
   #autopilot = new Autopilot()
   #acls = new Acls(this.#watchers, (change) => this.#changes?.push(change))
   #security = noSecurity
+  #naming = namingOf('image')
   #clusterEvents = new ClusterEvents(this.#watchers)
   /** Of the command that is being applied, if it can make events. */
   #changes: StateChange[] | undefined
@@ -169,6 +172,7 @@ export class Store implements StoreView {
       autopilot: this.#autopilot.row,
       acls: this.#acls.state(),
       security: this.#security,
+      naming: this.#naming,
       clusterEvents: this.#clusterEvents.state(),
       origins: this.#origins.rows(this.#level),
       replacement: replacement && {
@@ -201,6 +205,7 @@ export class Store implements StoreView {
     this.#autopilot = new Autopilot(state.autopilot)
     this.#acls = new Acls(this.#watchers, onChange, state.acls)
     this.#security = state.security
+    this.#naming = state.naming
     this.#clusterEvents = new ClusterEvents(this.#watchers, state.clusterEvents)
     this.#replacement = undefined
     if (state.replacement !== undefined) {
@@ -340,6 +345,10 @@ export class Store implements StoreView {
     return this.#security
   }
 
+  get naming(): Naming {
+    return this.#naming
+  }
+
   clusterEvents(): Indexed<Iterable<ClusterEvent>> {
     return this.#clusterEvents.newestFirst()
   }
@@ -357,6 +366,7 @@ export class Store implements StoreView {
       queries: () => queries.queries.rows(),
       coordinates: () => coordinates.coordinates.rows(),
       autopilot,
+      naming: this.#naming.scheme,
       acl:
         acls.changed === 0
           ? undefined
@@ -456,6 +466,10 @@ export class Store implements StoreView {
       case 'event.add':
         this.#changes?.push({ type: 'event', kind: command.kind, node: command.node })
         return { value: true }
+      case 'naming.set':
+      case 'naming.use':
+        this.#naming = applyNaming(this.#naming, command)
+        return { value: true }
       case 'security.begin':
       case 'security.advance':
       case 'security.aim':
@@ -480,6 +494,8 @@ export class Store implements StoreView {
     if (level > this.levelMax) throw new TooNew('the log', level, this.levelMax)
     if (level <= this.#level) return { value: false }
     this.#level = level
+    // A new cluster: its first leader raises the level before anything else.
+    if (level >= namingLevel && this.#autopilot.row === undefined) this.#naming = namingOf('project')
     if (this.#replacement !== undefined) this.#replacement.store.#level = levelOfReplacement(level)
     return { value: true }
   }

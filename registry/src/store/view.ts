@@ -2,7 +2,9 @@
  * The read-only interface of the store, for the HTTP API, DNS and the rest of the agent. Returned rows are shared: never modify
  * them.
  */
+
 import type { AclPolicy, AclRole, AclToken, AclView } from '../acl/model.ts'
+import type { NamingScheme } from '../container-marks.ts'
 import type { Level } from '../levels.ts'
 import type {
   Check,
@@ -24,6 +26,7 @@ import type { AutopilotRow } from './autopilot.ts'
 import type { SecurityState } from './cluster-security.ts'
 import type { Applied } from './command.ts'
 import type { LockDelay } from './locks.ts'
+import type { Naming } from './naming.ts'
 import type { ReadOperation } from './operation.ts'
 import type { ReplacementProgress } from './replacement.ts'
 
@@ -82,6 +85,7 @@ export interface StateExport {
   queries(): Iterable<PreparedQuery>
   coordinates(): Iterable<NodeCoordinate>
   autopilot: AutopilotRow | undefined
+  naming: NamingScheme
   /** Undefined: access control was never used, so a restore leaves it as it is there. */
   acl: AclExport | undefined
 }
@@ -217,6 +221,7 @@ export interface StoreView extends KeyReads, CatalogReads, SessionReads, Coordin
   readonly acl: AclView
   /** How far the cluster is protected, and its join tokens. Watch topic `security`. */
   readonly security: SecurityState
+  readonly naming: Naming
   exportState(): StateExport
   /** The restore in progress, if any. */
   replacement(): ReplacementProgress | undefined

@@ -67,7 +67,10 @@ describe('DNS with access control', () => {
     await send('POST', '/v1/query', { Name: 'q-tok', Token: secret(1), Service: { Service: 'web' } })
     await policy('nodes', 'node_prefix "" { policy = "read" }')
     await policy('services', 'service_prefix "" { policy = "read" }')
-    const agent = Object.create(single.surface, { lastContactAtTick: { get: () => lastContact } })
+    const agent = Object.create(single.surface, {
+      lastContactAtTick: { get: () => lastContact },
+      containers: { value: {} },
+    })
     access = new DnsAccess(agent, single.options.log)
     const io = { random: new Random(1), log: single.options.log }
     responder = dnsResponder(agentSources(access, dnsSettings(dnsDefaults), undefined, io))

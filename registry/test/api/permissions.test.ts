@@ -188,6 +188,10 @@ const others: Row[] = [
   guarded('GET /v1/operator/autopilot/state', 'operator:read'),
   guarded('GET /v1/operator/usage', 'operator:read'),
   guarded('GET /v1/rollcall/levels', 'operator:read'),
+  everyone('GET /v1/rollcall/names', '200'),
+  everyone('GET /v1/rollcall/names/claims?name=web', '200'),
+  guarded('PUT /v1/rollcall/names?scheme=project', 'operator:write'),
+  guarded('GET /v1/rollcall/refusal?id=web', 'agent:read'),
   guarded('GET /v1/rollcall/clocks', 'operator:read'),
   guarded('PUT /v1/rollcall/levels/raise', 'operator:write'),
   {

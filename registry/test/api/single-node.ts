@@ -2,9 +2,11 @@
  * A single server without a cluster: the real store, local state and endpoints, on a clock that the test moves. Writes
  * are applied at once, and so are local registrations to the catalog.
  */
+
 import { randomFillSync } from 'node:crypto'
 import { setImmediate as turn } from 'node:timers/promises'
 import { AccessControl, type AclSettings } from '../../src/agent/acl/access-control.ts'
+import { ContainerNames } from '../../src/agent/container-names.ts'
 import { Deadlines } from '../../src/agent/deadlines.ts'
 import { EncryptedChannel } from '../../src/agent/encryption/encrypted-channel.ts'
 import { KeyRotation } from '../../src/agent/encryption/key-rotation.ts'
@@ -314,6 +316,11 @@ export class SingleNode {
       keys: this.#keys(member('golden', 18301, tags), member('golden.dc1', 18302, tags)),
       operator: self.#operator(),
       levels: self.#levels(),
+      names: new ContainerNames({
+        ...{ io: { clock: self.options.clock, log: () => {} }, view: self.store, node: 'golden' },
+        ...{ replication: { leader: '' }, antiEntropy: { firstSyncAt: 0 }, lan: { isLive: () => true } },
+        write: async (command) => self.apply(command),
+      }),
       async write(command) {
         if (!self.hasLeader) throw new NoLeader()
         return self.apply(command)

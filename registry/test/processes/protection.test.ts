@@ -1,5 +1,7 @@
 /** A running open cluster becomes a protected one in steps, while clients go on. */
+
 import assert from 'node:assert/strict'
+import { newestLevel } from '../../src/levels.ts'
 import { Cluster, Process, run, until } from './cluster.ts'
 
 describe('a cluster that is connected to another datacenter', () => {
@@ -31,7 +33,10 @@ describe('a cluster that protects itself', () => {
   it('goes from open to protected without a failed request, by one word', async () => {
     const [one] = cluster.hosts
     assert.ok(one !== undefined)
-    await until('the newest level', async () => (await one.json<{ Level: number }>('/v1/rollcall/levels')).Level === 4)
+    await until(
+      'the newest level',
+      async () => (await one.json<{ Level: number }>('/v1/rollcall/levels')).Level === newestLevel,
+    )
     let writes = 0
     let isOver = false
     const failures: string[] = []

@@ -1,5 +1,7 @@
 /** Access control in a cluster of whole agents: three servers that deny, and an agent whose own configuration says nothing of it. */
+
 import assert from 'node:assert/strict'
+import { anonymousAccessor } from '../../src/acl/model.ts'
 import type { LocalService } from '../../src/agent/surface.ts'
 import { clusterState } from '../../src/diagnosis/cluster-state.ts'
 import { PermissionDenied } from '../../src/errors.ts'
@@ -86,7 +88,7 @@ async function withWeb(agentRules: string) {
   const becomes = (wanted: string | undefined) => until(`web to be ${wanted}`, () => status() === wanted, 15_000)
   await becomes('passing')
   return {
-    ...{ ...scene, status, becomes, own },
+    ...{ ...scene, status, becomes, own, manage },
     deleteToken: () => manage('DELETE', `acl/token/${AccessorID}`),
     denyToken: () => manage('PUT', `acl/token/${AccessorID}`, { ServiceIdentities: [] }),
     report: (said: 'passing' | 'critical') => settled(client().local.updateTtl('service:web', said, '')),
@@ -109,6 +111,26 @@ describe('a service whose token does not work any more', () => {
     await until('its start', () => agents.station('c1').life !== undefined, 5000)
     await client().acl.setAgentToken('agent', own.SecretID)
     await becomes('passing')
+  })
+
+  it("goes on with the agent's token when it was registered while none was needed", async () => {
+    const { ask, manage, until, client, report, becomes } = await withWeb(allServices)
+    const allow = async (names: string[]) => {
+      await manage('PUT', `acl/token/${anonymousAccessor}`, { Policies: names.map((Name) => ({ Name })) })
+      await until(
+        'the change',
+        () => client().view.acl.token(anonymousAccessor)?.policies.length === names.length,
+        5000,
+      )
+    }
+    await allow(['agent'])
+    const registration = '{"Name":"web","Port":81,"Check":{"TTL":"1h","Status":"passing"}}'
+    assert.equal(await ask('c1', 'PUT', '/v1/agent/service/register', registration), '200 ')
+    await allow([])
+    for (const status of ['critical', 'passing'] as const) {
+      await report(status)
+      await becomes(status)
+    }
   })
 
   it('leaves the catalog when it fails, where the agent may write its node alone', async () => {

@@ -76,6 +76,8 @@ function questionsOf(view: StoreView, command: Command): Question[] {
     case 'security.addJoinToken':
     case 'security.useJoinToken':
     case 'security.removeJoinToken':
+    case 'naming.set':
+    case 'naming.use':
       return []
     default:
       return command satisfies never

@@ -70,6 +70,8 @@ export interface AgentsOptions {
   encrypt?: (name: string) => AgentOptions['encrypt']
   /** Access control, the tokens of the agents, and how they protect themselves. Default: none. */
   access?: (name: string) => Pick<AgentOptions, 'acl' | 'tokens' | 'protection'>
+  /** Default: agents do not look whether their hosts have rebooted. */
+  bootId?: (name: string) => string
   fail: (error: Error) => void
   /** Default: a single datacenter. */
   place?: Place
@@ -170,7 +172,7 @@ export class Agents {
     const io = this.#io(station)
     const current = this.#current(name)
     station.gone = undefined
-    Agent.open(io, this.#agentOptions(station)).then(
+    Agent.open(io, { ...this.#agentOptions(station), bootId: this.#options.bootId?.(name) }).then(
       (agent) => {
         if (!current()) return
         const dispatcher = new Dispatcher(agent, io, { sessionTtlMin: 1000 })
@@ -180,6 +182,8 @@ export class Agents {
           dispatcher,
           dns: dnsResponder({
             view: () => agent.view,
+            doubts: () => agent.containers.doubts,
+            names: agent.names,
             random: new Random(this.#options.random.word()),
             settings: dnsSettings({ ...dnsDefaults, datacenter: this.#place.datacenter }),
             remoteDatacenters: new RemoteDatacenters(agent.datacenters, io.log),

@@ -82,6 +82,9 @@ export function missingPermission(
     case 'acl.bootstrap':
       // Another time is permitted by a file, which the leader looks at itself (`acl-bootstrap.ts`).
       return command.reset === undefined ? undefined : first(need('acl', 'write'))
+    case 'naming.use':
+      return first(...nodeNeeds('node', command.node, view))
+    case 'naming.set':
     case 'autopilot.set':
     case 'tombstones.reap':
     case 'locks.undelay':

@@ -2,18 +2,21 @@
  * The agent as DNS may use it: names are answered from what the agent's token for DNS may read, since questions carry none. Follows
  * changes of that token and of its policies, and warns while DNS can see nothing.
  */
+
 import type { Authorizer } from '../../acl/access.ts'
 import { RuleAuthorizer } from '../../acl/rule-authorizer.ts'
 import { AclNotFound } from '../../errors.ts'
 import type { Log } from '../../io/io.ts'
 import type { Index, Millis } from '../../model.ts'
 import type { StoreView } from '../../store/view.ts'
+import type { ContainerGuard } from '../local/container-guard.ts'
 import type { AgentSurface, DatacentersSurface, QueriesSurface, TokenAccess } from '../surface.ts'
 import type { AccessControl } from './access-control.ts'
 import { restrictedSurface } from './restricted-surface.ts'
 
 interface DnsAgent extends AgentSurface {
   readonly acl: AccessControl
+  readonly containers: Pick<ContainerGuard, 'doubts'>
   /** Time since the leader was heard. */
   readonly lastContactAtTick: Millis
 }
@@ -68,6 +71,14 @@ export class DnsAccess {
 
   get identity() {
     return this.#agent.identity
+  }
+
+  get names() {
+    return this.#agent.names
+  }
+
+  get doubts() {
+    return this.#agent.containers.doubts
   }
 
   get view(): StoreView {

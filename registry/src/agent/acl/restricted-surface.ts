@@ -8,7 +8,15 @@ import type { Access, Resource } from '../../acl/access.ts'
 import { PermissionDenied } from '../../errors.ts'
 import { aclLevel } from '../../store/acl-commands.ts'
 import { attributed, type Command } from '../../store/command.ts'
-import type { AgentSurface, OperatorSurface, Pool, SecuritySurface, StateSurface, TokenAccess } from '../surface.ts'
+import type {
+  AgentSurface,
+  NamesSurface,
+  OperatorSurface,
+  Pool,
+  SecuritySurface,
+  StateSurface,
+  TokenAccess,
+} from '../surface.ts'
 import { expectKnown, missingForReplacedChecks, missingPermission, need } from './command-permissions.ts'
 import { queryRights } from './query-rights.ts'
 import { restrictedLocal } from './restricted-local.ts'
@@ -110,6 +118,7 @@ export function restrictedSurface(agent: AgentSurface, access: TokenAccess): Age
       },
     },
     datacenters: agent.datacenters,
+    names: restrictedNames(agent.names, rows),
     members: (pool) => agent.members(pool).filter(({ name }) => rows.may('node', name)),
     ownMember() {
       expect('agent', 'read', identity.name)
@@ -137,6 +146,18 @@ export function restrictedSurface(agent: AgentSurface, access: TokenAccess): Age
     },
     statistics: () => agent.statistics(),
     configuration: () => agent.configuration(),
+  }
+}
+
+function restrictedNames(names: NamesSurface, rows: RowAccess): NamesSurface {
+  return {
+    get scheme() {
+      return names.scheme
+    },
+    claimOf: (service) =>
+      rows.may('service', service) ? names.claimOf(service) : { holders: [], isFormer: false, isRouted: false },
+    isFormer: (service) => names.isFormer(service) && rows.may('service', service),
+    noteQuery: (service, client) => names.noteQuery(service, client),
   }
 }
 

@@ -2,6 +2,7 @@
  * The store as one token may see it: rows that it may not read are left out, as in Consul. Where nothing is left out the answers
  * are those of the store itself, and their cached texts serve all tokens.
  */
+
 import type { AclView } from '../../acl/model.ts'
 import { PermissionDenied } from '../../errors.ts'
 import type { Level } from '../../levels.ts'
@@ -25,6 +26,7 @@ import type { SecurityState } from '../../store/cluster-security.ts'
 import type { Applied } from '../../store/command.ts'
 import { foldedKeys } from '../../store/kv.ts'
 import type { LockDelay } from '../../store/locks.ts'
+import type { Naming } from '../../store/naming.ts'
 import type { Operation, OperationError, OperationResult, ReadOperation } from '../../store/operation.ts'
 import { hiddenToken } from '../../store/prepared-queries.ts'
 import type { ReplacementProgress } from '../../store/replacement.ts'
@@ -70,6 +72,14 @@ export class RestrictedView implements StoreView {
 
   get security(): SecurityState {
     return this.#view.security
+  }
+
+  get naming(): Naming {
+    const { scheme, uses } = this.#view.naming
+    return {
+      scheme,
+      uses: uses.filter(({ node, name }) => this.#rows.may('node', node) && this.#rows.may('service', name)),
+    }
   }
 
   kv(key: string): Indexed<KvPair | undefined> {

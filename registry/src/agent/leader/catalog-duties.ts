@@ -2,6 +2,7 @@
  * Keeps the catalog in line with the gossip members: a node for each with its `serfHealth` check, and the `consul` service for
  * servers. Compares all members with all nodes. What agents register themselves is not touched.
  */
+
 import {
   type CheckResult,
   consulServiceId,
@@ -15,6 +16,7 @@ import {
 } from '../../model.ts'
 import type { Command } from '../../store/command.ts'
 import type { StoreView } from '../../store/view.ts'
+import { unconfirmedTag } from '../local/container-guard.ts'
 import { withoutStaleNames } from '../members/stale-names.ts'
 import { cutOffCheck, cutOffCheckId, reachesLeader, syncFaultOf } from '../members/sync-faults.ts'
 import { serverOf } from '../servers/bootstrap.ts'
@@ -72,7 +74,7 @@ export function catalogDuties(situation: CatalogSituation): Duty[] {
           command: { type: 'catalog.deregister', node: member.name, cause: replacedCause },
         })
         duties.push(register(member, true, undefined, arrivalCause(member)))
-      } else if (!isUpToDate(known, member, true)) {
+      } else if (!isUpToDate(known, member, true) && !awaitsMarks(known, member)) {
         duties.push(register(member, true, known?.node, arrivalCause(member)))
       }
       if (known?.node.id === member.tags.id) duties.push(...cutOffDuties(known, member, situation))
@@ -105,6 +107,11 @@ function stillVotes(former: NodeId, member: Member, situation: CatalogSituation)
   if (listed(server.id) || members.some((each) => each.tags.id === former && isLive(each))) return false
   // A server of another cluster is not added, so it replaces none.
   return ['', configuration.cluster].includes(statuses.get(server.id)?.cluster ?? '')
+}
+
+/** A host that had failed is back, and the catalog still has the addresses that its containers had then. */
+function awaitsMarks(known: Known, member: Member): boolean {
+  return unconfirmedTag in member.tags && isUpToDate(known, member, false)
 }
 
 type Known = ReturnType<StoreView['node']>['value']

@@ -54,6 +54,8 @@ export class AntiEntropy {
   #isCutOff = true
   /** Callers of `sync`, each with the number of the first run that may resolve it. */
   readonly #waiters = new Set<{ run: number; resolve(): void }>()
+  /** When the catalog first had what is registered here, since this agent started. */
+  firstSyncAt: Millis | undefined
   #runs = 0
   /** Of the local state, when it was last looked at. */
   #revision = 0
@@ -171,6 +173,7 @@ export class AntiEntropy {
     const run = ++this.#runs
     try {
       await this.#catalogSync.run()
+      this.firstSyncAt ??= this.#options.io.clock.now()
       this.#isCutOff = false
     } catch (error) {
       this.#isCutOff = error instanceof NoLeader || error instanceof LeadershipLost

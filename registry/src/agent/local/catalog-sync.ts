@@ -373,7 +373,8 @@ export class CatalogSync {
     const own = acl.ownKey('work')
     const digest = digests.get(digestKeyOf(command))
     const refusal = await this.#attempt(command, key)
-    const hasEnded = refusal instanceof AclNotFound
+    // The time in which no token was needed ends like a token.
+    const hasEnded = refusal instanceof AclNotFound || (refusal !== undefined && key === '')
     // A refused check says nothing about its service, which may have another token.
     const isOfServiceCheck =
       registered !== undefined && 'check' in registered && digest !== digestKey('', registered.check)

@@ -5,7 +5,7 @@
 import { signInKey } from '../../acl/secret-hash.ts'
 import { BadRequest, NotFound } from '../../errors.ts'
 import { type CheckDefinition, runsProgram, typeName } from '../../health/check-definition.ts'
-import { Checks, type OutputLimits } from '../../health/checks.ts'
+import { type CheckState, Checks, type OutputLimits } from '../../health/checks.ts'
 import type { Io, ProbeOutcome, ProbeRequest } from '../../io/io.ts'
 import { LogThrottle } from '../../io/log-throttle.ts'
 import type { CheckId, CheckResult, CheckStatus, Millis, NodeName, ServiceDefinition, ServiceId } from '../../model.ts'
@@ -178,6 +178,29 @@ export class LocalState implements LocalSurface {
 
   services(): LocalService[] {
     return this.#services.list().map((definition) => ({ definition }))
+  }
+
+  service(id: ServiceId): ServiceDefinition | undefined {
+    return this.#services.get(id)
+  }
+
+  check(id: CheckId): CheckState | undefined {
+    return this.#checks.get(id)
+  }
+
+  /** Makes these TTL checks critical at once. Missing ones are added, and last until the agent stops: no file is written. */
+  failChecks(checks: readonly CheckDefinition[], output: string): void {
+    for (const check of checks) {
+      if (!this.#checkDefinitions.has(check.id)) {
+        this.#checkDefinitions.add(check)
+        this.#startCheck(check)
+      }
+      if (this.#checks.reportTtl(check.id, 'critical', output, this.#io.clock.now()) !== 'ok') continue
+      this.#ttlStatuses.record(check.id, 'critical', output)
+    }
+    // They are no failures of the services, and so no warnings in the log.
+    this.#checks.takeFailures()
+    this.#report()
   }
 
   healthChecks(service: ServiceId): LocalCheck[] {

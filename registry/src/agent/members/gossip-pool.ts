@@ -2,11 +2,13 @@
  * One gossip pool on one network channel: sends what the protocol core (`gossip/`) puts out, feeds it what arrives, and reports
  * its events. Members are identified by node name in the LAN pool, and by `node.datacenter` in the WAN pool.
  */
+
 import { Refused } from '../../errors.ts'
 import type { Gossip, GossipEvent } from '../../gossip/gossip.ts'
 import { addressText } from '../../io/address.ts'
 import type { Io, Reply } from '../../io/io.ts'
 import type { Address, Member, Millis, UserEvent } from '../../model.ts'
+import { isLive } from '../../model.ts'
 
 /** The agent at that address refuses to let this one join its pool. */
 export class JoinRefused extends Refused {
@@ -80,6 +82,11 @@ export class GossipPool {
     const known = this.gossip.forceLeave(name, prune, this.#io.clock.now())
     this.#flush()
     return known
+  }
+
+  isLive(name: string): boolean {
+    const member = this.gossip.get(name)
+    return member !== undefined && isLive(member)
   }
 
   /** Undefined removes the tag. Sends nothing unless it changes. */

@@ -1,4 +1,7 @@
 /** Derives the options of the node from the configuration. */
+
+import { readFileSync } from 'node:fs'
+import { uptime } from 'node:os'
 import type { AgentOptions } from '../../agent/agent.ts'
 import type { NodeIo } from '../../io/node.ts'
 import type { AgentConfig } from '../config/agent-config.ts'
@@ -17,6 +20,7 @@ export function agentOptions(config: AgentConfig, io: NodeIo): AgentOptions {
     bootstrap: config.bootstrap,
     bootstrapExpect: config.bootstrapExpect,
     canRestart: config.dataDir !== undefined,
+    bootId: config.dataDir === undefined ? undefined : bootId(),
     advertise: {
       rpc: { host: config.advertise, port: ports.rpc ?? config.ports.server },
       lan: { host: config.advertise, port: ports.lan ?? config.ports.serfLan },
@@ -46,5 +50,14 @@ export function agentOptions(config: AgentConfig, io: NodeIo): AgentOptions {
     outputs: config.outputs,
     scripts: config.scripts,
     configuration: debugConfig(config, consulVersion),
+  }
+}
+
+/** Linux has an id for it. Elsewhere the minute of the boot serves. */
+function bootId(): string {
+  try {
+    return readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()
+  } catch {
+    return String(Math.round((Date.now() / 1000 - uptime()) / 60))
   }
 }

@@ -90,16 +90,18 @@ export class AgentSignals {
     this.#log('info', 'agent', `Caught signal: ${name === 'SIGINT' ? 'interrupt' : 'terminated'}`)
     const { skipLeaveOnInterrupt, leaveOnTerminate } = this.#config
     const shouldLeave = name === 'SIGINT' ? !skipLeaveOnInterrupt : leaveOnTerminate
-    if (!shouldLeave) {
-      this.#resolve(0)
-      return
+    void this.#end(this.#agent, shouldLeave)
+  }
+
+  async #end(agent: Agent, shouldLeave: boolean): Promise<void> {
+    await agent.containers.awaitRegistrator()
+    this.#stoppingSince = performance.now()
+    if (shouldLeave) {
+      this.#log('info', 'agent', 'Gracefully shutting down agent...')
+      const onTimeout = () => this.#log('warn', 'agent', 'leaving takes too long; the others will find out')
+      const left = agent.leave().catch(() => undefined)
+      await withTimeout(leaveTimeout + this.#config.leaveDrain, left, onTimeout)
     }
-    this.#log('info', 'agent', 'Gracefully shutting down agent...')
-    const onTimeout = () => this.#log('warn', 'agent', 'leaving takes too long; the others will find out')
-    void withTimeout(
-      leaveTimeout + this.#config.leaveDrain,
-      this.#agent.leave().catch(() => undefined),
-      onTimeout,
-    ).then(() => this.#resolve(0))
+    this.#resolve(0)
   }
 }

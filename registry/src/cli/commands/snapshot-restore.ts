@@ -38,6 +38,13 @@ const isUnknownNow = (client: Client) =>
     (error: Error) => error instanceof UnexpectedAnswer && error.text.includes('ACL not found'),
   )
 
+/** Undefined: the agent does not tell. */
+const namingOf = ({ operator }: Client) =>
+  operator.names().then(
+    ({ Scheme }) => Scheme,
+    () => undefined,
+  )
+
 export const restoreSnapshot: Command = {
   usage: 'snapshot restore [options] FILE',
   help: `What the cluster has now is replaced on all servers, at once or not at all. What is registered with agents that run
@@ -67,10 +74,17 @@ is back in the catalog a moment later. A terminal is asked first. With "-" the s
         return 1
       }
     }
+    const former = calledAs === 'registry' ? await namingOf(client) : undefined
     await progress('Restoring', { total }, ({ counted }) =>
       client.snapshot.restore(Readable.toWeb(Readable.from(counted(bytes))) as ReadableStream<Uint8Array>),
     )
     out('Restored snapshot')
+    const naming = former && (await namingOf(client))
+    if (naming && naming !== former) {
+      err(
+        `Containers are named as in the snapshot now: "${naming}" in place of "${former}". "registry names ${former}" changes that back.`,
+      )
+    }
     if (await isUnknownNow(client)) {
       err(
         'Its tokens have replaced those of the cluster, and the one of this command is not among them. Go on with a management token ' +

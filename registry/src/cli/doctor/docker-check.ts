@@ -15,6 +15,7 @@ interface ListedContainer {
   State: string
   Labels: Record<string, string> | null
   Ports: { IP?: string; PublicPort?: number }[] | null
+  HostConfig?: { NetworkMode?: string }
 }
 
 interface ContainerFacts {
@@ -22,7 +23,7 @@ interface ContainerFacts {
   name: string
   image: string
   isRunning: boolean
-  /** At an address that other hosts may reach. */
+  /** At an address that other hosts may reach, and not for other containers in its network, as a VPN does. */
   isPublished: boolean
   /** Names of the SERVICE_ variables and labels that have a value; known of running containers without a service. */
   settings: readonly string[]
@@ -90,21 +91,29 @@ async function dockerFacts(socket: SocketFile, services: readonly AgentServiceSh
       const given = [...labels, ...(Config?.Env ?? [])].flatMap((text) => /^(SERVICE_\w+)=./.exec(text)?.[1] ?? [])
       settings.set(Id, given)
     }
-    const containers = listed.map((each) => containerFacts(each, settings.get(each.Id) ?? []))
+    const modes = new Set(listed.map(({ HostConfig }) => HostConfig?.NetworkMode))
+    const containers = listed.map((each) => containerFacts(each, settings.get(each.Id) ?? [], modes))
     return { ...facts, failure: undefined, containers }
   } catch (error) {
     return { ...facts, failure: (error as Error).message, containers: [] }
   }
 }
 
-const containerFacts = ({ Id, Names, Image, State, Ports }: ListedContainer, settings: string[]): ContainerFacts => ({
-  id: Id,
-  name: (Names?.[0] ?? Id.slice(0, 12)).replace(/^\//, ''),
-  image: Image ?? '',
-  isRunning: State === 'running',
-  isPublished: (Ports ?? []).some(({ IP = '', PublicPort }) => PublicPort !== undefined && !/^127\.|^::1$/.test(IP)),
-  settings,
-})
+/** Loopback, and the host's usual addresses in Docker's networks. */
+const ownAddress = /^127\.|^::1$|^172\.(1[7-9]|2\d|3[01])\.0\.1$/
+
+function containerFacts(
+  listed: ListedContainer,
+  settings: string[],
+  networkModes: ReadonlySet<unknown>,
+): ContainerFacts {
+  const { Id, Names, Image, State, Ports } = listed
+  const name = (Names?.[0] ?? Id.slice(0, 12)).replace(/^\//, '')
+  const hasGuests = [Id, name].some((each) => networkModes.has(`container:${each}`))
+  const isPublished =
+    !hasGuests && (Ports ?? []).some(({ IP = '', PublicPort }) => PublicPort !== undefined && !ownAddress.test(IP))
+  return { id: Id, name, image: Image ?? '', isRunning: State === 'running', isPublished, settings }
+}
 
 const inspectionsMax = 20
 const answerTimeout: Millis = 3_000

@@ -5,7 +5,7 @@ import type { NodeName } from '../../model.ts'
 import { count, shortened } from '../../words/counts.ts'
 import { shellWord } from '../../words/shell-word.ts'
 import type { ChangeTimes, ClusterState, HostState } from '../cluster-state.ts'
-import { isHeartbeat, maintenanceReason } from '../health.ts'
+import { maintenanceReason, registratorFault } from '../health.ts'
 import { address, hostAddress } from '../links.ts'
 import { outputEnd } from '../output-line.ts'
 import { phrase, time } from '../phrase.ts'
@@ -150,8 +150,7 @@ export function hostStep({ node, isSilent, health, instances }: HostState, label
   const page = { address: hostAddress(node.name), label }
   if (isSilent) return { ...page, command: `ping ${shellWord(node.address)}` }
   if (health.word === 'in maintenance') return { ...page, command: 'registry maint -disable', on: node.name }
-  const heartbeats = instances.flatMap(({ checks }) => checks.filter(isHeartbeat))
-  if (heartbeats.some(({ status }) => status === 'critical'))
+  if (registratorFault(instances) !== undefined)
     return { ...page, command: 'docker logs --tail 20 "$(docker ps -aqf name=registrator | head -1)"', on: node.name }
   return { ...page, command: `registry events -node=${shellWord(node.name)}` }
 }

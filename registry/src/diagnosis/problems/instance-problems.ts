@@ -3,11 +3,12 @@
  * What is wrong with a whole host or its registrator is one problem there, and its instances do not appear here.
  */
 
+import { isUnconfirmed } from '../../container-marks.ts'
 import type { Check } from '../../model.ts'
 import { count, shortened } from '../../words/counts.ts'
 import { shellWord } from '../../words/shell-word.ts'
 import type { ChangeTimes, ClusterState, HostState, InstanceState, ServiceCounts } from '../cluster-state.ts'
-import { type Health, healthOf, isHeartbeat, maintenanceReason } from '../health.ts'
+import { type Health, healthOf, isHeartbeat, maintenanceReason, registratorFault } from '../health.ts'
 import { address, hostAddress, serviceAddress } from '../links.ts'
 import { outputEnd } from '../output-line.ts'
 import { type Phrase, phrase, time } from '../phrase.ts'
@@ -48,7 +49,7 @@ export function instanceProblems(state: ClusterState, times: ChangeTimes): Insta
       const health = healthOf(instance.checks)
       if (health.tone === 'good') continue
       const critical = instance.checks.filter(({ status }) => status === 'critical')
-      if (critical.length > 0 && critical.every(isHeartbeat)) {
+      if (critical.some(isUnconfirmed) || (critical.length > 0 && critical.every(isHeartbeat))) {
         registrators.set(host, [...(registrators.get(host) ?? []), instance])
         continue
       }
@@ -208,8 +209,10 @@ function warnedInstances(group: Group, times: ChangeTimes): Problem {
 
 function silentRegistrator(host: HostState, instances: readonly InstanceState[], times: ChangeTimes): Problem {
   const { node } = host
-  const heartbeat = instances[0]?.checks.find(isHeartbeat) as Check
-  const at = times.checkTurned(heartbeat)
+  const fault = registratorFault(instances) as Check
+  const mark = isUnconfirmed(fault)
+  const at = times.checkTurned(fault)
+  const reason = mark ? 'Docker or the host has stopped, and containers may have other ports now. ' : ''
   const names = [...new Set(instances.map(({ service }) => service.name))]
   return {
     id: `registrator/${hostAddress(node.name)}`,
@@ -218,7 +221,7 @@ function silentRegistrator(host: HostState, instances: readonly InstanceState[],
     since: at,
     tone: 'bad',
     title: phrase`The registrator on ${node.name} has not reported${at !== undefined && phrase` ${time(at, 'since')}`}`,
-    detail: `Until it does, DNS leaves out its ${count(instances.length, 'instance')} there: ${shortened(names)}.`,
+    detail: `${reason}${mark ? 'Until the registrator has seen them' : 'Until it does'}, DNS leaves out its ${count(instances.length, 'instance')} there: ${shortened(names)}.`,
     next: hostStep(host, 'What to do'),
   }
 }

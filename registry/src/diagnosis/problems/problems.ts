@@ -1,4 +1,5 @@
 /** Everything that needs attention. One failure is one problem, with all that follows from it. */
+
 import type { ChangeTimes, ClusterState } from '../cluster-state.ts'
 import type { OwnFacts } from '../own-facts.ts'
 import { backupProblems } from './backup-problems.ts'
@@ -8,6 +9,7 @@ import { diskProblems } from './disk-problems.ts'
 import { silentHosts, unsyncedHosts, unwellHosts } from './host-problems.ts'
 import { instanceProblems } from './instance-problems.ts'
 import { messageProblems } from './message-problems.ts'
+import { nameProblems } from './name-problems.ts'
 import type { Problem } from './problem.ts'
 
 /** Those of the cluster, and of this agent alone. */
@@ -39,6 +41,7 @@ export function clusterProblems(state: ClusterState, times: ChangeTimes): Proble
     ...serverProblems(state),
     ...planned,
     ...warnings,
+    ...nameProblems(state),
     ...buildProblems(state),
   ]
   return [...problems.filter(({ tone }) => tone === 'bad'), ...problems.filter(({ tone }) => tone === 'warn')]

@@ -3,7 +3,7 @@ import { PageReader } from '../../../test/web/page-reader.ts'
 import { clusterState } from '../cluster-state.ts'
 import { reportedProblems } from './reported-problems.ts'
 
-const failing = { id: 'up', status: 'critical' as const, output: 'password=secret' }
+const failing = { id: 'up', status: 'critical' as const, output: 'row 7 of customers' }
 
 function read(reader: PageReader, withOutput = false) {
   return reportedProblems(reader.surface, clusterState(reader.surface, !withOutput), reader.node.options)
@@ -20,7 +20,7 @@ describe('problems for messages', () => {
       title: 'a&b does not answer',
       detail: 'Its only instance, on host1, has failed its check up since 1970-01-01 00:00:00 UTC.',
     })
-    assert.match(read(reader, true).cluster[0]?.detail ?? '', /UTC: password=secret\.$/)
+    assert.match(read(reader, true).cluster[0]?.detail ?? '', /UTC: row 7 of customers\.$/)
   })
 
   it('are each by itself where the page folds many into one', () => {

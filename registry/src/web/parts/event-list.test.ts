@@ -1,6 +1,7 @@
 /** The sentences in which events are told. */
 import assert from 'node:assert/strict'
-import { type ClusterEvent, drainingOutput } from '../../model.ts'
+import { drainingOutput } from '../../container-marks.ts'
+import type { ClusterEvent } from '../../model.ts'
 import { eventList } from './event-list.ts'
 
 const at = Date.UTC(2026, 10, 22, 14, 2, 11)

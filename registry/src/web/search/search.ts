@@ -21,6 +21,7 @@ import {
 import { nearestWord } from '../../nearest-word.ts'
 import type { CatalogReads, CatalogView, StoreView } from '../../store/view.ts'
 import { count } from '../../words/counts.ts'
+import { withoutSecrets } from '../../words/secrets.ts'
 import { findKeys } from '../pages/keys/key-search.ts'
 import { NameMatcher, type Rank, ranks } from './name-matcher.ts'
 import { ResultCollector, resultsMax, type SearchGroup, type SearchResult } from './search-group.ts'
@@ -33,7 +34,8 @@ export function search(surface: AgentSurface, words: string): SearchGroup[] {
   const catalog = view.catalogSnapshot()
   const services = new Map<ServiceName, Set<string>>()
   const instances = new ResultCollector('Instances')
-  for (const { service } of everyInstance(catalog)) {
+  for (const instance of everyInstance(catalog)) {
+    const service = withoutSecrets(instance.service)
     if (service.id === consulServiceId) continue
     const tags = services.get(service.name) ?? new Set()
     services.set(service.name, tags)

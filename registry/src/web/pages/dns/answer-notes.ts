@@ -1,12 +1,14 @@
 /** Why DNS answers as it does, as rows of a list: what was left out and by which check, or what may have been meant. */
 
 import type { DnsFacts } from '../../../agent/dns-facts.ts'
+import { isUnconfirmed } from '../../../container-marks.ts'
 import { leftOutReason } from '../../../diagnosis/left-out.ts'
 import { address } from '../../../diagnosis/links.ts'
 import { nearNames } from '../../../diagnosis/near-names.ts'
 import type { Instance } from '../../../model.ts'
 import type { CatalogReads, StoreView } from '../../../store/view.ts'
 import { count, listed } from '../../../words/counts.ts'
+import { shownTag } from '../../../words/secrets.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import type { DnsAnswer, DnsSubject } from '../../web-dns.ts'
 
@@ -55,11 +57,16 @@ export function answerNotes(typed: string, answer: DnsAnswer, circumstances: Cir
   return notes
 }
 
-function failureNote({ askedAt }: DnsAnswer, { view }: Circumstances): Html {
+function failureNote({ askedAt, about }: DnsAnswer, { view }: Circumstances): Html {
   if (askedAt !== undefined) return html`<li>None of the servers that were asked gave an answer.</li>`
+  const instances = about.kind === 'service' ? view.instances(about.service).value : []
+  const waiting = instances.find(({ checks }) => checks.some(isUnconfirmed))
+  if (waiting !== undefined) {
+    return html`<li>Docker or the host ${waiting.node.name} has stopped, and its registrator has not seen the container since. Programs are told to try again.</li>`
+  }
   return view.index === 0
     ? html`<li>This agent has not heard from a leader yet, so it knows no names.</li>`
-    : html`<li>What this agent knows is older than <code>dns_config.max_stale</code> allows, and it reaches no leader.</li>`
+    : html`<li>What this agent knows is older than <code>dns_config.max_stale</code> allows, or from before a reboot, and it reaches no leader.</li>`
 }
 
 function serviceNotes(
@@ -73,7 +80,7 @@ function serviceNotes(
     return [html`<li>No service is called <b>${service}</b>.${meant(near)}</li>`, ...underscoreNotes(service, domain)]
   }
   const instances = view.instances(service).value
-  const tags = [...new Set(instances.flatMap((each) => each.service.tags))]
+  const tags = [...new Set(instances.flatMap((each) => each.service.tags.map(shownTag)))]
   if (tag !== undefined && !tags.some((each) => each.toLowerCase() === tag)) {
     const near = tags.slice(0, 5).map((each) => `${each}.${service}.service.${domain}`)
     return [

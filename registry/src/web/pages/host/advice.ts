@@ -1,7 +1,7 @@
 /** What to do about a host that is silent, in maintenance, or without a working registrator. */
 import type { AgentSurface } from '../../../agent/surface.ts'
 import type { ClusterState, HostState } from '../../../diagnosis/cluster-state.ts'
-import { isHeartbeat } from '../../../diagnosis/health.ts'
+import { registratorFault } from '../../../diagnosis/health.ts'
 import { shellWord } from '../../../words/shell-word.ts'
 import { type Html, html } from '../../html.ts'
 import { agentUrl, curl } from '../../parts/commands.ts'
@@ -11,8 +11,7 @@ import { copyButton } from '../../parts/copy.ts'
 export function advice(host: HostState, state: ClusterState, surface: AgentSurface): Html | undefined {
   if (host.isSilent) return host.role === 'external' ? removal(host, surface) : silence(host, state)
   if (host.health.word === 'in maintenance') return maintenance(host)
-  const heartbeats = host.instances.flatMap(({ checks }) => checks.filter(isHeartbeat))
-  return heartbeats.some(({ status }) => status === 'critical') ? silentRegistrator(host) : undefined
+  return registratorFault(host.instances) && silentRegistrator(host)
 }
 
 const steps = (items: Html) => html`<h2>What to do</h2><ol class="steps">${items}</ol>`

@@ -2,7 +2,7 @@
 
 import { roundTripsFrom } from '../../../agent/queries/sort-by-round-trip.ts'
 import type { ChangeTimes, HostState } from '../../../diagnosis/cluster-state.ts'
-import { isHeartbeat } from '../../../diagnosis/health.ts'
+import { isHeartbeat, registratorFault } from '../../../diagnosis/health.ts'
 import { address, hostLink, sessionAddress } from '../../../diagnosis/links.ts'
 import { time } from '../../../diagnosis/phrase.ts'
 import type { SessionReads, StoreView } from '../../../store/view.ts'
@@ -33,13 +33,12 @@ export function facts(host: HostState, times: ChangeTimes): Html {
 const ownerKey = 'registrator-id'
 
 function registrator({ instances }: HostState, times: ChangeTimes): Content {
-  const heartbeats = instances.flatMap(({ checks }) => checks.filter(isHeartbeat))
-  const silent = heartbeats.find(({ status }) => status === 'critical')
+  const silent = registratorFault(instances)
   if (silent !== undefined) {
     const at = times.checkTurned(silent)
     return html`has not reported${at !== undefined && html` ${time(at, 'since')}`}`
   }
-  if (heartbeats.length > 0) return 'reports'
+  if (instances.some(({ checks }) => checks.some(isHeartbeat))) return 'reports'
   const own = instances.filter(({ service }) => service.meta?.[ownerKey] !== undefined)
   if (own.length === 0) return 'has registered nothing here'
   return html`has registered ${count(own.length, 'instance')}. With <code>-ttl 30 -ttl-refresh 10</code> it also reports that it works.`

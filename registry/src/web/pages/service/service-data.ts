@@ -1,5 +1,7 @@
 /** The Meta of a service's instances, and all of it for programs. */
+
 import type { AgentSurface } from '../../../agent/surface.ts'
+import { markOf } from '../../../container-marks.ts'
 import type { Instance } from '../../../model.ts'
 import { shellWord } from '../../../words/shell-word.ts'
 import { type Html, html } from '../../html.ts'
@@ -11,6 +13,7 @@ const valuesMax = 5
 
 export function serviceData(name: string, instances: readonly Instance[], surface: AgentSurface): Html {
   const values = new Map<string, Set<string>>()
+  const variables = new Set(instances.flatMap(({ service }) => markOf(service, 'variables')?.split(',') ?? []))
   for (const { service } of instances) {
     for (const [key, value] of Object.entries(service.meta ?? {})) {
       values.set(key, (values.get(key) ?? new Set()).add(value))
@@ -18,7 +21,7 @@ export function serviceData(name: string, instances: readonly Instance[], surfac
   }
   const rows = [...values].slice(0, keysMax).map(([key, different]) => {
     const rest = different.size - valuesMax
-    return html`<dt>${key}</dt><dd>${[...different].slice(0, valuesMax).join(', ')}${rest > 0 && ` and ${rest} more`}</dd>`
+    return html`<dt>${key}</dt><dd>${[...different].slice(0, valuesMax).join(', ')}${rest > 0 && ` and ${rest} more`}${variables.has(key) && html` <small>from a variable of the container</small>`}</dd>`
   })
   const path = `/v1/health/service/${encodeURIComponent(name)}?pretty`
   return html`<h2>Meta</h2>${rows.length > 0 ? html`<dl>${rows}</dl>` : html`<p class="soft">The instances have none.</p>`}

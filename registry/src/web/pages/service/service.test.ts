@@ -1,7 +1,7 @@
 /** The page of a service: how many instances answer, why not all, and what DNS says. */
 import assert from 'node:assert/strict'
 import { PageReader } from '../../../../test/web/page-reader.ts'
-import { drainingOutput } from '../../../model.ts'
+import { drainingOutput } from '../../../container-marks.ts'
 
 const stopping = [{ id: 'docker', status: 'critical', output: drainingOutput }]
 const web = (number: number, more = {}) => ({

@@ -17,6 +17,7 @@ import type { ClusterEvent, Instance, ServiceName } from '../../../model.ts'
 import { folded } from '../../../store/table.ts'
 import type { EventReads } from '../../../store/view.ts'
 import { count } from '../../../words/counts.ts'
+import { withoutSecrets } from '../../../words/secrets.ts'
 import { type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { expectPermission } from '../../page-access.ts'
@@ -38,7 +39,8 @@ async function service(context: PageContext): Promise<Page> {
   const { view, name, surface, services, access } = context
   if (view.index === 0) return unknownServices
   expectPermission(access, { resource: 'service', access: 'read', name })
-  const { value: instances, leftOut: hasHidden } = view.instances(name)
+  const { value: stored, leftOut: hasHidden } = view.instances(name)
+  const instances = stored.map((instance) => ({ ...instance, service: withoutSecrets(instance.service) }))
   const events = [...eventsOf(view, name, eventsMax)]
   const crumb = html`<p class="crumb"><a href="services">Services</a> / ${name}</p>`
   if (instances.length === 0) {

@@ -1,8 +1,10 @@
 /** A service in one row: how many of its instances answer, where they are, and its tags. */
+
 import { isHealthy } from '../../../agent/datacenters/lookup.ts'
 import type { LastChanges } from '../../../diagnosis/last-changes.ts'
 import { worstStatus } from '../../../health/worst-status.ts'
 import type { Instance, ServiceName } from '../../../model.ts'
+import { shownTag } from '../../../words/secrets.ts'
 
 /** The worst first. `down`: DNS has no instance. `partly`: it leaves some out. */
 export const states = ['down', 'partly', 'warning', 'passing'] as const
@@ -45,5 +47,13 @@ export function serviceSummary(
   const count = instances.length
   const state = answering === 0 ? 'down' : answering < count ? 'partly' : isWarning ? 'warning' : 'passing'
   const name = instances[0]?.service.name ?? ''
-  return { name, state, instances: count, answering, hosts: hosts.size, tags: [...tags].sort(), since }
+  return {
+    name,
+    state,
+    instances: count,
+    answering,
+    hosts: hosts.size,
+    tags: [...new Set([...tags].map(shownTag))].sort(),
+    since,
+  }
 }

@@ -1,0 +1,178 @@
+/**
+ * Keeps the names of containers from leading to a neighbour after a reboot or a restart of Docker, which hands out ports and addresses anew.
+ *
+ * The agent loads its registrations from disk before the registrator has looked at Docker. Unless it knows that it was restarted
+ * alone, it marks each service of a container as unconfirmed: the service's Docker check is critical until the registrator sets or
+ * removes it. Three more measures cover the time until that mark is in the catalog:
+ *
+ * - The agent has a gossip tag until then, and the leader leaves a failed host failed while it has the tag.
+ * - DNS on this host doubts what its own store says of containers, since the store is from before the reboot.
+ * - When Docker stops, the registrator sets the marks, and an agent that stops at the same moment waits for them.
+ */
+
+import { dockerCheckHours, dockerCheckId, isUnconfirmed, markOf, unconfirmedOutput } from '../../container-marks.ts'
+import type { CheckDefinition } from '../../health/check-definition.ts'
+import type { Io } from '../../io/io.ts'
+import {
+  type Instance,
+  type Millis,
+  type NodeName,
+  privateNetworkTag,
+  type ServiceDefinition,
+  type ServiceId,
+} from '../../model.ts'
+import { folded } from '../../store/table.ts'
+import type { Deadlines } from '../deadlines.ts'
+import type { GossipPool } from '../members/gossip-pool.ts'
+import type { Replication } from '../rpc/replication.ts'
+import { loadJson, saveJson } from '../storage/json-file.ts'
+import type { AntiEntropy } from './anti-entropy.ts'
+import type { LocalState } from './local-state.ts'
+
+/** The gossip tag of an agent whose marks are not in the catalog yet. */
+export const unconfirmedTag = 'unconfirmed'
+
+/** In the data directory. Former builds neither write nor read it. */
+const file = 'last-run.json'
+interface LastRun {
+  bootId: string
+  /** Wall clock. Absent while the agent runs, after a crash, and when it stopped with Docker. */
+  stoppedAt?: Millis
+}
+
+/** Docker may have been restarted while an agent was off for longer. */
+const restartMax: Millis = 30_000
+/** How long an agent that stops waits for the registrator, which gets its stop signal at the same moment when Docker stops. */
+const registratorTimeout: Millis = 1_500
+/** An agent that starts has found a leader by then, if there is one. */
+const leaderTimeout: Millis = 5_000
+/** After the first comparison with the catalog, the leader needs some seconds to find out which hosts did not boot. */
+const doubtPeriod: Millis = 30_000
+
+interface ContainerGuardOptions {
+  io: Io
+  deadlines: Deadlines
+  local: LocalState
+  antiEntropy: Pick<AntiEntropy, 'firstSyncAt' | 'sync'>
+  node: NodeName
+  /** Differs after each boot. Undefined: the agent keeps nothing over a restart. */
+  bootId: string | undefined
+  lan: Pick<GossipPool, 'gossip' | 'isLive' | 'setTag'>
+  replication: Pick<Replication, 'leader'>
+}
+
+/** Whether containers may have other addresses than when this agent last ran. Records that it runs now. */
+export async function mayHaveRebooted(io: Io, bootId: string | undefined): Promise<boolean> {
+  if (bootId === undefined) return false
+  const last = (await loadJson(io.disk, file).catch(() => ({}))) as Partial<LastRun> | undefined
+  await save(io, { bootId })
+  // A new data directory, or the first start after an upgrade.
+  if (last === undefined) return false
+  return last?.bootId !== bootId || !(Math.abs(io.clock.wall() - (last.stoppedAt ?? Number.NaN)) < restartMax)
+}
+
+/** On a full disk the former file stays, and the next start has doubts. */
+const save = (io: Io, run: LastRun): Promise<void> =>
+  saveJson(io.disk, file, run).catch((error: Error) => io.log('debug', 'agent', `${file}: ${error.message}`))
+
+export class ContainerGuard {
+  readonly #options: ContainerGuardOptions
+  readonly #startedAt: Millis
+  #hasDoubts = false
+  #hasTag = false
+
+  constructor(options: ContainerGuardOptions) {
+    this.#options = options
+    this.#startedAt = options.io.clock.now()
+  }
+
+  /** To be called before the agent joins others, if `mayHaveRebooted`. */
+  beginDoubts(): void {
+    const { io, lan } = this.#options
+    this.#hasDoubts = true
+    const count = this.#markAll()
+    if (count === 0) return
+    io.log('info', 'agent', 'services of containers wait until the registrator has seen them', { count })
+    this.#hasTag = true
+    lan.setTag(unconfirmedTag, '1')
+  }
+
+  tick(now: Millis): void {
+    const { antiEntropy, lan } = this.#options
+    if (!this.#hasDoubts || antiEntropy.firstSyncAt === undefined) return
+    if (this.#hasTag) lan.setTag(unconfirmedTag, undefined)
+    this.#hasTag = false
+    this.#hasDoubts = now - antiEntropy.firstSyncAt < doubtPeriod
+  }
+
+  /** Says of an instance in this agent's store whether its address may be another container's by now. Undefined: of none. */
+  get doubts(): ((instance: Instance) => boolean) | undefined {
+    return this.#hasDoubts ? (instance) => this.#isInDoubt(instance) : undefined
+  }
+
+  /** To be called after a stop signal, while the agent still answers. */
+  async awaitRegistrator(): Promise<void> {
+    const { io, deadlines, antiEntropy } = this.#options
+    if (this.#containerServices().length === 0) return
+    const until = io.clock.now() + registratorTimeout
+    while (!this.#hasMarks && io.clock.now() < until && !deadlines.stopped) await deadlines.until(io.clock.now() + 1)
+    if (!this.#hasMarks) return
+    // The registrator marks one service after the other, and may not get to the last.
+    this.#markAll()
+    await antiEntropy.sync()
+  }
+
+  async stop(): Promise<void> {
+    const { io, bootId } = this.#options
+    const isCurrent = !this.#hasMarks && (!this.#hasDoubts || this.#options.antiEntropy.firstSyncAt !== undefined)
+    if (bootId !== undefined && isCurrent) await save(io, { bootId, stoppedAt: Math.round(io.clock.wall()) })
+  }
+
+  #isInDoubt({ node, service }: Instance): boolean {
+    const { io, local, antiEntropy, replication, lan } = this.#options
+    if (markOf(service, 'container') === undefined) return false
+    if (folded(node.name) === folded(this.#options.node)) {
+      const own = local.service(service.id)
+      const check = local.check(dockerCheckId(service.id))
+      return own === undefined || placeOf(own) !== placeOf(service) || (check !== undefined && isUnconfirmed(check))
+    }
+    // Without a quorum nobody can have written anything newer.
+    const isAlone = replication.leader === '' && io.clock.now() - this.#startedAt > leaderTimeout
+    if (antiEntropy.firstSyncAt === undefined && !isAlone) return true
+    return !lan.isLive(node.name) || unconfirmedTag in (lan.gossip.get(node.name)?.tags ?? {})
+  }
+
+  get #hasMarks(): boolean {
+    return this.#options.local.checks().some(({ result }) => isUnconfirmed(result))
+  }
+
+  #containerServices(): ServiceId[] {
+    const services = this.#options.local.services().map(({ definition }) => definition)
+    return services.filter((service) => markOf(service, 'container') !== undefined).map(({ id }) => id)
+  }
+
+  #markAll(): number {
+    const services = this.#containerServices()
+    this.#options.local.failChecks(services.map(dockerCheck), unconfirmedOutput)
+    return services.length
+  }
+}
+
+function placeOf({ name, address, port, taggedAddresses }: ServiceDefinition): string {
+  return [name, address, port, taggedAddresses?.[privateNetworkTag]?.address].join(' ')
+}
+
+function dockerCheck(serviceId: ServiceId): CheckDefinition {
+  return {
+    id: dockerCheckId(serviceId),
+    name: 'Docker',
+    notes: '',
+    serviceId,
+    initialStatus: 'critical',
+    initialOutput: unconfirmedOutput,
+    successesBeforePassing: 0,
+    failuresBeforeCritical: 0,
+    deregisterServiceAfter: 0,
+    how: { type: 'ttl', ttl: dockerCheckHours * 3_600_000 },
+  }
+}

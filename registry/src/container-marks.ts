@@ -1,0 +1,45 @@
+/** The conventions that registrators and agents share: keys of Meta, and the check through which Docker's view reaches the catalog. */
+import type { CheckId, CheckResult, ServiceId } from './model.ts'
+
+/**
+ * How a cluster names the services of containers. `image`: as gliderlabs/registrator does. `project`: after project and service of
+ * Compose. `both`: the way from one to the other, on which both names answer.
+ */
+export const namingSchemes = ['image', 'both', 'project'] as const
+export type NamingScheme = (typeof namingSchemes)[number]
+export const isNamingScheme = (value: unknown): value is NamingScheme => namingSchemes.some((each) => each === value)
+
+/** Keys of Meta that registrators write. They are in data directories and snapshots: never rename them. */
+export const containerMarks = {
+  container: 'registrator-container',
+  image: 'registrator-image',
+  /** With a name that nobody chose: tells applications apart. `nginx port 80 of blog/web`, without Compose `nginx port 80`. */
+  application: 'registrator-application',
+  /** The name that this instance would have, if another application did not have it. */
+  takenName: 'registrator-taken-name',
+  /** With a name that ends with the scheme `project`: the name that replaces it; '' for none. */
+  newName: 'registrator-new-name',
+  /** Keys of Meta that come from variables of the container, separated by commas. */
+  variables: 'registrator-variables',
+  /** A name of this container's project that Docker also gives to a container of another project, in the private network. */
+  sharedAlias: 'registrator-shared-alias',
+} as const
+
+/** The value of a mark, if the service has it. */
+export const markOf = (
+  { meta }: { meta: Readonly<Record<string, string>> | null },
+  mark: keyof typeof containerMarks,
+): string | undefined => meta?.[containerMarks[mark]]
+
+/** The TTL check named "Docker". Registrators of every build set it to what Docker says, or remove it. */
+export const dockerCheckId = (service: ServiceId): CheckId => `service:${service}:docker`
+/** Ten years: the status has to hold while the registrator is away, without heartbeats. */
+export const dockerCheckHours = 87_600
+
+/** The output of that check between a container's stop signal and its end. Registrators of every build write it. */
+export const drainingOutput = 'The container is being stopped'
+/** Its output while the container may have another address or port than the registration says. */
+export const unconfirmedOutput = 'The registrator has not seen this container since Docker or its host stopped'
+
+export const isUnconfirmed = ({ status, output }: Pick<CheckResult, 'status' | 'output'>): boolean =>
+  status === 'critical' && output === unconfirmedOutput

@@ -1,0 +1,53 @@
+/**
+ * How the cluster names the services of containers, and which programs still ask for former names. From `namingLevel` on; a cluster
+ * below it has the scheme `image`.
+ */
+import { isNamingScheme, type NamingScheme, namingSchemes } from '../container-marks.ts'
+import type { Level } from '../levels.ts'
+import type { Millis, NodeName, ServiceName } from '../model.ts'
+import { expectIndex, expectText, type Fields, malformedField } from './command-validation.ts'
+
+export const namingLevel: Level = 5
+
+/** A program has asked an agent for a name that ends with the scheme `both`. */
+interface FormerNameUse {
+  node: NodeName
+  name: ServiceName
+  /** The program's address, and how it asked. */
+  client: string
+  /** Wall clock. */
+  askedAt: Millis
+}
+
+export interface Naming {
+  scheme: NamingScheme
+  /** Since the scheme was last set; the latest first. */
+  uses: readonly FormerNameUse[]
+}
+
+export type NamingCommand = { type: 'naming.set'; scheme: NamingScheme } | ({ type: 'naming.use' } & FormerNameUse)
+
+export const namingOf = (scheme: NamingScheme): Naming => ({ scheme, uses: [] })
+
+export const usesMax = 500
+
+export const isSameUse = (one: Omit<FormerNameUse, 'askedAt'>, other: Omit<FormerNameUse, 'askedAt'>): boolean =>
+  one.node === other.node && one.name === other.name && one.client === other.client
+
+export function applyNaming(naming: Naming, command: NamingCommand): Naming {
+  if (command.type === 'naming.set') return namingOf(command.scheme)
+  if (naming.scheme !== 'both') return naming
+  const { node, name, client, askedAt } = command
+  const others = naming.uses.filter((each) => !isSameUse(each, command))
+  return { ...naming, uses: [{ node, name, client, askedAt }, ...others].slice(0, usesMax) }
+}
+
+export const namingShapes: Readonly<Record<NamingCommand['type'], (command: Fields) => void>> = {
+  'naming.set': ({ scheme }) => {
+    if (!isNamingScheme(scheme)) throw malformedField('scheme', `one of ${namingSchemes.join(', ')}`, scheme)
+  },
+  'naming.use': (command) => {
+    for (const field of ['node', 'name', 'client']) expectText(command[field], field)
+    expectIndex(command.askedAt, 'askedAt')
+  },
+}

@@ -1,0 +1,234 @@
+/** Services of containers over reboots of their hosts, and the cluster's way from names of images to names of projects. */
+import assert from 'node:assert/strict'
+import type { ClusterStatusShape, NameClaimsShape, NamesShape } from '../../src/api/shapes.ts'
+import { dockerCheckId, unconfirmedOutput } from '../../src/container-marks.ts'
+import { rcodes } from '../../src/dns/message.ts'
+import { Random } from '../../src/io/random.ts'
+import { type Level, newestLevel } from '../../src/levels.ts'
+import type { Millis } from '../../src/model.ts'
+import { namingLevel } from '../../src/store/naming.ts'
+import { Ledger } from './agent-ledger.ts'
+import { Agents } from './agents.ts'
+import { World } from './world.ts'
+
+const servers = ['s1', 's2', 's3']
+
+async function cluster(levelMax?: Level, seed = 1) {
+  const world = new World(seed)
+  let failure: Error | undefined
+  const fail = (error: Error) => {
+    failure ??= error
+  }
+  const boots = new Map<string, number>()
+  const bootId = (name: string) => `boot ${boots.get(name) ?? 0}`
+  const agents = new Agents({ world, ledger: new Ledger(), random: new Random(seed), replica: {}, fail, bootId })
+  world.onHalt = (_name, reason) => fail(reason)
+  for (const name of servers) agents.add(name, { server: true, expect: 3, levelMax })
+  for (const name of servers) agents.start(name)
+  const during = async (condition: () => boolean, time: Millis) => {
+    const ended = await world.runWhile(() => failure === undefined && condition(), time, 10)
+    if (failure !== undefined) throw failure
+    return ended
+  }
+  const until = async (what: string, condition: () => boolean) =>
+    assert.ok(await during(() => !condition(), 60_000), what)
+  const settled = async <T>(work: Promise<T>): Promise<T> => {
+    let isDone = false
+    void work.finally(() => (isDone = true))
+    await until('an answer', () => isDone)
+    return work
+  }
+  const ask = async (name: string, method: string, path: string, body?: object) =>
+    (await settled(agents.request(name, method, path, body && JSON.stringify(body)))) ??
+    assert.fail(`no answer to ${path}`)
+  const get = async <T>(name: string, path: string) => JSON.parse((await ask(name, 'GET', path)).text) as T
+  const agent = (name: string) => agents.station(name).life!.agent
+  /** As a registrator does. */
+  const register = (host: string, Name: string, Port: number, marks: Record<string, string> = {}) =>
+    ask(host, 'PUT', '/v1/agent/service/register?replace-existing-checks=true', {
+      Name,
+      Port,
+      Meta: { 'registrator-container': Name, ...marks },
+    })
+  /** The ports that DNS on this host names, or its rcode. */
+  const lookUp = (host: string, service: string) => {
+    const reply = agents.ask(host, `${service}.service.consul`, 'SRV')
+    const ports = reply?.answers.map(({ data }) => (data.type === 'SRV' ? data.port : 0)).join()
+    return ports || Object.entries(rcodes).find(([, code]) => code === reply?.rcode)?.[0]
+  }
+  /** All that DNS says of the service on any host within that time. */
+  const answersDuring = async (service: string, time: Millis, hosts = servers) => {
+    const seen = new Set<string | undefined>()
+    await during(
+      () => agents.running().every(({ name }) => !hosts.includes(name) || seen.add(lookUp(name, service))),
+      time,
+    )
+    return [...seen].sort()
+  }
+  const problems = async () =>
+    (await get<ClusterStatusShape>('s1', '/v1/rollcall/status')).Problems.map(({ Title }) => Title)
+  const reboot = (name: string) => {
+    boots.set(name, (boots.get(name) ?? 0) + 1)
+    agents.start(name)
+  }
+  await until(
+    'three hosts',
+    () =>
+      agents.running().length === 3 &&
+      servers.every((name) => agent(name).view.nodes().value.length === 3 && agent(name).names.scheme !== undefined),
+  )
+  return { agents, agent, until, during, settled, ask, get, register, lookUp, answersDuring, problems, reboot }
+}
+
+describe('the service of a container', () => {
+  for (const seed of [1, 2, 3]) {
+    it(`is not handed out after a power cut until the registrator has seen it, and clients are told to try again (${seed})`, async () => {
+      const { agents, until, register, lookUp, answersDuring, problems, reboot, ask } = await cluster(undefined, seed)
+      await register('s2', 'web', 32768)
+      await ask('s2', 'PUT', '/v1/agent/service/register', { Name: 'program', Port: 1 })
+      await answersDuring('web', 5000)
+      agents.down('s2', false)
+      await until('s2 has failed', () => lookUp('s1', 'web') === 'NXDOMAIN' && lookUp('s3', 'web') === 'NXDOMAIN')
+      reboot('s2')
+      assert.deepEqual(await answersDuring('web', 40_000), ['NXDOMAIN', 'SERVFAIL'])
+      assert.deepEqual([lookUp('s1', 'web'), lookUp('s1', 'program')], ['SERVFAIL', '1'])
+      assert.match((await problems()).join(), /^The registrator on s2 has not reported/)
+      await register('s2', 'web', 32769)
+      await until('the new port', () => servers.every((name) => lookUp(name, 'web') === '32769'))
+    })
+
+    it(`is not handed out from a store of before a power cut of all hosts (${seed})`, async () => {
+      const { agents, register, answersDuring, reboot } = await cluster(undefined, seed)
+      await register('s3', 'web', 32768)
+      await answersDuring('web', 5000)
+      for (const name of servers) agents.down(name, false)
+      for (const name of ['s1', 's2']) reboot(name)
+      assert.deepEqual(await answersDuring('web', 10_000), ['SERVFAIL'])
+      reboot('s3')
+      assert.deepEqual(await answersDuring('web', 40_000), ['SERVFAIL'])
+    })
+  }
+
+  it('is found by a server that has rebooted and has no quorum, where its host lives', async () => {
+    const { agents, register, answersDuring, lookUp, reboot } = await cluster()
+    agents.add('c1', { server: false, expect: 0 })
+    agents.start('c1')
+    await answersDuring('web', 5000)
+    await register('c1', 'web', 32768)
+    await answersDuring('web', 15_000)
+    for (const name of servers) agents.down(name, true)
+    reboot('s1')
+    await answersDuring('web', 10_000)
+    assert.equal(lookUp('s1', 'web'), '32768')
+  })
+
+  it('stays when its agent restarts alone, and not when the host has booted meanwhile', async () => {
+    const { agents, settled, register, answersDuring, lookUp, reboot } = await cluster()
+    await register('s2', 'web', 32768)
+    await answersDuring('web', 5000)
+    await settled(agents.stop('s2'))
+    agents.start('s2')
+    assert.deepEqual(await answersDuring('web', 10_000, ['s1', 's3']), ['32768'])
+    assert.equal(lookUp('s2', 'web'), '32768')
+    await settled(agents.stop('s2'))
+    reboot('s2')
+    await answersDuring('web', 10_000)
+    assert.equal(lookUp('s1', 'web'), 'SERVFAIL')
+  })
+
+  it('leaves DNS with all others of its host when Docker stops, though the registrator reaches only the first', async () => {
+    const { agents, agent, settled, ask, register, answersDuring, lookUp, until } = await cluster()
+    for (const name of ['web', 'db']) await register('s2', name, 32768)
+    const waiting = agent('s2').containers.awaitRegistrator()
+    await ask('s2', 'PUT', '/v1/agent/check/register', {
+      ID: dockerCheckId('web'),
+      Name: 'Docker',
+      ServiceID: 'web',
+      IsAlive: true,
+      TTL: '1h',
+    })
+    await ask('s2', 'PUT', `/v1/agent/check/update/${dockerCheckId('web')}`, {
+      Status: 'critical',
+      Output: unconfirmedOutput,
+    })
+    await settled(waiting)
+    await settled(agents.stop('s2'))
+    await until('the marks', () => lookUp('s1', 'db') === 'SERVFAIL' && lookUp('s3', 'db') === 'SERVFAIL')
+    agents.start('s2')
+    assert.deepEqual(await answersDuring('db', 10_000), ['SERVFAIL'])
+  })
+})
+
+describe('the naming of containers', () => {
+  it('is by project in a new cluster, which tells registrators who has a name', async () => {
+    const { get, register, problems } = await cluster()
+    await register('s2', 'app-web', 80, { 'registrator-application': 'nginx port 80 of app/web' })
+    await register('s1', 'app-web', 80, { 'registrator-application': 'httpd port 80 of app/web' })
+    assert.deepEqual(await get<NameClaimsShape>('s1', '/v1/rollcall/names/claims?name=app-web'), {
+      Scheme: 'project',
+      Claims: [
+        {
+          Name: 'app-web',
+          IsFormer: false,
+          IsRouted: false,
+          Holders: [
+            { Application: 'nginx port 80 of app/web', ServiceID: '', IsAlive: true },
+            { Application: 'httpd port 80 of app/web', ServiceID: 'app-web', IsAlive: true },
+          ],
+        },
+      ],
+    })
+    await register('s3', 'app-web-1a2b3c', 80, {
+      'registrator-taken-name': 'app-web',
+      'registrator-shared-alias': 'db',
+    })
+    await get('s1', '/v1/catalog/services')
+    assert.deepEqual(await problems(), [
+      'app-web stands for 2 applications',
+      'Two applications want the name app-web',
+      'db leads to containers of several projects on s3',
+    ])
+  })
+
+  it('stays by image over an upgrade until somebody says so, and names the programs that ask for former names', async () => {
+    const { agents, agent, until, during, settled, ask, get, register, lookUp, problems } = await cluster(
+      namingLevel - 1,
+    )
+    const names = () => get<NamesShape>('s1', '/v1/rollcall/names')
+    for (const name of servers) {
+      await settled(agents.stop(name))
+      agents.station(name).levelMax = undefined
+      agents.start(name)
+      await during(() => true, 10_000)
+    }
+    assert.match(
+      (await ask('s1', 'PUT', '/v1/rollcall/names?scheme=both')).text,
+      /need level 5 .* registry operator levels -raise/,
+    )
+    await ask('s1', 'PUT', '/v1/rollcall/levels/raise')
+    assert.deepEqual([agent('s1').view.level, (await names()).Scheme], [newestLevel, 'image'])
+
+    assert.equal((await ask('s1', 'PUT', '/v1/rollcall/names?scheme=both')).status, 200)
+    await register('s2', 'postgres', 5432, { 'registrator-new-name': 'blog-db' })
+    await register('s2', 'blog-db', 5432)
+    await until('both names', () => lookUp('s1', 'blog-db') === '5432')
+    assert.deepEqual(await names(), {
+      Scheme: 'both',
+      FormerNames: [{ Name: 'postgres', NewNames: ['blog-db'] }],
+      Uses: [],
+    })
+    for (let round = 0; round < 2; round++) {
+      // Caches would have the answers by the second round.
+      for (let count = 0; count < 3; count++) lookUp('s3', 'postgres')
+      await ask('s2', 'GET', '/v1/health/service/postgres')
+      await during(() => true, 15_000)
+      assert.deepEqual(
+        (await names()).Uses.map(({ Name, Node, Client }) => `${Name} ${Node} ${Client.split(' by ')[1]}`).sort(),
+        ['postgres s2 HTTP', 'postgres s3 DNS'],
+      )
+      assert.deepEqual(await problems(), ['Programs still ask for former names: postgres'])
+      await ask('s1', 'PUT', '/v1/rollcall/names?scheme=both')
+      assert.deepEqual(await problems(), [])
+    }
+  })
+})
