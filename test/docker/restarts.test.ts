@@ -3,13 +3,16 @@
  * (live-restore), one has dnsmasq on port 53, one has no userland proxy. Discovery and health checks must be correct after engine
  * restarts, after a boot with a late address, and after an upgrade.
  */
+
 import assert from 'node:assert/strict'
 import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { addresses, type HostName, Hosts, names, root, skipAfterFailure, until } from './hosts.ts'
+import { NeighbourProjects } from './neighbour-projects.ts'
 
 const hosts = new Hosts('restarts')
+const projects = new NeighbourProjects(hosts)
 const settings: Record<HostName, object> = {
   host1: { 'live-restore': true },
   host2: {},
@@ -93,6 +96,9 @@ describe('hosts that differ', () => {
   })
 
   it('go on when Docker is restarted', async () => {
+    for (const project of ['blog', 'forum', 'shop']) projects.start('host2', project, 'published')
+    for (const host of ['host1', 'host2'] as const) projects.startClient(host, 'published', 200)
+    await projects.untilAllAnswer('at first')
     for (const host of names) hosts.hosts('restart', host)
     // A container that is replaced shows whether the registrator sees the engine of now.
     hosts.type('host1', 'docker rm -f first')
@@ -107,6 +113,20 @@ describe('hosts that differ', () => {
       hosts.hosts('heal', host)
     }
     await allIsRight('after a start without an address')
+  })
+
+  it("never led a project's name to its neighbour meanwhile, though Docker has handed out their ports anew", async () => {
+    await projects.untilAllAnswer('at the end')
+    const lines = projects.lines()
+    assert.deepEqual(
+      lines.filter((line) => line.includes(' wrong:')),
+      [],
+    )
+    assert.ok(
+      lines.some((line) => /^host1 .* ESERVFAIL$/.test(line)),
+      lines.join('\n'),
+    )
+    for (const host of ['host1', 'host2'] as const) hosts.type(host, 'docker rm -f asker')
   })
 
   it('are upgraded by join.sh, one after the other', async () => {
