@@ -24,13 +24,17 @@ export class NameLookup {
     return [...this.#wanted].some((name) => !this.#claims.has(name))
   }
 
-  /** Fetches the scheme, and the claims that were asked for last. @throws Error when the agent does not answer */
-  async refresh(): Promise<void> {
+  /**
+   * Fetches the scheme, and the claims that were asked for last.
+   * @param hasSeen tells an agent that has restarted that its services are up to date
+   * @throws Error when the agent does not answer
+   */
+  async refresh(hasSeen = false): Promise<void> {
     const names = [...this.#wanted]
     const claims = new Map<string, NameClaimShape | undefined>(names.map((name) => [name, undefined]))
     try {
       for (let at = 0; at === 0 || at < names.length; at += namesMax) {
-        const { Scheme, Claims } = await this.#agent.nameClaims(names.slice(at, at + namesMax))
+        const { Scheme, Claims } = await this.#agent.nameClaims(names.slice(at, at + namesMax), hasSeen)
         this.scheme = Scheme ?? this.scheme
         for (const claim of Claims) claims.set(claim.Name, claim)
       }

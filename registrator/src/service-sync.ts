@@ -100,6 +100,8 @@ export class ServiceSync {
   #desired: Desired | undefined
   #registered: Registered | undefined
   #unregistered: string[] = []
+  /** The agent has had the services of the containers that the engine showed last. */
+  #hasSeen = false
   /** Services that get heartbeats: the desired ones, and the retained ones whose container runs. */
   #heartbeatServiceIds: string[] = []
   #agent: { name: string; address: string } | undefined
@@ -160,11 +162,12 @@ export class ServiceSync {
       this.#fetchRegistered(),
       // Read each time: the agent's address may have changed.
       this.#options.rules.ip === undefined ? this.#fetchLocalAgent() : undefined,
-      this.#names.refresh(),
+      this.#names.refresh(this.#hasSeen && !this.#watch.isDisconnected),
     ])
     // Avoids an unhandled rejection while the engine is asked.
     answers.catch(() => {})
     const engineFailure = await this.#watch.refresh().catch((error: Error) => error)
+    if (engineFailure !== undefined) this.#hasSeen = false
     const { containers: own, services } = this.#watch
     const identity = this.#identity
     let steps = 0
@@ -182,7 +185,10 @@ export class ServiceSync {
       this.#metrics.services = this.#desired.services.length
       try {
         steps = await this.#applyDesired(this.#desired, identity, registered, engineFailure === undefined)
+        if (engineFailure === undefined) this.#noteSeen()
       } catch (error) {
+        // A refused service stays refused, and must not hold up the host.
+        if (engineFailure === undefined && error instanceof RegistryRefusal) this.#noteSeen()
         // The lost engine is the more important failure, and is thrown below.
         if (engineFailure === undefined || !(error instanceof RegistryRefusal)) throw error
       }
@@ -223,6 +229,13 @@ export class ServiceSync {
       }
     }
     if (failure !== undefined) throw failure
+  }
+
+  /** The next run tells the agent, which may be waiting for it. */
+  #noteSeen(): void {
+    if (this.#hasSeen || this.awaitsNaming || this.#options.dryRun) return
+    this.#hasSeen = true
+    this.#onChange?.()
   }
 
   get #hasEngineStopped(): boolean {

@@ -56,7 +56,7 @@ import { LeaderChanges } from './leader/leader-changes.ts'
 import type { RenewReply } from './leader/sessions.ts'
 import { Levels } from './levels/levels.ts'
 import { AntiEntropy } from './local/anti-entropy.ts'
-import { ContainerGuard, mayHaveRebooted } from './local/container-guard.ts'
+import { ContainerGuard, startKind } from './local/container-guard.ts'
 import type { Definitions } from './local/definitions.ts'
 import { LocalState } from './local/local-state.ts'
 import { Registrations } from './local/registrations.ts'
@@ -166,9 +166,9 @@ export class Agent implements AgentSurface {
     const replica = options.server ? await openServerLog(io, options, nodeFile, store) : undefined
     await nodeFile.saveId()
     await Snapshots.clear(io)
-    const hasDoubts = await mayHaveRebooted(io, options.bootId)
+    const start = await startKind(io, options.bootId)
     const agent = new Agent(io, options, { nodeFile, store, localState, keyrings, tokens, replica })
-    if (hasDoubts) agent.containers.beginDoubts()
+    agent.containers.begin(start)
     agent.#start()
     return agent
   }
@@ -261,7 +261,7 @@ export class Agent implements AgentSurface {
     this.local = new Registrations(localState, this.#antiEntropy, acl)
     const own = { io, deadlines, node: name, view: store, antiEntropy: this.#antiEntropy, replication, lan: pools.lan }
     this.containers = new ContainerGuard({ ...own, local: localState, bootId: options.bootId })
-    this.names = new ContainerNames({ ...own, write: (command) => write(command, acl.ownKey('work')) })
+    this.names = new ContainerNames({ ...own, acl, write, guard: this.containers })
     this.#server =
       replica &&
       new ServerRole({

@@ -7,7 +7,9 @@ import type { Command } from '../store/command.ts'
 import { isSameUse, usesMax } from '../store/naming.ts'
 import { folded } from '../store/table.ts'
 import type { StoreView } from '../store/view.ts'
+import type { AccessControl } from './acl/access-control.ts'
 import type { AntiEntropy } from './local/anti-entropy.ts'
+import type { ContainerGuard } from './local/container-guard.ts'
 import type { GossipPool } from './members/gossip-pool.ts'
 import type { Replication } from './rpc/replication.ts'
 import type { NameClaim, NamesSurface } from './surface.ts'
@@ -25,8 +27,9 @@ interface ContainerNamesOptions {
   lan: Pick<GossipPool, 'isLive'>
   replication: Pick<Replication, 'leader'>
   antiEntropy: Pick<AntiEntropy, 'firstSyncAt'>
-  /** With the agent's own token. */
-  write(command: Command): Promise<unknown>
+  guard: Pick<ContainerGuard, 'onContainersSeen'>
+  acl: Pick<AccessControl, 'ownKey'>
+  write(command: Command, tokenKey: string): Promise<unknown>
 }
 
 export class ContainerNames implements NamesSurface {
@@ -43,6 +46,10 @@ export class ContainerNames implements NamesSurface {
     if (replication.leader !== '' && antiEntropy.firstSyncAt === undefined) return undefined
     // The first leader of a cluster decides on the level, and so on the scheme, before it writes the autopilot configuration.
     return view.autopilot() === undefined ? undefined : view.naming.scheme
+  }
+
+  noteContainersSeen(): void {
+    this.#options.guard.onContainersSeen()
   }
 
   claimOf(name: ServiceName): NameClaim {
@@ -68,13 +75,13 @@ export class ContainerNames implements NamesSurface {
   }
 
   noteQuery(name: ServiceName, client: string): void {
-    const { io, view, node, write } = this.#options
+    const { io, view, node, acl, write } = this.#options
     const use = { node, name: folded(name), client: client.slice(0, clientLengthMax) }
     const askedAt = Math.round(io.clock.wall())
     const known = view.naming.uses.find((each) => isSameUse(each, use))
     if (known !== undefined && Math.abs(askedAt - known.askedAt) < reportInterval) return
     if (!this.#mayAttempt(`${use.name} ${use.client}`)) return
-    write({ type: 'naming.use', ...use, askedAt }).catch((error: Error) =>
+    write({ type: 'naming.use', ...use, askedAt }, acl.ownKey('work')).catch((error: Error) =>
       io.log('debug', 'agent', `reporting a query for the former name ${use.name}: ${error.message}`),
     )
   }

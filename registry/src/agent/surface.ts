@@ -146,6 +146,8 @@ export interface NameClaim {
 export interface NamesSurface {
   /** Undefined until this agent has the state of a cluster. */
   readonly scheme: NamingScheme | undefined
+  /** A registrator says that its registrations are those of the containers as they run now. */
+  noteContainersSeen(): void
   /** Takes the right to read the service alone: tokens of registrators need none for nodes. */
   claimOf(service: ServiceName): NameClaim
   /** Whether the scheme is `both`, and the name ends with it. Answers about such names are not cached. */

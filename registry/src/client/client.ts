@@ -232,9 +232,10 @@ export class Client {
     join: (address: string, pool: 'lan' | 'wan' = 'lan'): Promise<void> =>
       this.#put(`/v1/agent/join/${encodeURIComponent(address)}`, { wan: pool === 'wan' ? 1 : undefined }),
     leave: (): Promise<void> => this.#put('/v1/agent/leave'),
-    /** The scheme of names, and the applications that have these names. */
-    nameClaims: async (names: readonly string[]): Promise<NameClaimsShape> =>
-      (await this.#read<NameClaimsShape>('/v1/rollcall/names/claims', { name: names })).value,
+    /** The scheme of names, and the applications that have these names. @param hasSeen the caller's services are up to date */
+    nameClaims: async (names: readonly string[], hasSeen = false): Promise<NameClaimsShape> =>
+      (await this.#read<NameClaimsShape>('/v1/rollcall/names/claims', { name: names, seen: hasSeen ? 1 : undefined }))
+        .value,
     /** Why the agent refused the last registration with this id; '' if it did not. */
     refusal: async (id: string): Promise<string> => (await this.#read<string>('/v1/rollcall/refusal', { id })).value,
     /** Reloads the agent's configuration. */

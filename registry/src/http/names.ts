@@ -22,7 +22,8 @@ export const namingEndpoints: Endpoints = {
     answer: setScheme,
   },
   'GET /v1/rollcall/names/claims': {
-    summary: 'For registrators: the scheme, and the applications that have each `?name=`.',
+    summary:
+      'For registrators: the scheme, and the applications that have each `?name=`. `?seen=1`: their services are up to date.',
     permission: 'rows',
     datacenter: 'agent',
     answer: claims,
@@ -72,6 +73,7 @@ async function setScheme({ surface, query }: EndpointCall): Promise<HttpResponse
 
 function claims(call: EndpointCall): HttpResponse<NameClaimsShape> {
   const { names } = call.surface
+  if (call.query.get('seen') === '1') names.noteContainersSeen()
   const Claims = call.query.getAll('name').map((Name) => {
     const { holders, isFormer, isRouted } = names.claimOf(Name)
     const Holders = holders.map(({ application, serviceId, isAlive }) => ({

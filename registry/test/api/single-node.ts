@@ -319,6 +319,7 @@ export class SingleNode {
       names: new ContainerNames({
         ...{ io: { clock: self.options.clock, log: () => {} }, view: self.store, node: 'golden' },
         ...{ replication: { leader: '' }, antiEntropy: { firstSyncAt: 0 }, lan: { isLive: () => true } },
+        ...{ guard: { onContainersSeen: () => {} }, acl: { ownKey: () => '' } },
         write: async (command) => self.apply(command),
       }),
       async write(command) {

@@ -136,6 +136,18 @@ describe('the service of a container', () => {
     assert.equal(lookUp('s1', 'web'), 'SERVFAIL')
   })
 
+  it('stays out with its failed host until the registrator has seen it, though the agent takes itself for restarted alone', async () => {
+    const { agents, settled, until, ask, register, answersDuring, lookUp } = await cluster()
+    await register('s2', 'web', 32768)
+    await settled(agents.stop('s2'))
+    await until('s2 has failed', () => lookUp('s1', 'web') === 'NXDOMAIN' && lookUp('s3', 'web') === 'NXDOMAIN')
+    agents.start('s2')
+    assert.deepEqual(await answersDuring('web', 15_000, ['s1', 's3']), ['NXDOMAIN'])
+    await register('s2', 'web', 32769)
+    await ask('s2', 'GET', '/v1/rollcall/names/claims?seen=1')
+    assert.deepEqual(await answersDuring('web', 5000, ['s1']), ['32769', 'NXDOMAIN'])
+  })
+
   it('leaves DNS with all others of its host when Docker stops, though the registrator reaches only the first', async () => {
     const { agents, agent, settled, ask, register, answersDuring, lookUp, until } = await cluster()
     for (const name of ['web', 'db']) await register('s2', name, 32768)

@@ -154,6 +154,7 @@ function restrictedNames(names: NamesSurface, rows: RowAccess): NamesSurface {
     get scheme() {
       return names.scheme
     },
+    noteContainersSeen: () => void (rows.readsAll('service') && names.noteContainersSeen()),
     claimOf: (service) =>
       rows.may('service', service) ? names.claimOf(service) : { holders: [], isFormer: false, isRouted: false },
     isFormer: (service) => names.isFormer(service) && rows.may('service', service),

@@ -8,6 +8,9 @@
  * - The agent has a gossip tag until then, and the leader leaves a failed host failed while it has the tag.
  * - DNS on this host doubts what its own store says of containers, since the store is from before the reboot.
  * - When Docker stops, the registrator sets the marks, and an agent that stops at the same moment waits for them.
+ *
+ * On a busy host the registrator may be too late for that, and the agent takes itself for restarted alone. So it has the tag then, too,
+ * until a registrator says that it has seen the containers. That costs nothing unless the host had failed meanwhile.
  */
 
 import { dockerCheckHours, dockerCheckId, isUnconfirmed, markOf, unconfirmedOutput } from '../../container-marks.ts'
@@ -44,6 +47,8 @@ interface LastRun {
 const restartMax: Millis = 30_000
 /** How long an agent that stops waits for the registrator, which gets its stop signal at the same moment when Docker stops. */
 const registratorTimeout: Millis = 1_500
+/** A host whose registrator does not come back has its services again after this time. */
+const holdMax: Millis = 30_000
 /** An agent that starts has found a leader by then, if there is one. */
 const leaderTimeout: Millis = 5_000
 /** After the first comparison with the catalog, the leader needs some seconds to find out which hosts did not boot. */
@@ -61,14 +66,17 @@ interface ContainerGuardOptions {
   replication: Pick<Replication, 'leader'>
 }
 
-/** Whether containers may have other addresses than when this agent last ran. Records that it runs now. */
-export async function mayHaveRebooted(io: Io, bootId: string | undefined): Promise<boolean> {
-  if (bootId === undefined) return false
+/** `first`: a new data directory, or the first start after an upgrade. `reboot`: containers may have other addresses. */
+type StartKind = 'first' | 'alone' | 'reboot'
+
+/** Also records that the agent runs now. */
+export async function startKind(io: Io, bootId: string | undefined): Promise<StartKind> {
+  if (bootId === undefined) return 'first'
   const last = (await loadJson(io.disk, file).catch(() => ({}))) as Partial<LastRun> | undefined
   await save(io, { bootId })
-  // A new data directory, or the first start after an upgrade.
-  if (last === undefined) return false
-  return last?.bootId !== bootId || !(Math.abs(io.clock.wall() - (last.stoppedAt ?? Number.NaN)) < restartMax)
+  if (last === undefined) return 'first'
+  const isSoon = Math.abs(io.clock.wall() - (last?.stoppedAt ?? Number.NaN)) < restartMax
+  return isSoon && last.bootId === bootId ? 'alone' : 'reboot'
 }
 
 /** On a full disk the former file stays, and the next start has doubts. */
@@ -80,29 +88,45 @@ export class ContainerGuard {
   readonly #startedAt: Millis
   #hasDoubts = false
   #hasTag = false
+  /** After a restart alone: the tag stays until then, or until a registrator has seen the containers. */
+  #heldUntil: Millis = 0
 
   constructor(options: ContainerGuardOptions) {
     this.#options = options
     this.#startedAt = options.io.clock.now()
   }
 
-  /** To be called before the agent joins others, if `mayHaveRebooted`. */
-  beginDoubts(): void {
+  /** To be called before the agent joins others. */
+  begin(start: StartKind): void {
     const { io, lan } = this.#options
-    this.#hasDoubts = true
-    const count = this.#markAll()
-    if (count === 0) return
-    io.log('info', 'agent', 'services of containers wait until the registrator has seen them', { count })
+    const count = this.#containerServices().length
+    this.#hasDoubts = start === 'reboot'
+    if (start === 'first' || count === 0) return
     this.#hasTag = true
     lan.setTag(unconfirmedTag, '1')
+    if (start === 'alone') this.#heldUntil = io.clock.now() + holdMax
+    else {
+      this.#markAll()
+      io.log('info', 'agent', 'services of containers wait until the registrator has seen them', { count })
+    }
+  }
+
+  /** A registrator says that the registrations are those of the containers as they run now. */
+  onContainersSeen(): void {
+    if (this.#heldUntil === 0) return
+    void this.#options.antiEntropy.sync().then(() => {
+      this.#heldUntil = 0
+    })
   }
 
   tick(now: Millis): void {
-    const { antiEntropy, lan } = this.#options
-    if (!this.#hasDoubts || antiEntropy.firstSyncAt === undefined) return
-    if (this.#hasTag) lan.setTag(unconfirmedTag, undefined)
+    const { firstSyncAt } = this.#options.antiEntropy
+    if (firstSyncAt === undefined) return
+    this.#hasDoubts &&= now - firstSyncAt < doubtPeriod
+    if (!this.#hasTag || now < this.#heldUntil) return
+    this.#options.lan.setTag(unconfirmedTag, undefined)
     this.#hasTag = false
-    this.#hasDoubts = now - antiEntropy.firstSyncAt < doubtPeriod
+    this.#heldUntil = 0
   }
 
   /** Says of an instance in this agent's store whether its address may be another container's by now. Undefined: of none. */
@@ -151,10 +175,8 @@ export class ContainerGuard {
     return services.filter((service) => markOf(service, 'container') !== undefined).map(({ id }) => id)
   }
 
-  #markAll(): number {
-    const services = this.#containerServices()
-    this.#options.local.failChecks(services.map(dockerCheck), unconfirmedOutput)
-    return services.length
+  #markAll(): void {
+    this.#options.local.failChecks(this.#containerServices().map(dockerCheck), unconfirmedOutput)
   }
 }
 
