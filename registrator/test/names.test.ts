@@ -77,7 +77,8 @@ describe('the names of a Compose project', () => {
   it('are not shown as registered by `explain` when the agent refuses them', async () => {
     daemon.container.Config.Env = ['SERVICE_CHECK_SCRIPT=true']
     daemon.container.Name = '/scripted'
-    await until('the refusal', () => cluster.host(1).json<string>('/v1/rollcall/refusal?id=host1:scripted:6379'))
+    const refusal = () => cluster.host(1).json<string>('/v1/rollcall/refusal?id=host1:scripted:6379')
+    await until('the refusal', async () => (await refusal()) !== '')
     const words = [program, 'explain', '-hostname=host1', 'scripted', `consul://${agent()}`]
     const { stdout } = await promisify(execFile)(process.execPath, words, { env: env() })
     assert.match(stdout, /^ {4}not registered: the agent refuses it: .*Scripts are disabled/m)
