@@ -485,7 +485,7 @@ describe('the registrator on a real engine', () => {
       expose('many', '8000-8199', '-e', 'SERVICE_8000-8199_TAGS=wanted')
       expose('first', '8200', '-e', 'SERVICE_ID=one', '-l', 'SERVICE_a.b/ü=1')
       expose('second', '8201', '-e', 'SERVICE_ID=one')
-      expose('script', '8202', '-e', 'SERVICE_CHECK_SCRIPT=true')
+      expose('zero', '8202', '-e', 'SERVICE_CHECK_TCP=1', '-e', 'SERVICE_CHECK_INTERVAL=0s')
       expose('good', '8203')
       await until('all but one are there', async () => Object.keys(await services()).length === 203, patience)
       const ids = Object.keys(await services()).filter((id) => !id.startsWith('host1:many:'))
@@ -495,10 +495,10 @@ describe('the registrator on a real engine', () => {
         /container good: it goes without what -tags says: function "nothing" not defined/,
         /container first: attribute a\.b\/ü is registered as a_b__/,
         /container second, port 8201\/tcp: id one is taken, and this port is host1:second:8201/,
-        /register host1:script:8202 of container script: .*Scripts are disabled/,
+        /register host1:zero:8202 of container zero: .*400 .*Interval must be > 0/,
       ])
         await until(`it says ${said}`, () => said.test(registrator.output))
-      remove('many', 'first', 'second', 'script', 'good')
+      remove('many', 'first', 'second', 'zero', 'good')
       await exactly({})
     })
 
