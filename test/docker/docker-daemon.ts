@@ -204,20 +204,22 @@ export async function untilServes(
   await Promise.race([served, ended])
 }
 
-/** Signals the process on the host, not the `nsenter` that started it. */
-export function sendSignal({ child: { pid } }: RunningProcess, signal: NodeJS.Signals): void {
+/** Signals the process on the host, not the `nsenter` that started it. False: there is none. */
+export function sendSignal({ child: { pid } }: RunningProcess, signal: NodeJS.Signals): boolean {
   const inner = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim()
-  // It has ended meanwhile. 0 would mean the group of this process.
-  if (inner === '') return
+  // It has ended, or not begun yet. 0 would mean the group of this process.
+  if (inner === '') return false
   process.kill(Number(inner), signal)
   // nsenter stops itself together with its child, and would not notice the child's exit.
   if (signal === 'SIGCONT') process.kill(Number(pid), signal)
+  return true
 }
 
 /** Sends the signal if the process still runs, and waits for its exit. */
 export async function stopProcess(running: RunningProcess, signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
-  if (running.child.exitCode !== null) return
-  sendSignal(running, signal)
+  const { child } = running
+  const hasEnded = () => child.exitCode !== null || child.signalCode !== null
+  await until('the process is there to be stopped', () => hasEnded() || sendSignal(running, signal))
   await running.ended
 }
 
