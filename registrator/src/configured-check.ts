@@ -1,6 +1,6 @@
 /**
  * The health check that the settings `SERVICE_CHECK_…` define. One per service: the first of http, https, script or cmd, ttl,
- * tcp, grpc. A value that the agent would refuse is left out with a warning, since a refusal would cost the whole service.
+ * tcp, grpc. A value that cannot be read is left out with a warning, since the agent would refuse the whole service.
  */
 import type { CheckRegistration } from 'registry/client'
 import { typedDuration, typedTruth } from 'registry/typed-values'

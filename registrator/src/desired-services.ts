@@ -89,18 +89,16 @@ export function desiredServices(
 ): Desired {
   const desired: Desired = { ...nothingDesired(), retained: new Set(unknown) }
   const neighbours = new Neighbours(containers)
-  const warnings = new Set<string>()
+  const { warnings } = desired
   const examined: Examined[] = []
   for (const container of containers.slice().sort(byName)) {
     if (!container.state.running) {
       if (rules.deregister === 'on-success' && isFailure(container.state.exitCode)) desired.retained.add(container.id)
     } else if (dependencyIds(container).some((id) => unknown.has(id))) desired.retained.add(container.id)
-    else
-      examined.push(
-        examine(container, neighbours, rules, (text) =>
-          warnings.add(`container ${container.name}${text.startsWith(',') ? '' : ': '}${text}`),
-        ),
-      )
+    else {
+      const warn = (text: string) => void warnings.push(`container ${container.name}: ${text}`)
+      examined.push(examine(container, neighbours, rules, warn))
+    }
   }
   const names = serviceNames(examined, rules)
   const context = {
@@ -112,7 +110,7 @@ export function desiredServices(
   }
   for (const each of examined) addServices(each, names.get(each.container.id) as PortNames, context)
   unhideSharedNames(desired, rules)
-  return { ...desired, warnings: [...warnings] }
+  return { ...desired, warnings: [...new Set(warnings)] }
 }
 
 /** Ids of the container whose network it shares, and of the swarm service whose labels apply to it. */
@@ -203,9 +201,8 @@ function addServices(examined: Examined, namesOf: PortNames, context: ServicesCo
       const id = idOf(container, endpoint, index === 0 ? undefined : name.text, rules, ids)
       const wanted = endpoint.metadata.values.get('id')
       if (wanted && wanted !== id && index === 0) {
-        warn(
-          `, port ${port}: id ${wanted} is taken, and ${id === undefined ? 'this port is no service' : `this port is ${id}`}`,
-        )
+        const instead = id === undefined ? 'this port is no service' : `this port is ${id}`
+        desired.warnings.push(`container ${container.name}, port ${port}: id ${wanted} is taken, and ${instead}`)
       }
       if (id === undefined) continue
       if (isUnsafeInPath(id)) {

@@ -6,7 +6,7 @@
 
 import { hostIn, typedHost } from 'registry/typed-values'
 import type { Binding, Container, ExposedPort, Network } from './container.ts'
-import { portRanges, rangeText } from './known-ports.ts'
+import { portRanges, rangeReason } from './known-ports.ts'
 import { isTrue, type Metadata, metadataOf, namedPorts } from './metadata.ts'
 import type { Neighbours } from './neighbours.ts'
 import { isPrivateNetwork } from './network/private-address.ts'
@@ -106,10 +106,7 @@ function withoutHugeRanges(
   return ports.flatMap((port) => {
     const range = firsts.get(port)
     if (range === undefined) return dropped.has(port) ? [] : port
-    return {
-      ...port,
-      range: `it is one of the range ${rangeText(range)}; ${rules.prefix}${port.port}_NAME makes a service of such a port`,
-    }
+    return { ...port, range: rangeReason(range, rules.prefix, port) }
   })
 }
 

@@ -60,6 +60,7 @@ export function portRanges<Port extends ExposedPort>(sorted: readonly Port[], le
   return runs.filter((run) => (run.at(-1) as Port).port - (run[0] as Port).port + 1 >= lengthMin)
 }
 
-export function rangeText(range: readonly ExposedPort[]): string {
-  return `${range[0]?.port}-${range.at(-1)?.port}`
+/** Why the ports of a range are no services. @param example one of them */
+export function rangeReason(range: readonly ExposedPort[], prefix: string, example = range[0]): string {
+  return `it is one of the range ${range[0]?.port}-${range.at(-1)?.port}; ${prefix}${example?.port}_NAME makes a service of such a port`
 }

@@ -64,7 +64,30 @@ describe('Registrator when others do not answer', () => {
     assert.deepEqual([bench.registered, bench.condition], [[redis0], undefined])
   })
 
-  it('does so, too, when it is stopped together with Docker, and not when it is stopped alone', async () => {
+  it('tells the agent that it has seen the containers, once their services are registered and while Docker answers', async () => {
+    const agent = new AgentDouble()
+    const { fetch } = agent
+    const told: number[] = []
+    Object.assign(agent, {
+      fetch: (...[url, init]: Parameters<typeof fetch>) => {
+        if (String(url).includes('seen=1')) told.push(Object.keys(agent.services).length)
+        return fetch(url, init)
+      },
+    })
+    const bench = new Bench({ agent })
+    bench.engine.run('redis.0', 10_000)
+    await bench.pass(100)
+    assert.deepEqual(new Set(told), new Set([1]))
+    told.length = 0
+    bench.engine.lose()
+    await bench.pass(5000)
+    assert.deepEqual(told, [])
+    bench.engine.down = false
+    await bench.pass(1100)
+    assert.deepEqual(new Set(told), new Set([1]))
+  })
+
+  it('marks its services, too, when it is stopped together with Docker, and not when it is stopped alone', async () => {
     for (const withDocker of [false, true]) {
       const bench = new Bench()
       bench.engine.run('redis.0', 10_000)

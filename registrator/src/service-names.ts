@@ -10,7 +10,7 @@ import type { NamingScheme } from 'registry/container-marks'
 import { composeServiceOf } from './compose-labels.ts'
 import type { Container } from './container.ts'
 import type { Endpoint } from './endpoints.ts'
-import { mainPort, portRanges, rangeText } from './known-ports.ts'
+import { mainPort, portRanges, rangeReason } from './known-ports.ts'
 import { metadataOf, splitList } from './metadata.ts'
 
 export interface NamingRules {
@@ -120,7 +120,7 @@ function claimantOf(candidate: Candidate, { prefix }: NamingRules): Claimant {
   const plain = (port: Endpoint) => chosenName(container, port, prefix) ?? name
   const isRangeAlone = ranges.flat().length === ports.length
   for (const range of ranges) {
-    const reason = `it is one of the range ${rangeText(range)}; ${prefix}${range[0]?.port}_NAME makes a service of such a port`
+    const reason = rangeReason(range, prefix)
     for (const port of range) {
       if (port.metadata.ofPort.size === 0 && !(isRangeAlone && port.port === ports[0]?.port)) unnamed.set(port, reason)
     }

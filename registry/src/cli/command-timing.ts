@@ -1,9 +1,9 @@
 /** For commands that run for long: a clock, interruption by signals, and flags with durations. [door] */
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Timing } from '../client/renewed-session.ts'
-import { parseDuration } from '../health/duration.ts'
 import { timerDelay } from '../io/timer-delay.ts'
 import type { Millis } from '../model.ts'
+import { parseDuration } from '../words/duration.ts'
 
 export const timing: Timing = {
   now: () => performance.now(),

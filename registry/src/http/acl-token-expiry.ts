@@ -2,8 +2,8 @@
 import type { AclToken } from '../acl/model.ts'
 import { Refused } from '../errors.ts'
 import { parseRfc3339 } from '../go-time.ts'
-import { formatDuration } from '../health/duration.ts'
 import type { Millis } from '../model.ts'
+import { formatDuration } from '../words/duration.ts'
 import { decodeError, type JsonFields } from './decode-json.ts'
 import type { HttpServices } from './http-options.ts'
 

@@ -1,8 +1,9 @@
 /**
  * Checks registered through the catalog: with their status, and a definition for external monitors such as consul-esm.
  */
-import { formatDuration } from '../health/duration.ts'
+
 import type { CheckResult } from '../model.ts'
+import { formatDuration } from '../words/duration.ts'
 import { JsonFields } from './decode-json.ts'
 import { sorted } from './encode-json.ts'
 

@@ -4,9 +4,9 @@
  * fields are skipped: newer clients send many.
  */
 import { BadRequest } from '../errors.ts'
-import { parseDuration } from '../health/duration.ts'
 import type { Millis } from '../model.ts'
 import { decodeTextFile } from '../text-file.ts'
+import { parseDuration } from '../words/duration.ts'
 import { isUint64 } from './store-reads.ts'
 
 const utf8 = new TextDecoder('utf-8', { fatal: true })

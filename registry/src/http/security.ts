@@ -5,9 +5,9 @@
 
 import type { JoinTokenRequest, SecurityShape } from '../api/shapes.ts'
 import { BadRequest, PermissionDenied, TooManyRequests } from '../errors.ts'
-import { formatDuration, parseDuration } from '../health/duration.ts'
 import { SecretAttempts } from '../secret-attempts.ts'
 import { type SecurityStage, securityStages } from '../store/cluster-security.ts'
+import { formatDuration, parseDuration } from '../words/duration.ts'
 import { readBody } from './body.ts'
 import { JsonFields, parseJson } from './decode-json.ts'
 import { always, type EndpointCall, type Endpoints } from './endpoint.ts'

@@ -8,7 +8,6 @@ import { pack } from 'msgpackr/pack'
 import type { StatePart } from '../agent/surface.ts'
 import { isNamingScheme } from '../container-marks.ts'
 import { Refused } from '../errors.ts'
-import { parseDuration } from '../health/duration.ts'
 import type {
   AutopilotConfiguration,
   Check,
@@ -24,6 +23,7 @@ import type { ReplacementPair, ReplacementRow } from '../store/replacement.ts'
 import { folded } from '../store/table.ts'
 import { emptyValue } from '../store/value-encoding.ts'
 import type { StateExport } from '../store/view.ts'
+import { parseDuration } from '../words/duration.ts'
 import { aclKinds, aclRecords, aclRow } from './acl-records.ts'
 import { registerCommand } from './catalog.ts'
 import { consulNodeCoordinate } from './coordinates.ts'

@@ -36,7 +36,7 @@ interface DnsInstance {
   /** `address:port` */
   where: string
   answered: boolean
-  /** `question`: it asks for another tag or kind of address. `room`: the answer has enough without it. */
+  /** `question`: it asks for another tag or kind of address. `address`: it is none. `room`: the answer has enough without it. */
   leftOutBy?: 'check' | 'question' | 'address' | 'room'
   why: string
 }

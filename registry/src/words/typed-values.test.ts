@@ -17,6 +17,7 @@ describe('values as people type them', () => {
   it('reads a duration, in seconds where it has no unit', () => {
     const expected = { '10': '10s', '"10s"': '10s', '10 s': '10s', '1min': '60s', '1d': '86400s', '1h30m': '1h30m' }
     for (const [text, value] of Object.entries(expected)) assert.deepEqual(typedDuration(text), { value }, text)
+    for (const ofGo of ['.5s', '1.m', '+5s', '900μs']) assert.deepEqual(typedDuration(ofGo), { value: ofGo })
     assert.equal(typedDuration('250 ms').value, '0.25s')
     for (const text of ['', 'soon', '1,5s', '-1s', '3 weeks']) assert.match(typedDuration(text).mistake ?? '', /10s/)
   })

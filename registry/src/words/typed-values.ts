@@ -3,7 +3,9 @@
  * list of a Compose file and in `docker run --env-file`; a carriage return stays from a file with CRLF. Each function takes what
  * has one possible meaning, and returns a mistake for the rest. The caller puts the name of the setting before the mistake.
  */
+
 import { parseIp } from '../ip.ts'
+import { parseDuration } from './duration.ts'
 
 /** `mistake` continues a sentence that begins with the name of the setting: `must be true or false, got "maybe"`. */
 export type Typed<T> = { value: T; mistake?: undefined } | { value?: undefined; mistake: string }
@@ -32,13 +34,21 @@ const secondsIn: readonly [unit: RegExp, seconds: number][] = [
 /** A duration in Go's notation, which agents read. A number alone means seconds; `10 s`, `1min` and `1d` are taken, too. */
 export function typedDuration(text: string): Typed<string> {
   const plain = typedText(text)
-  if (/^(\d+(\.\d+)?(ns|us|µs|ms|s|m|h))+$/.test(plain)) return { value: plain }
+  if (isGoDuration(plain)) return { value: plain }
   const [, number, unit = ''] = /^(\d+(?:\.\d+)?) *([a-z]*)$/.exec(plain.toLowerCase()) ?? []
   const seconds = unit === 'ms' ? 0.001 : secondsIn.find(([pattern]) => pattern.test(unit))?.[1]
   if (number === undefined || seconds === undefined) {
     return { mistake: `must be a duration such as 10s, 5m or 1h30m, got ${JSON.stringify(text)}` }
   }
   return { value: `${Number((Number(number) * seconds).toFixed(6))}s` }
+}
+
+function isGoDuration(text: string): boolean {
+  try {
+    return parseDuration(text) >= 0
+  } catch {
+    return false
+  }
 }
 
 /** An IP address or a host name, without port and without the brackets of an IPv6 address. */

@@ -1,6 +1,6 @@
 /** `operator autopilot set-config`: changes the configuration of autopilot. */
 import type { AutopilotShape } from '../../api/shapes.ts'
-import { parseDuration } from '../../health/duration.ts'
+import { parseDuration } from '../../words/duration.ts'
 import { datacenterFlag } from '../agent-connection.ts'
 import type { Command, Invocation } from '../command.ts'
 import type { Flag } from '../flags.ts'

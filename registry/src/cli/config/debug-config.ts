@@ -3,8 +3,8 @@
  * missing here have the values of a Consul where they are off.
  */
 import type { GossipConfig } from '../../gossip/gossip.ts'
-import { formatDuration } from '../../health/duration.ts'
 import { sorted } from '../../http/encode-json.ts'
+import { formatDuration } from '../../words/duration.ts'
 import type { AgentConfig } from './agent-config.ts'
 
 /** Leaves out the gossip key and the definitions of checks: any client may read this. */

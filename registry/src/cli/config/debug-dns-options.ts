@@ -3,7 +3,7 @@
  * show the rate limit and the order of the recursors.
  */
 import { type DnsOptions, dnsDefaults } from '../../dns/dns-options.ts'
-import { parseDuration } from '../../health/duration.ts'
+import { parseDuration } from '../../words/duration.ts'
 
 interface DebugConfigDns {
   DNSARecordLimit: number

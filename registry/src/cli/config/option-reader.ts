@@ -1,6 +1,7 @@
 /** Reads the values of options, each as its kind. */
-import { parseDuration } from '../../health/duration.ts'
+
 import type { Millis } from '../../model.ts'
+import { parseDuration } from '../../words/duration.ts'
 import type { OptionKey } from './option-table.ts'
 import type { OptionValues } from './option-values.ts'
 import { durationUnitsHint } from './service-definitions.ts'

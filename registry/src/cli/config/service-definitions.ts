@@ -5,7 +5,6 @@
  */
 import type { Definitions, ScriptRules } from '../../agent/local/definitions.ts'
 import type { CheckDefinition } from '../../health/check-definition.ts'
-import { parseDuration } from '../../health/duration.ts'
 import {
   addressWarnings,
   checkRegistration,
@@ -14,6 +13,7 @@ import {
   serviceRegistration,
 } from '../../http/registration.ts'
 import { type CheckId, consulServiceId, type ServiceId } from '../../model.ts'
+import { parseDuration } from '../../words/duration.ts'
 
 /** The value of one of these keys in a file, not validated. */
 export interface RawDefinition {

@@ -1,7 +1,7 @@
 /** `watches` in configuration files: the state to watch, and the program or URL that gets it. */
 import { type WatchParameters, watchTarget } from '../../client/watch-target.ts'
-import { parseDuration } from '../../health/duration.ts'
 import type { Millis } from '../../model.ts'
+import { parseDuration } from '../../words/duration.ts'
 import { type FieldShapes, normalizedName, type RawDefinition, validateFields } from './service-definitions.ts'
 
 export interface WatchDefinition {

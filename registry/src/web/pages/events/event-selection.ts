@@ -3,9 +3,9 @@
 import { isCrash } from '../../../diagnosis/event-sentence.ts'
 import { address } from '../../../diagnosis/links.ts'
 import { parseRfc3339, rfc3339Time } from '../../../go-time.ts'
-import { parseDuration } from '../../../health/duration.ts'
 import type { ClusterEvent, ClusterEventKind } from '../../../model.ts'
 import { folded } from '../../../store/table.ts'
+import { parseDuration } from '../../../words/duration.ts'
 import { shellWord } from '../../../words/shell-word.ts'
 import type { TimeZone } from '../../time-zone.ts'
 
