@@ -36,7 +36,12 @@ export const dockerCheckId = (service: ServiceId): CheckId => `service:${service
 /** Ten years: the status has to hold while the registrator is away, without heartbeats. */
 export const dockerCheckHours = 87_600
 
-/** The output of that check between a container's stop signal and its end. Registrators of every build write it. */
+/** The check that a TCP port gets where the cluster has default checks, and the container has none. */
+export const defaultCheckId = (service: ServiceId): CheckId => `service:${service}:port`
+/** Its output until the port has answered once. It passes meanwhile, and vouches for nothing. */
+export const notAnsweredYetOutput = 'The port has not answered yet; this check counts once it has'
+
+/** The output of the check "Docker" between a container's stop signal and its end. Registrators of every build write it. */
 export const drainingOutput = 'The container is being stopped'
 /** Its output while the container may have another address or port than the registration says. */
 export const unconfirmedOutput = 'The registrator has not seen this container since Docker or its host stopped'

@@ -11,6 +11,7 @@
  *  3  the log of cluster events: commands say when and why they were written, and snapshots have the events
  *  4  access control: tokens, policies and roles
  *  5  how the cluster names the services of containers
+ *  6  notices of hosts, and whether ports of containers get a check by default
  *
  * A new format gets the next number here, and a line. The code that writes it asks for the cluster's level (`StoreView.level`).
  */
@@ -18,4 +19,4 @@ export type Level = number
 
 export const firstLevel: Level = 1
 /** The highest level that this build knows. */
-export const newestLevel: Level = 5
+export const newestLevel: Level = 6

@@ -29,6 +29,7 @@ const bodies: Record<string, unknown> = {
     { Service: { Verb: 'set', Node: 'golden', Service: { ID: 'web-1', Service: 'web' } } },
   ],
   'POST /v1/internal/acl/authorize': [],
+  'PUT /v1/rollcall/notices/:program': [],
 }
 
 /** Everything but `acl`, with which a token needs nothing else. */

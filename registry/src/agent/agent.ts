@@ -66,6 +66,7 @@ import { Pools } from './members/pools.ts'
 import { agentMetrics } from './metrics/agent-metrics.ts'
 import { MemberCounts } from './metrics/member-counts.ts'
 import { statistics } from './metrics/statistics.ts'
+import { NoticeBoard } from './notice-board.ts'
 import { Queries } from './queries/queries.ts'
 import { Forward } from './rpc/forward.ts'
 import { frameReceiver, serverExpectation } from './rpc/frame-receiver.ts'
@@ -121,6 +122,7 @@ export class Agent implements AgentSurface {
   readonly local: LocalSurface
   readonly containers: ContainerGuard
   readonly names: ContainerNames
+  readonly notices: NoticeBoard
   readonly keys: KeyRotation
   readonly operator: Operator
   readonly levels: Levels
@@ -201,16 +203,8 @@ export class Agent implements AgentSurface {
     this.#replication = replication
     this.acl = openAccessControl(io, options, { view: () => store.acl, tokens, replication })
     const authorize = (command: Command, tokenKey: string) => checkCommand(command, tokenKey, this.acl, store)
-    const forward = new Forward({
-      io,
-      deadlines,
-      rpc,
-      store,
-      replication,
-      replica,
-      authorize,
-      holdTimeout: options.rpcHold,
-    })
+    const holdTimeout = options.rpcHold
+    const forward = new Forward({ io, deadlines, rpc, store, replication, replica, authorize, holdTimeout })
     this.#forward = forward
 
     const onEvent = (pool: Pool, event: GossipEvent) => this.#onGossip(pool, event)
@@ -224,6 +218,7 @@ export class Agent implements AgentSurface {
     const expectServer = serverExpectation(options)
     const read = (freshness: Freshness) => this.read(freshness)
     const write = (command: Command, tokenKey?: string) => this.write(command, tokenKey)
+    this.notices = new NoticeBoard({ io, view: store, node: name, replication, acl, write })
     const datacenters = new DatacenterRouter({
       ...{ io, deadlines, rpc, datacenter, server, servers, acl },
       view: store,
@@ -316,6 +311,7 @@ export class Agent implements AgentSurface {
     this.#localState.tick(now)
     this.#antiEntropy.tick(now)
     this.containers.tick(now)
+    this.notices.tick(now)
     this.#server?.tick(now)
     this.coordinates.tick(now)
     this.dns.tick(now)

@@ -32,6 +32,7 @@ import type {
   Term,
   UserEvent,
 } from '../model.ts'
+import type { Notice } from '../notices.ts'
 import type { SecurityStage } from '../store/cluster-security.ts'
 import type { Applied, Command } from '../store/command.ts'
 import type { ReplacementPair, ReplacementRow } from '../store/replacement.ts'
@@ -156,10 +157,21 @@ export interface NamesSurface {
   noteQuery(service: ServiceName, client: string): void
 }
 
+/** Facts that the parts of this host know (`notices.ts`). */
+export interface NoticesSurface {
+  /** Replaces the list of a part of this agent. */
+  tell(source: string, notices: readonly Notice[]): void
+  /** Replaces the list of another program, for `noticeLease`. @throws BadRequest when too many programs have one */
+  tellFor(program: string, notices: readonly Notice[]): void
+  /** Of all sources, also those that the cluster does not have yet. */
+  own(): Notice[]
+}
+
 /** The whole. Code that needs one of the parts above takes that. */
 export interface AgentSurface extends SelfSurface, StateSurface, MembersSurface {
   readonly local: LocalSurface
   readonly names: NamesSurface
+  readonly notices: NoticesSurface
   /** Gossip encryption keys of all members. */
   readonly keys: KeysSurface
   /** The servers and their health. */

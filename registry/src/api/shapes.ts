@@ -623,6 +623,8 @@ export interface NamesShape {
 export interface NameClaimsShape {
   /** Null until the agent has the state of a cluster. */
   Scheme: NamingScheme | null
+  /** Counts once there is a scheme. Absent in answers of older builds. */
+  DefaultChecks?: boolean
   Claims: NameClaimShape[]
 }
 
@@ -634,4 +636,18 @@ export interface NameClaimShape {
   IsFormer: boolean
   /** An instance has tags with which Traefik serves it. */
   IsRouted: boolean
+}
+
+/** As `Notice`; `Since` is a time of RFC 3339. */
+export interface NoticeShape {
+  Kind: string
+  Subject: string
+  Service: string
+  Reason: string
+  Since: string
+  Facts: Readonly<Record<string, string>>
+}
+
+export interface DefaultChecksShape {
+  Enabled: boolean
 }

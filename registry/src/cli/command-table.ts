@@ -60,6 +60,7 @@ const commandTopics: readonly CommandTopic[] = [
       ['maint on', 'Take this host or a service out of service; "maint off" ends it'],
       ['services register', 'Register what runs in no container'],
       ['names', 'Name containers after their projects, or after their images'],
+      ['default-checks', 'Check the ports of containers that have no check, or end that'],
       ['lock PREFIX COMMAND', 'Run a program on one host at a time'],
       ['exec COMMAND', 'Run a command on many hosts'],
     ],
@@ -290,6 +291,11 @@ export const commands: readonly CommandEntry[] = [
     summary: 'Records what an agent does, for somebody who helps from afar',
     readOnly: true,
     load: async () => (await import('./commands/debug.ts')).debug,
+  },
+  {
+    name: 'default-checks',
+    summary: 'Shows or changes whether ports of containers get a check by default',
+    load: async () => (await import('./commands/default-checks.ts')).defaultChecks,
   },
   {
     name: 'dns',

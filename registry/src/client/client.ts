@@ -4,6 +4,7 @@
  * retry. Reads return `{ index, value }`; pass the index to the next read for a blocking query.
  */
 
+import type { DefaultChecksShape, NoticeShape } from '../api/shapes.ts'
 import {
   type AgentServiceShape,
   type AutopilotHealthShape,
@@ -45,7 +46,9 @@ import {
   type UsageShape,
 } from '../api/shapes.ts'
 import type { NamingScheme } from '../container-marks.ts'
+import { rfc3339Time } from '../go-time.ts'
 import type { Index, Millis } from '../model.ts'
+import type { Notice } from '../notices.ts'
 import { AclClient } from './acl.ts'
 import { agentPath } from './path.ts'
 import {
@@ -236,6 +239,9 @@ export class Client {
     nameClaims: async (names: readonly string[], hasSeen = false): Promise<NameClaimsShape> =>
       (await this.#read<NameClaimsShape>('/v1/rollcall/names/claims', { name: names, seen: hasSeen ? 1 : undefined }))
         .value,
+    /** Replaces the facts that this program knows of its host, for five minutes. @throws UnexpectedAnswer 404 from an older agent */
+    tellNotices: (program: string, notices: readonly Notice[]): Promise<void> =>
+      this.#put(`/v1/rollcall/notices/${program}`, {}, JSON.stringify(notices.map(noticeShape))),
     /** Why the agent refused the last registration with this id; '' if it did not. */
     refusal: async (id: string): Promise<string> => (await this.#read<string>('/v1/rollcall/refusal', { id })).value,
     /** Reloads the agent's configuration. */
@@ -420,6 +426,11 @@ export class Client {
     names: async (options: QueryOptions = {}): Promise<NamesShape> =>
       (await this.#read<NamesShape>('/v1/rollcall/names', {}, options)).value,
     setNaming: (scheme: NamingScheme): Promise<void> => this.#put('/v1/rollcall/names', { scheme }),
+    /** Whether registrators check the TCP ports of containers that have no check. */
+    hasDefaultChecks: async (options: QueryOptions = {}): Promise<boolean> =>
+      (await this.#read<DefaultChecksShape>('/v1/rollcall/default-checks', {}, options)).value.Enabled,
+    setDefaultChecks: (isOn: boolean): Promise<void> =>
+      this.#put('/v1/rollcall/default-checks', { enable: String(isOn) }),
     /** What happened in the cluster, the newest last; with an index, what came after it. */
     events: (
       which: Partial<Record<'service' | 'node' | 'kind' | 'since' | 'limit', string | number | undefined>> = {},
@@ -656,4 +667,8 @@ export function jsonText(value: unknown, indent: number | string = 0): string {
 function writeFlags(key: string, value: unknown): unknown {
   if (key !== 'Flags' || typeof value !== 'string') return value
   return (JSON as unknown as { rawJSON(text: string): unknown }).rawJSON(value)
+}
+
+function noticeShape({ kind, subject, service, reason, since, facts }: Notice): NoticeShape {
+  return { Kind: kind, Subject: subject, Service: service, Reason: reason, Since: rfc3339Time(since), Facts: facts }
 }

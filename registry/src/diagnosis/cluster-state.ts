@@ -6,7 +6,7 @@
 import { isHealthy } from '../agent/datacenters/lookup.ts'
 import { agentLevels } from '../agent/levels/agent-levels.ts'
 import { syncFaultOf } from '../agent/members/sync-faults.ts'
-import type { MembersSurface, SelfSurface } from '../agent/surface.ts'
+import type { MembersSurface, NoticesSurface, SelfSurface } from '../agent/surface.ts'
 import { drainingOutput, isUnconfirmed } from '../container-marks.ts'
 import { addressText } from '../io/address.ts'
 import {
@@ -22,6 +22,7 @@ import {
   serviceMaintenancePrefix,
   type Term,
 } from '../model.ts'
+import type { Notice } from '../notices.ts'
 import { majority } from '../raft/quorum.ts'
 import type { Naming } from '../store/naming.ts'
 import { folded } from '../store/table.ts'
@@ -33,7 +34,8 @@ import { type Health, healthOf, silent } from './health.ts'
 export interface ClusterSurface
   extends SelfSurface,
     Pick<MembersSurface, 'members' | 'leader' | 'peers' | 'poolFaults'> {
-  readonly view: CatalogReads & EventReads & Pick<StoreView, 'naming'>
+  readonly view: CatalogReads & EventReads & Pick<StoreView, 'naming' | 'notices'>
+  readonly notices: Pick<NoticesSurface, 'own'>
   readonly snapshots: { readonly term: Term }
 }
 
@@ -60,6 +62,8 @@ export interface HostState {
   health: Health
   /** Without the agent itself, which servers register as the service `consul`. */
   instances: readonly InstanceState[]
+  /** Facts that its parts know. None while it is silent: they may be over. */
+  notices: readonly Notice[]
 }
 
 /** How many instances a service has, and how many of them answer: on hosts that are there, and not left out of DNS. */
@@ -114,13 +118,15 @@ export function* clusterStateSteps(
   const nodes = catalog.nodes().value
   const known = new Set(nodes.map(({ name }) => folded(name)))
   const joining = [...members.values()].filter((member) => isLive(member) && !known.has(folded(member.name)))
+  const notices = noticesByHost(surface)
   const hosts: HostState[] = []
   const services = new Map<ServiceName, ServiceCounts>()
   for (const node of [...nodes, ...joining.map(joiningNode)]) {
     const name = folded(node.name)
     const member = members.get(name)
     const state = known.has(name) ? hostState(reader, node, member) : joiningHost(node)
-    const host = { ...state, role: roleOf(member, leader), build: builds.get(name) ?? '' }
+    const told = state.isSilent ? [] : (notices.get(name) ?? [])
+    const host = { ...state, role: roleOf(member, leader), build: builds.get(name) ?? '', notices: told }
     hosts.push(host)
     countInstances(host, services)
     yield
@@ -130,6 +136,12 @@ export function* clusterStateSteps(
   return { hosts, services, servers, hasLeader: leader !== '', naming: surface.view.naming }
 }
 
+function noticesByHost({ view, notices, identity }: ClusterSurface): Map<string, Notice[]> {
+  const all = new Map<string, Notice[]>()
+  for (const list of view.notices) all.set(folded(list.node), [...(all.get(folded(list.node)) ?? []), ...list.notices])
+  return all.set(folded(identity.name), notices.own())
+}
+
 /** A member that the leader has not written into the catalog yet, or cannot while there is none. */
 function joiningNode({ name, address, tags }: Member): Node {
   const indexes = { createIndex: 0, modifyIndex: 0 }
@@ -137,7 +149,7 @@ function joiningNode({ name, address, tags }: Member): Node {
   return { id, name, address: address.host, datacenter: dc, taggedAddresses: null, meta: null, ...indexes }
 }
 
-const joiningHost = (node: Node): Omit<HostState, 'role' | 'build'> => ({
+const joiningHost = (node: Node): Omit<HostState, 'role' | 'build' | 'notices'> => ({
   node,
   isSilent: false,
   checks: [],
@@ -172,7 +184,7 @@ function hostState(
   { catalog, onlyPassing, hidesOutput, spellings }: HostReader,
   node: Node,
   member: Member | undefined,
-): Omit<HostState, 'role' | 'build'> {
+): Omit<HostState, 'role' | 'build' | 'notices'> {
   const { services = [], checks: stored = [] } = catalog.node(node.name).value ?? {}
   const checks = hidesOutput ? stored.map(withoutOutput) : stored
   const own: Check[] = []

@@ -28,6 +28,7 @@ import { meshEndpoints } from './mesh.ts'
 import { metricsEndpoints, prometheusEndpoints } from './metrics.ts'
 import { monitorEndpoints } from './monitor.ts'
 import { namingEndpoints } from './names.ts'
+import { noticeEndpoints } from './notices.ts'
 import { notificationEndpoints } from './notifications.ts'
 import { clockEndpoints, operatorEndpoints } from './operator.ts'
 import { preparedQueryEndpoints } from './prepared-queries.ts'
@@ -99,6 +100,7 @@ export const endpointSections: readonly EndpointSection[] = [
       clockEndpoints,
       levelEndpoints,
       namingEndpoints,
+      noticeEndpoints,
       refusalEndpoints,
       notificationEndpoints,
       prometheusEndpoints,

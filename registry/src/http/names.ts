@@ -83,5 +83,5 @@ function claims(call: EndpointCall): HttpResponse<NameClaimsShape> {
     }))
     return { Name, Holders, IsFormer: isFormer, IsRouted: isRouted }
   })
-  return json(call, { Scheme: names.scheme ?? null, Claims })
+  return json(call, { Scheme: names.scheme ?? null, DefaultChecks: call.surface.view.hasDefaultChecks, Claims })
 }

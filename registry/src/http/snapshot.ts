@@ -163,7 +163,7 @@ async function restoreArchive(
     })
     const level = newer.length > 0 ? await target.level() : firstLevel
     for (const [type] of newer.filter(([, needed]) => needed > level)) {
-      const what = type === 'naming.set' ? 'names of projects for containers' : 'tokens, policies and roles'
+      const what = settingWords[type] ?? 'tokens, policies and roles'
       leftOut.set(what, (leftOut.get(what) ?? 0) + 1)
     }
     for (const [what, count] of leftOut) {
@@ -224,4 +224,9 @@ async function bodyOf(pieces: AsyncIterable<Uint8Array>): Promise<Pick<HttpRespo
     { highWaterMark: 0 },
   )
   return { body: '', stream }
+}
+
+const settingWords: Readonly<Record<string, string>> = {
+  'naming.set': 'names of projects for containers',
+  'defaultChecks.set': 'default checks for containers',
 }

@@ -52,6 +52,14 @@ describe('the state in records of Consul', () => {
     }
   })
 
+  it('has the setting for default checks', () => {
+    for (const isOn of [true, false]) {
+      const log = new Log()
+      log.apply({ type: 'defaultChecks.set', isOn })
+      assert.equal(restored(log.store).store.hasDefaultChecks, isOn)
+    }
+  })
+
   it('may be cut anywhere', () => {
     const log = new Log()
     log.register(node('n1', { meta: { __proto__: 'a' } as never }))

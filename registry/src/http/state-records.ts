@@ -61,10 +61,14 @@ const pieceBytes = 64 * 1024
  * @param digest of `AclSurface`
  */
 export function* statePieces(everything: StateExport, digest: Digest): Generator<Uint8Array> {
-  const { index, naming } = everything
+  const { index, naming, hasDefaultChecks } = everything
   // Consul refuses a record that it does not know, and skips a field.
   let records: Uint8Array[] = [
-    pack({ LastIndex: packableInteger(index), ...(naming !== 'image' && { RollcallNaming: naming }) }),
+    pack({
+      LastIndex: packableInteger(index),
+      ...(naming !== 'image' && { RollcallNaming: naming }),
+      ...(hasDefaultChecks && { RollcallDefaultChecks: true }),
+    }),
   ]
   let bytes = 0
   for (const [kind, record] of recordsOf(everything, digest)) {
@@ -186,11 +190,12 @@ export class StateReader {
     this.#records.add(piece)
     for (let value = this.#next(); value !== undefined; value = this.#next()) {
       if (!this.#begun) {
-        const { LastIndex, RollcallNaming: scheme } = (value ?? {}) as Record<string, unknown>
+        const { LastIndex, RollcallNaming: scheme, RollcallDefaultChecks } = (value ?? {}) as Record<string, unknown>
         if (typeof LastIndex !== 'number') {
           throw new Refused('failed to restore snapshot: expected the state to begin with its LastIndex')
         }
         if (isNamingScheme(scheme)) this.#part.rows.push({ type: 'naming.set', scheme })
+        if (RollcallDefaultChecks === true) this.#part.rows.push({ type: 'defaultChecks.set', isOn: true })
         this.#begun = true
       } else if (this.#kind === undefined) {
         if (typeof value !== 'number') throw new Refused('failed to restore snapshot: expected the kind of a record')

@@ -44,6 +44,7 @@ import {
   validateSession,
 } from './command-validation.ts'
 import { type NamingCommand, namingLevel, namingShapes } from './naming.ts'
+import { type NoticeCommand, noticeShapes, noticesLevel } from './notices.ts'
 import { type Operation, type OperationError, type OperationResult, validateOperation } from './operation.ts'
 import { type ReplacementPair, type ReplacementRow, replacementRows } from './replacement.ts'
 import { writtenCommand } from './value-encoding.ts'
@@ -114,6 +115,7 @@ export type Command =
   | (AclCommand & Occasion)
   | (SecurityCommand & Occasion)
   | NamingCommand
+  | NoticeCommand
 
 /** The result of a command that the state accepted. */
 export interface Applied {
@@ -208,6 +210,7 @@ export function asDecoded(sent: LoggedCommand): LoggedCommand | undefined {
 /** The level that a cluster must have before the command is in its log: agents of older builds would stop at it. */
 export function neededLevel(command: Command): Level {
   if (command.type === 'replacement.add') return Math.max(firstLevel, ...command.rows.map(neededLevel))
+  if (Object.hasOwn(noticeShapes, command.type)) return noticesLevel
   if (command.type.startsWith('naming.')) return namingLevel
   return command.type.startsWith('acl.') || command.type.startsWith('security.') ? aclLevel : firstLevel
 }
@@ -321,6 +324,7 @@ const shapes: Readonly<Record<Command['type'], (command: Fields) => void>> = {
   ...aclShapes,
   ...securityShapes,
   ...namingShapes,
+  ...noticeShapes,
 }
 
 function sender(value: unknown): void {

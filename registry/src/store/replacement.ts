@@ -34,6 +34,8 @@ export const replacementRows = [
   'acl.role.set',
   // From `namingLevel` on.
   'naming.set',
+  // From `noticesLevel` on.
+  'defaultChecks.set',
 ] as const
 /** In order of dependency: nodes, then their services and checks, then sessions, then queries. Access control in any order. */
 export type ReplacementRow = Extract<Command, { type: (typeof replacementRows)[number] }>
@@ -93,6 +95,9 @@ export function restoredState(index: Index, next: StoreState, before: StoreState
     security: before.security,
     // The programs of the archive's time know its names.
     naming: next.naming,
+    // Notices are about the hosts as they are now.
+    notices: before.notices,
+    hasDefaultChecks: next.hasDefaultChecks,
     origins: before.origins,
     replacement: undefined,
   }

@@ -22,6 +22,7 @@ import { InternPool } from './intern.ts'
 import type { KvState, Tombstone } from './kv.ts'
 import type { Hold, LockDelay } from './locks.ts'
 import { type Naming, namingLevel, namingOf } from './naming.ts'
+import { type NoticeList, noticesLevel } from './notices.ts'
 import { Pairs } from './pairs.ts'
 import type { PreparedQueriesState } from './prepared-queries.ts'
 import type { ReplacementProgress } from './replacement.ts'
@@ -33,13 +34,14 @@ import { readValue } from './value-encoding.ts'
 import type { OriginRow } from './write-deduplication.ts'
 
 /**
- * Format versions. 9: the naming of containers. 8: access control. 7: the log of events. 6: the level of the cluster, once it is above 1. 5: a replacement in
+ * Format versions. 10: notices and default checks. 9: the naming of containers. 8: access control. 7: the log of events. 6: the level of the cluster, once it is above 1. 5: a replacement in
  * progress, and the index since the last one. 4: coordinates, prepared queries and the autopilot configuration. 3: keys in their
  * binary format, in frames of their own. 2: sessions and locks. A version 1 without these is the same as 2.
  *
  * A cluster of level 1 has agents that read no version above 5, and they get snapshots from the others.
  */
-const version = 9
+const version = 10
+const versionOfFifthLevel = 9
 const versionOfFourthLevel = 8
 const versionOfThirdLevel = 7
 const versionOfSecondLevel = 6
@@ -64,6 +66,8 @@ export interface StoreState {
   acls: AclState
   security: SecurityState
   naming: Naming
+  notices: readonly NoticeList[]
+  hasDefaultChecks: boolean
   origins: OriginRow[]
   /** A state that is being restored and will replace this one. */
   replacement: (ReplacementProgress & { state: StoreState }) | undefined
@@ -100,6 +104,9 @@ interface Header {
   security?: SecurityState
   /** Absent before version 9. */
   naming?: Naming
+  /** Absent before version 10. */
+  notices?: readonly NoticeList[]
+  hasDefaultChecks?: boolean
   origins: OriginRow[]
 }
 
@@ -147,6 +154,7 @@ export function* writeSnapshot(state: StoreState, sha256?: Sha256): Generator<Ui
           security: hiding === undefined ? state.security : stateWithoutSecrets(state.security),
         }),
     ...(state.level < namingLevel ? {} : { naming: state.naming }),
+    ...(state.level < noticesLevel ? {} : { notices: state.notices, hasDefaultChecks: state.hasDefaultChecks }),
     origins: state.origins,
   }
   yield* frame(header)
@@ -203,7 +211,8 @@ function versionOf(level: Level): Pick<Header, 'version' | 'level'> {
   if (level === firstLevel) return { version: versionOfFirstLevel }
   if (level < eventsLevel) return { version: versionOfSecondLevel, level }
   if (level < aclLevel) return { version: versionOfThirdLevel, level }
-  return { version: level < namingLevel ? versionOfFourthLevel : version, level }
+  if (level < namingLevel) return { version: versionOfFourthLevel, level }
+  return { version: level < noticesLevel ? versionOfFifthLevel : version, level }
 }
 
 type Sections = [string, Iterable<unknown>, (row: never) => number][]
@@ -359,6 +368,8 @@ export class SnapshotReader {
             : { ...header.acls, tokens: aclTokens.table, policies: aclPolicies.table, roles: aclRoles.table },
         security: header.security ?? noSecurity,
         naming: header.naming ?? namingOf('image'),
+        notices: header.notices ?? [],
+        hasDefaultChecks: header.hasDefaultChecks ?? false,
         origins: header.origins,
         replacement: this.#nested && {
           id: this.#nested.id,

@@ -34,6 +34,7 @@ import { Coordinates } from './coordinates.ts'
 import { Kv, pairsWithHolders } from './kv.ts'
 import type { LockDelay } from './locks.ts'
 import { applyNaming, type Naming, namingLevel, namingOf } from './naming.ts'
+import { type NoticeList, noticesLevel, withNoticeList } from './notices.ts'
 import type { ReadOperation } from './operation.ts'
 import { PreparedQueryTable } from './prepared-queries.ts'
 import {
@@ -72,6 +73,8 @@ export class Store implements StoreView {
   #acls = new Acls(this.#watchers, (change) => this.#changes?.push(change))
   #security = noSecurity
   #naming = namingOf('image')
+  #notices: readonly NoticeList[] = []
+  #hasDefaultChecks = false
   #clusterEvents = new ClusterEvents(this.#watchers)
   /** Of the command that is being applied, if it can make events. */
   #changes: StateChange[] | undefined
@@ -173,6 +176,8 @@ export class Store implements StoreView {
       acls: this.#acls.state(),
       security: this.#security,
       naming: this.#naming,
+      notices: this.#notices,
+      hasDefaultChecks: this.#hasDefaultChecks,
       clusterEvents: this.#clusterEvents.state(),
       origins: this.#origins.rows(this.#level),
       replacement: replacement && {
@@ -206,6 +211,8 @@ export class Store implements StoreView {
     this.#acls = new Acls(this.#watchers, onChange, state.acls)
     this.#security = state.security
     this.#naming = state.naming
+    this.#notices = state.notices
+    this.#hasDefaultChecks = state.hasDefaultChecks
     this.#clusterEvents = new ClusterEvents(this.#watchers, state.clusterEvents)
     this.#replacement = undefined
     if (state.replacement !== undefined) {
@@ -349,6 +356,14 @@ export class Store implements StoreView {
     return this.#naming
   }
 
+  get notices(): readonly NoticeList[] {
+    return this.#notices
+  }
+
+  get hasDefaultChecks(): boolean {
+    return this.#hasDefaultChecks
+  }
+
   clusterEvents(): Indexed<Iterable<ClusterEvent>> {
     return this.#clusterEvents.newestFirst()
   }
@@ -367,6 +382,7 @@ export class Store implements StoreView {
       coordinates: () => coordinates.coordinates.rows(),
       autopilot,
       naming: this.#naming.scheme,
+      hasDefaultChecks: this.#hasDefaultChecks,
       acl:
         acls.changed === 0
           ? undefined
@@ -414,8 +430,11 @@ export class Store implements StoreView {
           : this.#kv.delete(index, command.key, command.cas)
       case 'catalog.register':
         return this.#catalog.register(index, command)
-      case 'catalog.deregister':
-        return this.#catalog.deregister(index, command)
+      case 'catalog.deregister': {
+        const result = this.#catalog.deregister(index, command)
+        this.#keepNotices(this.#notices)
+        return result
+      }
       case 'txn': {
         const result = applyTransaction(this.#transactionState, index, command.operations)
         if (!result.value) this.#watchers.forget()
@@ -470,6 +489,13 @@ export class Store implements StoreView {
       case 'naming.use':
         this.#naming = applyNaming(this.#naming, command)
         return { value: true }
+      case 'notices.set':
+        this.#keepNotices(withNoticeList(this.#notices, command))
+        this.#watchers.changed({ kind: 'notices' })
+        return { value: true }
+      case 'defaultChecks.set':
+        this.#hasDefaultChecks = command.isOn
+        return { value: true }
       case 'security.begin':
       case 'security.advance':
       case 'security.aim':
@@ -480,6 +506,11 @@ export class Store implements StoreView {
       default:
         return this.#acls.apply(index, command)
     }
+  }
+
+  /** Notices end with their node. */
+  #keepNotices(lists: readonly NoticeList[]): void {
+    this.#notices = lists.filter(({ node }) => this.#catalog.rows.node(node) !== undefined)
   }
 
   #secure(index: Index, command: SecurityCommand): Result {
@@ -496,6 +527,7 @@ export class Store implements StoreView {
     this.#level = level
     // A new cluster: its first leader raises the level before anything else.
     if (level >= namingLevel && this.#autopilot.row === undefined) this.#naming = namingOf('project')
+    if (level >= noticesLevel && this.#autopilot.row === undefined) this.#hasDefaultChecks = true
     if (this.#replacement !== undefined) this.#replacement.store.#level = levelOfReplacement(level)
     return { value: true }
   }

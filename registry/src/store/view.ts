@@ -27,6 +27,7 @@ import type { SecurityState } from './cluster-security.ts'
 import type { Applied } from './command.ts'
 import type { LockDelay } from './locks.ts'
 import type { Naming } from './naming.ts'
+import type { NoticeList } from './notices.ts'
 import type { ReadOperation } from './operation.ts'
 import type { ReplacementProgress } from './replacement.ts'
 
@@ -64,6 +65,7 @@ export type Topic =
   /** With `node`: that node only. */
   | { kind: 'coordinates'; node?: NodeName }
   | { kind: 'clusterEvents' }
+  | { kind: 'notices' }
   /** Tokens, policies and roles. */
   | { kind: 'acl' }
   | { kind: 'security' }
@@ -86,6 +88,7 @@ export interface StateExport {
   coordinates(): Iterable<NodeCoordinate>
   autopilot: AutopilotRow | undefined
   naming: NamingScheme
+  hasDefaultChecks: boolean
   /** Undefined: access control was never used, so a restore leaves it as it is there. */
   acl: AclExport | undefined
 }
@@ -222,6 +225,10 @@ export interface StoreView extends KeyReads, CatalogReads, SessionReads, Coordin
   /** How far the cluster is protected, and its join tokens. Watch topic `security`. */
   readonly security: SecurityState
   readonly naming: Naming
+  /** Watch topic `notices`. */
+  readonly notices: readonly NoticeList[]
+  /** Whether registrators check the TCP ports of containers that have no check. */
+  readonly hasDefaultChecks: boolean
   exportState(): StateExport
   /** The restore in progress, if any. */
   replacement(): ReplacementProgress | undefined

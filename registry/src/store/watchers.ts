@@ -33,6 +33,7 @@ function topicKey(topic: Exclude<Topic, { kind: 'prefix' }>): string {
     case 'sessions':
     case 'queries':
     case 'clusterEvents':
+    case 'notices':
     case 'acl':
     case 'security':
     case 'replacement':

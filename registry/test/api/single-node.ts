@@ -13,6 +13,7 @@ import { KeyRotation } from '../../src/agent/encryption/key-rotation.ts'
 import { Keyring } from '../../src/agent/encryption/keyring.ts'
 import { Events } from '../../src/agent/events/events.ts'
 import { LocalState } from '../../src/agent/local/local-state.ts'
+import { NoticeBoard } from '../../src/agent/notice-board.ts'
 import { Queries } from '../../src/agent/queries/queries.ts'
 import { unprotected } from '../../src/agent/security/unprotected.ts'
 import { Snapshots } from '../../src/agent/storage/snapshots.ts'
@@ -316,6 +317,11 @@ export class SingleNode {
       keys: this.#keys(member('golden', 18301, tags), member('golden.dc1', 18302, tags)),
       operator: self.#operator(),
       levels: self.#levels(),
+      notices: new NoticeBoard({
+        ...{ io: { clock: self.options.clock, log: () => {} }, view: self.store, node: 'golden' },
+        ...{ replication: { leader: '' }, acl: { ownKey: () => '' } },
+        write: async (command) => self.apply(command),
+      }),
       names: new ContainerNames({
         ...{ io: { clock: self.options.clock, log: () => {} }, view: self.store, node: 'golden' },
         ...{ replication: { leader: '' }, antiEntropy: { firstSyncAt: 0 }, lan: { isLive: () => true } },

@@ -78,6 +78,8 @@ function questionsOf(view: StoreView, command: Command): Question[] {
     case 'security.removeJoinToken':
     case 'naming.set':
     case 'naming.use':
+    case 'notices.set':
+    case 'defaultChecks.set':
       return []
     default:
       return command satisfies never

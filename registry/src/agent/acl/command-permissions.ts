@@ -83,8 +83,10 @@ export function missingPermission(
       // Another time is permitted by a file, which the leader looks at itself (`acl-bootstrap.ts`).
       return command.reset === undefined ? undefined : first(need('acl', 'write'))
     case 'naming.use':
+    case 'notices.set':
       return first(...nodeNeeds('node', command.node, view))
     case 'naming.set':
+    case 'defaultChecks.set':
     case 'autopilot.set':
     case 'tombstones.reap':
     case 'locks.undelay':

@@ -11,6 +11,7 @@ import { attributed, type Command } from '../../store/command.ts'
 import type {
   AgentSurface,
   NamesSurface,
+  NoticesSurface,
   OperatorSurface,
   Pool,
   SecuritySurface,
@@ -119,6 +120,7 @@ export function restrictedSurface(agent: AgentSurface, access: TokenAccess): Age
     },
     datacenters: agent.datacenters,
     names: restrictedNames(agent.names, rows),
+    notices: restrictedNotices(agent, access, expect),
     members: (pool) => agent.members(pool).filter(({ name }) => rows.may('node', name)),
     ownMember() {
       expect('agent', 'read', identity.name)
@@ -146,6 +148,24 @@ export function restrictedSurface(agent: AgentSurface, access: TokenAccess): Age
     },
     statistics: () => agent.statistics(),
     configuration: () => agent.configuration(),
+  }
+}
+
+function restrictedNotices(
+  { notices, identity: { name } }: AgentSurface,
+  access: TokenAccess,
+  expect: (resource: Resource, needed: Access, name: string) => void,
+): NoticesSurface {
+  return {
+    own: () => new RowAccess(access).notices(name, notices.own()),
+    tell(source, list) {
+      expect('agent', 'write', name)
+      notices.tell(source, list)
+    },
+    tellFor(program, list) {
+      if (!access.authorizer.allowsAllBelow('service', 'write', '')) expect('agent', 'write', name)
+      notices.tellFor(program, list)
+    },
   }
 }
 

@@ -27,6 +27,7 @@ import type { Applied } from '../../store/command.ts'
 import { foldedKeys } from '../../store/kv.ts'
 import type { LockDelay } from '../../store/locks.ts'
 import type { Naming } from '../../store/naming.ts'
+import type { NoticeList } from '../../store/notices.ts'
 import type { Operation, OperationError, OperationResult, ReadOperation } from '../../store/operation.ts'
 import { hiddenToken } from '../../store/prepared-queries.ts'
 import type { ReplacementProgress } from '../../store/replacement.ts'
@@ -80,6 +81,14 @@ export class RestrictedView implements StoreView {
       scheme,
       uses: uses.filter(({ node, name }) => this.#rows.may('node', node) && this.#rows.may('service', name)),
     }
+  }
+
+  get notices(): readonly NoticeList[] {
+    return this.#view.notices.map((list) => ({ ...list, notices: this.#rows.notices(list.node, list.notices) }))
+  }
+
+  get hasDefaultChecks(): boolean {
+    return this.#view.hasDefaultChecks
   }
 
   kv(key: string): Indexed<KvPair | undefined> {

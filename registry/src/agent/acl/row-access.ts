@@ -1,6 +1,8 @@
 /** Which rows of the store one token may read. The rights are looked up at each question, so they are always the present ones. */
+
 import type { Access, Authorizer, Resource } from '../../acl/access.ts'
 import type { Check, ClusterEvent, Node, Service } from '../../model.ts'
+import type { Notice } from '../../notices.ts'
 import type { Indexed, Location } from '../../store/view.ts'
 import type { TokenAccess } from '../surface.ts'
 
@@ -40,6 +42,10 @@ export class RowAccess {
 
   check({ node, serviceName }: Check): boolean {
     return this.may('node', node) && (serviceName === '' || this.may('service', serviceName))
+  }
+
+  notices(node: string, all: readonly Notice[]): Notice[] {
+    return this.may('node', node) ? all.filter(({ service }) => service === '' || this.may('service', service)) : []
   }
 
   location({ node, service }: Location): boolean {

@@ -32,7 +32,13 @@ ${isEmpty && access.extent === 'everything' && firstSteps(state, surface)}
 <h2>Where everything runs</h2>${hostMap(state.hosts, times)}
 <h2>What happened</h2>${eventList(view.clusterEvents().value, { limit: eventsMax, tokenLink: tokenLinks({ access, view }) })}
 <p><a href="events">All events</a></p>`,
-    topics: [{ kind: 'nodes' }, { kind: 'services' }, { kind: 'checks' }, { kind: 'clusterEvents' }],
+    topics: [
+      { kind: 'nodes' },
+      { kind: 'services' },
+      { kind: 'checks' },
+      { kind: 'clusterEvents' },
+      { kind: 'notices' },
+    ],
     polled: true,
   }
 }

@@ -1,0 +1,101 @@
+/**
+ * The notices of this host (`notices.ts`), and their way into the replicated state. The lists are in memory alone: after a restart the
+ * parts of the agent know theirs anew, and those of other programs are taken from the state until their lease ends.
+ */
+import { isDeepStrictEqual } from 'node:util'
+import { BadRequest } from '../errors.ts'
+import type { Io } from '../io/io.ts'
+import type { Millis, NodeName } from '../model.ts'
+import { boundedNotices, type Notice, noticeLease } from '../notices.ts'
+import type { Command } from '../store/command.ts'
+import { noticesLevel, sourcesMax } from '../store/notices.ts'
+import { folded } from '../store/table.ts'
+import type { StoreView } from '../store/view.ts'
+import type { AccessControl } from './acl/access-control.ts'
+import type { Replication } from './rpc/replication.ts'
+import type { NoticesSurface } from './surface.ts'
+
+const compareInterval: Millis = 2_000
+const retryInterval: Millis = 10_000
+/** Keeps the sources of other programs apart from those of the agent. */
+const programPrefix = 'program/'
+
+interface NoticeBoardOptions {
+  io: Pick<Io, 'clock' | 'log'>
+  view: Pick<StoreView, 'notices' | 'level' | 'node'>
+  node: NodeName
+  replication: Pick<Replication, 'leader'>
+  acl: Pick<AccessControl, 'ownKey'>
+  write(command: Command, tokenKey: string): Promise<unknown>
+}
+
+export class NoticeBoard implements NoticesSurface {
+  readonly #options: NoticeBoardOptions
+  readonly #startedAt: Millis
+  readonly #told = new Map<string, { notices: Notice[]; endsAt: Millis }>()
+  #dueAt: Millis = 0
+
+  constructor(options: NoticeBoardOptions) {
+    this.#options = options
+    this.#startedAt = options.io.clock.now()
+  }
+
+  tell(source: string, notices: readonly Notice[]): void {
+    this.#told.set(source, { notices: boundedNotices(notices), endsAt: Number.POSITIVE_INFINITY })
+  }
+
+  tellFor(program: string, notices: readonly Notice[]): void {
+    const source = `${programPrefix}${program}`
+    const programs = [...this.#told.keys()].filter((each) => each.startsWith(programPrefix))
+    if (!this.#told.has(source) && programs.length >= sourcesMax / 2)
+      throw new BadRequest(`expected at most ${sourcesMax / 2} sources of notices, and "${program}" is one more`)
+    this.#told.set(source, { notices: boundedNotices(notices), endsAt: this.#options.io.clock.now() + noticeLease })
+  }
+
+  own(): Notice[] {
+    return [...this.#lists().values()].flat()
+  }
+
+  tick(now: Millis): void {
+    if (now < this.#dueAt) return
+    this.#dueAt = now + compareInterval
+    const { io, view, node, replication, acl, write } = this.#options
+    const wanted = this.#lists()
+    if (view.level < noticesLevel || replication.leader === '') return
+    const stored = this.#stored()
+    const changed = [...new Set([...wanted.keys(), ...stored.keys()])].filter(
+      (source) => !isDeepStrictEqual(wanted.get(source) ?? [], stored.get(source) ?? []),
+    )
+    if (changed.length === 0 || view.node(node).value === undefined) return
+    this.#dueAt = Number.POSITIVE_INFINITY
+    const send = (source: string) =>
+      write({ type: 'notices.set', node, source, notices: wanted.get(source) ?? [] }, acl.ownKey('work'))
+    Promise.all(changed.map(send)).then(
+      () => {
+        this.#dueAt = io.clock.now() + compareInterval
+      },
+      (error: Error) => {
+        this.#dueAt = io.clock.now() + retryInterval
+        io.log('debug', 'agent', `writing the notices of this host: ${error.message}`)
+      },
+    )
+  }
+
+  /** By source. Also forgets the lists whose lease has ended. */
+  #lists(): Map<string, readonly Notice[]> {
+    const now = this.#options.io.clock.now()
+    const inherited = now < this.#startedAt + noticeLease ? [...this.#stored()] : []
+    const lists = new Map(inherited.filter(([source]) => source.startsWith(programPrefix)))
+    for (const [source, { notices, endsAt }] of this.#told) {
+      if (now < endsAt) lists.set(source, notices)
+      else this.#told.delete(source)
+    }
+    return lists
+  }
+
+  #stored(): Map<string, readonly Notice[]> {
+    const { view, node } = this.#options
+    const own = view.notices.filter((list) => folded(list.node) === folded(node))
+    return new Map(own.map(({ source, notices }) => [source, notices]))
+  }
+}

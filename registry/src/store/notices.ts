@@ -1,0 +1,59 @@
+/** The notices of all hosts, and whether ports of containers get a check by default. From `noticesLevel` on. */
+import type { Level } from '../levels.ts'
+import type { NodeName } from '../model.ts'
+import { type Notice, noticeFactsMax, noticesMax, noticeTextMax } from '../notices.ts'
+import {
+  expectBoolean,
+  expectIndex,
+  expectList,
+  expectRecord,
+  expectText,
+  type Fields,
+  malformedField,
+} from './command-validation.ts'
+import { folded } from './table.ts'
+
+export const noticesLevel: Level = 6
+/** Of one node. */
+export const sourcesMax = 20
+
+/** All that one part of a host has to say. Never empty in the state. */
+export interface NoticeList {
+  node: NodeName
+  source: string
+  notices: readonly Notice[]
+}
+
+export type NoticeCommand = ({ type: 'notices.set' } & NoticeList) | { type: 'defaultChecks.set'; isOn: boolean }
+
+export function withNoticeList(lists: readonly NoticeList[], { node, source, notices }: NoticeList): NoticeList[] {
+  const isOfNode = (list: NoticeList) => folded(list.node) === folded(node)
+  const others = lists.filter((list) => !isOfNode(list) || list.source !== source)
+  const hasRoom = others.filter(isOfNode).length < sourcesMax
+  return notices.length > 0 && hasRoom ? [...others, { node, source, notices }] : others
+}
+
+function expectShortText(value: unknown, what: string): void {
+  if (expectText(value, what).length > noticeTextMax)
+    throw malformedField(what, `at most ${noticeTextMax} characters`, value)
+}
+
+function expectFew<Item>(items: Item[], max: number, what: string): Item[] {
+  if (items.length > max) throw malformedField(what, `at most ${max}`, items.length)
+  return items
+}
+
+export const noticeShapes: Readonly<Record<NoticeCommand['type'], (command: Fields) => void>> = {
+  'notices.set': ({ node, source, notices }) => {
+    expectText(node, 'node')
+    expectShortText(source, 'source')
+    for (const each of expectFew(expectList(notices, 'notices'), noticesMax, 'notices')) {
+      const notice = expectRecord(each, 'notice')
+      for (const field of ['kind', 'subject', 'service', 'reason']) expectShortText(notice[field], field)
+      expectIndex(notice.since, 'since')
+      const facts = expectFew(Object.entries(expectRecord(notice.facts, 'facts')), noticeFactsMax, 'facts')
+      for (const text of facts.flat()) expectShortText(text, 'facts')
+    }
+  },
+  'defaultChecks.set': ({ isOn }) => expectBoolean(isOn, 'isOn'),
+}
