@@ -5,8 +5,8 @@
  * name of each function whenever it is made: answers then take a fifth more processor time.
  */
 import { execFileSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { type BuildOptions, type BuildResult, build, type Plugin, transform } from 'esbuild'
 import { buildAssets } from '../../registry/src/cli/web-page/build-assets.ts'
@@ -40,6 +40,8 @@ const lean: Plugin = {
     const unused = /^(ssh2|protobufjs|@grpc\/(grpc-js|proto-loader)|tar-fs)$/
     onResolve({ filter: unused }, ({ path }) => ({ path, namespace: 'unused' }))
     onLoad({ filter: /.*/, namespace: 'unused' }, () => ({ contents: 'module.exports = {}' }))
+    // docker-modem takes `Duplex` from this copy of Node's module.
+    onResolve({ filter: /^readable-stream$/ }, () => ({ path: 'node:stream', namespace: 'lazy' }))
     // An import statement reads all exports of a module. For http that would load the built-in fetch, which takes 12 MB.
     onResolve({ filter: /^(node:)?https?$/ }, ({ path }) => ({
       path: path.replace(/^(node:)?/, 'node:'),
@@ -72,14 +74,22 @@ const webPage: Plugin = {
   },
 }
 
+/** esbuild renames nothing in a scope that has a direct `eval`. */
+const topLevelPin = 'eval(rollcallPin)'
+
 /** Shortens names inside of functions. Those of functions, classes and methods, which stack traces have, stay as they are. */
 const shortLocals: Plugin = {
   name: 'short locals',
-  setup({ onLoad }) {
-    onLoad({ filter: /\.(ts|[cm]?js)$/ }, async ({ path }) => {
-      const loader = path.endsWith('.ts') ? 'ts' : 'js'
-      const { code } = await transform(readFileSync(path), { loader, minify: true, legalComments: 'inline', target })
-      return { contents: code }
+  setup({ onEnd, initialOptions: { lineLimit = 0 } }) {
+    onEnd(async ({ metafile }) => {
+      for (const [path, output] of Object.entries(metafile?.outputs ?? {})) {
+        const file = resolve(root, path)
+        const options = { minify: true, legalComments: 'inline', target, lineLimit } as const
+        const { code } = await transform(`${readFileSync(file, 'utf8')}\n;${topLevelPin}`, options)
+        const text = code.replace(/eval\(\s*rollcallPin\s*\)/, '0')
+        writeFileSync(file, text)
+        output.bytes = Buffer.byteLength(text)
+      }
     })
   },
 }
