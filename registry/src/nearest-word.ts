@@ -4,6 +4,7 @@
 export function nearestWord(word: string, among: readonly string[]): string | undefined {
   let best: { word: string; distance: number } | undefined
   for (const each of among) {
+    if (Math.abs(each.length - word.length) > 2) continue
     const distance = editDistance(each, word)
     const close = distance * 2 < Math.min(each.length, word.length)
     if (close && distance < (best?.distance ?? 3)) best = { word: each, distance }

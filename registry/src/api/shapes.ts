@@ -364,6 +364,8 @@ export interface ClusterStatusShape extends KnownServersShape {
   Services: ServiceStatusShape[]
   /** The latest, newest first; `/v1/rollcall/events` has all of them, with their parts. */
   Events: { ID: number; Time: string; Status: StatusWord | ''; Text: string }[]
+  /** Names that programs asked DNS for and nobody has; `Times` is a lower bound. Absent from older agents. */
+  MissingNames?: { Name: string; Times: number; Since: string; Nodes: string[]; Text: string }[]
   /** Null: this agent makes none by itself. */
   Backup: BackupShape | null
   /** There are hosts or services that the token of the request may not read. */
@@ -467,6 +469,8 @@ export interface ServiceInstancesShape extends KnownServersShape {
   Instances: InstanceStatusShape[]
   /** When there is no such service: others that may have been meant. */
   NearNames: string[]
+  /** When there is no such service: its last event with its age, or ''. Absent from older agents. */
+  LastEvent?: string
   /** There are instances that the token of the request may not read. */
   ResultsFilteredByACLs: boolean
 }

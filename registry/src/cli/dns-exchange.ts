@@ -1,11 +1,10 @@
 /** Asks a DNS server as a resolver does: over UDP, and over TCP when the response does not fit. [door] */
-import { randomInt } from 'node:crypto'
 import { createSocket } from 'node:dgram'
 import { connect } from 'node:net'
 import type { DnsFacts } from '../agent/dns-facts.ts'
 import { decode, encode } from '../dns/codec.ts'
 import { framed, takeMessage } from '../dns/connection.ts'
-import { type Message, type Question, queryMessage } from '../dns/message.ts'
+import { type Message, ownQueryId, type Question, queryMessage } from '../dns/message.ts'
 import { addressText, parseAddress } from '../io/address.ts'
 import { parseIp } from '../ip.ts'
 import type { Address, Millis } from '../model.ts'
@@ -35,9 +34,8 @@ export async function askDns(
   question: Question,
   { tcp = false, timeout = responseTimeout }: { tcp?: boolean; timeout?: Millis } = {},
 ): Promise<{ message: Message; over: string }> {
-  const id = randomInt(65536)
   const asking = { recursionDesired: true, checkingDisabled: false, edns: undefined }
-  const packet = encode(queryMessage({ ...asking, question }, id))
+  const packet = encode(queryMessage({ ...asking, question }, ownQueryId))
   const first = tcp ? undefined : await exchange(server, packet, timeout, overUdp)
   if (first !== undefined && !first.truncated) return { message: first, over: 'UDP' }
   return {

@@ -19,6 +19,7 @@ import { eventSentence, eventTone } from './event-sentence.ts'
 import { headline, nothingToSeeWords, summary, unfoundedWords } from './headline.ts'
 import type { Tone } from './health.ts'
 import { knownServers } from './known-servers.ts'
+import { listedMissingNames } from './missing-names.ts'
 import type { OwnFacts } from './own-facts.ts'
 import type { Phrase } from './phrase.ts'
 import { plainText } from './plain-text.ts'
@@ -64,6 +65,10 @@ function describe(
       Time: rfc3339Time(event.at),
       Status: statusOf(eventTone(event)),
       Text: plainText(eventSentence(event), now),
+    })),
+    MissingNames: listedMissingNames(state).map(({ name, times, since, hosts, why, asked }) => ({
+      ...{ Name: name, Times: times, Since: rfc3339Time(since), Nodes: hosts },
+      Text: plainText([why(), ' ', asked], now),
     })),
     Backup: backupShape(facts),
     ResultsFilteredByACLs: isPartial,

@@ -17,3 +17,6 @@ export function dnsNames(name: ServiceName, instances: readonly Instance[], doma
   const tagged = usable.sort().map((tag) => `${tag}.${whole}`)
   return [whole, ...tagged.filter((each) => each.length < 254).slice(0, tagsMax), `_${name}._tcp.service.${domain}`]
 }
+
+/** Says why a container has no name, on a host of `scripts/join.sh`. */
+export const explainCommand = 'docker exec rollcall-registrator-1 registrator explain CONTAINER'

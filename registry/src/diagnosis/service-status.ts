@@ -9,16 +9,21 @@ import type { ServiceInstancesShape } from '../api/shapes.ts'
 import { rfc3339Time } from '../go-time.ts'
 import { worstStatus } from '../health/worst-status.ts'
 import type { Instance } from '../model.ts'
+import { folded } from '../store/table.ts'
+import type { EventReads } from '../store/view.ts'
 import { shownTag } from '../words/secrets.ts'
 import type { ClusterSurface } from './cluster-state.ts'
 import { ChangeTimes } from './cluster-state.ts'
 import { dnsNames } from './dns-names.ts'
+import { eventSentence } from './event-sentence.ts'
 import { serviceHeadline } from './headline.ts'
 import { healthOf, maintenanceReason } from './health.ts'
 import { heardInstances } from './heard-instances.ts'
 import { knownServers } from './known-servers.ts'
 import { nearNames } from './near-names.ts'
 import { outputLine } from './output-line.ts'
+import { time } from './phrase.ts'
+import { plainText } from './plain-text.ts'
 
 /** @param asked in any case @param now wall clock */
 export function serviceStatus(surface: ClusterSurface, asked: string, now: number): ServiceInstancesShape {
@@ -40,8 +45,17 @@ export function serviceStatus(surface: ClusterSurface, asked: string, now: numbe
       Answering: answering.has(each),
     })),
     NearNames: instances.length > 0 || leftOut ? [] : nearNames(asked, [...view.services().value.keys()]),
+    LastEvent: instances.length > 0 ? '' : lastEvent(view, asked, now),
     ResultsFilteredByACLs: leftOut,
   }
+}
+
+function lastEvent(view: EventReads, name: string, now: number): string {
+  for (const event of view.clusterEvents().value) {
+    if (folded(event.service) === folded(name))
+      return plainText([time(event.at, 'ago'), ': ', eventSentence(event)], now)
+  }
+  return ''
 }
 
 function headlineOf(name: string, { answering, all, isHidden }: { answering: number; all: number; isHidden: boolean }) {

@@ -11,6 +11,9 @@ export type Name = readonly string[]
 /** A packet shorter than this has no complete header, and perhaps no id to reply to. */
 export const headerLength = 12
 
+/** The id of the queries of Rollcall's own commands, which `missing-names.ts` does not count. Any flag would change their answers. */
+export const ownQueryId = 0x5243
+
 /** Numbers of record types and of types that exist in questions only. */
 export const types = {
   A: 1,

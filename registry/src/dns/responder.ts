@@ -3,7 +3,7 @@
  *
  *   rate-limiter.ts      over a client's rate: "come again over TCP" (`server.ts` puts it in front when a rate is set)
  *   forwarding-stage.ts  what is not ours: the recursors' reply
- *   counting-stage.ts    metrics
+ *   counting-stage.ts    metrics, and names that nobody has (`missing-names.ts`)
  *   staleness-stage.ts   store too old: the leader first (when `max_stale` is set)
  *   answering-stage.ts   cache, else parse (`query.ts`) → resolve (`resolver.ts`, `answer.ts`) → fit (`reply.ts`)
  *
@@ -11,8 +11,7 @@
  */
 import type { Clock } from '../io/io.ts'
 import { AnsweringStage } from './answering-stage.ts'
-import { CountingStage } from './counting-stage.ts'
-import type { DnsMetrics } from './dns-metrics.ts'
+import { type Counters, CountingStage } from './counting-stage.ts'
 import { ForwardingStage } from './forwarding-stage.ts'
 import type { Transport } from './message.ts'
 import type { Query } from './query.ts'
@@ -37,7 +36,7 @@ export interface Stage {
 
 export interface ResponderOptions extends ResolverOptions {
   /** Undefined: nothing is counted. */
-  counting?: { metrics: DnsMetrics; clock: Clock } | undefined
+  counting?: (Counters & { clock: Clock }) | undefined
   /** Undefined: the store may be of any age. */
   leader?: LeaderContact | undefined
 }
@@ -49,6 +48,6 @@ export function dnsResponder(options: ResponderOptions): Responder {
   if (leader !== undefined && settings.maxStale < unlimitedStaleness) {
     stage = new StalenessStage(answering, leader, settings.maxStale)
   }
-  if (counting !== undefined) stage = new CountingStage(stage, counting.metrics, counting.clock)
+  if (counting !== undefined) stage = new CountingStage(stage, counting, counting.clock)
   return new ForwardingStage(stage, recursors)
 }

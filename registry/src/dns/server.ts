@@ -14,7 +14,7 @@ import type { Io } from '../io/io.ts'
 import type { Address, Millis } from '../model.ts'
 import { type AnsweringAgent, agentSources } from './agent-sources.ts'
 import { Connection } from './connection.ts'
-import type { DnsMetrics } from './dns-metrics.ts'
+import type { Counters } from './counting-stage.ts'
 import { type DnsOptions, dnsSettings } from './dns-options.ts'
 import { covers, ipv4Addresses, ipv6Addresses } from './interfaces.ts'
 import type { Transport } from './message.ts'
@@ -48,16 +48,17 @@ export async function dnsServer(
   listen: { hosts: readonly string[]; port: number; tcpIdle?: Millis },
   options: DnsOptions,
   io: Pick<Io, 'random' | 'log' | 'clock'>,
-  metrics?: DnsMetrics,
+  counters?: Counters,
 ): Promise<DnsServer> {
   const settings = dnsSettings(options)
   const client = new RecursorClient()
   const unlimited = dnsResponder({
     ...agentSources(surface, settings, client.recursors(settings, io), io),
-    counting: metrics && { metrics, clock: io.clock },
+    counting: counters && { ...counters, clock: io.clock },
   })
   const { queriesPerClient } = settings
-  const responder = queriesPerClient > 0 ? new RateLimiter(queriesPerClient, io.clock, unlimited, metrics) : unlimited
+  const responder =
+    queriesPerClient > 0 ? new RateLimiter(queriesPerClient, io.clock, unlimited, counters?.metrics) : unlimited
   const listeners = new Listeners(listen.hosts, responder, listen.tcpIdle ?? tcpIdleDefault, io.log)
   await listeners.open(listen.port)
   return {

@@ -8,6 +8,7 @@ import { listPeers } from '../../src/cli/commands/operator-raft-list-peers.ts'
 import { usageInstances } from '../../src/cli/commands/operator-usage-instances.ts'
 import { services } from '../../src/cli/commands/services.ts'
 import { status } from '../../src/cli/commands/status.ts'
+import { explainCommand } from '../../src/diagnosis/dns-names.ts'
 import { answered } from './answered.ts'
 
 const host = (number: number, more: Partial<HostStatusShape> = {}): HostStatusShape => ({
@@ -176,7 +177,8 @@ describe('services', () => {
   it('names others for an unknown one, and ends with 2', async () => {
     const unknown = { ...found, Instances: [], Headline: 'No service is called wbe', NearNames: ['web'] }
     const { code, out, err } = await answered(services, { '/v1/rollcall/instances': unknown }, { args: ['wbe'] })
-    assert.deepEqual([code, out, err], [2, [], ['No service is called wbe. There is web.']])
+    const explain = `If its container runs, this says on that host why it is no service: ${explainCommand}`
+    assert.deepEqual([code, out, err], [2, [], ['No service is called wbe. There is web.', explain]])
   })
 })
 

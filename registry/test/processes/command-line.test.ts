@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { Resolver } from 'node:dns/promises'
 import { copyFileSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { dirname, join } from 'node:path'
@@ -129,6 +130,28 @@ describe('the command line', () => {
     assert.match((await run(['dns', http(), 'db'])).output, /^db\.service\.consul\. 0 IN AAAA fd00::3$/m)
     assert.equal((await run(['dns', http(), 'db', 'A'])).code, 2)
     await server.http('PUT', '/v1/agent/service/deregister/db3')
+    await until('none', async () => (await listed()).length === 0)
+    assert.match(
+      (await run(['dns', http(), 'db'])).output,
+      /^Its last event, .* ago: db on host1 ended.*\n.*registrator explain/m,
+    )
+  })
+
+  it('dns without a name lists what programs asked for in vain, and not what it has asked itself', async () => {
+    await run(['dns', http(), 'typed'])
+    const resolver = new Resolver()
+    resolver.setServers([`${server.address}:8600`])
+    await assert.rejects(resolver.resolve4('nowhere.service.consul'), { code: 'ENOTFOUND' })
+    await until('the name', async () =>
+      (await (await server.http('GET', '/v1/rollcall/status')).text()).includes('nowhere'),
+    )
+    const { code, output } = await run(['dns', http()])
+    assert.equal(code, 0)
+    assert.match(
+      output,
+      /^nowhere\.service\.consul: No service is called nowhere\. Asked once or a few times .* on host1\.$/m,
+    )
+    assert.doesNotMatch(output, /typed/)
   })
 
   it('words that would do another thing than was meant do nothing', async () => {

@@ -3,6 +3,8 @@ import type { Agent } from '../../agent/agent.ts'
 import type { Telemetry } from '../../agent/metrics/telemetry.ts'
 import type { OwnFacts } from '../../diagnosis/own-facts.ts'
 import { DnsMetrics } from '../../dns/dns-metrics.ts'
+import { dnsSettings } from '../../dns/dns-options.ts'
+import { MissingNames, missingNamesRound } from '../../dns/missing-names.ts'
 import { dnsServer } from '../../dns/server.ts'
 import { Dispatcher } from '../../http/dispatcher.ts'
 import type { HttpServices, HttpSettings } from '../../http/http-options.ts'
@@ -211,11 +213,15 @@ async function openDns(
   telemetry.add(() => metrics.readings())
   const listen = { hosts: config.listen.dns, port: config.ports.dns }
   const options = agentDnsOptions(config)
-  const dns = await dnsServer(agent.dns, listen, options, io, metrics)
+  const missingNames = new MissingNames(agent, dnsSettings(options), io.clock, (all) => agent.notices.tell('dns', all))
+  const rounds = setInterval(() => missingNames.tick(), missingNamesRound).unref()
+  closers.push(async () => clearInterval(rounds))
+  const counters = { metrics, missingNames }
+  const dns = await dnsServer(agent.dns, listen, options, io, counters)
   closers.push(() => dns.close())
   if (config.ports.dnsNetwork >= 0) {
     const inNetwork = { ...listen, port: config.ports.dnsNetwork }
-    const network = await dnsServer(agent.dns, inNetwork, { ...options, privateNetwork: true }, io, metrics)
+    const network = await dnsServer(agent.dns, inNetwork, { ...options, privateNetwork: true }, io, counters)
     closers.push(() => network.close())
   }
   return config.ports.dns

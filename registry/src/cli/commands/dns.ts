@@ -1,8 +1,9 @@
-/** `dns NAME [TYPE]`: queries the agent like a resolver, and shows the response and the reasons for it. [door] */
+/** `dns [NAME [TYPE]]`: queries the agent like a resolver, and shows the response and the reasons for it; or lists missing names. [door] */
 import { env } from 'node:process'
 import { type DnsFacts, dnsFacts } from '../../agent/dns-facts.ts'
 import type { ServiceEntryShape } from '../../api/shapes.ts'
 import type { Client } from '../../client/client.ts'
+import { thereAre } from '../../diagnosis/missing-names.ts'
 import { type InstanceReason, instanceReasons, type ReasonedInstance } from '../../dns/instance-reasons.ts'
 import { type Message, type Question, rcodes, types } from '../../dns/message.ts'
 import { nameFrom, type Subject, subjectOf, textOf } from '../../dns/name.ts'
@@ -10,19 +11,24 @@ import { messageLines, rcodeText, recordText, typeText } from '../../dns/present
 import { questionFrom } from '../../dns/question.ts'
 import { addressText } from '../../io/address.ts'
 import { formatIp } from '../../ip.ts'
+import { oneLine } from '../../one-line.ts'
 import { agentAddress } from '../agent-connection.ts'
 import { type Command, columns, type Invocation } from '../command.ts'
 import { askDns, dnsServerOf } from '../dns-exchange.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
+import { missingServiceLines } from './shared/missing-service.ts'
+import { upgradeAdvice } from './shared/upgrade-advice.ts'
 
 export const dns: Command = {
-  usage: 'dns [options] NAME [TYPE]',
+  usage: 'dns [options] [NAME [TYPE]]',
   errorPrefix: 'Error asking',
   help: `Asks the agent's DNS as a resolver would, and says of each instance of the service why it is in the answer or not:
 
     $ registry dns web.service.consul
     $ registry dns web SRV
-    $ registry dns 10.0.0.1`,
+    $ registry dns 10.0.0.1
+
+Without a name, it lists the names that programs on all hosts asked for in the last hour and that nobody has.`,
   flags: [
     {
       name: 'dns-addr',
@@ -35,11 +41,12 @@ export const dns: Command = {
   ],
   async run(call: Invocation) {
     const { client, flagValues, args, out, err } = call
+    const [name, type] = args
+    if (name === undefined) return listMissingNames(call)
     const { Config, DebugConfig } = (await client.agent.self()).value
     const facts = dnsFacts(DebugConfig)
-    const [name, type] = args
     let question =
-      name === undefined || args.length > 2
+      args.length > 2
         ? `Expected a name and perhaps a type, received ${args.length} words`
         : questionFrom(name, type, facts.domain)
     if (typeof question === 'string') {
@@ -77,6 +84,17 @@ export const dns: Command = {
   },
 }
 
+async function listMissingNames(call: Invocation): Promise<number> {
+  const { client, out, err, calledAs } = call
+  const { MissingNames: names, ResultsFilteredByACLs } = await upgradeAdvice(client.operator.status())
+  if (names === undefined) throw new Error('the agent runs an older release, which counts no names: upgrade it first')
+  if (printedAsJson(call, names)) return 0
+  for (const { Name, Text } of names) out(`${Name}: ${Text}`)
+  const readable = ResultsFilteredByACLs ? ' that you may read' : ''
+  if (names.length === 0) err(`No name${readable} was asked for in vain. "${calledAs} dns NAME" asks for one.`)
+  return 0
+}
+
 /** NODATA: the name exists, without records of that type. */
 const isEmpty = ({ rcode, answers }: Message) => rcode === rcodes.NOERROR && answers.length === 0
 
@@ -98,8 +116,7 @@ async function explanation(
       const { service, tag, datacenter } = subject
       const options = { stale: true, ...(datacenter === undefined ? {} : { datacenter }) }
       const entries = (await client.health.service(service, options)).value
-      if (entries.length === 0)
-        return only(`No service is called "${service}"; registry catalog services lists those there are`)
+      if (entries.length === 0) return { notes: await missingNotes(client, subject, domain), instances: [] }
       const instances = instanceReasons(entries.map(reasonedInstance), { type, tag, onlyPassing }, message)
       const answered = instances.filter(({ answered }) => answered).length
       return { notes: [`Service "${service}": ${answered} of ${entries.length} instances in the answer`], instances }
@@ -139,6 +156,21 @@ async function explanation(
     default:
       return subject satisfies never
   }
+}
+
+async function missingNotes(
+  client: Client,
+  { service, datacenter }: Subject & { kind: 'service' },
+  domain: string,
+): Promise<string[]> {
+  // Consul and older agents do not have the endpoint, and the answer of DNS is worth showing without it.
+  const found = datacenter === undefined ? await client.operator.instances(service).catch(() => undefined) : undefined
+  if (found?.ResultsFilteredByACLs) return [found.Headline]
+  const near = thereAre((found?.NearNames ?? []).map((each) => `${oneLine(each)}.service.${domain}`))
+  return [
+    `No service is called "${service}"${near === '' ? '; registry catalog services lists those there are' : `.${near}`}`,
+    ...(found === undefined ? [] : missingServiceLines(found)),
+  ]
 }
 
 function reasonedInstance({ Node, Service, Checks }: ServiceEntryShape): ReasonedInstance {

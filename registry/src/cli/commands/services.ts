@@ -7,6 +7,7 @@ import type { TextStyle } from '../colour.ts'
 import { type Command, type Invocation, tooManyArguments } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { leaderlessNote, sinceText } from './shared/known-servers.ts'
+import { missingServiceLines } from './shared/missing-service.ts'
 import { namedColumns, serviceTable, tones } from './shared/service-table.ts'
 import { upgradeAdvice } from './shared/upgrade-advice.ts'
 
@@ -52,7 +53,7 @@ async function one(call: Invocation, name: string): Promise<number> {
   const exitCode = found.Instances.length === 0 ? 2 : 0
   if (printedAsJson(call, found)) return exitCode
   if (exitCode === 0) for (const line of description(found, style.out)) out(line)
-  else err(missing(found, call))
+  else for (const line of missing(found, call)) err(line)
   const note = leaderlessNote(found)
   if (note !== undefined) err(note)
   return exitCode
@@ -95,17 +96,16 @@ const otherWords: ReadonlyMap<string, string> = new Map([
 ])
 
 /** With what was probably meant: another service, or a command. */
-function missing(
-  { Headline, NearNames, ResultsFilteredByACLs }: ServiceInstancesShape,
-  { args: [name = ''], calledAs }: Invocation,
-): string {
+function missing(found: ServiceInstancesShape, { args: [name = ''], calledAs }: Invocation): string[] {
+  const { Headline, NearNames, ResultsFilteredByACLs } = found
   // The list would not have it either.
-  if (ResultsFilteredByACLs) return `${oneLine(Headline)}.`
+  if (ResultsFilteredByACLs) return [`${oneLine(Headline)}.`]
   const command = otherWords.get(name)
   const others = NearNames.map(oneLine).join(', ')
   const hints = [
     ...(others === '' ? [] : [`There ${NearNames.length === 1 ? 'is' : 'are'} ${others}.`]),
     ...(command === undefined ? [] : [`Did you mean "${calledAs} services ${command}"?`]),
   ]
-  return [`${oneLine(Headline)}.`, ...(hints.length > 0 ? hints : [`"${calledAs} services" lists them all.`])].join(' ')
+  const words = [`${oneLine(Headline)}.`, ...(hints.length > 0 ? hints : [`"${calledAs} services" lists them all.`])]
+  return [words.join(' '), ...(command === undefined ? missingServiceLines(found) : [])]
 }

@@ -9,6 +9,7 @@ import { diskProblems } from './disk-problems.ts'
 import { silentHosts, unsyncedHosts, unwellHosts } from './host-problems.ts'
 import { instanceProblems } from './instance-problems.ts'
 import { messageProblems } from './message-problems.ts'
+import { missingNameProblems } from './missing-name-problems.ts'
 import { nameProblems } from './name-problems.ts'
 import type { Problem } from './problem.ts'
 
@@ -44,5 +45,6 @@ export function clusterProblems(state: ClusterState, times: ChangeTimes): Proble
     ...nameProblems(state),
     ...buildProblems(state),
   ]
+  problems.push(...missingNameProblems(state, problems))
   return [...problems.filter(({ tone }) => tone === 'bad'), ...problems.filter(({ tone }) => tone === 'warn')]
 }

@@ -2,6 +2,7 @@
 
 import type { DnsFacts } from '../../../agent/dns-facts.ts'
 import { isUnconfirmed } from '../../../container-marks.ts'
+import { explainCommand } from '../../../diagnosis/dns-names.ts'
 import { leftOutReason } from '../../../diagnosis/left-out.ts'
 import { address } from '../../../diagnosis/links.ts'
 import { nearNames } from '../../../diagnosis/near-names.ts'
@@ -77,7 +78,11 @@ function serviceNotes(
   if (datacenter !== undefined) return [datacenterNote(datacenter, answer)]
   if (answer.instances.length === 0) {
     const near = nearNames(service, [...view.services().value.keys()]).map((each) => `${each}.service.${domain}`)
-    return [html`<li>No service is called <b>${service}</b>.${meant(near)}</li>`, ...underscoreNotes(service, domain)]
+    return [
+      html`<li>No service is called <b>${service}</b>.${meant(near)}</li>`,
+      ...underscoreNotes(service, domain),
+      html`<li>If its container runs, this says on that host why it is no service: <code>${explainCommand}</code></li>`,
+    ]
   }
   const instances = view.instances(service).value
   const tags = [...new Set(instances.flatMap((each) => each.service.tags.map(shownTag)))]

@@ -1,5 +1,6 @@
 /** Any DNS question, asked as a container would ask it, with the answer and the reasons for it. */
 import { type DnsFacts, dnsFacts } from '../../../agent/dns-facts.ts'
+import { clusterState } from '../../../diagnosis/cluster-state.ts'
 import { hasDnsName } from '../../../diagnosis/dns-names.ts'
 import { address } from '../../../diagnosis/links.ts'
 import { time } from '../../../diagnosis/phrase.ts'
@@ -9,6 +10,7 @@ import { type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition, Redirect } from '../../page.ts'
 import type { DnsAnswer, DnsInquiry, DnsSubject } from '../../web-dns.ts'
 import { answerNotes } from './answer-notes.ts'
+import { askedInVain } from './asked-in-vain.ts'
 import { digCommand } from './dig-command.ts'
 import { expectReader } from './dns-readers.ts'
 import { unresolvedNames } from './unresolved-names.ts'
@@ -44,8 +46,9 @@ async function dns(context: PageContext): Promise<Page | Redirect> {
 <p class="sub">${introduction(answer, facts)}</p>
 ${form(inquiry, example)}
 ${typeof answer === 'object' && answerSections(inquiry, answer, context, facts)}
+${answer === undefined && askedInVain(clusterState(surface))}
 ${unresolvedNames(typeof answer === 'object' ? nameToTry(answer, example, facts) : example, facts)}`,
-    topics: [{ kind: 'nodes' }, { kind: 'services' }, { kind: 'checks' }, { kind: 'queries' }],
+    topics: [{ kind: 'nodes' }, { kind: 'services' }, { kind: 'checks' }, { kind: 'queries' }, { kind: 'notices' }],
   }
 }
 

@@ -1,0 +1,145 @@
+/**
+ * Names that programs ask DNS for and nobody has, from the notices of all hosts (`dns/missing-names.ts`): how often, from where, and
+ * why. The reason is found in the reader's own state of the cluster, so it is current and names nothing that the reader may not see.
+ */
+import type { Millis, NodeName } from '../model.ts'
+import type { Notice } from '../notices.ts'
+import { count, shortened } from '../words/counts.ts'
+import { shownTag } from '../words/secrets.ts'
+import { byName, type ClusterState, type HostState, type InstanceState } from './cluster-state.ts'
+import { hasDnsName } from './dns-names.ts'
+import { leftOutReason } from './left-out.ts'
+import { nearNames } from './near-names.ts'
+import { type Phrase, phrase, time } from './phrase.ts'
+
+export interface MissingName {
+  name: string
+  /** The service, the host or the prepared query in the name. */
+  wanted: string
+  /** As `Absence` of `dns/name-absence.ts` has it; `health`: there are instances, and all are left out. */
+  lacking: string
+  /** At least. */
+  times: number
+  since: Millis
+  hosts: NodeName[]
+  /** For minutes, and still. */
+  isPersistent: boolean
+  /** `Asked at least 100 times since 14:02:11, by 172.17.0.5 on host1.` */
+  asked: Phrase
+  /** Sentences. Comparing names costs time, so they are made when they are needed. */
+  why: () => string
+}
+
+interface Asking {
+  host: NodeName
+  notice: Notice
+}
+
+interface PlacedInstance extends InstanceState {
+  host: HostState
+}
+
+/** The persistent ones first, then the frequent ones. */
+export function missingNames(state: ClusterState): MissingName[] {
+  const askings = state.hosts
+    .flatMap(({ node, notices }) => notices.map((notice): Asking => ({ host: node.name, notice })))
+    .filter(({ notice }) => notice.kind === 'missing-name')
+  if (askings.length === 0) return []
+  const all = state.hosts.flatMap((host) => host.instances.map((instance) => ({ ...instance, host })))
+  const byService = Map.groupBy(all, ({ service }) => service.name.toLowerCase())
+  return [...Map.groupBy(askings, ({ notice }) => notice.subject).values()]
+    .flatMap((each) => missingName(each, byService.get((each[0] as Asking).notice.service) ?? [], state) ?? [])
+    .sort(
+      (one, other) =>
+        Number(other.isPersistent) - Number(one.isPersistent) ||
+        other.times - one.times ||
+        byName(one.name, other.name),
+    )
+}
+
+const listedMax = 50
+
+/** As the page and `registry dns` list them. */
+export const listedMissingNames = (state: ClusterState): MissingName[] => missingNames(state).slice(0, listedMax)
+
+/** Undefined: it exists by now, and the hosts have not told that yet. @param instances of the service in the name */
+function missingName(
+  askings: readonly Asking[],
+  instances: readonly PlacedInstance[],
+  state: ClusterState,
+): MissingName | undefined {
+  const [{ notice }] = askings as [Asking]
+  const { subject: name, service: wanted } = notice
+  const { lacking: told = '', tag = '', domain = '' } = notice.facts
+  const matching = instances.filter(
+    ({ service }) => told === 'service' && (tag === '' || service.tags.some((each) => each.toLowerCase() === tag)),
+  )
+  if (matching.some(({ isLeftOut }) => !isLeftOut)) return undefined
+  if (told === 'node' && state.hosts.some(({ node }) => node.name.toLowerCase() === wanted)) return undefined
+  const lacking = matching.length > 0 ? 'health' : told
+  const times = askings.reduce((sum, { notice }) => sum + (Number(notice.facts.times) || 1), 0)
+  const since = Math.min(...askings.map(({ notice }) => notice.since))
+  const often = times < 10 ? 'once or a few times' : `at least ${count(times, 'time')}`
+  return {
+    ...{ name, wanted, lacking, times, since },
+    hosts: askings.map(({ host }) => host),
+    isPersistent: askings.some(({ notice }) => notice.facts.persistent === 'true'),
+    asked: phrase`Asked ${often} since ${time(since)}, by ${shortened(askings.flatMap(clientsOf))}.`,
+    why: () => (lacking === 'health' ? leftOut(matching) : reason({ lacking, wanted, tag, domain }, instances, state)),
+  }
+}
+
+function clientsOf({ host, notice }: Asking): string[] {
+  return (notice.facts.clients?.match(/\S+/g) ?? ['a program']).map((client) => `${client} on ${host}`)
+}
+
+function leftOut(instances: readonly PlacedInstance[]): string {
+  const [{ host, checks }] = instances as [PlacedInstance]
+  const reason = leftOutReason({ node: host.node, checks: [...host.checks, ...checks] })
+  const subject = instances.length === 1 ? 'Its only instance is' : `All ${instances.length} instances are`
+  return `${subject} left out of DNS: ${reason.replace(/\.$/, '')}.`
+}
+
+const tagsMax = 4
+
+function reason(
+  { lacking, wanted, tag, domain }: Record<'lacking' | 'wanted' | 'tag' | 'domain', string>,
+  instances: readonly InstanceState[],
+  state: ClusterState,
+): string {
+  const near = (all: readonly string[], kind: string) => {
+    const same = all.filter((each) => each.toLowerCase() === wanted)
+    return (same.length > 0 ? same : nearNames(wanted, all)).map((each) => `${each}.${kind}.${domain}`)
+  }
+  const services = near([...state.services.keys()].filter(hasDnsName), 'service')
+  const hosts = near(
+    state.hosts.map(({ node }) => node.name),
+    'node',
+  )
+  switch (lacking) {
+    case 'service': {
+      if (instances.length === 0) return `No service is called ${wanted}.${thereAre(services)}`
+      const tags = [...new Set(instances.flatMap(({ service }) => service.tags.map(shownTag)))].filter(hasDnsName)
+      const tagged = [...new Set([...nearNames(tag, tags), ...tags])].slice(0, tagsMax)
+      const names = [...services, ...tagged.map((each) => `${each}.${wanted}.service.${domain}`)]
+      return `No instance of ${wanted} has the tag ${tag}.${thereAre(names)}`
+    }
+    case 'node':
+      return `No host is called ${wanted}.${thereAre(hosts)}`
+    case 'form':
+      return `Names end in service.${domain} or node.${domain}.${thereAre([...services, ...hosts])}`
+    case 'datacenter':
+      return `No datacenter has that name.${thereAre(services)}`
+    case 'query':
+      return `No prepared query is called ${wanted}.${thereAre(services)}`
+    case 'permission':
+      return 'It exists, but the token of DNS may not read it.'
+    default:
+      // An agent of a newer build knows more reasons.
+      return 'Nobody has this name.'
+  }
+}
+
+/** With a space before it; '' without names. */
+export const thereAre = (names: readonly string[]): string =>
+  names.length === 0 ? '' : ` There ${names.length === 1 ? 'is' : 'are'} ${names.join(', ')}.`

@@ -1,0 +1,55 @@
+/** Names that programs have been asking DNS for in vain for minutes. A service that has a problem of its own gets no second one. */
+import { count, shortened } from '../../words/counts.ts'
+import { shellWord } from '../../words/shell-word.ts'
+import type { ClusterState } from '../cluster-state.ts'
+import { address } from '../links.ts'
+import { type MissingName, missingNames } from '../missing-names.ts'
+import { phrase } from '../phrase.ts'
+import { foldedAbove, type Problem } from './problem.ts'
+
+/** @param others all other problems of the cluster */
+export function missingNameProblems(state: ClusterState, others: readonly Problem[]): Problem[] {
+  // Without a leader nothing can be registered, and that is the problem.
+  if (!state.hasLeader) return []
+  // Instances that are left out are a problem of their service, their host or its registrator.
+  const names = missingNames(state).filter(({ isPersistent, lacking }) => isPersistent && lacking !== 'health')
+  if (names.length === 0) return []
+  // A service without instances may have one as well: its container crashed, or its registration is refused.
+  const explained = new Set(
+    others
+      .flatMap((problem) => problem.parts?.() ?? [problem])
+      .flatMap(({ service }) => (service === undefined || state.services.has(service) ? [] : [service.toLowerCase()])),
+  )
+  return foldedAbove(
+    names.filter(({ wanted }) => !explained.has(wanted)),
+    askedInVain,
+    (all) => ({
+      id: 'missing-names',
+      topic: 'services',
+      tone: 'warn',
+      title: `Programs ask in vain for ${count(all.length, 'name')}`,
+      detail: `${shortened(all.map(({ name }) => name))}.`,
+      next: { address: address('dns'), label: 'See the names', command: 'registry dns' },
+    }),
+  )
+}
+
+function askedInVain({ name, lacking, since, hosts, asked, why }: MissingName): Problem {
+  const argument = `${name.startsWith('-') ? '-- ' : ''}${shellWord(name)}`
+  const [advice, command] =
+    lacking === 'permission'
+      ? ['', `registry acl why ${argument}`]
+      : lacking === 'datacenter'
+        ? [' Correct the name in the program.', 'registry catalog datacenters']
+        : [' Correct the name in the program, or start what it needs.', `registry dns ${argument}`]
+  return {
+    id: `missing-name/${name}`,
+    topic: 'services',
+    tone: 'warn',
+    host: hosts.length === 1 ? hosts[0] : undefined,
+    since,
+    title: `Programs ask in vain for ${name}`,
+    detail: phrase`${why()} ${asked}${advice}`,
+    next: { address: address('dns', { name }), label: 'See the answer', command },
+  }
+}

@@ -1,0 +1,13 @@
+/** The names that programs asked for and nobody has, in the words of `registry dns`. */
+import type { ClusterState } from '../../../diagnosis/cluster-state.ts'
+import { address } from '../../../diagnosis/links.ts'
+import { listedMissingNames } from '../../../diagnosis/missing-names.ts'
+import { type Html, html } from '../../html.ts'
+
+export function askedInVain(state: ClusterState): Html | undefined {
+  const names = listedMissingNames(state)
+  if (names.length === 0) return undefined
+  return html`<h2>Asked in vain</h2><ul class="why prose">${names.map(
+    ({ name, why, asked }) => html`<li><a href="${address('dns', { name })}">${name}</a>: ${why()} ${asked}</li>`,
+  )}</ul>`
+}

@@ -1,0 +1,235 @@
+/** Names that programs ask DNS for in vain: from the packet to `registry status`, `registry dns` and the page DNS. */
+import assert from 'node:assert/strict'
+import { DnsAccess } from '../../src/agent/acl/dns-access.ts'
+import type { ClusterStatusShape } from '../../src/api/shapes.ts'
+import { dns } from '../../src/cli/commands/dns.ts'
+import { services } from '../../src/cli/commands/services.ts'
+import { clusterState } from '../../src/diagnosis/cluster-state.ts'
+import { missingNameProblems } from '../../src/diagnosis/problems/missing-name-problems.ts'
+import type { Problem } from '../../src/diagnosis/problems/problem.ts'
+import { agentSources } from '../../src/dns/agent-sources.ts'
+import { encode } from '../../src/dns/codec.ts'
+import { DnsMetrics } from '../../src/dns/dns-metrics.ts'
+import { dnsDefaults, dnsSettings } from '../../src/dns/dns-options.ts'
+import { ownQueryId, queryMessage, types } from '../../src/dns/message.ts'
+import { MissingNames, missingNamesRound } from '../../src/dns/missing-names.ts'
+import { dnsResponder } from '../../src/dns/responder.ts'
+import type { Millis } from '../../src/model.ts'
+import type { Notice } from '../../src/notices.ts'
+import { SingleNode } from '../api/single-node.ts'
+import { addToken } from '../api/token-with-rules.ts'
+import { service } from '../store/samples.ts'
+import { PageReader } from '../web/page-reader.ts'
+import { answered } from './answered.ts'
+
+const minute: Millis = 60_000
+
+function situation(node = new SingleNode()) {
+  const { surface, options } = node
+  const parts = { acl: node.acl, containers: { doubts: undefined }, lastContactAtTick: 0 }
+  const access = new DnsAccess(Object.assign(Object.create(surface), parts), options.log)
+  const settings = dnsSettings(dnsDefaults)
+  const told: Notice[][] = []
+  const agent = Object.assign(Object.create(surface), { dns: access })
+  const missingNames = new MissingNames(agent, settings, options.clock, (notices) => {
+    told.push(notices)
+    surface.notices.tell('dns', notices)
+  })
+  const counting = { metrics: new DnsMetrics('golden', () => 0), missingNames, clock: options.clock }
+  const responder = dnsResponder({ ...agentSources(access, settings, undefined, options), counting })
+  const ask = (name: string, { type = types.A as number, id = 7 } = {}) => {
+    const question = { name: name.split('.'), type, class: 1 }
+    const query = queryMessage({ question, recursionDesired: true, checkingDisabled: false, edns: undefined }, id)
+    responder.respond(encode(query), 'udp', '172.17.0.5')
+  }
+  /** Runs `each` in every round. */
+  const during = (time: Millis, each = () => {}) => {
+    for (let passed = 0; passed < time; passed += missingNamesRound) {
+      each()
+      node.now += missingNamesRound
+      missingNames.tick()
+    }
+  }
+  const keepAsking = (time: Millis, ...names: string[]) =>
+    during(time, () => {
+      for (const name of names) ask(name)
+    })
+  const get = async (path: string, token = '') =>
+    (await node.request('GET', path, undefined, token === '' ? {} : { 'X-Consul-Token': token })).json()
+  const status = (token = ''): Promise<ClusterStatusShape> => get('/v1/rollcall/status', token)
+  const titles = async () => (await status()).Problems.map(({ Title }) => Title)
+  const listed = async (token = '') => (await answered(dns, { '/v1/rollcall/status': await status(token) })).out
+  const register = (name: string, tags: string[] = []) =>
+    node.apply({ type: 'catalog.register', node: node.node, service: service(name, { name, tags }), checks: [] })
+  return { node, told, ask, during, keepAsking, get, status, titles, listed, register }
+}
+
+describe('a name that is asked for in vain', () => {
+  it('is a problem after minutes, with the nearest name, until the service exists', async () => {
+    const { keepAsking, status, titles, listed, register, told, during } = situation()
+    register('blog-db')
+    keepAsking(2.5 * minute, 'db.service.consul')
+    assert.deepEqual(await titles(), [])
+    keepAsking(6 * minute, 'DB.service.consul')
+    const [problem, ...others] = (await status()).Problems
+    assert.deepEqual(
+      [problem?.Title, problem?.Status, problem?.Next.Command, others],
+      ['Programs ask in vain for db.service.consul', 'warning', 'registry dns db.service.consul', []],
+    )
+    const words =
+      'No service is called db. There is blog-db.service.consul. Asked at least 100 times since 1970-01-01 00:00:00 UTC, by 172.17.0.5 on golden.'
+    assert.equal(problem?.Detail, `${words} Correct the name in the program, or start what it needs.`)
+    assert.deepEqual(await listed(), [`db.service.consul: ${words}`])
+    assert.equal(told.length, 4, 'new, 10 times, persistent, 100 times')
+    register('db')
+    assert.deepEqual([await titles(), await listed()], [[], []])
+    during(missingNamesRound)
+    assert.deepEqual(told.at(-1), [])
+  })
+
+  it('is no problem once nobody asks, and leaves the list after an hour', async () => {
+    const { keepAsking, during, titles, listed } = situation()
+    keepAsking(4 * minute, 'db.service.consul')
+    assert.equal((await titles()).length, 1)
+    during(2.5 * minute)
+    assert.deepEqual([await titles(), (await listed()).length], [[], 1])
+    during(60 * minute)
+    assert.deepEqual(await listed(), [])
+  })
+
+  it('is a problem for a container that is restarted once a minute, and none for a few tries', async () => {
+    const { ask, during, titles, listed } = situation()
+    for (let at = 0; at < 10; at++) {
+      ask('db.service.consul')
+      if (at % 3 === 0) ask('typo.service.consul')
+      during(minute)
+    }
+    assert.deepEqual(await titles(), ['Programs ask in vain for db.service.consul'])
+    assert.match((await listed())[1] ?? '', /^typo\.service\.consul: No service is called typo\. Asked once or a few/)
+  })
+
+  it('is no problem in an hour of deployments, for each of which the client waits', async () => {
+    const { node, keepAsking, titles, register } = situation()
+    for (let at = 0; at < 30; at++) {
+      keepAsking(2 * minute, 'db.service.consul')
+      assert.deepEqual(await titles(), [])
+      register('db')
+      keepAsking(missingNamesRound, 'db.service.consul')
+      node.apply({ type: 'catalog.deregister', node: 'golden', serviceId: 'db' })
+    }
+  })
+
+  it('has the same reason in the terminal and on the page', async () => {
+    const reader = new PageReader()
+    const { keepAsking, listed, register, titles } = situation(reader.node)
+    register('web', ['v1'])
+    const reasons = {
+      'v2.web.service.consul':
+        'No instance of web has the tag v2. There are web.service.consul, v1.web.service.consul.',
+      'web.consul': 'Names end in service.consul or node.consul. There is web.service.consul.',
+      'web.services.consul': 'Names end in service.consul or node.consul. There is web.service.consul.',
+      'web.service.dc9.consul': 'No datacenter has that name. There is web.service.consul.',
+      'web.query.consul': 'No prepared query is called web. There is web.service.consul.',
+      'goldem.node.consul': 'No host is called goldem. There is golden.node.consul.',
+      'main.shop-db.service.consul': 'No service is called shop-db.',
+    }
+    keepAsking(4 * minute, ...Object.keys(reasons))
+    const [terminal, page] = [(await listed()).join('\n'), await reader.read('dns')]
+    for (const [name, reason] of Object.entries(reasons)) {
+      for (const text of [terminal, page]) assert.ok(text.includes(`${name}: ${reason} Asked at least 10 times`), text)
+    }
+    assert.deepEqual(await titles(), ['Programs ask in vain for 7 names'])
+  })
+
+  it('is no second problem of a service that has one', async () => {
+    const reader = new PageReader()
+    const { keepAsking, listed, titles, node } = situation(reader.node)
+    const checks = [{ id: 'up', status: 'critical', output: 'refused' }]
+    reader.register({ name: 'host1', services: [{ name: 'web', checks }] })
+    keepAsking(4 * minute, 'web.service.consul')
+    assert.deepEqual(await titles(), ['web does not answer'])
+    assert.match(
+      (await listed()).join(),
+      /Its only instance is left out of DNS: the check up on host1 is critical: refused/,
+    )
+    keepAsking(4 * minute, 'db.service.consul')
+    const state = clusterState(node.surface)
+    assert.equal(missingNameProblems(state, []).length, 1)
+    assert.deepEqual(missingNameProblems(state, [{ service: 'DB' } as Problem]), [])
+  })
+
+  it('is none from outside, none for AAAA, and none that Rollcall asks for itself', async () => {
+    const { node, ask, during, register, told } = situation()
+    register('web')
+    const check = { Name: 'cache', TCP: 'cache:6379', Interval: '10s' }
+    assert.equal((await node.request('PUT', '/v1/agent/check/register', JSON.stringify(check))).status, 200)
+    const completed = ['example.com.service', 'api.github.com.service', 'github.com', 'db.service.consul.service']
+    during(4 * minute, () => {
+      for (const name of [...completed, 'cache.service']) ask(`${name}.consul`)
+      ask('9.0.0.10.in-addr.arpa', { type: types.PTR })
+      ask('_grpclb._tcp.web.service.consul', { type: types.SRV })
+      for (const name of ['web', 'own-hostname']) ask(`${name}.service.consul`, { type: types.AAAA })
+      ask('typed.service.consul', { id: ownQueryId })
+    })
+    assert.deepEqual(told, [])
+  })
+
+  it('is found in a flood of random names, which changes the list about once a minute', async () => {
+    const { ask, during, keepAsking, titles, told } = situation()
+    let number = 0
+    keepAsking(missingNamesRound, 'db.service.consul')
+    during(10 * minute, () => {
+      ask('db.service.consul')
+      for (let at = 0; at < 1_500; at++) ask(`random-${number++}.service.consul`)
+    })
+    assert.deepEqual(await titles(), ['Programs ask in vain for db.service.consul'])
+    assert.ok(told.length <= 16, `${told.length} changes`)
+    assert.equal(Math.max(...told.map(({ length }) => length)), 50)
+  })
+
+  it('is shown without the octets that could do harm', async () => {
+    const { keepAsking, status } = situation()
+    keepAsking(4 * minute, '-\x1b[2J$(id)<b>\xff.service.consul')
+    const [problem] = (await status()).Problems
+    assert.equal(problem?.Next.Command, "registry dns -- '-??2j??id??b??.service.consul'")
+    assert.match(problem?.Detail ?? '', /^No service is called [-?\w]+\. /)
+  })
+
+  it('tells a reader nothing of services that the token may not read, and says when DNS may not read one', async () => {
+    const node = new SingleNode({ acl: { enabled: true, defaultPolicy: 'deny' } })
+    const { keepAsking, register, listed, status } = situation(node)
+    const reads = (prefix: string) =>
+      `node_prefix "" { policy = "read" } service_prefix "${prefix}" { policy = "read" }`
+    const [all, some] = ['ffffffff-aaaa-bbbb-cccc-000000000001', 'ffffffff-aaaa-bbbb-cccc-000000000002']
+    addToken(node, all, reads(''))
+    addToken(node, some, reads('db'))
+    await node.acl.setAgentToken('dns', some)
+    register('secret-db')
+    keepAsking(4 * minute, 'db.service.consul', 'secret-db.service.consul')
+    assert.match((await listed(some)).join(), /^db\.service\.consul: No service is called db\. Asked/)
+    assert.doesNotMatch(JSON.stringify(await status(some)), /secret/)
+    const hidden = (await status(all)).Problems.find(({ Title }) => Title.includes('secret-db'))
+    assert.match(hidden?.Detail ?? '', /^It exists, but the token of DNS may not read it\./)
+    assert.equal(hidden?.Next.Command, 'registry acl why secret-db.service.consul')
+    await node.acl.setAgentToken('dns', all)
+    keepAsking(missingNamesRound, 'secret-db.service.consul')
+    assert.equal((await listed(all)).length, 1)
+  })
+})
+
+describe('a service that is gone', () => {
+  it('is told with its last event, and with the command that explains a container', async () => {
+    const { node, register, get } = situation()
+    register('c1')
+    node.apply({
+      type: 'catalog.deregister',
+      node: 'golden',
+      serviceId: 'c1',
+      cause: 'container c1 exited with code 1',
+    })
+    const answers = { '/v1/rollcall/instances': await get('/v1/rollcall/instances?service=c1') }
+    const { err } = await answered(services, answers, { args: ['c1'] })
+    assert.match(err[1] ?? '', /^Its last event, .* ago: c1 on golden ended — container c1 exited with code 1/)
+    assert.match(err[2] ?? '', /registrator explain CONTAINER$/)
+  })
+})
