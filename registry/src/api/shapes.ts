@@ -453,6 +453,8 @@ export interface ServiceStatusShape {
   Critical: number
   /** Instances that DNS returns. */
   Answering: number
+  /** Of `Passing`, those that no check vouches for. Absent from older agents. */
+  Unchecked?: number
   /** Names of the hosts with an instance. */
   Hosts: string[]
 }
@@ -484,7 +486,7 @@ export interface InstanceStatusShape {
   Tags: string[]
   /** Of the worst check; that of a silent host counts for all of its instances. */
   Status: StatusWord
-  /** In words: `passing`, `host silent`, `in maintenance`, `stopping`, `critical`. */
+  /** In words: `passing`, `runs, not checked`, `host silent`, `in maintenance`, `stopping`, `critical`. */
   Health: string
   /** What somebody wrote about the maintenance, or the check that fails and what it says. */
   Reason: string

@@ -7,7 +7,7 @@ import { isHealthy } from '../agent/datacenters/lookup.ts'
 import { agentLevels } from '../agent/levels/agent-levels.ts'
 import { syncFaultOf } from '../agent/members/sync-faults.ts'
 import type { MembersSurface, NoticesSurface, SelfSurface } from '../agent/surface.ts'
-import { drainingOutput, isUnconfirmed } from '../container-marks.ts'
+import { drainingOutput, isUnconfirmed, notAnsweredYetOutput } from '../container-marks.ts'
 import { addressText } from '../io/address.ts'
 import {
   type Check,
@@ -28,7 +28,7 @@ import type { Naming } from '../store/naming.ts'
 import { folded } from '../store/table.ts'
 import type { CatalogReads, EventReads, StoreView } from '../store/view.ts'
 import { withoutSecrets } from '../words/secrets.ts'
-import { type Health, healthOf, silent } from './health.ts'
+import { type Health, healthOf, instanceHealth, silent, unchecked } from './health.ts'
 
 /** The parts of an agent by which the cluster is judged. None of them asks another agent. */
 export interface ClusterSurface
@@ -70,6 +70,8 @@ export interface HostState {
 export interface ServiceCounts {
   instances: number
   answering: number
+  /** Of those that count as answering, the ones that no check vouches for. */
+  unchecked: number
 }
 
 interface ServerCounts {
@@ -210,7 +212,7 @@ function hostState(
         const checks = ofServices.get(service.id) ?? []
         const all = [...own, ...checks]
         const isLeftOut = !isHealthy({ checks: all }, onlyPassing)
-        const health = healthOf(all)
+        const health = instanceHealth({ service, checks: all })
         return {
           service: inFirstSpelling(withoutSecrets(service), spellings),
           checks,
@@ -223,7 +225,9 @@ function hostState(
 
 /** The words of the registrator stay: they say that a container is being stopped, or was not seen yet. */
 const withoutOutput = (check: Check): Check =>
-  check.output === '' || check.output === drainingOutput || isUnconfirmed(check) ? check : { ...check, output: '' }
+  ['', drainingOutput, notAnsweredYetOutput].includes(check.output) || isUnconfirmed(check)
+    ? check
+    : { ...check, output: '' }
 
 /** As `AgentSurface.leader` and `peers` have it. */
 const rpcAddress = ({ address, tags }: Member) => addressText({ host: address.host, port: Number(tags.port) })
@@ -248,10 +252,11 @@ function roleOf(member: Member | undefined, leader: string): HostState['role'] {
 }
 
 function countInstances({ instances, isSilent }: HostState, services: Map<ServiceName, ServiceCounts>): void {
-  for (const { service, isLeftOut } of instances) {
-    const counts = services.get(service.name) ?? { instances: 0, answering: 0 }
+  for (const { service, isLeftOut, health } of instances) {
+    const counts = services.get(service.name) ?? { instances: 0, answering: 0, unchecked: 0 }
     counts.instances++
     if (!isLeftOut && !isSilent) counts.answering++
+    if (health === unchecked) counts.unchecked++
     services.set(service.name, counts)
   }
 }

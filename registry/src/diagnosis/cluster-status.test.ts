@@ -29,10 +29,12 @@ describe('the status of a cluster', () => {
     assert.deepEqual(statusOf(reader).Services, [
       {
         ...{ Name: 'api', Status: 'warning', Instances: 2, Passing: 1, Warning: 0, Critical: 1, Answering: 1 },
+        Unchecked: 1,
         Hosts: ['host1', 'host2'],
       },
       {
         ...{ Name: 'web', Status: 'warning', Instances: 3, Passing: 1, Warning: 1, Critical: 1, Answering: 2 },
+        Unchecked: 1,
         Hosts: ['host1', 'host2', 'host10'],
       },
     ])

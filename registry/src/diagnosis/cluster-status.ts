@@ -137,8 +137,8 @@ function* serviceShapes({ hosts, services }: ClusterState): Generator<undefined,
       const { name } = instance.service
       let shape = shapes.get(name)
       if (shape === undefined) {
-        const { answering = 0 } = services.get(name) ?? {}
-        const counts = { Instances: 0, Passing: 0, Warning: 0, Critical: 0, Answering: answering }
+        const { answering = 0, unchecked = 0 } = services.get(name) ?? {}
+        const counts = { Instances: 0, Passing: 0, Warning: 0, Critical: 0, Answering: answering, Unchecked: unchecked }
         shape = { Name: name, Status: 'passing', ...counts, Hosts: [] }
         shapes.set(name, shape)
       }

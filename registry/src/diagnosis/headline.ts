@@ -1,33 +1,38 @@
 /** The first two sentences about a cluster, on the overview and in commands. */
 
 import { count, listed, spelled } from '../words/counts.ts'
-import type { ClusterState, ClusterSurface } from './cluster-state.ts'
+import type { ClusterState, ClusterSurface, ServiceCounts } from './cluster-state.ts'
 import { code, phrase } from './phrase.ts'
 import type { Problem } from './problems/problem.ts'
 
 export function headline({ services }: ClusterState, { length }: readonly Problem[]): string {
-  if (length === 0) return services.size === 0 ? 'Ready for the first service' : 'Everything answers'
-  return `${spelled(length)} ${length === 1 ? 'thing needs' : 'things need'} attention`
+  if (length > 0) return `${spelled(length)} ${length === 1 ? 'thing needs' : 'things need'} attention`
+  if (services.size === 0) return 'Ready for the first service'
+  return [...services.values()].some(({ unchecked }) => unchecked > 0) ? 'Everything runs' : 'Everything answers'
 }
 
 export function summary({ hosts, services, servers: { voters, spare } }: ClusterState): string {
-  let instances = 0
-  let answering = 0
-  for (const counts of services.values()) {
-    instances += counts.instances
-    answering += counts.answering
-  }
+  const sum = (field: keyof ServiceCounts) => [...services.values()].reduce((total, each) => total + each[field], 0)
+  const [instances, answering, unchecked] = [sum('instances'), sum('answering'), sum('unchecked')]
   if (instances === 0)
     return `${spelled(hosts.length)} ${hosts.length === 1 ? 'host runs' : 'hosts run'}, and nothing is registered yet.`
-  const all = `${count(services.size, 'service')}, ${count(instances, 'instance')}, ${count(hosts.length, 'host')}.`
-  if (answering < instances) return `${all} ${count(answering, 'instance')} ${answering === 1 ? 'answers' : 'answer'}.`
-  return spare > 0 ? `${all} ${spelled(spare)} of the ${voters} servers may fail.` : all
+  const are = (number: number) => `${count(number, 'instance')} ${number === 1 ? 'is' : 'are'}`
+  return [
+    `${count(services.size, 'service')}, ${count(instances, 'instance')}, ${count(hosts.length, 'host')}.`,
+    answering < instances && `${are(answering)} in DNS.`,
+    unchecked > 0 && `${are(unchecked)} not checked.`,
+    answering === instances && spare > 0 && `${spelled(spare)} of the ${voters} servers may fail.`,
+  ]
+    .filter((sentence) => sentence !== false)
+    .join(' ')
 }
 
-export function serviceHeadline(name: string, answering: number, all: number): string {
+export function serviceHeadline(name: string, { instances, answering, unchecked }: ServiceCounts): string {
   if (answering === 0) return `${name} does not answer`
-  if (answering < all) return `${name} answers on ${answering} of ${count(all, 'instance')}`
-  return all === 1 ? `${name} answers` : `${name} answers on all ${count(all, 'instance')}`
+  const all = count(instances, 'instance')
+  const place = answering < instances ? ` on ${answering} of ${all}` : instances === 1 ? '' : ` on all ${all}`
+  if (unchecked === 0) return `${name} answers${place}`
+  return `${name} runs${place}, ${unchecked < answering ? `${unchecked} of them ` : ''}not checked`
 }
 
 interface UnfoundedWords {

@@ -1,8 +1,8 @@
 /** The health of an instance or a host in one word, with the check that decides it. */
 
-import { drainingOutput, isUnconfirmed } from '../container-marks.ts'
+import { drainingOutput, isUnconfirmed, notAnsweredYetOutput } from '../container-marks.ts'
 import { isMaintenance, worstStatus } from '../health/worst-status.ts'
-import { type Check, serfHealthId } from '../model.ts'
+import { type Check, consulServiceId, type Instance, serfHealthId } from '../model.ts'
 
 export type Tone = 'good' | 'warn' | 'bad'
 
@@ -40,6 +40,22 @@ export function healthOf(checks: readonly Check[]): Health {
     cause: checks.find(({ status }) => toneOf(status) === toneOf(word) && status !== 'passing'),
   }
 }
+
+/** In DNS, but nothing shows that its program answers. */
+export const unchecked: Health = { tone: 'good', word: 'runs, not checked', cause: undefined }
+
+/** @param instance with its own checks and those of its node */
+export function instanceHealth({ service, checks }: Pick<Instance, 'service' | 'checks'>): Health {
+  const health = healthOf(checks)
+  // The agents themselves are checked by gossip.
+  return health !== passing || service.id === consulServiceId || checks.some(vouches) ? health : unchecked
+}
+
+export const uncheckedCount = (instances: readonly Instance[]): number =>
+  instances.filter((instance) => instanceHealth(instance) === unchecked).length
+
+/** Checks of the host and the registrator's heartbeat say nothing about the program of an instance. */
+const vouches = (check: Check) => check.serviceId !== '' && !isHeartbeat(check) && check.output !== notAnsweredYetOutput
 
 /** With this check the registrator shows for each of its services that it works (`registrator -ttl`). */
 export const isHeartbeat = ({ id, serviceId }: Pick<Check, 'id' | 'serviceId'>) =>

@@ -12,7 +12,7 @@ describe('the instances of a service', () => {
     const failure = { id: 'up', name: 'answers', status: 'critical', output: 'refused' }
     reader.register({ name: 'host4', services: [{ name: 'web', checks: [failure] }] })
     const { Headline, DNSNames, Instances } = serviceStatus(reader.surface, 'WEB', 0)
-    assert.equal(Headline, 'web answers on 1 of 4 instances')
+    assert.equal(Headline, 'web runs on 1 of 4 instances, not checked')
     assert.equal(DNSNames[0], 'web.service.consul')
     assert.deepEqual(
       Instances.map(({ Node, Health, Reason, Answering }) => [Node, Health, Reason, Answering]),
@@ -20,7 +20,7 @@ describe('the instances of a service', () => {
         ['host2', 'in maintenance', 'new disk', false],
         ['host3', 'host silent', '', false],
         ['host4', 'critical', 'answers: refused', false],
-        ['host1', 'passing', '', true],
+        ['host1', 'runs, not checked', '', true],
       ],
     )
     assert.deepEqual([Instances[3]?.Address, Instances[3]?.Port], ['10.0.0.1', 80])
@@ -37,7 +37,7 @@ describe('the instances of a service', () => {
       Instances.map(({ Node, Health }) => [Node, Health]),
       [
         ['host2', 'host silent'],
-        ['host1', 'passing'],
+        ['host1', 'runs, not checked'],
       ],
     )
   })

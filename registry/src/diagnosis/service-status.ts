@@ -12,12 +12,12 @@ import type { Instance } from '../model.ts'
 import { folded } from '../store/table.ts'
 import type { EventReads } from '../store/view.ts'
 import { shownTag } from '../words/secrets.ts'
-import type { ClusterSurface } from './cluster-state.ts'
+import type { ClusterSurface, ServiceCounts } from './cluster-state.ts'
 import { ChangeTimes } from './cluster-state.ts'
 import { dnsNames } from './dns-names.ts'
 import { eventSentence } from './event-sentence.ts'
 import { serviceHeadline } from './headline.ts'
-import { healthOf, maintenanceReason } from './health.ts'
+import { instanceHealth, maintenanceReason, uncheckedCount } from './health.ts'
 import { heardInstances } from './heard-instances.ts'
 import { knownServers } from './known-servers.ts'
 import { nearNames } from './near-names.ts'
@@ -38,7 +38,11 @@ export function serviceStatus(surface: ClusterSurface, asked: string, now: numbe
     ...knownServers(surface),
     Time: rfc3339Time(now),
     Name: name,
-    Headline: headlineOf(name, { answering: answering.size, all: instances.length, isHidden: leftOut }),
+    Headline: headlineOf(
+      name,
+      { instances: instances.length, answering: answering.size, unchecked: uncheckedCount(instances) },
+      leftOut,
+    ),
     DNSNames: dnsNames(name, instances, domain),
     Instances: [...instances.filter((each) => !answering.has(each)), ...answering].map((each) => ({
       ...instanceShape(each, times),
@@ -58,13 +62,13 @@ function lastEvent(view: EventReads, name: string, now: number): string {
   return ''
 }
 
-function headlineOf(name: string, { answering, all, isHidden }: { answering: number; all: number; isHidden: boolean }) {
-  if (all > 0) return serviceHeadline(name, answering, all)
+function headlineOf(name: string, counts: ServiceCounts, isHidden: boolean): string {
+  if (counts.instances > 0) return serviceHeadline(name, counts)
   return isHidden ? `You may see no instance of ${name}` : `No service is called ${name}`
 }
 
 function instanceShape({ node, service, checks }: Instance, times: ChangeTimes) {
-  const { word, cause } = healthOf(checks)
+  const { word, cause } = instanceHealth({ service, checks })
   const since =
     word === 'host silent' ? times.hostLost(node) : cause === undefined ? undefined : times.checkTurned(cause)
   return {

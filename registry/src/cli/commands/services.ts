@@ -8,7 +8,7 @@ import { type Command, type Invocation, tooManyArguments } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { leaderlessNote, sinceText } from './shared/known-servers.ts'
 import { missingServiceLines } from './shared/missing-service.ts'
-import { namedColumns, serviceTable, tones } from './shared/service-table.ts'
+import { namedColumns, serviceTable, tones, uncheckedLines } from './shared/service-table.ts'
 import { upgradeAdvice } from './shared/upgrade-advice.ts'
 
 export const services: Command = {
@@ -41,6 +41,7 @@ async function all(call: Invocation): Promise<number> {
   if (printedAsJson(call, found.Services)) return 0
   if (found.Services.length === 0 && !found.ResultsFilteredByACLs) err('No service is registered.')
   if (found.Services.length > 0) for (const line of namedColumns(serviceTable(found.Services, style.out))) out(line)
+  for (const line of uncheckedLines(found.Services)) err(line)
   const note = leaderlessNote(found)
   if (note !== undefined) err(note)
   return 0

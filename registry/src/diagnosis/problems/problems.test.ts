@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { PageReader } from '../../../test/web/page-reader.ts'
+import { notAnsweredYetOutput } from '../../container-marks.ts'
 import type { Member } from '../../model.ts'
 
 const failing = { id: 'docker', status: 'critical', output: 'connection refused' }
@@ -14,9 +15,21 @@ describe('problems', () => {
   it('are none where everything answers', async () => {
     const reader = new PageReader()
     reader.setServers({ golden: 'alive', host1: 'alive', host2: 'alive' })
-    reader.register({ name: 'host1', services: [{ name: 'web' }] })
+    reader.register({ name: 'host1', services: [{ name: 'web', checks: [{ id: 'http', status: 'passing' }] }] })
     const text = /^Everything answers 1 service, 1 instance, 3 hosts\. One of the 3 servers may fail\.$/
     assert.match(await attention(reader), text)
+  })
+
+  it('are none where instances have no check that counts, and nothing says that these answer', async () => {
+    const heartbeat = { id: 'service:web:heartbeat', status: 'passing' }
+    const waiting = { id: 'service:web:port', status: 'passing', output: notAnsweredYetOutput }
+    for (const checks of [[], [heartbeat], [waiting]]) {
+      const reader = new PageReader()
+      reader.register({ name: 'host1', services: [{ name: 'web', id: 'web', checks }] })
+      assert.match(await attention(reader), /^Everything runs .* 1 instance is not checked\.$/)
+      for (const page of ['services', 'services/web', 'hosts/host1'])
+        assert.match(await reader.read(page), /○ runs, not checked/, page)
+    }
   })
 
   it('tell of a host that is silent with what follows, as one problem', async () => {

@@ -1,7 +1,9 @@
 /** Services with the health of their instances, a row each. */
+
 import type { ServiceStatusShape, StatusWord } from '../../../api/shapes.ts'
 import type { Tone } from '../../../diagnosis/health.ts'
 import { oneLine } from '../../../one-line.ts'
+import { shortened } from '../../../words/counts.ts'
 import type { TextStyle } from '../../colour.ts'
 import { columns } from '../../command.ts'
 
@@ -23,6 +25,12 @@ export function serviceTable(services: readonly ServiceStatusShape[], { health }
       places(Hosts.map(oneLine)),
     ]),
   ]
+}
+
+/** For below the table, in which they count as passing. */
+export function uncheckedLines(services: readonly ServiceStatusShape[]): string[] {
+  const names = services.filter(({ Unchecked = 0 }) => Unchecked > 0).map(({ Name }) => oneLine(Name))
+  return names.length === 0 ? [] : [`Running, but not checked: ${shortened(names)}.`]
 }
 
 /** What is left of 80 columns. */

@@ -23,7 +23,7 @@ import { checkList } from '../../parts/check-list.ts'
 import { agentUrl, curl } from '../../parts/commands.ts'
 import { copyButton } from '../../parts/copy.ts'
 import { eventList } from '../../parts/event-list.ts'
-import { mark } from '../../parts/marks.ts'
+import { healthMark } from '../../parts/marks.ts'
 import { tokenLinks } from '../../parts/token-names.ts'
 import { endpointOf } from '../service/instance-table.ts'
 import { advice } from './advice.ts'
@@ -117,7 +117,7 @@ function instanceTable({ node, instances: unsorted }: HostState): Html {
     // That of the host is above.
     const cause = health.cause?.serviceId === '' ? undefined : health.cause
     const isAtHost = service.address === '' || service.address === node.address
-    return html`<tr id="instance-${service.id}"><td class="health">${mark(health.tone)} ${health.word}${cause && html`<small>${cause.name || cause.id}</small>`}</td>
+    return html`<tr id="instance-${service.id}"><td class="health">${healthMark(health)} ${health.word}${cause && html`<small>${cause.name || cause.id}</small>`}</td>
 <td>${serviceLink(service.name)}</td><td><code>${isAtHost ? service.port || 'none' : endpointOf({ node, service })}</code></td>
 <td class="wide">${service.id}${service.tags.length > 0 && html`<small>${service.tags.join(', ')}</small>`}</td></tr>`
   }

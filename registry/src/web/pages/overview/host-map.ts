@@ -5,11 +5,12 @@
 
 import { byService, type ChangeTimes, type HostState, type InstanceState } from '../../../diagnosis/cluster-state.ts'
 import type { Tone } from '../../../diagnosis/health.ts'
+import { unchecked } from '../../../diagnosis/health.ts'
 import { hostAddress, hostLink, serviceLink } from '../../../diagnosis/links.ts'
 import { time } from '../../../diagnosis/phrase.ts'
 import { count } from '../../../words/counts.ts'
 import { type Content, type Html, html } from '../../html.ts'
-import { mark } from '../../parts/marks.ts'
+import { mark, uncheckedMark } from '../../parts/marks.ts'
 
 const cardsMax = 12
 const chipsMax = 8
@@ -68,7 +69,7 @@ function chips(host: HostState): Html {
   const groups: ChipGroup[] = instances.length <= chipsMax ? instances.map((each) => [each]) : groupsOf(instances)
   const shown = chosen(groups, chipsMax, toneOfGroup)
   const hidden = groups.filter((group) => !shown.includes(group))
-  const words = hidden.every((group) => toneOfGroup(group) === 'good') ? 'that answer' : ''
+  const words = hidden.every((group) => toneOfGroup(group) === 'good') ? 'in DNS' : ''
   return html`<ul class="chips">${shown.map((group) => chip(host, group))}${
     hidden.length > 0 &&
     html`<li class="chip" id="${hostAddress(host.node.name)}/more"><span></span><a href="${hostAddress(host.node.name)}">${count(hidden.length, 'more service')} ${words}</a><span>${hidden.flat().length}</span></li>`
@@ -92,6 +93,7 @@ function chip({ node, isSilent }: HostState, group: ChipGroup): Html {
   const tone = toneOfGroup(group)
   const out = group.filter(({ isLeftOut }) => isLeftOut).length
   const single = tone === 'good' || isSilent ? String(service.port) : health.word
+  const sign = tone === 'good' && group.some((each) => each.health === unchecked) ? uncheckedMark : mark(tone)
   const several = out === 0 || isSilent ? `${group.length} ×` : `${out} of ${group.length} out`
-  return html`<li class="chip ${tone}" id="${hostAddress(node.name)}/${encodeURIComponent(service.id)}">${mark(tone)}${serviceLink(service.name)}<span>${group.length === 1 ? single : several}</span></li>`
+  return html`<li class="chip ${tone}" id="${hostAddress(node.name)}/${encodeURIComponent(service.id)}">${sign}${serviceLink(service.name)}<span>${group.length === 1 ? single : several}</span></li>`
 }

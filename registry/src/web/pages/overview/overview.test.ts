@@ -15,8 +15,8 @@ describe('page Overview', () => {
     const reader = new PageReader()
     reader.register({ name: 'host1', services: [{ name: 'web', port: 8080 }] })
     const text = await reader.read('')
-    assert.match(text, /^Everything answers 1 service, 1 instance, 2 hosts\./)
-    assert.match(text, /Where everything runs .* host1 10\.0\.0\.9 ✓ ?web ?8080 What happened .*web on host1 began/)
+    assert.match(text, /^Everything runs 1 service, 1 instance, 2 hosts\. 1 instance is not checked\./)
+    assert.match(text, /Where everything runs .* host1 10\.0\.0\.9 ○ ?web ?8080 What happened .*web on host1 began/)
   })
 
   it('counts what answers where there is no room for it, and shows what does not', async () => {
@@ -24,7 +24,7 @@ describe('page Overview', () => {
     const failing = { name: 'z', checks: [{ id: 'z', status: 'critical' }] }
     reader.register({ name: 'host1', services: [...services(20), failing] })
     const text = await reader.read('')
-    assert.match(text, /✕ ?z ?critical 13 more services that answer/)
+    assert.match(text, /✕ ?z ?critical 13 more services in DNS/)
   })
 
   it('has a line for each of many hosts', async () => {

@@ -1,6 +1,6 @@
 /** The instances of a service: health with the check that decides it, address, host, container and tags. */
 
-import { healthOf } from '../../../diagnosis/health.ts'
+import { instanceHealth } from '../../../diagnosis/health.ts'
 import { instanceName } from '../../../diagnosis/instance-names.ts'
 import type { LastChanges } from '../../../diagnosis/last-changes.ts'
 import { hostLink } from '../../../diagnosis/links.ts'
@@ -8,7 +8,7 @@ import { time } from '../../../diagnosis/phrase.ts'
 import { type Instance, type Service, serfHealthId } from '../../../model.ts'
 import { count } from '../../../words/counts.ts'
 import { type Html, html } from '../../html.ts'
-import { mark } from '../../parts/marks.ts'
+import { healthMark } from '../../parts/marks.ts'
 
 const rowsMax = 200
 
@@ -21,9 +21,10 @@ ${instances.length > rowsMax && html`<p class="soft">${rowsMax} of ${count(insta
 }
 
 function row({ node, service, checks }: Instance, since: number | undefined): Html {
-  const { tone, word, cause } = healthOf(checks)
+  const health = instanceHealth({ service, checks })
+  const { word, cause } = health
   const { title, details } = descriptionOf(service)
-  return html`<tr id="instance-${node.name}-${service.id}"><td class="health">${mark(tone)} ${word}${cause && cause.id !== serfHealthId && html`<small>${cause.name || cause.id}</small>`}</td>
+  return html`<tr id="instance-${node.name}-${service.id}"><td class="health">${healthMark(health)} ${word}${cause && cause.id !== serfHealthId && html`<small>${cause.name || cause.id}</small>`}</td>
 <td class="address"><code>${endpointOf({ node, service })}</code></td><td>${hostLink(node.name)}</td>
 <td class="wide">${title}${details !== '' && html`<small>${details}</small>`}</td><td class="wide short">${since !== undefined && time(since)}</td></tr>`
 }

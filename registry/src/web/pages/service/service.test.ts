@@ -21,10 +21,10 @@ describe('the page of a service', () => {
     const text = await reader.read('services/web')
     assert.match(
       text,
-      /^Services \/ web web answers on 1 of 2 instances One is left out of DNS since 1970-.* UTC: the container on host2 is being stopped\./,
+      /^Services \/ web web runs on 1 of 2 instances, not checked One is left out of DNS since 1970-.* UTC: the container on host2 is being stopped\./,
     )
     assert.match(text, /! stopping docker 10\.0\.0\.2:8080 host2 web\.2 tag v1/)
-    assert.match(text, /✓ passing 10\.0\.0\.1:8080 host1 web\.1 web:1\.4, tag v1/)
+    assert.match(text, /○ runs, not checked 10\.0\.0\.1:8080 host1 web\.1 web:1\.4, tag v1/)
   })
 
   it('shows the answer of DNS now, and who is left out of it', async () => {
@@ -62,7 +62,9 @@ describe('the page of a service', () => {
     for (const name of ['my.app', '<b>"&\'']) {
       const other = await reader.read(`services/${encodeURIComponent(name)}`)
       assert.ok(
-        other.startsWith(`Services / ${name} ${name} answers 1 instance on 1 host. DNS cannot ask for this name.`),
+        other.startsWith(
+          `Services / ${name} ${name} runs, not checked 1 instance on 1 host. DNS cannot ask for this name.`,
+        ),
         other,
       )
       assert.doesNotMatch(other, /\.service\.consul/)
@@ -157,7 +159,7 @@ describe('the page of a service', () => {
     const text = await reader.read('services/web')
     assert.match(
       text,
-      /web answers on 1 of 2 instances host1 has not been heard from\. Its instance stays in DNS until a leader takes note\./,
+      /web runs on 1 of 2 instances, not checked host1 has not been heard from\. Its instance stays in DNS until a leader takes note\./,
     )
     assert.match(text, /✕ host silent 10\.0\.0\.1:8080 host1/)
   })

@@ -6,7 +6,7 @@ import { ChangeTimes } from '../../../diagnosis/cluster-state.ts'
 import { dnsNames, hasDnsName } from '../../../diagnosis/dns-names.ts'
 import type { TokenLink } from '../../../diagnosis/event-sentence.ts'
 import { serviceHeadline } from '../../../diagnosis/headline.ts'
-import { healthOf } from '../../../diagnosis/health.ts'
+import { healthOf, uncheckedCount } from '../../../diagnosis/health.ts'
 import { heardInstances, lostSentence } from '../../../diagnosis/heard-instances.ts'
 import { instanceName } from '../../../diagnosis/instance-names.ts'
 import { LastChanges } from '../../../diagnosis/last-changes.ts'
@@ -57,7 +57,7 @@ async function service(context: PageContext): Promise<Page> {
   return {
     title: spelling,
     content: html`${crumb}
-<h1>${serviceHeadline(spelling, resolved.length - lost.length, instances.length)}</h1>
+<h1>${serviceHeadline(spelling, { instances: instances.length, answering: resolved.length - lost.length, unchecked: uncheckedCount(heard) })}</h1>
 <p class="sub">${leftOut.length > 0 && [leftOutSentence(leftOut, instances.length, changes), ' ']}${lost.length > 0 ? lostSentence(lost) : leftOut.length === 0 && everywhere(instances)}</p>
 ${names(spelling, instances, facts.domain)}
 ${services.dashboard !== undefined && dashboardLink(services.dashboard, spelling, surface.identity.datacenter)}

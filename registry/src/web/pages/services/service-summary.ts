@@ -1,13 +1,14 @@
 /** A service in one row: how many of its instances answer, where they are, and its tags. */
 
 import { isHealthy } from '../../../agent/datacenters/lookup.ts'
+import { uncheckedCount } from '../../../diagnosis/health.ts'
 import type { LastChanges } from '../../../diagnosis/last-changes.ts'
 import { worstStatus } from '../../../health/worst-status.ts'
 import type { Instance, ServiceName } from '../../../model.ts'
 import { shownTag } from '../../../words/secrets.ts'
 
 /** The worst first. `down`: DNS has no instance. `partly`: it leaves some out. */
-export const states = ['down', 'partly', 'warning', 'passing'] as const
+export const states = ['down', 'partly', 'warning', 'unchecked', 'passing'] as const
 
 export type ServiceState = (typeof states)[number]
 
@@ -45,7 +46,8 @@ export function serviceSummary(
     isWarning ||= worstStatus(instance.checks) !== 'passing'
   }
   const count = instances.length
-  const state = answering === 0 ? 'down' : answering < count ? 'partly' : isWarning ? 'warning' : 'passing'
+  const well = uncheckedCount(instances) > 0 ? 'unchecked' : 'passing'
+  const state = answering === 0 ? 'down' : answering < count ? 'partly' : isWarning ? 'warning' : well
   const name = instances[0]?.service.name ?? ''
   return {
     name,

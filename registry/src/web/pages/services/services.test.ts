@@ -78,7 +78,7 @@ describe('the page Services', () => {
     const services = Array.from({ length: 201 }, (_, at) => ({ name: `service-${at}` }))
     reader.register({ name: 'host1', services })
     assert.equal((await found(reader, '')).length, 200)
-    assert.match(await reader.read('services'), /^All 201 services answer .* 200 of 201 services: search for part of/)
+    assert.match(await reader.read('services'), /^All 201 services run .* 200 of 201 services: search for part of/)
   })
 
   it('does not take a cluster for empty of which it knows nothing', async () => {

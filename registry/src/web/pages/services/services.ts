@@ -11,7 +11,7 @@ import { count, listed, spelled } from '../../../words/counts.ts'
 import { type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { type ColumnHead, columnHeads } from '../../parts/column-heads.ts'
-import { mark } from '../../parts/marks.ts'
+import { mark, uncheckedMark } from '../../parts/marks.ts'
 import { nothingToSee } from '../../parts/nothing-to-see.ts'
 import { firstService } from './first-service.ts'
 import { instanceFilter } from './service-search.ts'
@@ -45,6 +45,7 @@ const stateTexts = {
   down: { mark: mark('bad'), word: 'no answer', ofServices: 'without an answer' },
   partly: { mark: mark('warn'), word: 'partly', ofServices: 'answering partly' },
   warning: { mark: mark('warn'), word: 'warning', ofServices: 'with a warning' },
+  unchecked: { mark: uncheckedMark, word: 'runs, not checked', ofServices: 'not checked' },
   passing: { mark: mark('good'), word: 'passing', ofServices: 'passing' },
 } satisfies Record<ServiceState, { mark: Html; word: string; ofServices: string }>
 
@@ -114,8 +115,9 @@ function headline(all: readonly ServiceSummary[]): string {
   }
   if (down.length > 0) return `${spelled(down.length)} services do not answer`
   const [one] = partly
+  const verb = all.some(({ state }) => state === 'unchecked') ? 'run' : 'answer'
   if (one === undefined)
-    return all.length === 1 ? 'The one service answers' : `All ${count(all.length, 'service')} answer`
+    return all.length === 1 ? `The one service ${verb}s` : `All ${count(all.length, 'service')} ${verb}`
   if (partly.length === 1) return `${one.name} answers on ${one.answering} of ${count(one.instances, 'instance')}`
   return `${spelled(partly.length)} services answer on some of their instances only`
 }
