@@ -439,4 +439,6 @@ echo "  docker exec $(container_name registrator) registrator explain $registry 
 if [[ ,$profiles, == *,client,* ]]; then echo "  docker logs -f $(container_name distributed_client)"; fi
 if [[ $compose_file != *secure.yml* ]]; then
   say "open: everybody who reaches $public_ip may read and change everything; scripts/join.sh --secure protects the cluster while it works"
+elif [[ $(ask_agent status -format=json 2>/dev/null || true) == *'"still-open"'* ]]; then
+  say 'still open: requests without a token succeed; "registry secure -require-tokens", with the management token, closes the cluster'
 fi

@@ -166,7 +166,9 @@ describe('join.sh --secure', () => {
     run('host3', '10.0.77.22 --with client')
     const first = run('host1', '--secure')
     const management = /Management token.*: (\S+)/.exec(first)?.[1] ?? ''
-    for (const host of ['host2', 'host3'] as const) run(host, '--secure')
+    for (const output of [first, run('host2', '--secure'), run('host3', '--secure')]) {
+      assert.match(output, /still open: requests without a token succeed; "registry secure -require-tokens"/)
+    }
     const container = '$(docker ps -q --filter label=com.docker.compose.service=registry)'
     const last = `docker exec -e CONSUL_HTTP_TOKEN=${management} ${container} registry secure -require-tokens`
     assert.match(hosts.type('host2', last), /requests need a token/)

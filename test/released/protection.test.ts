@@ -37,7 +37,7 @@ describe('a cluster of 4f57c02', () => {
     const { code, output } = await secure()
     const { lost, doubleLocks, failed, dnsFailed, missedChange } = await clients.end()
     assert.equal(code, 0, output)
-    assert.match(output, /4 of 4/)
+    assert.match(output, /4 of 5/)
     assert.deepEqual(
       { lost, doubleLocks, failed: [...failed, ...dnsFailed], missedChange },
       { lost: [], doubleLocks: 0, failed: [], missedChange: [] },

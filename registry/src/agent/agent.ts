@@ -67,6 +67,7 @@ import { agentMetrics } from './metrics/agent-metrics.ts'
 import { MemberCounts } from './metrics/member-counts.ts'
 import { statistics } from './metrics/statistics.ts'
 import { NoticeBoard } from './notice-board.ts'
+import { OwnNotices } from './own-notices.ts'
 import { Queries } from './queries/queries.ts'
 import { Forward } from './rpc/forward.ts'
 import { frameReceiver, serverExpectation } from './rpc/frame-receiver.ts'
@@ -123,6 +124,7 @@ export class Agent implements AgentSurface {
   readonly containers: ContainerGuard
   readonly names: ContainerNames
   readonly notices: NoticeBoard
+  readonly #ownNotices: OwnNotices
   readonly keys: KeyRotation
   readonly operator: Operator
   readonly levels: Levels
@@ -253,6 +255,11 @@ export class Agent implements AgentSurface {
       hasCertificateEnded: () => this.#protection?.hasCertificateEnded === true,
       tell: (tag) => pools.lan.setTag('sync', tag),
     })
+    this.#ownNotices = new OwnNotices({
+      ...{ clock: io.clock, notices: this.notices, acl },
+      refusedWrites: () => this.#antiEntropy.refusedWrites,
+      diskWrites: Object.values(replica?.metrics.save ?? {}),
+    })
     this.local = new Registrations(localState, this.#antiEntropy, acl)
     const own = { io, deadlines, node: name, view: store, antiEntropy: this.#antiEntropy, replication, lan: pools.lan }
     this.containers = new ContainerGuard({ ...own, local: localState, bootId: options.bootId })
@@ -311,6 +318,7 @@ export class Agent implements AgentSurface {
     this.#localState.tick(now)
     this.#antiEntropy.tick(now)
     this.containers.tick(now)
+    this.#ownNotices.tick(now)
     this.notices.tick(now)
     this.#server?.tick(now)
     this.coordinates.tick(now)

@@ -6,7 +6,7 @@
 import { isHealthy } from '../agent/datacenters/lookup.ts'
 import { agentLevels } from '../agent/levels/agent-levels.ts'
 import { syncFaultOf } from '../agent/members/sync-faults.ts'
-import type { MembersSurface, NoticesSurface, SelfSurface } from '../agent/surface.ts'
+import type { AclSurface, MembersSurface, NoticesSurface, SelfSurface } from '../agent/surface.ts'
 import { drainingOutput, isUnconfirmed, notAnsweredYetOutput } from '../container-marks.ts'
 import { addressText } from '../io/address.ts'
 import {
@@ -29,13 +29,15 @@ import { folded } from '../store/table.ts'
 import type { CatalogReads, EventReads, StoreView } from '../store/view.ts'
 import { withoutSecrets } from '../words/secrets.ts'
 import { type Health, healthOf, instanceHealth, silent, unchecked } from './health.ts'
+import { isStillOpen } from './problems/access-problems.ts'
 
 /** The parts of an agent by which the cluster is judged. None of them asks another agent. */
 export interface ClusterSurface
   extends SelfSurface,
     Pick<MembersSurface, 'members' | 'leader' | 'peers' | 'poolFaults'> {
-  readonly view: CatalogReads & EventReads & Pick<StoreView, 'naming' | 'notices'>
+  readonly view: CatalogReads & EventReads & Pick<StoreView, 'naming' | 'notices' | 'security'>
   readonly notices: Pick<NoticesSurface, 'own'>
+  readonly acl: Pick<AclSurface, 'defaultPolicy'>
   readonly snapshots: { readonly term: Term }
 }
 
@@ -91,6 +93,8 @@ export interface ClusterState {
   servers: ServerCounts
   hasLeader: boolean
   naming: Naming
+  /** The cluster is protected, but for requests without a token. */
+  isStillOpen: boolean
 }
 
 /** @param hidesOutput leaves out what checks say */
@@ -135,7 +139,14 @@ export function* clusterStateSteps(
   }
   hosts.sort((one, other) => byName(one.node.name, other.node.name))
   const servers = serverCounts(surface.peers(), membersByRpcAddress([...members.values()]), hidesHosts(catalog))
-  return { hosts, services, servers, hasLeader: leader !== '', naming: surface.view.naming }
+  return {
+    hosts,
+    services,
+    servers,
+    hasLeader: leader !== '',
+    naming: surface.view.naming,
+    isStillOpen: isStillOpen(surface),
+  }
 }
 
 function noticesByHost({ view, notices, identity }: ClusterSurface): Map<string, Notice[]> {

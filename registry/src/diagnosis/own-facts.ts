@@ -28,6 +28,13 @@ export interface BackupState {
   since: Millis
   /** Why the last attempt failed. */
   error: string | undefined
+  /** An older one that cannot be deleted. */
+  undeleted?: UndeletedFile | undefined
+}
+
+export interface UndeletedFile {
+  file: string
+  reason: string
 }
 
 export interface PresentedCertificate {

@@ -42,7 +42,7 @@ describe('the command secure', () => {
       if (isFirst) response.writeHead(500).end('No cluster leader')
       else response.end(JSON.stringify(answers[request]?.()))
     })
-    assert.match(output, /4 of 4.*the-new-secret/s)
+    assert.match(output, /4 of 5.*the-new-secret.*\nThe cluster is still open: [^\n]*-require-tokens[^\n]*\n$/s)
     assert.equal(code, 0)
     assert.deepEqual([...asked].sort(), Object.keys(answers).sort())
   })

@@ -51,7 +51,7 @@ describe('a cluster that protects itself', () => {
       run(['secure', ...words], undefined, { CONSUL_HTTP_ADDR: `${one.address}:8500`, CONSUL_HTTP_TOKEN: token })
     const { code, output } = await secure()
     assert.equal(code, 0, output)
-    assert.match(output, /4 of 4 {2}requests may show tokens/)
+    assert.match(output, /4 of 5 {2}requests may show tokens/)
     const management = /Management token.*: (\S+)/.exec(output)?.[1] ?? ''
     await until('a leader that knows all', async () => (await one.members()).length === 3)
     isOver = true
@@ -59,18 +59,26 @@ describe('a cluster that protects itself', () => {
     assert.deepEqual(failures, [])
     assert.ok(writes > 10)
 
-    // Run again, it says so, and makes no other token.
+    // Run again, it says what is left to do, and makes no other token.
     const again = await secure()
     assert.equal(again.code, 0, again.output)
-    assert.match(again.output, /^All is done already/)
+    assert.match(again.output, /The cluster is still open/)
+    assert.doesNotMatch(again.output, /All is done/)
     assert.doesNotMatch(again.output, /Management token/)
     await one.put('k', 'without a token')
     await until('the client is named', async () =>
       / 127\.0\.0\.1 +at host1 +\d+ requests/.test((await secure()).output),
     )
 
+    const status = async () =>
+      (await run(['status'], undefined, { CONSUL_HTTP_ADDR: `${one.address}:8500`, CONSUL_HTTP_TOKEN: management }))
+        .output
+    assert.match(await status(), /The cluster is still open.*> registry secure -require-tokens/s)
+
     const last = await secure(management, '-require-tokens')
     assert.equal(last.code, 0, last.output)
+    assert.doesNotMatch(last.output + (await status()), /still open/)
+    assert.match((await secure(management)).output, /^All is done already/)
     for (const host of cluster.hosts)
       await until('a refusal', () =>
         host.put('k', 'v').then(
@@ -91,11 +99,11 @@ describe('a cluster that loses its leader while it becomes protected', () => {
     const other = cluster.hosts.find((host) => host !== leader)
     assert.ok(other !== undefined)
     const secure = new Process(['secure'], undefined, { CONSUL_HTTP_ADDR: `${other.address}:8500` })
-    await secure.shows(/1 of 4/, 45_000)
+    await secure.shows(/1 of 5/, 45_000)
     await leader.process?.signal('SIGKILL')
     await secure.shows(new RegExp(`Waiting: ${leader.name} is failed: start it, or force it to leave`), 45_000)
     leader.start('-server', ...cluster.hosts.map(({ address }) => `-retry-join=${address}`))
-    await secure.shows(/4 of 4/, 60_000)
+    await secure.shows(/4 of 5/, 60_000)
     assert.equal((await secure.ended).code, 0, secure.output)
   })
 })

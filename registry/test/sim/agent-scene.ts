@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { Random } from '../../src/io/random.ts'
 import type { Millis } from '../../src/model.ts'
 import { Ledger } from './agent-ledger.ts'
-import { Agents, type NewStation, votersOf } from './agents.ts'
+import { Agents, type AgentsOptions, type NewStation, votersOf } from './agents.ts'
 import { World } from './world.ts'
 
 export type Scene = ReturnType<typeof openScene>
@@ -17,7 +17,7 @@ class SeveralClusters extends Ledger {
   override restored(): void {}
 }
 
-interface SceneOptions {
+interface SceneOptions extends Pick<AgentsOptions, 'access'> {
   seed?: number
   severalClusters?: boolean
   /** The gossip keys of an agent, at each start. */
@@ -26,7 +26,7 @@ interface SceneOptions {
 
 export function openScene(
   stations: Readonly<Record<string, NewStation>>,
-  { seed = 1, severalClusters = false, encrypt }: SceneOptions = {},
+  { seed = 1, severalClusters = false, ...options }: SceneOptions = {},
 ) {
   const world = new World(seed, { logging: true })
   let failure: Error | undefined
@@ -35,7 +35,7 @@ export function openScene(
   }
   world.onHalt = (_name, reason) => fail(reason)
   const ledger = severalClusters ? new SeveralClusters() : new Ledger()
-  const agents = new Agents({ world, ledger, random: new Random(seed), replica: {}, fail, ...(encrypt && { encrypt }) })
+  const agents = new Agents({ world, ledger, random: new Random(seed), replica: {}, fail, ...options })
   for (const [name, station] of Object.entries(stations)) agents.add(name, station)
 
   const until = async (what: string, condition: () => boolean, within: Millis) => {

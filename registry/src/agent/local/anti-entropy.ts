@@ -16,6 +16,7 @@ import type { Freshness, ReadResult, WriteResult } from '../surface.ts'
 import { AcceptedRegistrations } from './accepted-registrations.ts'
 import { CatalogSync } from './catalog-sync.ts'
 import type { LocalState } from './local-state.ts'
+import type { RefusedWrite } from './registration-tokens.ts'
 
 /** Full comparison at least this often (Consul's anti-entropy). */
 const fullSyncInterval: Millis = 60_000
@@ -113,6 +114,10 @@ export class AntiEntropy {
     this.#options.acl.tokens.subscribe(() => this.#reconciler.wake())
     // A restored snapshot may hold old rows of this node.
     view.watch({ kind: 'replacement' }, () => this.#reconciler.wake())
+  }
+
+  get refusedWrites(): readonly RefusedWrite[] {
+    return this.#catalogSync.refusedWrites
   }
 
   /** A leader was elected: a failed comparison is soon retried. */

@@ -78,6 +78,15 @@ describe('anti-entropy', () => {
     assert.equal(instance?.checks[0]?.status, 'critical')
   })
 
+  it('writes the node anew when its datacenter was renamed, and leaves its services alone', () => {
+    const store = new Store()
+    sync(store, here({ services: [web] }))
+    assert.deepEqual(sync(store, here({ node: { ...node, datacenter: 'home' }, services: [web] })), [
+      'Synced node info',
+    ])
+    assert.equal(store.instances('web').value[0]?.node.datacenter, 'home')
+  })
+
   it('does not touch serfHealth, nor the consul service of a server', () => {
     const store = new Store()
     const consul = { ...web, id: 'consul', name: 'consul' }

@@ -28,7 +28,13 @@ import type { LocalSurface } from '../surface.ts'
 import type { AcceptedRegistrations } from './accepted-registrations.ts'
 import type { LocalState } from './local-state.ts'
 import type { Registered } from './registration-notes.ts'
-import { nodeRemedy, type RegisteredTokens, registrationKey, registrationRemedy } from './registration-tokens.ts'
+import {
+  nodeRemedy,
+  type RefusedWrite,
+  type RegisteredTokens,
+  registrationKey,
+  registrationRemedy,
+} from './registration-tokens.ts'
 import type { SyncedTags } from './synced-tags.ts'
 
 /** A command that removes one difference, and what to log once it is written. */
@@ -169,7 +175,7 @@ export function identityConflict(node: NodeDefinition, view: CatalogReads): stri
   return undefined
 }
 
-const nodeFields = ({ id, address, taggedAddresses, meta }: NodeDefinition) => [id, address, taggedAddresses, meta]
+const nodeFields = (node: NodeDefinition) => [node.id, node.address, node.datacenter, node.taggedAddresses, node.meta]
 const serviceFields = (service: ServiceDefinition) => [
   service.name,
   service.tags,
@@ -265,6 +271,8 @@ export class CatalogSync {
   readonly #blocked = new Map<string | undefined, Millis>()
   #consulSeen = false
   #lacksToken = false
+  /** As of the last comparison that came to its end. */
+  refusedWrites: readonly RefusedWrite[] = []
 
   constructor(options: CatalogSyncOptions) {
     this.#options = options
@@ -305,11 +313,17 @@ export class CatalogSync {
       const steps = differences(localNode, catalogNode)
       const digests = await this.#noteAccepted(localNode, catalogNode)
       const failures = new Set<ServiceId>()
+      const refused = new Map<string, RefusedWrite>()
       let keepsRemoved = false
       const writeStep = async ({ command, logMessage, syncsTagsOf }: Difference) => {
         const subject = subjectOf(command)
         const cause = subject && local.causes.get(subject)
-        if (!(await this.#write({ ...command, cause: cause ?? causeOf(command, catalogNode) } as Command, digests))) {
+        const refusal = await this.#write(
+          { ...command, cause: cause ?? causeOf(command, catalogNode) } as Command,
+          digests,
+        )
+        if (refusal !== undefined) {
+          refused.set(refusal.subject, refusal)
           const failed = hiddenFailure(command, catalogNode)
           if (failed !== undefined) failures.add(failed)
           keepsRemoved ||= command.type === 'catalog.deregister' && command.serviceId !== undefined
@@ -328,6 +342,7 @@ export class CatalogSync {
       }
       const withdrawn = await Promise.all([...failures].map((id) => this.#withdraw(id)))
       this.#lacksToken = keepsRemoved || withdrawn.includes(false)
+      this.refusedWrites = [...refused.keys()].sort().map((subject) => refused.get(subject)!)
     } catch (error) {
       if (error instanceof Stopped) throw error
       const reason = (error as Error).message
@@ -363,10 +378,10 @@ export class CatalogSync {
   }
 
   /**
-   * Resolves to false when no token may do this: the others go on, and the next comparison tries again.
+   * Resolves to the refusal when no token may do this: the others go on, and the next comparison tries again.
    * @param digests as `#noteAccepted` returns them
    */
-  async #write(command: Command, digests: ReadonlyMap<string, string>): Promise<boolean> {
+  async #write(command: Command, digests: ReadonlyMap<string, string>): Promise<RefusedWrite | undefined> {
     const { local, acl, accepted } = this.#options
     const registered = subjectOf(command)
     const key = registrationKey(registered, local, acl)
@@ -381,12 +396,35 @@ export class CatalogSync {
     if (digest !== undefined && !hasEnded && !isOfServiceCheck) accepted.set(digest, refusal === undefined)
     const mayStandIn =
       command.type === 'catalog.deregister' || (hasEnded && digest !== undefined && accepted.has(digest))
-    if (refusal === undefined || (mayStandIn && own !== key && (await this.#attempt(command, own)) === undefined)) {
+    const lastRefusal = refusal !== undefined && mayStandIn && own !== key ? await this.#attempt(command, own) : refusal
+    if (refusal === undefined || lastRefusal === undefined) {
       this.#blocked.delete(JSON.stringify(registered))
-      return true
+      return undefined
     }
     this.#logBlocked(command, key, hasEnded)
-    return false
+    // A removal is the agent's own business.
+    if (command.type === 'catalog.deregister') return this.#refusedWrite(command, own, lastRefusal)
+    return this.#refusedWrite(command, key, refusal)
+  }
+
+  #refusedWrite(command: Command, key: string, refusal: Error): RefusedWrite {
+    const { local, acl } = this.#options
+    const isShared = key === '' || key === acl.ownKey('default')
+    const token = isShared ? 'none' : refusal instanceof AclNotFound ? 'ended' : 'denied'
+    const facts = { token, accessor: token === 'denied' ? acl.accessorOf(key) : '' } as const
+    const registered = subjectOf(command)
+    if (command.type !== 'catalog.register' || registered === undefined) {
+      return { ...facts, subject: 'node', service: '', origin: 'agent' }
+    }
+    const serviceId = command.checks[0]?.serviceId
+    const service =
+      command.service ?? local.services().find(({ definition }) => definition.id === serviceId)?.definition
+    return {
+      ...facts,
+      subject: 'service' in registered ? `service ${registered.service}` : `check ${registered.check}`,
+      service: service?.name ?? '',
+      origin: local.isConfigured(registered) ? 'file' : 'request',
+    }
   }
 
   /** Resolves to the refusal of the token; undefined: it is written. */

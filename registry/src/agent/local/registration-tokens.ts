@@ -2,6 +2,7 @@
  * Which tokens may write this node's rows of the catalog: for a service or check the one it was registered with, for the node the
  * agent's own. That one also removes whatever is gone here, and stands in for a token that has ended (`catalog-sync.ts`).
  */
+import type { ServiceName } from '../../model.ts'
 import type { AccessControl } from '../acl/access-control.ts'
 import type { Registered } from './registration-notes.ts'
 
@@ -36,4 +37,18 @@ export function registrationRemedy(registered: Registered, local: RegisteredToke
   return local.isConfigured(registered)
     ? 'give the definition a token, or set acl.tokens.config_file_service_registration'
     : `register the ${kind} with a token, or set acl.tokens.default`
+}
+
+/** A write to the catalog that no token of this agent may do. Field names and values are the facts of a notice. */
+export interface RefusedWrite {
+  /** `service web1`, `check disk`, or `node` for the node itself and for what is to be removed from it. */
+  subject: string
+  /** The name of the service that it is about; '' for the node and its checks. */
+  service: ServiceName
+  /** Where a better token belongs: into the definition in a file, into the request that registers it, or to the agent. */
+  origin: 'file' | 'request' | 'agent'
+  /** `none`: only the anonymous or the default token was there, which stand for every client. */
+  token: 'none' | 'ended' | 'denied'
+  /** Of a token that is denied. */
+  accessor: string
 }

@@ -74,11 +74,11 @@ describe('files of backups', () => {
     const files = new BackupFiles(folder, owner)
     for (const at of [noon - day, noon + 300 * day, noon + 301 * day, noon]) await files.write(at, pieces('x'), accept)
     assert.deepEqual(await files.times(noon), [noon + 300 * day, noon + 301 * day, noon - day, noon])
-    await files.prune(3, noon)
+    await files.prune(3, noon, [])
     assert.deepEqual(await files.times(noon), [noon + 301 * day, noon - day, noon])
   })
 
-  it('are deleted when there are newer ones, and no file that this server did not write', async () => {
+  it('are deleted when there are newer ones, and no file of another host, cluster or program', async () => {
     const files = new BackupFiles(folder, owner)
     for (let at = 0; at < 5; at++) await files.write(noon + at * day, pieces('x'), accept)
     const others = [
@@ -89,11 +89,26 @@ describe('files of backups', () => {
       'before-upgrade.snap',
     ]
     for (const name of others) writeFileSync(join(folder, name), '')
-    await files.prune(2, noon + 4 * day)
+    await files.prune(2, noon + 4 * day, ['host1', 'host2'])
     assert.deepEqual(await files.times(noon + 4 * day), [noon + 3 * day, noon + 4 * day])
     assert.deepEqual(
       others.filter((name) => !readdirSync(folder).includes(name)),
       [],
     )
+  })
+
+  it('of a host or datacenter that was renamed are deleted once there are enough newer ones', async () => {
+    await new BackupFiles(folder, { ...owner, datacenter: 'old' }).write(noon, pieces('x'), accept)
+    await new BackupFiles(folder, { ...owner, node: 'old-name' }).write(noon + day, pieces('x'), accept)
+    const files = new BackupFiles(folder, owner)
+    const ownersAfter = async (at: number) => {
+      await files.write(at, pieces('x'), accept)
+      assert.equal(await files.prune(2, at, ['host1']), undefined)
+      return readdirSync(folder)
+        .sort()
+        .map((name) => name.split('-').slice(1, 3).join('/'))
+    }
+    assert.deepEqual(await ownersAfter(noon + 2 * day), ['dc1/host1', 'dc1/old_name', 'old/host1'])
+    assert.deepEqual(await ownersAfter(noon + 3 * day), ['dc1/host1', 'dc1/host1'])
   })
 })

@@ -8,7 +8,7 @@ import { NoLeader } from '../../errors.ts'
 import { checkArchive, stateArchive } from '../../http/snapshot.ts'
 import type { Io } from '../../io/io.ts'
 import { compression } from '../../io/node-compression.ts'
-import type { Millis } from '../../model.ts'
+import { isLive, type Millis } from '../../model.ts'
 import type { Metric } from '../../tally.ts'
 import type { BackupConfig } from '../config/agent-config.ts'
 import { BackupFiles } from './backup-files.ts'
@@ -35,7 +35,7 @@ export class Backups {
 
   constructor(options: BackupsOptions) {
     this.#options = options
-    this.#timer = setInterval(() => this.look(), lookEvery).unref()
+    this.#timer = setInterval(() => void this.look(), lookEvery).unref()
   }
 
   /** Undefined: no backups. */
@@ -65,8 +65,8 @@ export class Backups {
     if (this.#config !== undefined) yield { type: 'gauge', name: 'backup.failing', value: Math.min(1, this.#failures) }
   }
 
-  /** Begins a backup if one is due. */
-  look(): void {
+  /** Makes a backup if one is due. */
+  async look(): Promise<void> {
     const config = this.#config
     const { agent, io } = this.#options
     if (config === undefined || this.#running !== undefined || this.#isClosed) return
@@ -75,6 +75,7 @@ export class Backups {
     this.#running = this.#run(config).finally(() => {
       this.#running = undefined
     })
+    await this.#running
   }
 
   get #wall(): Millis {
@@ -89,11 +90,19 @@ export class Backups {
       const at = this.#wall
       // A clock that was put back must not end the backups.
       state.last = (await files.times(at)).findLast((each) => each <= at)
-      if (state.last === undefined || at - state.last >= config.every) {
+      const isDue = state.last === undefined || at - state.last >= config.every
+      if (isDue) {
         await this.#save(files, at)
-        await files.prune(config.keep, at)
         state.last = at
         io.log('info', 'agent', 'backup saved', { folder: config.folder })
+      }
+      // Not at every look: an old backup may have been put here to be restored.
+      if (isDue || state.undeleted !== undefined) {
+        const hosts = [...agent.view.nodes().value, ...agent.members('lan').filter(isLive)].map(({ name }) => name)
+        state.undeleted = await files.prune(config.keep, at, hosts)
+        if (isDue && state.undeleted !== undefined) {
+          io.log('warn', 'agent', 'older backups cannot be deleted', { ...state.undeleted })
+        }
       }
       state.error = undefined
       this.#failures = 0

@@ -41,7 +41,7 @@ before: what no token forbids stays allowed, until you say that tokens are requi
     }
     const status = await followStages(call, before, target)
     const isNew = await makeManagementToken(call)
-    if (before.Stage >= target && !isNew) out('All is done already.')
+    if (before.Stage >= securityStages.deny && !isNew) out('All is done already.')
     for (const line of [...clientsWithoutToken(status), ...nextSteps(status.Stage)]) out(line)
     return 0
   },
@@ -70,7 +70,7 @@ async function followStages(
     while (shown < status.Stage) {
       shown++
       changed = timing.now()
-      out(`${shown} of ${target}  ${stageTexts[shown]}`)
+      out(`${shown} of ${securityStages.deny}  ${stageTexts[shown]}`)
     }
     if (status.Stage >= target && status.Obstacles.length === 0) return status
     const obstacles = status.Obstacles.join('; ')
@@ -155,6 +155,6 @@ function nextSteps(stage: number): string[] {
   const join = '"registry secure join-token" prints the command with which another host joins.'
   if (stage >= securityStages.deny) return ['', ...tokens, join]
   const last =
-    'When all clients have their tokens: "registry secure -require-tokens", with the management token in CONSUL_HTTP_TOKEN.'
-  return ['', 'Next:', ...tokens, last, join]
+    'The cluster is still open: requests without a token succeed. When all clients have their tokens, "registry secure -require-tokens" closes it, with the management token in CONSUL_HTTP_TOKEN.'
+  return ['', 'Next:', ...tokens, join, '', last]
 }

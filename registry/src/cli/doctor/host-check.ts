@@ -25,8 +25,10 @@ export const hostCheck: DoctorCheck = {
     const folder = agent === undefined ? undefined : await dataFolderOf(context)
     const { NodeName } = answer.self.Config
     const needsTokens = answer.self.DebugConfig.ACLsEnabled === true
+    const open = problemsAbout('access', answer).filter(({ status }) => status !== 'skipped')
     const found = [
       ...problemsAbout('host', answer, { without: folder === undefined ? '' : 'disk' }),
+      ...open,
       ...(folder === undefined ? [] : await diskFindings(NodeName, folder)),
       ...judgeClocks(clocks),
       ...(agent === undefined ? [] : judgeOpenFiles(openFilesLimit(agent.pid))),

@@ -1,18 +1,35 @@
 /**
- * Doors that stand open although there is access control. Shown on the page Access, not on the overview: some are open on purpose, and
- * nothing fails because of them.
+ * Doors that stand open although there is access control. A protection that was begun and not finished is a problem of the cluster. The
+ * others are shown on the page Access alone: some are open on purpose, and nothing fails because of them.
  */
 import { anonymousAccessor } from '../../acl/model.ts'
 import { tokenRules } from '../../acl/token-authorizer.ts'
 import type { AgentSurface } from '../../agent/surface.ts'
+import { securityStages } from '../../store/cluster-security.ts'
 import { listed } from '../../words/counts.ts'
+import type { ClusterState, ClusterSurface } from '../cluster-state.ts'
 import { policyAddress, tokenAddress } from '../links.ts'
 import { subjectWords } from '../permission-words.ts'
 import { code, phrase } from '../phrase.ts'
 import type { Problem } from './problem.ts'
 
+/** Agents whose own configuration denies stay as strict as they are. */
+export const isStillOpen = ({ view, acl }: Pick<ClusterSurface, 'view' | 'acl'>): boolean =>
+  view.security.security?.stage === securityStages.tokens && acl.defaultPolicy === 'allow'
+
+export const openCluster = (state: ClusterState): Problem[] => (state.isStillOpen ? [stillOpen] : [])
+
+const stillOpen: Problem = {
+  id: 'still-open',
+  topic: 'access',
+  tone: 'warn',
+  title: 'The cluster is still open: requests without a token succeed',
+  detail: phrase`Its protection lacks the last step, which takes the management token in ${code('CONSUL_HTTP_TOKEN')}. ${code('registry secure')} lists the clients that need a token before.`,
+  next: { address: 'access', label: 'See who may do what', command: 'registry secure -require-tokens' },
+}
+
 export function accessProblems({ acl, view, identity }: Pick<AgentSurface, 'acl' | 'view' | 'identity'>): Problem[] {
-  if (acl.defaultPolicy === 'allow') return [allowedByDefault]
+  if (acl.defaultPolicy === 'allow') return [isStillOpen({ view, acl }) ? stillOpen : allowedByDefault]
   const anonymous = view.acl.token(anonymousAccessor)
   const rules = anonymous === undefined ? [] : tokenRules(anonymous, view.acl, identity.datacenter)
   const open = rules.filter(({ level }) => level === 'write')

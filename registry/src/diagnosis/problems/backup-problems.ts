@@ -1,7 +1,8 @@
-/** Backups of this agent that fail, or did not come when they should have. */
+/** Backups of this agent that fail, did not come when they should have, or pile up. */
 import type { Millis } from '../../model.ts'
+import { shellWord } from '../../words/shell-word.ts'
 import { outputEnd } from '../output-line.ts'
-import type { OwnFacts } from '../own-facts.ts'
+import type { OwnFacts, UndeletedFile } from '../own-facts.ts'
 import { phrase, time } from '../phrase.ts'
 import type { Problem } from './problem.ts'
 
@@ -11,9 +12,9 @@ const delayMax: Millis = 3_600_000
 export function backupProblems(agent: string, { backup, clock }: Pick<OwnFacts, 'backup' | 'clock'>): Problem[] {
   const state = backup?.()
   if (state === undefined) return []
-  const { every, last, since, error } = state
+  const { every, last, since, error, undeleted } = state
   const isOverdue = clock.wall() - (last ?? since) > every + Math.min(every, delayMax)
-  if (!isOverdue && error === undefined) return []
+  if (!isOverdue && error === undefined) return undeleted === undefined ? [] : [pilingUp(agent, undeleted)]
   const former = last === undefined ? 'There is none yet.' : phrase`The last good one was made ${time(last, 'ago')}.`
   return [
     {
@@ -27,3 +28,13 @@ export function backupProblems(agent: string, { backup, clock }: Pick<OwnFacts, 
     },
   ]
 }
+
+const pilingUp = (agent: string, { file, reason }: UndeletedFile): Problem => ({
+  id: 'backup-undeleted',
+  topic: 'host',
+  host: agent,
+  tone: 'warn',
+  title: `The backup of ${agent} is saved, but older ones cannot be deleted`,
+  detail: `${file}: ${reason}. The folder grows until the agent may delete the file, or you do.`,
+  next: { address: 'cluster', label: 'See the cluster', command: `rm -r ${shellWord(file)}`, on: agent },
+})

@@ -1,5 +1,6 @@
-/** The disk on which this agent keeps its data: when it is full, a server cannot take part in what the cluster writes. */
+/** The disks on which agents keep their data: a server with a full one cannot take part in what the cluster writes, and a slow one delays it. */
 import { sizeText } from '../../size-text.ts'
+import type { ClusterState } from '../cluster-state.ts'
 import { hostAddress } from '../links.ts'
 import type { DiskSpace, OwnFacts } from '../own-facts.ts'
 import type { Problem } from './problem.ts'
@@ -25,4 +26,25 @@ export function diskProblems(agent: string, { disk }: Pick<OwnFacts, 'disk'>): P
       next: { address: hostAddress(agent), label: 'See the host', command: 'df -h', on: agent },
     },
   ]
+}
+
+/** Servers alone measure it (`agent/metrics/slow-disk.ts`), so there are few. */
+export function slowDisks({ hosts, servers }: ClusterState): Problem[] {
+  const slow = hosts.flatMap(({ node: { name }, notices }) =>
+    notices.filter(({ kind }) => kind === 'slow-disk').map(({ since, facts }) => ({ name, since, facts })),
+  )
+  const effect =
+    slow.length > servers.spare
+      ? 'Every change in the cluster waits for a slow disk.'
+      : 'Changes in the cluster will wait for it when other servers fail.'
+  return slow.map(({ name, since, facts }) => ({
+    id: `slowdisk/${hostAddress(name)}`,
+    topic: 'host',
+    host: name,
+    since,
+    tone: 'warn',
+    title: `The disk of ${name} takes ${(Number(facts.millis) / 1000).toFixed(1)} s for each write`,
+    detail: `${effect} Look for another program that keeps the disk busy, or move the data directory to a faster one.`,
+    next: { address: hostAddress(name), label: 'See the host', command: 'vmstat 1 5', on: name },
+  }))
 }

@@ -2,16 +2,18 @@
 
 import type { ChangeTimes, ClusterState } from '../cluster-state.ts'
 import type { OwnFacts } from '../own-facts.ts'
+import { openCluster } from './access-problems.ts'
 import { backupProblems } from './backup-problems.ts'
 import { certificateProblems } from './certificate-problems.ts'
 import { buildProblems, leaderProblems, serverProblems } from './cluster-problems.ts'
-import { diskProblems } from './disk-problems.ts'
+import { diskProblems, slowDisks } from './disk-problems.ts'
 import { silentHosts, unsyncedHosts, unwellHosts } from './host-problems.ts'
 import { instanceProblems } from './instance-problems.ts'
 import { messageProblems } from './message-problems.ts'
 import { missingNameProblems } from './missing-name-problems.ts'
 import { nameProblems } from './name-problems.ts'
 import type { Problem } from './problem.ts'
+import { registrationProblems } from './registration-problems.ts'
 
 /** Those of the cluster, and of this agent alone. */
 export function allProblems(agent: string, state: ClusterState, times: ChangeTimes, facts: OwnFacts): Problem[] {
@@ -35,15 +37,18 @@ export function clusterProblems(state: ClusterState, times: ChangeTimes): Proble
     ...leaderProblems(state),
     ...silentHosts(state, times),
     ...unsyncedHosts(state),
+    ...registrationProblems(state),
     ...services,
     ...registrators,
     ...unwellHosts(state),
     ...instances,
     ...serverProblems(state),
+    ...slowDisks(state),
     ...planned,
     ...warnings,
     ...nameProblems(state),
     ...buildProblems(state),
+    ...openCluster(state),
   ]
   problems.push(...missingNameProblems(state, problems))
   return [...problems.filter(({ tone }) => tone === 'bad'), ...problems.filter(({ tone }) => tone === 'warn')]

@@ -2,6 +2,7 @@
 
 import type { AgentSurface, SelfSurface } from '../../../agent/surface.ts'
 import { clusterState } from '../../../diagnosis/cluster-state.ts'
+import { isStillOpen } from '../../../diagnosis/problems/access-problems.ts'
 import { count, listed, spelled } from '../../../words/counts.ts'
 import { type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
@@ -84,7 +85,12 @@ function tlsText(surface: SelfSurface, certificates: number): Html | string {
 
 /** Not among the problems of the overview: many clusters are open on purpose. */
 function accessText(surface: AgentSurface): Html | string {
-  if (surface.acl.enabled) return 'by token: what its rules allow'
+  const { enabled, defaultPolicy } = surface.acl
+  if (enabled && defaultPolicy === 'deny') return 'by token: what its rules allow'
+  if (isStillOpen(surface)) {
+    return html`still open: requests without a token succeed. <code>registry secure -require-tokens</code> closes it`
+  }
+  if (enabled) return html`open: requests without a token succeed. <a href="access">How to change that</a>`
   const who = isReachedFromOutside(surface) ? 'whoever reaches the API of an agent' : 'programs on this host'
   return html`open: ${who} may do everything. <a href="access">How to change that</a>`
 }

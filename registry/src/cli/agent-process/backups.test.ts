@@ -1,0 +1,43 @@
+import assert from 'node:assert/strict'
+import { execSync } from 'node:child_process'
+import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { SingleNode } from '../../../test/api/single-node.ts'
+import type { Agent } from '../../agent/agent.ts'
+import { plainText } from '../../diagnosis/plain-text.ts'
+import { backupProblems } from '../../diagnosis/problems/backup-problems.ts'
+import { Backups } from './backups.ts'
+
+const hour = 3_600_000
+
+describe('an old backup that cannot be deleted', () => {
+  it('holds up no other, and is a problem for as long as it is there', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'rollcall-test-'))
+    let now = Date.UTC(2026, 10, 22)
+    const clock = { now: () => now, wall: () => now }
+    const backups = new Backups({ agent: new SingleNode().surface as Agent, io: { clock, log: () => {} } })
+    const problemsAfter = async (time: number) => {
+      now += time
+      await backups.look()
+      return backupProblems('golden', { backup: () => backups.state, clock })
+    }
+    try {
+      // Root may delete every file, but no folder in that way.
+      const stuck = join(folder, 'rollcall-dc1-golden-20200101T000000Z-e3c1a9d0.snap')
+      mkdirSync(stuck)
+      backups.configure({ folder, every: 24 * hour, keep: 1 })
+      for (const time of [0, hour, 24 * hour]) {
+        const [problem] = await problemsAfter(time)
+        assert.equal(problem?.title, 'The backup of golden is saved, but older ones cannot be deleted')
+        assert.ok(plainText(problem.detail).startsWith(`${stuck}: `))
+        assert.equal(readdirSync(folder).length, 2)
+      }
+      execSync((await problemsAfter(0))[0]?.next.command ?? '')
+      assert.deepEqual(await problemsAfter(60_000), [])
+    } finally {
+      await backups.close()
+      rmSync(folder, { recursive: true })
+    }
+  })
+})

@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict'
+import { addToken } from '../../../test/api/token-with-rules.ts'
+import { PageReader } from '../../../test/web/page-reader.ts'
+import type { AccessControl } from '../../agent/acl/access-control.ts'
+import { securityStages } from '../../store/cluster-security.ts'
+
+describe('a cluster that has become protected', () => {
+  it('says on its pages that it is still open, until it requires tokens', async () => {
+    const reader = new PageReader()
+    const acl = reader.surface.acl as AccessControl
+    const stage = securityStages.tokens
+    reader.node.apply({ type: 'security.begin', security: { stage, target: stage, authority: { certificate: '' } } })
+    acl.useStage(stage)
+    assert.match(await reader.read(''), /The cluster is still open: requests without a token succeed/)
+    assert.match(await reader.read('cluster'), /Access still open: .* registry secure -require-tokens closes it/)
+    reader.node.apply({ type: 'security.advance', stage: securityStages.deny })
+    acl.useStage(securityStages.deny)
+    addToken(
+      reader.node,
+      'secret',
+      'node_prefix "" { policy = "read" } operator = "read" agent_prefix "" { policy = "read" }',
+    )
+    reader.client.signInKey = acl.signInKey('secret')
+    assert.doesNotMatch(await reader.read(''), /still open/)
+    assert.match(await reader.read('cluster'), /Access by token/)
+  })
+})

@@ -1,0 +1,111 @@
+/** What agents may not write to the catalog, and tokens of their own that do not exist (`agent/own-notices.ts`). */
+import { tokenOptions } from '../../agent/acl/agent-tokens.ts'
+import type { RefusedWrite } from '../../agent/local/registration-tokens.ts'
+import type { WatchedToken } from '../../agent/own-notices.ts'
+import type { Notice } from '../../notices.ts'
+import { count, listed, shortened } from '../../words/counts.ts'
+import { shellWord } from '../../words/shell-word.ts'
+import type { ClusterState, HostState } from '../cluster-state.ts'
+import { address, hostAddress } from '../links.ts'
+import { code, type Phrase, phrase } from '../phrase.ts'
+import { foldedAbove, type Problem } from './problem.ts'
+
+export function registrationProblems({ hosts }: ClusterState): Problem[] {
+  const ofKind = (wanted: string, problem: (host: HostState, notice: Notice) => Problem) =>
+    hosts.flatMap((host) => host.notices.filter(({ kind }) => kind === wanted).map((notice) => problem(host, notice)))
+  const missing = ofKind('missing-token', missingToken)
+  // `unsyncedHosts` tells of the agent's token already where it keeps a dead instance in DNS.
+  const unsynced = new Set(hosts.filter(({ syncFault }) => syncFault?.kind === 'token').map(({ node }) => node.name))
+  const refused = ofKind('refused-write', refusedWrite).filter(
+    ({ tone, host = '' }) => tone === 'bad' || !unsynced.has(host),
+  )
+  return [
+    ...folded('tokenless', missing, `Tokens of ${count(missing.length, 'host')} do not exist`),
+    ...folded('unwritten', refused, `${count(refused.length, 'registration')} may not be written to the catalog`),
+  ]
+}
+
+function folded(id: string, problems: readonly Problem[], title: string): Problem[] {
+  return foldedAbove(
+    problems,
+    (problem) => problem,
+    () => {
+      const first = problems.find(({ tone }) => tone === 'bad') ?? (problems[0] as Problem)
+      const names = shortened([...new Set(problems.map(({ service, host = '' }) => service ?? host))])
+      const detail = phrase`${names}. ${first.title}. ${first.detail}`
+      return {
+        id,
+        topic: 'access',
+        tone: first.tone,
+        title,
+        detail,
+        next: { ...first.next, address: address('hosts'), label: 'See the hosts' },
+      }
+    },
+  )
+}
+
+const effects: Readonly<Record<WatchedToken, string>> = {
+  dns: 'DNS answers no names there.',
+  agent: 'The agent cannot keep its host up to date in the catalog.',
+  default: 'Requests without a token fail there, and so does DNS unless it has its own.',
+}
+
+function missingToken({ node: { name } }: HostState, { facts, since }: Notice): Problem {
+  const kinds = (Object.keys(effects) as WatchedToken[]).filter((kind) => facts.kinds?.split(',').includes(kind))
+  const options = listed(kinds.map((kind) => tokenOptions[kind]))
+  return {
+    id: `tokenless/${hostAddress(name)}`,
+    topic: 'access',
+    tone: 'bad',
+    host: name,
+    since,
+    title: `${name} has a token that does not exist`,
+    detail: `${kinds.map((kind) => effects[kind]).join(' ')} The token in ${options} was deleted, has expired, or is not in a restored snapshot. Give the agent another one, also in its configuration.`,
+    next: {
+      address: hostAddress(name),
+      label: 'See the host',
+      command: kinds.map((kind) => `registry acl set-agent-token ${kind} SECRET`).join('; '),
+      on: name,
+    },
+  }
+}
+
+/** Other names need a policy. */
+const identityName = /^[a-z0-9]([a-z0-9_-]*[a-z0-9])?$/
+
+function refusedWrite({ node }: HostState, { subject, service, facts, since }: Notice): Problem {
+  const { origin, token, accessor } = facts as unknown as RefusedWrite
+  const [kind, name] = service === '' ? ['node', node.name] : ['service', service]
+  const rule = `${kind} ${JSON.stringify(name)} { policy = "write" }`
+  const policy = `write-${name.replaceAll(/[^\w-]/g, '-')}`
+  const [preparation, grant] = identityName.test(name)
+    ? ['', `${kind}-identity=${shellWord(service || `${name}:${node.datacenter}`)}`]
+    : [`registry acl policy create -name=${policy} -rules=${shellWord(rule)}; `, `policy-name=${policy}`]
+  const places: Record<RefusedWrite['origin'], Phrase> = {
+    file: phrase`write its secret into the definition as ${code('token')}; then run ${code('registry reload')} on ${node.name}`,
+    request: 'register it again with that. The registrator does so when the container is restarted',
+    agent: phrase`run ${code('registry acl set-agent-token agent SECRET')} on ${node.name}; ${code(tokenOptions.agent)} keeps it`,
+  }
+  const reason = token === 'ended' ? 'Its token does not exist any more' : 'It has no token'
+  const what = origin === 'agent' ? 'its own node' : `the ${subject}`
+  const isNamed = service === '' || subject === `service ${service}`
+  return {
+    id: `unwritten/${hostAddress(node.name)}/${subject}`,
+    topic: 'access',
+    tone: origin === 'agent' ? 'warn' : 'bad',
+    host: node.name,
+    ...(service !== '' && { service }),
+    since,
+    title: `${node.name} may not write ${what}${isNamed ? '' : ` of ${service}`} to the catalog`,
+    detail:
+      token === 'denied'
+        ? phrase`Its token lacks the rule ${code(rule)}. The agent tries again as soon as the token changes.`
+        : phrase`${reason}. Make one, and ${places[origin]}.`,
+    next: {
+      address: hostAddress(node.name),
+      label: 'See the host',
+      command: `${preparation}registry acl token ${token === 'denied' ? `update -id=${shellWord(accessor ?? '')} -append-` : 'create -'}${grant}`,
+    },
+  }
+}
