@@ -6,6 +6,7 @@
 import type { Authorizer } from '../acl/access.ts'
 import type { AclTokenDefinition } from '../acl/model.ts'
 import type { NamingScheme } from '../container-marks.ts'
+import type { Isolation } from '../gossip/isolation.ts'
 import type { CheckDefinition } from '../health/check-definition.ts'
 import type { Level } from '../levels.ts'
 import type {
@@ -198,6 +199,8 @@ export interface AgentSurface extends SelfSurface, StateSurface, MembersSurface 
 
 /** Addresses are `host:port` of the LAN pool. */
 export interface PoolFaults {
+  /** Set while this agent reaches no other one. */
+  isolation?: Isolation | undefined
   /** Live members that answer over connections, while datagrams to them are lost. */
   withoutDatagrams: Member[]
   /** Agents that ask for the name of a member, and do not get in. */

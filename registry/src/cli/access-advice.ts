@@ -32,7 +32,7 @@ export async function refusalAdvice(
   const reset = /no longer allowed \(reset index: (\d+)\)/.exec(text)
   if (reset !== null) return [resetAdvice(reset[1]!, await leaderOf(client()))]
   // The message says all there is: the agent cannot know whether the token exists.
-  if (text.includes('has not reached a server')) return [noServer]
+  if (text.includes('has not reached a server')) return text.endsWith('knows no tokens') ? [noServer] : []
   const need = missing === undefined ? needInText(text) : needInHeader(missing)
   if (need === undefined && (status !== 403 || !/ACL not found|Permission denied/.test(text))) return undefined
   const origin = tokenOrigin(given, environment)
@@ -65,6 +65,7 @@ const leaderOf = (client: Client) =>
     () => '',
   )
 
+/** For agents of former builds, whose message ends without the reason. */
 const noServer = 'The log of the agent says why it reaches no server.'
 
 const noToken = 'No token was given (-token-file, -token or CONSUL_HTTP_TOKEN)'

@@ -84,7 +84,15 @@ export async function aboutServers(client: Client, datacenter = ''): Promise<Ser
   const hasData = true
   const again = 'An election may be under way: try again.'
   if (datacenter !== '') return { reason: `the servers of ${datacenter} have no leader`, remedy: again, hasData }
-  const { count, away, majority } = await knownServers(client)
+  const [{ count, away, majority }, status] = await Promise.all([
+    knownServers(client),
+    client.operator.status().catch(() => undefined),
+  ])
+  // Servers that look lost from here may be well, and must not be recovered.
+  if (status?.Problems?.some(({ ID, Node }) => ID === 'leader' && Node)) {
+    const reason = `the agent reaches no other server${away.length === 0 ? '' : `: ${away.join(', ')}`}`
+    return { reason, remedy: 'The fault may be on this host: "status" says more.', hasData }
+  }
   if (count === 0) {
     const remedy = '"join ADDRESS" makes it a member of a cluster.'
     return { reason: 'the agent knows no server', remedy, hasData: false }

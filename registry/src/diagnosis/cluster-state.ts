@@ -8,6 +8,7 @@ import { agentLevels } from '../agent/levels/agent-levels.ts'
 import { syncFaultOf } from '../agent/members/sync-faults.ts'
 import type { AclSurface, MembersSurface, NoticesSurface, SelfSurface } from '../agent/surface.ts'
 import { drainingOutput, isUnconfirmed, notAnsweredYetOutput } from '../container-marks.ts'
+import type { Isolation } from '../gossip/isolation.ts'
 import { addressText } from '../io/address.ts'
 import {
   type Check,
@@ -19,6 +20,7 @@ import {
   nodeMaintenanceId,
   type Service,
   type ServiceName,
+  serfHealthId,
   serviceMaintenancePrefix,
   type Term,
 } from '../model.ts'
@@ -56,6 +58,8 @@ export interface HostState {
   role: 'leader' | 'server' | 'agent' | 'external'
   /** The version of Rollcall; '' when it is not known. */
   build: string
+  /** The host of the agent that tells. */
+  isOwn: boolean
   isSilent: boolean
   /** Why its agent, which runs, cannot write to the catalog. */
   syncFault?: ReturnType<typeof syncFaultOf>
@@ -92,6 +96,10 @@ export interface ClusterState {
   services: ReadonlyMap<ServiceName, ServiceCounts>
   servers: ServerCounts
   hasLeader: boolean
+  /** Set while this agent reaches no other one, and none has given a reason. */
+  isolation: Isolation | undefined
+  /** Of this agent now. The catalog has a former one until there is a leader. */
+  ownAddress: string
   naming: Naming
   /** The cluster is protected, but for requests without a token. */
   isStillOpen: boolean
@@ -117,7 +125,13 @@ export function* clusterStateSteps(
 ): Generator<undefined, ClusterState> {
   const leader = surface.leader()
   const onlyPassing = surface.configuration().DNSOnlyPassing === true
-  const reader = { catalog, hidesOutput, onlyPassing, spellings: new Map<string, ServiceName>() }
+  const reader = {
+    catalog,
+    hidesOutput,
+    onlyPassing,
+    hasLeader: leader !== '',
+    spellings: new Map<string, ServiceName>(),
+  }
   const members = new Map(surface.members('lan').map((member) => [folded(member.name), member]))
   const agents = agentLevels([...members.values()], { servers: [] })
   const builds = new Map(agents.map(({ name, build }) => [folded(name), build]))
@@ -132,18 +146,26 @@ export function* clusterStateSteps(
     const member = members.get(name)
     const state = known.has(name) ? hostState(reader, node, member) : joiningHost(node)
     const told = state.isSilent ? [] : (notices.get(name) ?? [])
-    const host = { ...state, role: roleOf(member, leader), build: builds.get(name) ?? '', notices: told }
+    const host = {
+      ...state,
+      isOwn: name === folded(surface.identity.name),
+      role: member === undefined ? formerRole(reader, node) : roleOf(member, leader),
+      build: builds.get(name) ?? '',
+      notices: told,
+    }
     hosts.push(host)
     countInstances(host, services)
     yield
   }
   hosts.sort((one, other) => byName(one.node.name, other.node.name))
-  const servers = serverCounts(surface.peers(), membersByRpcAddress([...members.values()]), hidesHosts(catalog))
+  const { isolation, refusals } = surface.poolFaults()
   return {
     hosts,
     services,
-    servers,
+    servers: serverCounts(surface, catalog),
     hasLeader: leader !== '',
+    isolation: refusals.length > 0 ? undefined : isolation,
+    ownAddress: surface.identity.address,
     naming: surface.view.naming,
     isStillOpen: isStillOpen(surface),
   }
@@ -162,7 +184,7 @@ function joiningNode({ name, address, tags }: Member): Node {
   return { id, name, address: address.host, datacenter: dc, taggedAddresses: null, meta: null, ...indexes }
 }
 
-const joiningHost = (node: Node): Omit<HostState, 'role' | 'build' | 'notices'> => ({
+const joiningHost = (node: Node): Omit<HostState, 'isOwn' | 'role' | 'build' | 'notices'> => ({
   node,
   isSilent: false,
   checks: [],
@@ -182,6 +204,7 @@ interface HostReader {
   catalog: Pick<CatalogReads, 'node'>
   onlyPassing: boolean
   hidesOutput: boolean
+  hasLeader: boolean
   /** The first one of each service: names that differ in case alone are one for DNS and the API. */
   spellings: Map<string, ServiceName>
 }
@@ -194,10 +217,10 @@ function inFirstSpelling(service: Service, spellings: HostReader['spellings']): 
 }
 
 function hostState(
-  { catalog, onlyPassing, hidesOutput, spellings }: HostReader,
+  { catalog, onlyPassing, hidesOutput, hasLeader, spellings }: HostReader,
   node: Node,
   member: Member | undefined,
-): Omit<HostState, 'role' | 'build' | 'notices'> {
+): Omit<HostState, 'isOwn' | 'role' | 'build' | 'notices'> {
   const { services = [], checks: stored = [] } = catalog.node(node.name).value ?? {}
   const checks = hidesOutput ? stored.map(withoutOutput) : stored
   const own: Check[] = []
@@ -210,7 +233,8 @@ function hostState(
   }
   const ownHealth = healthOf(own)
   // Without a leader nobody writes into the catalog what gossip knows.
-  const isSilent = ownHealth.word === silent.word || member?.status === 'failed'
+  const isUnheard = member === undefined ? !hasLeader && hasAgent(own) : member.status === 'failed'
+  const isSilent = ownHealth.word === silent.word || isUnheard
   return {
     node,
     isSilent,
@@ -256,8 +280,16 @@ export function membersByRpcAddress(members: readonly Member[]): ReadonlyMap<str
   return found
 }
 
-function roleOf(member: Member | undefined, leader: string): HostState['role'] {
-  if (member === undefined) return 'external'
+const hasAgent = (checks: readonly Check[]) => checks.some(({ id }) => id === serfHealthId)
+
+/** Of a host that is no member. After a start, gossip knows only those that have answered, until a leader adds the others. */
+function formerRole({ catalog, hasLeader }: HostReader, node: Node): HostState['role'] {
+  const { services = [], checks = [] } = catalog.node(node.name).value ?? {}
+  if (hasLeader || !hasAgent(checks)) return 'external'
+  return services.some(({ id }) => id === consulServiceId) ? 'server' : 'agent'
+}
+
+function roleOf(member: Member, leader: string): HostState['role'] {
   if (member.tags.role !== 'consul') return 'agent'
   return rpcAddress(member) === leader ? 'leader' : 'server'
 }
@@ -275,19 +307,27 @@ function countInstances({ instances, isSilent }: HostState, services: Map<Servic
 /** Whether there are hosts that the reader may not see. Servers among them count as well: nothing is known against them. */
 export const hidesHosts = (view: Pick<CatalogReads, 'nodes'>): boolean => view.nodes().leftOut === true
 
-/** @param members as `membersByRpcAddress` returns them @param isPartial as `hidesHosts` does */
-export function serverCounts(
-  voters: readonly string[],
-  members: ReadonlyMap<string, Member>,
-  isPartial: boolean,
-): ServerCounts {
+export function serverCounts(surface: ClusterSurface, catalog: Pick<CatalogReads, 'nodes' | 'node'>): ServerCounts {
+  const voters = surface.peers()
+  const members = surface.members('lan')
+  const byAddress = membersByRpcAddress(members)
   const away = voters.flatMap((address) => {
-    const member = members.get(address)
-    if (member === undefined) return isPartial ? [] : [address]
-    return isLive(member) ? [] : [member.name]
+    const name = byAddress.get(address)?.name ?? serverNameAt(catalog, address)
+    if (name === undefined) return hidesHosts(catalog) ? [] : [address]
+    return members.some((member) => member.name === name && isLive(member)) ? [] : [name]
   })
   const answering = voters.length - away.length
   return { voters: voters.length, answering, spare: answering - majority(voters.length), away: away.sort(byName) }
+}
+
+/** For a server that has not answered since this agent started, or that has another address by now. */
+export function serverNameAt(catalog: Pick<CatalogReads, 'nodes' | 'node'>, address: string): string | undefined {
+  const isThere = ({ name, address: host }: Node) =>
+    address.includes(host) &&
+    catalog
+      .node(name)
+      .value?.services.some(({ id, port }) => id === consulServiceId && addressText({ host, port }) === address)
+  return catalog.nodes().value.find(isThere)?.name
 }
 
 /** When a host was lost, or a check turned, as far as the log of events goes back. */

@@ -65,6 +65,15 @@ describe('the status of a cluster', () => {
     assert.equal(Problems[0]?.Next.Command, 'registry members -health')
   })
 
+  it('does not miss its own host, whatever the catalog says of it', () => {
+    const reader = new PageReader()
+    reader.register({ name: 'golden', serfHealth: 'critical' })
+    const told = () => statusOf(reader).Problems.map(({ Title, Next }) => `${Title} > ${Next.Command}`)
+    assert.deepEqual(told(), ['Other agents do not hear golden > registry events -node=golden'])
+    Object.assign(reader.surface, { leader: () => '' })
+    assert.deepEqual(told(), ['The cluster has no leader > registry members -health'])
+  })
+
   it('does not miss a server that came back under another name', () => {
     const reader = new PageReader()
     reader.setServers({ host1: 'alive', host2: 'alive', renamed: 'alive' })

@@ -4,11 +4,11 @@ import { rfc3339Time } from '../go-time.ts'
 import type { Member } from '../model.ts'
 import { folded } from '../store/table.ts'
 import type { ClusterSurface } from './cluster-state.ts'
-import { hidesHosts, membersByRpcAddress, serverCounts } from './cluster-state.ts'
+import { membersByRpcAddress, serverCounts } from './cluster-state.ts'
 
 export function knownServers(surface: ClusterSurface): KnownServersShape {
   const members = membersByRpcAddress(surface.members('lan'))
-  const { voters, answering, spare, away } = serverCounts(surface.peers(), members, hidesHosts(surface.view))
+  const { voters, answering, spare, away } = serverCounts(surface, surface.view)
   return {
     Agent: surface.identity.name,
     Leader: leaderShape(surface, members),

@@ -20,6 +20,7 @@ import { type GossipConfig, transmitLimit } from './config.ts'
 import { Departure } from './departure.ts'
 import { DuplicateFilter } from './duplicate-filter.ts'
 import { EventQueue, type GossipEvent } from './event-queue.ts'
+import { type Isolation, IsolationDetector } from './isolation.ts'
 import { isLive, type MemberEntry, sameAddress, sameTags } from './members.ts'
 import { Membership } from './membership.ts'
 import {
@@ -87,6 +88,7 @@ export class Gossip {
   readonly #prober: Prober
   readonly #states: StateExchange
   readonly #outbox = new Outbox()
+  readonly #isolation = new IsolationDetector()
   readonly #sourcePorts = new SourcePorts()
   readonly #vivaldi: Vivaldi
   /** The probe whose round trip is being measured, in external time. */
@@ -169,6 +171,14 @@ export class Gossip {
   /** The number of user events among them. */
   get queuedUserEvents(): number {
     return this.#userEvents.queued
+  }
+
+  /** Undefined while this member reaches some other one. */
+  isolation(): Isolation | undefined {
+    return this.#isolation.isolation(
+      this.members().filter(({ name }) => name !== this.#name),
+      this.#now,
+    )
   }
 
   /** Our network coordinate, computed from the round trips of probes. */
@@ -325,6 +335,7 @@ export class Gossip {
     this.#advance(now)
     this.#states.onUnreachable(to, reason, this.#now)
     this.#departure?.onUnreachable(to)
+    this.#isolation.onUnreachable(to, reason)
     this.#tickDeparture()
   }
 
@@ -344,6 +355,7 @@ export class Gossip {
   #receive(message: Message, replyTo: unknown): void {
     switch (message.type) {
       case 'ping':
+        this.#isolation.onPing(this.#now)
         this.#onPing(message, replyTo)
         break
       case 'pingRequest':
@@ -353,6 +365,7 @@ export class Gossip {
         }
         break
       case 'ack':
+        this.#isolation.onAnswer()
         if (message.coordinate !== undefined && replyTo === undefined) this.#measure(message, message.coordinate)
         if (this.#forceLeaves.onAck(message.from, message.sequence)) {
           this.#events.push({ type: 'stays', name: message.from })
@@ -365,6 +378,7 @@ export class Gossip {
         }
         break
       case 'nack':
+        this.#isolation.onAnswer()
         this.#prober.onNack(message.sequence, message.from)
         break
       case 'alive':
@@ -426,6 +440,7 @@ export class Gossip {
     for (const result of results) {
       if (result.type === 'failed') {
         const { name, incarnation } = result
+        this.#isolation.onProbeFailed(name, this.#now)
         this.#membership.applyNews({ type: 'suspect', name, incarnation, from: this.#name }, this.#now)
       } else if (result.type === 'reachedByDatagram') {
         this.#events.push({ type: 'reachable', name: result.name })

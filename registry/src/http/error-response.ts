@@ -21,6 +21,7 @@ import {
   TooManyRequests,
 } from '../errors.ts'
 import type { EndpointCall } from './endpoint.ts'
+import { noServerReason } from './no-server-reason.ts'
 import { ClientDisconnected } from './request.ts'
 import { accessOf, loggedPath } from './request-token.ts'
 import { clientClosedRequest, empty, type HttpResponse, text } from './response.ts'
@@ -61,7 +62,8 @@ export function errorResponse(error: Error, call: EndpointCall): HttpResponse {
     return { status, headers: { ...headers, ...failedRead }, body }
   }
   if (error instanceof BadRequest) return text(400, error.message)
-  if (error instanceof NoTokensYet) return text(500, error.message)
+  if (error instanceof NoTokensYet)
+    return text(500, call.surface.identity.server ? error.message : `${error.message}. ${noServerReason(call.surface)}`)
   if (error instanceof AclNotFound) {
     log('warn', 'acl', 'Request refused: there is no such token', { request: requestLine(call) })
     return text(403, error.message)

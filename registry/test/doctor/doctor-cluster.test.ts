@@ -1,4 +1,6 @@
 /** As `doctor.test.ts`, for what is wrong between hosts. */
+import assert from 'node:assert/strict'
+import { until } from '../../../test/until.ts'
 import { expectCured, expectWell, freshAfterFailure } from './cure.ts'
 import { clusterFaults } from './faults.ts'
 import { type TrialHost, trialHosts } from './trial-host.ts'
@@ -23,4 +25,36 @@ describe('doctor names what is wrong in a cluster, and how to cure it', () => {
       ),
     )
   }
+})
+
+describe('an agent with access control that starts before its server', () => {
+  const secret = '6f1c2d7e-5a41-4b0e-9c38-2d6e8f0a7b15'
+  let hosts: TrialHost[]
+  freshAfterFailure(async () => {
+    const acl = { enabled: true, default_policy: 'deny', tokens: { initial_management: secret, agent: secret } }
+    const started = await trialHosts(2, { acl, retry_interval: '1s' })
+    hosts = started.hosts
+    return started.down
+  })
+
+  it('is no other program: status and doctor say that it runs, and what it tries', async () => {
+    const [server, client] = hosts as [TrialHost, TrialHost]
+    const typed = (command: string) => client.run(`CONSUL_HTTP_TOKEN=${secret} registry ${command}`)
+    client.write('conf/site.json', JSON.stringify({ server: false, retry_join: [server.address] }))
+    await client.run('start-agent')
+    const status = await until('a failed attempt', async () => {
+      const found = await typed('status')
+      return /connection\srefused/.test(found.output) ? found : undefined
+    })
+    assert.equal(status.code, 2)
+    assert.match(status.output, /^The agent runs, but has reached no server with a leader yet\n/)
+    assert.doesNotMatch(status.output, /10\.0\.81/)
+    const { output } = await typed('doctor')
+    assert.match(
+      output,
+      /^error +agent +The agent runs, but .*\n.*connection refused.* -retry-join is 10\.0\.81\.1\.\n1 of 12 /,
+    )
+    await server.run('start-agent -bootstrap-expect=1')
+    await until('no problem', async () => (await typed('status')).code === 0)
+  })
 })

@@ -9,6 +9,7 @@ export function poolFaults(pools: Pick<Pools, 'lan' | 'attempts'>): PoolFaults {
   const live = gossip.members().filter(isLive)
   const present = new Set(live.map(({ address }) => addressText(address)))
   return {
+    isolation: gossip.isolation(),
     withoutDatagrams: live.filter((member) => gossip.losesDatagrams(member)),
     // The other one may have got a name of its own since.
     nameConflicts: gossip.nameConflicts().flatMap(({ member, other }) => {

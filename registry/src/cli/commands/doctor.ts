@@ -20,6 +20,7 @@ import { servicesCheck } from '../doctor/services-check.ts'
 import { speedCheck } from '../doctor/speed-check.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { InvalidConnection } from '../invalid-connection.ts'
+import { unservedReason } from '../unserved-agent.ts'
 
 const checks: readonly DoctorCheck[] = [
   ...[programCheck, agentCheck, configurationCheck, portsCheck, addressCheck, membersCheck],
@@ -89,9 +90,14 @@ async function askAgent(client: Client): Promise<AgentAnswer> {
     if (!(error instanceof UnexpectedAnswer)) {
       return { kind: /HPE_|Parse Error/.test(reason) ? 'stranger' : 'silent', reason }
     }
+    const unserved = unservedReason(error)
+    if (unserved !== undefined) return { kind: 'unserved', reason: unserved }
     const isGuarded = error.status === 403 && /Permission denied|ACL/.test(error.text)
     return isGuarded
       ? { kind: 'guarded', reason: error.text.trim() }
-      : { kind: 'stranger', reason: `it says ${error.status}` }
+      : {
+          kind: 'stranger',
+          reason: `it says ${error.status}${error.text.includes('HTTPS server') ? ', and speaks TLS' : ''}`,
+        }
   }
 }

@@ -11,6 +11,7 @@ import type { TextStyle } from '../colour.ts'
 import type { Command, Invocation } from '../command.ts'
 import { wrap } from '../flags.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
+import { unservedReason, unservedTitle } from '../unserved-agent.ts'
 import { absence, leaderlessNote, sinceText } from './shared/known-servers.ts'
 import { namedColumns, serviceTable, tones } from './shared/service-table.ts'
 import { upgradeAdvice } from './shared/upgrade-advice.ts'
@@ -35,7 +36,16 @@ knows itself, so this works without a leader, too.
   flags: [datacenterFlag, formatFlag],
   async run(call: Invocation) {
     const { client, out, err, style, screenHeight = Number.POSITIVE_INFINITY } = call
-    const found = await upgradeAdvice(client.operator.status())
+    const found = await upgradeAdvice(client.operator.status()).catch((error) => {
+      const reason = unservedReason(error)
+      if (reason === undefined || call.flagValues.get('format') === 'json' || call.flagValues.has('datacenter'))
+        throw error
+      return reason
+    })
+    if (typeof found === 'string') {
+      for (const line of [style.out.strong(unservedTitle), ...wrap(found, width, '').split('\n')]) out(line)
+      return 2
+    }
     const exitCode = exitCodeOf(found)
     if (printedAsJson(call, found)) return exitCode
     const lines = [

@@ -6,7 +6,7 @@ describe('the check of the agent', () => {
   const facts: Parameters<typeof judgeAgent>[0] = {
     answer: { kind: 'silent', reason: 'connection refused' },
     ...{ address: '127.0.0.1:8500', source: undefined, isHere: true },
-    ...{ local: [], contained: 0, hasUnit: false, version: '0.4.0' },
+    ...{ local: [], retryJoin: [], contained: 0, hasUnit: false, version: '0.4.0' },
   }
   const [found] = judgeAgent(facts)
 
@@ -22,6 +22,15 @@ describe('the check of the agent', () => {
     assert.equal(judgeAgent({ ...astray, local: ['[::1]:99'] })[0]?.command, 'export CONSUL_HTTP_ADDR=[::1]:99')
     assert.match(judgeAgent(astray)[0]?.advice ?? '', /on that host/)
     assert.match(judgeAgent({ ...facts, local: ['127.0.0.1:8500'] })[0]?.advice ?? '', /hangs/)
+  })
+
+  it('does not call the agent of this host another program, whatever it answers', () => {
+    const refusing = { ...facts, answer: { kind: 'stranger', reason: 'it says 429' } as const }
+    assert.match(judgeAgent(refusing)[0]?.text ?? '', /^another program answers/)
+    assert.equal(
+      judgeAgent({ ...refusing, local: ['127.0.0.1:8500'] })[0]?.text,
+      'the agent at 127.0.0.1:8500 does not tell about itself: it says 429',
+    )
   })
 
   it('tells agents by their command line from programs that speak of them', () => {

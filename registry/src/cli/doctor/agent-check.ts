@@ -1,12 +1,15 @@
 /** Is there an agent where commands look for it, and is it the one of this host? [door] */
 import { existsSync } from 'node:fs'
 import { addressText } from '../../io/address.ts'
+import { listed } from '../../words/counts.ts'
 import { agentAddress } from '../agent-connection.ts'
+import type { AgentConfig } from '../config/agent-config.ts'
+import { unservedTitle } from '../unserved-agent.ts'
 import { rollcallVersion } from '../versions.ts'
 import { isOwnAddress } from './agent-place.ts'
 import type { AgentAnswer, DoctorCheck, Finding } from './finding.ts'
 import { isRollcall, ok } from './finding.ts'
-import { configOf, type LocalAgent, localAgents } from './local-agents.ts'
+import { configOf, localAgents } from './local-agents.ts'
 
 type AnsweringAgent = Extract<AgentAnswer, { kind: 'agent' }>
 
@@ -20,6 +23,8 @@ interface AgentFacts {
   isHere: boolean
   /** Where agents of this host listen for HTTP. */
   local: string[]
+  /** The addresses that the agent at `address` is told to join, if its options can be read here. */
+  retryJoin: string[]
   /** Agents in containers of this host. */
   contained: number
   /** systemd can start it. */
@@ -35,12 +40,15 @@ export const agentCheck: DoctorCheck = {
     const { base, socketPath } = agentAddress(given, environment)
     const { host } = new URL(base)
     const found = localAgents()
+    const configs = found.flatMap((each) => (each.isContained ? [] : (configOf(each) ?? [])))
+    const address = socketPath ?? host
     const findings = judgeAgent({
       answer: await agent,
-      address: socketPath ?? host,
+      address,
       source: given.has('http-addr') ? '-http-addr' : environment.CONSUL_HTTP_ADDR ? 'CONSUL_HTTP_ADDR' : undefined,
       isHere: isOwnAddress({ given, environment }),
-      local: found.filter(({ isContained }) => !isContained).flatMap(httpAddressOf),
+      local: configs.flatMap(httpAddressOf),
+      retryJoin: configs.flatMap((config) => (httpAddressOf(config).includes(address) ? config.retryJoin : [])),
       contained: found.filter(({ isContained }) => isContained).length,
       hasUnit: ['/etc', '/usr/lib', '/lib'].some((folder) => existsSync(`${folder}/systemd/system/rollcall.service`)),
       version: rollcallVersion,
@@ -52,10 +60,9 @@ export const agentCheck: DoctorCheck = {
   },
 }
 
-function httpAddressOf(agent: LocalAgent): string[] {
-  const { listen, ports } = configOf(agent) ?? {}
-  const [host] = listen?.http ?? []
-  if (host === undefined || ports === undefined) return []
+function httpAddressOf({ listen, ports }: AgentConfig): string[] {
+  const [host] = listen.http
+  if (host === undefined) return []
   if (host.startsWith('unix://')) return [host]
   return ports.http <= 0
     ? []
@@ -76,7 +83,15 @@ export function judgeAgent(facts: AgentFacts): Finding[] {
           command: 'registry acl why "GET /v1/agent/self"',
         },
       ]
+    case 'unserved': {
+      const targets = facts.retryJoin.length === 0 ? '' : ` Its -retry-join is ${listed(facts.retryJoin)}.`
+      return [{ status: 'error', text: unservedTitle, advice: `${answer.reason}${targets}` }]
+    }
     case 'stranger':
+      if (facts.local.includes(address) || answer.reason.endsWith('speaks TLS')) {
+        const text = `the agent at ${address} does not tell about itself: ${answer.reason}`
+        return [{ status: 'error', text, advice: 'Any command shows the whole answer.', command: 'registry info' }]
+      }
       return [
         {
           status: 'error',

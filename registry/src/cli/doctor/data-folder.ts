@@ -44,6 +44,10 @@ export async function diskFindings(agent: string, path: string): Promise<Finding
 
 /** Of an agent that does not run. */
 export async function ownerFindings(context: DoctorContext): Promise<Finding[]> {
+  // It may run as another user than this program, and would not run if it could not write.
+  const { kind } = await context.agent
+  if (kind === 'guarded' || kind === 'unserved' || (await configSource(context))?.isRunning)
+    return [skipped('the agent runs, and does not tell about its host')]
   const path = await dataFolderOf(context)
   if (path === undefined) return [skipped('no agent runs, and it has no data directory yet')]
   const { uid, username } = userInfo()
@@ -61,6 +65,10 @@ export async function ownerFindings(context: DoctorContext): Promise<Finding[]> 
 
 export function judgeOwner({ path, user, barred, owner }: DataFolder): Finding[] {
   if (barred === undefined) return [ok(`${user} may write the data directory ${path}`)]
+  // A root without capabilities, as in a container: the agent runs as the owner, and would lose its data to root.
+  if (user === 'root' && owner !== 0) {
+    return [skipped(`${barred} belongs to user ${owner}, who alone can look at it: docker exec -u ${owner} …`)]
+  }
   return [
     {
       status: 'error',

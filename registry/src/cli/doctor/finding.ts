@@ -23,7 +23,9 @@ export type AgentAnswer =
     }
   /** An agent that does not tell without a token that may read it. */
   | { kind: 'guarded'; reason: string }
-  /** Something answers, and it is no agent. */
+  /** An agent that can check no token, since it has reached no server. */
+  | { kind: 'unserved'; reason: string }
+  /** Something answers, and not as an agent. */
   | { kind: 'stranger'; reason: string }
   | { kind: 'silent'; reason: string }
 

@@ -183,6 +183,8 @@ describe('the checks of doctor', () => {
     const folder = { path: '/data', user: 'rollcall', owner: 0 }
     assert.equal(judgeOwner({ ...folder, barred: '/data/raft' })[0]?.command, 'chown -R rollcall: /data')
     assert.deepEqual(statuses(judgeOwner({ ...folder, barred: undefined })), ['ok'])
+    const [asRoot] = judgeOwner({ path: '/data', user: 'root', barred: '/data', owner: 10001 })
+    assert.deepEqual([asRoot?.status, asRoot?.command], ['skipped', undefined])
   })
 
   it('host: an API that is open to the internet is a fault, and in a private network the default', () => {

@@ -10,8 +10,11 @@ export const leaderCheck: DoctorCheck = {
       const { status } = answer
       const servers = status?.Leader === null ? await aboutServers(client) : undefined
       const found = problemsAbout('leader', answer, {
-        remedy: ({ ID, Detail }) =>
-          ID === 'leader' ? { advice: `${Detail} ${sentence(servers?.reason)}${servers?.remedy ?? ''}`.trim() } : {},
+        // With a host, the problem has the cause already.
+        remedy: ({ ID, Node, Detail, Next }) =>
+          ID === 'leader' && !Node && Next.Node === ''
+            ? { advice: `${Detail} ${sentence(servers?.reason)}${servers?.remedy ?? ''}`.trim() }
+            : {},
       })
       if (found.length > 0 || !status?.Leader) return found
       const { Leader, Servers } = status

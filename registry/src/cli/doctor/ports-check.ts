@@ -4,6 +4,7 @@ import { addressText } from '../../io/address.ts'
 import type { Address } from '../../model.ts'
 import type { AgentConfig } from '../config/agent-config.ts'
 import { configure } from '../config/configure.ts'
+import { isOwnAddress } from './agent-place.ts'
 import { configSource } from './expected-config.ts'
 import { type DoctorCheck, type Finding, ok } from './finding.ts'
 import { type ListeningSocket, listeningSockets, ownerOf, type SocketOwner } from './listening-sockets.ts'
@@ -27,6 +28,10 @@ export const portsCheck: DoctorCheck = {
     // A running agent has all of them: it does not start without.
     const [agent] = localAgents()
     if (agent !== undefined) return [ok(`the agent (process ${agent.pid}) has its ports`)]
+    // Its process may be hidden, or have another name.
+    if (!['silent', 'stranger'].includes((await context.agent).kind) && isOwnAddress(context)) {
+      return [ok('the agent that answers has its ports')]
+    }
     const source = (await configSource(context)) ?? { words: [], folder: '/' }
     const configured = configure([...source.words, '-server', '-data-dir=/'], systemIn(source.folder), false)
     const wanted = 'config' in configured ? wantedPorts(configured.config) : defaultPorts

@@ -12,7 +12,9 @@ import { phrase, time } from '../phrase.ts'
 import { foldedAbove, type NextStep, type Problem } from './problem.ts'
 
 export function silentHosts(state: ClusterState, times: ChangeTimes): Problem[] {
-  const silent = state.hosts.filter(({ isSilent }) => isSilent)
+  // The others run, and the problem of the leader says so.
+  if (state.isolation?.isHeard) return []
+  const silent = state.hosts.filter(({ isSilent, isOwn }) => isSilent && !isOwn)
   const each = (host: HostState): Problem => {
     const at = times.hostLost(host.node)
     return {
@@ -26,7 +28,7 @@ export function silentHosts(state: ClusterState, times: ChangeTimes): Problem[] 
       next: hostStep(host, 'What to do'),
     }
   }
-  return foldedAbove(silent, each, () => ({
+  const others = foldedAbove(silent, each, () => ({
     id: 'silent',
     topic: 'members',
     tone: 'bad',
@@ -34,6 +36,14 @@ export function silentHosts(state: ClusterState, times: ChangeTimes): Problem[] 
     detail: phrase`${namesOf(silent)}. ${consequences(silent, state)}`,
     next: { address: address('hosts', { health: 'silent' }), label: 'See the hosts' },
   }))
+  // Without a leader the catalog says what was so before.
+  const own = state.hosts.filter(({ isSilent, isOwn }) => isSilent && isOwn && state.hasLeader)
+  const unheard = (host: HostState): Problem => ({
+    ...each(host),
+    title: `Other agents do not hear ${host.node.name}`,
+    detail: `Its agent runs. Firewalls have to let its gossip port (8301) through, TCP and UDP. ${effectOn(host.instances)}`,
+  })
+  return [...own.map(unheard), ...others]
 }
 
 /** What follows when hosts are lost. */
@@ -66,7 +76,7 @@ function agreement({ servers: { voters, answering, spare }, hasLeader }: Cluster
 
 const namesOf = (hosts: readonly HostState[]) => shortened(hosts.map(({ node }) => node.name))
 
-const syncRemedies: Record<SyncFault, (host: NodeName) => Pick<NextStep, 'command' | 'on'>> = {
+export const syncRemedies: Record<SyncFault, (host: NodeName) => Pick<NextStep, 'command' | 'on'>> = {
   certificate: () => ({ command: 'registry secure join-token -client' }),
   servers: (on) => ({ command: 'registry doctor', on }),
   token: (on) => ({ command: 'registry acl set-agent-token agent SECRET', on }),
@@ -146,9 +156,9 @@ function effectOn(instances: HostState['instances']): string {
 }
 
 /** The page of the host, and the first command of those that it advises. */
-export function hostStep({ node, isSilent, health, instances }: HostState, label: string): NextStep {
+export function hostStep({ node, isOwn, isSilent, health, instances }: HostState, label: string): NextStep {
   const page = { address: hostAddress(node.name), label }
-  if (isSilent) return { ...page, command: `ping ${shellWord(node.address)}` }
+  if (isSilent && !isOwn) return { ...page, command: `ping ${shellWord(node.address)}` }
   if (health.word === 'in maintenance') return { ...page, command: 'registry maint -disable', on: node.name }
   if (registratorFault(instances) !== undefined)
     return { ...page, command: 'docker logs --tail 20 "$(docker ps -aqf name=registrator | head -1)"', on: node.name }

@@ -33,7 +33,7 @@ export function reportedProblems(surface: ClusterSurface, state: ClusterState, f
   // An agent that has never found a cluster is being set up.
   const leaderless = state.servers.voters === 0 ? [] : all.filter(({ id }) => id === leaderId)
   // Nobody tells of them while there is no leader.
-  const lost = state.hosts.filter(({ isSilent }) => isSilent).map(({ node }) => node.name)
+  const lost = state.hosts.filter(({ isSilent, isOwn }) => isSilent && !isOwn).map(({ node }) => node.name)
   if (lost.length > 0) for (const problem of leaderless) problem.detail += ` Not heard from: ${shortened(lost)}.`
   const isFirst = state.hasLeader && folded(speakers[0] ?? '') === folded(name)
   const pool = withPoolProblems(surface, []).flatMap(reported)

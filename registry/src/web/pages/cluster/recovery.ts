@@ -15,7 +15,7 @@ export function recoverySteps(state: ServersState, agent: string, dataDirectory:
 <li><b>It takes longer.</b> The servers do not reach each other at their server ports, or a disk is full: their logs say which. ${copyButton('registry monitor')}</li>`,
     )
   return steps(
-    html`<li><b>Start ${listed(lost)} again.</b> As soon as ${needed} of the ${voters} servers run, everything goes on where it was: nothing that was acknowledged is lost.</li>
+    html`<li><b>Start ${listed(lost)} again.</b> As soon as ${needed} of the ${voters} servers run, everything goes on where it was: nothing that was acknowledged is lost. If they run, and <code>registry status</code> there names a leader, the fault is on ${agent}, and none of the following is needed.</li>
 <li><b>Meanwhile, save what ${agent} knows.</b> ${copyButton('registry snapshot save -stale backup.snap')}</li>
 <li><b>They cannot come back, since their disks are gone.</b> If one server is left, let it go on alone: stop its agent, then run this, which shows what it will do and asks. ${copyButton(`registry recover -data-dir ${dataDirectory}`)} Start the agent, and then others with empty data directories, which join it. What a lost server alone had acknowledged is lost with it.</li>
 <li><b>Several servers are left.</b> Stop all of them and write the same <code>raft/peers.json</code> into their data directories; <code>raft/peers.info</code> beside it says how.</li>`,

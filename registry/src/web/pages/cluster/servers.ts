@@ -1,6 +1,6 @@
 /** The servers as the page Cluster shows them: from the leader's report where there is one, else from what this agent knows. */
 import type { AgentSurface, HealthReport, RaftServer } from '../../../agent/surface.ts'
-import { byName, hidesHosts, membersByRpcAddress } from '../../../diagnosis/cluster-state.ts'
+import { byName, hidesHosts, membersByRpcAddress, serverNameAt } from '../../../diagnosis/cluster-state.ts'
 import { isLive } from '../../../model.ts'
 import { majority } from '../../../raft/quorum.ts'
 import { soon } from '../../soon.ts'
@@ -38,10 +38,11 @@ export async function serversState(surface: AgentSurface): Promise<ServersState>
   const reports = new Map(health?.servers.map((report) => [report.id, report]))
   const servers = (known ?? surface.peers().map(peer))
     .map(({ id, name, address, voter }): ServerState => {
-      const member = members.get(address)
+      const formerName = members.has(address) ? undefined : serverNameAt(surface.view, address)
+      const member = members.get(address) ?? surface.members('lan').find((each) => each.name === formerName)
       const report = reports.get(id)
       return {
-        name: name || member?.name || address,
+        name: name || member?.name || formerName || address,
         address,
         leads: address === leader,
         votes: voter,

@@ -9,6 +9,7 @@ import { copyButton } from '../../parts/copy.ts'
 
 /** Undefined: nothing needs to be done here. Instances that fail have pages of their own. */
 export function advice(host: HostState, state: ClusterState, surface: AgentSurface): Html | undefined {
+  if (host.isSilent && host.isOwn) return undefined
   if (host.isSilent) return host.role === 'external' ? removal(host, surface) : silence(host, state)
   if (host.health.word === 'in maintenance') return maintenance(host)
   return registratorFault(host.instances) && silentRegistrator(host)

@@ -74,6 +74,7 @@ ${advice(host, state, surface)}
 
 function headline(host: HostState, times: ChangeTimes): Content {
   const { node, isSilent, health, instances } = host
+  if (isSilent && host.isOwn) return `Other agents do not hear ${node.name}`
   if (isSilent) {
     const at = times.hostLost(node)
     return html`${node.name} has not been heard from${at !== undefined && html` ${time(at, 'since')}`}`
