@@ -116,7 +116,8 @@ voters() { # HOST
   })()" || true
 }
 
-# Says what the cluster can do without that host. Sets `risk` if that is less than to go on.
+# Says what the cluster can do without the vote of that host: the majority gets smaller, unlike when a host is only down.
+# Sets `risk` if that is less than to go on.
 weigh() { # HOST
   local count healthy votes others needed
   risk=''
@@ -190,6 +191,7 @@ remove_other() {
       ;;
   esac
   say "$host does not run: what the cluster still has of it is removed, which is its vote, services and tokens"
+  say_what_if "$host" 'services locks' "without $host:" || true
   weigh "$host"
   confirm "Remove $host?" "$risk"
   if [[ $id != - ]]; then
@@ -292,8 +294,15 @@ say_way_back() { # ADDRESS
   say "\"scripts/join.sh $words\" makes this host a member again"
 }
 
+# For a registry of an older release.
+say_own_services() {
+  local services
+  services=$(ask GET /v1/agent/services '' '[...new Set(Object.values(body).map((each) => each.Service))].sort().join(", ")') || return 0
+  [[ -z $services ]] || say "services with an instance here: $services"
+}
+
 leave_here() {
-  local services member='' risk='' left=''
+  local member='' risk='' left=''
   if [[ -z $registry && -z $(containers "$programs") ]]; then
     if [[ -z $(volumes) && ! -e $env_file ]]; then
       say 'this host is no member of a cluster: it has no container, no data and no settings of one'
@@ -310,9 +319,9 @@ leave_here() {
       if patiently 'waiting for the registry to answer' until_it "$answer_seconds" answers; then
         expect_permission
         say "$name leaves the cluster: its vote, its services and its tokens go, and then its containers"
-        services=$(ask GET /v1/agent/services '' '[...new Set(Object.values(body).map((each) => each.Service))].sort().join(", ")') || services=''
         member=$(ask GET /v1/agent/members '' 'body.find((each) => each.Name !== name && each.Status === 1)?.Addr ?? ""') || member=''
-        [[ -z $services ]] || say "instances here are not found any more, and those of your own containers go on running: $services"
+        say 'your own containers go on running, but are not found any more'
+        say_what_if "$name" 'services locks' "without $name:" || say_own_services
         weigh "$name"
       else
         risk="the registry of $name does not answer, so the others keep its vote and tokens until \"scripts/leave.sh $name\" is run there"

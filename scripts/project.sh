@@ -15,6 +15,8 @@
 #   await_agent SECONDS PROGRAM WORD...
 #                          waits until a JavaScript program returns `true`, and prints what it returns at last: "true", or what is missing. It has
 #                          `name`, `words` and `ask(METHOD, PATH, BODY)`. Fails without a reply
+#   say_what_if HOST TOPICS HEADING
+#                          says what "registry what-if" does about these topics (services, writes, locks). Fails with an agent of an older release
 #   holder PORT            the program or container that uses it, like "dnsmasq (process 12)"
 
 # The settings that scripts/join.sh writes.
@@ -140,6 +142,15 @@ await_agent() {
       else console.log(found)
     }
     again()' "$name" "$@" 2>/dev/null
+}
+
+say_what_if() { # HOST TOPICS HEADING
+  local lines line
+  lines=$(ask GET "/v1/rollcall/what-if?host=$1" '' "body.Hosts?.length && !body.ResultsFilteredByACLs
+    ? body.Consequences.filter(({ Topic }) => '$2'.includes(Topic)).map(({ Text }) => Text).join('\\n') : ''") || return 1
+  [[ -n $lines ]] || return 1
+  say "$3"
+  while IFS= read -r line; do say "  $line"; done <<<"$lines"
 }
 
 holder() { # PORT

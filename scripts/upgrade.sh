@@ -245,6 +245,7 @@ if is_outdated registry || standby_exists; then
   fi
   output=$(docker run --rm --entrypoint /usr/local/bin/registry "$new_image" version 2>&1) ||
     fail "the new image does not run: $(tail -n 1 <<<"$output"). Nothing has changed on this host"
+  say_what_if "$name" 'services writes locks' "should the registry of $name stay away for more than seconds:" || true
   trap end_run EXIT
   trap 'exit 130' INT TERM HUP
   [[ -n $now ]] || wait_for_turn

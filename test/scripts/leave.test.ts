@@ -18,6 +18,7 @@ case "$*" in
   *acl/why*) echo true ;;
   *autopilot/health*) echo '3 2 true' ;;
   *agent/members*) echo 10.0.77.16 ;;
+  *what-if*) printf '%s\\n' '1 service has no instance left: redis.' '1 service goes on elsewhere: web (host2).' ;;
   *agent/services*) echo 'redis, web' ;;
   *agent/leave*) touch "$removed.left"; echo 200 ;;
   "volume ls"*registry-data*'Label "com'*) echo rollcall ;;
@@ -61,7 +62,7 @@ describe('scripts/leave.sh', () => {
     const { code, output } = leave()
     assert.equal(code, 0, output)
     assert.match(output, /2 of 3 servers remain: none of them may fail/)
-    assert.match(output, /not found any more.*: redis, web/)
+    assert.match(output, /without host1:\nleave: +1 service has no instance left: redis\.\nleave: +1 service goes on/)
     assert.match(output, /TOLD: stop c2\n(.*\n)*TOLD: update --restart=no c1\n(.*\n)*TOLD: rm -fv c1 c2\n/)
     assert.match(output, /docker volume rm rollcall_registry-data\n(.*\n)*.*docker image rm rollcall\/registry:latest/)
     assert.match(output, /"scripts\/join\.sh 10\.0\.77\.16" makes this host a member again/)
@@ -70,6 +71,12 @@ describe('scripts/leave.sh', () => {
     assert.equal(again.code, 0, again.output)
     assert.match(again.output, /no containers of the project any more/)
     assert.doesNotMatch(again.output, /TOLD/)
+  })
+
+  it('names the services of a host whose registry is too old to say what they lose', () => {
+    const { code, output } = leave('', '*what-if*) echo ;;')
+    assert.equal(code, 0, output)
+    assert.match(output, /not found any more\nleave: services with an instance here: redis, web\n/)
   })
 
   it('goes on after a run that ended when the host had left', () => {

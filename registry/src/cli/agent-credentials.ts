@@ -7,7 +7,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { PeerCertificate, SecureContext } from 'node:tls'
 import { certificatesIn, keyFault, privateKeyIn } from '../certificates/pem.ts'
-import { certificateAuthorities, isCertificate } from '../io/node-certificate-authorities.ts'
+import { certificateAuthorities, isCertificate, secureContextOf } from '../io/node-certificate-authorities.ts'
 import { decodeTextFile } from '../text-file.ts'
 import { typedText, typedTruth } from '../words/typed-values.ts'
 import { InvalidConnection } from './invalid-connection.ts'
@@ -153,10 +153,8 @@ function filesIn(folder: string): string[] {
 }
 
 function secureContext(ca: string[] | undefined, pair: ClientPair | undefined): SecureContext {
-  // An import statement would also load TLS for commands that do not use it.
-  const { createSecureContext } = process.getBuiltinModule('node:tls')
   try {
-    return createSecureContext({ cert: pair?.cert, key: pair?.key, ca: ca ?? certificateAuthorities() })
+    return secureContextOf({ cert: pair?.cert, key: pair?.key, ca: ca ?? certificateAuthorities() })
   } catch (error) {
     if (pair === undefined) throw error
     const mismatch = (error as NodeJS.ErrnoException).code === 'ERR_OSSL_X509_KEY_VALUES_MISMATCH'

@@ -49,6 +49,7 @@ const commandTopics: readonly CommandTopic[] = [
       ['events', 'What happened in the cluster, and why; -f follows'],
       ['members -health', 'The hosts, and which ones are slow or behind'],
       ['leader', 'Which server leads, and since when'],
+      ['what-if HOST', 'Which services and writes would be lost without a host'],
       ['doctor', 'What is wrong on this host, and what to type'],
     ],
   },
@@ -584,6 +585,12 @@ export const commands: readonly CommandEntry[] = [
     summary: 'Follows what an agent has, and runs a program when it changes',
     readOnly: true,
     load: async () => (await import('./commands/watch.ts')).watch,
+  },
+  {
+    name: 'what-if',
+    summary: 'Shows what would be lost without some hosts',
+    readOnly: true,
+    load: async () => (await import('./commands/what-if.ts')).whatIf,
   },
 ]
 

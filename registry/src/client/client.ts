@@ -45,6 +45,7 @@ import {
   textOf,
   type UsageShape,
 } from '../api/shapes.ts'
+import type { WhatIfShape } from '../api/what-if-shape.ts'
 import type { NamingScheme } from '../container-marks.ts'
 import { rfc3339Time } from '../go-time.ts'
 import type { Index, Millis } from '../model.ts'
@@ -447,6 +448,9 @@ export class Client {
     /** The instances of a service, and why some of them do not answer. */
     instances: async (service: string, options: QueryOptions = {}): Promise<ServiceInstancesShape> =>
       (await this.#read<ServiceInstancesShape>('/v1/rollcall/instances', { service }, options)).value,
+    /** Services, writes and locks without these hosts; with none, without that of the agent. */
+    whatIf: async (host: readonly string[] = [], options: QueryOptions = {}): Promise<WhatIfShape> =>
+      (await this.#read<WhatIfShape>('/v1/rollcall/what-if', { host }, options)).value,
     /** How the servers follow the leader. */
     health: async (options: QueryOptions = {}): Promise<AutopilotHealthShape> => {
       const response = await send(this.#options, {

@@ -88,6 +88,66 @@ describe('a lock', () => {
   })
 })
 
+describe('a client that waits for a lock', () => {
+  async function waiter(limit: number, signal = new AbortController().signal) {
+    const clients = new SimulatedClients()
+    const link: ClientLink = { is: 'there' }
+    const options = { prefix: 'job', limit, retries: 3, timing: clients.timing }
+    const holder = () =>
+      acquire(clients.client({ is: 'there' }), { ...options, name: 'holder', signal: new AbortController().signal })
+    const held = await clients.advanceUntil(holder())
+    if (limit > 1) await clients.advanceUntil(holder())
+    const reasons: string[] = []
+    const onFailure = ({ name }: Error) => void reasons.push(name)
+    const client = clients.client(link)
+    const { create } = client.session
+    // The agent goes away as soon as it has made the first session.
+    client.session.create = async (...words) => {
+      const id = await create(...words)
+      client.session.create = create
+      link.is = 'gone'
+      return id
+    }
+    const wait = () => acquire(client, { ...options, name: 'waiter', signal, onFailure })
+    const pass = async (seconds: number) => {
+      for (let passed = 0; passed < seconds; passed++) await clients.advance(1_000)
+    }
+    const sessions = () => clients.node.store.sessions().value.filter(({ name }) => name === 'waiter')
+    return { clients, link, held, reasons, wait, pass, sessions }
+  }
+
+  for (const limit of [1, 2])
+    for (const away of [6, 60])
+      it(`of ${limit} gets it after its agent was away for ${away} s, and after its session was ended`, async () => {
+        const { clients, link, held, reasons, wait, pass, sessions } = await waiter(limit)
+        const waiting = wait()
+        await pass(away)
+        link.is = 'there'
+        await pass(20)
+        assert.equal(reasons[0], 'Unreachable')
+        for (const { id } of sessions()) clients.node.apply({ type: 'session.destroy', id })
+        await clients.advanceUntil(held.release())
+        const lock = await clients.advanceUntil(waiting)
+        assert.ok(lock.fencingToken > held.fencingToken)
+        assert.equal(sessions().length, 1)
+      })
+
+  it('gives up at its timeout while the agent is away', async () => {
+    const timeout = new AbortController()
+    const { clients, wait, pass } = await waiter(1, timeout.signal)
+    const waiting = wait()
+    await pass(60)
+    timeout.abort(new Error('enough'))
+    await assert.rejects(clients.advanceUntil(waiting), /enough/)
+  })
+
+  it('gives up at once when it has never reached an agent', async () => {
+    const { link, wait } = await waiter(1)
+    link.is = 'gone'
+    await assert.rejects(wait(), { name: 'Unreachable' })
+  })
+})
+
 describe('a lock whose agents come and go', () => {
   for (const limit of [1, 2])
     for (const seed of [1, 2, 3, 4])

@@ -7,6 +7,7 @@ import { type Client, InvalidName, nextIndex } from './client.ts'
 import { LockConflict, type LockProtocol, type LockStatus, mutex, semaphore } from './lock-protocol.ts'
 import { isUnsafeInPath } from './path.ts'
 import { RenewedSession, type Timing } from './renewed-session.ts'
+import { UnexpectedAnswer, Unreachable } from './request.ts'
 
 interface LockOptions {
   /** Prefix of the lock's keys. */
@@ -20,6 +21,8 @@ interface LockOptions {
   /** Cancels the wait for the lock. */
   signal: AbortSignal
   timing: Timing
+  /** Gets the last failure when `retries` are used up, and the wait for the lock goes on. */
+  onFailure?: (error: Error) => void
 }
 
 export interface HeldLock {
@@ -35,14 +38,30 @@ const pollWait: Millis = 15_000
 const retryDelay: Millis = 1_000
 
 /**
- * @throws InvalidName; LockConflict; Unreachable or UnexpectedAnswer after `retries`; the reason of `signal`. Then
- * nothing is held
+ * A client that waits has nothing to lose: once an agent has given it a session, it outlasts the absence of the agent, of a leader and of
+ * that session.
+ * @throws InvalidName; LockConflict; Unreachable or UnexpectedAnswer for the first session; UnexpectedAnswer that is a refusal; the reason
+ * of `signal`. Then nothing is held
  */
 export async function acquire(client: Client, options: LockOptions): Promise<HeldLock> {
   const { prefix, limit, name, signal, timing } = options
   signal.throwIfAborted()
   if (isUnsafeInPath(`${prefix}/.lock`)) throw new InvalidName(prefix)
-  const session = await RenewedSession.create(client, timing, name, limit > 1 ? 'delete' : undefined)
+  const newSession = () => RenewedSession.create(client, timing, name, limit > 1 ? 'delete' : undefined)
+  for (let session = await newSession(); ; session = await untilAnswered(options, newSession)) {
+    const held = await acquireWith(client, session, options)
+    if (held !== undefined) return held
+    signal.throwIfAborted()
+  }
+}
+
+/** Undefined when the session ends first. */
+async function acquireWith(
+  client: Client,
+  session: RenewedSession,
+  options: LockOptions,
+): Promise<HeldLock | undefined> {
+  const { prefix, limit, signal } = options
   const contest = limit > 1 ? semaphore(client, prefix, session.id, limit) : mutex(client, prefix, session.id)
   const done = new AbortController()
   const release = async () => {
@@ -54,11 +73,12 @@ export async function acquire(client: Client, options: LockOptions): Promise<Hel
     return contest.cleanUp()
   }
   try {
-    const over = session.expired.then((reason) => {
-      throw new Error(reason)
-    })
     const winning = { ...options, signal: AbortSignal.any([signal, done.signal]) }
-    const standing = await Promise.race([over, waitUntilAcquired(contest, winning)])
+    const standing = await Promise.race([session.expired, waitUntilAcquired(contest, winning)])
+    if (typeof standing === 'string') {
+      await release().catch(() => {})
+      return undefined
+    }
     const gone = waitUntilLost(contest, standing, { ...options, signal: done.signal })
     return { fencingToken: standing.modifyIndex, lost: Promise.race([session.expired, gone]), release }
   } catch (error) {
@@ -73,7 +93,7 @@ async function waitUntilAcquired(contest: LockProtocol, options: LockOptions): P
   let index: Index = 0
   let refusals = 0
   for (;;) {
-    const standing = await withRetries(options, () => contest.read(pollOptions(index, signal)))
+    const standing = await untilAnswered(options, () => contest.read(pollOptions(index, signal)))
     if (standing.state === 'ours') return standing
     if (standing.state === 'taken') {
       index = nextIndex(index, standing.index)
@@ -81,7 +101,7 @@ async function waitUntilAcquired(contest: LockProtocol, options: LockOptions): P
       continue
     }
     index = 0
-    if (await withRetries(options, () => contest.tryAcquire())) refusals = 0
+    if (await untilAnswered(options, () => contest.tryAcquire())) refusals = 0
     // The first refusal means that another client was faster; repeated ones mean a lock-delay.
     else if (++refusals > 1) await timing.pause(retryDelay, signal)
   }
@@ -111,6 +131,21 @@ const pollOptions = (index: Index, signal: AbortSignal) => ({
   signal,
   ...(index === 0 ? {} : { index, wait: pollWait }),
 })
+
+/** Asks again for as long as the agent, or its cluster, is away or busy. */
+async function untilAnswered<T>(options: LockOptions, ask: () => Promise<T>): Promise<T> {
+  const { signal, timing, onFailure } = options
+  for (;;) {
+    try {
+      return await withRetries(options, ask)
+    } catch (error) {
+      const isBusy = error instanceof UnexpectedAnswer && (error.status >= 500 || error.status === 429)
+      if (signal.aborted || !(isBusy || error instanceof Unreachable)) throw error
+      onFailure?.(error)
+      await timing.pause(retryDelay, signal)
+    }
+  }
+}
 
 async function withRetries<T>({ retries, signal, timing }: LockOptions, ask: () => Promise<T>): Promise<T> {
   for (let failures = 0; ; failures++) {

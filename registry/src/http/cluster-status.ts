@@ -1,9 +1,10 @@
 /**
- * `/v1/rollcall/status` and `/v1/rollcall/instances`: what needs attention, hosts and services, as `diagnosis/` finds them. They never
+ * `/v1/rollcall/status`, `instances` and `what-if`: what needs attention, hosts and services, as `diagnosis/` finds them. They never
  * wait for a leader. That room is loaded at the first request: an agent that nobody asks does not need it in memory.
  */
 
 import type { ClusterStatusShape, ServiceInstancesShape } from '../api/shapes.ts'
+import type { WhatIfShape } from '../api/what-if-shape.ts'
 import { BadRequest } from '../errors.ts'
 import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { forEachSliced } from './list-response.ts'
@@ -23,6 +24,12 @@ export const clusterStatusEndpoints: Endpoints = {
     datacenter: 'checked',
     answer: instances,
   },
+  'GET /v1/rollcall/what-if': {
+    summary: 'Services, writes and locks without some hosts (`?host=`, repeated; default: this one).',
+    permission: 'rows',
+    datacenter: 'checked',
+    answer: whatIf,
+  },
 }
 
 async function status(call: EndpointCall): Promise<HttpResponse<ClusterStatusShape | undefined>> {
@@ -40,6 +47,16 @@ async function instances(call: EndpointCall): Promise<HttpResponse<ServiceInstan
   if (service === '') throw new BadRequest('Missing service name: expected ?service=NAME')
   const { serviceStatus } = await import('../diagnosis/service-status.ts')
   const found = serviceStatus(call.surface, service, call.services.clock.wall())
+  return json(call, found, filteredHeader(found))
+}
+
+async function whatIf(call: EndpointCall): Promise<HttpResponse<WhatIfShape | undefined>> {
+  const hosts = call.query.has('host') ? call.query.getAll('host') : [call.surface.identity.name]
+  const { whatIfSteps } = await import('../diagnosis/what-if.ts')
+  let found: WhatIfShape | undefined
+  await forEachSliced(call, whatIfSteps(call.surface, hosts), (step) => {
+    found = step
+  })
   return json(call, found, filteredHeader(found))
 }
 

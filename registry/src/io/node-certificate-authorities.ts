@@ -6,7 +6,7 @@
 
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import type { SecureContext } from 'node:tls'
+import type { SecureContext, SecureContextOptions } from 'node:tls'
 import { certificatesIn } from '../certificates/pem.ts'
 
 /** Debian, Fedora, openSUSE, Alpine. The first existing file is used, unless SSL_CERT_FILE names another. */
@@ -39,6 +39,11 @@ export function certificateAuthorities(): string[] {
     if (isCertificate(pem)) found.push(pem.trimEnd())
   }
   return found
+}
+
+/** As in Go, each authority of `ca` is trusted by itself, also one that another one has signed. */
+export function secureContextOf(options: SecureContextOptions): SecureContext {
+  return process.getBuiltinModule('node:tls').createSecureContext({ ...options, allowPartialTrustChain: true })
 }
 
 /** The same certificate can have lines of different lengths. */
@@ -84,10 +89,9 @@ export class SecureContexts {
   context(verify: boolean): SecureContext {
     let context = this.#contexts.get(verify)
     if (context === undefined) {
-      const { createSecureContext } = process.getBuiltinModule('node:tls')
       // OpenSSL allows the old versions only at security level 0.
       const old = { minVersion: 'TLSv1', ciphers: 'DEFAULT@SECLEVEL=0' } as const
-      context = createSecureContext({ ...old, ...(verify ? { ca: certificateAuthorities() } : {}) })
+      context = secureContextOf({ ...old, ...(verify ? { ca: certificateAuthorities() } : {}) })
       this.#contexts.set(verify, context)
     }
     return context

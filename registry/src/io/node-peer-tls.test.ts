@@ -158,6 +158,25 @@ describe('TLS between agents', () => {
     }
   })
 
+  it('an issuing authority is trusted without its root, and a certificate for servers alone is refused for that', async () => {
+    const issuing = await ours.issuingAuthority('issuing')
+    try {
+      const server = await open(await issuing.settings('server.dc1.consul', { verifyIncoming: true }))
+      const asked = async (issuer: CertificateFiles, usages?: ['server']) => {
+        const pair = await issuer.issue('client.dc1.consul', 0, usages)
+        return exchange(await open({ ...(await issuing.settings(undefined, verified)), ...pair }), server)
+      }
+      assert.deepEqual(await asked(issuing), { role: 'client' })
+      assert.match(String(await asked(ours)), /signed by unknown authority/)
+      assert.match(
+        String(await asked(issuing, ['server'])),
+        /x509: certificate specifies an incompatible key usage.*clientAuth/,
+      )
+    } finally {
+      issuing.remove()
+    }
+  })
+
   it('new connections use new credentials', async () => {
     const server = await open()
     const client = await open(await ours.settings('client.dc1.consul', verified))

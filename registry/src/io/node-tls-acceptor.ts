@@ -4,7 +4,7 @@
  * a reload new connections use new ones, and the others go on.
  */
 import type { Socket } from 'node:net'
-import { createServer, type Server, type TLSSocket } from 'node:tls'
+import { createServer, type SecureContext, type Server, type TLSSocket } from 'node:tls'
 import type { Millis } from '../model.ts'
 import { addressText } from './address.ts'
 import type { TlsCredentials } from './node-tls-credentials.ts'
@@ -102,6 +102,7 @@ export class TlsAcceptor<Settings extends TlsSettings = TlsSettings> {
       handshakeTimeout,
       ...(protocols.length > 0 ? { ALPNProtocols: protocols } : {}),
     })
+    trustIssuingAuthorities(server)
     server.on('secureConnection', (socket) => {
       this.#pending.delete(clientOf(socket))
       onSecure(socket, credentials)
@@ -117,6 +118,15 @@ export class TlsAcceptor<Settings extends TlsSettings = TlsSettings> {
     this.#server = { server, credentials }
     return server
   }
+}
+
+/**
+ * As `secureContextOf` does. A server of Node ignores `allowPartialTrustChain`, and takes a ready context only for clients that send a
+ * name (SNI), so the flag is set on the context that it has made.
+ */
+function trustIssuingAuthorities(server: Server): void {
+  const { _sharedCreds: made } = server as Server & { _sharedCreds?: SecureContext }
+  made?.context.setAllowPartialTrustChain?.()
 }
 
 /**

@@ -6,9 +6,10 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls'
+import type { SecureContext, SecureContextOptions } from 'node:tls'
 import { certificatesIn, keyFault, privateKeyIn } from '../certificates/pem.ts'
 import { BadRequest } from '../errors.ts'
+import { secureContextOf } from './node-certificate-authorities.ts'
 import type { TlsFiles, TlsIdentity, TlsSettings } from './tls-settings.ts'
 
 export interface TlsCredentials<Settings extends TlsSettings = TlsSettings> {
@@ -42,11 +43,9 @@ export function credentialsOf<Settings extends TlsSettings>(
     ...(certificate === '' ? {} : { cert: certificate, key }),
     ...(suites === '' ? {} : { ciphers: isOld ? `${suites}:@SECLEVEL=0` : suites }),
     minVersion,
-    // As in Go, an intermediate authority can be trusted by itself.
-    allowPartialTrustChain: true,
   }
   try {
-    return { settings, options, context: createSecureContext(options), hasCertificate: certificate !== '' }
+    return { settings, options, context: secureContextOf(options), hasCertificate: certificate !== '' }
   } catch (error) {
     throw pairError((error as Error).message, error)
   }

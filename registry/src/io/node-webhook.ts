@@ -6,7 +6,7 @@ import { type ClientRequest, request as plainRequest, type RequestOptions } from
 import type { SecureContext } from 'node:tls'
 import type { Millis } from '../model.ts'
 import { oneLine } from '../one-line.ts'
-import { certificateAuthorities } from './node-certificate-authorities.ts'
+import { certificateAuthorities, secureContextOf } from './node-certificate-authorities.ts'
 
 export interface WebhookTarget {
   url: URL
@@ -93,10 +93,9 @@ export class WebhookSender {
 
   #start(url: URL, options: RequestOptions): ClientRequest {
     if (url.protocol === 'http:') return plainRequest(url, options)
-    // Import statements would load TLS for agents that do not use it.
-    const { createSecureContext } = process.getBuiltinModule('node:tls')
-    this.#secureContext ??= createSecureContext({ ca: certificateAuthorities() })
+    this.#secureContext ??= secureContextOf({ ca: certificateAuthorities() })
     const secured = { ...options, secureContext: this.#secureContext }
+    // An import statement would load TLS for agents that do not use it.
     return process.getBuiltinModule('node:https').request(url, secured)
   }
 }

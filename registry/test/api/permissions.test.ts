@@ -205,6 +205,10 @@ const others: Row[] = [
     ...{ request: 'GET /v1/rollcall/status', needs: ['node:read+service:read+acl:read'] },
     ...{ partialFor: ['node:read', 'acl:read'], anonymous: '200', management: '200' },
   },
+  {
+    ...{ request: 'GET /v1/rollcall/what-if', needs: ['node:read+service:read'] },
+    ...{ partialFor: ['node:read'], anonymous: '200', management: '200' },
+  },
   guarded('PUT /v1/rollcall/notify/test', 'operator:write', '500'),
   {
     ...{ request: 'GET /v1/rollcall/instances?service=web', needs: ['node:read+service:read'] },

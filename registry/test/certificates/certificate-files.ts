@@ -1,4 +1,5 @@
 /** A certificate authority with a folder of its own, which issues certificates as files, as an operator has them. */
+import { createPrivateKey, createPublicKey } from 'node:crypto'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -27,15 +28,35 @@ export class CertificateFiles {
     return new CertificateFiles(await createCertificateAuthority({ days: 10, now: Date.now() }))
   }
 
+  /** Another authority, which this one has signed. Its `caFile` has it alone. */
+  async issuingAuthority(name: string): Promise<CertificateFiles> {
+    const x509 = await import('../../src/certificates/x509-library.ts')
+    const privateKey = newPrivateKey()
+    const algorithm = { name: 'ECDSA', namedCurve: 'P-256' }
+    const certificate = await x509.X509CertificateGenerator.create({
+      subject: `CN=${name}`,
+      issuer: new x509.X509Certificate(this.#authority.certificate).subjectName,
+      notBefore: new Date(Date.now() - day),
+      publicKey: new x509.PublicKey(createPublicKey(privateKey).export({ type: 'spki', format: 'der' })),
+      signingKey: createPrivateKey(this.#authority.privateKey).toCryptoKey(algorithm, false, ['sign']),
+      extensions: [new x509.BasicConstraintsExtension(true, undefined, true)],
+    })
+    return new CertificateFiles({ certificate: `${certificate.toString('pem')}\n`, privateKey })
+  }
+
   /** @param name also that of the files @param issued how many days ago; each is valid for ten */
-  async issue(name: string, issued = 0): Promise<{ certFile: string; keyFile: string }> {
+  async issue(
+    name: string,
+    issued = 0,
+    usages: ('server' | 'client')[] = ['server', 'client'],
+  ): Promise<{ certFile: string; keyFile: string }> {
     const key = newPrivateKey()
     const certificate = await issueCertificate(this.#authority, {
       key,
       commonName: name,
       dnsNames: [name, 'localhost'],
       addresses: ['127.0.0.1'],
-      usages: ['server', 'client'],
+      usages,
       days: 10,
       now: Date.now() - issued * day,
     })

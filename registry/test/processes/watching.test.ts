@@ -159,6 +159,24 @@ describe('programs that wait for the agent', () => {
     assert.deepEqual(await run(['lock', http, '-child-exit-code', 'free', 'exit 3']), { code: 2, output: failed })
   })
 
+  it('lock goes on waiting while its agent is away, and says so once', async () => {
+    const made = await host.http('PUT', '/v1/session/create', '{"NodeChecks":[]}')
+    const { ID } = (await made.json()) as { ID: string }
+    const key = '/v1/kv/queue/.lock?flags=3304740253564472344'
+    await host.http('PUT', `${key}&acquire=${ID}`)
+    const waiter = begin('lock', http, '-monitor-retry=0', '-name=waiter', 'queue', 'echo held')
+    const names = async () => (await host.json<{ Name: string }[]>('/v1/session/list')).map(({ Name }) => Name)
+    await until('its session', async () => (await names()).includes('waiter'))
+    await host.process!.signal('SIGTERM')
+    await waiter.shows(/Still waiting/)
+    host.start()
+    await led()
+    await host.http('PUT', `${key}&release=${ID}`)
+    assert.equal((await waiter.ended).code, 0)
+    assert.match(waiter.output, /^Still waiting for the lock: .+\nheld\n$/)
+    await host.http('PUT', `/v1/session/destroy/${ID}`)
+  })
+
   it('lock ends the child and all it started when the lock is lost', async () => {
     const holder = begin(
       'lock',

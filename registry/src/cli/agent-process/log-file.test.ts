@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { LogFile } from './log-file.ts'
@@ -67,6 +67,39 @@ describe('the log in files', () => {
       )
       now += 10
     }
+  })
+
+  it('after a clock that was ahead keeps its own file, and takes away those of the future first', () => {
+    const run = (at: number, line: string) => {
+      const file = open({ keep: 2, wall: () => at })
+      file.write(line)
+      file.close()
+    }
+    for (const nth of [1, 2, 3]) run(now + 7_200_000 + nth, `ahead ${nth}`)
+    for (const nth of [1, 2]) run(now + nth, `right ${nth}`)
+    const lines = () => contents().map((each) => each.slice(each.indexOf(' ')).trim())
+    assert.deepEqual(lines(), ['right 1', 'right 2', 'ahead 3'])
+    run(20_000, 'in 1970')
+    assert.equal(lines()[0], 'in 1970')
+    for (const nth of [3, 4, 5]) run(now + nth, `right ${nth}`)
+    assert.deepEqual(lines(), ['right 3', 'right 4', 'right 5'])
+  })
+
+  it('goes on under its name after the file was moved, replaced or deleted', () => {
+    const name = 'consul-1797561460017000000.log'
+    const path = join(folder, name)
+    const file = open()
+    file.write('one')
+    renameSync(path, `${path}.1`)
+    file.write('two')
+    renameSync(path, `${path}.2`)
+    writeFileSync(path, '')
+    file.write('three')
+    assert.deepEqual(contents(), [`${name}: three\n`, `${name}.1: one\n`, `${name}.2: two\n`])
+    rmSync(path)
+    file.write('four')
+    file.close()
+    assert.equal(readFileSync(path, 'utf8'), 'four\n')
   })
 
   it('a missing folder fails the start; one that disappears later ends nothing', () => {

@@ -1,8 +1,9 @@
 /**
  * Log files with rotation by size and age, named as in Consul: `consul-<nanoseconds since 1970>.log`. Lines are written
- * synchronously, so that the last ones before a halt are not lost. [door]
+ * synchronously, so that the last ones before a halt are not lost. A file that was moved, as by logrotate, or deleted is opened anew
+ * at the next line. [door]
  */
-import { closeSync, openSync, readdirSync, rmSync, writeSync } from 'node:fs'
+import { closeSync, fstatSync, openSync, readdirSync, rmSync, statSync, writeSync } from 'node:fs'
 import { join, parse } from 'node:path'
 import type { Millis } from '../../model.ts'
 
@@ -37,14 +38,15 @@ export class LogFile {
     this.#folder = dir === '' ? '.' : dir
     this.#name = name
     this.#extension = ext || '.log'
-    this.#open()
+    this.#rotate()
   }
 
   /** Ignores errors such as a full disk: standard output has the line, too. */
   write(line: string): void {
     const { bytes, every, wall } = this.#options
     try {
-      if ((bytes > 0 && this.#written >= bytes) || wall() - this.#begun >= every) this.#open()
+      if ((bytes > 0 && this.#written >= bytes) || Math.abs(wall() - this.#begun) >= every) this.#rotate()
+      else if (!this.#isInPlace()) this.#open(this.#stamp)
     } catch {
       // Continue with the current file.
     }
@@ -60,17 +62,30 @@ export class LogFile {
     this.#file = undefined
   }
 
-  #open(): void {
-    const now = this.#options.wall()
-    const nanos = BigInt(Math.trunc(now)) * 1_000_000n
-    // Names must increase, even within a millisecond or after the clock was set back.
-    const stamp = nanos > this.#stamp ? nanos : this.#stamp + 1n
-    const file = openSync(join(this.#folder, `${this.#name}-${stamp}${this.#extension}`), 'a', 0o640)
+  #nameOf(stamp: bigint): string {
+    // Also with a clock in 1970.
+    return `${this.#name}-${String(stamp).padStart(19, '0')}${this.#extension}`
+  }
+
+  #isInPlace(): boolean {
+    const named = statSync(join(this.#folder, this.#nameOf(this.#stamp)), { throwIfNoEntry: false })
+    return named?.ino === fstatSync(this.#file!).ino
+  }
+
+  #open(stamp: bigint): void {
+    const file = openSync(join(this.#folder, this.#nameOf(stamp)), 'a', 0o640)
     this.close()
     this.#file = file
     this.#stamp = stamp
-    this.#begun = now
     this.#written = 0
+  }
+
+  #rotate(): void {
+    const now = this.#options.wall()
+    const nanos = BigInt(Math.trunc(now)) * 1_000_000n
+    // Names must increase, even within a millisecond or after the clock was set back.
+    this.#open(nanos > this.#stamp ? nanos : this.#stamp + 1n)
+    this.#begun = now
     this.#prune()
   }
 
@@ -80,7 +95,10 @@ export class LogFile {
     const named = (file: string) => file.startsWith(`${this.#name}-`) && file.endsWith(this.#extension)
     const isOurs = (file: string) =>
       named(file) && /^\d{19}$/.test(file.slice(this.#name.length + 1, file.length - this.#extension.length))
-    const former = readdirSync(this.#folder).filter(isOurs).sort().slice(0, -1)
+    const ours = readdirSync(this.#folder).filter(isOurs).sort()
+    const current = this.#nameOf(this.#stamp)
+    // Files of a clock that was ahead count as the oldest.
+    const former = [...ours.filter((file) => file > current), ...ours.filter((file) => file < current)]
     for (const file of former.slice(0, keep < 0 ? undefined : -keep)) rmSync(join(this.#folder, file), { force: true })
   }
 }

@@ -12,7 +12,7 @@ const releaseWithin: Millis = 10_000
 export const lock: Command = {
   usage: 'lock [options] PREFIX CHILD…',
   help: `The child runs once PREFIX/.lock is held, and the lock is let go when it ends. When the lock is lost before, the child
-and all it started get SIGTERM, and SIGKILL 5 seconds later.
+and all it started get SIGTERM, and SIGKILL 5 seconds later. The wait for the lock goes on while the agent is away.
 
     $ registry lock backup ./backup.sh
     $ registry lock -n=3 -timeout=1m workers ./work.sh
@@ -67,10 +67,15 @@ Exit codes: 0 the child ran, 1 it did not, or the lock was lost; with -child-exi
         : `Setting up semaphore (limit ${limit}) at prefix: ${path}`,
     )
     say('Attempting lock acquisition')
+    let hasWarned = false
+    const onFailure = ({ message }: Error) => {
+      if (!hasWarned) err(`Still waiting for the lock: ${message}`)
+      hasWarned = true
+    }
     let held: HeldLock
     try {
       const name = flagValues.get('name') || `Consul lock for '${words.join(' ')}' at '${path}'`
-      held = await acquire(client, { prefix: path, limit, name, retries, signal, timing })
+      held = await acquire(client, { prefix: path, limit, name, retries, signal, timing, onFailure })
     } catch (error) {
       if (!signal.aborted) throw error
       err('Shutdown triggered or timeout during lock acquisition')

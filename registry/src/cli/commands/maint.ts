@@ -7,6 +7,7 @@ import { confirmedForAll } from '../confirmation.ts'
 import type { Flag } from '../flags.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { localServiceIds, serviceMistake } from './shared/local-service.ts'
+import { whatIfLines } from './what-if.ts'
 
 const errorPrefix = 'Error querying the agent'
 
@@ -91,11 +92,9 @@ there.
 }
 
 /** @param service an id; '' for the whole node */
-async function maintain(
-  { client, calledAs, flagValues, out, err }: Invocation,
-  enable: boolean,
-  service: string,
-): Promise<number> {
+async function maintain(call: Invocation, enable: boolean, service: string): Promise<number> {
+  const { client, calledAs, flagValues, out, err } = call
+  if (enable && service === '' && calledAs === 'registry') await tellLostServices(call)
   const step = `${enable ? 'enabling' : 'disabling'} ${service === '' ? 'node' : 'service'} maintenance`
   const { agent } = client
   const reason = flagValues.get('reason') ?? ''
@@ -114,6 +113,14 @@ async function maintain(
     }
   }
   return 0
+}
+
+/** On standard error, since scripts read the other one. The host keeps its vote and its locks. Older agents do not tell. */
+async function tellLostServices({ client, err, style }: Invocation): Promise<void> {
+  const found = await client.operator.whatIf().catch(() => undefined)
+  if (found === undefined || found.ResultsFilteredByACLs) return
+  const Consequences = found.Consequences.filter(({ Topic }) => Topic === 'services')
+  for (const line of whatIfLines({ ...found, Consequences }, style.err)) err(line)
 }
 
 /** Whether the agent that is asked is the one of `-node`. Otherwise shows how to reach the other one. */

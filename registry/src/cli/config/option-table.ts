@@ -78,7 +78,7 @@ export const optionGroups = [
         key: 'advertise_addr',
         flag: 'advertise',
         kind: 'text',
-        help: 'Address that others reach this agent at. Default: the bind address, or the private address of this host.',
+        help: 'Address that others reach this agent at. Default: the bind address, or the private address of this host; with -bind=:: and no IPv4, its lasting IPv6 address.',
       },
       {
         key: 'advertise_addr_wan',

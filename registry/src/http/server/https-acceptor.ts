@@ -7,7 +7,7 @@ import type { TLSSocket } from 'node:tls'
 import type { Log } from '../../io/io.ts'
 import { refuseConnection, TlsAcceptor } from '../../io/node-tls-acceptor.ts'
 import type { TlsCredentials } from '../../io/node-tls-credentials.ts'
-import { tlsFailure } from '../../io/node-tls-errors.ts'
+import { tlsFailure, untrustedCodes } from '../../io/node-tls-errors.ts'
 
 /** @param take gets each connection whose client may speak */
 export function httpsAcceptor(
@@ -38,10 +38,16 @@ export function httpsAcceptor(
 
 /** In words: after a failed handshake a client would see a broken connection. */
 function refuseClient(socket: TLSSocket, log: Log): void {
-  const missing = socket.getPeerX509Certificate() === undefined
-  const problem = missing ? 'no client certificate was sent' : 'the client certificate is not of its authority'
+  const problem = certificateFault(socket)
   log('debug', 'http', 'refused a client', { from: socket.remoteAddress, error: problem })
   const body = `${problem}, and this agent takes only clients that have one (verify_incoming_https)\n`
   const head = ['HTTP/1.1 400 Bad Request', 'Content-Type: text/plain; charset=utf-8', `Content-Length: ${body.length}`]
   refuseConnection(socket, `${head.join('\r\n')}\r\nConnection: close\r\n\r\n${body}`)
+}
+
+function certificateFault(socket: TLSSocket): string {
+  if (socket.getPeerX509Certificate() === undefined) return 'no client certificate was sent'
+  const code = String(socket.authorizationError)
+  const reason = untrustedCodes.has(code) ? undefined : tlsFailure({ code, message: code })
+  return `the client certificate is not ${reason === undefined ? 'of its authority' : `a valid one (${reason})`}`
 }

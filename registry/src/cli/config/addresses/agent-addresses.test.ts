@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { fakeHost, hostAddresses } from '../../../../test/fake-host.ts'
 import type { HostSystem } from '../host-system.ts'
 import { advertiseAddress, oneAddress, reportAdvertiseAddress } from './agent-addresses.ts'
+import { temporaryAddresses } from './host-addresses.ts'
 
 const host = (...addresses: [name: string, address: string][]): HostSystem => ({
   ...fakeHost(),
@@ -85,6 +86,35 @@ describe('addresses of this host', () => {
       /^No private IPv4 address found.* Found: 93\.184\.216\.34 on eth0$/,
     )
     assert.match(advertised(['eth0', '10.0.0.2'], ['eth1', '10.1.0.2']), /^Multiple private IPv4 addresses found/)
+  })
+
+  it('with IPv6 alone, an agent that listens on :: advertises the only address that lasts', () => {
+    const temporary = '2a02:aaaa::9f3c'
+    const advertised = (bind: string, ...addresses: string[]) => {
+      const mistakes: string[] = []
+      const machine = host(...['fe80::1', ...addresses].map((address): [string, string] => ['eth0', address]))
+      const all = machine.addresses().map((each) => ({ ...each, isTemporary: each.address === temporary }))
+      const address = advertiseAddress('', bind, { ...machine, addresses: () => all }, mistakes)
+      return mistakes[0] ?? address
+    }
+    assert.equal(advertised('::', '2a02:aaaa::11'), '2a02:aaaa::11')
+    assert.equal(advertised('::', temporary, 'fd12::11'), 'fd12::11')
+    assert.match(advertised('::', temporary), /^No lasting IPv6 address found/)
+    assert.match(
+      advertised('::', temporary, 'fd12::11', '2a02:aaaa::11'),
+      /^Multiple IPv6 addresses found.* Found: fd12::11 on eth0, 2a02:aaaa::11 on eth0$/,
+    )
+    assert.match(advertised('::', '93.184.216.34', '2a02:aaaa::11'), /^No private IPv4 address found/)
+    assert.match(advertised('0.0.0.0', '2a02:aaaa::11'), /This host has IPv6 alone: -bind=:: uses it\./)
+  })
+
+  it('temporary IPv6 addresses are those that the kernel marks so', () => {
+    const table = `2a02aaaa000000000000000000009f3c 02 40 00 01     eth0
+2a02aaaa000000000000000000000011 02 40 00 00     eth0
+fd120000000000000000000000000011 02 40 00 80     eth0
+2a02aaaa00000000000000000000aaaa 02 40 00 21     eth0
+`
+    assert.deepEqual(temporaryAddresses(table), ['2a02:aaaa::9f3c', '2a02:aaaa::aaaa'])
   })
 
   it('an agent on a host with only loopback warns of the consequences', () => {

@@ -136,7 +136,7 @@ export function severalAddresses(
   })
 }
 
-/** The address given, else the bound one, else the private IPv4 address of this host. */
+/** The address given, else the bound one, else the private IPv4 address of this host, or its IPv6 address if it has no other kind. */
 export function advertiseAddress(given: string, bind: string, host: HostSystem, mistakes: string[]): string {
   if (given !== '') {
     const address = oneAddress('advertise_addr', given, host, mistakes)
@@ -148,6 +148,7 @@ export function advertiseAddress(given: string, bind: string, host: HostSystem, 
   // Offline, or a container without a network. A link-local address still reaches a host on the same cable.
   if (reached.length === 0) return host.addresses().find(isLinkLocal4)?.address ?? '127.0.0.1'
   const narrow = reached.filter(({ address }) => !isWide(address))
+  if (narrow.length === 0 && bind === '::') return lastingAddress(reached, mistakes)
   // Without private addresses, those of test networks.
   const candidates = [isPrivate, isSpecial].map((kind) => narrow.filter(kind)).find((found) => found.length > 0) ?? []
   if (candidates.length > 1) {
@@ -159,10 +160,20 @@ export function advertiseAddress(given: string, bind: string, host: HostSystem, 
   if (candidates.length === 0) {
     mistakes.push(
       "No private IPv4 address found. Please configure one with 'bind' and/or 'advertise'. " +
-        `Found: ${listed(reached)}`,
+        `${narrow.length === 0 ? 'This host has IPv6 alone: -bind=:: uses it. ' : ''}Found: ${listed(reached)}`,
     )
   }
   return candidates[0]?.address ?? ''
+}
+
+function lastingAddress(wide: readonly HostAddress[], mistakes: string[]): string {
+  const lasting = wide.filter(({ isTemporary }) => !isTemporary)
+  if (lasting.length !== 1) {
+    const [what, found] =
+      lasting.length === 0 ? ['No lasting IPv6 address', wide] : ['Multiple IPv6 addresses', lasting]
+    mistakes.push(`${what} found. Please configure one with 'bind' and/or 'advertise'. Found: ${listed(found)}`)
+  }
+  return lasting[0]?.address ?? ''
 }
 
 /** Others cannot connect to a wildcard address. */

@@ -1,5 +1,6 @@
 /** The addresses of this host with their interfaces, for address templates. [door] */
 import { networkInterfaces } from 'node:os'
+import { canonicalIp } from '../../../ip.ts'
 import { readableText } from '../../readable-text.ts'
 
 export type InterfaceFlag = 'up' | 'broadcast' | 'loopback' | 'point-to-point' | 'multicast'
@@ -12,11 +13,14 @@ export interface HostAddress {
   flags: readonly InterfaceFlag[]
   /** The default route uses its interface. */
   isDefault: boolean
+  /** Of IPv6's privacy extensions (RFC 8981): it is replaced within a day. */
+  isTemporary?: boolean
 }
 
 /** The addresses of all interfaces that are up, including loopback, in the system's order. */
 export function hostAddresses(): HostAddress[] {
   const route = defaultInterface(readableText('/proc/net/route'))
+  const temporary = temporaryAddresses(readableText('/proc/net/if_inet6'))
   return Object.entries(networkInterfaces()).flatMap(([name, addresses]) => {
     const flags = flagsOf(name, addresses?.[0]?.internal === true)
     return (addresses ?? []).map(({ address, cidr }) => ({
@@ -25,6 +29,7 @@ export function hostAddresses(): HostAddress[] {
       bits: Number(cidr?.split('/')[1] ?? (address.includes(':') ? 128 : 32)),
       flags,
       isDefault: name === route,
+      isTemporary: temporary.includes(canonicalIp(address) ?? address),
     }))
   })
 }
@@ -36,6 +41,15 @@ function defaultInterface(table: string): string | undefined {
     .map((line) => line.split('\t'))
     .filter(([, target, , , , , , mask]) => target === '00000000' && mask === '00000000')
     .sort((a, b) => Number(a[6]) - Number(b[6]))[0]?.[0]
+}
+
+/** Those with `IFA_F_TEMPORARY`, from /proc/net/if_inet6. */
+export function temporaryAddresses(table: string): string[] {
+  return table
+    .split('\n')
+    .map((line) => line.split(' '))
+    .filter(([, , , , flags = '0']) => (Number.parseInt(flags, 16) & 0x1) !== 0)
+    .flatMap(([digits = '']) => canonicalIp(digits.replace(/(.{4})(?=.)/g, '$1:')) ?? [])
 }
 
 /** `IFF_…` of the kernel. */

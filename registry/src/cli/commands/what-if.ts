@@ -1,0 +1,41 @@
+/** `what-if`: what the cluster would be without some hosts. It changes nothing. */
+import type { WhatIfShape } from '../../api/what-if-shape.ts'
+import { oneLine } from '../../one-line.ts'
+import { listed } from '../../words/counts.ts'
+import { datacenterFlag } from '../agent-connection.ts'
+import type { TextStyle } from '../colour.ts'
+import type { Command, Invocation } from '../command.ts'
+import { wrap } from '../flags.ts'
+import { formatFlag, printedAsJson } from '../format-flag.ts'
+import { tones } from './shared/service-table.ts'
+import { upgradeAdvice } from './shared/upgrade-advice.ts'
+
+const width = 76
+
+export const whatIf: Command = {
+  usage: 'what-if [options] [HOST...]',
+  help: `Which services would have no instance left, which go on elsewhere, whether writes go on, and which locks are held from there.
+Without HOST it is the host of the agent. Changes nothing. Ends with 2 when a service or the writes would be lost, and with 1 when
+that cannot be told.
+
+    $ registry what-if host2 host3
+    $ registry what-if && reboot`,
+  errorPrefix: 'Error reading the cluster',
+  tellsOfHiddenRows: true,
+  flags: [datacenterFlag, formatFlag],
+  async run(call: Invocation) {
+    const { client, args, out, err, style } = call
+    const found = await upgradeAdvice(client.operator.whatIf(args))
+    for (const mistake of found.Mistakes) err(mistake)
+    if (found.Mistakes.length > 0) return 1
+    if (!printedAsJson(call, found)) for (const line of whatIfLines(found, style.out)) out(line)
+    if (found.Consequences.some(({ Status }) => Status === 'critical')) return 2
+    // A service that the token may not read could be lost.
+    return found.ResultsFilteredByACLs ? 1 : 0
+  },
+}
+
+export function whatIfLines({ Hosts, Consequences }: WhatIfShape, { strong, health }: TextStyle): string[] {
+  const lines = Consequences.map(({ Status, Text }) => `  ${health(tones[Status], wrap(Text, width, '    ').trim())}`)
+  return [strong(`Without ${oneLine(listed(Hosts))}:`), ...lines]
+}

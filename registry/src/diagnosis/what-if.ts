@@ -1,0 +1,123 @@
+/**
+ * What would follow if some hosts were gone: for services, writes and locks. Made from what this agent knows, so it also answers without
+ * a leader. Hosts that are away already count as away.
+ */
+import type { WhatIfShape } from '../api/what-if-shape.ts'
+import { isLive } from '../model.ts'
+import { majority } from '../raft/quorum.ts'
+import { folded } from '../store/table.ts'
+import type { SessionReads } from '../store/view.ts'
+import { count, listed, shortened } from '../words/counts.ts'
+import {
+  byName,
+  type ClusterState,
+  type ClusterSurface,
+  clusterStateSteps,
+  type HostState,
+  hidesHosts,
+  membersByRpcAddress,
+} from './cluster-state.ts'
+import { nearNames } from './near-names.ts'
+import { plainText } from './plain-text.ts'
+
+type WhatIfSurface = ClusterSurface & { readonly view: Pick<SessionReads, 'nodeSessions' | 'lockedKeys'> }
+type Consequence = WhatIfShape['Consequences'][number]
+
+/** A sentence names up to so many services that go on, or locks. */
+const namedMax = 12
+
+/**
+ * In steps that leave time for other requests in between: all but the last one give undefined.
+ * @param asked names of hosts, in any case
+ */
+export function* whatIfSteps(surface: WhatIfSurface, asked: readonly string[]): Generator<WhatIfShape | undefined> {
+  const { view } = surface
+  const state = yield* clusterStateSteps(surface, view.catalogSnapshot())
+  const wanted = new Set(asked.map(folded))
+  const gone = state.hosts.filter(({ node }) => wanted.has(folded(node.name)))
+  const Hosts = gone.map(({ node }) => node.name)
+  const Services = servicesWithout(state, gone)
+  const Servers = serversWithout(surface, state, Hosts)
+  const Locks = Hosts.flatMap((host) => view.nodeSessions(host).value.flatMap(({ id }) => view.lockedKeys(id))).sort()
+  const losesLeader = gone.some(({ role }) => role === 'leader')
+  const consequences = [...serviceWords(Services), writeWords(Servers, losesLeader), ...lockWords(Locks)]
+  yield {
+    ...{ Hosts, Mistakes: mistakes(asked, state), Services, Servers, Locks },
+    Consequences: consequences.map((each) => ({ ...each, Text: plainText(each.Text) })),
+    ResultsFilteredByACLs: hidesHosts(view) || view.services().leftOut === true,
+  }
+}
+
+function mistakes(asked: readonly string[], { hosts }: ClusterState): string[] {
+  const names = hosts.map(({ node }) => node.name)
+  const known = new Set(names.map(folded))
+  return asked
+    .filter((name) => !known.has(folded(name)))
+    .map((name) => {
+      const meant = hosts.find(({ node }) => node.address === name)?.node.name ?? nearNames(name, names)[0]
+      const advice = meant === undefined ? `Known hosts: ${shortened(names) || 'none'}.` : `Did you mean ${meant}?`
+      return plainText(`No host is called "${name}". ${advice}`)
+    })
+}
+
+function servicesWithout({ hosts }: ClusterState, gone: readonly HostState[]): WhatIfShape['Services'] {
+  const names = gone.flatMap(({ instances }) => instances.map(({ service }) => service.name))
+  const elsewhere = new Map(names.sort(byName).map((name) => [name, new Set<string>()]))
+  for (const host of hosts) {
+    if (host.isSilent || gone.includes(host)) continue
+    for (const { service, isLeftOut } of host.instances) {
+      if (!isLeftOut) elsewhere.get(service.name)?.add(host.node.name)
+    }
+  }
+  return [...elsewhere].map(([Name, others]) => ({ Name, Elsewhere: [...others] }))
+}
+
+function serversWithout(surface: ClusterSurface, { servers }: ClusterState, gone: readonly string[]) {
+  const members = membersByRpcAddress(surface.members('lan'))
+  const lost = surface.peers().filter((address) => {
+    const member = members.get(address)
+    return member !== undefined && isLive(member) && gone.some((name) => folded(name) === folded(member.name))
+  })
+  return { Voters: servers.voters, Answering: servers.answering - lost.length, Needed: majority(servers.voters) }
+}
+
+function serviceWords(services: WhatIfShape['Services']): Consequence[] {
+  const Topic = 'services'
+  if (services.length === 0) return [{ Topic, Status: 'passing', Text: 'No service loses an instance.' }]
+  const lost = services.filter(({ Elsewhere }) => Elsewhere.length === 0).map(({ Name }) => Name)
+  const others = services
+    .filter(({ Elsewhere }) => Elsewhere.length > 0)
+    .map(({ Name, Elsewhere }) => `${Name} (${shortened(Elsewhere)})`)
+  const words: Consequence[] = []
+  if (lost.length > 0) {
+    const Text = `${count(lost.length, 'service has', 'services have')} no instance left: ${listed(lost)}.`
+    words.push({ Topic, Status: 'critical', Text })
+  }
+  if (others.length > 0) {
+    const Text = `${count(others.length, 'service goes', 'services go')} on elsewhere: ${firstOf(others)}.`
+    words.push({ Topic, Status: 'passing', Text })
+  }
+  return words
+}
+
+function writeWords({ Voters, Answering, Needed }: WhatIfShape['Servers'], losesLeader: boolean): Consequence {
+  const Topic = 'writes'
+  if (Voters === 0) return { Topic, Status: 'critical', Text: 'Nothing can be written: there is no cluster yet.' }
+  const left = `${Answering} of ${count(Voters, 'server')} ${Answering === 1 ? 'answers' : 'answer'}`
+  const numbers = `${left}, and ${count(Needed, 'is', 'are')} needed`
+  if (Answering < Needed) {
+    // Only a leader takes the instances of a silent host out of the catalog.
+    const names = Answering > 0 ? ' DNS goes on handing out the lost instances.' : ''
+    return { Topic, Status: 'critical', Text: `Nothing can be written: ${numbers}.${names}` }
+  }
+  return { Topic, Status: 'passing', Text: `Writes go on${losesLeader ? ' after an election' : ''}: ${numbers}.` }
+}
+
+function lockWords(keys: readonly string[]): Consequence[] {
+  if (keys.length === 0) return []
+  const Text = `${count(keys.length, 'lock is', 'locks are')} held from there, and may be lost: ${firstOf(keys)}.`
+  return [{ Topic: 'locks', Status: 'warning', Text }]
+}
+
+const firstOf = (words: readonly string[]): string =>
+  listed(words.length > namedMax ? [...words.slice(0, namedMax - 1), `${words.length - namedMax + 1} more`] : words)
