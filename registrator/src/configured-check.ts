@@ -56,7 +56,7 @@ function checkMethod(
 ): CheckRegistration | undefined {
   const text = (key: string) => values.get(`check_${key}`) || undefined
   const isOn = (key: string) => isTrue(text(key))
-  const authority = `${address.includes(':') ? `[${address}]` : address}:${port}`
+  const authority = authorityOf({ address, port })
   const connection = speaks('tcp') ? { TCP: authority } : undefined
   const unverified = isOn('tls_skip_verify') && { TLSSkipVerify: true }
   for (const scheme of ['http', 'https'] as const) {
@@ -79,6 +79,10 @@ function checkMethod(
   if (!isOn('grpc')) return undefined
   if (!speaks('grpc')) return connection
   return { GRPC: authority, ...(isOn('grpc_use_tls') && { GRPCUseTLS: true, ...unverified }) }
+}
+
+export function authorityOf({ address, port }: Pick<CheckTarget, 'address' | 'port'>): string {
+  return `${address.includes(':') ? `[${address}]` : address}:${port}`
 }
 
 /** `true`, as for TCP, is the root. Of a whole URL the path counts: its host is the container's own view. */

@@ -39,6 +39,8 @@ export class ContainerWatch {
   readonly #inspections: Inspections
   readonly #stopping = new StoppingContainers()
   readonly #ended = new ExitedContainers()
+  /** How containers have ended last, as far as the present event stream has told. */
+  readonly #ends = new Map<string, 'stopped' | 'alone'>()
   #subscription: Subscription | undefined
   #identity: { id: string; name: string } | undefined
   /** As of the last connection. */
@@ -76,7 +78,12 @@ export class ContainerWatch {
     if (this.#containers === undefined) return undefined
     return [...this.#containers.values()].map((container) => {
       const exitCode = this.#ended.exitCodeOf(container)
-      if (exitCode !== undefined) return { ...container, state: { running: false, paused: false, exitCode } }
+      const end = this.#ends.get(container.id)
+      const state =
+        exitCode === undefined || !container.state.running
+          ? container.state
+          : { running: false, paused: false, exitCode }
+      if (!state.running) return { ...container, state: { ...state, ...(end && { end }) } }
       return this.#stopping.has(container) ? { ...container, state: { ...container.state, stopping: true } } : container
     })
   }
@@ -169,8 +176,9 @@ export class ContainerWatch {
 
   async #subscribe(onChange: () => void): Promise<void> {
     const { engine, log, metrics } = this.#options
+    this.#ends.clear()
     this.#subscription = await engine.subscribe(
-      (id, signal, exitCode) => {
+      (id, signal, exitCode, isStop) => {
         metrics.events++
         const known = this.#containers?.get(id)
         if (known === undefined || this.#dirty.has(id) || this.#inspections.isPending(id)) this.#dirty.add(id)
@@ -178,6 +186,8 @@ export class ContainerWatch {
         else if (signal === undefined && exitCode === undefined) this.#dirty.add(id)
         if (known !== undefined && signal !== undefined) this.#stopping.recordSignal(known, signal, this.#now)
         if (known !== undefined && exitCode !== undefined) this.#ended.add(known, exitCode)
+        if (isStop === true) this.#ends.set(id, 'stopped')
+        else if (exitCode !== undefined) this.#ends.set(id, known && this.#stopping.has(known) ? 'stopped' : 'alone')
         onChange()
       },
       (reason) => {
@@ -223,6 +233,7 @@ export class ContainerWatch {
       }),
     )
     this.#ended.retain((id) => this.#containers?.get(id)?.state.running === true)
+    for (const id of this.#ends.keys()) if (!listed.has(id) && !this.#dirty.has(id)) this.#ends.delete(id)
   }
 
   #inspect(ids: readonly string[]): Promise<InspectResults> {

@@ -34,6 +34,16 @@ export interface Network {
   gateway?: string
 }
 
+/** Of a container that does not run. */
+interface EndState {
+  /** Known only from events: `stopped` by `docker stop` or a signal to stop, or `alone`, which includes `docker kill`. */
+  end?: 'stopped' | 'alone'
+  finishedAt?: string
+  /** Its restart policy will start it again. */
+  restarting?: boolean
+  outOfMemory?: boolean
+}
+
 export interface Container {
   id: string
   /** Without Docker's leading slash. */
@@ -50,7 +60,8 @@ export interface Container {
    * `running` is false while a container waits for its restart: its ports are closed. `stopping`: it got a stop signal and has not
    * exited; known only from the event.
    */
-  state: { running: boolean; paused: boolean; exitCode: number; stopping?: boolean }
+  state: { running: boolean; paused: boolean; exitCode: number; stopping?: boolean } & EndState
+  hasRestartPolicy?: boolean
   /** Distinguishes a restarted container from its earlier run. */
   startedAt: string
   /** The signal of `docker stop`, and the time until the container is killed; may be infinite. */
@@ -59,6 +70,8 @@ export interface Container {
   /** TCP ports that Compose has passed on from `expose:` as they were written, without a protocol. */
   bareExposed?: number[]
   published: PublishedPort[]
+  /** While it does not run: the ports that a start would publish, with the container's numbers for the host's. */
+  requested?: PublishedPort[]
   /** bridge, host, none, container:ID, or a network's name or id. */
   networkMode: string
   networks: Network[]
@@ -78,6 +91,8 @@ export interface InspectResponse {
   Name: string
   State: {
     StartedAt?: string
+    FinishedAt?: string
+    OOMKilled?: boolean
     Status: string
     Running: boolean
     Paused?: boolean
@@ -96,7 +111,12 @@ export interface InspectResponse {
     /** Seconds; negative: no timeout. */
     StopTimeout?: number | null
   }
-  HostConfig: { NetworkMode?: string }
+  HostConfig: {
+    NetworkMode?: string
+    RestartPolicy?: { Name?: string } | null
+    PortBindings?: Record<string, { HostIp?: string }[] | null> | null
+    PublishAllPorts?: boolean
+  }
   NetworkSettings: {
     IPAddress?: string
     Ports?: Record<string, { HostIp: string; HostPort: string }[] | null> | null
@@ -109,6 +129,8 @@ export interface InspectResponse {
 
 export function containerFromInspect(inspected: InspectResponse): Container {
   const { State, Config, HostConfig, NetworkSettings } = inspected
+  const restarting = State.Restarting === true || State.Status === 'restarting'
+  const running = State.Running && !restarting
   return {
     id: inspected.Id,
     name: inspected.Name.replace(/^\//, ''),
@@ -118,10 +140,13 @@ export function containerFromInspect(inspected: InspectResponse): Container {
     env: Config.Env ?? [],
     labels: Config.Labels ?? {},
     state: {
-      running: State.Running && State.Restarting !== true && State.Status !== 'restarting',
+      running,
       paused: State.Paused === true || State.Status === 'paused',
       exitCode: State.ExitCode,
+      ...(!running && { finishedAt: State.FinishedAt ?? '', restarting, outOfMemory: State.OOMKilled === true }),
     },
+    hasRestartPolicy: (HostConfig.RestartPolicy?.Name || 'no') !== 'no',
+    ...(!running && { requested: requestedPorts(inspected) }),
     startedAt: State.StartedAt ?? '',
     stop: { signal: signalNumber(Config.StopSignal || 'TERM'), timeout: stopTimeoutOf(Config.StopTimeout) },
     exposed: portsOf(Config.ExposedPorts),
@@ -137,6 +162,14 @@ export function containerFromInspect(inspected: InspectResponse): Container {
     health: healthOf(State.Health),
     inspected,
   }
+}
+
+function requestedPorts({ Config, HostConfig: { PortBindings, PublishAllPorts } }: InspectResponse): PublishedPort[] {
+  return portsOf({ ...(PublishAllPorts && Config.ExposedPorts), ...PortBindings }).map(({ port, protocol }) => {
+    const given = PortBindings?.[`${port}/${protocol}`] ?? []
+    const listed = (given.length > 0 ? given : [{}]).map(({ HostIp = '' }) => ({ HostIp, HostPort: String(port) }))
+    return { port, protocol, bindings: bindingsOf(listed) }
+  })
 }
 
 /** For a container without `--network`, older engines say `default`. */

@@ -11,6 +11,7 @@ import { typedTruth } from 'registry/typed-values'
 import { composeServiceOf } from './compose-labels.ts'
 import { type CheckTarget, configuredCheck } from './configured-check.ts'
 import type { Container, ExposedPort } from './container.ts'
+import { defaultCheck } from './default-check.ts'
 import { type DockerCheckResult, type DockerCheckRules, dockerCheckResult } from './docker-check.ts'
 import { type AddressRules, type Endpoint, endpointsOf } from './endpoints.ts'
 import { databasePorts, isOfOtherProtocol } from './known-ports.ts'
@@ -38,6 +39,8 @@ export interface ServiceRules extends AddressRules, DockerCheckRules, NamingRule
   deregister: 'always' | 'on-success'
   /** 0: no heartbeat. */
   ttl: Millis
+  /** The cluster's setting; see `default-check.ts`. */
+  hasDefaultChecks?: boolean
 }
 
 export type DesiredService = ServiceRegistration &
@@ -64,11 +67,13 @@ export interface Desired {
   retained: Set<string>
   /** Settings of containers that cannot be fulfilled. */
   warnings: string[]
+  /** Ids of containers with labels for Traefik and no port that other hosts reach. */
+  localSites: string[]
   decisions: Decision[]
 }
 
 export function nothingDesired(): Desired {
-  return { services: [], dockerChecks: new Map(), retained: new Set(), warnings: [], decisions: [] }
+  return { services: [], dockerChecks: new Map(), retained: new Set(), warnings: [], localSites: [], decisions: [] }
 }
 
 /** A running container, with its ports. */
@@ -179,9 +184,10 @@ function addServices(examined: Examined, namesOf: PortNames, context: ServicesCo
   if (common === undefined) desired.retained.add(container.id)
   const names = new Map([...endpoints].map(([endpoint, reason]) => [endpoint, reason ?? namesOf(endpoint)]))
   const registered = examined.ports.filter((port) => typeof names.get(port) !== 'string')
-  const { additionsFor, warnings: labelWarnings } = additionsFromLabels(container, registered, rules)
+  const { additionsFor, warnings: labelWarnings, isLocalSite } = additionsFromLabels(container, registered, rules)
   // A port that settings ignore is meant to be missing.
   if (registered.length > 0 || endpoints.size === 0) labelWarnings.forEach(warn)
+  if (isLocalSite) desired.localSites.push(container.id)
   const shared = neighbours.sharedAliasOf(container)
   if (shared !== undefined) {
     warn(
@@ -299,7 +305,7 @@ function serviceOf(
       id,
       name.isAdded
         ? { CheckID: `service:${id}`, AliasService: firstId }
-        : configuredCheckOf(id, endpoint, registered, rules, warn),
+        : portCheckOf(id, container, endpoint, registered, rules, warn),
       rules,
     ),
   }
@@ -370,8 +376,9 @@ function protocolTest(endpoint: Endpoint, registered: readonly Endpoint[]): Chec
   }
 }
 
-function configuredCheckOf(
+function portCheckOf(
   id: string,
+  container: Container,
   endpoint: Endpoint,
   registered: readonly Endpoint[],
   rules: ServiceRules,
@@ -380,7 +387,8 @@ function configuredCheckOf(
   const address = endpoint.address || rules.hostAddress
   const target = { serviceId: id, address, port: endpoint.reachablePort, speaks: protocolTest(endpoint, registered) }
   const onMistake = (key: string, mistake: string) => warn(`${rules.prefix}${key.toUpperCase()} ${mistake}`)
-  return configuredCheck(endpoint.metadata.values, target, onMistake)
+  const configured = configuredCheck(endpoint.metadata.values, target, onMistake)
+  return configured ?? (rules.hasDefaultChecks ? defaultCheck(container, endpoint, target, rules.prefix) : undefined)
 }
 
 function checksOf(id: string, check: CheckRegistration | undefined, rules: ServiceRules): CheckRegistration[] {

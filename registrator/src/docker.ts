@@ -34,7 +34,7 @@ const sockets = ['/tmp/docker.sock', '/var/run/docker.sock']
 const events = {
   type: ['container', 'network', 'service'],
   event: [
-    ...['start', 'kill', 'die', 'pause', 'unpause', 'health_status'],
+    ...['start', 'kill', 'die', 'stop', 'pause', 'unpause', 'health_status'],
     ...['rename', 'destroy', 'update', 'connect', 'disconnect'],
   ],
 }
@@ -106,7 +106,7 @@ export function dockerEngine(host: string | undefined, deadline: Millis = callDe
       }
       const lines = new LineSplitter((line) => {
         const happened = parseEvent(line)
-        if (happened !== undefined) onChange(happened.id, happened.signal, happened.exitCode)
+        if (happened !== undefined) onChange(happened.id, happened.signal, happened.exitCode, happened.isStop)
       })
       stream.socket.setKeepAlive(true, keepAliveAfter)
       stream.setEncoding('utf8')
@@ -256,7 +256,9 @@ class LineSplitter {
 }
 
 /** The container or swarm service that an event is about. Network events name the container in their attributes. */
-function parseEvent(line: string): { id: string; signal?: number | undefined; exitCode?: number } | undefined {
+function parseEvent(
+  line: string,
+): { id: string; signal?: number | undefined; exitCode?: number; isStop?: true } | undefined {
   type Attributes = { container?: string; signal?: string; exitCode?: string }
   let event: { Type?: string; Action?: string; Actor?: { ID?: string; Attributes?: Attributes } }
   try {
@@ -272,6 +274,7 @@ function parseEvent(line: string): { id: string; signal?: number | undefined; ex
     // Check the action too: the attributes include the container's labels, which may have the same names.
     ...(event.Action === 'kill' && signal !== undefined ? { signal: signalNumber(signal) } : {}),
     ...(event.Action === 'die' && exitCode !== undefined ? { exitCode: Number(exitCode) } : {}),
+    ...(event.Action === 'stop' ? { isStop: true } : {}),
   }
 }
 

@@ -51,8 +51,8 @@ export class InspectError extends Error {
   override name = 'InspectError'
 }
 
-/** @param signal that was sent to the container. @param exitCode if the container has just ended */
-export type OnEngineEvent = (id: string, signal?: number, exitCode?: number) => void
+/** @param signal that was sent to the container. @param exitCode if the container has just ended. @param isStop `docker stop` is done with it */
+export type OnEngineEvent = (id: string, signal?: number, exitCode?: number, isStop?: boolean) => void
 
 export interface Subscription {
   close(): void

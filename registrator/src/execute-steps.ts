@@ -1,7 +1,7 @@
 /** Executes the steps of a plan at an agent. Does not retry: the next reconciliation plans again. */
 
 import type { Client } from 'registry/client'
-import { dockerCheckId, unconfirmedOutput } from 'registry/container-marks'
+import { defaultCheckId, dockerCheckId, unconfirmedOutput } from 'registry/container-marks'
 import { dockerCheckRegistration } from './docker-check.ts'
 import type { Step } from './plan.ts'
 
@@ -55,6 +55,9 @@ async function executeStep(step: Step, { agent }: Client, reason: string | undef
     }
     case 'forget':
       return agent.deregisterCheck(dockerCheckId(step.id))
+    case 'check':
+      if (step.check === undefined) return agent.deregisterCheck(defaultCheckId(step.id))
+      return agent.registerCheck({ ...step.check, ServiceID: step.id })
     default:
       return step satisfies never
   }
@@ -79,6 +82,8 @@ export function stepDescription(step: Step): string {
       return `tell that ${step.id} is ${step.condition.status}: ${step.condition.output.split('\n')[0]}`
     case 'forget':
       return `forget what Docker said of ${step.id}`
+    case 'check':
+      return `${step.check === undefined ? 'end' : 'begin'} the default check of ${step.id}`
     default:
       return step satisfies never
   }

@@ -1,6 +1,6 @@
 /** The output of `registrator explain`: for each port of a container its service, the rules that decided, and the checks' results. */
 import type { CheckShape } from 'registry/client'
-import { containerMarks, dockerCheckId } from 'registry/container-marks'
+import { containerMarks, defaultCheckId, dockerCheckId } from 'registry/container-marks'
 import type { Container } from './container.ts'
 import type { DesiredService } from './desired-services.ts'
 import { Neighbours } from './neighbours.ts'
@@ -50,7 +50,7 @@ export function explanation(
       `address: ${addressRule}`,
       `name: ${nameRule}`,
       ...metaLines(service, withheld, prefix),
-      ...checkLines(service, checks),
+      ...checkLines(service, prefix, checks),
       ...(condition === undefined ? [] : [`Docker says ${condition.status}: ${condition.output}`]),
     ]
     lines.push(...details.map((line) => `    ${line}`))
@@ -80,6 +80,11 @@ export function explanation(
   }
   if (!programs.has('traefik') && Object.keys(container.labels).some((key) => key.startsWith('traefik.'))) {
     lines.push('  labels for Traefik are not registered: -labels=traefik,prometheus does that')
+  }
+  if (desired.localSites.includes(id)) {
+    lines.push(
+      '  its labels for Traefik count for a Traefik on this host alone; for one elsewhere, publish its port or use the private network',
+    )
   }
   const ofAll = warnings.filter((warning) => !warning.startsWith('container '))
   return [...lines, ...[...saidOf(name), ...ofAll].map((warning) => `  warning: ${warning}`)]
@@ -117,9 +122,13 @@ function outage(service: string, checks: Registered['checks'] = {}): string[] {
 }
 
 /** Checks that decide whether DNS returns the service, with their results; without the Docker check. */
-function checkLines({ ID, Checks }: DesiredService, checks: Registered['checks'] = {}): string[] {
+function checkLines({ ID, Checks }: DesiredService, prefix: string, checks: Registered['checks'] = {}): string[] {
   const own = Checks.flatMap(({ CheckID = '', Name: _, ...check }) => {
     const actual = checks[CheckID]
+    if (CheckID === defaultCheckId(ID)) {
+      const line = `check: by default, a connection to ${check.TCP} every ${check.Interval}; ${prefix}CHECK_TCP=false ends it`
+      return actual === undefined ? [line] : [line, `  ${resultOf(actual)}`]
+    }
     return [
       `check: ${JSON.stringify(check)}`,
       ...(actual === undefined ? [] : [`  ${resultOf(actual)}`, ...adviceOn(actual)]),

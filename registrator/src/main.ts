@@ -158,6 +158,8 @@ function syncOptionsOf(options: CommandLineOptions, client: Client, log: Log): {
           ? log
           : (level, message, facts) => log(level, `${name}: ${message}`, { engine: name, ...facts }),
       dryRun: options.dryRun,
+      clock: () => performance.now(),
+      wallClock: Date.now,
       fetchPage: async (url) => (await fetch(url, { signal: AbortSignal.timeout(pageWithin) })).text(),
     },
   }))
@@ -176,7 +178,6 @@ function registratorsOf(
       resync: options.resync,
       ttlRefresh: options.ttlRefresh,
       random: { fraction: Math.random },
-      clock: () => performance.now(),
     }),
   }))
 }

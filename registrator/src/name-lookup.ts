@@ -1,4 +1,4 @@
-/** Asks the agent how the cluster names containers, and which applications have the names that this engine's containers want. */
+/** Asks the agent how the cluster names and checks containers, and which applications have the names that this engine's containers want. */
 import { type AgentServiceShape, type Client, type NameClaimShape, UnexpectedAnswer } from 'registry/client'
 import { containerMarks, type NamingScheme } from 'registry/container-marks'
 import { containerIdOf, isOwned, type Owner } from './owner.ts'
@@ -11,6 +11,7 @@ export class NameLookup {
   readonly #agent: Client['agent']
   /** Undefined until the agent has the state of a cluster. The last known one counts while it starts again. */
   scheme: NamingScheme | undefined
+  hasDefaultChecks = false
   #claims = new Map<string, NameClaimShape | undefined>()
   /** Since the last call of `claims`. */
   #wanted = new Set<string>()
@@ -34,14 +35,16 @@ export class NameLookup {
     const claims = new Map<string, NameClaimShape | undefined>(names.map((name) => [name, undefined]))
     try {
       for (let at = 0; at === 0 || at < names.length; at += namesMax) {
-        const { Scheme, Claims } = await this.#agent.nameClaims(names.slice(at, at + namesMax), hasSeen)
+        const { Scheme, DefaultChecks, Claims } = await this.#agent.nameClaims(names.slice(at, at + namesMax), hasSeen)
         this.scheme = Scheme ?? this.scheme
+        if (Scheme !== null) this.hasDefaultChecks = DefaultChecks === true
         for (const claim of Claims) claims.set(claim.Name, claim)
       }
     } catch (error) {
       if (!(error instanceof UnexpectedAnswer && error.status === 404)) throw error
       // Consul, or an agent of a former release.
       this.scheme = 'image'
+      this.hasDefaultChecks = false
     }
     this.#claims = claims
   }

@@ -3,8 +3,8 @@
  * nothing of earlier steps. The field names of a step appear in the log.
  */
 
-import type { AgentServiceShape, CheckShape } from 'registry/client'
-import { dockerCheckId, unconfirmedOutput } from 'registry/container-marks'
+import type { AgentServiceShape, CheckRegistration, CheckShape } from 'registry/client'
+import { defaultCheckId, dockerCheckId, unconfirmedOutput } from 'registry/container-marks'
 import { privateNetworkTag } from 'registry/model'
 import { type Desired, type DesiredService, heartbeatId } from './desired-services.ts'
 import { type DockerCheckResult, dockerCheckRegistration, unconfirmed } from './docker-check.ts'
@@ -17,6 +17,8 @@ export type Step =
   | { kind: 'tell'; id: string; condition: DockerCheckResult; isNew: boolean }
   /** Remove the service's Docker check. */
   | { kind: 'forget'; id: string }
+  /** Set the service's default check, or remove it. Registering the whole service again would end its maintenance. */
+  | { kind: 'check'; id: string; check: CheckRegistration | undefined }
 
 interface Plan {
   /** Registrations first, so that a renamed container is never without an instance. */
@@ -56,7 +58,7 @@ export function plan(
     const condition = desired.dockerChecks.get(service.ID)
     const reason = actual === undefined ? 'not registered' : difference(service, actual, checks)
     if (reason === undefined) {
-      steps.push(...conditionSteps(service.ID, condition, checks))
+      steps.push(...defaultCheckSteps(service, checks), ...conditionSteps(service.ID, condition, checks))
       continue
     }
     // Register the Docker check together with the service: an unhealthy container must not appear in DNS even for a moment.
@@ -98,6 +100,14 @@ function conditionSteps(
   return isSame ? [] : [{ kind: 'tell', id, condition, isNew: actual === undefined }]
 }
 
+function defaultCheckSteps({ ID, Checks }: DesiredService, checks: Readonly<Record<string, CheckShape>>): Step[] {
+  const check = Checks.find(({ CheckID }) => CheckID === defaultCheckId(ID))
+  const actual = checks[defaultCheckId(ID)]
+  // The id may be that of a check of another service, whose own id ends with `:port`.
+  if (actual !== undefined && actual.ServiceID !== ID) return []
+  return check?.Notes === actual?.Notes ? [] : [{ kind: 'check', id: ID, check }]
+}
+
 /** Why a service has to be registered again; undefined if nothing differs. */
 function difference(
   desired: DesiredService,
@@ -124,8 +134,9 @@ function difference(
   // Compare only checks with our own ids; other clients may have attached more checks to the service.
   const ids = [`service:${desired.ID}`, heartbeatId(desired.ID)]
   const present = ids.filter((id) => checks[id]?.ServiceID === desired.ID)
-  const wanted = desired.Checks.map(({ CheckID = '' }) => CheckID)
-  const renamed = desired.Checks.some(({ CheckID = '', Name }) => Name !== undefined && checks[CheckID]?.Name !== Name)
+  const compared = desired.Checks.filter(({ CheckID }) => CheckID !== defaultCheckId(desired.ID))
+  const wanted = compared.map(({ CheckID = '' }) => CheckID)
+  const renamed = compared.some(({ CheckID = '', Name }) => Name !== undefined && checks[CheckID]?.Name !== Name)
   return renamed || !sameSet(present, wanted) ? 'its checks differ' : undefined
 }
 

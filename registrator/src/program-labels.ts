@@ -18,11 +18,12 @@ export function additionsFromLabels(
   { labels }: Pick<Container, 'labels'>,
   ports: readonly RegisteredPort[],
   { labels: programs, naming }: { labels: ReadonlySet<LabelProgram>; naming: NamingScheme },
-): { additionsFor: (port: ExposedPort) => LabelAdditions; warnings: string[] } {
+): { additionsFor: (port: ExposedPort) => LabelAdditions; warnings: string[]; isLocalSite: boolean } {
   const traefik = programs.has('traefik') ? traefikTags(labels, ports, naming === 'project') : undefined
   const prometheus = prometheusAttributes(programs.has('prometheus') ? labels : {}, ports)
   return {
     additionsFor: (port) => ({ tags: traefik?.tagsOf(port) ?? [], attributes: prometheus.attributesOf(port) }),
     warnings: [...(traefik?.warnings ?? []), ...prometheus.warnings],
+    isLocalSite: traefik?.isLocalSite === true,
   }
 }

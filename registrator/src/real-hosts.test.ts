@@ -1,11 +1,13 @@
 /** Containers as people have them: with secrets in variables, workers, VPNs, and values in quotes. */
 
 import assert from 'node:assert/strict'
+import { Bench } from '../test/bench.ts'
 import { container, namesOf, projectRules } from '../test/compose-containers.ts'
 import { recordedInspectResponse } from '../test/daemon-double.ts'
 import type { Container } from './container.ts'
 import { containerFromInspect } from './container.ts'
 import { desiredServices, type ServiceRules } from './desired-services.ts'
+import { explanation } from './explain.ts'
 
 const desired = (containers: Container[], rules: Partial<ServiceRules> = {}) =>
   desiredServices(containers, { ...projectRules, ...rules })
@@ -140,6 +142,27 @@ describe('one check for all ports', () => {
   })
 })
 
+describe('the default check', () => {
+  const checks = (image: string, ports: string, more: Partial<Container> = {}) =>
+    desired([container('a/b', image, ports, more)], { hasDefaultChecks: true }).services.flatMap(({ Checks }) =>
+      Checks.map(({ CheckID = '', TCP }) => (CheckID.endsWith(':port') ? TCP : 'another')),
+    )
+
+  it('is for ports of TCP that nothing else checks', () => {
+    assert.deepEqual(checks('x', '53/udp 80 443'), ['10.0.0.5:80', '10.0.0.5:443'])
+    assert.deepEqual(checks('x', '80 443', { env: ['SERVICE_443_CHECK_TCP=false'] }), ['10.0.0.5:80'])
+    assert.deepEqual(checks('x', '80', { env: ['SERVICE_CHECK_HTTP=/'] }), ['another'])
+    assert.deepEqual(checks('x', '80', { health: { status: 'healthy', output: '' } }), [])
+  })
+
+  it('is not for servers that lock out clients which say nothing', () => {
+    assert.deepEqual(checks('gitea', '22 3000 3306'), ['10.0.0.5:3000'])
+    for (const image of ['mysql', 'mariadb:11', 'lscr.io/linuxserver/mariadb', 'percona/percona-server:8@sha256:0a'])
+      assert.deepEqual(checks(image, '3307'), [], image)
+    assert.deepEqual(checks('prom/mysqld-exporter', '9104'), ['10.0.0.5:9104'])
+  })
+})
+
 describe('settings as people type them', () => {
   const check = (...env: string[]) => {
     const { CheckID: _, ...rest } =
@@ -224,6 +247,22 @@ describe('sites of one image', () => {
     assert.deepEqual(tags([hidden]), ['traefik.enable=false'])
     assert.equal(tags([site('blog'), hidden])[1], undefined)
     assert.deepEqual(tags([hidden], { claims: { ...projectRules.claims, isRouted: () => true } }), [undefined])
+  })
+})
+
+describe('sites behind a Traefik of their own host', () => {
+  it('are one line of information and no warning, and `explain` says what another host needs', async () => {
+    const rules = { labels: projectRules.labels, prefix: 'SERVICE_' }
+    const bench = new Bench({ rules })
+    const site = (name: string) => bench.engine.run(name, 0, { published: [], labels: { 'traefik.enable': 'true' } })
+    site('blog')
+    site('forum')
+    await bench.pass(100)
+    site('shop')
+    await bench.pass(100)
+    assert.equal(bench.lines.length, 2)
+    assert.match(bench.lines[1]!, /^info: 2 containers have labels for Traefik and no port that other hosts reach/)
+    assert.match(explanation('shop', bench.registrator.lastResult!, rules)!.at(-1)!, /Traefik on this host alone/)
   })
 })
 

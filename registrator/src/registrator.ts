@@ -13,7 +13,8 @@
  *     execute-steps.ts     steps → requests to the agent
  *
  * This file decides when: at once after an event, every few seconds without one, with back-off after a failure. A second loop
- * sends the heartbeats of `-ttl`. After a lost connection to the engine all containers are inspected again.
+ * sends the heartbeats of `-ttl`, a third the notices (`container-notices.ts`).
+ * After a lost connection to the engine all containers are inspected again.
  */
 import type { Millis } from 'registry/model'
 import { Reconciler, type ReconcilerOptions } from 'registry/reconciler'
@@ -27,8 +28,6 @@ export interface RegistratorOptions extends SyncOptions {
   resync: Millis
   ttlRefresh: Millis
   random: ReconcilerOptions['random']
-  /** The clock whose time `tick` gets, for work that starts between two ticks. */
-  clock: () => Millis
 }
 
 /** Permissions in Consul's notation. */
@@ -40,6 +39,7 @@ export class Registrator {
   readonly #sync: ServiceSync
   readonly #reconciler: Reconciler
   readonly #heartbeat: Reconciler
+  readonly #notices: Reconciler
   #now: Millis = 0
   #resyncAt: Millis | undefined
   readonly #startedAt: Millis
@@ -69,6 +69,14 @@ export class Registrator {
       // The reconciler logs the agent's failure and registers services that the agent has lost.
       onFailure: () => this.#reconciler.wake(),
     })
+    this.#notices = new Reconciler({
+      work: () => this.#sync.tellNotices(),
+      every: 1000,
+      backOffMin: 2000,
+      backOffMax: 30_000,
+      random,
+      onFailure: (error) => options.log('debug', `telling notices: ${(error as Error).message}`),
+    })
   }
 
   tick(now: Millis): void {
@@ -91,6 +99,7 @@ export class Registrator {
     }
     this.#reconciler.tick(now)
     if (rules.ttl > 0 && !this.#options.dryRun) this.#heartbeat.tick(now)
+    this.#notices.tick(now)
   }
 
   /**
@@ -98,7 +107,7 @@ export class Registrator {
    * @param lastEvents resolves when the engine has had the time to tell that it stops other containers, too
    */
   async stop({ deregister, lastEvents }: { deregister: boolean; lastEvents?: Promise<unknown> }): Promise<void> {
-    const stopped = Promise.all([this.#reconciler.stop(), this.#heartbeat.stop()])
+    const stopped = Promise.all([this.#reconciler.stop(), this.#heartbeat.stop(), this.#notices.stop()])
     try {
       // Before the end of a reconciliation, which may be waiting for the engine.
       if (!deregister) await Promise.resolve(lastEvents).then(() => this.#sync.withdrawIfEngineStops())

@@ -7,9 +7,11 @@
  */
 
 import { type AgentServiceShape, type CheckShape, type Client, UnexpectedAnswer } from 'registry/client'
-import { dockerCheckId, type NamingScheme } from 'registry/container-marks'
+import { dockerCheckId, drainingOutput, type NamingScheme } from 'registry/container-marks'
 import type { Container } from './container.ts'
+import { ContainerNotices, type Refusal } from './container-notices.ts'
 import { ContainerWatch } from './container-watch.ts'
+import type { Clocks } from './crashes.ts'
 import {
   type Desired,
   type DesiredService,
@@ -33,13 +35,13 @@ import { hasTemplates } from './tags.ts'
 /** The part that the command line sets; the rest comes from the engine and the agent. */
 export type GivenRules = Omit<
   ServiceRules,
-  'owner' | 'hostname' | 'hostAddress' | 'bridgeAddress' | 'pageOf' | 'naming' | 'claims'
+  'owner' | 'hostname' | 'hostAddress' | 'bridgeAddress' | 'pageOf' | 'naming' | 'claims' | 'hasDefaultChecks'
 > & {
   /** Undefined: the cluster's. */
   naming: NamingScheme | undefined
 }
 
-export interface SyncOptions {
+export interface SyncOptions extends Clocks {
   engine: Engine
   client: Client
   rules: GivenRules
@@ -95,8 +97,10 @@ export class ServiceSync {
   readonly #watch: ContainerWatch
   readonly #pages: PageCache
   readonly #names: NameLookup
+  readonly #notices: ContainerNotices
   readonly #causes = new StepCauses()
   #containers: Container[] = []
+  #rules: ServiceRules | undefined
   #desired: Desired | undefined
   #registered: Registered | undefined
   #unregistered: string[] = []
@@ -106,6 +110,7 @@ export class ServiceSync {
   #heartbeatServiceIds: string[] = []
   #agent: { name: string; address: string } | undefined
   #loggedWarnings: readonly string[] = []
+  #hasLoggedLocalSites = false
 
   /** @param onChange called when another `run` is due; undefined: there is one `run` only, without events, which waits for pages */
   constructor(options: SyncOptions, metrics: Metrics, onChange?: () => void) {
@@ -118,6 +123,7 @@ export class ServiceSync {
     const keepInspected = hasTemplates(rules.tags)
     this.#watch = new ContainerWatch({ engine, log, metrics, keepInspected, onChange, onStreamEnd })
     this.#names = new NameLookup(options.client)
+    this.#notices = new ContainerNotices(options.client, options)
     this.#pages = new PageCache(fetchPage, (url, error) => log('warn', `no page at ${url} for -tags: ${error.message}`))
   }
 
@@ -181,6 +187,7 @@ export class ServiceSync {
       })
       this.#agent = agent
       this.#desired = await this.#findDesired(identity, registered.services)
+      if (engineFailure === undefined) this.#recordCrashes(registered)
       this.#metrics.containers = own.length
       this.#metrics.services = this.#desired.services.length
       try {
@@ -231,6 +238,24 @@ export class ServiceSync {
     if (failure !== undefined) throw failure
   }
 
+  /** May overlap with `run`. @throws Error when the agent does not answer, or refuses */
+  async tellNotices(): Promise<void> {
+    const identity = this.#identity
+    // While Docker is away, containers may have ended with it.
+    if (identity === undefined || !this.#hasSeen || this.#watch.isDisconnected) return
+    await this.#notices.tell(identity.owner)
+  }
+
+  #recordCrashes({ services, checks }: Registered): void {
+    const rules = this.#rules
+    if (rules === undefined || this.awaitsNaming) return
+    const isServing = (check: CheckShape | undefined) => !isMarked(check) && check?.Output !== drainingOutput
+    const serving = Object.values(services).filter(({ ID }) => isServing(checks[dockerCheckId(ID)]))
+    const ids = new Set(serving.map(({ Meta }) => containerIdOf(Meta)))
+    const engine = { containers: this.#containers, unknown: this.#watch.unknown }
+    this.#notices.crashes.record(engine, rules, (id) => ids.has(id))
+  }
+
   /** The next run tells the agent, which may be waiting for it. */
   #noteSeen(): void {
     if (this.#hasSeen || this.awaitsNaming || this.#options.dryRun) return
@@ -251,7 +276,7 @@ export class ServiceSync {
   }
 
   async #findDesired(identity: Identity, services: Registered['services']): Promise<Desired> {
-    const compute = () => this.#computeDesired(identity, services)
+    const compute = () => this.#computeDesired(this.#rulesOf(identity, services))
     let desired = compute()
     const onChange = this.#onChange
     if (onChange !== undefined) void this.#pages.fetchMissing().then((some) => some && onChange())
@@ -265,17 +290,22 @@ export class ServiceSync {
     return desired
   }
 
-  #computeDesired(identity: Identity, services: Registered['services']): Desired {
+  #rulesOf(identity: Identity, services: Registered['services']): ServiceRules {
     const given = this.#options.rules
-    const rules: ServiceRules = {
+    return {
       ...given,
       ...identity,
       hostAddress: given.ip ?? this.#agent?.address ?? '',
       bridgeAddress: this.#watch.setUp.bridgeAddress,
       pageOf: this.#pages.pageOf,
       naming: given.naming ?? this.#names.scheme ?? 'image',
+      hasDefaultChecks: this.#names.hasDefaultChecks,
       claims: this.#names.claims(services, identity.owner),
     }
+  }
+
+  #computeDesired(rules: ServiceRules): Desired {
+    this.#rules = rules
     const desired = desiredServices(this.#containers, rules, new Set(this.#watch.unknown))
     desired.warnings.push(...this.#watch.warnings, ...this.#addressWarnings(desired))
     if (!this.awaitsNaming) return desired
@@ -356,6 +386,7 @@ export class ServiceSync {
       )
     }
     this.#logNewWarnings(desired.warnings)
+    this.#logLocalSites(desired.localSites.length)
     if (cause === undefined && this.#hasEngineStopped) return this.#withdraw()
     // Only a look at the container confirms a service.
     const due = isCurrent ? steps : steps.filter((step) => !isMarked(checks[dockerCheckId(stepServiceId(step))]))
@@ -372,6 +403,7 @@ export class ServiceSync {
       return steps.length
     }
     const failures: string[] = []
+    const refusals: Refusal[] = []
     let answered = true
     await executeSteps(steps, client, causeOf, (step, error) => {
       this.#metrics.countWrite(step.kind, error === undefined ? 'done' : 'failed')
@@ -379,7 +411,12 @@ export class ServiceSync {
       const whose = step.kind === 'register' ? ` of container ${this.#containerNameOf(step.service)}` : ''
       failures.push(`${step.kind} ${stepServiceId(step)}${whose}: ${error.message}`)
       answered &&= error instanceof UnexpectedAnswer
+      // The agent itself reports a refused token.
+      if (step.kind !== 'register' || !(error instanceof UnexpectedAnswer) || [403, 429].includes(error.status)) return
+      const container = this.#containerNameOf(step.service) ?? ''
+      refusals.push({ container, service: step.service.Name, reason: error.text.trim() })
     })
+    this.#notices.setRefusals(refusals)
     if (failures.length > 0) throw new (answered ? RegistryRefusal : Error)(failures.sort().join('; '))
     return steps.length
   }
@@ -395,6 +432,17 @@ export class ServiceSync {
       if (!this.#loggedWarnings.includes(warning)) this.#options.log('warn', warning)
     }
     this.#loggedWarnings = warnings
+  }
+
+  /** Once, since the number changes with each deployment. */
+  #logLocalSites(count: number): void {
+    if (count === 0 || this.#hasLoggedLocalSites) return
+    this.#hasLoggedLocalSites = true
+    this.#options.log(
+      'info',
+      `${count === 1 ? '1 container has' : `${count} containers have`} labels for Traefik and no port that other hosts reach: ` +
+        'only a Traefik on this host can serve such sites. "registrator explain" says more',
+    )
   }
 }
 

@@ -29,7 +29,7 @@ export class StepCauses {
    * @param services registered at the agent, by id
    */
   of(step: Step, services: Readonly<Record<string, AgentServiceShape>>): string | undefined {
-    if (step.kind === 'forget') return undefined
+    if (step.kind === 'forget' || step.kind === 'check') return undefined
     const service = step.kind === 'register' ? step.service : services[step.id]
     const id = containerIdOf(service?.Meta)
     const container = this.#now.get(id)

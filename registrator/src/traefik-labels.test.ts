@@ -154,7 +154,6 @@ describe('tags from labels for Traefik', () => {
     const port = 'traefik.http.services.web.loadbalancer.server.port'
     const table: [labels: Record<string, string>, ports: RegisteredPort[], warning: RegExp][] = [
       [{ [port]: '3000' }, [tcp(80, 1)], /services\.web has no effect: other hosts reach no tcp port 3000 of this/],
-      [{ 'traefik.enable': 'true' }, [], /no effect, for it has no port that other hosts reach: publish one/],
       [
         { 'traefik.http.routers.r.rule': 'Host(`r`)' },
         [udp(53, 1)],

@@ -31,6 +31,8 @@ interface TraefikTags {
   tagsOf: (port: ExposedPort) => string[]
   /** Labels that have no effect, with the reason. */
   warnings: string[]
+  /** It is a site, and has no port that other hosts reach. That is usual behind a Traefik of its own host. */
+  isLocalSite: boolean
 }
 
 type Protocol = 'http' | 'tcp' | 'udp'
@@ -67,7 +69,7 @@ export function traefikTags(
 ): TraefikTags {
   const tags = new Map<string, string[]>()
   const warnings: string[] = []
-  const result = { tagsOf: (port: ExposedPort) => tags.get(keyOf(port)) ?? [], warnings }
+  const result = { tagsOf: (port: ExposedPort) => tags.get(keyOf(port)) ?? [], warnings, isLocalSite: false }
   const own = Object.keys(labels)
     .filter((key) => key.startsWith(prefix))
     .sort()
@@ -87,12 +89,7 @@ export function traefikTags(
   const elements = own.flatMap((key) => elementOf(key, labels[key] as string))
   if (elements.length === 0 && !switches.includes('traefik.enable=true')) return result
   const first = lowestPort(ports, 'http') ?? lowestPort(ports, 'udp')
-  if (first === undefined) {
-    warnings.push(
-      'its labels for Traefik have no effect, for it has no port that other hosts reach: publish one, or use the private network',
-    )
-    return result
-  }
+  if (first === undefined) return { ...result, isLocalSite: true }
   const claims = (['http', 'tcp', 'udp'] as const).flatMap((protocol) => {
     const section = elements.filter((element) => element.protocol === protocol)
     return section.length === 0

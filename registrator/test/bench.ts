@@ -115,6 +115,23 @@ class EngineDouble implements Engine {
     this.#listener?.onChange(id, undefined, exitCode)
   }
 
+  /** The program ends by itself or by a signal, and Docker cleans up. */
+  exit(id: string, exitCode: number, more: Partial<Container['state']> = {}): void {
+    this.die(id, exitCode)
+    this.change(id, (container) => {
+      container.state = { running: false, paused: false, exitCode, ...more }
+      container.requested ??= container.published
+      container.published = []
+    })
+  }
+
+  /** `docker stop`, or what Docker does to each container when it shuts down. */
+  stop(id: string, exitCode: number, signal = 'TERM'): void {
+    this.signal(id, signal)
+    this.exit(id, exitCode)
+    this.#listener?.onChange(id, undefined, undefined, true)
+  }
+
   remove(id: string): void {
     this.containers.delete(id)
     this.#listener?.onChange(id)
@@ -169,6 +186,7 @@ export class Bench {
       random: { fraction: () => 0.5 },
       log: (level, message) => this.lines.push(`${level}: ${message}`),
       clock: () => this.now,
+      wallClock: () => this.now,
       dryRun: false,
       fetchPage: async () => '',
       ...options,

@@ -30,6 +30,7 @@ describe('many containers', () => {
       random: { fraction: () => 0.5 },
       log: () => {},
       clock: () => performance.now(),
+      wallClock: Date.now,
       dryRun: false,
       fetchPage: async () => '',
     })

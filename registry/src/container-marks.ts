@@ -46,5 +46,16 @@ export const drainingOutput = 'The container is being stopped'
 /** Its output while the container may have another address or port than the registration says. */
 export const unconfirmedOutput = 'The registrator has not seen this container since Docker or its host stopped'
 
+/**
+ * Kinds of notices about containers. Their subject is the container's name, but for `token`. Facts of
+ * the first two: `id`, `startedAt`, `exitCode`, and `outOfMemory` if it was.
+ */
+export const containerNotices = {
+  crash: 'container-crash',
+  crashLoop: 'container-crash-loop',
+  refusal: 'container-refusal',
+  token: 'registrator-token',
+} as const
+
 export const isUnconfirmed = ({ status, output }: Pick<CheckResult, 'status' | 'output'>): boolean =>
   status === 'critical' && output === unconfirmedOutput

@@ -8,6 +8,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { AgentServiceShape, CheckShape } from 'registry/client'
 import { connect } from 'registry/connection'
+import { defaultCheckId, notAnsweredYetOutput } from 'registry/container-marks'
 import { certificates } from '../../registrator/test/daemon-double.ts'
 import { traefikConfiguration } from '../../registrator/test/traefik-double.ts'
 import { until } from '../until.ts'
@@ -200,6 +201,40 @@ describe('the registrator on a real engine', () => {
     })
 
     basics()
+
+    it("a crash is a problem and a stop is none; a port behind Docker's proxy counts only if a program listens", async () => {
+      const titles = async () => {
+        const status = JSON.parse(await fetched('http://127.0.0.1:8500/v1/rollcall/status'))
+        return (status.Problems as { Title: string }[]).map(({ Title }) => Title).sort()
+      }
+      const reported = (...expected: string[]) =>
+        until(`the problems ${expected}`, async () => {
+          assert.deepEqual(await titles(), expected)
+          return true
+        })
+      const named = (name: string, port: number, script: string) => {
+        // Docker's proxy serves the connections to loopback.
+        const settings = ['-e', `SERVICE_NAME=${name}`, '-e', 'SERVICE_IP=127.0.0.1']
+        docker('run', '-d', '--name', name, '-p', `${port}:80`, ...settings, 'small', 'sh', '-c', script)
+      }
+      const output = async (name: string) => (await check(defaultCheckId(`host1:${name}:80`)))?.Output ?? ''
+      named('silent', 8000, 'sleep 600')
+      named('stopped', 8001, 'sleep 600')
+      named('killed', 8002, 'httpd -f')
+      await until('the web server answers', async () => /Success/.test(await output('killed')))
+      docker('stop', '-t', '0', 'stopped')
+      docker('kill', 'killed')
+      named('failed', 8003, 'exit 1')
+      await reported('failed has no instance any more', 'killed has no instance any more')
+      assert.equal(await output('silent'), notAnsweredYetOutput)
+      await stopProcess(registrator)
+      remove('killed')
+      start()
+      await reported('failed has no instance any more')
+      remove('silent', 'stopped', 'failed')
+      await reported()
+      await exactly({})
+    })
 
     it('what ran before it and what starts while it begins is there, each once', async () => {
       await stopProcess(registrator)

@@ -52,6 +52,10 @@ export class NoticeBoard implements NoticesSurface {
     this.#told.set(source, { notices: boundedNotices(notices), endsAt: this.#options.io.clock.now() + noticeLease })
   }
 
+  toldBy(program: string): readonly Notice[] {
+    return this.#lists().get(`${programPrefix}${program}`) ?? []
+  }
+
   own(): Notice[] {
     return [...this.#lists().values()].flat()
   }

@@ -164,6 +164,8 @@ export interface NoticesSurface {
   tell(source: string, notices: readonly Notice[]): void
   /** Replaces the list of another program, for `noticeLease`. @throws BadRequest when too many programs have one */
   tellFor(program: string, notices: readonly Notice[]): void
+  /** The present list of another program, which has restarted. */
+  toldBy(program: string): readonly Notice[]
   /** Of all sources, also those that the cluster does not have yet. */
   own(): Notice[]
 }

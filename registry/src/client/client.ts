@@ -4,6 +4,7 @@
  * retry. Reads return `{ index, value }`; pass the index to the next read for a blocking query.
  */
 
+import { noticeShape } from '../api/notice-shape.ts'
 import type { DefaultChecksShape, NoticeShape } from '../api/shapes.ts'
 import {
   type AgentServiceShape,
@@ -47,7 +48,6 @@ import {
 } from '../api/shapes.ts'
 import type { WhatIfShape } from '../api/what-if-shape.ts'
 import type { NamingScheme } from '../container-marks.ts'
-import { rfc3339Time } from '../go-time.ts'
 import type { Index, Millis } from '../model.ts'
 import type { Notice } from '../notices.ts'
 import { AclClient } from './acl.ts'
@@ -243,6 +243,9 @@ export class Client {
     /** Replaces the facts that this program knows of its host, for five minutes. @throws UnexpectedAnswer 404 from an older agent */
     tellNotices: (program: string, notices: readonly Notice[]): Promise<void> =>
       this.#put(`/v1/rollcall/notices/${program}`, {}, JSON.stringify(notices.map(noticeShape))),
+    /** The list that a program of this name has told last. */
+    notices: async (program: string): Promise<NoticeShape[]> =>
+      (await this.#read<NoticeShape[]>(`/v1/rollcall/notices/${program}`, {})).value,
     /** Why the agent refused the last registration with this id; '' if it did not. */
     refusal: async (id: string): Promise<string> => (await this.#read<string>('/v1/rollcall/refusal', { id })).value,
     /** Reloads the agent's configuration. */
@@ -671,8 +674,4 @@ export function jsonText(value: unknown, indent: number | string = 0): string {
 function writeFlags(key: string, value: unknown): unknown {
   if (key !== 'Flags' || typeof value !== 'string') return value
   return (JSON as unknown as { rawJSON(text: string): unknown }).rawJSON(value)
-}
-
-function noticeShape({ kind, subject, service, reason, since, facts }: Notice): NoticeShape {
-  return { Kind: kind, Subject: subject, Service: service, Reason: reason, Since: rfc3339Time(since), Facts: facts }
 }

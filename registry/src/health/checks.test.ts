@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
+import { defaultCheckId, notAnsweredYetOutput } from '../container-marks.ts'
 import { Random } from '../io/random.ts'
 import type { CheckStatus } from '../model.ts'
 import type { CheckDefinition } from './check-definition.ts'
@@ -536,4 +537,68 @@ describe('checks', () => {
       }
     })
   }
+})
+
+describe('the default check of a port', () => {
+  const id = defaultCheckId('web')
+  const port = (notes = '') => tcp({ id, notes, initialStatus: 'passing', failuresBeforeCritical: 3 }, 30_000)
+  const waiting = { status: 'passing', output: notAnsweredYetOutput }
+  const answering = { status: 'passing', output: 'is passing' }
+  let checks: Checks
+  let now: number
+  const after = (...results: CheckStatus[]) => {
+    for (const status of results) now = probe(checks, now, status)
+    const { status, output } = checks.get(id)!
+    return { status, output }
+  }
+  const fails = ['critical', 'critical', 'critical'] as const
+
+  beforeEach(() => {
+    checks = new Checks(new Random(1))
+    now = 0
+  })
+
+  it('counts only once the port has answered, and is then repeated soon after a failure', () => {
+    checks.set(port(), now)
+    assert.deepEqual([after(), after(...fails, ...fails), after('passing')], [waiting, waiting, answering])
+    assert.deepEqual(after('critical'), answering)
+    const failedAt = now
+    assert.equal(after('critical', 'critical').status, 'critical')
+    assert.deepEqual([after('passing'), now - failedAt], [answering, 15_000])
+  })
+
+  it('neither fails nor vouches when the agent cannot reach the port any more', () => {
+    checks.set(port(), now)
+    assert.deepEqual([after('passing', 'warning'), after(...fails)], [waiting, waiting])
+  })
+
+  it('holds its connection longer until the port has answered', () => {
+    checks.set(port(), now)
+    const held = (at: number) => {
+      const { run, request } = checks.startDueProbes(at)[0]!
+      checks.reportProbe(id, run, { status: 'passing', output: '' }, at)
+      return request.kind === 'tcp' && request.staysOpenFor
+    }
+    assert.deepEqual([held(3000), held(70_000)], [1000, 100])
+  })
+
+  it('goes on counting after a restart of the agent, also if a probe comes before the catalog', () => {
+    checks.set(port(), now, undefined, true)
+    assert.deepEqual(after('critical'), waiting)
+    checks.resume({ id, serviceId: 'web', status: 'passing', output: 'is passing' })
+    assert.equal(after(...fails).status, 'critical')
+  })
+
+  it('begins anew with another start of the container, also after a reboot', () => {
+    checks.set(port(), now, undefined, true)
+    checks.set(port('later'), now, { status: 'critical', output: 'refused' })
+    checks.resume({ id, serviceId: 'web', status: 'passing', output: 'is passing' })
+    assert.deepEqual(after(...fails), waiting)
+  })
+
+  it('works where outputs are discarded', () => {
+    checks = new Checks(new Random(1), { max: 4096, discard: true })
+    checks.set(port(), now)
+    assert.deepEqual([after(...fails, ...fails), after('passing', ...fails).status], [waiting, 'critical'])
+  })
 })

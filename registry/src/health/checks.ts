@@ -2,8 +2,12 @@
  * The state of each check registered on this node: when its next probe is due, how results change its status, when its
  * TTL expires. Does no I/O: the owner runs the probes that are due, reports their outcomes, and asks for changes. The
  * rules are those of Consul 1.8 (`agent/checks`), except where a comment says otherwise.
+ *
+ * The default check of a container's port (`defaultCheckId`) is one that nobody has asked for, so it must not take a working service out
+ * of DNS. It passes with `notAnsweredYetOutput` until the port has answered, and again when the agent cannot reach the port at all.
  */
 import { isDeepStrictEqual } from 'node:util'
+import { defaultCheckId, notAnsweredYetOutput } from '../container-marks.ts'
 import type { ProbeOutcome, ProbeRequest } from '../io/io.ts'
 import type { Random } from '../io/random.ts'
 import type { CheckId, CheckStatus, Millis, ServiceId } from '../model.ts'
@@ -32,6 +36,13 @@ export const timeoutDefault: Millis = 10_000
 const programTimeoutDefault: Millis = 30_000
 /** The minimum of `deregisterServiceAfter`. */
 export const deregisterAfterMin: Millis = 60_000
+/** After a failure a default check is repeated this soon, so that a program that is back is not out of DNS for a whole interval. */
+const defaultCheckRetry: Millis = 5_000
+/**
+ * How long a default check holds its connection. Briefly while the port answers, since an idle connection blocks a server with one thread.
+ * Longer before the check begins to vouch for the port, since Docker's proxy may be slow to close it on a busy host.
+ */
+const staysOpenFor = { answering: 100, otherwise: 1000 }
 /** How much of a check's output is stored. */
 export interface OutputLimits {
   /** In bytes; a check may set a lower limit. */
@@ -96,8 +107,11 @@ export class Checks {
     const existing = this.#checks.get(definition.id)
     if (existing !== undefined && isDeepStrictEqual(existing.definition, definition)) return
     const { how } = definition
-    const awaitsStatus = isRestarted || existing?.isRestarted === true
-    const status = restored?.status ?? definition.initialStatus
+    // A default check is defined anew for each start of its container, and former results do not count.
+    const isDefault = isDefaultCheck(definition)
+    const awaitsStatus = isRestarted || (existing?.isRestarted === true && !isDefault)
+    const status = isDefault ? 'passing' : (restored?.status ?? definition.initialStatus)
+    const output = this.#outputs.discard ? '' : (restored?.output ?? definition.initialOutput)
     // Thresholds count from a status that was given or found. Neither is the default, nor the one that `resume` will replace.
     const hasStatus = !awaitsStatus && (status !== 'critical' || definition.isCriticalGiven === true)
     // A random delay keeps checks that were registered together from always running together.
@@ -105,7 +119,7 @@ export class Checks {
     this.#checks.set(definition.id, {
       definition,
       status,
-      output: this.#outputs.discard ? '' : (restored?.output ?? definition.initialOutput),
+      output: isDefault ? notAnsweredYetOutput : output,
       dueAt: isProbed(how) ? now + phase * Math.min(intervalOf(how), firstProbeWithin) : Number.POSITIVE_INFINITY,
       secondDueAt: isProbed(how) ? now + phase * intervalOf(how) : now,
       probe: undefined,
@@ -163,7 +177,12 @@ export class Checks {
       if (!isProbed(how) || life.probe !== undefined || now < life.dueAt) continue
       this.#runs++
       life.probe = { run: this.#runs, outdated: false }
-      due.push({ id, request: this.#requestOf(how), run: this.#runs })
+      const request = this.#requestOf(how)
+      if (request.kind === 'tcp' && isDefaultCheck(life.definition)) {
+        const isAnswering = life.status === 'passing' && life.failures === 0 && !awaitsAnswer(life)
+        request.staysOpenFor = isAnswering ? staysOpenFor.answering : staysOpenFor.otherwise
+      }
+      due.push({ id, request, run: this.#runs })
     }
     return due
   }
@@ -178,13 +197,21 @@ export class Checks {
       life.dueAt = now
       return
     }
-    life.isRestarted = false
     // A warning counts as a success here: only critical results are failures.
     const failed = outcome.status === 'critical'
     const interval = intervalOf(life.definition.how)
+    const isDefault = isDefaultCheck(life.definition)
+    if (isDefault && (outcome.status === 'warning' || (failed && awaitsAnswer(life)))) {
+      // No result: `resume` may still tell that the port has answered before the agent restarted.
+      life.dueAt = now + interval
+      this.#update(life, 'passing', notAnsweredYetOutput, now)
+      return
+    }
+    life.isRestarted = false
     // A check that is about to turn critical gets whole intervals: its program may still be starting.
     const shift = failed && life.status !== 'critical' ? 0 : Math.max(0, life.secondDueAt - now)
     life.dueAt = now + (shift >= intervalMin ? shift : interval + shift)
+    if (isDefault && failed) life.dueAt = now + Math.min(interval, defaultCheckRetry)
     life.successes = failed ? 0 : life.successes + 1
     life.failures = failed ? life.failures + 1 : 0
     const { successesBeforePassing, failuresBeforeCritical, failuresBeforeWarning } = life.definition
@@ -269,7 +296,7 @@ export class Checks {
   }
 
   #update(life: TrackedCheck, status: CheckStatus, said: string, now: Millis): void {
-    const output = this.#outputs.discard ? '' : said
+    const output = this.#outputs.discard && said !== notAnsweredYetOutput ? '' : said
     if (status !== 'critical') life.criticalSince = undefined
     else if (life.criticalSince === undefined) {
       life.criticalSince = now
@@ -285,6 +312,11 @@ export class Checks {
 function stateOf({ definition, status, output }: TrackedCheck): CheckState {
   return { definition, status, output }
 }
+
+const isDefaultCheck = ({ id, serviceId, how }: CheckDefinition) => how.type === 'tcp' && id === defaultCheckId(serviceId)
+
+/** The output is the only record of it, so that the catalog keeps it while the agent restarts. */
+const awaitsAnswer = ({ output }: CheckState) => output === notAnsweredYetOutput
 
 type ProbedKind = Extract<CheckKind, { interval: Millis }>
 

@@ -4,6 +4,7 @@
  *
  *     timeRequest               for the metrics
  *     refuseBySettings          blocked paths, wrong verbs, clients that may not write
+ *     noteRefusedRegistrator    a registrator whose token is refused becomes a notice
  *     authorize                 the token; from here on the agent is restricted to it
  *     shareResponse             from the cache, or from a poll that others wait for
  *     finishResponse            errors become responses; common headers, gzip
@@ -22,6 +23,7 @@ import { endpointSections } from './endpoints.ts'
 import { errorResponse } from './error-response.ts'
 import { type HttpServices, type HttpSettings, httpSettingsDefault } from './http-options.ts'
 import { redirect, uncleanPathResponse } from './path-redirect.ts'
+import { noteRefusedRegistrator } from './refused-registrator.ts'
 import { bufferedRequest, ClientDisconnected, type HttpRequest } from './request.ts'
 import { RequestAccess } from './request-access.ts'
 import * as steps from './request-steps.ts'
@@ -71,6 +73,7 @@ export class Dispatcher {
       [
         steps.timeRequest,
         steps.refuseBySettings(encode),
+        noteRefusedRegistrator(surface, services),
         steps.authorize(this.#access, encode),
         steps.shareResponse(services),
         steps.finishResponse(encode),

@@ -1,5 +1,6 @@
 /** `/v1/rollcall/notices`: the programs of a host tell its agent what they know. `/v1/rollcall/default-checks`: a setting for registrators. */
 
+import { noticeShape } from '../api/notice-shape.ts'
 import type { DefaultChecksShape, NoticeShape } from '../api/shapes.ts'
 import { BadRequest, Refused } from '../errors.ts'
 import { parseRfc3339 } from '../go-time.ts'
@@ -18,6 +19,12 @@ export const noticeEndpoints: Endpoints = {
     permission: 'rows',
     datacenter: 'agent',
     answer: tell,
+  },
+  'GET /v1/rollcall/notices/:name': {
+    summary: 'That list, for a program that has restarted.',
+    permission: 'rows',
+    datacenter: 'agent',
+    answer: (call) => json(call, call.surface.notices.toldBy(call.name).map(noticeShape)),
   },
   'GET /v1/rollcall/default-checks': {
     summary: 'Whether TCP ports of containers get a check by default.',

@@ -8,7 +8,6 @@ import type { CheckRegistration, ServiceRegistration } from '../api/shapes.ts'
 import { BadRequest, Refused } from '../errors.ts'
 import { type CheckDefinition, type CheckKind, runsProgram } from '../health/check-definition.ts'
 import type { CheckStatus, Millis, ServiceAddress, ServiceDefinition } from '../model.ts'
-import { shownTag } from '../words/secrets.ts'
 import { hostMistake, isHost } from '../words/typed-values.ts'
 import { JsonFields } from './decode-json.ts'
 
@@ -81,7 +80,8 @@ export function dnsWarnings({ name, tags, address }: Pick<ServiceDefinition, 'na
     if (problem) warnings.push(`${what} ${JSON.stringify(label)} will not be discoverable via DNS ${problem}`)
   }
   look('Service name', name)
-  for (const tag of tags) look('Service tag', shownTag(tag))
+  // Tags like `traefik.enable=true` are settings for other programs, and not meant for DNS.
+  for (const tag of tags) if (!/^(urlprefix-|[^=]+=)/.test(tag)) look('Service tag', tag)
   return warnings
 }
 

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
 import { type AddressInfo, createServer as createTcpServer } from 'node:net'
 import type { ProbeRequest } from './io.ts'
+import { Dialer } from './node-dialer.ts'
 import { probe as probeWith } from './node-probe.ts'
 import { ProcessRunner } from './node-process-runner.ts'
 
@@ -135,6 +136,28 @@ describe('a probe', () => {
     for (const target of ['', 'nowhere', '127.0.0.1:99999', '[::']) {
       assert.equal((await probe({ kind: 'tcp', target, timeout: 1000 })).status, 'critical', target)
     }
+  })
+
+  it("takes a connection that is closed at once, as by Docker's proxy, for a refusal where it has to stay open", async () => {
+    let greeting = ''
+    const proxy = createTcpServer((socket) => socket.on('error', () => {}).end(greeting))
+    await new Promise<void>((resolve) => proxy.listen(0, '127.0.0.1', resolve))
+    const target = `127.0.0.1:${(proxy.address() as AddressInfo).port}`
+    const statusAt = async (target: string, staysOpenFor = 5000) =>
+      (await probe({ kind: 'tcp', target, timeout: 10_000, staysOpenFor })).status
+    const closed = await statusAt(target)
+    greeting = '220 hello'
+    const greeted = await statusAt(target)
+    await new Promise((resolve) => proxy.close(resolve))
+    assert.deepEqual([closed, greeted, await statusAt(target)], ['critical', 'passing', 'critical'])
+    assert.equal(await statusAt(`127.0.0.1:${port}`, 20), 'passing')
+  })
+
+  it('says by a warning that such a connection got no answer at all', async () => {
+    const dialer = new Dialer()
+    dialer.connect = () => Promise.reject(Object.assign(new Error(), { code: 'EHOSTUNREACH' }))
+    const request = { kind: 'tcp', target: `127.0.0.1:${port}`, timeout: 5000, staysOpenFor: 20 } as const
+    assert.equal((await probeWith(request, new ProcessRunner(), dialer)).status, 'warning')
   })
 
   it('connects by TCP', async () => {

@@ -2,6 +2,8 @@
  * Runs a check once, as Consul does. TCP and systemd checks are here, the other kinds in files of their own. Defaults, outcomes
  * and the wording of Go's libraries are kept, because people and tools read the output.
  */
+import type { Socket } from 'node:net'
+import type { Millis } from '../model.ts'
 import { parseAddress } from './address.ts'
 import type { ProbeOutcome, ProbeRequest } from './io.ts'
 import { Dialer, dialError, reasonOf } from './node-dialer.ts'
@@ -62,14 +64,29 @@ async function osService(
 
 async function tcp(request: Extract<ProbeRequest, { kind: 'tcp' }>, dialer: Dialer): Promise<ProbeOutcome> {
   const { target, timeout, tls = false, tlsSkipVerify: skipVerify = false, tlsServerName: serverName } = request
+  const { staysOpenFor } = request
   const { host, port } = parseAddress(target)
   const deadline = AbortSignal.timeout(timerDelay(timeout))
   try {
     const socket = await dialer.connect(host, port, deadline, tls ? { skipVerify, serverName } : undefined)
+    const isClosed = staysOpenFor !== undefined && (await closesWithin(socket, staysOpenFor))
     socket.destroySoon()
+    if (isClosed) return { status: 'critical', output: `TCP connect ${target}: closed at once, as when nothing listens in the container` }
     return { status: 'passing', output: `TCP connect ${target}: Success` }
   } catch (error) {
     const output = deadline.aborted ? `dial tcp ${target}: i/o timeout` : dialError(error, `tcp://${target}`)
-    return { status: 'critical', output }
+    const isUnclear = staysOpenFor !== undefined && !/connection (refused|reset)/.test(output)
+    return { status: isUnclear ? 'warning' : 'critical', output }
   }
+}
+
+/** Whether the peer ends the connection within this time, without having sent anything. */
+function closesWithin(socket: Socket, time: Millis): Promise<boolean> {
+  let timer: NodeJS.Timeout
+  return new Promise<boolean>((resolve) => {
+    // A busy process runs its timers before it reads its sockets.
+    timer = setTimeout(() => setImmediate(resolve, false), time)
+    socket.once('data', () => resolve(false))
+    for (const event of ['end', 'error']) socket.once(event, () => resolve(true))
+  }).finally(() => clearTimeout(timer))
 }

@@ -198,7 +198,7 @@ describe('registering with the agent', () => {
 
   it('accepts names that DNS cannot ask for, and logs a warning', async () => {
     const node = new SingleNode()
-    await node.request('PUT', register, '{"Name":"a.b","Tags":["ok","x_1","x y"]}')
+    await node.request('PUT', register, '{"Name":"a.b","Tags":["ok","x_1","x y","traefik.enable=true","urlprefix-/a"]}')
     assert.deepEqual(
       node.logged.map(({ level, message }) => `${level} ${message.slice(0, 60)}`),
       [

@@ -194,6 +194,7 @@ const others: Row[] = [
   everyone('GET /v1/rollcall/default-checks', '200'),
   guarded('PUT /v1/rollcall/default-checks?enable=true', 'operator:write'),
   { ...guarded('PUT /v1/rollcall/notices/registrator', '', '200', []), needs: ['agent:write', 'service:write'] },
+  everyone('GET /v1/rollcall/notices/registrator', '200'),
   guarded('GET /v1/rollcall/refusal?id=web', 'agent:read'),
   guarded('GET /v1/rollcall/clocks', 'operator:read'),
   guarded('PUT /v1/rollcall/levels/raise', 'operator:write'),

@@ -14,7 +14,7 @@ const readable = new Set([
   ...['configuration', 'local.services', 'local.checks', 'local.healthChecks', 'events.list', 'coordinates.own'],
   ...['queries.resolve', 'queries.executeLocally', 'queries.hasFailover', 'queries.restrictedTo', 'datacenters.knows'],
   ...['acl.access', 'acl.signInKey', 'acl.signedInAccess', 'acl.forwardedAccess', 'acl.digest', 'acl.newSecret'],
-  ...['acl.agentAccess', 'notices.own'],
+  ...['acl.agentAccess', 'notices.own', 'notices.toldBy'],
 ])
 
 export function dryRunSurface(agent: AgentSurface): AgentSurface {

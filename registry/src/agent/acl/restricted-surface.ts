@@ -158,6 +158,10 @@ function restrictedNotices(
 ): NoticesSurface {
   return {
     own: () => new RowAccess(access).notices(name, notices.own()),
+    toldBy: (program) =>
+      access.authorizer.allowsAllBelow('service', 'write', '')
+        ? notices.toldBy(program)
+        : new RowAccess(access).notices(name, notices.toldBy(program)),
     tell(source, list) {
       expect('agent', 'write', name)
       notices.tell(source, list)

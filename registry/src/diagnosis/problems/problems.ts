@@ -6,6 +6,7 @@ import { openCluster } from './access-problems.ts'
 import { backupProblems } from './backup-problems.ts'
 import { certificateProblems } from './certificate-problems.ts'
 import { buildProblems, leaderProblems, serverProblems } from './cluster-problems.ts'
+import { containerProblems } from './container-problems.ts'
 import { diskProblems, slowDisks } from './disk-problems.ts'
 import { silentHosts, unsyncedHosts, unwellHosts } from './host-problems.ts'
 import { instanceProblems } from './instance-problems.ts'
@@ -40,6 +41,7 @@ export function clusterProblems(state: ClusterState, times: ChangeTimes): Proble
     ...registrationProblems(state),
     ...services,
     ...registrators,
+    ...containerProblems(state),
     ...unwellHosts(state),
     ...instances,
     ...serverProblems(state),

@@ -1,0 +1,116 @@
+/** Containers that should be instances and are none, from the notices of registrators: they have crashed, or the agent refuses them. */
+import { containerNotices, markOf } from '../../container-marks.ts'
+import type { Notice } from '../../notices.ts'
+import { folded } from '../../store/table.ts'
+import { count, shortened } from '../../words/counts.ts'
+import { shellWord } from '../../words/shell-word.ts'
+import type { ClusterState, HostState } from '../cluster-state.ts'
+import { address, hostAddress, serviceAddress } from '../links.ts'
+import { outputEnd } from '../output-line.ts'
+import { code, phrase, time } from '../phrase.ts'
+import { foldedAbove, type Problem } from './problem.ts'
+
+interface HostNotice extends Notice {
+  host: HostState
+}
+
+export function containerProblems({ hosts, services }: ClusterState): Problem[] {
+  const all = hosts.flatMap((host) => host.notices.map((notice) => ({ ...notice, host })))
+  if (all.length === 0) return []
+  const ofKind = (kind: keyof typeof containerNotices) => all.filter((notice) => notice.kind === containerNotices[kind])
+  const present = new Set([...services.keys()].map(folded))
+  const loops = ofKind('crashLoop')
+  const crashes = ofKind('crash').filter(({ service }) => !present.has(folded(service)))
+  // Of the containers of one service, the last one counts.
+  const last = new Map(
+    crashes.sort((one, other) => one.since - other.since).map((each) => [folded(each.service), each]),
+  )
+  for (const { service } of loops) last.delete(folded(service))
+  return [
+    ...ofKind('token').map(refusedToken),
+    ...foldedAbove([...last.values()], crash, many('crashed', 'service', 'have no instance any more')),
+    ...foldedAbove(loops, (each) => crashLoop(each, hosts), many('crashing', 'container', 'keep crashing')),
+    ...foldedAbove(ofKind('refusal'), refusal, many('unregistered', 'container', 'are refused by their agents')),
+  ]
+}
+
+function about({ host, service, since }: HostNotice, command: string) {
+  const { name } = host.node
+  const next = { address: hostAddress(name), label: 'See the host', command, on: name }
+  return { topic: 'services', tone: 'bad', host: name, service, since, next } as const
+}
+
+const logsOf = ({ subject }: Notice) => `docker logs --tail 20 ${shellWord(subject)}`
+const containerAddress = ({ host, subject }: HostNotice) => `${hostAddress(host.node.name)}:${subject}`
+
+function endOf({ facts }: Notice): string {
+  if (facts.outOfMemory !== undefined) return 'ran out of memory'
+  return facts.exitCode === '137' ? 'was killed' : `exited with ${facts.exitCode}`
+}
+
+function crash(notice: HostNotice): Problem {
+  const { service, subject, host, since } = notice
+  const docker = (verb: string) => code(`docker ${verb} ${shellWord(subject)}`)
+  return {
+    ...about(notice, logsOf(notice)),
+    id: `crashed/${serviceAddress(service)}`,
+    title: `${service} has no instance any more`,
+    detail: phrase`Its container on ${host.node.name} ${endOf(notice)} ${time(since, 'ago')}. ${docker('start')} starts it again; if it is not needed any more, ${docker('rm')} ends this problem.`,
+  }
+}
+
+function crashLoop(notice: HostNotice, hosts: ClusterState['hosts']): Problem {
+  const { service, subject, host, facts } = notice
+  const others = hosts
+    .flatMap(({ isSilent, instances }) => (isSilent ? [] : instances))
+    .filter((each) => !each.isLeftOut && folded(each.service.name) === folded(service))
+    .filter((each) => markOf(each.service, 'container') !== facts.id)
+  return {
+    ...about(notice, logsOf(notice)),
+    id: `crashing/${containerAddress(notice)}`,
+    tone: others.length === 0 ? 'bad' : 'warn',
+    title: `${service} on ${host.node.name} keeps crashing`,
+    detail: `Its container ${subject} ${endOf(notice)}, and is started again and again. This ends once it has run for a minute, or is stopped.`,
+  }
+}
+
+function refusal(notice: HostNotice): Problem {
+  const { service, subject, host, reason } = notice
+  return {
+    ...about(
+      notice,
+      `docker exec "$(docker ps -qf name=registrator | head -1)" registrator explain ${shellWord(subject)}`,
+    ),
+    id: `unregistered/${containerAddress(notice)}`,
+    title: `${service} on ${host.node.name} is not registered`,
+    detail: `The agent refuses its container ${subject}${outputEnd(reason)} The registrator goes on trying.`,
+  }
+}
+
+function refusedToken({ host: { node }, reason, since }: HostNotice): Problem {
+  const command = 'docker logs --tail 20 "$(docker ps -aqf name=registrator | head -1)"'
+  return {
+    id: `registrator-token/${hostAddress(node.name)}`,
+    topic: 'services',
+    tone: 'bad',
+    host: node.name,
+    since,
+    title: `The agent on ${node.name} refuses the token of a registrator`,
+    detail: phrase`The reason: ${reason}. Containers that start are not registered. ${code('scripts/join.sh')} gives the registrator of a host its token; another one needs ${code('CONSUL_HTTP_TOKEN')}, with write on all services.`,
+    next: { address: hostAddress(node.name), label: 'See the host', command, on: node.name },
+  }
+}
+
+const many =
+  (id: string, noun: string, words: string) =>
+  (notices: readonly HostNotice[]): Problem => {
+    const [first] = notices as [HostNotice]
+    return {
+      id,
+      topic: 'services',
+      tone: 'bad',
+      title: `${count(notices.length, noun)} ${words}`,
+      detail: `${shortened(notices.map(({ service, host }) => `${service} on ${host.node.name}`))}${outputEnd(first.reason)}`,
+      next: { address: address('events'), label: 'See the events', command: 'docker ps -a', on: first.host.node.name },
+    }
+  }
