@@ -15,7 +15,7 @@
  * can run whole clusters.
  */
 
-import type { AclTokenDefinition, AclView } from '../acl/model.ts'
+import type { AclTokenDefinition } from '../acl/model.ts'
 import { Refused, Stopped } from '../errors.ts'
 import type { GossipEvent } from '../gossip/gossip.ts'
 import { addressText } from '../io/address.ts'
@@ -38,7 +38,7 @@ import type { Command } from '../store/command.ts'
 import { Store } from '../store/store.ts'
 import type { CatalogView, StoreView, Topic } from '../store/view.ts'
 import type { Metric } from '../tally.ts'
-import { AccessControl, type AclSettings } from './acl/access-control.ts'
+import { AccessControl, type AccessControlOptions, type AclSettings } from './acl/access-control.ts'
 import type { AclBootstrapRequest } from './acl/acl-bootstrap.ts'
 import { type AgentTokenSecrets, AgentTokens } from './acl/agent-tokens.ts'
 import { checkCommand } from './acl/command-check.ts'
@@ -203,15 +203,17 @@ export class Agent implements AgentSurface {
         : new ServerReplication(replica)
     this.#observer = replication instanceof Observer ? replication : undefined
     this.#replication = replication
-    this.acl = openAccessControl(io, options, { view: () => store.acl, tokens, replication })
+    const refusal = () => this.#pools.refusalText()
+    this.acl = openAccessControl(io, options, { view: () => store.acl, tokens, replication, refusal })
     const authorize = (command: Command, tokenKey: string) => checkCommand(command, tokenKey, this.acl, store)
-    const holdTimeout = options.rpcHold
-    const forward = new Forward({ io, deadlines, rpc, store, replication, replica, authorize, holdTimeout })
+    const waiting = { holdTimeout: options.rpcHold, refusal }
+    const forward = new Forward({ io, deadlines, rpc, store, replication, replica, authorize, ...waiting })
     this.#forward = forward
 
     const onEvent = (pool: Pool, event: GossipEvent) => this.#onGossip(pool, event)
     const level = () => store.level
-    const pools = new Pools({ io, deadlines, nodeFile, keyrings, agent: options, level, onEvent })
+    const restart = this.#restart.resolve
+    const pools = new Pools({ io, deadlines, nodeFile, keyrings, agent: options, level, replication, restart, onEvent })
     this.#pools = pools
     this.#forcedLeaves = new ForcedLeaves(io, deadlines, pools)
     this.keys = openKeyRotation({ io, deadlines, agent: options, pools, keyrings })
@@ -609,7 +611,7 @@ interface OpenedState {
 function openAccessControl(
   io: Io,
   { name, datacenter, acl }: AgentOptions,
-  { view, tokens, replication }: { view: () => AclView; tokens: AgentTokens; replication: Replication },
+  { replication, ...parts }: Pick<AccessControlOptions, 'view' | 'tokens' | 'refusal'> & { replication: Replication },
 ): AccessControl {
   const own: AclSettings = { enabled: false, defaultPolicy: 'allow', ...acl, datacenter }
   const observer = replication instanceof Observer ? replication : undefined
@@ -622,7 +624,7 @@ function openAccessControl(
   // A server that has just started may have the newest tokens in its log, but applies them only once there is a leader.
   const isCurrent = () => observer !== undefined || replication.leader !== ''
   const { clock, cipher } = io
-  return new AccessControl({ settings, node: name, view, clock, cipher, tokens, lastContact, isCurrent })
+  return new AccessControl({ ...parts, settings, node: name, clock, cipher, lastContact, isCurrent })
 }
 
 async function openTokens(io: Io, { acl, tokens: configured, server }: AgentOptions): Promise<AgentTokens> {

@@ -126,7 +126,7 @@ export interface MembersSurface {
    * @throws NotFound
    */
   forceLeave(name: NodeName, prune: boolean): Promise<'stays' | undefined>
-  /** Obstacles between agents of the LAN pool, as this one finds them. */
+  /** Obstacles between this agent and others, as it finds them. */
   poolFaults(): PoolFaults
   /** `host:port` of the leader's RPC channel; '' while none is known. */
   leader(): string
@@ -199,7 +199,7 @@ export interface AgentSurface extends SelfSurface, StateSurface, MembersSurface 
   readonly datacenters: DatacentersSurface
 }
 
-/** Addresses are `host:port` of the LAN pool. */
+/** Addresses are `host:port`. */
 export interface PoolFaults {
   /** Set while this agent reaches no other one. */
   isolation?: Isolation | undefined
@@ -208,7 +208,13 @@ export interface PoolFaults {
   /** Agents that ask for the name of a member, and do not get in. */
   nameConflicts: { name: NodeName; owner: string; other: string }[]
   /** Agents that do not let this one in. */
-  refusals: { address: string; reason: string }[]
+  refusals: { address: string; reason: string; channel: 'rpc' | Pool }[]
+  /** Failed members whose agents run, and are refused. */
+  refusedMembers: { name: NodeName; reason: string }[]
+  /** For each datacenter name that two clusters in the WAN pool have, a server of both. */
+  namesakes: [Member, Member][]
+  /** Other datacenters of which all servers have failed. */
+  lostDatacenters: { name: string; servers: Member[] }[]
 }
 
 /** Stages are those of `store/cluster-security.ts`; 0 while the cluster has not begun. */

@@ -88,6 +88,8 @@ export async function aboutServers(client: Client, datacenter = ''): Promise<Ser
     knownServers(client),
     client.operator.status().catch(() => undefined),
   ])
+  const refusal = status?.Problems?.find(({ ID }) => ID.startsWith('refused-'))
+  if (refusal !== undefined) return { reason: refusal.Title, remedy: refusal.Detail, hasData: false }
   // Servers that look lost from here may be well, and must not be recovered.
   if (status?.Problems?.some(({ ID, Node }) => ID === 'leader' && Node)) {
     const reason = `the agent reaches no other server${away.length === 0 ? '' : `: ${away.join(', ')}`}`

@@ -23,7 +23,7 @@ import { listedMissingNames } from './missing-names.ts'
 import type { OwnFacts } from './own-facts.ts'
 import type { Phrase } from './phrase.ts'
 import { plainText } from './plain-text.ts'
-import { withPoolProblems } from './problems/pool-problems.ts'
+import { isKeptOut, withPoolProblems } from './problems/pool-problems.ts'
 import type { Problem } from './problems/problem.ts'
 import { allProblems } from './problems/problems.ts'
 
@@ -82,7 +82,7 @@ function wordsOf(
   problems: readonly Problem[],
   isPartial: boolean,
 ): { headline: string; summary: Phrase } {
-  if (!state.hasLeader && state.servers.voters === 0) return unfoundedWords(state, surface)
+  if (!state.hasLeader && state.servers.voters === 0 && !isKeptOut(surface)) return unfoundedWords(state, surface)
   if (state.services.size === 0 && problems.length === 0 && isPartial) return nothingToSeeWords
   return { headline: headline(state, problems), summary: summary(state) }
 }

@@ -32,6 +32,7 @@ import {
   type Message,
   type News,
   packet,
+  type StateRecord,
   unfitReason,
 } from './message.ts'
 import { type Datagram, type Frame, Outbox } from './outbox.ts'
@@ -60,6 +61,8 @@ export interface GossipOptions {
   incarnation?: number
   /** Returns the reason to keep a member out, for example that it belongs to another datacenter. */
   refusalReason?(name: string, tags: Record<string, string>): string | undefined
+  /** Returns the reason not to merge this table of another member, for example that its pool contradicts ours. */
+  tableRefusalReason?(records: readonly StateRecord[]): string | undefined
   /** Members to start with, without events: for simulations that begin with a large pool. */
   initialMembers?: readonly MemberEntry[]
   /** A string pool that the members of one simulation share. */
@@ -131,7 +134,8 @@ export class Gossip {
     this.#nextGossip = now + random.between(0, config.gossipInterval)
     this.#nextReap = now + reapInterval
     const rooms = { membership: this.#membership, userEvents: this.#userEvents, prober: this.#prober }
-    this.#states = new StateExchange({ ...shared, ...rooms, outbox: this.#outbox }, now)
+    const tableRefusalReason = (records: readonly StateRecord[]) => options.tableRefusalReason?.(records)
+    this.#states = new StateExchange({ ...shared, ...rooms, tableRefusalReason, outbox: this.#outbox }, now)
   }
 
   get self(): Member {

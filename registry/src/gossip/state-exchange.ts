@@ -35,6 +35,7 @@ interface StateExchangeOptions {
   outbox: Outbox
   /** Returns the reason to keep a member out. */
   refusalReason(name: string, tags: Record<string, string>): string | undefined
+  tableRefusalReason(records: readonly StateRecord[]): string | undefined
 }
 
 export class StateExchange {
@@ -46,6 +47,7 @@ export class StateExchange {
   readonly #events: EventQueue
   readonly #outbox: Outbox
   readonly #refusalReason: StateExchangeOptions['refusalReason']
+  readonly #tableRefusalReason: StateExchangeOptions['tableRefusalReason']
   readonly #exchanges = new PendingExchanges()
   #nextPushPull: Millis
   #nextReconnect: Millis
@@ -63,6 +65,7 @@ export class StateExchange {
     this.#events = parts.events
     this.#outbox = parts.outbox
     this.#refusalReason = parts.refusalReason
+    this.#tableRefusalReason = parts.tableRefusalReason
     // Random phases keep members that started together from acting in step.
     this.#nextPushPull = now + this.#random.between(0, this.#pushPullInterval())
     this.#nextReconnect = now + this.#random.between(0, this.#config.reconnectInterval)
@@ -239,7 +242,11 @@ export class StateExchange {
     const [first] = state.records
     if (first?.name !== state.from) return undefined
     if (first.name === this.#own.name) return this.#nameTakenReason(first, now)
-    return this.#refusalReason(first.name, first.tags) ?? (state.reply ? undefined : this.#duplicateIdReason(first))
+    return (
+      this.#refusalReason(first.name, first.tags) ??
+      this.#tableRefusalReason(state.records) ??
+      (state.reply ? undefined : this.#duplicateIdReason(first))
+    )
   }
 
   /**

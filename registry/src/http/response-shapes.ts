@@ -162,7 +162,7 @@ export function consulMember(member: Member) {
  * `bootstrap` marks a server that expects no others; `ft_fs` that it supports federation states, as 1.8 does.
  * Our own tags are at `/v1/rollcall/levels`.
  */
-function consulTags({ rollcall, level, ...tags }: Member['tags']): Member['tags'] {
+function consulTags({ rollcall, level, cluster, ...tags }: Member['tags']): Member['tags'] {
   if (tags.role !== 'consul') return tags
   const { expect, ...others } = tags
   return { ...others, ft_fs: '1', ...(expect === '1' ? { bootstrap: '1' } : expect !== undefined && { expect }) }

@@ -106,6 +106,8 @@ export interface Network {
    * vanish without closing it, so callers need a timeout. One receiver per channel.
    */
   onLost(channel: Channel, lost: (to: Address, reason: Error) => void): void
+  /** The servers with which connections keep failing because one side refuses the TLS of the other, and for how long. */
+  tlsRefusals?(): { address: string; reason: string; duration: Millis }[]
 }
 
 /**

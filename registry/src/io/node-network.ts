@@ -48,6 +48,8 @@ const flushWait = 500
 const watchInterval = 500
 /** A blocking query for another datacenter waits for ten minutes at most. */
 const retiredMax: Millis = 11 * 60_000
+/** Agents try a server again within seconds, for as long as they need it. */
+const tlsRefusalLifetime: Millis = 30_000
 const earlyFramesMax = 256
 const nothing = new Uint8Array(0)
 
@@ -108,6 +110,8 @@ export class NodeNetwork implements Network {
   readonly #earlyFrames = new Map<Channel, EarlyFrame[]>()
   readonly #datagramReceivers = new Map<Channel, DatagramReceiver>()
   readonly #lostReceivers = new Map<Channel, LostReceiver>()
+  /** By the address of the server. */
+  readonly #tlsRefusals = new Map<string, { reason: string; since: Millis; at: Millis }>()
   readonly #watchdog: NodeJS.Timeout
   readonly #tls: PeerTls | undefined
   readonly #acceptor: TlsAcceptor<RpcTlsSettings> | undefined
@@ -216,6 +220,10 @@ export class NodeNetwork implements Network {
 
   onLost(channel: Channel, lost: LostReceiver): void {
     this.#lostReceivers.set(channel, lost)
+  }
+
+  tlsRefusals(): { address: string; reason: string; duration: Millis }[] {
+    return [...this.#tlsRefusals].map(([address, { reason, since, at }]) => ({ address, reason, duration: at - since }))
   }
 
   /** Stops listening, gives written data up to half a second to be sent, and closes all sockets. */
@@ -389,6 +397,7 @@ export class NodeNetwork implements Network {
     if (tls !== undefined) socket.once('error', (error) => this.#warnOfTls(to, error))
     const reply: Reply = (bytes) => this.frame(channel, to, bytes)
     this.#read(channel, socket, (frame) => {
+      if (connection.onNotAnAgent !== undefined) this.#tlsRefusals.delete(addressText(to))
       connection.pingSentAt = undefined
       connection.usedAt = performance.now()
       connection.onNotAnAgent = undefined
@@ -397,6 +406,7 @@ export class NodeNetwork implements Network {
     socket.on('close', () => {
       clearTimeout(timer)
       const reason = socket.errored as NodeJS.ErrnoException | null
+      if (channel === 'rpc' && reason !== null) this.#noteTlsRefusal(addressText(to), reason)
       const words = reason?.code === notAnAgentCode ? reason.message : 'the connection was closed without an answer'
       for (const failed of connection.onNotAnAgent ?? []) this.#fail(failed, notAnAgentError(words))
       connection.onNotAnAgent = undefined
@@ -430,6 +440,14 @@ export class NodeNetwork implements Network {
     return joiner
   }
 
+  #noteTlsRefusal(address: string, error: Error & { refusal?: string }): void {
+    // Other errors of TLS come from a slow or broken connection.
+    const reason = error.refusal ?? /^(?:x509: |remote error: ).*/.exec(tlsFailure(error) ?? '')?.[0]
+    const at = performance.now()
+    if (reason === undefined) this.#tlsRefusals.delete(address)
+    else this.#tlsRefusals.set(address, { reason, at, since: this.#tlsRefusals.get(address)?.since ?? at })
+  }
+
   #warnOfTls(to: Address, error: Error): void {
     const words = tlsFailure(error)
     if (words === undefined) return
@@ -447,11 +465,13 @@ export class NodeNetwork implements Network {
         : `${remoteAddress} refuses this agent: ${refusal}`
     const fields = { channel, port: remotePort, ...(refusal === undefined ? { error: error.message } : {}) }
     this.#logThrottle.warn(`${channel} ${remoteAddress}`, performance.now(), 'network', message, fields)
-    socket.destroy(notAnAgentError(refusal ?? describeAnswer(bytes)))
+    socket.destroy(Object.assign(notAnAgentError(refusal ?? describeAnswer(bytes)), { refusal }))
   }
 
   #checkConnections(now: Millis): void {
     this.#logThrottle.tick(now)
+    for (const [address, { at }] of this.#tlsRefusals)
+      if (now - at > tlsRefusalLifetime) this.#tlsRefusals.delete(address)
     for (const { usedAt, socket } of this.#retired) if (now - usedAt > retiredMax) socket.end()
     for (const connection of this.#outgoing.values()) {
       const { socket } = connection

@@ -13,6 +13,7 @@ import { KeyRotation } from '../../src/agent/encryption/key-rotation.ts'
 import { Keyring } from '../../src/agent/encryption/keyring.ts'
 import { Events } from '../../src/agent/events/events.ts'
 import { LocalState } from '../../src/agent/local/local-state.ts'
+import { noPoolFaults } from '../../src/agent/members/pool-faults.ts'
 import { NoticeBoard } from '../../src/agent/notice-board.ts'
 import { Queries } from '../../src/agent/queries/queries.ts'
 import { unprotected } from '../../src/agent/security/unprotected.ts'
@@ -384,7 +385,7 @@ export class SingleNode {
         pool === 'lan'
           ? [member('golden', 18301, { ...tags, wan_join_port: '18302' })]
           : [member('golden.dc1', 18302, tags)],
-      poolFaults: () => ({ withoutDatagrams: [], nameConflicts: [], refusals: [], ...self.poolFaults }),
+      poolFaults: () => ({ ...noPoolFaults, ...self.poolFaults }),
       ownMember: () => self.surface.members('lan').find((each) => each.name === name),
       async join(addresses) {
         if (addresses[0]?.startsWith('127.0.0.1:1'))

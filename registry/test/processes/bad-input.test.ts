@@ -94,6 +94,10 @@ describe('an agent that does not belong', () => {
     const both = new RegExp(`Conflicting address for host2: ${holder.address}:8301 and ${twin.address}:8301`)
     await holder.process?.shows(both)
     await server.process?.shows(both)
+    twin.start('-node=host2', `-retry-join=${server.address}`)
+    const status = async () => (await run(['status', http(twin)])).output.replace(/\s+/g, ' ')
+    await until('its status', async () => (await status()).includes(`the one at ${twin.address}:8301 does not get in`))
+    assert.doesNotMatch(await status(), /join ADDRESS/)
     // The first is not disturbed.
     await holder.put('still', 'here')
     assert.deepEqual((await server.members()).sort(), ['host1', 'host2'])
@@ -119,12 +123,10 @@ describe('an agent that does not belong', () => {
     )
     assert.deepEqual((await server.members()).sort(), ['host1', 'host2'])
     await agent.signal('SIGKILL')
-    // Another name does not make it another node, whoever is joined. It looks on for those that its disk knows: what refuses
-    // it may be old news of itself, as after a move.
+    // Under another name it takes an id of its own, as soon as the holder of this one refuses it.
     const renamed = twin.start(`-data-dir=${join(cluster.folder, 'copy')}`, `-join=${server.address}`)
-    const words = `"host3" has the node id of "host2" at ${holder.address}:8301, which lives; was its data directory copied\\?`
-    await renamed.shows(new RegExp(`join failed, going on with the \\d members known from before: .*${words}`, 's'))
-    assert.deepEqual((await server.members()).sort(), ['host1', 'host2'])
+    await renamed.shows(/so it takes a new node id and starts again/)
+    await until('three members', async () => (await server.members()).length === 3)
     await server.process?.shows(/\[WARN\] serf: refused host3: "host3" has the node id of "host2"/)
   })
 })

@@ -102,7 +102,7 @@ describe('TLS between processes', () => {
     write(observer, certified(observer))
   })
 
-  it('an agent that speaks no TLS is a member and gets nothing from the servers; both say why', async () => {
+  it('an agent that speaks no TLS is a member and gets nothing from the servers; both say why, and its status does until the certificates fit', async () => {
     const [address] = freshAddresses(1)
     const words = [
       '-node=stranger',
@@ -110,7 +110,10 @@ describe('TLS between processes', () => {
       `-client=${address}`,
       `-data-dir=${join(cluster.folder, 'stranger')}`,
     ]
-    const stranger = new Process(['agent', ...words, `-retry-join=${first.address}`])
+    const foreign = await CertificateFiles.create()
+    const config = join(files.folder, 'stranger.json')
+    writeFileSync(config, '{}')
+    const stranger = new Process(['agent', ...words, `-config-file=${config}`, `-retry-join=${first.address}`])
     try {
       await stranger.shows(
         /refuses this agent: it takes TLS only \(verify_incoming\); set verify_outgoing and ca_file here/,
@@ -118,8 +121,31 @@ describe('TLS between processes', () => {
       await until('a server says it', () =>
         [first, second, third].some(({ process }) => /Non-TLS connection attempted/.test(process?.output ?? '')),
       )
+      const status = async () => (await run(['status', `-http-addr=${address}:8500`])).output.replace(/\s+/g, ' ')
+      const says = async (reason: RegExp) => {
+        await until(`${reason} in its status`, async () => reason.test(await status()))
+        assert.match(
+          await status(),
+          /^One thing needs attention .* stranger has no TLS connection .* > registry reload /,
+        )
+      }
+      const reload = async (options: Options) => {
+        writeFileSync(config, JSON.stringify(options))
+        assert.equal((await run(['reload', `-http-addr=${address}:8500`])).code, 0)
+      }
+      await says(/it takes TLS only/)
+      const doctor = await run(['doctor', `-http-addr=${address}:8500`])
+      assert.match(doctor.output, /stranger has no TLS connection/)
+      assert.doesNotMatch(doctor.output, /join ADDRESS|has no leader/)
+      await reload({ ca_file: foreign.caFile, verify_outgoing: true })
+      await says(/x509: certificate signed by unknown authority\..* This agent does not accept/)
+      await reload({ ca_file: files.caFile, verify_outgoing: true })
+      await says(/client didn't provide a certificate/)
+      await reload({ ...certified(observer), verify_outgoing: true })
+      await until('no problem', async () => (await run(['status', `-http-addr=${address}:8500`])).code === 0)
     } finally {
       await stranger.signal('SIGKILL')
+      foreign.remove()
     }
   })
 })

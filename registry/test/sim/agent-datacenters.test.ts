@@ -283,7 +283,9 @@ describe('two datacenters, whole agents', () => {
     third.add('x1', { server: true, expect: 1 })
     third.start('x1')
     const told = (name: string, of: string) =>
-      world.lines.filter((line) => line.includes(` ${name} `) && line.includes(`${of}.dc1 in the WAN pool says`)).length
+      world.lines.filter(
+        (line) => line.includes(` ${name} `) && line.includes(`${name}.dc1 and ${of}.dc1 in the WAN pool are`),
+      ).length
     await until('the complaints', () => told('a2', 'x1') > 0 && told('x1', 'a1') > 0, 90_000)
     await world.runFor(120_000)
     assert.equal(told('a2', 'x1'), 1, 'once')

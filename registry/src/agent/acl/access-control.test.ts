@@ -15,6 +15,7 @@ describe('access control', () => {
   let single: SingleNode
   let now: Millis
   let lastContact: Millis
+  let refusal: string | undefined
   let isCurrent: boolean
   beforeEach(() => {
     single = new SingleNode()
@@ -25,6 +26,7 @@ describe('access control', () => {
 
   function access(settings: Partial<AclSettings> = {}, tokens: AgentTokenSecrets = {}): AccessControl {
     return new AccessControl({
+      refusal: () => refusal,
       settings: () => ({ enabled: true, defaultPolicy: 'deny', datacenter: 'dc1', ...settings }),
       node: 'golden',
       view: () => single.store.acl,
@@ -110,6 +112,9 @@ describe('access control', () => {
       [false, false, false],
     )
     assert.throws(() => control.access('x'), /has not reached a server yet/)
+    refusal = 'other keys'
+    assert.throws(() => control.access('x'), /knows no tokens\. The reason: other keys$/)
+    refusal = undefined
   })
 
   it('an agent that may not have all tokens yet does not say that there is none', () => {

@@ -35,7 +35,7 @@ export interface AclSettings {
   tokenReplication?: boolean
 }
 
-interface AccessControlOptions {
+export interface AccessControlOptions {
   /** As they are now: access control can be switched on while agents run. */
   settings: () => AclSettings
   node: NodeName
@@ -47,6 +47,8 @@ interface AccessControlOptions {
   lastContact?: () => Millis
   /** Whether a token that is not in the view does not exist. Absent: it does not. */
   isCurrent?: () => boolean
+  /** Why others do not let this agent in; undefined: none refuses it. */
+  refusal?: () => string | undefined
 }
 
 const accessesMax = 1000
@@ -274,10 +276,12 @@ export class AccessControl implements AclSurface {
 
   #notFound(origin: TokenOrigin): AclNotFound {
     const { isCurrent, lastContact = () => 0 } = this.#options
+    const isUnreached = lastContact() === Number.POSITIVE_INFINITY
+    const refusal = (isUnreached || isCurrent?.() === false) && this.#options.refusal?.()
+    const unreached = 'No cluster leader: this agent has not reached a server yet, and knows no tokens'
+    if (refusal) return new NoTokensYet(`${unreached}. The reason: ${refusal}`)
     if (isCurrent?.() === false) return new NoTokensYet('No cluster leader')
-    if (lastContact() === Number.POSITIVE_INFINITY) {
-      return new NoTokensYet('No cluster leader: this agent has not reached a server yet, and knows no tokens')
-    }
+    if (isUnreached) return new NoTokensYet(unreached)
     if (origin === 'request' || origin === 'anonymous') return new AclNotFound()
     return new AclNotFound(`ACL not found: there is no token with the secret in ${tokenOptions[origin]} of this agent`)
   }

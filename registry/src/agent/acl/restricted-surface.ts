@@ -8,6 +8,7 @@ import type { Access, Resource } from '../../acl/access.ts'
 import { PermissionDenied } from '../../errors.ts'
 import { aclLevel } from '../../store/acl-commands.ts'
 import { attributed, type Command } from '../../store/command.ts'
+import { noPoolFaults } from '../members/pool-faults.ts'
 import type {
   AgentSurface,
   NamesSurface,
@@ -126,8 +127,7 @@ export function restrictedSurface(agent: AgentSurface, access: TokenAccess): Age
       expect('agent', 'read', identity.name)
       return agent.ownMember()
     },
-    poolFaults: () =>
-      rows.may('agent', identity.name) ? agent.poolFaults() : { withoutDatagrams: [], nameConflicts: [], refusals: [] },
+    poolFaults: () => (rows.may('agent', identity.name) ? agent.poolFaults() : noPoolFaults),
     async join(addresses, pool: Pool) {
       expect('agent', 'write', identity.name)
       return agent.join(addresses, pool)

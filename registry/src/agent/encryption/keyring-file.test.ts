@@ -64,8 +64,7 @@ describe('keyring files', () => {
     const given = await openKeyrings(io, { server: true, encrypt: { key: first } })
     assert.deepEqual([given.lan?.keyring.texts, given.wan?.keyring.texts], [[second], [second, first]])
     assert.deepEqual(logged, [
-      'WARNING: LAN keyring exists but -encrypt given, using keyring',
-      'WARNING: WAN keyring exists but -encrypt given, using keyring',
+      'WARNING: LAN keyring exists but -encrypt given, using keyring: that key is not in it. To use it instead, delete serf/local.keyring in the data directory',
     ])
     const same = world(kept)
     await openKeyrings(same.io, { server: true, encrypt: { key: second } })

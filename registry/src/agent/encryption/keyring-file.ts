@@ -27,22 +27,23 @@ export type Keyrings = Record<Pool, StoredKeyring | undefined>
 export async function openKeyrings(io: Io, { server, encrypt }: Pick<AgentOptions, 'server' | 'encrypt'>) {
   const { key, keepFile = true } = encrypt ?? {}
   const given = key === undefined ? undefined : new Keyring([key]).texts
+  const outdated: Pool[] = []
   const open = async (pool: Pool, otherwise: string[] | undefined): Promise<StoredKeyring | undefined> => {
     const stored = keepFile ? await load(io, files[pool]) : undefined
     const texts = stored ?? otherwise
     if (texts === undefined) return undefined
     if (stored === undefined && keepFile) await save(io, files[pool], texts)
-    if (stored !== undefined && given !== undefined && stored[0] !== given[0]) {
-      const name = pool.toUpperCase()
-      io.log('warn', 'agent', `WARNING: ${name} keyring exists but -encrypt given, using keyring`, {
-        file: files[pool],
-      })
-    }
+    if (stored !== undefined && given !== undefined && !stored.includes(given[0] as string)) outdated.push(pool)
     return new KeyringFile(io, keepFile ? files[pool] : undefined, new Keyring(texts))
   }
   const lan = await open('lan', given)
   // An agent that has become a server has no WAN keyring yet: the WAN pool starts with the LAN keys.
   const wan = server ? await open('wan', given ?? lan?.keyring.texts) : undefined
+  if (outdated.length > 0) {
+    const what = `WARNING: ${outdated[0]?.toUpperCase()} keyring exists but -encrypt given, using keyring`
+    const names = outdated.map((pool) => files[pool]).join(' and ')
+    io.log('warn', 'agent', `${what}: that key is not in it. To use it instead, delete ${names} in the data directory`)
+  }
   return { lan, wan }
 }
 

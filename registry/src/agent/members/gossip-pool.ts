@@ -9,6 +9,7 @@ import { addressText } from '../../io/address.ts'
 import type { Io, Reply } from '../../io/io.ts'
 import type { Address, Member, Millis, UserEvent } from '../../model.ts'
 import { isLive } from '../../model.ts'
+import { Refusals } from './refusals.ts'
 
 /** The agent at that address refuses to let this one join its pool. */
 export class JoinRefused extends Refused {
@@ -25,6 +26,7 @@ export class GossipPool {
   readonly gossip: Gossip
   /** Bytes since the start, without encryption. */
   readonly traffic = { datagramsSent: 0, datagramsReceived: 0, framesSent: 0 }
+  readonly refusals: Refusals
   readonly #io: Io
   readonly #channel: 'lan' | 'wan'
   readonly #onEvent: (event: GossipEvent) => void
@@ -36,6 +38,7 @@ export class GossipPool {
     this.#io = io
     this.#channel = channel
     this.gossip = gossip
+    this.refusals = new Refusals(() => io.clock.now())
     this.#onEvent = onEvent
     io.network.onDatagram(channel, (bytes) => {
       this.traffic.datagramsReceived += bytes.length
@@ -131,12 +134,15 @@ export class GossipPool {
       if (frame.replyTo !== undefined) (frame.replyTo as Reply)(bytes)
       else if (to !== undefined) {
         this.#io.network.frame(this.#channel, to, bytes, (reason) => {
+          if (reason instanceof Refused) this.refusals.add(to, reason.message)
+          else this.refusals.delete(to)
           this.gossip.frameFailed(to, this.#io.clock.now(), dialError(reason, to, this.#channel))
           this.#flush()
         })
       }
     }
     for (const event of events) {
+      this.#noteRefusal(event)
       if (event.type === 'joined') this.#settleJoin(event.attempt, (attempt) => attempt.resolve(event.members))
       else if (event.type === 'joinFailed') {
         const { address, reason } = event
@@ -150,6 +156,12 @@ export class GossipPool {
       } else if (event.type === 'left') this.#onLeft?.()
       this.#onEvent(event)
     }
+  }
+
+  #noteRefusal(event: GossipEvent): void {
+    if (event.type === 'joinFailed' && event.refused === true) this.refusals.add(event.address, event.reason)
+    else if (event.type === 'joined') this.refusals.delete(event.address)
+    else if (event.type === 'join' || event.type === 'failed') this.refusals.delete(event.member.address)
   }
 
   #settleJoin(

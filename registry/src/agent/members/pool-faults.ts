@@ -1,23 +1,54 @@
-/** Obstacles between agents of the LAN pool, as this one finds them: for the web page and for commands. */
+/** Obstacles between this agent and others, as it finds them: for the web page and for commands. */
 import { addressText } from '../../io/address.ts'
-import { isLive } from '../../model.ts'
+import { isLive, type Member } from '../../model.ts'
 import type { PoolFaults } from '../surface.ts'
 import type { Pools } from './pools.ts'
+import { withoutStaleNames } from './stale-names.ts'
 
-export function poolFaults(pools: Pick<Pools, 'lan' | 'attempts'>): PoolFaults {
-  const { gossip } = pools.lan
-  const live = gossip.members().filter(isLive)
+export const noPoolFaults: PoolFaults = {
+  ...{ withoutDatagrams: [], nameConflicts: [], refusals: [] },
+  ...{ refusedMembers: [], namesakes: [], lostDatacenters: [] },
+}
+
+export function poolFaults(pools: Pools): PoolFaults {
+  const { gossip, refusals } = pools.lan
+  const members = gossip.members()
+  const live = members.filter(isLive)
   const present = new Set(live.map(({ address }) => addressText(address)))
+  const reasons = refusals.recent().map(({ reason }) => reason)
+  const wanRefusals = pools.wan?.refusals.recent() ?? []
+  const wan = withoutStaleNames(pools.members('wan')).filter(({ status }) => status !== 'left')
+  const refusers = new Set(wanRefusals.map(({ address }) => address))
+  const answering = new Set(
+    wan.flatMap((each) => (isLive(each) || refusers.has(addressOf(each)) ? [each.tags.dc] : [])),
+  )
+  const lost = Map.groupBy(
+    wan.filter(({ tags }) => !answering.has(tags.dc)),
+    ({ tags }) => tags.dc ?? '',
+  )
   return {
     isolation: gossip.isolation(),
     withoutDatagrams: live.filter((member) => gossip.losesDatagrams(member)),
     // The other one may have got a name of its own since.
     nameConflicts: gossip.nameConflicts().flatMap(({ member, other }) => {
-      const address = addressText(other)
-      return present.has(address) || !isLive(member)
-        ? []
-        : [{ name: member.name, owner: addressText(member.address), other: address }]
+      const [address, own] = [addressText(other), addressOf(member)]
+      if (present.has(address) || !isLive(member)) return []
+      const isRefused = reasons.some((reason) => reason.includes(`: ${address} has it`))
+      return [{ name: member.name, owner: isRefused ? address : own, other: isRefused ? own : address }]
     }),
-    refusals: pools.attempts.refusals().filter(({ address }) => !present.has(address)),
+    refusals: [
+      ...pools.refusals(),
+      ...wanRefusals
+        .filter(({ address }) => !wan.some((each) => isLive(each) && addressOf(each) === address))
+        .map((each) => ({ ...each, channel: 'wan' as const })),
+    ],
+    refusedMembers: members.flatMap((member) => {
+      const reason = member.status === 'failed' ? pools.refusalOf(member) : undefined
+      return reason === undefined ? [] : [{ name: member.name, reason }]
+    }),
+    namesakes: pools.namesakes(),
+    lostDatacenters: [...lost].map(([name, servers]) => ({ name, servers })),
   }
 }
+
+const addressOf = ({ address }: Member) => addressText(address)

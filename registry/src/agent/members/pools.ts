@@ -4,23 +4,28 @@
  */
 import { Refused } from '../../errors.ts'
 import { Gossip, type GossipEvent, lanConfig, wanConfig } from '../../gossip/gossip.ts'
+import type { StateRecord } from '../../gossip/message.ts'
 import { addressText } from '../../io/address.ts'
 import type { Io, Network } from '../../io/io.ts'
 import { type Level, newestLevel } from '../../levels.ts'
 import { isLive, type Member, type Millis, type NodeName } from '../../model.ts'
+import { majority } from '../../raft/quorum.ts'
 import type { AgentOptions } from '../agent-options.ts'
 import type { Deadlines } from '../deadlines.ts'
 import { EncryptedChannel } from '../encryption/encrypted-channel.ts'
 import { GossipProtection } from '../encryption/gossip-protection.ts'
 import type { Keyrings } from '../encryption/keyring-file.ts'
 import { levelRefusal, levelTags } from '../levels/agent-levels.ts'
+import type { Replication } from '../rpc/replication.ts'
 import { type ServerMember, serverOf } from '../servers/bootstrap.ts'
 import { JoinAttempts } from '../servers/join-attempts.ts'
 import type { KnownHost, NodeFile } from '../storage/node-file.ts'
-import type { Pool } from '../surface.ts'
+import type { Pool, PoolFaults } from '../surface.ts'
+import { provesCopy, takeNewId } from './copied-id.ts'
 import { GossipLog } from './gossip-log.ts'
 import { GossipPool } from './gossip-pool.ts'
 import { joinTargets } from './join-targets.ts'
+import { clusterTag, namesakeRefusal } from './namesakes.ts'
 import { ServerRejoin } from './server-rejoin.ts'
 import { WanJoins } from './wan-joins.ts'
 
@@ -32,6 +37,9 @@ interface PoolsOptions {
   agent: AgentOptions
   /** The level of the cluster. */
   level(): Level
+  replication: Pick<Replication, 'cluster' | 'leader' | 'peers'>
+  /** The process has to start again. */
+  restart(): void
   /** Called after the event was logged. */
   onEvent(pool: Pool, event: GossipEvent): void
 }
@@ -43,6 +51,10 @@ const savePause: Millis = 5_000
 /** By then gossip has declared a dead member as failed, even if few are left to confirm it. */
 const rejoinPeriod: Millis = 120_000
 const rejoinInterval: Millis = 5_000
+/** While there is a leader, certificates that do not fit for a shorter time are being replaced. */
+const tlsPatience: Millis = 10_000
+/** A member that is refused asks again within this time, if its agent still runs. */
+const retryPeriod: Millis = 120_000
 
 export class Pools {
   readonly #options: PoolsOptions
@@ -58,6 +70,9 @@ export class Pools {
   readonly #serverRejoin: ServerRejoin
   /** Members from before this start of which gossip has said nothing since. */
   readonly #unheard: Map<NodeName, KnownHost>
+  /** Known members of the LAN pool that this agent has refused. */
+  readonly #refused = new Map<NodeName, { reason: string; at: Millis }>()
+  #isTakingNewId = false
   #left = false
   #stopped = false
   #saveScheduled = false
@@ -77,6 +92,7 @@ export class Pools {
         this.#log.event(pool, event)
         if (pool === 'lan' && 'member' in event) {
           this.#unheard.delete(event.member.name)
+          if (event.type !== 'failed') this.#refused.delete(event.member.name)
           this.#saveMembers()
           this.#serverRejoin.wake()
         }
@@ -126,6 +142,7 @@ export class Pools {
     this.channels.wan?.tick()
     this.lan.tick()
     this.wan?.tick()
+    if (!this.#left) this.wan?.setTag('cluster', clusterTag(this.#options.replication.cluster))
   }
 
   members(pool: Pool): Member[] {
@@ -163,12 +180,57 @@ export class Pools {
     const refused = outcomes.flatMap((outcome) => (outcome.status === 'rejected' ? [outcome.reason as Error] : []))
     const failures = [...unknown, ...refused]
     const joined = outcomes.length - refused.length
+    if (pool === 'lan') this.#replaceCopiedId()
     if (joined === 0 && failures.length > 0) {
       const count = failures.length === 1 ? '1 error' : `${failures.length} errors`
       const list = failures.map(({ message }) => `\t* ${message}\n`).join('')
       throw new AggregateError(failures, `${count} occurred:\n${list}\n`)
     }
     return joined
+  }
+
+  /** The agents that keep this one out of its cluster, by gossip or by TLS. Inside of a cluster, the fault of gossip is on their side. */
+  refusals(): PoolFaults['refusals'] {
+    const { io, replication } = this.#options
+    const { leader, peers } = replication
+    const tls = (io.network.tlsRefusals?.() ?? [])
+      .filter(({ duration }) => leader === '' || duration >= tlsPatience)
+      .map((each) => ({ ...each, channel: 'rpc' as const }))
+    const recent = this.lan.refusals.recent()
+    if (recent.length === 0) return tls
+    const others = this.others()
+    const hasCluster = peers.length > 0 && this.servers().length >= majority(peers.length)
+    if (hasCluster && others.length > 0) return tls
+    const present = new Set(others.map(({ address }) => addressText(address)))
+    const absent = recent.filter(({ address }) => !present.has(address))
+    return [...absent.map((each) => ({ ...each, channel: 'lan' as const })), ...tls]
+  }
+
+  /** The first of them, for the error of a request. */
+  refusalText(): string | undefined {
+    const [first] = this.refusals()
+    return first && `this agent is not let in at ${first.address}: ${first.reason}`
+  }
+
+  /** Why this failed member does not come back, if its agent runs. */
+  refusalOf({ name, address }: Member): string | undefined {
+    const refused = this.#refused.get(name)
+    const isRecent = refused !== undefined && this.#options.io.clock.now() - refused.at < retryPeriod
+    return isRecent ? refused.reason : this.lan.refusals.reasonOf(address)
+  }
+
+  namesakes(): [Member, Member][] {
+    return this.#wanJoins?.namesakes() ?? []
+  }
+
+  #replaceCopiedId(): void {
+    const { io, agent, nodeFile, replication, restart } = this.#options
+    const refusal = this.lan.refusals.recent().find(provesCopy)
+    if (refusal === undefined || this.#isTakingNewId || this.#stopped || this.others().length > 0) return
+    const hasHistory = nodeFile.cluster !== '' || nodeFile.damagedId !== '' || replication.cluster !== ''
+    if (hasHistory || nodeFile.isIdGiven || agent.canRestart !== true) return
+    this.#isTakingNewId = true
+    void takeNewId(nodeFile, refusal, io.log, restart)
   }
 
   /** How many members this agent knew before it was stopped; 0 on its first start. */
@@ -237,7 +299,7 @@ export class Pools {
   }
 
   #gossip(pool: Pool): Gossip {
-    const { name, datacenter, advertise, gossip, build } = this.#options.agent
+    const { name, datacenter, advertise, gossip } = this.#options.agent
     const { io } = this.#options
     return new Gossip(
       {
@@ -247,10 +309,27 @@ export class Pools {
         config: { ...(pool === 'lan' ? lanConfig : wanConfig), ...gossip?.[pool] },
         random: io.random,
         refusalReason: (member, tags) =>
-          joinRefusal(pool, datacenter, member, tags) ??
-          (pool === 'lan' ? levelRefusal(member, tags, this.#options.level(), build) : undefined),
+          pool === 'lan' ? this.#lanRefusal(member, tags) : joinRefusal(pool, datacenter, member, tags),
+        tableRefusalReason: (records) => (pool === 'wan' ? this.#wanRefusal(records) : undefined),
       },
       io.clock.now(),
+    )
+  }
+
+  #lanRefusal(name: NodeName, tags: Member['tags']): string | undefined {
+    const { io, agent, level } = this.#options
+    const reason = joinRefusal('lan', agent.datacenter, name, tags) ?? levelRefusal(name, tags, level(), agent.build)
+    const isKnown = reason !== undefined && this.lan.gossip.get(name)?.tags.id === tags.id
+    if (isKnown) this.#refused.set(name, { reason, at: io.clock.now() })
+    return reason
+  }
+
+  #wanRefusal(records: readonly StateRecord[]): string | undefined {
+    // Two clusters in one LAN pool are meant to be one: `servers/cluster-merge.ts`.
+    if (this.servers().some(({ id }) => id === records[0]?.tags.id)) return undefined
+    return namesakeRefusal(
+      this.members('wan'),
+      records.map((record) => ({ ...record, status: record.standing })),
     )
   }
 
@@ -258,6 +337,7 @@ export class Pools {
     const { server, datacenter, bootstrap, bootstrapExpect, advertise, version, build, levelMax, acl } =
       this.#options.agent
     const { id } = this.#options.nodeFile
+    const cluster = pool === 'wan' ? clusterTag(this.#options.replication.cluster) : undefined
     const common = {
       acls: acl?.enabled === true ? '1' : '0',
       dc: datacenter,
@@ -276,6 +356,7 @@ export class Pools {
       raft_vsn: '3',
       port: String(advertise.rpc.port),
       ...(pool === 'lan' ? { wan_join_port: String(advertise.wan.port) } : {}),
+      ...(cluster !== undefined && { cluster }),
       ...(bootstrap ? { bootstrap: '1' } : {}),
       ...(bootstrapExpect > 0 ? { expect: String(bootstrapExpect) } : {}),
     }

@@ -8,6 +8,7 @@ import { type Address, isLive, type Member, type Millis } from '../../model.ts'
 import type { Deadlines } from '../deadlines.ts'
 import { serverOf } from '../servers/bootstrap.ts'
 import type { GossipPool } from './gossip-pool.ts'
+import { namesakes } from './namesakes.ts'
 
 /** A server as it was last seen in the WAN pool. */
 export interface WanAddress {
@@ -43,8 +44,8 @@ export class WanJoins {
   readonly #options: WanJoinsOptions
   #flooding = false
   #nameCheckScheduled = false
-  /** Servers that a warning was logged for. */
-  readonly #reported = new Set<string>()
+  /** Names of datacenters that two clusters have had for `nameCheckDelay`. */
+  readonly #reported = new Set<string | undefined>()
   #stopped = false
 
   constructor(options: WanJoinsOptions) {
@@ -69,30 +70,35 @@ export class WanJoins {
     this.#checkDatacenterNames()
   }
 
-  /** Two datacenters with one name, often the default, do not find each other. Without this warning nothing would show why. */
+  /** For each datacenter name that two clusters in the pool have, a server of both. */
+  namesakes(): [Member, Member][] {
+    return this.#namesakesNow().filter(([{ tags }]) => this.#reported.has(tags.dc))
+  }
+
   #checkDatacenterNames(): void {
-    const { io, deadlines, datacenter } = this.#options
-    if (this.#nameCheckScheduled || this.#namesakes().length === 0) return
+    const { io, deadlines } = this.#options
+    const names = new Set(this.#namesakesNow().map(([{ tags }]) => tags.dc))
+    for (const name of this.#reported) if (!names.has(name)) this.#reported.delete(name)
+    if (this.#nameCheckScheduled || names.size === this.#reported.size) return
     this.#nameCheckScheduled = true
     deadlines.at(io.clock.now() + nameCheckDelay, () => {
       this.#nameCheckScheduled = false
       if (this.#stopped || deadlines.stopped) return
-      for (const name of this.#namesakes()) {
-        this.#reported.add(name)
-        const what = `${name} in the WAN pool says it is of datacenter "${datacenter}", as this server is, and is not in its LAN pool`
-        io.log('warn', 'consul', `${what}: are these two datacenters of one name? Give one another with -datacenter`)
+      for (const [one, other] of this.#namesakesNow()) {
+        const { dc } = one.tags
+        if (!names.has(dc) || this.#reported.has(dc)) continue
+        this.#reported.add(dc)
+        const what = `${one.name} and ${other.name} in the WAN pool are of two clusters that are both called "${dc}"`
+        io.log('warn', 'consul', `${what}: give one another name with -datacenter`)
       }
+      this.#checkDatacenterNames()
     })
   }
 
-  /** Live WAN members that claim this datacenter's name but are not in its LAN pool, and were not reported yet. */
-  #namesakes(): string[] {
-    const { datacenter, self, lan, wan } = this.#options
-    const known = new Set([self, ...lan().map(({ name }) => name)].map((name) => `${name}.${datacenter}`))
-    return wan
-      .members()
-      .filter((member) => member.tags.dc === datacenter && isLive(member))
-      .flatMap(({ name }) => (known.has(name) || this.#reported.has(name) ? [] : [name]))
+  #namesakesNow(): [Member, Member][] {
+    const { datacenter, lan, wan } = this.#options
+    const known = new Set(lan().map(({ name }) => `${name}.${datacenter}`))
+    return namesakes(wan.members(), wan.gossip.self, ({ name, tags }) => tags.dc === datacenter && !known.has(name))
   }
 
   /** Joins the datacenters known before the restart, until a server of each is in the pool. */

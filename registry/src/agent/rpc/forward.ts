@@ -89,6 +89,8 @@ interface ForwardOptions {
   authorize: (command: Command, tokenKey: string) => void
   /** How long to wait for a leader. Consul's `rpc_hold_timeout`: 7 s. */
   holdTimeout: Millis
+  /** Why others do not let this agent in; undefined: none refuses it. */
+  refusal?: () => string | undefined
 }
 
 /** How long a committed write waits at most until this node's store has applied it. */
@@ -334,13 +336,16 @@ export class Forward {
           throw unknown !== undefined && isRefusal ? outcomeUnknown(error.message, unknown) : error
         }
         if (io.clock.now() >= until) {
-          throw unknown === undefined
-            ? new NoLeader(undefined, { cause: error })
-            : outcomeUnknown(unknown.message, unknown)
+          throw unknown === undefined ? this.#noLeader({ cause: error }) : outcomeUnknown(unknown.message, unknown)
         }
         await this.#waitForLeader(asked, io.clock.now() + retryPause)
       }
     }
+  }
+
+  #noLeader(options?: ErrorOptions): NoLeader {
+    const refusal = this.#options.refusal?.()
+    return new NoLeader(refusal && `No cluster leader: ${refusal}`, options)
   }
 
   /** '' while no leader is known. */
@@ -361,7 +366,7 @@ export class Forward {
   #withDeadline<T>(act: Promise<T>, until: Millis): Promise<T> {
     return new Promise((resolve, reject) => {
       const { deadlines } = this.#options
-      const expire = () => reject(deadlines.stopped ? new Stopped() : new NoLeader())
+      const expire = () => reject(deadlines.stopped ? new Stopped() : this.#noLeader())
       const cancel = deadlines.at(until + 2 * retryPause, expire)
       act.then(resolve, reject).finally(cancel)
     })

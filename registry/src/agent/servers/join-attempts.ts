@@ -85,13 +85,6 @@ export class JoinAttempts {
     else this.#outcomes.set(target, { type: 'refused', reason: result.reason })
   }
 
-  /** Agents that answered the latest attempt and did not let this one in: their addresses, each with the reason. */
-  refusals(): { address: string; reason: string }[] {
-    return [...this.#outcomes].flatMap(([address, outcome]) =>
-      outcome.type === 'refused' ? [{ address, reason: outcome.reason }] : [],
-    )
-  }
-
   /**
    * Why the bootstrap has to wait, for the log; undefined when it does not.
    * @param present addresses of live members

@@ -52,12 +52,20 @@ export async function joinAtStart(
 /** For `-retry-join` and `-retry-join-wan`. Each promise resolves only when its pool gives up, to exit code 1. */
 export function retryJoins(config: AgentConfig, agent: Agent, log: Log): Promise<number>[] {
   const { retryJoin, retryInterval, retryMax, retryJoinWan, retryIntervalWan, retryMaxWan } = config
+  // Only a server with a cluster can be told from one of another cluster with its datacenter's name. One that may begin a cluster alone
+  // does not wait: the WAN pool may tell it that its cluster exists.
+  const untilCluster = async () => {
+    const waits = retryJoinWan.length > 0 && config.bootstrapExpect > 1
+    while (waits && agent.identity.cluster === '') await pause(200)
+  }
   return [
     joinWithRetries({ pool: 'lan', addresses: retryJoin, interval: retryInterval, attemptsMax: retryMax }, agent, log),
-    joinWithRetries(
-      { pool: 'wan', addresses: retryJoinWan, interval: retryIntervalWan, attemptsMax: retryMaxWan },
-      agent,
-      log,
+    untilCluster().then(() =>
+      joinWithRetries(
+        { pool: 'wan', addresses: retryJoinWan, interval: retryIntervalWan, attemptsMax: retryMaxWan },
+        agent,
+        log,
+      ),
     ),
   ]
 }

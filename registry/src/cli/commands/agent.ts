@@ -341,7 +341,7 @@ async function agentLeft(agent: Agent): Promise<number> {
   return 0
 }
 
-/** The agent has abandoned its cluster, to join another one. */
+/** The agent has abandoned its cluster to join another one, or has taken a new node id. */
 async function restartDue(agent: Agent): Promise<'restart'> {
   await agent.restartDue
   return 'restart'

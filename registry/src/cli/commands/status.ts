@@ -60,7 +60,7 @@ knows itself, so this works without a leader, too.
     lines.push(...serviceLines(found, room - blankLine - eventsMin, style.out))
     lines.push(...eventLines(found, Math.max(eventsMin, screenHeight - 1 - lines.length - blankLine), style.out))
     for (const line of lines) out(line)
-    const note = leaderlessNote(found)
+    const note = isRefused(found) ? undefined : leaderlessNote(found)
     if (note !== undefined) err(`\n${note}`)
     return exitCode
   },
@@ -72,13 +72,17 @@ function exitCodeOf({ Problems, Hosts, ResultsFilteredByACLs }: ClusterStatusSha
   return ResultsFilteredByACLs && Hosts.length === 0 ? 1 : 0
 }
 
+/** The servers only seem to be away to an agent that they do not let in. */
+const isRefused = ({ Leader, Servers, Problems }: ClusterStatusShape): boolean =>
+  (Leader === null || Servers.Spare < 0) && Problems.some(({ ID }) => ID.startsWith('refused-'))
+
 /** Who leads, and how many servers may be lost. */
 function serversLine(found: ClusterStatusShape): string {
   const { Leader, Servers, Time } = found
   const { Voters, Spare } = Servers
   const leader =
     Leader === null ? 'No server leads.' : `${Leader.Node || Leader.Address} leads${sinceText(Leader.Since, Time)}.`
-  if (Voters === 0) return leader
+  if (Voters === 0 || isRefused(found)) return leader
   const present =
     absence(found) ??
     (Voters === 1 ? 'It is the only server' : capitalized(allOf(Voters, 'server', ['answers', 'answer'])))

@@ -26,7 +26,8 @@ export const addressCheck: DoctorCheck = {
       if ((await agentPlace(context)).kind === 'elsewhere') return [skipped('the agent runs on another host')]
       const { NodeName } = self.Config
       const own = status?.Hosts.find(({ Name }) => Name === NodeName)
-      const isJudged = status?.Leader != null && status.Leader.Node !== NodeName && own !== undefined
+      const isRefused = status?.Problems.some(({ ID }) => ID.startsWith('refused-'))
+      const isJudged = !isRefused && status?.Leader != null && status.Leader.Node !== NodeName && own !== undefined
       return judgeAddress({
         advertised: String(self.DebugConfig.AdvertiseAddrLAN),
         own: hostAddresses().map(({ address }) => address),

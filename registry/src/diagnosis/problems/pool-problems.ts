@@ -1,31 +1,152 @@
 /** Agents that do not reach each other, or do not let each other in, as this agent finds it. */
+import type { PoolFaults } from '../../agent/surface.ts'
+import { addressText, parseAddress } from '../../io/address.ts'
+import { shortened } from '../../words/counts.ts'
+import { shellWord } from '../../words/shell-word.ts'
 import type { ClusterSurface } from '../cluster-state.ts'
 import type { Problem } from './problem.ts'
 
-const next = { address: 'hosts', label: 'See the hosts' }
+const seeHosts = { address: 'hosts', label: 'See the hosts' }
+const seeDatacenters = { address: 'cluster', label: 'See the servers', command: 'registry members -wan' }
 
 /** These, and the others that the overview shows. */
 export function withPoolProblems(surface: ClusterSurface, others: readonly Problem[]): Problem[] {
-  const own = poolProblems(surface)
-  // An agent that no other one lets in has no cluster for that reason.
-  const isRefused = surface.peers().length === 0 && own.some(({ id }) => id.startsWith('refused-'))
-  return [...own, ...others.filter(({ id }) => !isRefused || id !== 'leader')]
+  const faults = surface.poolFaults()
+  // The other hosts are silent to an agent that is kept out, and it has no leader, for that one reason.
+  const isHidden = isKeptOut(surface, faults)
+  const shown = others.filter(({ topic }) => !isHidden || (topic !== 'leader' && topic !== 'members'))
+  return [
+    ...refusalProblems(surface, faults),
+    ...memberProblems(faults),
+    ...datacenterProblems(faults),
+    ...withTrueReasons(surface, shown, faults),
+  ]
 }
 
-function poolProblems(surface: ClusterSurface): Problem[] {
-  const { withoutDatagrams, nameConflicts, refusals } = surface.poolFaults()
+/** Whether this agent is outside of its cluster because of a problem of this file. */
+export function isKeptOut(surface: ClusterSurface, faults: PoolFaults = surface.poolFaults()): boolean {
+  const { name, datacenter } = surface.identity
+  const hasNamesake = surface.peers().length === 0 && faults.namesakes.some(([{ tags }]) => tags.dc === datacenter)
+  const channels = new Set(faults.refusals.map(({ channel }) => channel))
+  // A server that gossip refuses may go on to receive the log.
+  if (surface.leader() !== '') return channels.has('lan') && surface.peers().length > 1
+  return (
+    channels.has('lan') || channels.has('rpc') || hasNamesake || faults.nameConflicts.some((each) => each.name === name)
+  )
+}
+
+interface Remedy {
+  /** Matches the reason of a refusal. */
+  reason: RegExp
+  advice: string
+  command: string
+  /** The command is for the host that refuses. */
+  isThere?: true
+}
+
+const rejoinProtected =
+  'In a cluster that protects itself, "registry secure join-token" on a server lets a host join again.'
+
+/** The first that matches counts. Reasons arrive as text, also from older builds. */
+const remedies: readonly Remedy[] = [
+  {
+    reason: /^x509: /,
+    advice:
+      'This agent does not accept the certificate of that server. It has to be valid now, name server.DATACENTER.DOMAIN, and be signed by ' +
+      'an authority of ca_file here. Correct cert_file there or ca_file here, and reload that agent.',
+    command: 'registry reload',
+  },
+  {
+    reason: /tls: |TLS only/,
+    advice:
+      'Both need TLS, and this agent a valid certificate for clientAuth that an authority of ca_file there has signed. Correct ca_file, ' +
+      `cert_file, key_file or verify_outgoing, and reload that agent. ${rejoinProtected}`,
+    command: 'registry reload',
+  },
+  {
+    reason: /encrypt/i,
+    advice:
+      'On the host that lacks the gossip key of the cluster: stop the agent, delete serf/*.keyring in its data directory, and start it ' +
+      `with -encrypt and the key that the others list. ${rejoinProtected}`,
+    command: 'registry keyring -list',
+    isThere: true,
+  },
+  {
+    reason: /the same node id/,
+    advice:
+      'If this host only got another address, that ends by itself. A copy needs a name of its own: start it with -node.',
+    command: 'registry members',
+    isThere: true,
+  },
+  {
+    reason: /has the node id of/,
+    advice:
+      'A copy without a log takes a new id by itself within three minutes, unless -node-id gives it. A copy of a server that had a ' +
+      'cluster does not: stop it, delete node.json and raft/ in its data directory, and start it with -retry-join.',
+    command: 'registry members -detailed',
+    isThere: true,
+  },
+  { reason: /^two clusters/, advice: '', command: 'registry members -wan', isThere: true },
+]
+/** The other reasons say themselves what to do. */
+const plainRemedy: Remedy = { reason: /(?:)/, advice: '', command: 'registry members', isThere: true }
+
+const remedyFor = (reason: string): Remedy => remedies.find((each) => each.reason.test(reason)) ?? plainRemedy
+const sentence = (reason: string): string => (/[.?]$/.test(reason) ? reason : `${reason}.`)
+
+/** One problem for all agents that refuse for the same kind of reason. */
+function refusalProblems({ identity: { name } }: ClusterSurface, { refusals }: PoolFaults): Problem[] {
+  const sorted = refusals.toSorted((one, other) => (one.address < other.address ? -1 : 1))
+  return [...Map.groupBy(sorted, ({ reason }) => remedyFor(reason))].map(([{ advice, command, isThere }, group]) => {
+    const { address, reason } = group[0] as PoolFaults['refusals'][number]
+    const others = group.slice(1).map((each) => each.address)
+    const isTheirs = isThere === true
+    return {
+      id: `refused-${address}`,
+      topic: 'members',
+      host: name,
+      tone: 'bad',
+      title: isTheirs
+        ? `${name} is not let in by the agent at ${address}`
+        : `${name} has no TLS connection to the server at ${address}`,
+      detail: [
+        `${isTheirs ? 'It says' : 'The reason'}: ${sentence(reason)}`,
+        others.length > 0 && ` Also at ${shortened(others)}.`,
+        advice !== '' && ` ${advice}`,
+      ],
+      next: { ...seeHosts, command, ...(isTheirs && { on: parseAddress(address).host }) },
+    }
+  })
+}
+
+/** A failed member whose agent runs, and is refused, is not silent. */
+export function withTrueReasons(
+  surface: ClusterSurface,
+  problems: readonly Problem[],
+  faults: PoolFaults = surface.poolFaults(),
+): Problem[] {
+  return problems.map((problem) => withTrueReason(problem, faults))
+}
+
+function withTrueReason(problem: Problem, { refusedMembers }: PoolFaults): Problem {
+  const refused = problem.id.startsWith('silent/') && refusedMembers.find(({ name }) => name === problem.host)
+  if (!refused) return problem
+  return {
+    ...problem,
+    title: `${refused.name} runs, but is not let in`,
+    detail: [
+      /encrypt/i.test(refused.reason)
+        ? 'It has other gossip keys than this host. '
+        : `The reason: ${sentence(refused.reason)} `,
+      problem.detail,
+    ],
+    next: { ...problem.next, command: 'registry status', on: refused.name },
+  }
+}
+
+function memberProblems({ nameConflicts, withoutDatagrams }: PoolFaults): Problem[] {
+  const next = { ...seeHosts, command: 'registry members -health' }
   return [
-    ...refusals.map(
-      ({ address, reason }): Problem => ({
-        id: `refused-${address}`,
-        topic: 'members',
-        host: surface.identity.name,
-        tone: 'bad',
-        title: `${surface.identity.name} is not let in by the agent at ${address}`,
-        detail: `It says: ${reason}.`,
-        next,
-      }),
-    ),
     ...nameConflicts.map(
       ({ name, owner, other }): Problem => ({
         id: `name-${other}`,
@@ -44,9 +165,41 @@ function poolProblems(surface: ClusterSurface): Problem[] {
         host: name,
         tone: 'warn',
         title: `${name} is reached over TCP, but not over UDP`,
-        detail: `Failures are then noticed late. Firewalls and published ports have to let UDP port ${address.port} through, both ways.`,
+        detail:
+          'Failures are then noticed late. After a restart of Docker, a stale entry of connection tracking does this, and it ends by ' +
+          `itself. Otherwise firewalls and published ports have to let UDP port ${address.port} through, both ways.`,
         next,
       }),
     ),
+  ]
+}
+
+function datacenterProblems({ namesakes, lostDatacenters }: PoolFaults): Problem[] {
+  return [
+    ...namesakes.map((servers): Problem => {
+      const [one, other] = servers.map(({ name, address }) => `${name} at ${addressText(address)}`).sort()
+      const { dc } = servers[0].tags
+      return {
+        id: `namesakes-${dc}`,
+        topic: 'members',
+        tone: 'bad',
+        title: `Two clusters are called ${dc}`,
+        detail: `${one} and ${other} are not of one cluster, and requests of other datacenters for ${dc} go to either. Start the agents of one with another -datacenter.`,
+        next: seeDatacenters,
+      }
+    }),
+    ...lostDatacenters.map(({ name, servers }): Problem => {
+      const names = servers.map((server) => server.name)
+      return {
+        id: `datacenter-${name}`,
+        topic: 'members',
+        tone: 'bad',
+        title: `The datacenter ${name} cannot be reached`,
+        detail:
+          `None of its servers answers: ${shortened(names)}. Requests and names for it fail. Servers have to reach each other at ports ` +
+          `8300 and 8302. If it is gone for good, "registry force-leave ${shellWord(names[0] ?? '')}" removes a server.`,
+        next: seeDatacenters,
+      }
+    }),
   ]
 }

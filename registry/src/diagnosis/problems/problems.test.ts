@@ -152,7 +152,7 @@ describe('problems', () => {
     reader.node.poolFaults = {
       withoutDatagrams: [host2],
       nameConflicts: [{ name: 'host3', owner: '10.0.0.3:8301', other: '10.0.0.9:8301' }],
-      refusals: [{ address: '10.0.0.8:8301', reason: 'it is full' }],
+      refusals: [{ address: '10.0.0.8:8301', reason: 'it is full', channel: 'lan' }],
     }
     const text = await attention(reader)
     assert.match(text, /golden is not let in by the agent at 10\.0\.0\.8:8301 It says: it is full\./)

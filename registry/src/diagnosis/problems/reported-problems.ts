@@ -8,7 +8,7 @@ import { ChangeTimes, type ClusterState, type HostState } from '../cluster-state
 import { hostAddress, serviceAddress } from '../links.ts'
 import type { OwnFacts } from '../own-facts.ts'
 import { plainText, plainTitle } from '../plain-text.ts'
-import { withPoolProblems } from './pool-problems.ts'
+import { isKeptOut, withPoolProblems, withTrueReasons } from './pool-problems.ts'
 import type { Problem } from './problem.ts'
 import { clusterProblems, ownProblems } from './problems.ts'
 
@@ -29,9 +29,9 @@ const leaderId = 'leader'
 export function reportedProblems(surface: ClusterSurface, state: ClusterState, facts: OwnFacts): ReportedProblems {
   const { name } = surface.identity
   const speakers = speakersOf(state)
-  const all = clusterProblems(state, new ChangeTimes(surface.view)).flatMap(reported)
+  const all = withTrueReasons(surface, clusterProblems(state, new ChangeTimes(surface.view))).flatMap(reported)
   // An agent that has never found a cluster is being set up.
-  const leaderless = state.servers.voters === 0 ? [] : all.filter(({ id }) => id === leaderId)
+  const leaderless = state.servers.voters === 0 || isKeptOut(surface) ? [] : all.filter(({ id }) => id === leaderId)
   // Nobody tells of them while there is no leader.
   const lost = state.hosts.filter(({ isSilent, isOwn }) => isSilent && !isOwn).map(({ node }) => node.name)
   if (lost.length > 0) for (const problem of leaderless) problem.detail += ` Not heard from: ${shortened(lost)}.`
@@ -42,7 +42,7 @@ export function reportedProblems(surface: ClusterSurface, state: ClusterState, f
   return {
     // Agents find different faults in the pool, so the leader alone tells of them.
     cluster: [...all.filter(({ id }) => id !== leaderId), ...(isFirst ? pool.filter((each) => !isOwn(each)) : [])],
-    isCovered: (id) => (/^(name|datagrams)-/.test(id) ? !isFirst : isCovered(id)),
+    isCovered: (id) => (/^(name|datagrams|namesakes|datacenter)-/.test(id) ? !isFirst : isCovered(id)),
     // That messages do not arrive would arrive when it is over.
     own: [
       ...ownProblems(name, { ...facts, undelivered: () => undefined }).flatMap(reported),

@@ -1,7 +1,7 @@
 /** The first page: whether all is well, what to do if not, where everything runs, and what happened. */
 import { ChangeTimes, clusterState } from '../../../diagnosis/cluster-state.ts'
 import { headline, summary } from '../../../diagnosis/headline.ts'
-import { withPoolProblems } from '../../../diagnosis/problems/pool-problems.ts'
+import { isKeptOut, withPoolProblems } from '../../../diagnosis/problems/pool-problems.ts'
 import { allProblems } from '../../../diagnosis/problems/problems.ts'
 import { html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
@@ -19,7 +19,8 @@ const eventsMax = 8
 
 function overview({ view, surface, access, services }: PageContext): Page {
   const state = clusterState(surface)
-  if (!state.hasLeader && state.servers.voters === 0) return unfoundedCluster('Overview', state, surface)
+  if (!state.hasLeader && state.servers.voters === 0 && !isKeptOut(surface))
+    return unfoundedCluster('Overview', state, surface)
   const times = new ChangeTimes(view)
   const problems = withPoolProblems(surface, allProblems(surface.identity.name, state, times, services))
   const isEmpty = state.services.size === 0

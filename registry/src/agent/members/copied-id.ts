@@ -1,0 +1,25 @@
+/**
+ * Machines made from one image have one node id, and do not let each other in. Where nothing belongs to that id yet, the agent takes a new
+ * one and starts again. A server with a log keeps its id: it has voted under it.
+ */
+import type { Log } from '../../io/io.ts'
+import type { Millis } from '../../model.ts'
+import type { NodeFile } from '../storage/node-file.ts'
+import type { Refusal } from './refusals.ts'
+
+/** A third agent may mean this one under its former name and address. By then gossip has declared that member as failed. */
+const failureTimeout: Millis = 120_000
+
+/** Whether another agent with this one's id is certainly alive. The message is made in `gossip/state-exchange.ts`. */
+export function provesCopy({ address, reason, duration }: Refusal): boolean {
+  const [, holder] = /has the node id of ".*" at (\S+), which lives/.exec(reason) ?? []
+  return holder !== undefined && (holder === address || duration >= failureTimeout)
+}
+
+/** @param restart is also called if the id cannot be written: the agent then comes back with the former one, and tries again */
+export async function takeNewId(nodeFile: NodeFile, { reason }: Refusal, log: Log, restart: () => void): Promise<void> {
+  log('warn', 'agent', 'this agent has no log of a cluster, so it takes a new node id and starts again', { reason })
+  await nodeFile.flush()
+  await nodeFile.beginAnew().catch((error: Error) => log('warn', 'agent', `no new node id: ${error.message}`))
+  restart()
+}

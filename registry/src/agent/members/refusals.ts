@@ -1,0 +1,44 @@
+/** The agents that did not let this one into a pool at its latest attempt: a join, or a look for a failed member. */
+import { addressText } from '../../io/address.ts'
+import type { Address, Millis } from '../../model.ts'
+
+export interface Refusal {
+  /** `host:port` of the other agent. */
+  address: string
+  reason: string
+  /** From the first attempt that ended with this reason to the latest one. */
+  duration: Millis
+}
+
+/** Joins are repeated more often. An older refusal is that of a join which somebody typed once. */
+const recentPeriod: Millis = 120_000
+
+export class Refusals {
+  readonly #now: () => Millis
+  readonly #latest = new Map<string, { reason: string; since: Millis; at: Millis }>()
+
+  constructor(now: () => Millis) {
+    this.#now = now
+  }
+
+  add(from: Address, reason: string): void {
+    const at = this.#now()
+    const before = this.#latest.get(addressText(from))
+    this.#latest.set(addressText(from), { reason, at, since: before?.reason === reason ? before.since : at })
+  }
+
+  delete(from: Address): void {
+    this.#latest.delete(addressText(from))
+  }
+
+  /** However old it is. */
+  reasonOf(from: Address): string | undefined {
+    return this.#latest.get(addressText(from))?.reason
+  }
+
+  recent(): Refusal[] {
+    return [...this.#latest].flatMap(([address, { reason, since, at }]) =>
+      this.#now() - at < recentPeriod ? [{ address, reason, duration: at - since }] : [],
+    )
+  }
+}
