@@ -54,6 +54,25 @@ describe('problems for messages', () => {
     assert.ok(!read(reader).isCovered('dead/services/redis'))
   })
 
+  it('are told by their own host while it cannot write its notices, and hide behind it when it is lost', () => {
+    const reader = new PageReader()
+    reader.setServers({ golden: 'alive', host2: 'alive', host3: 'alive' })
+    for (const name of ['golden', 'host3']) reader.register({ name })
+    const notices = [
+      { kind: 'missing-token', subject: '', service: '', reason: '', since: 0, facts: { kinds: 'agent' } },
+    ]
+    const ids = () => [read(reader).own, read(reader).cluster].map((each) => each.map(({ id }) => id))
+    reader.surface.notices.tell('agent', notices)
+    assert.deepEqual(ids(), [['tokenless/hosts/golden'], []])
+    reader.node.apply({ type: 'notices.set', node: 'golden', source: 'agent', notices })
+    assert.deepEqual(ids(), [[], ['tokenless/hosts/golden']])
+
+    const hidden = ['unwritten/hosts/host3/service web', 'crashing/hosts/host3:web-1', 'crashed/services/web']
+    assert.deepEqual(hidden.filter(read(reader).isCovered), [])
+    reader.register({ name: 'host3', serfHealth: 'critical' })
+    assert.deepEqual(hidden.filter(read(reader).isCovered), hidden)
+  })
+
   it('are unknown without a leader, which is told by itself', () => {
     const reader = new PageReader()
     reader.setServers({ golden: 'alive', host2: 'failed', host3: 'failed' })

@@ -1,5 +1,6 @@
 /** The problems of the page as messages tell of them: in plain text, each by itself, and which of them may hide behind others. */
 
+import type { Notice } from '../../notices.ts'
 import type { ReportedProblem } from '../../notifications/notification-state.ts'
 import { folded } from '../../store/table.ts'
 import { shortened } from '../../words/counts.ts'
@@ -29,7 +30,11 @@ const leaderId = 'leader'
 export function reportedProblems(surface: ClusterSurface, state: ClusterState, facts: OwnFacts): ReportedProblems {
   const { name } = surface.identity
   const speakers = speakersOf(state)
-  const all = withTrueReasons(surface, clusterProblems(state, new ChangeTimes(surface.view))).flatMap(reported)
+  const times = new ChangeTimes(surface.view)
+  const problemsOf = (each: ClusterState) => withTrueReasons(surface, clusterProblems(each, times)).flatMap(reported)
+  const shared = sharedState(surface, state)
+  const all = problemsOf(shared)
+  const unshared = shared === state ? [] : problemsOf(state).filter(({ id }) => !all.some((each) => each.id === id))
   // An agent that has never found a cluster is being set up.
   const leaderless = state.servers.voters === 0 || isKeptOut(surface) ? [] : all.filter(({ id }) => id === leaderId)
   // Nobody tells of them while there is no leader.
@@ -47,10 +52,23 @@ export function reportedProblems(surface: ClusterSurface, state: ClusterState, f
     own: [
       ...ownProblems(name, { ...facts, undelivered: () => undefined }).flatMap(reported),
       ...pool.filter(isOwn),
+      ...unshared,
       ...leaderless,
     ],
     speakers,
   }
+}
+
+/** Without the notices of this host that the others lack: an agent whose token is gone cannot write that it is. */
+function sharedState({ view, identity }: ClusterSurface, state: ClusterState): ClusterState {
+  const stored = view.notices
+    .filter(({ node }) => folded(node) === folded(identity.name))
+    .flatMap((list) => list.notices)
+  const isStored = (notice: Notice) =>
+    stored.some(({ kind, subject }) => kind === notice.kind && subject === notice.subject)
+  if (state.hosts.every(({ isOwn, notices }) => !isOwn || notices.every(isStored))) return state
+  const hosts = state.hosts.map((host) => (host.isOwn ? { ...host, notices: host.notices.filter(isStored) } : host))
+  return { ...state, hosts }
 }
 
 const speakingRoles: readonly HostState['role'][] = ['leader', 'server', 'agent']
@@ -82,6 +100,7 @@ function reported({ id, tone, title, detail, parts }: Problem): ReportedProblem[
  */
 function coveredIn({ hosts, services, servers, hasLeader }: ClusterState): (id: string) => boolean {
   const silent = new Set(hosts.filter(({ isSilent }) => isSilent).map(({ node }) => hostAddress(node.name)))
+  const known = new Set([...services.keys()].map(serviceAddress))
   const partly = new Set<string>()
   const dead = new Set<string>()
   for (const [name, { instances, answering }] of services) {
@@ -92,8 +111,11 @@ function coveredIn({ hosts, services, servers, hasLeader }: ClusterState): (id: 
     // Nobody writes what happens into the catalog.
     if (!hasLeader) return true
     if (id === 'spare') return servers.voters > 1 && servers.spare <= 0
-    const [, kind = '', subject = ''] = /^(\w+)\/(.*)$/s.exec(id) ?? []
+    const [, kind = '', subject = ''] = /^([\w-]+)\/(.*)$/s.exec(id) ?? []
     if (kind === 'dead') return dead.has(subject)
-    return kind === 'silent' ? false : partly.has(subject) || silent.has(subject)
+    // The notices of a silent host are not shown.
+    if (kind === 'crashed') return silent.size > 0 && !known.has(subject)
+    const [host = ''] = /^hosts\/[^/:]*/.exec(subject) ?? []
+    return kind === 'silent' ? false : partly.has(subject) || silent.has(host)
   }
 }
