@@ -123,6 +123,8 @@ services:
       <<: *agent-access
       DOCKER_HOST: "${REGISTRATOR_ENGINE:-}"
       REGISTRATOR_LABELS: "${REGISTRATOR_LABELS-prometheus}"
+      # It reports a firewall that keeps containers from this address.
+      REGISTRATOR_DNS: "${DNS_BIND:-172.17.0.1}"
     command: ["-ip=${PUBLIC_IP}", "${REGISTRATOR_AGENT:-consul://registry:8500}"]
     volumes:
       - "${DOCKER_SOCKET:-/var/run/docker.sock}:/var/run/docker.sock"
@@ -130,11 +132,16 @@ services:
 
   # If a port cannot be bound when the host boots (the address comes later, or another program uses port 53), Docker does not start
   # the container again. This service then starts the registry. It also tells the registry which name servers the host has now, and
-  # asks them for it. It has access to Docker's socket, and listens at no port.
+  # asks them for it, and reports when the host stops passing on the packets of containers. It has access to Docker's socket, and listens at no port.
   starter:
     <<: [*common, *registrator-image]
     network_mode: host
-    environment: { HOST_ROOT: /host, DNS_BIND: "${DNS_BIND:-172.17.0.1}" }
+    environment:
+      HOST_ROOT: /host
+      DNS_BIND: "${DNS_BIND:-172.17.0.1}"
+      AGENT_URL: http://127.0.0.1:8400
+      CONSUL_HTTP_TOKEN: "${AGENT_TOKEN:-}"
+      CONSUL_HTTP_TOKEN_FILE: "${AGENT_TOKEN_FILE:-}"
     healthcheck: { disable: true }
     group_add: ["${DOCKER_GID:-999}"]
     entrypoint: ["/bin/sh", "-c"]
@@ -155,6 +162,7 @@ services:
       - "/etc:/host/etc:ro"
       - "/run:/host/run:ro"
       - "host-dns:/host-dns"
+      - "${AGENT_CREDENTIALS:-/dev/null}:/credentials:ro"
 
   # Access to Docker's socket equals root access to this host. With this profile the registrator has no access: it uses this
   # read-only proxy instead. See .env.example.

@@ -85,10 +85,14 @@ services:
   registrator:
     extends: { file: compose.yml, service: registrator }
     network_mode: host
+    # From here it does not see what containers reach.
+    environment: { REGISTRATOR_DNS: "" }
     command: ["-ip=${PUBLIC_IP}", "${REGISTRATOR_AGENT:-consul://127.0.0.1:8500}"]
 
   starter:
     extends: { file: compose.yml, service: starter }
+    # This registry needs neither forwarding nor Docker's rules.
+    environment: { AGENT_URL: "" }
 
   distributed_app:
     extends: { file: compose.yml, service: distributed_app }

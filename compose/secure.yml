@@ -8,6 +8,11 @@ services:
     environment: { CONSUL_HTTP_TOKEN_FILE: /credentials/token }
     volumes: ["registrator-credentials:/credentials:ro"]
 
+  # It tells the agent of faults of the host, as the registrator does.
+  starter:
+    environment: { CONSUL_HTTP_TOKEN_FILE: /credentials/token }
+    volumes: ["registrator-credentials:/credentials:ro"]
+
   # Their tokens stay on this host: they ask its own agent.
   distributed_app:
     environment:

@@ -1,6 +1,8 @@
 # Sourced by scripts/join.sh and scripts/upgrade.sh, which define `say`, `fail` and `dns_bind`: the name servers of this host and of its containers.
 #
 #   forget_former_recursor    before the registry is replaced: takes the name server that an earlier release has chosen out of use
+#   is_firewalled             succeeds when the registry answers this host, and none of its containers
+#   say_firewall_rule         says which rule lets them in
 #   docker_asks_registry      succeeds when the engine gives new containers the registry as their first name server
 #   agrees_to_docker_dns      says why that is needed; on a terminal it asks, and succeeds after a yes
 #   use_docker_dns            writes it into daemon.json, restarts the engine, and starts the containers that ran. Where that fails, the former file is put back
@@ -15,11 +17,11 @@ host_nameservers() {
     awk -v mine="$dns_bind" '$1 == "nameserver" && $2 !~ /^(127\.|::1$|fe80:)/ && $2 != mine && !seen[$2]++ { print $2 }' || true
 }
 
-answers_dns() { # ADDRESS
-  docker run --rm --network host --userns=host --no-healthcheck --entrypoint node rollcall/registrator -e '
+answers_dns() { # ADDRESS [NAME NETWORK]
+  docker run --rm --network "${3:-host}" --userns=host --no-healthcheck --entrypoint node rollcall/registrator -e '
     const resolver = new (require("dns").promises.Resolver)({ timeout: 1500, tries: 2 })
     resolver.setServers([process.argv[1]])
-    resolver.resolveNs(".").catch(({ code }) => process.exit(["ETIMEOUT", "ECONNREFUSED"].includes(code) ? 3 : 0))' "$1" >/dev/null 2>&1
+    resolver.resolveNs(process.argv[2]).catch(({ code }) => process.exit(["ETIMEOUT", "ECONNREFUSED"].includes(code) ? 3 : 0))' "$1" "${2:-.}" >/dev/null 2>&1
   (($? != 3))
 }
 
@@ -36,6 +38,20 @@ forget_former_recursor() {
   else
     say "RECURSOR=$recursor in compose/.env stays, and is the only server for other names now. Without it the registry follows those of this host"
   fi
+}
+
+# A container asks twice: the registry may have been busy the first time.
+is_firewalled() {
+  local query=("$dns_bind" consul.service.consul)
+  ! answers_dns "${query[@]}" bridge && answers_dns "${query[@]}" host && ! answers_dns "${query[@]}" bridge
+}
+
+# The same rules as in registry/src/diagnosis/problems/docker-host-problems.ts.
+say_firewall_rule() {
+  local rule='iptables -I INPUT -i $each -j ACCEPT' note='as root, and in the settings of the firewall for the next boot'
+  if grep -qs '^ENABLED=yes' /etc/ufw/ufw.conf; then rule='ufw allow in on $each' note='as root'; fi
+  say "let in what comes from Docker's networks, $note:"
+  echo "  for each in docker0 br-+ rollcall+; do $rule; done"
 }
 
 docker_asks_registry() {

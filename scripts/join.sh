@@ -388,7 +388,11 @@ await_membership
 
 # --- names for containers
 
-lacks_names() { [[ -n $found ]] && has_network && await_network && ! network_finds_names; }
+# A missing userland proxy looks like a firewall, and was told of above.
+firewalled=''
+if is_firewalled && { [[ $compose_file == *host-network.yml* ]] || ! no_userland_proxy; }; then firewalled=yes; fi
+# Behind a firewall, no setting of Docker would give them names.
+lacks_names() { [[ -n $found && -z $firewalled ]] && has_network && await_network && ! network_finds_names; }
 if [[ -z $docker_dns ]] && lacks_names; then
   if docker_asks_registry; then say_names_blocked; elif agrees_to_docker_dns; then docker_dns=yes; fi
 fi
@@ -441,4 +445,8 @@ if [[ $compose_file != *secure.yml* ]]; then
   say "open: everybody who reaches $public_ip may read and change everything; scripts/join.sh --secure protects the cluster while it works"
 elif [[ $(ask_agent status -format=json 2>/dev/null || true) == *'"still-open"'* ]]; then
   say 'still open: requests without a token succeed; "registry secure -require-tokens", with the management token, closes the cluster'
+fi
+if [[ -n $firewalled ]]; then
+  say "a firewall keeps the containers of this host from $dns_bind:53: they find no names there, and checks of published ports may fail"
+  say_firewall_rule
 fi

@@ -67,7 +67,10 @@ network_finds_names() {
     'until getent hosts consul.service.consul.; do ((SECONDS < 8)) || exit 1; sleep 0.5; done' >/dev/null 2>&1
 }
 
-say_names_blocked() { say "containers of the private network ask the registry, and find no names: does a firewall keep them from $dns_bind?"; }
+say_names_blocked() {
+  say "containers of the private network ask the registry, and find no names: does a firewall keep them from $dns_bind?"
+  say_firewall_rule
+}
 
 # Also where the container that has made it is gone.
 remove_keeper() { docker rm -fv rollcall-network-keeper >/dev/null 2>&1 || true; }

@@ -58,7 +58,7 @@ export function dockerEngine(host: string | undefined, deadline: Millis = callDe
       return { id: ID === again.ID ? ID : Name, name: Name }
     },
     async setUp() {
-      type Info = { LiveRestoreEnabled?: boolean; BuildahVersion?: string }
+      type Info = { LiveRestoreEnabled?: boolean; BuildahVersion?: string; ServerVersion?: string }
       const [info, bridge] = await Promise.all([
         inTime((abortSignal) => docker.info({ abortSignal } as never) as unknown as Promise<Info>).catch(
           () => undefined,
@@ -69,6 +69,7 @@ export function dockerEngine(host: string | undefined, deadline: Millis = callDe
         bridgeAddress: bridge?.IPAM?.Config?.[0]?.Gateway ?? usualSetUp.bridgeAddress,
         keepsContainers: info === undefined || info.LiveRestoreEnabled === true || info.BuildahVersion !== undefined,
         isLocal: place.socketPath !== undefined,
+        ...(info?.ServerVersion !== undefined && { release: Number.parseInt(info.ServerVersion, 10) }),
       }
     },
     async list() {

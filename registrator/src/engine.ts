@@ -31,6 +31,8 @@ interface EngineSetUp {
   keepsContainers: boolean
   /** It is reached by a socket of this host, so that a lost connection is no fault of the network or of a proxy. */
   isLocal: boolean
+  /** The major version, if the engine tells it. */
+  release?: number
 }
 
 export const usualSetUp: EngineSetUp = { bridgeAddress: '172.17.0.1', keepsContainers: false, isLocal: true }

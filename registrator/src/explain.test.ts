@@ -80,7 +80,7 @@ describe('explanation', () => {
       'critical: HTTP GET: 404 Not Found Output: a',
     ])
     const refused = linesWith(check('service:web', 'critical', 'dial tcp 10.0.77.22:8000: connect: connection refused'))
-    assert.match(refused?.at(2) ?? '', /userland-proxy/)
+    assert.match(refused?.slice(2).join() ?? '', /a firewall.*userland-proxy/)
     const silent = check('service:web', 'critical', 'connection refused', { Name: 'web answers' })
     assert.equal(
       explanation('web', containers, desired, { [silent.CheckID]: silent })?.[2],

@@ -159,8 +159,8 @@ function resultOf({ Status, Output, Notes }: CheckShape): string {
 function adviceOn({ Status, Output }: CheckShape): string[] {
   if (Status !== 'critical' || !/refused|time[do ]*out|deadline|no route|unreachable/i.test(Output)) return []
   return [
-    '  If other hosts reach it: with "userland-proxy": false Docker lets no container reach another one through the address of',
-    "  their own host. Give the agent the host's network (compose/host-network.yml), or this container a HEALTHCHECK.",
+    '  If other hosts reach it: a firewall may keep containers from their own host; "registry status" then names the rule.',
+    '  So does Docker before 29 with "userland-proxy": false. Then give the agent the network of the host (compose/host-network.yml).',
   ]
 }
 

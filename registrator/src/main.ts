@@ -11,6 +11,7 @@ import type { Millis } from 'registry/model'
 import { rollcallVersion } from 'registry/versions'
 import { dockerEngine, isStaleSocket, socketOf } from './docker.ts'
 import { explanation } from './explain.ts'
+import { watchHost } from './host-watch.ts'
 import { createLog, type Log, withoutSecrets } from './log.ts'
 import { Metrics, prometheusText } from './metrics.ts'
 import { hasToken, networkUsage, parseNetworkOptions, runNetwork } from './network/network-command.ts'
@@ -290,6 +291,12 @@ async function run(options: CommandLineOptions): Promise<void> {
   setInterval(() => {
     for (const { registrator } of registrators) registrator.tick(performance.now())
   }, 50)
+  const engines = registrators.map(({ name, registrator: { metrics } }, at) => ({
+    name,
+    engine: dockerEngine(hosts[at]),
+    isInSync: () => performance.now() - (metrics.answeredAt ?? Number.NEGATIVE_INFINITY) < answerWithin,
+  }))
+  if (!options.dryRun) void watchHost(client, engines, process.env.REGISTRATOR_DNS ?? '')
 }
 
 async function runOnce(options: CommandLineOptions, client: Client, log: Log): Promise<number> {

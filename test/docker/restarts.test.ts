@@ -146,4 +146,26 @@ describe('hosts that differ', () => {
     }
     await allIsRight('after an upgrade')
   })
+
+  it('are told by scripts/join.sh, status and doctor of a firewall, and of forwarding that is off', async () => {
+    const type = (words: string) => hosts.type('host2', words)
+    const registry = (words: string) => hosts.try('host2', `docker exec rollcall-registry-1 registry ${words}`).output
+    const faults = () =>
+      registry('status').match(/A firewall keeps|Forwarding of|rules are gone|cannot use Docker/g) ?? []
+    assert.deepEqual(faults(), [])
+    // As ufw has it. Docker's published ports pass other rules.
+    type('iptables -A INPUT -i lo -j ACCEPT; iptables -A INPUT -m conntrack --ctstate ESTABLISHED -j ACCEPT')
+    type('iptables -P INPUT DROP')
+    const [, rule] = /a firewall keeps the containers .*\n.*\n +(for each .*)/.exec(joins('host2')) ?? []
+    type('sysctl -w net.ipv4.ip_forward=0')
+    await until('status has both', () => faults().join() === 'Forwarding of,A firewall keeps')
+    const doctor = registry('doctor')
+    const advised = (title: string) =>
+      new RegExp(`${title}[^]*?^ +\\$ (.*)$`, 'm').exec(doctor)?.[1] ?? assert.fail(doctor)
+    assert.equal(advised('A firewall keeps containers from the registry on host2'), rule)
+    type(`${advised('Forwarding of packets is off on host2')}; ${rule}`)
+    await until('both have ended', () => faults().length === 0 && /All 3 servers answer/.test(registry('status')))
+    const lookup = 'docker run --rm --dns 172.17.0.1 node:24-bookworm-slim getent hosts host2.node.consul'
+    assert.match(type(lookup), /^10\.0\.77\.16 /)
+  })
 })

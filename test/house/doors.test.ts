@@ -11,7 +11,7 @@ const doors = [
   /^registry\/src\/cli\//,
   // Runs in browsers, which are a world of their own.
   /^registry\/src\/web\/browser\//,
-  /^registrator\/src\/(docker|socket-proxy)\.ts$/,
+  /^registrator\/src\/(docker|host-watch|socket-proxy)\.ts$/,
   /^registrator\/src\/network\/(docker-network|host-change|host-tools|network-command|network-keeper|packet-probe)\.ts$/,
   /^registrator\/src\/starter\//,
   /^distributed_app\/src\/(master|worker)\.ts$/,

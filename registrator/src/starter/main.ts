@@ -1,22 +1,27 @@
 /**
  * The starter does on a host what the registry cannot do from its container: it starts the registry when Docker has given it up, tells it which
- * name servers the host has now, and passes its queries on to them.
+ * name servers the host has now, and passes its queries on to them. It also tells it when the host stops passing on its packets.
  *
  *   starter.mjs SOCKET...     uses the first path that is a socket, as the engine's
  *
  *   HOST_ROOT      environment: the folder with the host's /etc and /run. Without it name servers are left alone
  *   DNS_BIND       environment: the address at which the registry answers
+ *   AGENT_URL      environment: the HTTP API of a registry in a container network, with CONSUL_HTTP_TOKEN or its file. Without it packets are left alone
  */
 import { statSync } from 'node:fs'
+import { readFile } from 'node:fs/promises'
 import { setTimeout as pause } from 'node:timers/promises'
 import { relayOf } from 'registry/resolv-conf'
+import { LastingFaults } from '../lasting-faults.ts'
 import { dnsRelay } from './dns-relay.ts'
 import { FailedContainers } from './failed-containers.ts'
 import { HostNameservers } from './host-nameservers.ts'
+import { connectionWay, PacketForwarding } from './packet-forwarding.ts'
+import { tellAgent } from './tell-agent.ts'
 
 /** In the volume that the registry has, too. */
 const resolvFile = '/host-dns/resolv.conf'
-const { STARTER_INTERVAL = '5', HOST_ROOT, DNS_BIND = '' } = process.env
+const { STARTER_INTERVAL = '5', HOST_ROOT, DNS_BIND = '', AGENT_URL = '' } = process.env
 const every = Number(STARTER_INTERVAL) * 1000
 const say = (words: string): void => console.log(`starter: ${words}`)
 for (const signal of ['SIGTERM', 'SIGINT']) process.on(signal, () => process.exit(0))
@@ -29,6 +34,20 @@ if (HOST_ROOT !== undefined) {
   )
   nameservers.update()
   setInterval(() => nameservers.update(), every)
+}
+
+if (AGENT_URL !== '') {
+  const forwarding = new PacketForwarding({
+    setting: () => readFile('/proc/sys/net/ipv4/ip_forward', 'utf8'),
+    way: () => connectionWay(DNS_BIND, 53),
+  })
+  const faults = new LastingFaults({
+    find: () => forwarding.faults(),
+    tell: (notices) => tellAgent(AGENT_URL, process.env, notices),
+    wall: Date.now,
+  })
+  const look = async (): Promise<void> => void setTimeout(look, await faults.look())
+  setTimeout(look, every)
 }
 
 const socketPath = process.argv.slice(2).find((path) => statSync(path, { throwIfNoEntry: false })?.isSocket())

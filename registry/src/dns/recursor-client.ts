@@ -4,22 +4,43 @@ import { createSocket } from 'node:dgram'
 import { connect, isIPv6 } from 'node:net'
 import type { Io } from '../io/io.ts'
 import { timerDelay } from '../io/timer-delay.ts'
+import type { Notice } from '../notices.ts'
 import { framed, takeMessage } from './connection.ts'
 import type { DnsSettings } from './dns-options.ts'
+import { RecursorWatch, recursorLookInterval } from './recursor-watch.ts'
 import { type Exchange, Recursors } from './recursors.ts'
 import { ResolvFiles } from './resolv-files.ts'
 
 /** Sends queries to recursors, each from a new socket and so from a new port (RFC 5452 §9.2). */
 export class RecursorClient {
   readonly #abandon = new Set<(reason: Error) => void>()
+  readonly #tell: (notices: Notice[]) => void
+  #watchTimer: NodeJS.Timeout | undefined
+
+  /** @param tell gets a notice while no recursor answers */
+  constructor(tell: (notices: Notice[]) => void = () => {}) {
+    this.#tell = tell
+  }
 
   /** Undefined when none are configured. */
   recursors(settings: DnsSettings, io: Pick<Io, 'random' | 'log' | 'clock'>): Recursors | undefined {
     const { recursorAddresses, resolvFiles } = settings
     if (recursorAddresses.length + resolvFiles.length === 0) return undefined
     const files = new ResolvFiles(resolvFiles, io)
-    return new Recursors({
-      servers: () => (recursorAddresses.length > 0 ? recursorAddresses : files.servers()),
+    const isConfigured = recursorAddresses.length > 0
+    const servers = () => (isConfigured ? recursorAddresses : files.servers())
+    const watch = new RecursorWatch({
+      isConfigured,
+      servers,
+      ask: (question) =>
+        recursors.forward({ question, recursionDesired: true, checkingDisabled: false, edns: undefined }, 'udp'),
+      tell: this.#tell,
+      wall: () => io.clock.wall(),
+    })
+    this.#watchTimer = setInterval(() => void watch.look(), recursorLookInterval).unref()
+    const recursors: Recursors = new Recursors({
+      servers,
+      onOutcome: (question, isAnswered) => watch.note(question, isAnswered),
       random: settings.recursorStrategy === 'random' ? io.random : undefined,
       timeout: settings.recursorTimeout,
       exchange: (request) => this.#exchange(request),
@@ -28,6 +49,7 @@ export class RecursorClient {
       clock: io.clock,
       log: io.log,
     })
+    return recursors
   }
 
   #exchange(request: Request): Promise<Uint8Array> {
@@ -56,6 +78,7 @@ export class RecursorClient {
   }
 
   close(): void {
+    clearInterval(this.#watchTimer)
     for (const abandon of this.#abandon) abandon(new Error('stopped'))
   }
 }

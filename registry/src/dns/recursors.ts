@@ -51,6 +51,8 @@ interface RecursorsOptions {
   exchange: Exchange
   /** 0 to 65535, not predictable from earlier ones: the id and the port are all that authenticates a reply. */
   nextId: () => number
+  /** After each query that was sent: whether any server gave an answer. */
+  onOutcome?: (question: Question, isAnswered: boolean) => void
   clock: Clock
   log: Log
 }
@@ -140,7 +142,7 @@ export class Recursors {
   }
 
   async #ask(forwarded: RecursorQuery, transport: Transport): Promise<Uint8Array | undefined> {
-    const { timeout, exchange, nextId, clock, log } = this.#options
+    const { timeout, exchange, nextId, onOutcome, clock, log } = this.#options
     const name = textOf(forwarded.question.name)
     for (const server of this.#inOrder(clock.now())) {
       const id = nextId()
@@ -153,6 +155,7 @@ export class Recursors {
         const rcode = (reply[3] as number) & 15
         if (rcode === rcodes.NOERROR || rcode === rcodes.NXDOMAIN) {
           this.#failedAt.delete(server)
+          onOutcome?.(forwarded.question, true)
           return reply
         }
         log('debug', 'dns', 'recursor gave no answer', { name, recursor, rcode })
@@ -166,6 +169,7 @@ export class Recursors {
       }
     }
     log('debug', 'dns', 'all recursors failed', { name })
+    onOutcome?.(forwarded.question, false)
     return undefined
   }
 

@@ -12,6 +12,7 @@ import { createServer, isIP, isIPv6, type Server, type Socket } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import type { Io } from '../io/io.ts'
 import type { Address, Millis } from '../model.ts'
+import type { Notice } from '../notices.ts'
 import { type AnsweringAgent, agentSources } from './agent-sources.ts'
 import { Connection } from './connection.ts'
 import type { Counters } from './counting-stage.ts'
@@ -49,9 +50,10 @@ export async function dnsServer(
   options: DnsOptions,
   io: Pick<Io, 'random' | 'log' | 'clock'>,
   counters?: Counters,
+  tell?: (notices: Notice[]) => void,
 ): Promise<DnsServer> {
   const settings = dnsSettings(options)
-  const client = new RecursorClient()
+  const client = new RecursorClient(tell)
   const unlimited = dnsResponder({
     ...agentSources(surface, settings, client.recursors(settings, io), io),
     counting: counters && { ...counters, clock: io.clock },

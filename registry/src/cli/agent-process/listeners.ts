@@ -16,6 +16,7 @@ import type { NodeIo } from '../../io/node.ts'
 import { compression } from '../../io/node-compression.ts'
 import { gzipped } from '../../io/node-gzip.ts'
 import { hostFacts } from '../../io/node-host.ts'
+import type { Notice } from '../../notices.ts'
 import { unixSocketPath } from '../config/addresses/agent-addresses.ts'
 import type { AgentConfig } from '../config/agent-config.ts'
 import { agentDnsOptions } from '../config/agent-dns-options.ts'
@@ -213,15 +214,17 @@ async function openDns(
   telemetry.add(() => metrics.readings())
   const listen = { hosts: config.listen.dns, port: config.ports.dns }
   const options = agentDnsOptions(config)
-  const missingNames = new MissingNames(agent, dnsSettings(options), io.clock, (all) => agent.notices.tell('dns', all))
+  const tell = (source: string) => (notices: Notice[]) => agent.notices.tell(source, notices)
+  const missingNames = new MissingNames(agent, dnsSettings(options), io.clock, tell('dns'))
   const rounds = setInterval(() => missingNames.tick(), missingNamesRound).unref()
   closers.push(async () => clearInterval(rounds))
   const counters = { metrics, missingNames }
-  const dns = await dnsServer(agent.dns, listen, options, io, counters)
+  const dns = await dnsServer(agent.dns, listen, options, io, counters, tell('recursors'))
   closers.push(() => dns.close())
   if (config.ports.dnsNetwork >= 0) {
     const inNetwork = { ...listen, port: config.ports.dnsNetwork }
-    const network = await dnsServer(agent.dns, inNetwork, { ...options, privateNetwork: true }, io, counters)
+    const networkOptions = { ...options, privateNetwork: true }
+    const network = await dnsServer(agent.dns, inNetwork, networkOptions, io, counters, tell('network-recursors'))
     closers.push(() => network.close())
   }
   return config.ports.dns

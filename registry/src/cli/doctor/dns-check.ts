@@ -10,7 +10,7 @@ import { agentAddress } from '../agent-connection.ts'
 import { hostAddresses } from '../config/addresses/host-addresses.ts'
 import { askDns, dnsServerOf } from '../dns-exchange.ts'
 import { readableText } from '../readable-text.ts'
-import { agentPlace } from './agent-place.ts'
+import { agentPlace, isInContainer } from './agent-place.ts'
 import { withAgent } from './cluster-problems.ts'
 import { type DoctorCheck, type Finding, ok, skipped } from './finding.ts'
 import { type ListeningSocket, listeningSockets } from './listening-sockets.ts'
@@ -43,6 +43,8 @@ interface DnsServers {
 }
 
 const timeout: Millis = 1_500
+/** Docker's own, in a container: no resolver of the host. */
+const dockerResolver = '127.0.0.11:53'
 
 export const dnsCheck: DoctorCheck = {
   name: 'dns',
@@ -56,11 +58,17 @@ export const dnsCheck: DoctorCheck = {
       const docker =
         hostAddresses().find((each) => each.interface === 'docker0')?.address ??
         (kind === 'container' ? publishedDns(listeningSockets()) : undefined)
+      // The agent's container has a file of its own.
+      const listed = isInContainer() ? [] : nameservers(readableText('/etc/resolv.conf'))
+      // The check of the host lists that problem.
+      const isKnown = status?.Problems.some(
+        ({ ID, Node }) => ID.startsWith('recursors-silent/') && Node === self.Config.NodeName,
+      )
       const [agent, docker0, resolvers, recursors] = await Promise.all([
         facts.port < 0 ? undefined : ask(dnsServerOf(undefined, facts, socketPath === undefined ? base : undefined)),
         docker === undefined ? undefined : ask({ host: docker, port: 53 }),
-        Promise.all(nameservers(readableText('/etc/resolv.conf')).map((host) => ask({ host, port: 53 }))),
-        kind === 'process'
+        Promise.all(listed.map((host) => ask({ host, port: 53 }))),
+        kind === 'process' && !isKnown
           ? Promise.all(facts.recursors.map((text) => outcomeOf(parseAddress(text, 53), '.', types.NS)))
           : undefined,
       ])
@@ -78,7 +86,8 @@ export const dnsCheck: DoctorCheck = {
         resolvers,
         docker: docker0,
         recursors,
-        failsOutside: facts.followsHost && published?.outcome === 'answers' && (await failsOutside(published.address)),
+        failsOutside:
+          !isKnown && facts.followsHost && published?.outcome === 'answers' && (await failsOutside(published.address)),
       })
     }),
 }
@@ -116,7 +125,8 @@ export function publishedDns(sockets: readonly Omit<ListeningSocket, 'inode'>[])
 const isAnswer = ({ rcode, answers }: Message) => rcode === rcodes.NOERROR && answers.length > 0
 
 export function judgeDns(servers: DnsServers): Finding[] {
-  const { name, needsTokens, agent, resolvers, docker, recursors } = servers
+  const { name, needsTokens, agent, docker, recursors } = servers
+  const resolvers = servers.resolvers.filter(({ address }) => address !== dockerResolver)
   const found: Finding[] = []
   const where = (servers: readonly AskedServer[]) => servers.map(({ address }) => address).join(', ')
   if (agent !== undefined && agent.outcome !== 'answers') {
@@ -152,8 +162,9 @@ export function judgeDns(servers: DnsServers): Finding[] {
   const dead = (recursors ?? []).filter(({ outcome }) => outcome === 'silent')
   // The agent asks them in their order, and silent ones last: without the first, names take longer.
   if (recursors?.[0]?.outcome === 'silent') {
+    // One that finds our names is the agent, or asks it.
     const others = resolvers
-      .filter(({ outcome }) => outcome !== 'silent')
+      .filter(({ outcome }) => outcome === 'unknown')
       .map(({ address }) => address.replace(/:53$/, ''))
     found.push({
       status: dead.length === recursors?.length ? 'error' : 'warning',

@@ -112,6 +112,9 @@ describe('the checks of doctor', () => {
     assert.match(judgeDns({ ...facts, resolvers: [astray] })[0]?.text ?? '', /an answer of its own .* 192\.0\.2\.1$/)
     const dead = { ...facts, resolvers: [at('10.0.0.2:53', 'unknown')], recursors: [at('8.8.8.8:53', 'silent')] }
     assert.match(judgeDns(dead)[0]?.advice ?? '', /such as 10\.0\.0\.2,/)
+    const itself = judgeDns({ ...dead, resolvers: [at('172.17.0.1:53', 'answers')] })
+    assert.match(itself[0]?.advice ?? '', /^Start it with another -recursor, or with/)
+    assert.deepEqual(statuses(judgeDns({ ...facts, resolvers: [at('127.0.0.11:53', 'silent')] })), ['ok'])
     assert.match(
       judgeDns({ ...facts, resolvers: [], failsOutside: true })[0]?.text ?? '',
       /servers of its host, and gets no answer/,

@@ -8,6 +8,7 @@ import { certificateProblems } from './certificate-problems.ts'
 import { buildProblems, leaderProblems, serverProblems } from './cluster-problems.ts'
 import { containerProblems } from './container-problems.ts'
 import { diskProblems, slowDisks } from './disk-problems.ts'
+import { dockerHostProblems } from './docker-host-problems.ts'
 import { silentHosts, unsyncedHosts, unwellHosts } from './host-problems.ts'
 import { instanceProblems } from './instance-problems.ts'
 import { messageProblems } from './message-problems.ts'
@@ -35,6 +36,8 @@ export function ownProblems(agent: string, facts: OwnFacts): Problem[] {
 export function clusterProblems(state: ClusterState, times: ChangeTimes): Problem[] {
   const { registrators, services, instances, planned, warnings } = instanceProblems(state, times)
   const problems = [
+    // First: on a host that they cut off, the leader and the other hosts only seem to be lost.
+    ...dockerHostProblems(state),
     ...leaderProblems(state),
     ...silentHosts(state, times),
     ...unsyncedHosts(state),

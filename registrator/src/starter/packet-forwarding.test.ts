@@ -1,0 +1,57 @@
+import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { text } from 'node:stream/consumers'
+import { type ConnectionWay, connectionWay, PacketForwarding } from './packet-forwarding.ts'
+import { tellAgent } from './tell-agent.ts'
+
+describe('the packets of containers, as the starter sees them', () => {
+  /** @returns the kinds of faults at each look */
+  async function faults(...looks: [setting: string, way: ConnectionWay][]): Promise<string[]> {
+    const found: string[] = []
+    const look = () => looks[found.length] as (typeof looks)[number]
+    const forwarding = new PacketForwarding({ setting: async () => `${look()[0]}\n`, way: async () => look()[1] })
+    while (found.length < looks.length) found.push((await forwarding.faults()).map(({ kind }) => kind).join())
+    return found
+  }
+
+  it('are not forwarded while the setting is 0', async () => {
+    assert.deepEqual(await faults(['0', 'translated'], ['1', 'translated']), ['forwarding-off', ''])
+  })
+
+  it("lack Docker's rules only where those were there before", async () => {
+    const ways: ConnectionWay[] = ['direct', 'unknown', 'direct', 'translated', 'unknown', 'direct', 'translated']
+    const found = await faults(...ways.map((way): [string, ConnectionWay] => ['1', way]))
+    assert.deepEqual(found, ['', '', '', '', '', 'docker-rules-gone', ''])
+  })
+
+  it('take the direct way to a program of the host, and none where nobody listens', async () => {
+    const server = createServer().listen(0, '127.0.0.1')
+    await once(server, 'listening')
+    const { port } = server.address() as AddressInfo
+    assert.equal(await connectionWay('127.0.0.1', port).finally(() => server.close()), 'direct')
+    assert.equal(await connectionWay('127.0.0.1', port), 'unknown')
+  })
+
+  it('are reported with the token, and a refusal has its status', async () => {
+    let received = ''
+    const agent = createServer(async (request, response) => {
+      received = `${request.method} ${request.url} ${await text(request)}`
+      response.writeHead(request.headers['x-consul-token'] === 'secret' ? 200 : 403).end()
+    }).listen(0, '127.0.0.1')
+    await once(agent, 'listening')
+    const url = `http://127.0.0.1:${(agent.address() as AddressInfo).port}`
+    const notice = { kind: 'forwarding-off', subject: '', service: '', reason: '', since: 0, facts: {} }
+    try {
+      await assert.rejects(tellAgent(url, {}, [notice]), { status: 403 })
+      await tellAgent(url, { CONSUL_HTTP_TOKEN: 'secret', CONSUL_HTTP_TOKEN_FILE: '' }, [notice])
+    } finally {
+      agent.close()
+    }
+    assert.equal(
+      received,
+      'PUT /v1/rollcall/notices/starter [{"Kind":"forwarding-off","Since":"1970-01-01T00:00:00.000Z"}]',
+    )
+  })
+})

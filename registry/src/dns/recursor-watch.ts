@@ -1,0 +1,54 @@
+/**
+ * Makes a notice when no recursor answers any more. A query that fails proves nothing, as the servers of its domain may be down. So the watch then
+ * asks for the root, and for the name that was answered last, until any query succeeds. It asks nothing while all is well.
+ */
+import type { Millis } from '../model.ts'
+import type { Notice } from '../notices.ts'
+import { classes, type Question, types } from './message.ts'
+
+interface RecursorWatchOptions {
+  /** The operator has named the servers. Those of a host count once they have answered: a host without internet has none that do. */
+  isConfigured: boolean
+  servers(): readonly { host: string }[]
+  /** The outcome has been passed to `note` when it resolves. */
+  ask(question: Question): Promise<unknown>
+  tell(notices: Notice[]): void
+  wall(): Millis
+}
+
+export const recursorLookInterval: Millis = 15_000
+const looksMin = 5
+const root: Question = { name: [], type: types.NS, class: classes.IN }
+
+export class RecursorWatch {
+  readonly #options: RecursorWatchOptions
+  #answered: Question | undefined
+  #outage: { since: Millis; looks: number } | undefined
+
+  constructor(options: RecursorWatchOptions) {
+    this.#options = options
+  }
+
+  /** Of each query, after all servers were tried. */
+  note(question: Question, isAnswered: boolean): void {
+    const { isConfigured, tell, wall } = this.#options
+    if (isAnswered) {
+      if ((this.#outage?.looks ?? 0) >= looksMin) tell([])
+      this.#answered = question
+      this.#outage = undefined
+    } else if (isConfigured || this.#answered !== undefined) this.#outage ??= { since: wall(), looks: 0 }
+  }
+
+  async look(): Promise<void> {
+    const { isConfigured, servers, ask, tell } = this.#options
+    const outage = this.#outage
+    if (outage === undefined) return
+    await Promise.all([ask(root), this.#answered && ask(this.#answered)])
+    if (outage !== this.#outage || ++outage.looks < looksMin) return
+    const facts = {
+      servers: [...new Set(servers().map(({ host }) => host))].join(', '),
+      origin: isConfigured ? 'configuration' : 'host',
+    }
+    tell([{ kind: 'recursors-silent', subject: '', service: '', reason: '', since: outage.since, facts }])
+  }
+}
