@@ -41,7 +41,7 @@ export function disagreement(agents: Agents, ledger: Ledger): string | undefined
   const stranger = voters.find((id) => !former.has(id))
   if (stranger !== undefined) return `${stranger} still votes`
   for (const each of up) {
-    const missing = membersMissing(each, stations) ?? catalogMissing(each, stations)
+    const missing = membersMissing(each, stations) ?? catalogMissing(each, stations, ledger)
     if (missing !== undefined) return missing
   }
   return undefined
@@ -79,7 +79,7 @@ function membersMissing({ name, life }: Up, stations: readonly Station[]): strin
 }
 
 /** Whether the catalog in one agent's store agrees with the local state of every agent. */
-function catalogMissing({ name, life }: Up, stations: readonly Station[]): string | undefined {
+function catalogMissing({ name, life }: Up, stations: readonly Station[], ledger: Ledger): string | undefined {
   for (const station of stations) {
     const known = life.store.node(station.name).value
     const about = `the catalog at ${name} says of ${station.name}`
@@ -87,6 +87,8 @@ function catalogMissing({ name, life }: Up, stations: readonly Station[]): strin
       if (known !== undefined) return `${about} that it is there, but it left`
       continue
     }
+    // As in Consul, the leader does not register a failed member that a restored state lacks.
+    if (known === undefined && station.gone === 'dead' && ledger.droppedNodes.has(station.name)) continue
     if (known === undefined) return `${about} nothing`
     const health = known.checks.find(({ id }) => id === serfHealthId)?.status
     const expected = station.gone === undefined ? 'passing' : 'critical'

@@ -56,6 +56,8 @@ export class Ledger {
   readonly before: ((command: Command) => void)[] = []
   /** A store with all entries so far. */
   readonly model = new Store()
+  /** Nodes that a restore has taken out of the catalog, and that nobody has registered since. */
+  readonly droppedNodes = new Set<string>()
   readonly #holders = new LockHolders()
   /** Everything up to here was visible to a client, in an acknowledged write or a linearizable read. */
   shown: Index = 0
@@ -242,7 +244,10 @@ export class Ledger {
     const before = new Map([...keys].map((key) => [key, this.model.kv(key).value?.modifyIndex]))
     const all = command.type === 'replacement.take' ? this.model.kvKeys('').value : []
     for (const key of all) before.set(key, this.model.kv(key).value?.modifyIndex)
+    if (command.type === 'replacement.take')
+      for (const { name } of this.model.nodes().value) this.droppedNodes.add(name)
     const result = this.model.apply(index, data)
+    for (const name of this.droppedNodes) if (this.model.node(name).value !== undefined) this.droppedNodes.delete(name)
     if (command.type === 'replacement.take')
       for (const key of this.model.kvKeys('').value) before.set(key, before.get(key))
     for (const [key, modifyIndex] of before) {
