@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { SimulatedDisk } from '../../../test/sim/disk.ts'
+import { notAnsweredYetOutput } from '../../container-marks.ts'
 import { checkRegistration } from '../../http/registration.ts'
 import type { Io, ProbeOutcome } from '../../io/io.ts'
 import { Random } from '../../io/random.ts'
@@ -145,6 +146,14 @@ describe('anti-entropy', () => {
     assert.deepEqual(differences(waiting, there()), [])
     const failing = { ...check, output: 'broken', status: 'critical' }
     assert.equal(differences({ ...waiting, checks: [failing] }, there()).length, 1)
+  })
+
+  it('does not delay the output with which a default check begins to count, or ceases to', () => {
+    const store = new Store()
+    for (const output of [notAnsweredYetOutput, 'connected', notAnsweredYetOutput]) {
+      sync(store, here({ services: [web], checks: [{ ...check, output }], outputMayWait: () => true }))
+      assert.equal(store.node('host1').value?.checks[0]?.output, output)
+    }
   })
 
   it('treats null and {} as equal, or a node would be written again and again', () => {

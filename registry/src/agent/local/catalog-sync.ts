@@ -7,6 +7,7 @@
  * never stands in for a token that exists and is denied.
  */
 
+import { notAnsweredYetOutput } from '../../container-marks.ts'
 import { AclNotFound, NoLeader, PermissionDenied, Refused, Stopped } from '../../errors.ts'
 import type { Log } from '../../io/io.ts'
 import {
@@ -136,8 +137,9 @@ function checkDifferences(
     rows.delete(check.id)
     if (belongsToLeader(check) || written.has(check.id)) continue
     if (row !== undefined && same(checkFields(check), checkFields(row))) {
-      // The first output says why the check is as it is.
-      if (row.output === check.output || (row.output !== '' && local.outputMayWait(check.id))) continue
+      // The first output says why the check is as it is, and that of a default check whether it counts.
+      const isUrgent = row.output === '' || [row.output, check.output].includes(notAnsweredYetOutput)
+      if (row.output === check.output || (!isUrgent && local.outputMayWait(check.id))) continue
     }
     steps.push({
       command: { type: 'catalog.register', node, skipNodeUpdate: true, checks: [check] },
