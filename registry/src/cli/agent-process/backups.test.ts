@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { execSync } from 'node:child_process'
-import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { SingleNode } from '../../../test/api/single-node.ts'
@@ -35,6 +35,31 @@ describe('an old backup that cannot be deleted', () => {
       }
       execSync((await problemsAfter(0))[0]?.next.command ?? '')
       assert.deepEqual(await problemsAfter(60_000), [])
+    } finally {
+      await backups.close()
+      rmSync(folder, { recursive: true })
+    }
+  })
+})
+
+describe('the backups of another server in a shared folder', () => {
+  it('stay while it is away, also without a row in the catalog, until gossip forgets it', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'rollcall-test-'))
+    let now = Date.UTC(2026, 10, 22)
+    const clock = { now: () => now, wall: () => now }
+    let members: object[] = []
+    const agent = Object.create(new SingleNode().surface, { members: { value: () => members } }) as Agent
+    const backups = new Backups({ agent, io: { clock, log: () => {} } })
+    const theirs = 'rollcall-dc1-host2-20261101T000000Z-e3c1a9d0.snap'
+    try {
+      writeFileSync(join(folder, theirs), '')
+      backups.configure({ folder, every: hour, keep: 1 })
+      for (const status of ['failed', 'left', undefined]) {
+        members = status === undefined ? [] : [{ name: 'host2', status }]
+        now += hour
+        await backups.look()
+        assert.equal(readdirSync(folder).includes(theirs), status !== undefined, status)
+      }
     } finally {
       await backups.close()
       rmSync(folder, { recursive: true })

@@ -8,7 +8,7 @@ import { NoLeader } from '../../errors.ts'
 import { checkArchive, stateArchive } from '../../http/snapshot.ts'
 import type { Io } from '../../io/io.ts'
 import { compression } from '../../io/node-compression.ts'
-import { isLive, type Millis } from '../../model.ts'
+import type { Millis } from '../../model.ts'
 import type { Metric } from '../../tally.ts'
 import type { BackupConfig } from '../config/agent-config.ts'
 import { BackupFiles } from './backup-files.ts'
@@ -98,7 +98,8 @@ export class Backups {
       }
       // Not at every look: an old backup may have been put here to be restored.
       if (isDue || state.undeleted !== undefined) {
-        const hosts = [...agent.view.nodes().value, ...agent.members('lan').filter(isLive)].map(({ name }) => name)
+        // A server that reboots may have left the catalog, and may keep its backups for longer than this one.
+        const hosts = [...agent.view.nodes().value, ...agent.members('lan')].map(({ name }) => name)
         state.undeleted = await files.prune(config.keep, at, hosts)
         if (isDue && state.undeleted !== undefined) {
           io.log('warn', 'agent', 'older backups cannot be deleted', { ...state.undeleted })
