@@ -67,7 +67,7 @@ function describe(
       Text: plainText(eventSentence(event), now),
     })),
     MissingNames: listedMissingNames(state).map(({ name, times, since, hosts, why, asked }) => ({
-      ...{ Name: name, Times: times, Since: rfc3339Time(since), Nodes: hosts },
+      ...{ Name: plainText(name), Times: times, Since: rfc3339Time(since), Nodes: hosts },
       Text: plainText([why(), ' ', asked], now),
     })),
     Backup: backupShape(facts),
@@ -102,7 +102,7 @@ function problemShape(problem: Problem, { servers }: ClusterState, now: number):
     Since: since === undefined ? '' : rfc3339Time(since),
     Title: plainText(title, now),
     Detail: plainText(detail, now).trim(),
-    Next: { Label: next.label, Page: next.address, Command: command, Node: on },
+    Next: { Label: next.label, Page: next.address, Command: plainText(command), Node: on },
   }
 }
 

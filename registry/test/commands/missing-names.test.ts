@@ -195,6 +195,15 @@ describe('a name that is asked for in vain', () => {
     assert.match(problem?.Detail ?? '', /^No service is called [-?\w]+\. /)
   })
 
+  it('is shown without control characters, too, when another program tells of it', async () => {
+    const { node, listed, status } = situation()
+    const Facts = { lacking: 'service', persistent: 'true' }
+    const notice = { Kind: 'missing-name', Subject: '\x1b[2J', Since: '2026-01-01T00:00:00Z', Facts }
+    await node.request('PUT', '/v1/rollcall/notices/other', JSON.stringify([notice]))
+    assert.match((await listed()).join(), /^␛\[2J: /)
+    assert.equal((await status()).Problems[0]?.Next.Command, "registry dns '␛[2J'")
+  })
+
   it('tells a reader nothing of services that the token may not read, and says when DNS may not read one', async () => {
     const node = new SingleNode({ acl: { enabled: true, defaultPolicy: 'deny' } })
     const { keepAsking, register, listed, status } = situation(node)
