@@ -141,6 +141,17 @@ describe('a name that is asked for in vain', () => {
     assert.deepEqual(await titles(), ['Programs ask in vain for 7 names'])
   })
 
+  it('says that a search domain may be the cause, where its host has a Compose service of that name', async () => {
+    const { node, keepAsking, status } = situation()
+    const meta = { 'registrator-application': 'postgres port 5432 of blog/db' }
+    node.apply({ type: 'catalog.register', node: node.node, service: service('blog-db', { meta }), checks: [] })
+    keepAsking(4 * minute, 'db.service.consul')
+    assert.match(
+      (await status()).Problems[0]?.Detail ?? '',
+      /If it asks for db of its own Compose project, a search domain sends it here first: write "db\.", with the dot\.$/,
+    )
+  })
+
   it('is no second problem of a service that has one', async () => {
     const reader = new PageReader()
     const { keepAsking, listed, titles, node } = situation(reader.node)

@@ -1,4 +1,5 @@
 /** Names that programs have been asking DNS for in vain for minutes. A service that has a problem of its own gets no second one. */
+import { markOf } from '../../container-marks.ts'
 import { count, shortened } from '../../words/counts.ts'
 import { shellWord } from '../../words/shell-word.ts'
 import type { ClusterState } from '../cluster-state.ts'
@@ -22,7 +23,7 @@ export function missingNameProblems(state: ClusterState, others: readonly Proble
   )
   return foldedAbove(
     names.filter(({ wanted }) => !explained.has(wanted)),
-    askedInVain,
+    (each) => askedInVain(each, state),
     (all) => ({
       id: 'missing-names',
       topic: 'services',
@@ -34,7 +35,8 @@ export function missingNameProblems(state: ClusterState, others: readonly Proble
   )
 }
 
-function askedInVain({ name, lacking, since, hosts, asked, why }: MissingName): Problem {
+function askedInVain(missing: MissingName, state: ClusterState): Problem {
+  const { name, lacking, since, hosts, asked, why } = missing
   const argument = `${name.startsWith('-') ? '-- ' : ''}${shellWord(name)}`
   const [advice, command] =
     lacking === 'permission'
@@ -49,7 +51,16 @@ function askedInVain({ name, lacking, since, hosts, asked, why }: MissingName): 
     host: hosts.length === 1 ? hosts[0] : undefined,
     since,
     title: `Programs ask in vain for ${name}`,
-    detail: phrase`${why()} ${asked}${advice}`,
+    detail: phrase`${why()} ${asked}${advice}${shortNameAdvice(missing, state)}`,
     next: { address: address('dns', { name }), label: 'See the answer', command },
   }
+}
+
+/** With `ndots:1` a resolver tries `db.service.consul` before `db`, which Docker answers. Such a program works. */
+function shortNameAdvice({ name, wanted, hosts }: MissingName, state: ClusterState): string {
+  const isOfCompose = state.hosts
+    .flatMap(({ node, instances }) => (hosts.includes(node.name) ? instances : []))
+    .some(({ service }) => markOf(service, 'application')?.toLowerCase().endsWith(`/${wanted}`))
+  if (!isOfCompose || !name.startsWith(`${wanted}.service.`)) return ''
+  return ` If it asks for ${wanted} of its own Compose project, a search domain sends it here first: write "${wanted}.", with the dot.`
 }
