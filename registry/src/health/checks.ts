@@ -313,7 +313,8 @@ function stateOf({ definition, status, output }: TrackedCheck): CheckState {
   return { definition, status, output }
 }
 
-const isDefaultCheck = ({ id, serviceId, how }: CheckDefinition) => how.type === 'tcp' && id === defaultCheckId(serviceId)
+const isDefaultCheck = ({ id, serviceId, how }: CheckDefinition) =>
+  how.type === 'tcp' && id === defaultCheckId(serviceId)
 
 /** The output is the only record of it, so that the catalog keeps it while the agent restarts. */
 const awaitsAnswer = ({ output }: CheckState) => output === notAnsweredYetOutput

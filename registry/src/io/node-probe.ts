@@ -71,7 +71,11 @@ async function tcp(request: Extract<ProbeRequest, { kind: 'tcp' }>, dialer: Dial
     const socket = await dialer.connect(host, port, deadline, tls ? { skipVerify, serverName } : undefined)
     const isClosed = staysOpenFor !== undefined && (await closesWithin(socket, staysOpenFor))
     socket.destroySoon()
-    if (isClosed) return { status: 'critical', output: `TCP connect ${target}: closed at once, as when nothing listens in the container` }
+    if (isClosed)
+      return {
+        status: 'critical',
+        output: `TCP connect ${target}: closed at once, as when nothing listens in the container`,
+      }
     return { status: 'passing', output: `TCP connect ${target}: Success` }
   } catch (error) {
     const output = deadline.aborted ? `dial tcp ${target}: i/o timeout` : dialError(error, `tcp://${target}`)
