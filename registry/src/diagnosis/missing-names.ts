@@ -75,7 +75,10 @@ function missingName(
     ({ service }) => told === 'service' && (tag === '' || service.tags.some((each) => each.toLowerCase() === tag)),
   )
   if (matching.some(({ isLeftOut }) => !isLeftOut)) return undefined
-  if (told === 'node' && state.hosts.some(({ node }) => node.name.toLowerCase() === wanted)) return undefined
+  const isHost = state.hosts.some(({ node }) => node.name.toLowerCase() === wanted)
+  if (told === 'node' && isHost) return undefined
+  // The reader may not see it either.
+  if (told === 'permission' && !isHost && instances.length === 0) return undefined
   const lacking = matching.length > 0 ? 'health' : told
   const times = askings.reduce((sum, { notice }) => sum + (Number(notice.facts.times) || 1), 0)
   const since = Math.min(...askings.map(({ notice }) => notice.since))

@@ -3,19 +3,24 @@
 import type { AgentSurface } from '../agent/surface.ts'
 import type { ClusterState } from '../diagnosis/cluster-state.ts'
 import { unfoundedWords } from '../diagnosis/headline.ts'
+import { isKeptOut, withPoolProblems } from '../diagnosis/problems/pool-problems.ts'
 import { shellWord } from '../words/shell-word.ts'
 import { type Html, html } from './html.ts'
 import type { Page } from './page.ts'
 import { copyButton } from './parts/copy.ts'
 import { mark } from './parts/marks.ts'
+import { problemList } from './parts/problem-list.ts'
 
 export function unfoundedCluster(title: string, state: ClusterState, surface: AgentSurface): Page {
   const { missing, headline, summary } = unfoundedWords(state, surface)
+  // Another join would be refused, too.
+  const isRefused = isKeptOut(surface)
   return {
     title,
     content: html`<h1>${headline}</h1><p class="sub">${summary}</p>
 <ol class="problems">${state.hosts.map(({ node }) => html`<li id="joined/${node.name}">${mark('good')}<div><strong>${node.name}</strong><p><code>${node.address}</code></p></div></li>`)}
-${missing > 0 ? others(surface.identity.address) : joining}</ol>`,
+${!isRefused && (missing > 0 ? others(surface.identity.address) : joining)}</ol>
+${isRefused && problemList(withPoolProblems(surface, []))}`,
     topics: [{ kind: 'nodes' }],
     polled: true,
   }

@@ -231,6 +231,21 @@ describe('a name that is asked for in vain', () => {
     const hidden = (await status(all)).Problems.find(({ Title }) => Title.includes('secret-db'))
     assert.match(hidden?.Detail ?? '', /^It exists, but the token of DNS may not read it\./)
     assert.equal(hidden?.Next.Command, 'registry acl why secret-db.service.consul')
+    const blind = 'ffffffff-aaaa-bbbb-cccc-000000000003'
+    addToken(node, blind, 'node "golden" { policy = "read" } service_prefix "" { policy = "read" }')
+    const facts = { lacking: 'permission' }
+    node.apply({
+      type: 'catalog.register',
+      node: { ...node.store.node('golden').value!.node, id: '', name: 'vault' },
+      checks: [],
+    })
+    const notice = { kind: 'missing-name', subject: 'vault.node.consul', service: 'vault', reason: '', since: 0, facts }
+    node.surface.notices.tell('test', [notice])
+    assert.deepEqual(
+      [/vault/.test((await listed(all)).join()), /vault/.test((await listed(blind)).join())],
+      [true, false],
+    )
+    node.surface.notices.tell('test', [])
     await node.acl.setAgentToken('dns', all)
     keepAsking(missingNamesRound, 'secret-db.service.consul')
     assert.equal((await listed(all)).length, 1)

@@ -45,7 +45,7 @@ const containerAddress = ({ host, subject }: HostNotice) => `${hostAddress(host.
 
 function endOf({ facts }: Notice): string {
   if (facts.outOfMemory !== undefined) return 'ran out of memory'
-  return facts.exitCode === '137' ? 'was killed' : `exited with ${facts.exitCode}`
+  return facts.exitCode === '137' ? 'was killed' : `exited with ${facts.exitCode ?? 'an error'}`
 }
 
 function crash(notice: HostNotice): Problem {

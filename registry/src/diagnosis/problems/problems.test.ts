@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { PageReader } from '../../../test/web/page-reader.ts'
 import { notAnsweredYetOutput } from '../../container-marks.ts'
+import { NoLeader } from '../../errors.ts'
 import type { Member } from '../../model.ts'
 
 const failing = { id: 'docker', status: 'critical', output: 'connection refused' }
@@ -161,5 +162,24 @@ describe('problems', () => {
       /Two agents are called host3 .* at 10\.0\.0\.9:8301 does not get in: start that with another -node\./,
     )
     assert.match(text, /host2 is reached over TCP, but not over UDP .* UDP port 8301 through/)
+  })
+
+  it('replace the advice to join on the pages of an agent that is not let in', async () => {
+    const reader = new PageReader()
+    reader.setServers({})
+    const noAnswer = () => Promise.reject(new NoLeader())
+    Object.assign(reader.surface, {
+      leader: () => '',
+      peers: () => [],
+      operator: { servers: noAnswer, health: noAnswer },
+    })
+    reader.node.poolFaults = {
+      refusals: [{ address: '10.0.0.2:8301', reason: 'it is of datacenter "home"', channel: 'lan' }],
+    }
+    for (const page of ['', 'cluster']) {
+      const text = await reader.read(page)
+      assert.match(text, /golden is not let in by the agent at 10\.0\.0\.2:8301/)
+      assert.doesNotMatch(text, /registry join/)
+    }
   })
 })

@@ -101,7 +101,7 @@ function refusedWrite({ node }: HostState, { subject, service, facts, since }: N
     detail:
       token === 'denied'
         ? phrase`Its token lacks the rule ${code(rule)}. The agent tries again as soon as the token changes.`
-        : phrase`${reason}. Make one, and ${places[origin]}.`,
+        : phrase`${reason}. Make one, and ${Object.hasOwn(places, origin) ? places[origin] : places.request}.`,
     next: {
       address: hostAddress(node.name),
       label: 'See the host',
