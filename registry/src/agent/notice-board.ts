@@ -31,13 +31,12 @@ interface NoticeBoardOptions {
 
 export class NoticeBoard implements NoticesSurface {
   readonly #options: NoticeBoardOptions
-  readonly #startedAt: Millis
   readonly #told = new Map<string, { notices: Notice[]; endsAt: Millis }>()
+  #firstTickAt: Millis | undefined
   #dueAt: Millis = 0
 
   constructor(options: NoticeBoardOptions) {
     this.#options = options
-    this.#startedAt = options.io.clock.now()
   }
 
   tell(source: string, notices: readonly Notice[]): void {
@@ -61,6 +60,7 @@ export class NoticeBoard implements NoticesSurface {
   }
 
   tick(now: Millis): void {
+    this.#firstTickAt ??= now
     if (now < this.#dueAt) return
     this.#dueAt = now + compareInterval
     const { io, view, node, replication, acl, write } = this.#options
@@ -88,7 +88,7 @@ export class NoticeBoard implements NoticesSurface {
   /** By source. Also forgets the lists whose lease has ended. */
   #lists(): Map<string, readonly Notice[]> {
     const now = this.#options.io.clock.now()
-    const inherited = now < this.#startedAt + noticeLease ? [...this.#stored()] : []
+    const inherited = now < (this.#firstTickAt ?? now) + noticeLease ? [...this.#stored()] : []
     const lists = new Map(inherited.filter(([source]) => source.startsWith(programPrefix)))
     for (const [source, { notices, endsAt }] of this.#told) {
       if (now < endsAt) lists.set(source, notices)
