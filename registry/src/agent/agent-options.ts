@@ -22,6 +22,11 @@ export interface AgentOptions {
   canRestart?: boolean
   /** Differs after each boot of the host (`local/container-guard.ts`). Absent: the agent takes its containers for unchanged. */
   bootId?: string | undefined
+  /**
+   * For an agent that keeps nothing: as the leader it first writes this many entries without an effect. Its clients compare indexes with those of
+   * its former run, and would miss a changed value that has the same one. Default: none.
+   */
+  skippedIndexes?: number
   /** The addresses at which other agents reach this one. */
   advertise: { rpc: Address; lan: Address; wan: Address }
   nodeMeta: Record<string, string>

@@ -292,7 +292,7 @@ export class Agent implements AgentSurface {
     const leaderChanges = new LeaderChanges({
       io: this.#io,
       members: () => this.members('lan'),
-      onElected: () => this.#server?.leaderLoop.onElected(),
+      onElected: () => this.#server?.onElected(),
       onLeader: (leader) => {
         this.#server?.onLeader()
         if (leader !== '') this.#antiEntropy.onLeader()

@@ -150,6 +150,15 @@ export class ServerRole {
     this.#merge.wake()
   }
 
+  onElected(): void {
+    const { agent, forward } = this.#options
+    for (let count = agent.skippedIndexes ?? 0; count > 0; count--) {
+      // It fails only when this server no longer leads.
+      forward.proposeOwn({ type: 'tombstones.reap', upTo: 0 }).catch(() => {})
+    }
+    this.leaderLoop.onElected()
+  }
+
   /** There is another leader than before, or none. */
   onLeader(): void {
     this.leaderLoop.wake()

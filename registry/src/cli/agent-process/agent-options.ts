@@ -21,6 +21,7 @@ export function agentOptions(config: AgentConfig, io: NodeIo): AgentOptions {
     bootstrapExpect: config.bootstrapExpect,
     canRestart: config.dataDir !== undefined,
     bootId: config.dataDir === undefined ? undefined : bootId(),
+    skippedIndexes: config.dataDir === undefined ? Math.floor(io.clock.wall() / 20) % 1_000 : 0,
     advertise: {
       rpc: { host: config.advertise, port: ports.rpc ?? config.ports.server },
       lan: { host: config.advertise, port: ports.lan ?? config.ports.serfLan },
