@@ -16,7 +16,7 @@ import { desiredServices, type ServiceRules } from './desired-services.ts'
 const reportAfter: Millis = 5_000
 /** Shorter loops are usual in a deployment: an application exits until its database is there. */
 const loopMin = { crashes: 3, time: 30_000 }
-/** A container that runs for so long has recovered. */
+/** A container that has run for this time has recovered. */
 const settledAfter: Millis = 60_000
 /** By then the catalog lacks the crashed instance, and a restart policy has had its longest pause. */
 const replacedAfter: Millis = 120_000

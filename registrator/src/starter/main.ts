@@ -6,7 +6,7 @@
  *
  *   HOST_ROOT      environment: the folder with the host's /etc and /run. Without it name servers are left alone
  *   DNS_BIND       environment: the address at which the registry answers
- *   AGENT_URL      environment: the HTTP API of a registry in a container network, with CONSUL_HTTP_TOKEN or its file. Without it packets are left alone
+ *   AGENT_URL      environment: the HTTP API of a registry in a container network, with CONSUL_HTTP_TOKEN or its file. Without it, forwarding is not watched
  */
 import { statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'

@@ -70,6 +70,9 @@ describe('a request that is not answered', () => {
       ['GET', '/v1/kv/a?index=7'],
       ['GET', '/v1/agent/members'],
       ['GET', '/v1/agent/monitor'],
+      ['GET', '/v1/rollcall/status'],
+      ['GET', '/v1/rollcall/instances?service=web'],
+      ['GET', '/v1/rollcall/what-if?host=host2'],
     ] as const) {
       const { response, reply, waits } = waiting(method, path, [true])
       assert.equal(waits(), 0, path)

@@ -22,7 +22,7 @@ export function attended(fetch: Fetch, { progress, pause, isMajorityAway }: Requ
     // These are not answered before there is something to tell.
     if (query.has('index') || pathname === '/v1/agent/monitor') return fetch(url, init)
     const needsLeader =
-      init.method === 'GET' && !/^\/v1\/(agent\/|status\/|rollcall\/(status|instances)$)/.test(pathname)
+      init.method === 'GET' && !/^\/v1\/(agent\/|status\/|rollcall\/(status|instances|what-if)$)/.test(pathname)
     const canEndEarly = needsLeader && !query.has('stale') && !query.has('dc')
     return progress(`Waiting for ${host}`, {}, async () =>
       canEndEarly ? await answerOrVain(fetch, url, init) : await fetch(url, init),

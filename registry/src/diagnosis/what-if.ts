@@ -23,7 +23,7 @@ import { plainText } from './plain-text.ts'
 type WhatIfSurface = ClusterSurface & { readonly view: Pick<SessionReads, 'nodeSessions' | 'lockedKeys'> }
 type Consequence = WhatIfShape['Consequences'][number]
 
-/** A sentence names up to so many services that go on, or locks. */
+/** The most services that go on, or locks, that one sentence names. */
 const namedMax = 12
 
 /**
@@ -94,7 +94,7 @@ function serviceWords(services: WhatIfShape['Services']): Consequence[] {
     words.push({ Topic, Status: 'critical', Text })
   }
   if (others.length > 0) {
-    const Text = `${count(others.length, 'service goes', 'services go')} on elsewhere: ${firstOf(others)}.`
+    const Text = `${count(others.length, 'service goes', 'services go')} on elsewhere: ${shortened(others, namedMax)}.`
     words.push({ Topic, Status: 'passing', Text })
   }
   return words
@@ -115,9 +115,6 @@ function writeWords({ Voters, Answering, Needed }: WhatIfShape['Servers'], loses
 
 function lockWords(keys: readonly string[]): Consequence[] {
   if (keys.length === 0) return []
-  const Text = `${count(keys.length, 'lock is', 'locks are')} held from there, and may be lost: ${firstOf(keys)}.`
+  const Text = `${count(keys.length, 'lock is', 'locks are')} held from there, and may be lost: ${shortened(keys, namedMax)}.`
   return [{ Topic: 'locks', Status: 'warning', Text }]
 }
-
-const firstOf = (words: readonly string[]): string =>
-  listed(words.length > namedMax ? [...words.slice(0, namedMax - 1), `${words.length - namedMax + 1} more`] : words)

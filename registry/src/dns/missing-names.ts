@@ -13,7 +13,7 @@ import { type Absence, type AbsenceSources, absenceJudge } from './name-absence.
 
 /** Between two calls of `tick`. */
 export const missingNamesRound: Millis = 5_000
-/** A name is asked for persistently after this time and in so many rounds, without a longer pause than `pauseMax`. */
+/** A name is asked for persistently after this time and `persistentRounds` rounds with questions, without a longer pause than `pauseMax`. */
 const persistentAfter: Millis = 180_000
 const persistentRounds = 8
 /** Docker restarts a container that keeps ending once a minute. */

@@ -12,7 +12,7 @@ export interface Isolation {
   isHeard: boolean
 }
 
-/** Of names and of addresses. Where so many members fail their probes and no helper sends a nack, the others would fail, too. */
+/** The most names, and addresses, that are kept. When this many members fail their probes without a nack, the others would fail, too. */
 const rememberedMax = 8
 /** One such probe is normal when a member fails, and one when it comes back. */
 const hearingProbesMin = 3

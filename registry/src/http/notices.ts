@@ -20,7 +20,7 @@ export const noticeEndpoints: Endpoints = {
     datacenter: 'agent',
     answer: tell,
   },
-  'GET /v1/rollcall/notices/:name': {
+  'GET /v1/rollcall/notices/:program': {
     summary: 'That list, for a program that has restarted.',
     permission: 'rows',
     datacenter: 'agent',

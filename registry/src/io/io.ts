@@ -162,7 +162,7 @@ export type ProbeRequest =
       http2?: boolean
       /**
        * Docker's proxy accepts a connection before it tries the container, and closes it if nothing listens there. So with this, the
-       * connection has to bring data, or stay open for so long. A refusal is critical, and a failure that says nothing about the
+       * connection has to bring data, or stay open for this time. A refusal is critical, and a failure that says nothing about the
        * program, such as a timeout, is a warning.
        */
       staysOpenFor?: Millis

@@ -29,7 +29,7 @@ export function spelled(number: number): string {
 const namesMax = 4
 
 /** `a, b, c and 5 more`. */
-export function shortened(names: readonly string[]): string {
-  if (names.length <= namesMax) return listed(names)
-  return listed([...names.slice(0, namesMax - 1), `${names.length - namesMax + 1} more`])
+export function shortened(names: readonly string[], max = namesMax): string {
+  if (names.length <= max) return listed(names)
+  return listed([...names.slice(0, max - 1), `${names.length - max + 1} more`])
 }

@@ -94,8 +94,8 @@ export class GossipPool {
 
   /** Undefined removes the tag. Sends nothing unless it changes. */
   setTag(name: string, value: string | undefined): void {
-    const { [name]: before, ...others } = this.gossip.self.tags
-    if (before === value) return
+    if (this.gossip.self.tags[name] === value) return
+    const { [name]: _former, ...others } = this.gossip.self.tags
     this.gossip.setTags(value === undefined ? others : { ...others, [name]: value }, this.#io.clock.now())
     this.#flush()
   }

@@ -10,7 +10,7 @@ const slowAbove: Millis = 500
 const wellBelow: Millis = 250
 const slowPeriodsMin = 4
 const periodMin: Millis = 30_000
-/** A period goes on until it has so many writes, or is this long. */
+/** A period goes on until it has `writesMin` writes, or has lasted `periodMax`. */
 const writesMin = 5
 const periodMax: Millis = 600_000
 

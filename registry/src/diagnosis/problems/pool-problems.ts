@@ -19,7 +19,7 @@ export function withPoolProblems(surface: ClusterSurface, others: readonly Probl
     ...refusalProblems(surface, faults),
     ...memberProblems(faults),
     ...datacenterProblems(faults),
-    ...withTrueReasons(surface, shown, faults),
+    ...shown.map((problem) => withRefusalReason(problem, faults)),
   ]
 }
 
@@ -120,15 +120,7 @@ function refusalProblems({ identity: { name } }: ClusterSurface, { refusals }: P
 }
 
 /** A failed member whose agent runs, and is refused, is not silent. */
-export function withTrueReasons(
-  surface: ClusterSurface,
-  problems: readonly Problem[],
-  faults: PoolFaults = surface.poolFaults(),
-): Problem[] {
-  return problems.map((problem) => withTrueReason(problem, faults))
-}
-
-function withTrueReason(problem: Problem, { refusedMembers }: PoolFaults): Problem {
+export function withRefusalReason(problem: Problem, { refusedMembers }: PoolFaults): Problem {
   const refused = problem.id.startsWith('silent/') && refusedMembers.find(({ name }) => name === problem.host)
   if (!refused) return problem
   return {

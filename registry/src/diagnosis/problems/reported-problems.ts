@@ -9,7 +9,7 @@ import { ChangeTimes, type ClusterState, type HostState } from '../cluster-state
 import { hostAddress, serviceAddress } from '../links.ts'
 import type { OwnFacts } from '../own-facts.ts'
 import { plainText, plainTitle } from '../plain-text.ts'
-import { isKeptOut, withPoolProblems, withTrueReasons } from './pool-problems.ts'
+import { isKeptOut, withPoolProblems, withRefusalReason } from './pool-problems.ts'
 import type { Problem } from './problem.ts'
 import { clusterProblems, ownProblems } from './problems.ts'
 
@@ -30,13 +30,16 @@ const leaderId = 'leader'
 export function reportedProblems(surface: ClusterSurface, state: ClusterState, facts: OwnFacts): ReportedProblems {
   const { name } = surface.identity
   const speakers = speakersOf(state)
+  const faults = surface.poolFaults()
   const times = new ChangeTimes(surface.view)
-  const problemsOf = (each: ClusterState) => withTrueReasons(surface, clusterProblems(each, times)).flatMap(reported)
+  const problemsOf = (each: ClusterState) =>
+    clusterProblems(each, times).flatMap((problem) => reported(withRefusalReason(problem, faults)))
   const shared = sharedState(surface, state)
   const all = problemsOf(shared)
   const unshared = shared === state ? [] : problemsOf(state).filter(({ id }) => !all.some((each) => each.id === id))
   // An agent that has never found a cluster is being set up.
-  const leaderless = state.servers.voters === 0 || isKeptOut(surface) ? [] : all.filter(({ id }) => id === leaderId)
+  const leaderless =
+    state.servers.voters === 0 || isKeptOut(surface, faults) ? [] : all.filter(({ id }) => id === leaderId)
   // Nobody tells of them while there is no leader.
   const lost = state.hosts.filter(({ isSilent, isOwn }) => isSilent && !isOwn).map(({ node }) => node.name)
   if (lost.length > 0) for (const problem of leaderless) problem.detail += ` Not heard from: ${shortened(lost)}.`

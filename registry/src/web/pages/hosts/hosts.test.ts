@@ -13,6 +13,15 @@ function threeHosts(): PageReader {
 const order = (text: string) => [...text.matchAll(/(golden|host\d+) (?:127|10)\./g)].map(([, name]) => name)
 
 describe('page Hosts', () => {
+  it('does not say of its own host that it has not been heard from', async () => {
+    const reader = threeHosts()
+    reader.register({ name: 'golden', serfHealth: 'critical' })
+    assert.match(await reader.read('hosts'), /^host10 has not been heard from /)
+    reader.setServers({ golden: 'alive', host2: 'alive', host10: 'alive' })
+    reader.register({ name: 'host10', serfHealth: 'passing' })
+    assert.match(await reader.read('hosts'), /^Other agents do not hear golden /)
+  })
+
   it('says first which host is silent, and keeps it at its place', async () => {
     const text = await threeHosts().read('hosts')
     assert.match(

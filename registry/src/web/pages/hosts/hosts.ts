@@ -106,7 +106,9 @@ function stateOf({ isSilent, health, instances }: HostState): StateName {
 }
 
 function headline(rows: readonly HostRow[]): string {
-  const silent = rows.filter(({ state }) => state === 'silent').map(({ host }) => host.node.name)
+  const unheard = rows.filter(({ state }) => state === 'silent').map(({ host }) => host)
+  const silent = unheard.filter(({ isOwn }) => !isOwn).map(({ node }) => node.name)
+  if (silent.length === 0 && unheard[0] !== undefined) return `Other agents do not hear ${unheard[0].node.name}`
   if (silent.length === 0)
     return rows.length === 1 ? 'The one host answers' : `All ${count(rows.length, 'host')} answer`
   if (silent.length > 2) return `${spelled(silent.length)} of ${count(rows.length, 'host')} have not been heard from`
