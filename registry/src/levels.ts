@@ -12,11 +12,13 @@
  *  4  access control: tokens, policies and roles
  *  5  how the cluster names the services of containers
  *  6  notices of hosts, and whether ports of containers get a check by default
+ *  7  what programs of newer Consuls store: logins, templated policies, configuration entries, more fields of services and checks
  *
  * A new format gets the next number here, and a line. The code that writes it asks for the cluster's level (`StoreView.level`).
  */
 export type Level = number
 
 export const firstLevel: Level = 1
+export const newerApiLevel: Level = 7
 /** The highest level that this build knows. */
-export const newestLevel: Level = 6
+export const newestLevel: Level = 7

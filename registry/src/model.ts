@@ -104,6 +104,15 @@ export interface PreparedQueryDefinition {
 }
 export interface PreparedQuery extends PreparedQueryDefinition, RaftIndexes {}
 
+/** A configuration entry of Consul's service mesh. */
+export interface ConfigEntryDefinition {
+  kind: string
+  name: string
+  /** The whole entry in Consul's spelling, without its indexes. */
+  json: string
+}
+export interface ConfigEntry extends ConfigEntryDefinition, RaftIndexes {}
+
 /** A node as it is registered. `null` and `{}` differ because they differ in Consul's answers. */
 export interface NodeDefinition {
   /** UUID, or '' for a node registered through the catalog without one. */
@@ -124,6 +133,11 @@ export interface Weights {
   passing: number
   warning: number
 }
+export interface NamedPort {
+  name: string
+  port: number
+  isDefault: boolean
+}
 /** One instance of a service on one node. `id` is unique on its node, `name` is what DNS queries use. */
 export interface ServiceDefinition {
   id: ServiceId
@@ -136,6 +150,11 @@ export interface ServiceDefinition {
   meta: Record<string, string> | null
   weights: Weights
   enableTagOverride: boolean
+  /** A Unix socket in place of address and port. Absent without a value, like the next two (`store/level-fields.ts`). */
+  socketPath?: string
+  /** `port` is that of the default one. */
+  ports?: NamedPort[]
+  locality?: { region: string; zone: string }
 }
 export interface Service extends ServiceDefinition, RaftIndexes {
   node: NodeName
@@ -156,6 +175,9 @@ export interface CheckResult {
   type: string
   /** The `Definition` of `PUT /v1/catalog/register`, in Consul's spelling; {} for an agent's checks. */
   definition: Record<string, unknown>
+  /** Of an agent's check that runs by itself, in Go's format. Absent without a value, like the next (`store/level-fields.ts`). */
+  interval?: string
+  timeout?: string
 }
 export interface Check extends CheckResult, RaftIndexes {
   node: NodeName

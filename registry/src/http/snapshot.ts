@@ -21,7 +21,7 @@ const shortMax = 64 * 1024
 
 /** An archive has the secrets of tokens, if there are any. */
 const hasSecrets = ({ surface: { view } }: EndpointCall) =>
-  view.acl.index > 1 || view.queries().value.some(({ tokenHash }) => tokenHash !== undefined)
+  view.acl.wasUsed || view.queries().value.some(({ tokenHash }) => tokenHash !== undefined)
 
 export const snapshotEndpoints: Endpoints = {
   'GET /v1/snapshot': {

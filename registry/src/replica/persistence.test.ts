@@ -104,7 +104,7 @@ describe('a replica and its disk', () => {
       nodes.start('a')
       await until(world, () => nodes.broken.has('a'))
       assert.ok(nodes.broken.get('a') instanceof TooNew)
-      assert.match(nodes.broken.get('a')!.message, /^raft\/snapshots\/\S+ has format 7, .* understands format 6: .*/)
+      assert.match(nodes.broken.get('a')!.message, /^raft\/snapshots\/\S+ has format 8, .* understands format 7: .*/)
       assert.deepEqual(disk.peek(file!), newer)
     })
 

@@ -356,7 +356,7 @@ describe('the write-ahead log', () => {
         assert.ok(error instanceof TooNew, String(error))
         assert.match(
           error.message,
-          /^raft\/wal\/0000000001\.wal has format 7, .* understands format 6: a newer version/,
+          /^raft\/wal\/0000000001\.wal has format 8, .* understands format 7: a newer version/,
         )
         return true
       })

@@ -1,5 +1,12 @@
 /** Commands that change access control, from `aclLevel` on. The state checks names and references; the faces check everything else. */
-import type { AclPolicyDefinition, AclRoleDefinition, AclTokenDefinition } from '../acl/model.ts'
+
+import {
+  type AclPolicyDefinition,
+  type AclRoleDefinition,
+  type AclTokenDefinition,
+  type Grants,
+  readOnlyPolicyId,
+} from '../acl/model.ts'
 import type { Level } from '../levels.ts'
 import type { Index, Millis } from '../model.ts'
 import {
@@ -12,6 +19,7 @@ import {
   type Fields,
   malformedField,
 } from './command-validation.ts'
+import { type LoginCommand, loginShapes } from './logins.ts'
 
 /** From this level on the replicated state has tokens, policies and roles. */
 export const aclLevel: Level = 4
@@ -30,6 +38,7 @@ export type AclCommand =
   | { type: 'acl.policy.delete'; id: string }
   | { type: 'acl.role.set'; role: AclRoleDefinition; create: boolean }
   | { type: 'acl.role.delete'; id: string }
+  | LoginCommand
 
 function validateGrants(fields: Fields, of: string): void {
   for (const each of expectList(fields.policies, `${of}.policies`)) expectUuid(each)
@@ -42,6 +51,12 @@ function validateGrants(fields: Fields, of: string): void {
     const identity = expectRecord(each, 'nodeIdentity')
     for (const field of ['node', 'datacenter']) expectText(identity[field], `nodeIdentity.${field}`)
   }
+  const { templatedPolicies = [] } = fields
+  for (const each of expectList(templatedPolicies, `${of}.templatedPolicies`)) {
+    const policy = expectRecord(each, 'templatedPolicy')
+    for (const field of ['template', 'name']) expectText(policy[field], `templatedPolicy.${field}`)
+    for (const name of expectList(policy.datacenters, 'templatedPolicy.datacenters')) expectText(name, 'datacenter')
+  }
 }
 
 function validateToken(value: unknown): void {
@@ -53,6 +68,7 @@ function validateToken(value: unknown): void {
   }
   if (token.secret !== undefined && typeof token.secret !== 'string') throw malformedField('token.secret', 'text', '')
   expectText(token.description, 'token.description')
+  for (const field of ['name', 'authMethod']) expectText(token[field] ?? '', `token.${field}`)
   validateGrants(token, 'token')
   for (const each of expectList(token.roles, 'token.roles')) expectUuid(each)
   expectBoolean(token.local, 'token.local')
@@ -89,4 +105,21 @@ export const aclShapes: Readonly<Record<AclCommand['type'], (command: Fields) =>
     expectBoolean(command.create, 'create')
   },
   'acl.role.delete': (command) => expectUuid(command.id),
+  ...loginShapes,
+}
+
+/** Whether the command has something that a cluster below `newerApiLevel` would lose. */
+export function isOfNewerApi(command: AclCommand): boolean {
+  const isNewer = ({ policies, templatedPolicies = [] }: Grants) =>
+    templatedPolicies.length > 0 || policies.includes(readOnlyPolicyId)
+  switch (command.type) {
+    case 'acl.token.set':
+      return isNewer(command.token) || Boolean(command.token.name || command.token.authMethod)
+    case 'acl.role.set':
+      return isNewer(command.role)
+    case 'acl.policy.set':
+      return command.policy.id === readOnlyPolicyId
+    default:
+      return Object.hasOwn(loginShapes, command.type)
+  }
 }

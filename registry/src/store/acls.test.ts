@@ -24,7 +24,7 @@ const setRole = (number: number, changes = {}, create = true): Command => ({
 })
 
 describe('tokens, policies and roles', () => {
-  it('begin with the anonymous token, which may do nothing, and the management policy', () => {
+  it('begin with the anonymous token, which may do nothing, and the built-in policies', () => {
     const { acl } = log().store
     assert.deepEqual(
       acl.tokens().map(({ accessor, policies }) => [accessor, policies]),
@@ -32,9 +32,9 @@ describe('tokens, policies and roles', () => {
     )
     assert.deepEqual(
       acl.policies().map(({ name }) => name),
-      ['global-management'],
+      ['global-management', 'builtin/global-read-only'],
     )
-    assert.deepEqual([acl.roles(), acl.bootstrapped, acl.index], [[], 0, 1])
+    assert.deepEqual([acl.roles(), acl.bootstrapped, acl.wasUsed], [[], 0, false])
   })
 
   it('the first management token is made once, and again by whoever knows when that was', () => {

@@ -3,6 +3,7 @@
  * secrets. The anonymous token and the management policy are there from the beginning. Policies and roles that are deleted are
  * taken off whatever has them, so no reference is left open. Error texts are those of Consul 1.8.
  */
+
 import {
   type AclPolicy,
   type AclPolicyDefinition,
@@ -11,19 +12,25 @@ import {
   type AclToken,
   type AclTokenDefinition,
   type AclView,
+  type AuthMethod,
   anonymousAccessor,
-  anonymousSecret,
+  type BindingRule,
   type Grants,
   managementPolicyId,
+  readOnlyPolicyId,
 } from '../acl/model.ts'
+import { type Level, newerApiLevel } from '../levels.ts'
 import type { Index, Millis } from '../model.ts'
 import type { AclCommand } from './acl-commands.ts'
+import { anonymousToken, managementDescription, managementPolicy, readOnlyPolicy } from './builtin-acls.ts'
 import type { Result } from './command.ts'
+import { newerGrantFields, newerTokenFields } from './level-fields.ts'
+import { applyLogin, type LoginCommand, type LoginState, methodKey, missingMethod } from './logins.ts'
 import type { StateChange } from './state-changes.ts'
 import { folded, Table } from './table.ts'
 import type { Watchers } from './watchers.ts'
 
-export interface AclState {
+export interface AclState extends LoginState {
   /** 0: nothing was ever changed. */
   changed: Index
   bootstrapped: Index
@@ -34,79 +41,34 @@ export interface AclState {
   roles: Table<AclRole>
 }
 
-const noGrants: Grants = { policies: [], serviceIdentities: [], nodeIdentities: [] }
-
-const anonymousToken: AclToken = {
-  ...noGrants,
-  accessor: anonymousAccessor,
-  // `secretHash` of the secret.
-  hash: 'cc30f99e01c89d0f758a7a480958a433bcb3d2ac153c4362548bdb9ad8e11001',
-  secret: anonymousSecret,
-  description: 'Anonymous Token',
-  roles: [],
-  local: false,
-  created: 0,
-  expires: 0,
-  createIndex: 1,
-  modifyIndex: 1,
-}
-
-const managementPolicy: AclPolicy = {
-  id: managementPolicyId,
-  name: 'global-management',
-  description: 'Builtin Policy that grants unlimited access',
-  rules: `
-acl = "write"
-agent_prefix "" {
-	policy = "write"
-}
-event_prefix "" {
-	policy = "write"
-}
-key_prefix "" {
-	policy = "write"
-}
-keyring = "write"
-node_prefix "" {
-	policy = "write"
-}
-operator = "write"
-query_prefix "" {
-	policy = "write"
-}
-service_prefix "" {
-	policy = "write"
-	intentions = "write"
-}
-session_prefix "" {
-	policy = "write"
-}`,
-  datacenters: [],
-  createIndex: 1,
-  modifyIndex: 1,
-}
-
 /** Without tokens but the anonymous one. */
 export function freshAclState(): AclState {
   const tokens = new Table<AclToken>()
   tokens.set(anonymousToken.accessor, anonymousToken)
   const policies = new Table<AclPolicy>()
   policies.set(managementPolicy.id, managementPolicy)
-  return { changed: 0, bootstrapped: 0, tokens, policies, roles: new Table() }
+  return { changed: 0, bootstrapped: 0, tokens, policies, roles: new Table(), methods: new Table(), rules: new Table() }
 }
 
 /** A change, as the log of events tells it. */
-type AclChange = Omit<Extract<StateChange, { type: 'acl' }>, 'type'>
+type AclChange = Omit<Extract<StateChange, { type: 'acl' }>, 'type'> | { kind?: undefined }
 
 export class Acls implements AclView {
   readonly #watchers: Watchers
   readonly #onChange: (change: StateChange) => void
   readonly #state: AclState
+  readonly #level: () => Level
   readonly #byHash = new Map<string, AclToken>()
   readonly #policiesByName = new Map<string, AclPolicy>()
   readonly #rolesByName = new Map<string, AclRole>()
 
-  constructor(watchers: Watchers, onChange: (change: StateChange) => void, state: AclState = freshAclState()) {
+  constructor(
+    watchers: Watchers,
+    onChange: (change: StateChange) => void,
+    level: () => Level,
+    state: AclState = freshAclState(),
+  ) {
+    this.#level = level
     this.#watchers = watchers
     this.#onChange = onChange
     this.#state = state
@@ -117,12 +79,35 @@ export class Acls implements AclView {
 
   /** Copy-on-write clones. */
   state(): AclState {
-    const { changed, bootstrapped, tokens, policies, roles } = this.#state
-    return { changed, bootstrapped, tokens: tokens.clone(), policies: policies.clone(), roles: roles.clone() }
+    const { changed, bootstrapped, tokens, policies, roles, methods, rules } = this.#state
+    const logins = { methods: methods.clone(), rules: rules.clone() }
+    return {
+      changed,
+      bootstrapped,
+      tokens: tokens.clone(),
+      policies: policies.clone(),
+      roles: roles.clone(),
+      ...logins,
+    }
+  }
+
+  /** Brings the built-in policies to the cluster's level. A cluster that never used access control still counts as one. */
+  levelRose(index: Index): void {
+    if (this.#level() < newerApiLevel || this.policy(readOnlyPolicyId) !== undefined) return
+    const management = this.policy(managementPolicyId)
+    if (management?.description === managementPolicy.description) {
+      this.#putPolicy({ ...management, description: managementDescription, modifyIndex: index })
+    }
+    this.#putPolicy({ ...readOnlyPolicy, createIndex: index, modifyIndex: index })
+    this.#watchers.changed({ kind: 'acl' })
   }
 
   get index(): Index {
-    return Math.max(1, this.#state.changed)
+    return Math.max(this.#state.changed, this.policy(readOnlyPolicyId)?.modifyIndex ?? 1)
+  }
+
+  get wasUsed(): boolean {
+    return this.#state.changed > 0
   }
 
   get bootstrapped(): Index {
@@ -165,6 +150,22 @@ export class Acls implements AclView {
     return [...this.#state.roles.rows()]
   }
 
+  authMethod(name: string): AuthMethod | undefined {
+    return this.#state.methods.get(methodKey(name))
+  }
+
+  authMethods(): AuthMethod[] {
+    return [...this.#state.methods.rows()]
+  }
+
+  bindingRule(id: string): BindingRule | undefined {
+    return this.#state.rules.get(id)
+  }
+
+  bindingRules(): BindingRule[] {
+    return [...this.#state.rules.rows()]
+  }
+
   /**
    * @param restored the command is a row of an archive, in which tokens come before their policies: `restoredAclState` looks
    * after the references
@@ -176,7 +177,7 @@ export class Acls implements AclView {
     if (outcome === undefined) return { value: true }
     this.#state.changed = index
     this.#watchers.changed({ kind: 'acl' })
-    this.#onChange({ type: 'acl', ...outcome })
+    if (outcome.kind !== undefined) this.#onChange({ type: 'acl', ...outcome })
     return { value: true }
   }
 
@@ -199,7 +200,19 @@ export class Acls implements AclView {
         return this.#setRole(index, command, restored)
       case 'acl.role.delete':
         return this.#deleteRole(index, command.id)
+      default:
+        return this.#changeLogins(index, command, restored)
     }
+  }
+
+  #changeLogins(index: Index, command: LoginCommand, restored: boolean): AclChange | string | undefined {
+    const result = applyLogin(this.#state, index, command, restored)
+    if ('error' in result) return result.error
+    if (!result.value) return undefined
+    if (command.type === 'acl.method.delete') {
+      for (const token of this.tokens()) if (this.#missingMethod(token) !== undefined) this.#removeToken(token)
+    }
+    return {}
   }
 
   #bootstrap(index: Index, { token, reset }: Extract<AclCommand, { type: 'acl.bootstrap' }>): AclChange | string {
@@ -224,12 +237,17 @@ export class Acls implements AclView {
     if (!restored) {
       if (create && known !== undefined) return 'Invalid Token: AccessorID is already in use'
       if (!create && known === undefined) return `Cannot find token "${token.accessor}"`
-      const missing = this.#missingPolicy(token) ?? this.#missingRole(token)
+      const missing = this.#missingPolicy(token) ?? this.#missingRole(token) ?? this.#missingMethod(token)
       if (missing !== undefined) return missing
     }
     const namesake = create ? this.#byHash.get(token.hash) : undefined
     if (namesake !== undefined && namesake !== known) return 'Invalid Token: SecretID is already in use'
-    const row = tokenRow(create ? token : { ...token, ...secretOf(known ?? token) }, known?.createIndex ?? index, index)
+    const row = tokenRow(
+      create ? token : { ...token, ...secretOf(known ?? token) },
+      known?.createIndex ?? index,
+      index,
+      this.#level(),
+    )
     if (known !== undefined) this.#byHash.delete(known.hash)
     this.#putToken(row)
     const kind = known === undefined ? 'token-created' : 'token-changed'
@@ -268,6 +286,11 @@ export class Acls implements AclView {
     return missing && `No such ACL policy with ID "${missing}"`
   }
 
+  #missingMethod(token: AclTokenDefinition): string | undefined {
+    const { authMethod } = newerTokenFields(token, this.#level())
+    return authMethod && this.authMethod(authMethod) === undefined ? missingMethod(authMethod) : undefined
+  }
+
   #missingRole({ roles }: AclTokenDefinition): string | undefined {
     const missing = roles.find((id) => this.role(id) === undefined)
     return missing && `No such ACL role with ID "${missing}"`
@@ -286,14 +309,14 @@ export class Acls implements AclView {
     if (!restored) {
       if (create && known !== undefined) return `Invalid Policy: A Policy with ID "${policy.id}" already exists`
       if (!create && known === undefined) return `cannot find policy ${policy.id}`
-      if (policy.id === managementPolicyId && policy.rules !== known?.rules) {
-        return 'Changing the Rules for the builtin global-management policy is not permitted'
+      const builtin = this.#builtinName(policy.id)
+      if (builtin !== undefined && policy.rules !== known?.rules) {
+        return `Changing the Rules for the builtin ${builtin} policy is not permitted`
       }
     }
     if (known !== undefined) this.#policiesByName.delete(folded(known.name))
     const row = policyRow(policy, known?.createIndex ?? index, index)
-    this.#state.policies.set(row.id, row)
-    this.#policiesByName.set(folded(row.name), row)
+    this.#putPolicy(row)
     if (known === undefined) return { kind: 'policy-created', acl: row.id, aclName: row.name }
     const news = [
       known.name === row.name ? '' : `it was ${known.name}`,
@@ -308,8 +331,19 @@ export class Acls implements AclView {
     }
   }
 
+  #putPolicy(row: AclPolicy): void {
+    this.#state.policies.set(row.id, row)
+    this.#policiesByName.set(folded(row.name), row)
+  }
+
+  #builtinName(id: string): string | undefined {
+    if (id === managementPolicyId) return managementPolicy.name
+    return id === readOnlyPolicyId && this.#level() >= newerApiLevel ? readOnlyPolicy.name : undefined
+  }
+
   #deletePolicy(index: Index, id: string): AclChange | string | undefined {
-    if (id === managementPolicyId) return 'Delete operation not permitted on the builtin global-management policy'
+    const builtin = this.#builtinName(id)
+    if (builtin !== undefined) return `Delete operation not permitted on the builtin ${builtin} policy`
     const known = this.policy(id)
     if (known === undefined) return undefined
     this.#state.policies.delete(id)
@@ -340,7 +374,7 @@ export class Acls implements AclView {
       if (missing !== undefined) return missing
     }
     if (known !== undefined) this.#rolesByName.delete(folded(known.name))
-    const row = roleRow(role, known?.createIndex ?? index, index)
+    const row = roleRow(role, known?.createIndex ?? index, index, this.#level())
     this.#putRole(row)
     const kind = known === undefined ? 'role-created' : 'role-changed'
     return { kind, acl: row.id, aclName: row.name, news: () => this.#grantsText(row) }
@@ -364,12 +398,16 @@ export class Acls implements AclView {
   }
 
   /** What somebody may do now, in names: `policies ops, dns; service web`. */
-  #grantsText({ policies, serviceIdentities, nodeIdentities }: Grants, roles: readonly string[] = []): string {
+  #grantsText(
+    { policies, serviceIdentities, nodeIdentities, templatedPolicies = [] }: Grants,
+    roles: readonly string[] = [],
+  ): string {
     const lists: [string, (string | undefined)[]][] = [
       ['policies', policies.map((id) => this.policy(id)?.name)],
       ['roles', roles.map((id) => this.role(id)?.name)],
       ['services', serviceIdentities.map(({ service }) => service)],
       ['nodes', nodeIdentities.map(({ node }) => node)],
+      ['templates', templatedPolicies.map(({ template, name }) => `${template} ${name}`.trim())],
     ]
     const given = lists.filter(([, names]) => names.length > 0).map(([what, names]) => `${what} ${names.join(', ')}`)
     return given.length === 0 ? 'without any policy' : given.join('; ')
@@ -405,6 +443,8 @@ export function restoredAclState(index: Index, next: AclState, before: AclState)
     })),
     policies: next.policies.map((row) => ({ ...row, ...stamps })),
     roles: next.roles.map((row) => ({ ...row, policies: policies(row.policies), ...stamps })),
+    methods: next.methods.map((row) => ({ ...row, ...stamps })),
+    rules: next.rules.map((row) => ({ ...row, ...stamps })),
   }
 }
 
@@ -415,28 +455,31 @@ function secretOf({ hash, secret }: AclTokenDefinition): Pick<AclTokenDefinition
 
 // Rows are copied field by field in a fixed order, because snapshots are compared byte by byte.
 
-function tokenRow(token: AclTokenDefinition, createIndex: Index, modifyIndex: Index): AclToken {
+function tokenRow(token: AclTokenDefinition, createIndex: Index, modifyIndex: Index, level: Level): AclToken {
   const { accessor, description, roles, local, created, expires, legacy } = token
   return {
     accessor,
     ...secretOf(token),
     description,
-    ...grantsRow(token),
+    ...grantsRow(token, level),
     roles,
     local,
     created,
     expires,
     ...(legacy !== undefined && { legacy: { type: legacy.type, rules: legacy.rules } }),
+    ...newerTokenFields(token, level),
     createIndex,
     modifyIndex,
   }
 }
 
-function grantsRow({ policies, serviceIdentities, nodeIdentities }: Grants): Grants {
+function grantsRow(grants: Grants, level: Level): Grants {
+  const { policies, serviceIdentities, nodeIdentities } = grants
   return {
     policies,
     serviceIdentities: serviceIdentities.map(({ service, datacenters }) => ({ service, datacenters })),
     nodeIdentities: nodeIdentities.map(({ node, datacenter }) => ({ node, datacenter })),
+    ...newerGrantFields(grants, level),
   }
 }
 
@@ -445,7 +488,7 @@ function policyRow(policy: AclPolicyDefinition, createIndex: Index, modifyIndex:
   return { id, name, description, rules, datacenters, createIndex, modifyIndex }
 }
 
-function roleRow(role: AclRoleDefinition, createIndex: Index, modifyIndex: Index): AclRole {
+function roleRow(role: AclRoleDefinition, createIndex: Index, modifyIndex: Index, level: Level): AclRole {
   const { id, name, description } = role
-  return { id, name, description, ...grantsRow(role), createIndex, modifyIndex }
+  return { id, name, description, ...grantsRow(role, level), createIndex, modifyIndex }
 }

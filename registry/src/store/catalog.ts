@@ -2,7 +2,9 @@
  * Registers and deregisters nodes, services and checks. Semantics are those of Consul 1.8's state store, except where a comment
  * says otherwise. A refused command changes nothing.
  */
+
 import { isDeepStrictEqual } from 'node:util'
+import type { Level } from '../levels.ts'
 import type {
   Check,
   CheckId,
@@ -18,6 +20,7 @@ import type {
 import { ChangeIndexes, type ChangeIndexesState } from './change-indexes.ts'
 import type { Command, Result } from './command.ts'
 import { InternPool } from './intern.ts'
+import { newerCheckFields, newerServiceFields } from './level-fields.ts'
 import { nodeChange, registrationError } from './registration.ts'
 import { CatalogRows, type CatalogTables } from './rows.ts'
 import type { StateChange } from './state-changes.ts'
@@ -30,6 +33,8 @@ export interface Dependents {
   /** The check was removed, or is critical. */
   checkFailed(index: Index, node: NodeName, id: CheckId): void
   changed(change: StateChange): void
+  /** Of the cluster. */
+  level(): Level
 }
 
 export interface CatalogState {
@@ -113,7 +118,7 @@ export class Catalog {
 
   #putService(index: Index, node: NodeName, definition: ServiceDefinition): void {
     const before = this.rows.service(node, definition.id)
-    const after = serviceRow(node, definition, raftIndexes(index, before))
+    const after = serviceRow(node, definition, raftIndexes(index, before), this.#dependents.level())
     if (before !== undefined && isUnchanged(before, after)) return
     this.rows.putService(this.#pool.service(after))
     this.#dependents.changed({ type: 'service', before, after })
@@ -121,7 +126,11 @@ export class Catalog {
     this.changeIndexes.serviceChanged(index, node, after.name)
     // Consul keeps the old service name and tags in checks until they are registered again; here they are updated.
     for (const check of this.rows.checksOfService(node, after.id)) {
-      this.#replaceCheck(index, check, checkRow(node, check, after, raftIndexes(index, check)))
+      this.#replaceCheck(
+        index,
+        check,
+        checkRow(node, check, after, raftIndexes(index, check), this.#dependents.level()),
+      )
     }
   }
 
@@ -141,7 +150,11 @@ export class Catalog {
   #putCheck(index: Index, node: NodeName, result: CheckResult): void {
     const service = result.serviceId === '' ? undefined : this.rows.service(node, result.serviceId)
     const before = this.rows.check(node, result.id)
-    this.#replaceCheck(index, before, checkRow(node, result, service, raftIndexes(index, before)))
+    this.#replaceCheck(
+      index,
+      before,
+      checkRow(node, result, service, raftIndexes(index, before), this.#dependents.level()),
+    )
   }
 
   #replaceCheck(index: Index, before: Check | undefined, after: Check): void {
@@ -187,7 +200,7 @@ function isUnchanged<Row extends RaftIndexes>(before: Row, after: Row): boolean 
 }
 
 /** Copies field by field: rows hold known fields only, in a fixed order, because snapshots are compared byte by byte. */
-function serviceRow(node: NodeName, definition: ServiceDefinition, indexes: RaftIndexes): Service {
+function serviceRow(node: NodeName, definition: ServiceDefinition, indexes: RaftIndexes, level: Level): Service {
   const { id, name, tags, address, port, taggedAddresses, meta, weights, enableTagOverride } = definition
   return {
     node,
@@ -200,12 +213,19 @@ function serviceRow(node: NodeName, definition: ServiceDefinition, indexes: Raft
     meta,
     weights: { passing: weights.passing, warning: weights.warning },
     enableTagOverride,
+    ...newerServiceFields(definition, level),
     createIndex: indexes.createIndex,
     modifyIndex: indexes.modifyIndex,
   }
 }
 
-function checkRow(node: NodeName, result: CheckResult, service: Service | undefined, indexes: RaftIndexes): Check {
+function checkRow(
+  node: NodeName,
+  result: CheckResult,
+  service: Service | undefined,
+  indexes: RaftIndexes,
+  level: Level,
+): Check {
   const { id, name, status, notes, output, type, definition } = result
   return {
     node,
@@ -219,6 +239,7 @@ function checkRow(node: NodeName, result: CheckResult, service: Service | undefi
     serviceTags: service?.tags ?? [],
     type,
     definition,
+    ...newerCheckFields(result, level),
     createIndex: indexes.createIndex,
     modifyIndex: indexes.modifyIndex,
   }

@@ -25,12 +25,23 @@ export function validateService(fields: Fields): void {
   expectInteger(weights.passing, 'service.weights.passing')
   expectInteger(weights.warning, 'service.weights.warning')
   expectBoolean(fields.enableTagOverride, 'service.enableTagOverride')
+  const { socketPath = '', ports = [], locality } = fields
+  expectText(socketPath, 'service.socketPath')
+  for (const each of expectList(ports, 'service.ports')) {
+    const { name, port, isDefault } = expectRecord(each, 'service.ports')
+    expectText(name, 'service.ports.name')
+    expectInteger(port, 'service.ports.port')
+    expectBoolean(isDefault, 'service.ports.isDefault')
+  }
+  if (locality === undefined) return
+  for (const field of ['region', 'zone']) expectText(expectRecord(locality, 'service.locality')[field], field)
 }
 
 export function validateCheck(fields: Fields): void {
   for (const field of ['id', 'name', 'status', 'notes', 'output', 'serviceId', 'type']) {
     expectText(fields[field], `check.${field}`)
   }
+  for (const field of ['interval', 'timeout']) expectText(fields[field] ?? '', `check.${field}`)
   expectJson(expectRecord(fields.definition, 'check.definition'), 'check.definition', 0)
 }
 

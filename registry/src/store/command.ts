@@ -6,7 +6,7 @@
 import { pack } from 'msgpackr/pack'
 import { unpack } from 'msgpackr/unpack'
 import { BadRequest } from '../errors.ts'
-import { firstLevel, type Level } from '../levels.ts'
+import { firstLevel, type Level, newerApiLevel } from '../levels.ts'
 import type {
   AutopilotConfiguration,
   CheckId,
@@ -23,7 +23,7 @@ import type {
   SessionDefinition,
   SessionId,
 } from '../model.ts'
-import { type AclCommand, aclLevel, aclShapes } from './acl-commands.ts'
+import { type AclCommand, aclLevel, aclShapes, isOfNewerApi } from './acl-commands.ts'
 import { type SecurityCommand, securityShapes } from './cluster-security.ts'
 import {
   excerpt,
@@ -43,6 +43,7 @@ import {
   validateService,
   validateSession,
 } from './command-validation.ts'
+import { type ConfigCommand, configShapes } from './config-entries.ts'
 import { type NamingCommand, namingLevel, namingShapes } from './naming.ts'
 import { type NoticeCommand, noticeShapes, noticesLevel } from './notices.ts'
 import { type Operation, type OperationError, type OperationResult, validateOperation } from './operation.ts'
@@ -116,6 +117,7 @@ export type Command =
   | (SecurityCommand & Occasion)
   | NamingCommand
   | NoticeCommand
+  | ConfigCommand
 
 /** The result of a command that the state accepted. */
 export interface Applied {
@@ -210,6 +212,8 @@ export function asDecoded(sent: LoggedCommand): LoggedCommand | undefined {
 /** The level that a cluster must have before the command is in its log: agents of older builds would stop at it. */
 export function neededLevel(command: Command): Level {
   if (command.type === 'replacement.add') return Math.max(firstLevel, ...command.rows.map(neededLevel))
+  if (Object.hasOwn(configShapes, command.type)) return newerApiLevel
+  if (command.type.startsWith('acl.') && isOfNewerApi(command as AclCommand)) return newerApiLevel
   if (Object.hasOwn(noticeShapes, command.type)) return noticesLevel
   if (command.type.startsWith('naming.')) return namingLevel
   return command.type.startsWith('acl.') || command.type.startsWith('security.') ? aclLevel : firstLevel
@@ -325,6 +329,7 @@ const shapes: Readonly<Record<Command['type'], (command: Fields) => void>> = {
   ...securityShapes,
   ...namingShapes,
   ...noticeShapes,
+  ...configShapes,
 }
 
 function sender(value: unknown): void {

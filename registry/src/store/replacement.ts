@@ -36,6 +36,10 @@ export const replacementRows = [
   'naming.set',
   // From `noticesLevel` on.
   'defaultChecks.set',
+  // From `newerApiLevel` on.
+  'acl.method.set',
+  'acl.rule.set',
+  'config.set',
 ] as const
 /** In order of dependency: nodes, then their services and checks, then sessions, then queries. Access control in any order. */
 export type ReplacementRow = Extract<Command, { type: (typeof replacementRows)[number] }>
@@ -92,6 +96,7 @@ export function restoredState(index: Index, next: StoreState, before: StoreState
     queries: { changed: index, queries: next.queries.queries.map(stamped) },
     clusterEvents: before.clusterEvents,
     acls: restoredAclState(index, next.acls, before.acls),
+    configEntries: { changed: index, entries: next.configEntries.entries.map(stamped) },
     security: before.security,
     // The programs of the archive's time know its names.
     naming: next.naming,

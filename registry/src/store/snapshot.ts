@@ -6,10 +6,20 @@
 
 import { pack } from 'msgpackr/pack'
 import { unpack } from 'msgpackr/unpack'
-import type { AclPolicy, AclRole, AclToken } from '../acl/model.ts'
+import type { AclPolicy, AclRole, AclToken, AuthMethod, BindingRule } from '../acl/model.ts'
 import { Corrupt, TooNew } from '../errors.ts'
-import { firstLevel, type Level } from '../levels.ts'
-import type { Check, ClusterEvent, Index, KvPair, Node, PreparedQuery, Service, Session } from '../model.ts'
+import { firstLevel, type Level, newerApiLevel, newestLevel } from '../levels.ts'
+import type {
+  Check,
+  ClusterEvent,
+  ConfigEntry,
+  Index,
+  KvPair,
+  Node,
+  PreparedQuery,
+  Service,
+  Session,
+} from '../model.ts'
 import { aclLevel } from './acl-commands.ts'
 import { type AclState, freshAclState } from './acls.ts'
 import type { AutopilotRow } from './autopilot.ts'
@@ -17,10 +27,12 @@ import type { CatalogState } from './catalog.ts'
 import type { NodeIndexes, ServiceIndexes } from './change-indexes.ts'
 import { type ClusterEventsState, type EventSecond, eventKey, eventsLevel } from './cluster-events.ts'
 import { noSecurity, type SecurityState } from './cluster-security.ts'
+import { type ConfigEntriesState, configEntryKey } from './config-entries.ts'
 import { type CoordinateRow, type CoordinatesState, coordinateKey } from './coordinates.ts'
 import { InternPool } from './intern.ts'
 import type { KvState, Tombstone } from './kv.ts'
 import type { Hold, LockDelay } from './locks.ts'
+import { methodKey } from './logins.ts'
 import { type Naming, namingLevel, namingOf } from './naming.ts'
 import { type NoticeList, noticesLevel } from './notices.ts'
 import { Pairs } from './pairs.ts'
@@ -34,18 +46,14 @@ import { readValue } from './value-encoding.ts'
 import type { OriginRow } from './write-deduplication.ts'
 
 /**
- * Format versions. 10: notices and default checks. 9: the naming of containers. 8: access control. 7: the log of events. 6: the level of the cluster, once it is above 1. 5: a replacement in
+ * Format versions. 11: logins and configuration entries. 10: notices and default checks. 9: the naming of containers. 8: access
+ * control. 7: the log of events. 6: the level of the cluster, once it is above 1. 5: a replacement in
  * progress, and the index since the last one. 4: coordinates, prepared queries and the autopilot configuration. 3: keys in their
  * binary format, in frames of their own. 2: sessions and locks. A version 1 without these is the same as 2.
  *
  * A cluster of level 1 has agents that read no version above 5, and they get snapshots from the others.
  */
-const version = 10
-const versionOfFifthLevel = 9
-const versionOfFourthLevel = 8
-const versionOfThirdLevel = 7
-const versionOfSecondLevel = 6
-const versionOfFirstLevel = 5
+const version = versionOf(newestLevel).version
 const versionMin = 1
 /** A slice ends at this many rows or characters, whichever comes first, so that none blocks the event loop for long. */
 const sliceRowsMax = 1000
@@ -64,6 +72,7 @@ export interface StoreState {
   queries: PreparedQueriesState
   clusterEvents: ClusterEventsState
   acls: AclState
+  configEntries: ConfigEntriesState
   security: SecurityState
   naming: Naming
   notices: readonly NoticeList[]
@@ -107,6 +116,8 @@ interface Header {
   /** Absent before version 10. */
   notices?: readonly NoticeList[]
   hasDefaultChecks?: boolean
+  /** Absent before version 11. */
+  configEntries?: { changed: Index }
   origins: OriginRow[]
 }
 
@@ -155,6 +166,7 @@ export function* writeSnapshot(state: StoreState, sha256?: Sha256): Generator<Ui
         }),
     ...(state.level < namingLevel ? {} : { naming: state.naming }),
     ...(state.level < noticesLevel ? {} : { notices: state.notices, hasDefaultChecks: state.hasDefaultChecks }),
+    ...(state.level < newerApiLevel ? {} : { configEntries: { changed: state.configEntries.changed } }),
     origins: state.origins,
   }
   yield* frame(header)
@@ -177,6 +189,7 @@ export function* writeSnapshot(state: StoreState, sha256?: Sha256): Generator<Ui
     ],
     ['clusterEvents', eventFields(state.clusterEvents.rows.rows(), state.level), () => 250],
     ...(state.level < aclLevel ? [] : aclSections(state.acls, hiding !== undefined)),
+    ['configEntries', state.configEntries.entries.rows(), ({ json }: ConfigEntry) => 100 + json.length],
   ]
   for (const { rows: count, pieces } of state.kv.pairs.packed(pairsBytes)) {
     total += count
@@ -208,20 +221,19 @@ export function* writeSnapshot(state: StoreState, sha256?: Sha256): Generator<Ui
 }
 
 function versionOf(level: Level): Pick<Header, 'version' | 'level'> {
-  if (level === firstLevel) return { version: versionOfFirstLevel }
-  if (level < eventsLevel) return { version: versionOfSecondLevel, level }
-  if (level < aclLevel) return { version: versionOfThirdLevel, level }
-  if (level < namingLevel) return { version: versionOfFourthLevel, level }
-  return { version: level < noticesLevel ? versionOfFifthLevel : version, level }
+  // Each level has brought one version.
+  return { version: level + 4, ...(level > firstLevel && { level }) }
 }
 
 type Sections = [string, Iterable<unknown>, (row: never) => number][]
 
-function aclSections({ tokens, policies, roles }: AclState, withoutSecrets: boolean): Sections {
+function aclSections({ tokens, policies, roles, methods, rules }: AclState, withoutSecrets: boolean): Sections {
   return [
     ['aclTokens', withoutSecrets ? changed(tokens.rows(), tokenWithoutSecret) : tokens.rows(), () => 500],
-    ['aclPolicies', policies.rows(), ({ rules }: AclPolicy) => 300 + rules.length],
+    ['aclPolicies', policies.rows(), (policy: AclPolicy) => 300 + policy.rules.length],
     ['aclRoles', roles.rows(), () => 500],
+    ['authMethods', methods.rows(), ({ config }: AuthMethod) => 300 + config.length],
+    ['bindingRules', rules.rows(), () => 500],
   ]
 }
 
@@ -311,6 +323,9 @@ function emptySections() {
     aclTokens: new Section((row: AclToken) => row.accessor),
     aclPolicies: new Section((row: AclPolicy) => row.id),
     aclRoles: new Section((row: AclRole) => row.id),
+    authMethods: new Section((row: AuthMethod) => methodKey(row.name)),
+    bindingRules: new Section((row: BindingRule) => row.id),
+    configEntries: new Section<ConfigEntry>(configEntryKey),
   }
 }
 
@@ -343,7 +358,8 @@ export class SnapshotReader {
       }
       const { tombstones, nodes, services, checks, serviceMarks, nodeMarks, sessions } = this.#sections
       const { holds, lockDelays, coordinates, queries, clusterEvents } = this.#sections
-      const { aclTokens, aclPolicies, aclRoles } = this.#sections
+      const { aclTokens, aclPolicies, aclRoles, authMethods, bindingRules, configEntries } = this.#sections
+      const logins = { methods: authMethods.table, rules: bindingRules.table }
       const locks = { holds: holds.table, delays: lockDelays.table }
       const tables = { nodes: nodes.table, services: services.table, checks: checks.table }
       return {
@@ -365,7 +381,14 @@ export class SnapshotReader {
         acls:
           header.acls === undefined
             ? freshAclState()
-            : { ...header.acls, tokens: aclTokens.table, policies: aclPolicies.table, roles: aclRoles.table },
+            : {
+                ...header.acls,
+                tokens: aclTokens.table,
+                policies: aclPolicies.table,
+                roles: aclRoles.table,
+                ...logins,
+              },
+        configEntries: { changed: header.configEntries?.changed ?? 0, entries: configEntries.table },
         security: header.security ?? noSecurity,
         naming: header.naming ?? namingOf('image'),
         notices: header.notices ?? [],

@@ -9,6 +9,7 @@ import { firstLevel, type Level, newestLevel } from '../levels.ts'
 import type {
   Check,
   ClusterEvent,
+  ConfigEntry,
   Index,
   Instance,
   KvPair,
@@ -30,6 +31,7 @@ import { CatalogReader } from './catalog-reader.ts'
 import { ClusterEvents, eventsLevel } from './cluster-events.ts'
 import { applySecurity, noSecurity, type SecurityCommand, type SecurityState } from './cluster-security.ts'
 import { type Applied, type Command, decodeCommand, type LoggedCommand, levelOf, type Result } from './command.ts'
+import { ConfigEntries } from './config-entries.ts'
 import { Coordinates } from './coordinates.ts'
 import { Kv, pairsWithHolders } from './kv.ts'
 import type { LockDelay } from './locks.ts'
@@ -70,7 +72,12 @@ export class Store implements StoreView {
   /** Shared by all readers until the next command. Dropped then, or it would keep replaced rows in memory. */
   #catalogSnapshot: CatalogView | undefined
   #autopilot = new Autopilot()
-  #acls = new Acls(this.#watchers, (change) => this.#changes?.push(change))
+  #acls = new Acls(
+    this.#watchers,
+    (change) => this.#changes?.push(change),
+    () => this.#level,
+  )
+  #configEntries = new ConfigEntries(this.#watchers)
   #security = noSecurity
   #naming = namingOf('image')
   #notices: readonly NoticeList[] = []
@@ -174,6 +181,7 @@ export class Store implements StoreView {
       catalog: this.#catalog.state(),
       autopilot: this.#autopilot.row,
       acls: this.#acls.state(),
+      configEntries: this.#configEntries.state(),
       security: this.#security,
       naming: this.#naming,
       notices: this.#notices,
@@ -208,7 +216,8 @@ export class Store implements StoreView {
     this.#reader = new CatalogReader(this.#catalog)
     this.#catalogSnapshot = undefined
     this.#autopilot = new Autopilot(state.autopilot)
-    this.#acls = new Acls(this.#watchers, onChange, state.acls)
+    this.#acls = new Acls(this.#watchers, onChange, () => this.#level, state.acls)
+    this.#configEntries = new ConfigEntries(this.#watchers, state.configEntries)
     this.#security = state.security
     this.#naming = state.naming
     this.#notices = state.notices
@@ -328,6 +337,14 @@ export class Store implements StoreView {
     return this.#queries.resolve(name)
   }
 
+  configEntries(): Indexed<ConfigEntry[]> {
+    return this.#configEntries.all()
+  }
+
+  configEntry(kind: string, name: string): Indexed<ConfigEntry | undefined> {
+    return this.#configEntries.one(kind, name)
+  }
+
   lockedKeys(session: SessionId): string[] {
     return this.#kv.keysOf(session)
   }
@@ -369,7 +386,7 @@ export class Store implements StoreView {
   }
 
   exportState(): StateExport {
-    const { index, kv, sessions, catalog, queries, coordinates, autopilot, acls } = this.#state()
+    const { index, kv, sessions, catalog, queries, coordinates, autopilot, acls, configEntries } = this.#state()
     const { nodes, services, checks } = catalog.tables
     return {
       index,
@@ -380,6 +397,7 @@ export class Store implements StoreView {
       pairs: () => pairsWithHolders(kv),
       queries: () => queries.queries.rows(),
       coordinates: () => coordinates.coordinates.rows(),
+      configEntries: () => configEntries.entries.rows(),
       autopilot,
       naming: this.#naming.scheme,
       hasDefaultChecks: this.#hasDefaultChecks,
@@ -391,6 +409,8 @@ export class Store implements StoreView {
               tokens: () => acls.tokens.rows(),
               policies: () => acls.policies.rows(),
               roles: () => acls.roles.rows(),
+              authMethods: () => acls.methods.rows(),
+              bindingRules: () => acls.rules.rows(),
             },
     }
   }
@@ -481,7 +501,7 @@ export class Store implements StoreView {
         if (this.#replacement?.id === command.id) this.#replacement = undefined
         return { value: true }
       case 'level.set':
-        return this.#raiseLevel(command.level)
+        return this.#raiseLevel(index, command.level)
       case 'event.add':
         this.#changes?.push({ type: 'event', kind: command.kind, node: command.node })
         return { value: true }
@@ -496,6 +516,9 @@ export class Store implements StoreView {
       case 'defaultChecks.set':
         this.#hasDefaultChecks = command.isOn
         return { value: true }
+      case 'config.set':
+      case 'config.delete':
+        return this.#configEntries.apply(index, command)
       case 'security.begin':
       case 'security.advance':
       case 'security.aim':
@@ -521,21 +544,26 @@ export class Store implements StoreView {
   }
 
   /** @throws TooNew when this build does not know the level: it could not read what follows in the log */
-  #raiseLevel(level: Level): Result {
+  #raiseLevel(index: Index, level: Level): Result {
     if (level > this.levelMax) throw new TooNew('the log', level, this.levelMax)
     if (level <= this.#level) return { value: false }
-    this.#level = level
+    this.#setLevel(index, level)
     // A new cluster: its first leader raises the level before anything else.
     if (level >= namingLevel && this.#autopilot.row === undefined) this.#naming = namingOf('project')
     if (level >= noticesLevel && this.#autopilot.row === undefined) this.#hasDefaultChecks = true
-    if (this.#replacement !== undefined) this.#replacement.store.#level = levelOfReplacement(level)
+    if (this.#replacement !== undefined) this.#replacement.store.#setLevel(index, levelOfReplacement(level))
     return { value: true }
+  }
+
+  #setLevel(index: Index, level: Level): void {
+    this.#level = level
+    this.#acls.levelRose(index)
   }
 
   #addToReplacement(index: Index, { id, part, rows, pairs }: Extract<Command, { type: 'replacement.add' }>): Result {
     if (part === 0) {
       this.#replacement = { id, parts: 0, store: new Store(this.levelMax) }
-      this.#replacement.store.#level = levelOfReplacement(this.#level)
+      this.#replacement.store.#setLevel(index, levelOfReplacement(this.#level))
     }
     const replacement = this.#replacement
     if (replacement?.id !== id || replacement.parts !== part) return { error: replacementGone }
@@ -572,6 +600,8 @@ export class Store implements StoreView {
       case 'acl.token.set':
       case 'acl.policy.set':
       case 'acl.role.set':
+      case 'acl.method.set':
+      case 'acl.rule.set':
         return this.#acls.apply(index, row, true)
       default:
         return this.#apply(index, row)
@@ -594,6 +624,7 @@ export class Store implements StoreView {
       },
       checkFailed: (index, node, id) => sessions.checkFailed(index, node, id),
       changed: (change) => this.#changes?.push(change),
+      level: () => this.#level,
     }
   }
 }

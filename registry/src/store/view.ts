@@ -3,12 +3,13 @@
  * them.
  */
 
-import type { AclPolicy, AclRole, AclToken, AclView } from '../acl/model.ts'
+import type { AclPolicy, AclRole, AclToken, AclView, AuthMethod, BindingRule } from '../acl/model.ts'
 import type { NamingScheme } from '../container-marks.ts'
 import type { Level } from '../levels.ts'
 import type {
   Check,
   ClusterEvent,
+  ConfigEntry,
   Index,
   Instance,
   KvPair,
@@ -66,7 +67,8 @@ export type Topic =
   | { kind: 'coordinates'; node?: NodeName }
   | { kind: 'clusterEvents' }
   | { kind: 'notices' }
-  /** Tokens, policies and roles. */
+  | { kind: 'configEntries' }
+  /** Tokens, policies, roles, auth methods and binding rules. */
   | { kind: 'acl' }
   | { kind: 'security' }
   /** Notified only when the whole state is replaced. */
@@ -86,6 +88,7 @@ export interface StateExport {
   pairs(): Iterable<KvPair>
   queries(): Iterable<PreparedQuery>
   coordinates(): Iterable<NodeCoordinate>
+  configEntries(): Iterable<ConfigEntry>
   autopilot: AutopilotRow | undefined
   naming: NamingScheme
   hasDefaultChecks: boolean
@@ -99,6 +102,8 @@ export interface AclExport extends Pick<AclView, 'bootstrapped'> {
   /** By id, like the roles. */
   policies(): Iterable<AclPolicy>
   roles(): Iterable<AclRole>
+  authMethods(): Iterable<AuthMethod>
+  bindingRules(): Iterable<BindingRule>
 }
 
 /** An instance without its health. */
@@ -229,6 +234,9 @@ export interface StoreView extends KeyReads, CatalogReads, SessionReads, Coordin
   readonly notices: readonly NoticeList[]
   /** Whether registrators check the TCP ports of containers that have no check. */
   readonly hasDefaultChecks: boolean
+  /** By kind, then name. The index of both is the last change of any entry; watch topic `configEntries`. */
+  configEntries(): Indexed<ConfigEntry[]>
+  configEntry(kind: string, name: string): Indexed<ConfigEntry | undefined>
   exportState(): StateExport
   /** The restore in progress, if any. */
   replacement(): ReplacementProgress | undefined

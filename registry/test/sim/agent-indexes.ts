@@ -80,6 +80,12 @@ function questionsOf(view: StoreView, command: Command): Question[] {
     case 'naming.use':
     case 'notices.set':
     case 'defaultChecks.set':
+    case 'acl.method.set':
+    case 'acl.method.delete':
+    case 'acl.rule.set':
+    case 'acl.rule.delete':
+    case 'config.set':
+    case 'config.delete':
       return []
     default:
       return command satisfies never

@@ -18,6 +18,7 @@ import type { Operation, OperationError } from '../../store/operation.ts'
 import { normalizedId } from '../../store/sessions.ts'
 import type { CatalogReads, SessionReads, StoreView } from '../../store/view.ts'
 import { hostOf } from '../security/host-tokens.ts'
+import { configEntryNeed } from './config-permissions.ts'
 
 type Question = Pick<Authorizer, 'allows' | 'allowsAllBelow'>
 
@@ -70,6 +71,10 @@ export function missingPermission(
     case 'acl.policy.delete':
     case 'acl.role.set':
     case 'acl.role.delete':
+    case 'acl.method.set':
+    case 'acl.method.delete':
+    case 'acl.rule.set':
+    case 'acl.rule.delete':
     case 'security.begin':
     case 'security.advance':
     case 'security.aim':
@@ -82,6 +87,10 @@ export function missingPermission(
     case 'acl.bootstrap':
       // Another time is permitted by a file, which the leader looks at itself (`acl-bootstrap.ts`).
       return command.reset === undefined ? undefined : first(need('acl', 'write'))
+    case 'config.set':
+      return first(configEntryNeed(command.entry, 'write'))
+    case 'config.delete':
+      return first(configEntryNeed(command, 'write'))
     case 'naming.use':
     case 'notices.set':
       return first(...nodeNeeds('node', command.node, view))

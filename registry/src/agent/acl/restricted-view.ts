@@ -9,6 +9,7 @@ import type { Level } from '../../levels.ts'
 import type {
   Check,
   ClusterEvent,
+  ConfigEntry,
   Index,
   Instance,
   KvPair,
@@ -34,6 +35,7 @@ import type { ReplacementProgress } from '../../store/replacement.ts'
 import type { CatalogView, Indexed, KeysSnapshot, Location, StateExport, StoreView, Topic } from '../../store/view.ts'
 import type { TokenAccess } from '../surface.ts'
 import { isNamed, need, queryNeed, refusedOperations } from './command-permissions.ts'
+import { configEntryNeed } from './config-permissions.ts'
 import { restrictedCatalog } from './restricted-catalog.ts'
 import { filtered, type NodeContents, RowAccess } from './row-access.ts'
 
@@ -236,6 +238,20 @@ export class RestrictedView implements StoreView {
   /** To execute a query takes no permission on it, only on what it finds. */
   resolveQuery(name: string): PreparedQuery | undefined {
     return this.#view.resolveQuery(name)
+  }
+
+  configEntries(): Indexed<ConfigEntry[]> {
+    return this.#rows.some(this.#view.configEntries(), (entry) => {
+      const { resource, name } = configEntryNeed(entry, 'read')
+      return this.#rows.may(resource, name)
+    })
+  }
+
+  /** @throws PermissionDenied */
+  configEntry(kind: string, name: string): Indexed<ConfigEntry | undefined> {
+    const needed = configEntryNeed({ kind, name }, 'read')
+    if (!this.#rows.may(needed.resource, needed.name)) throw new PermissionDenied(undefined, needed)
+    return this.#view.configEntry(kind, name)
   }
 
   clusterEvents(): Indexed<Iterable<ClusterEvent>> {

@@ -41,7 +41,9 @@ describe('the leader tells', () => {
     }
     const told: string[] = []
     await assert.rejects(events.tell(now, () => Promise.reject(new Error('no majority'))))
-    await events.tell(now, async (command) => told.push(`${'kind' in command && `${command.kind} ${command.node}`}`))
+    await events.tell(now, async (command) =>
+      told.push(`${command.type === 'event.add' && `${command.kind} ${command.node}`}`),
+    )
     assert.deepEqual(told, ['server-removed host3', 'server-added host4'])
   })
 

@@ -21,8 +21,8 @@ export function clientContents(view: StoreView, own: NodeName, initial: Autopilo
   for (const key of view.keysFrom('')) if (!key.startsWith(agentKeysPrefix)) return 'keys'
   if (view.sessions().value.length > 0 || view.lockDelays().length > 0) return 'sessions'
   if (view.queries().value.length > 0) return 'prepared queries'
-  // Its index is 1 until something of it changes.
-  if (view.acl.index > 1) return 'tokens or policies'
+  if (view.configEntries().value.length > 0) return 'configuration entries'
+  if (view.acl.wasUsed) return 'tokens or policies'
   if (view.security.security !== undefined) return 'certificates of a protected cluster'
   if (view.replacement() !== undefined) return 'a restore in progress'
   const autopilot = view.autopilot()

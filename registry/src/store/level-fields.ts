@@ -1,0 +1,37 @@
+/**
+ * Fields that rows have from `newerApiLevel` on. Older builds skip them in a command, so below that level every replica does, and
+ * the states stay equal. A field without a value is absent: most rows keep their size. Each function copies in a fixed order,
+ * because snapshots are compared byte by byte.
+ */
+import type { AclTokenDefinition, Grants } from '../acl/model.ts'
+import { type Level, newerApiLevel } from '../levels.ts'
+import type { CheckResult, ServiceDefinition } from '../model.ts'
+
+type ServiceFields = Pick<ServiceDefinition, 'socketPath' | 'ports' | 'locality'>
+type CheckFields = Pick<CheckResult, 'interval' | 'timeout'>
+type GrantFields = Pick<Grants, 'templatedPolicies'>
+type TokenFields = Pick<AclTokenDefinition, 'name' | 'authMethod'>
+
+export function newerServiceFields({ socketPath, ports, locality }: ServiceFields, level: Level): ServiceFields {
+  if (level < newerApiLevel) return {}
+  return {
+    ...(socketPath && { socketPath }),
+    ...(ports?.length && { ports: ports.map(({ name, port, isDefault }) => ({ name, port, isDefault })) }),
+    ...(locality && { locality: { region: locality.region, zone: locality.zone } }),
+  }
+}
+
+export function newerCheckFields({ interval, timeout }: CheckFields, level: Level): CheckFields {
+  return level < newerApiLevel ? {} : { ...(interval && { interval }), ...(timeout && { timeout }) }
+}
+
+export function newerGrantFields({ templatedPolicies = [] }: GrantFields, level: Level): GrantFields {
+  if (level < newerApiLevel || templatedPolicies.length === 0) return {}
+  return {
+    templatedPolicies: templatedPolicies.map(({ template, name, datacenters }) => ({ template, name, datacenters })),
+  }
+}
+
+export function newerTokenFields({ name, authMethod }: TokenFields, level: Level): TokenFields {
+  return level < newerApiLevel ? {} : { ...(name && { name }), ...(authMethod && { authMethod }) }
+}
