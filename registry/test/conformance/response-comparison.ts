@@ -2,7 +2,9 @@
  * Compares a response with the recorded one: status, headers and body, character by character, except for what differs between any
  * two agents. Ids and indexes are mapped: the first occurrence on each side decides which belong together.
  */
+
 import type { ReceivedResponse } from './http-client.ts'
+import { formerText } from './later/later-answers.ts'
 import type { RecordedRequest, RecordedResponse, Recording } from './recordings.ts'
 
 const uuid = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g
@@ -66,14 +68,14 @@ export class ResponseComparison {
     if (answer.status !== response.status) {
       return `expected status ${response.status}, received ${answer.status} ${excerpt(answer.text)}`
     }
-    return headersDiffer(response.headers, answer.headers) ?? this.#bodiesDiffer(request, response, answer.text)
+    const text = formerText(request.path, response.text === undefined ? compact(answer.text) : answer.text)
+    return headersDiffer(response.headers, answer.headers) ?? this.#bodiesDiffer(request, response, text)
   }
 
-  #bodiesDiffer({ path }: RecordedRequest, response: RecordedResponse, text: string): string | undefined {
+  #bodiesDiffer({ path }: RecordedRequest, response: RecordedResponse, received: string): string | undefined {
     if (response.bytes !== undefined) return undefined
-    if (response.partial) return response.text ? textsDiffer(logForm(response.text), logForm(text)) : undefined
+    if (response.partial) return response.text ? textsDiffer(logForm(response.text), logForm(received)) : undefined
     const recorded = response.text ?? JSON.stringify(response.json)
-    const received = response.text === undefined ? compact(text) : text
     const fact = recorded.startsWith('{') && facts.find(([of]) => of.test(path))
     if (fact) return this.#factsDiffer(fact[1], recorded, received)
     const named = [

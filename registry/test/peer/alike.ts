@@ -2,6 +2,7 @@
  * What two servers answer, compared: ids that each made itself under common names, each one's address as the same, and
  * indexes by their order.
  */
+import { formerText } from '../conformance/later/later-answers.ts'
 import type { Made } from './words.ts'
 
 export interface Side {
@@ -54,7 +55,8 @@ export class Alike {
   }
 
   /** How the answers to a call differ; undefined: in nothing. */
-  difference(call: Made, theirs: Side, ours: Side): string | undefined {
+  difference(call: Made, theirs: Side, answer: Side): string | undefined {
+    const ours = { ...answer, text: formerText(call.path, answer.text) }
     // What is not there: a 404 in later Consuls, with the same words.
     const isLater = theirs.status === 500 && ours.status === 404 && theirs.text === ours.text
     if (theirs.status !== ours.status && !isLater) return `status ${theirs.status} is ${ours.status}`

@@ -1,0 +1,3 @@
+import type { LaterRule } from './later-answers.ts'
+
+export const operatorRules: readonly LaterRule[] = []
