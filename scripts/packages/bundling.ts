@@ -8,7 +8,7 @@ import { execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { type BuildOptions, type BuildResult, build, type Plugin, transform } from 'esbuild'
+import { type BuildOptions, type BuildResult, build, type Metafile, type Plugin, transform } from 'esbuild'
 import { buildAssets } from '../../registry/src/cli/web-page/build-assets.ts'
 
 export const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
@@ -39,6 +39,13 @@ const lean: Plugin = {
     // dockerode needs these only to build images and for ssh://.
     const unused = /^(ssh2|protobufjs|@grpc\/(grpc-js|proto-loader)|tar-fs)$/
     onResolve({ filter: unused }, ({ path }) => ({ path, namespace: 'unused' }))
+    // Parts of packages: Redis Cluster and Sentinel, DNS servers, and those of Docker that the registrator never asks for.
+    const unusedParts = [
+      /ioredis\/built\/(cluster\/index|connectors\/SentinelConnector\/index)\.js$/,
+      /dns2\/server\/index\.js$/,
+      /dockerode\/lib\/(plugin|secret|config|task|node|session|buildkit)\.js$/,
+    ]
+    for (const filter of unusedParts) onLoad({ filter }, () => ({ contents: 'module.exports = {}' }))
     onLoad({ filter: /.*/, namespace: 'unused' }, () => ({ contents: 'module.exports = {}' }))
     // docker-modem takes `Duplex` from this copy of Node's module.
     onResolve({ filter: /^readable-stream$/ }, () => ({ path: 'node:stream', namespace: 'lazy' }))
@@ -77,7 +84,16 @@ const webPage: Plugin = {
 /** esbuild renames nothing in a scope that has a direct `eval`. */
 const topLevelPin = 'eval(rollcallPin)'
 
-/** Shortens names inside of functions. Those of functions, classes and methods, which stack traces have, stay as they are. */
+/** A part that is all other packages', but for a few lines that import them. */
+function isLibrary({ inputs }: Metafile['outputs'][string]): boolean {
+  const bytes = { own: 0, others: 0 }
+  for (const [path, { bytesInOutput }] of Object.entries(inputs)) {
+    bytes[path.includes('node_modules/') ? 'others' : 'own'] += bytesInOutput
+  }
+  return bytes.own < bytes.others / 100
+}
+
+/** Shortens names inside of functions. Those of functions, classes and methods, which stack traces have, stay as they are, except in libraries. */
 const shortLocals: Plugin = {
   name: 'short locals',
   setup({ onEnd, initialOptions: { lineLimit = 0 } }) {
@@ -85,7 +101,10 @@ const shortLocals: Plugin = {
       for (const [path, output] of Object.entries(metafile?.outputs ?? {})) {
         const file = resolve(root, path)
         const options = { minify: true, legalComments: 'inline', target, lineLimit } as const
-        const { code } = await transform(`${readFileSync(file, 'utf8')}\n;${topLevelPin}`, options)
+        const { code } = await transform(
+          readFileSync(file, 'utf8') + (isLibrary(output) ? '' : `\n;${topLevelPin}`),
+          options,
+        )
         const text = code.replace(/eval\(\s*rollcallPin\s*\)/, '0')
         writeFileSync(file, text)
         output.bytes = Buffer.byteLength(text)
@@ -106,6 +125,9 @@ export function bundle(options: BuildOptions): Promise<BuildResult<{ metafile: t
     platform: 'node',
     format: 'esm',
     target,
+    // Builds as ES modules, of which only the used parts are bundled.
+    mainFields: ['module', 'main'],
+    alias: { yaml: './node_modules/yaml/browser/index.js' },
     legalComments: 'eof',
     banner: isModule ? { js: banner } : {},
     define: { ROLLCALL_SOURCE_HASH: JSON.stringify(sourceHash()) },

@@ -8,7 +8,7 @@
 import { execFileSync } from 'node:child_process'
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { dirname, join, resolve } from 'node:path'
+import { basename, dirname, join, resolve } from 'node:path'
 import { bundle, programs, root } from './bundling.ts'
 import { thirdPartyLicenses } from './third-party-licenses.ts'
 
@@ -47,6 +47,7 @@ async function build(folder: string): Promise<void> {
     // Node prints the line that threw.
     lineLimit: 400,
   })
+  numberParts(Object.keys(metafile.outputs).map((path) => resolve(root, path)))
   // Readable, since people debug their programs with it. It contains no other package.
   await bundle({ entryPoints: { client: library }, outdir: folder })
   writeTypes(folder)
@@ -62,6 +63,18 @@ async function build(folder: string): Promise<void> {
     bin: 'scripts/packages/bin',
   }
   for (const [name, from] of Object.entries(copies)) cpSync(join(root, from), join(folder, name), { recursive: true })
+}
+
+/** Numbers in place of the hashes in the names of parts, which thousands of imports repeat and which do not compress. */
+function numberParts(files: readonly string[]): void {
+  const hashed = /-[A-Z0-9]{8}\.js\b/g
+  const numbers = new Map(files.flatMap((file) => file.match(hashed) ?? []).map((hash, at) => [hash, `-${at}.js`]))
+  const numbered = (text: string) => text.replace(hashed, (hash) => numbers.get(hash) ?? hash)
+  for (const file of files) {
+    const text = numbered(readFileSync(file, 'utf8'))
+    rmSync(file)
+    writeFileSync(join(dirname(file), numbered(basename(file))), text)
+  }
 }
 
 function manifest(commands: readonly string[]): object {
