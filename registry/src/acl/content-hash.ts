@@ -18,11 +18,25 @@ export function policyHash(policy: AclPolicyDefinition, digest: Digest): string 
 
 export function roleHash(role: AclRoleDefinition, digest: Digest): string {
   const { name, description, policies, serviceIdentities, nodeIdentities } = role
-  return contentHash(digest, name, description, policies, serviceIdentities, nodeIdentities)
+  return contentHash(
+    digest,
+    name,
+    description,
+    policies,
+    serviceIdentities,
+    nodeIdentities,
+    ...newer(role.templatedPolicies),
+  )
 }
 
 /** Without what never changes: secret and expiry. */
 export function tokenHash(token: AclTokenDefinition, digest: Digest): string {
   const { description, local, policies, roles, serviceIdentities, nodeIdentities, legacy } = token
-  return contentHash(digest, description, local, policies, roles, serviceIdentities, nodeIdentities, legacy)
+  const more = newer(token.templatedPolicies, token.name, token.authMethod)
+  return contentHash(digest, description, local, policies, roles, serviceIdentities, nodeIdentities, legacy, ...more)
+}
+
+/** A row without newer fields has the hash that older builds give it: datacenters of different builds compare hashes. */
+function newer(...fields: unknown[]): unknown[] {
+  return fields.every((field) => field === undefined) ? [] : fields
 }

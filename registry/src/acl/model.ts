@@ -55,6 +55,8 @@ export interface AclTokenDefinition extends Grants {
   name?: string
   /** The auth method at which a login made the token. */
   authMethod?: string
+  /** With `authMethod`: the token was copied from the primary datacenter, and the method is one of that datacenter. */
+  isCopy?: true
 }
 export interface AclToken extends AclTokenDefinition, RaftIndexes {}
 

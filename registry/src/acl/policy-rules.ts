@@ -100,7 +100,9 @@ class PolicyReader {
   /** @throws BadRequest */
   add(given: string, value: HclValue): void {
     const kind = kindOf(given.toLowerCase(), this.#language)
-    if (kind === undefined) {
+    if (/^(?:mesh|peering)$/i.test(given)) {
+      this.#warn(given, `"${given}" is stored and has no effect: there is no service mesh`)
+    } else if (kind === undefined) {
       this.#warn(given, `"${given}" has no effect: expected ${kindsText(this.#language)}`)
     } else if (isNameless(kind.resource)) {
       const level = textOf(value, kind.word)

@@ -1,6 +1,7 @@
-/** What a token may do: the rules of its policies, roles and identities. */
+/** What a token may do: the rules of its policies, roles, identities and templates. */
 import { Refused } from '../errors.ts'
 import type { Authorizer } from './access.ts'
+import { impliedPolicies } from './implied-policies.ts'
 import type { AclToken, AclView, Grants } from './model.ts'
 import { policyRules } from './policy-rules.ts'
 import { RuleAuthorizer } from './rule-authorizer.ts'
@@ -38,31 +39,11 @@ export function tokenRules(token: AclToken, view: AclView, datacenter: string): 
   return legacy === undefined ? granted : [...granted, ...storedRules(legacy.rules, 'the token itself', 'legacy')]
 }
 
-function grantedRules({ policies, serviceIdentities, nodeIdentities }: Grants, view: AclView, here: string): Rule[] {
-  const counts = (datacenters: readonly string[]) => datacenters.length === 0 || datacenters.includes(here)
-  const named = policies.flatMap((id) => {
-    const policy = view.policy(id)
-    return policy === undefined || !counts(policy.datacenters) ? [] : storedRules(policy.rules, `policy ${policy.name}`)
-  })
-  const ofServices = serviceIdentities
-    .filter(({ datacenters }) => counts(datacenters))
-    .flatMap(({ service }) => serviceRules(service))
-  const ofNodes = nodeIdentities.filter(({ datacenter }) => datacenter === here).flatMap(({ node }) => nodeRules(node))
-  return [...named, ...ofServices, ...ofNodes]
-}
-
-function serviceRules(service: string): Rule[] {
-  const rules = `
-    service ${JSON.stringify(service)} { policy = "write" }
-    service ${JSON.stringify(`${service}-sidecar-proxy`)} { policy = "write" }
-    service_prefix "" { policy = "read" }
-    node_prefix "" { policy = "read" }`
-  return policyRules(rules, `service identity ${service}`)
-}
-
-function nodeRules(node: string): Rule[] {
-  const rules = `
-    node ${JSON.stringify(node)} { policy = "write" }
-    service_prefix "" { policy = "read" }`
-  return policyRules(rules, `node identity ${node}`)
+function grantedRules(grants: Grants, view: AclView, here: string): Rule[] {
+  const named = grants.policies
+    .flatMap((id) => view.policy(id) ?? [])
+    .map((policy) => ({ ...policy, source: `policy ${policy.name}` }))
+  return [...named, ...impliedPolicies(grants)]
+    .filter(({ datacenters }) => datacenters.length === 0 || datacenters.includes(here))
+    .flatMap(({ rules, source }) => storedRules(rules, source))
 }

@@ -289,6 +289,8 @@ export interface AclSurface {
   readonly enabled: boolean
   /** What counts where no rule of a token does; `allow` never covers `acl`. */
   readonly defaultPolicy: 'allow' | 'deny'
+  /** `down_policy`, as it is configured. */
+  readonly downPolicy: string
   /** `enable_key_list_policy`: lists of keys need `list`. */
   readonly keyListPolicy: boolean
   /** Another datacenter that has our policies and roles, and with `hasTokens` all tokens but local ones: they are changed there. */

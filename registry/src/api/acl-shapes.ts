@@ -17,16 +17,33 @@ export interface NodeIdentityShape {
   Datacenter: string
 }
 
+export interface TemplatedPolicyShape {
+  TemplateName: string
+  TemplateVariables?: { name: string }
+  /** None: all. */
+  Datacenters?: string[]
+}
+
+export interface PolicyTemplateShape {
+  TemplateName: string
+  /** JSON Schema of the variables; '' without any. */
+  Schema: string
+  Template: string
+  Description: string
+}
+
 /** What tokens and roles are made of. */
 export interface AclGrantsShape {
   Policies?: AclLink[] | null
   ServiceIdentities?: ServiceIdentityShape[] | null
   NodeIdentities?: NodeIdentityShape[] | null
+  TemplatedPolicies?: TemplatedPolicyShape[] | null
 }
 
 export interface AclTokenRequest extends AclGrantsShape {
   AccessorID?: string
   SecretID?: string
+  Name?: string
   Description?: string
   Roles?: AclLink[] | null
   Local?: boolean
@@ -52,6 +69,18 @@ export interface AclTokenShape extends AclTokenRequest, AclRowShape {
   ExpirationTime?: string
   /** In lists only. */
   Legacy?: boolean
+}
+
+/** With `?expanded`. */
+export interface ExpandedTokenShape extends AclTokenShape {
+  /** Also those of its roles, and those that identities and templates stand for. */
+  ExpandedPolicies: AclPolicyShape[] | null
+  ExpandedRoles: AclRoleShape[] | null
+  NamespaceDefaultPolicyIDs: null
+  NamespaceDefaultRoleIDs: null
+  AgentACLDefaultPolicy: string
+  AgentACLDownPolicy: string
+  ResolvedByAgent: string
 }
 
 export interface AclPolicyRequest {

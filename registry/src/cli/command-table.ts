@@ -101,6 +101,7 @@ export const commandGroups: readonly CommandGroup[] = [
   },
   { name: 'acl policy', summary: 'Rules under a name, for tokens and roles' },
   { name: 'acl role', summary: 'Policies and identities under a name, for tokens' },
+  { name: 'acl templated-policy', summary: 'Rules for common jobs, which tokens and roles can name' },
   { name: 'acl token', summary: 'What requests identify themselves with' },
   { name: 'agent', summary: 'Runs an agent' },
   {
@@ -218,6 +219,21 @@ export const commands: readonly CommandEntry[] = [
     name: 'acl set-agent-token',
     summary: 'Gives the agent a token for its own work',
     load: async () => (await import('./commands/acl-set-agent-token.ts')).aclSetAgentToken,
+  },
+  {
+    name: 'acl templated-policy list',
+    summary: 'Lists the templates of policies',
+    load: async () => (await import('./commands/acl-templated-policy.ts')).aclTemplatedPolicyList,
+  },
+  {
+    name: 'acl templated-policy preview',
+    summary: 'Shows the rules that a template stands for',
+    load: async () => (await import('./commands/acl-templated-policy.ts')).aclTemplatedPolicyPreview,
+  },
+  {
+    name: 'acl templated-policy read',
+    summary: 'Shows a template and its variable',
+    load: async () => (await import('./commands/acl-templated-policy.ts')).aclTemplatedPolicyRead,
   },
   {
     name: 'acl token clone',

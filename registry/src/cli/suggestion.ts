@@ -126,10 +126,6 @@ export const absentCommands: ReadonlyMap<string, string> = new Map([
   ['logout', `${noLogins} "acl token delete" ends them.`],
   ['acl auth-method', noLogins],
   ['acl binding-rule', noLogins],
-  [
-    'acl templated-policy',
-    'There are no templated policies: -service-identity and -node-identity of "acl token create" grant the same.',
-  ],
 ])
 
 /**

@@ -1,5 +1,6 @@
 /** The calls of `/v1/acl/`: tokens, policies and roles. Part of `Client`, and fails like it. */
 import type {
+  AclGrantsShape,
   AclPolicyRequest,
   AclPolicyShape,
   AclReasonShape,
@@ -7,6 +8,8 @@ import type {
   AclRoleShape,
   AclTokenRequest,
   AclTokenShape,
+  ExpandedTokenShape,
+  PolicyTemplateShape,
 } from '../api/acl-shapes.ts'
 import { type ApiRequest, type ApiResponse, type ClientOptions, send, UnexpectedAnswer } from './request.ts'
 
@@ -23,18 +26,21 @@ export class AclClient {
   }
 
   readonly token = {
-    /** Without secrets. */
+    /** With secrets for a token that may write ACLs. Older agents and Consuls leave them out. */
     list: (): Promise<AclTokenShape[]> => this.#json('GET', '/v1/acl/tokens'),
     read: (accessor: string): Promise<AclTokenShape> => this.#json('GET', `/v1/acl/token/${escaped(accessor)}`),
+    /** With all its policies and roles. Older agents and Consuls answer with the token alone. */
+    expanded: (accessor: string): Promise<AclTokenShape | ExpandedTokenShape> =>
+      this.#json('GET', `/v1/acl/token/${escaped(accessor)}`, undefined, { expanded: 'true' }),
     /** The token of this client, or the one with that secret. */
     self: (secret?: string): Promise<AclTokenShape> =>
       secret === undefined
         ? this.#json('GET', '/v1/acl/token/self')
         : new AclClient({ ...this.#options, token: secret }).token.self(),
-    create: (token: AclTokenRequest): Promise<AclTokenShape> => this.#json('PUT', '/v1/acl/token', token),
+    create: (token: AclTokenRequest): Promise<AclTokenShape> => this.#json('PUT', '/v1/acl/token', sendable(token)),
     /** Replaces policies, roles, identities and description. */
     update: (accessor: string, token: AclTokenRequest): Promise<AclTokenShape> =>
-      this.#json('PUT', `/v1/acl/token/${escaped(accessor)}`, token),
+      this.#json('PUT', `/v1/acl/token/${escaped(accessor)}`, sendable(token)),
     /** With a secret of its own. */
     clone: (accessor: string, description: string): Promise<AclTokenShape> =>
       this.#json('PUT', `/v1/acl/token/${escaped(accessor)}/clone`, { Description: description }),
@@ -59,12 +65,21 @@ export class AclClient {
     /** Undefined when there is none. */
     read: (which: { id: string } | { name: string }): Promise<AclRoleShape | undefined> =>
       this.#optional('id' in which ? `/v1/acl/role/${escaped(which.id)}` : `/v1/acl/role/name/${escaped(which.name)}`),
-    create: (role: AclRoleRequest): Promise<AclRoleShape> => this.#json('PUT', '/v1/acl/role', role),
+    create: (role: AclRoleRequest): Promise<AclRoleShape> => this.#json('PUT', '/v1/acl/role', sendable(role)),
     /** Replaces everything but the id. */
     update: (id: string, role: AclRoleRequest): Promise<AclRoleShape> =>
-      this.#json('PUT', `/v1/acl/role/${escaped(id)}`, role),
+      this.#json('PUT', `/v1/acl/role/${escaped(id)}`, sendable(role)),
     /** An unknown id is no error. */
     delete: (id: string): Promise<unknown> => this.#json('DELETE', `/v1/acl/role/${escaped(id)}`),
+  }
+
+  readonly template = {
+    /** By name. */
+    list: (): Promise<Record<string, PolicyTemplateShape>> => this.#json('GET', '/v1/acl/templated-policies'),
+    read: (name: string): Promise<PolicyTemplateShape> =>
+      this.#json('GET', `/v1/acl/templated-policy/name/${escaped(name)}`),
+    preview: (name: string, variables: { name?: string }): Promise<AclPolicyShape> =>
+      this.#json('POST', `/v1/acl/templated-policy/preview/${escaped(name)}`, variables),
   }
 
   /** Sets a token that the agent itself uses. @param kind as in the path: `default`, `agent`, `agent_master` */
@@ -103,6 +118,11 @@ export class AclClient {
   async #ok(request: ApiRequest): Promise<ApiResponse> {
     return expectOk(await send(this.#options, request))
   }
+}
+
+/** Older agents and Consuls refuse the field `TemplatedPolicies`, also an empty one. */
+function sendable({ TemplatedPolicies, ...rest }: AclGrantsShape): AclGrantsShape {
+  return TemplatedPolicies?.length ? { ...rest, TemplatedPolicies } : rest
 }
 
 function expectOk(response: ApiResponse): ApiResponse {

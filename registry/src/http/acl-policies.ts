@@ -1,6 +1,6 @@
 /** `/v1/acl/policy` and `/v1/acl/policies`. */
 
-import { managementPolicyId } from '../acl/model.ts'
+import { managementPolicyId, readOnlyPolicyId } from '../acl/model.ts'
 import { readPolicy } from '../acl/policy-rules.ts'
 import type { AclPolicyShape } from '../api/acl-shapes.ts'
 import { BadRequest, Refused } from '../errors.ts'
@@ -10,9 +10,9 @@ import {
   aclRead,
   aclWrite,
   decoding,
-  expectAclName,
   notFound,
   readAcl,
+  refuseFilter,
   writeAcl,
 } from './acl-requests.ts'
 import { policyShape } from './acl-shapes.ts'
@@ -38,6 +38,7 @@ export const aclPolicyEndpoints: Endpoints = {
 }
 
 function list(call: EndpointCall): Promise<HttpResponse<AclPolicyShape[]>> {
+  refuseFilter(call)
   const { digest } = call.surface.acl
   return readAcl(call, (view) => ({ body: view.policies().map((policy) => policyShape(policy, digest, false)) }))
 }
@@ -61,10 +62,13 @@ async function write(call: EndpointCall): Promise<HttpResponse<AclPolicyShape>> 
     throw new BadRequest('Bad request: Policy ID in URL and payload do not match')
   }
   const [name, rules, datacenters] = [fields.text('Name'), fields.text('Rules'), fields.texts('Datacenters')]
-  expectAclName('Policy', name)
+  expectPolicyName(name, call.name === readOnlyPolicyId)
   const id = create ? call.services.random.uuid() : policyId(call.name)
   if (id === managementPolicyId && datacenters.length > 0) {
     throw new Refused('Changing the Datacenters of the builtin global-management policy is not permitted')
+  }
+  if (id === readOnlyPolicyId && datacenters.length > 0) {
+    throw new Refused('Changing the Datacenters of the builtin/global-read-only policy is not permitted')
   }
   const warnings = warningsAbout(rules)
   const policy = { id, name, description: fields.text('Description'), rules, datacenters }
@@ -73,6 +77,19 @@ async function write(call: EndpointCall): Promise<HttpResponse<AclPolicyShape>> 
   const shape = policyShape(written, call.surface.acl.digest, true)
   // Consul stores such rules without a word.
   return json(call, warnings.length === 0 ? shape : { ...shape, Warnings: warnings })
+}
+
+/** @throws Refused in Consul's words */
+function expectPolicyName(name: string, isBuiltin: boolean): void {
+  const invalid = (why: string) => new Refused(`Invalid Policy: invalid Name. ${why}`)
+  if (name === '') throw new Refused('Invalid Policy: no Name is set')
+  if (name.length > 128) throw invalid('Length must be greater than 0 and less than 128')
+  if (name.startsWith('/') || (!isBuiltin && /^builtin\//i.test(name))) {
+    throw invalid("Names cannot be prefixed with '/' or 'builtin/'")
+  }
+  if (!/^[\w-]+(?:\/[\w-]*)?$/.test(name)) {
+    throw invalid("Only alphanumeric characters, a single '/', '-' and '_' are allowed")
+  }
 }
 
 function policyId(text: string): string {

@@ -1,7 +1,8 @@
 /**
- * Tokens, policies and roles in the records of Consul 1.8, for its archives. Their links to each other are ids; one that leads
+ * Tokens, policies and roles in the records of Consul, for its archives; a Consul skips the fields of later ones. Their links to each other are ids; one that leads
  * nowhere is left in the record, and the state drops it.
  */
+import { formerRow, uuidOf } from '../acl/implied-policies.ts'
 import {
   type AclPolicyDefinition,
   type AclRole,
@@ -14,6 +15,7 @@ import { Refused } from '../errors.ts'
 import type { Millis, RaftIndexes } from '../model.ts'
 import type { ReplacementRow } from '../store/replacement.ts'
 import type { AclExport } from '../store/view.ts'
+import { orNull } from './acl-shapes.ts'
 import { JsonFields } from './decode-json.ts'
 
 export const aclKinds = { token: 17, policy: 19, role: 23 } as const
@@ -36,12 +38,19 @@ export function* aclRecords(
     const { createIndex, modifyIndex, ...content } = row
     return { ...record, Hash: Buffer.from(digest(JSON.stringify(content)), 'hex'), ...stamps(row) }
   }
-  const grants = ({ policies, serviceIdentities, nodeIdentities }: Grants) => ({
+  const grants = ({ policies, serviceIdentities, nodeIdentities, templatedPolicies }: Grants) => ({
     Policies: orNull(policies.map(link(policyName))),
     ServiceIdentities: orNull(
       serviceIdentities.map(({ service, datacenters }) => ({ ServiceName: service, Datacenters: orNull(datacenters) })),
     ),
     NodeIdentities: orNull(nodeIdentities.map(({ node, datacenter }) => ({ NodeName: node, Datacenter: datacenter }))),
+    ...(templatedPolicies && {
+      TemplatedPolicies: templatedPolicies.map(({ template, name, datacenters }) => ({
+        TemplateName: template,
+        TemplateVariables: name === '' ? null : { Name: name },
+        Datacenters: orNull(datacenters),
+      })),
+    }),
   })
   for (const token of acl.tokens()) {
     yield [
@@ -64,9 +73,8 @@ export function* aclRecords(
   if (acl.bootstrapped !== 0) yield [indexKind, { Key: 'acl-token-bootstrap', Value: acl.bootstrapped }]
 }
 
-const orNull = <Row>(list: Row[]): Row[] | null => (list.length === 0 ? null : list)
-
-function tokenRecord({ accessor, secret = '', description, local, created, expires, legacy }: AclToken) {
+function tokenRecord(token: AclToken) {
+  const { accessor, secret = '', name, description, local, authMethod, created, expires, legacy } = token
   return {
     AccessorID: accessor,
     SecretID: secret,
@@ -74,6 +82,8 @@ function tokenRecord({ accessor, secret = '', description, local, created, expir
     Type: legacy?.type ?? '',
     Rules: legacy?.rules ?? '',
     Local: local,
+    ...(name !== undefined && { Name: name }),
+    ...(authMethod !== undefined && { AuthMethod: authMethod }),
     CreateTime: goTime(created),
     ExpirationTime: expires === 0 ? null : goTime(expires),
   }
@@ -91,11 +101,24 @@ export function aclRow(kind: number, fields: JsonFields, digest: Digest): Replac
   }
 }
 
+/** A row of an archive for a cluster below `newerApiLevel`, which can then take every token and role. */
+export function formerAclRows(given: ReplacementRow, digest: Digest): ReplacementRow[] {
+  const made = (policy: AclPolicyDefinition) => ({ type: 'acl.policy.set', policy, create: true }) as const
+  if (given.type === 'acl.token.set') {
+    const { row, policies } = formerRow(given.token, digest)
+    return [...policies.map(made), { ...given, token: row }]
+  }
+  if (given.type !== 'acl.role.set') return [given]
+  const { row, policies } = formerRow(given.role, digest)
+  return [...policies.map(made), { ...given, role: row }]
+}
+
 function tokenOf(fields: JsonFields, digest: Digest): AclTokenDefinition {
   const secret = fields.text('SecretID')
   const hash = digest(secret)
   const type = fields.text('Type')
   const rules = fields.text('Rules')
+  const [name, authMethod] = [fields.text('Name'), fields.text('AuthMethod')]
   const grants = grantsOf(fields)
   const isManagement = type === 'management' && grants.policies.length === 0
   return {
@@ -111,10 +134,10 @@ function tokenOf(fields: JsonFields, digest: Digest): AclTokenDefinition {
     created: millisOf(fields, 'CreateTime'),
     expires: millisOf(fields, 'ExpirationTime'),
     ...((type === 'client' || type === 'management') && { legacy: { type, rules } }),
+    ...(name !== '' && { name }),
+    ...(authMethod !== '' && { authMethod }),
   }
 }
-
-const uuidOf = (hash: string) => hash.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*$/, '$1-$2-$3-$4-$5')
 
 function policyOf(fields: JsonFields): AclPolicyDefinition {
   return { ...named(fields), rules: fields.text('Rules'), datacenters: texts(fields, 'Datacenters') }
@@ -125,6 +148,11 @@ function named(fields: JsonFields): Pick<AclRole, 'id' | 'name' | 'description'>
 }
 
 function grantsOf(fields: JsonFields): Grants {
+  const templatedPolicies = objects(fields, 'TemplatedPolicies').map((each) => ({
+    template: each.text('TemplateName'),
+    name: each.object('TemplateVariables').text('Name'),
+    datacenters: texts(each, 'Datacenters'),
+  }))
   return {
     policies: ids(fields, 'Policies'),
     serviceIdentities: objects(fields, 'ServiceIdentities').map((each) => ({
@@ -135,6 +163,7 @@ function grantsOf(fields: JsonFields): Grants {
       node: each.text('NodeName'),
       datacenter: each.text('Datacenter'),
     })),
+    ...(templatedPolicies.length > 0 && { templatedPolicies }),
   }
 }
 

@@ -25,7 +25,6 @@ async function replication(call: EndpointCall) {
     ReplicatedTokenIndex: status.tokenIndex,
     LastSuccess: timeShape(status.lastSuccess),
     LastError: timeShape(status.lastError),
-    // From Consul 1.11 on.
-    ...(status.error !== '' && { LastErrorMessage: status.error }),
+    LastErrorMessage: status.error,
   })
 }

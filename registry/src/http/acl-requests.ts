@@ -8,12 +8,13 @@ import { type AclCommand, aclLevel } from '../store/acl-commands.ts'
 import { parseUuid } from '../store/uuid.ts'
 import type { StoreView } from '../store/view.ts'
 import { readBody } from './body.ts'
-import { decodeError, JsonFields, parseJson, sameFieldName } from './decode-json.ts'
+import { JsonFields, parseJson } from './decode-json.ts'
 import type { EndpointCall, EndpointHandler } from './endpoint.ts'
 import { needs } from './permissions.ts'
 import { accessOf } from './request-token.ts'
 import { type HttpResponse, json, text } from './response.ts'
 import { readStore } from './store-reads.ts'
+import { rejectUnknownFields } from './unknown-fields.ts'
 
 /** The fields of the rows that read the tables. */
 export const aclRead = { permission: needs('acl', 'read'), needsAcl: true, failsWithIndex: true } as const
@@ -55,7 +56,8 @@ export async function readAcl<Json>(
 }
 
 /**
- * The JSON object of a request. Like Consul, refuses unknown fields: a misspelled `Datacenters` would make a policy count everywhere.
+ * The JSON object of a request. Like Consul, refuses unknown fields, but not empty ones: a misspelled `Datacenters` would make a
+ * policy count everywhere.
  * @param known names of fields; those that clients send back unchanged are known as well
  * @throws BadRequest
  */
@@ -65,9 +67,7 @@ export async function aclBody<Field extends string>(
 ): Promise<JsonFields<Field>> {
   const value = parseJson(await readBody(call))
   const fields = new JsonFields<Field>(value, '')
-  const isKnown = (given: string) => [...known, ...returned].some((name) => sameFieldName(given, name))
-  const unknown = Object.keys(value ?? {}).find((given) => !isKnown(given))
-  if (unknown !== undefined) throw decodeError(`json: unknown field ${JSON.stringify(unknown)}`)
+  rejectUnknownFields(value, [...known, ...returned])
   return fields
 }
 
@@ -87,13 +87,19 @@ export function decoding(failure: string, handle: (call: EndpointCall) => Promis
   }
 }
 
+/** Consul ignores `?filter` here, and a program that deletes what it is given would delete all. @throws BadRequest */
+export function refuseFilter({ query }: EndpointCall): void {
+  if (!query.get('filter')) return
+  const instead = 'leave it out; tokens are selected with ?policy=, ?role=, ?servicename= or ?authmethod='
+  throw new BadRequest(`lists of access control take no ?filter=: ${instead}`)
+}
+
 /** For rows that are not there. */
 export const notFound: Respond = (headers) => text(403, 'ACL not found', headers)
 
-/** Of policies and roles. */
 const validAclName = /^[A-Za-z0-9\-_]{1,128}$/
 
-/** @param kind `Policy` @throws Refused in Consul's words */
+/** @param kind `Role` @throws Refused in Consul's words */
 export function expectAclName(kind: string, name: string): void {
   if (name === '') throw new Refused(`Invalid ${kind}: no Name is set`)
   if (!validAclName.test(name)) {

@@ -3,7 +3,17 @@
 import type { AclRoleShape } from '../api/acl-shapes.ts'
 import { BadRequest, Refused } from '../errors.ts'
 import { grantFields, grantsOf } from './acl-grants.ts'
-import { aclBody, aclId, aclRead, aclWrite, decoding, expectAclName, readAcl, writeAcl } from './acl-requests.ts'
+import {
+  aclBody,
+  aclId,
+  aclRead,
+  aclWrite,
+  decoding,
+  expectAclName,
+  readAcl,
+  refuseFilter,
+  writeAcl,
+} from './acl-requests.ts'
 import { roleShape } from './acl-shapes.ts'
 import { always, type EndpointCall, type Endpoints } from './endpoint.ts'
 import { empty, type HttpResponse, json } from './response.ts'
@@ -29,6 +39,7 @@ export const aclRoleEndpoints: Endpoints = {
 }
 
 function list(call: EndpointCall): Promise<HttpResponse<AclRoleShape[]>> {
+  refuseFilter(call)
   const policy = call.query.get('policy') ?? ''
   return readAcl(call, (view) => {
     const rows = view.roles().filter(({ policies }) => policy === '' || policies.includes(policy))

@@ -1,38 +1,60 @@
 /** Tokens, policies and roles in Consul's JSON. */
 import { type Digest, policyHash, roleHash, tokenHash } from '../acl/content-hash.ts'
+import { type ImpliedPolicy, impliedPolicies, policyDefinition } from '../acl/implied-policies.ts'
 import type { AclPolicy, AclRole, AclToken, AclView, Grants } from '../acl/model.ts'
 import { rfc3339Time } from '../go-time.ts'
 import type { Millis } from '../model.ts'
 
 /** @param secret `<hidden>` for those who may not see it */
 export function tokenShape(token: AclToken, view: AclView, digest: Digest, secret: string) {
-  const { accessor, description, legacy } = token
+  const rules = token.legacy?.rules
+  return { ...tokenBeginning(token, view, secret), ...(rules ? { Rules: rules } : {}), ...tokenEnd(token, digest) }
+}
+
+/** In lists, which have no rules. */
+export function tokenStubShape(token: AclToken, view: AclView, digest: Digest, secret: string) {
+  const isLegacy = Boolean(token.legacy?.rules)
+  return { ...tokenBeginning(token, view, secret), ...tokenEnd(token, digest), ...(isLegacy && { Legacy: true }) }
+}
+
+function tokenBeginning(token: AclToken, view: AclView, secret: string) {
+  const { accessor, name, description } = token
   return {
     AccessorID: accessor,
     SecretID: secret,
+    ...(name !== undefined && { Name: name }),
     Description: description,
     ...grantShapes(token, view),
-    ...(legacy?.rules ? { Rules: legacy.rules } : {}),
-    ...tokenEnd(token, digest),
   }
 }
 
-/** In lists, which have no secrets. */
-export function tokenStubShape(token: AclToken, view: AclView, digest: Digest) {
-  const { accessor, description, legacy } = token
+/** Every policy and role that a token has, each once. */
+export function expansionShape(token: AclToken, view: AclView, digest: Digest) {
+  const roles = token.roles.flatMap((id) => view.role(id) ?? [])
+  const policies = [token, ...roles].flatMap((grants) => [
+    ...grants.policies.flatMap((id) => view.policy(id) ?? []).map((policy) => policyShape(policy, digest, true)),
+    ...impliedPolicies(grants).map((policy) => impliedPolicyShape(policy, digest)),
+  ])
   return {
-    AccessorID: accessor,
-    Description: description,
-    ...grantShapes(token, view),
-    ...tokenEnd(token, digest),
-    ...(legacy?.rules && { Legacy: true }),
+    ExpandedPolicies: orNull([...new Map(policies.map((policy) => [policy.ID, policy])).values()]),
+    ExpandedRoles: orNull(roles.map((role) => roleShape(role, view, digest))),
+    NamespaceDefaultPolicyIDs: null,
+    NamespaceDefaultRoleIDs: null,
   }
+}
+
+/** As Go writes a list without members. */
+export const orNull = <Row>(list: Row[]): Row[] | null => (list.length === 0 ? null : list)
+
+export function impliedPolicyShape(policy: ImpliedPolicy, digest: Digest) {
+  return policyShape({ ...policyDefinition(policy, digest), createIndex: 0, modifyIndex: 0 }, digest, true)
 }
 
 function tokenEnd(token: AclToken, digest: Digest) {
-  const { local, created, expires } = token
+  const { local, authMethod, created, expires } = token
   return {
     Local: local,
+    ...(authMethod !== undefined && { AuthMethod: authMethod }),
     ...(expires !== 0 && { ExpirationTime: timeShape(expires) }),
     CreateTime: timeShape(created),
     Hash: tokenHash(token, digest),
@@ -71,7 +93,7 @@ export function roleShape(role: AclRole, view: AclView, digest: Digest) {
 
 /** Lists without members are left out. */
 function grantShapes(grants: Grants & { roles?: string[] }, view: AclView) {
-  const { policies, roles = [], serviceIdentities, nodeIdentities } = grants
+  const { policies, roles = [], serviceIdentities, nodeIdentities, templatedPolicies = [] } = grants
   const link = (row: { id: string; name: string } | undefined) =>
     row === undefined ? [] : [{ ID: row.id, Name: row.name }]
   const lists = {
@@ -82,6 +104,11 @@ function grantShapes(grants: Grants & { roles?: string[] }, view: AclView) {
       ...(datacenters.length > 0 && { Datacenters: datacenters }),
     })),
     NodeIdentities: nodeIdentities.map(({ node, datacenter }) => ({ NodeName: node, Datacenter: datacenter })),
+    TemplatedPolicies: templatedPolicies.map(({ template, name, datacenters }) => ({
+      TemplateName: template,
+      ...(name !== '' && { TemplateVariables: { name } }),
+      ...(datacenters.length > 0 && { Datacenters: datacenters }),
+    })),
   }
   return Object.fromEntries(Object.entries(lists).filter(([, rows]) => rows.length > 0)) as Partial<typeof lists>
 }

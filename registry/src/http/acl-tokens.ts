@@ -1,12 +1,24 @@
 /** `/v1/acl/token` and `/v1/acl/tokens`. Secrets are chosen here, and shown to those alone who may write ACLs, or have the secret. */
 
 import { type AclToken, type AclTokenDefinition, type AclView, anonymousAccessor, type Grants } from '../acl/model.ts'
-import type { AclTokenShape } from '../api/acl-shapes.ts'
+import type { AclTokenShape, ExpandedTokenShape } from '../api/acl-shapes.ts'
 import { AclNotFound, BadRequest, Refused } from '../errors.ts'
+import { folded } from '../store/table.ts'
 import { parseUuid } from '../store/uuid.ts'
 import { grantFields, grantsOf, rolesOf } from './acl-grants.ts'
-import { aclBody, aclId, aclRead, aclWrite, decoding, mayAcl, notFound, readAcl, writeAcl } from './acl-requests.ts'
-import { tokenShape, tokenStubShape } from './acl-shapes.ts'
+import {
+  aclBody,
+  aclId,
+  aclRead,
+  aclWrite,
+  decoding,
+  mayAcl,
+  notFound,
+  readAcl,
+  refuseFilter,
+  writeAcl,
+} from './acl-requests.ts'
+import { expansionShape, tokenShape, tokenStubShape } from './acl-shapes.ts'
 import { expirationTime, expiryOf, isExpired } from './acl-token-expiry.ts'
 import { JsonFields, parseJson } from './decode-json.ts'
 import type { EndpointCall, Endpoints } from './endpoint.ts'
@@ -19,6 +31,7 @@ const hidden = '<hidden>'
 const tokenFields: (keyof AclTokenShape)[] = [
   'AccessorID',
   'SecretID',
+  'Name',
   'Description',
   ...grantFields,
   'Roles',
@@ -34,8 +47,10 @@ const changesTokens = { ...aclWrite, needsServer: whileAclEnabled, changesShared
 
 export const aclTokenEndpoints: Endpoints = {
   'GET /v1/acl/tokens': {
-    summary: 'All tokens, without their secrets. `?policy=`, `?role=`: those with a policy or a role.',
+    summary:
+      'All tokens; their secrets with `acl:write`. One of `?policy=ID`, `?role=ID`, `?servicename=` and `?authmethod=` selects some.',
     ...aclRead,
+    needsServer: (call) => whileAclEnabled(call) && mayAcl(call, 'write'),
     answer: list,
   },
   'PUT /v1/acl/token': { summary: 'Makes a token.', ...changesTokens, answer: decoding(failure, createToken) },
@@ -47,7 +62,8 @@ export const aclTokenEndpoints: Endpoints = {
     answer: readOwn,
   },
   'GET /v1/acl/token/:accessor': {
-    summary: 'One token. Its secret is shown to its owner and with `acl:write`.',
+    summary:
+      'One token. Its secret is shown to its owner and with `acl:write`. `?expanded`: with all its policies and roles.',
     ...aclRead,
     needsServer: whileAclEnabled,
     answer: read,
@@ -79,32 +95,48 @@ function change(call: EndpointCall): Promise<HttpResponse<AclTokenShape>> {
   return action === 'clone' ? cloneToken(call, accessor) : updateToken(call)
 }
 
+/** By query parameter. Names count in any case, as in Consul. */
+const selections: Readonly<Record<string, (token: AclToken, value: string) => boolean>> = {
+  policy: ({ policies }, id) => policies.includes(id),
+  role: ({ roles }, id) => roles.includes(id),
+  servicename: ({ serviceIdentities }, name) => serviceIdentities.some(({ service }) => folded(service) === name),
+  authmethod: ({ authMethod = '' }, name) => folded(authMethod) === name,
+}
+
 function list(call: EndpointCall): Promise<HttpResponse<AclTokenShape[]>> {
-  const [policy, role, method] = ['policy', 'role', 'authmethod'].map((name) => call.query.get(name) ?? '')
+  refuseFilter(call)
+  const wanted = Object.entries(selections).flatMap(([name, has]) => {
+    const value = folded(call.query.get(name) ?? '')
+    return value === '' ? [] : [(token: AclToken) => has(token, value)]
+  })
   return readAcl(call, (view) => {
-    if ([policy, role, method].filter((each) => each !== '').length > 1) {
-      throw new Refused('can only filter by one of policy, role, or methodName at a time')
+    if (wanted.length > 1) {
+      throw new Refused('can only filter by one of policy, role, serviceName, or methodName at a time')
     }
-    const rows = view.tokens().filter(
-      (token) =>
-        !isExpired(token, call.services) &&
-        (!policy || token.policies.includes(policy)) &&
-        (!role || token.roles.includes(role)) &&
-        // There are no logins, so no token is of one.
-        !method,
-    )
-    return { body: rows.map((token) => tokenStubShape(token, view, call.surface.acl.digest)) }
+    const rows = view.tokens().filter((token) => !isExpired(token, call.services) && (wanted[0]?.(token) ?? true))
+    const secretOf = shownSecret(call)
+    return { body: rows.map((token) => tokenStubShape(token, view, call.surface.acl.digest, secretOf(token))) }
   })
 }
 
-function read(call: EndpointCall): Promise<HttpResponse<AclTokenShape>> {
+function read(call: EndpointCall): Promise<HttpResponse<AclTokenShape | ExpandedTokenShape>> {
   if (call.name === '') throw new BadRequest('Bad request: Missing token ID')
+  const { acl, identity } = call.surface
   return readAcl(call, (view) => {
     const token = liveToken(call, view, aclId(call.name, lookup))
     if (token === undefined) return notFound
-    const secret = mayAcl(call, 'write') ? (token.secret ?? hidden) : hidden
-    return { body: tokenShape(token, view, call.surface.acl.digest, secret) }
+    const body = tokenShape(token, view, acl.digest, shownSecret(call)(token))
+    if (!call.query.has('expanded')) return { body }
+    const defaults = { AgentACLDefaultPolicy: acl.defaultPolicy, AgentACLDownPolicy: acl.downPolicy }
+    return {
+      body: { ...body, ...expansionShape(token, view, acl.digest), ...defaults, ResolvedByAgent: identity.name },
+    }
   })
+}
+
+function shownSecret(call: EndpointCall): (token: AclToken) => string {
+  const maySee = mayAcl(call, 'write')
+  return ({ secret = hidden }) => (maySee ? secret : hidden)
 }
 
 /** The token of the request, which every token may read. Who has sent no secret does not learn that of the agent's default token. */
@@ -128,7 +160,7 @@ async function createToken(call: EndpointCall): Promise<HttpResponse<AclTokenSha
   const secret = chosenSecret(fields.text('SecretID'), view, call) ?? surface.acl.newSecret()
   const hash = surface.acl.digest(secret)
   if (fields.text('AuthMethod') !== '') {
-    throw new Refused('AuthMethod field is disallowed outside of Login')
+    throw new Refused('AuthMethod field is disallowed outside of login')
   }
   const created = Math.round(call.services.clock.wall())
   const expires = expiryOf(fields, created)
@@ -137,7 +169,7 @@ async function createToken(call: EndpointCall): Promise<HttpResponse<AclTokenSha
   return write(call, token, true)
 }
 
-/** Replaces everything but secret, expiry and `Local`: what the body leaves out is gone, as in Consul. */
+/** Replaces everything but secret, expiry, auth method and `Local`: what the body leaves out is gone, as in Consul. */
 async function updateToken(call: EndpointCall): Promise<HttpResponse<AclTokenShape>> {
   const fields = await aclBody(call, tokenFields)
   const given = fields.text('AccessorID')
@@ -150,7 +182,8 @@ async function updateToken(call: EndpointCall): Promise<HttpResponse<AclTokenSha
   if (token === undefined) throw new Refused(`Cannot find token ${JSON.stringify(accessor)}`)
   expectSameSecret(fields.text('SecretID'), token, call)
   if (fields.boolean('Local') !== token.local) throw new Refused(`cannot toggle local mode of ${accessor}`)
-  if (fields.text('AuthMethod') !== '') throw new Refused(`Cannot change AuthMethod of ${accessor}`)
+  const method = fields.text('AuthMethod')
+  if (method !== '' && method !== token.authMethod) throw new Refused(`Cannot change AuthMethod of ${accessor}`)
   const expires = expirationTime(fields)
   if (fields.duration('ExpirationTTL') !== 0 || (expires !== undefined && expires !== token.expires)) {
     throw new Refused(`Cannot change expiration time of ${accessor}`)
@@ -165,7 +198,9 @@ async function cloneToken(call: EndpointCall, accessor: string): Promise<HttpRes
   const { acl: view } = (await surface.read('default')).view
   const token = liveToken(call, view, aclId(accessor, lookup))
   if (token === undefined) throw new AclNotFound()
-  const { policies, roles, serviceIdentities, nodeIdentities, local, expires } = token
+  if (token.authMethod !== undefined) throw new Refused('Cannot clone a token created from an auth method')
+  const { policies, roles, serviceIdentities, nodeIdentities, templatedPolicies, local, expires } = token
+  const name = fields.text('Name') || token.name
   const secret = surface.acl.newSecret()
   const copy: AclTokenDefinition = {
     accessor: call.services.random.uuid(),
@@ -176,6 +211,8 @@ async function cloneToken(call: EndpointCall, accessor: string): Promise<HttpRes
     roles,
     serviceIdentities,
     nodeIdentities,
+    ...(templatedPolicies && { templatedPolicies }),
+    ...(name && { name }),
     local,
     created: Math.round(call.services.clock.wall()),
     expires,
@@ -211,11 +248,13 @@ function liveToken(call: EndpointCall, view: AclView, accessor: string): AclToke
   return token === undefined || isExpired(token, call.services) ? undefined : token
 }
 
-type TokenContent = Pick<AclTokenDefinition, 'description' | 'roles' | keyof Grants>
+type TokenContent = Pick<AclTokenDefinition, 'name' | 'description' | 'roles' | keyof Grants>
 
 /** What an update replaces. */
 function contentOf(fields: JsonFields, view: AclView, isLocal: boolean): TokenContent {
+  const name = fields.text('Name')
   const content = {
+    ...(name !== '' && { name }),
     description: fields.text('Description'),
     ...grantsOf(fields, view, 'token', isLocal),
     roles: rolesOf(fields, view),
@@ -224,9 +263,18 @@ function contentOf(fields: JsonFields, view: AclView, isLocal: boolean): TokenCo
   return content
 }
 
-function constantOf({ accessor, hash, secret, local, created, expires }: AclToken) {
+function constantOf({ accessor, hash, secret, local, created, expires, authMethod, isCopy }: AclToken) {
+  const login = { ...(authMethod !== undefined && { authMethod }), ...(isCopy && { isCopy }) }
   // The anonymous token has no hash; the state keeps that.
-  return { accessor, hash: hash || '0'.repeat(64), ...(secret !== undefined && { secret }), local, created, expires }
+  return {
+    accessor,
+    hash: hash || '0'.repeat(64),
+    ...(secret !== undefined && { secret }),
+    local,
+    created,
+    expires,
+    ...login,
+  }
 }
 
 function expectSameSecret(given: string, token: AclToken, { surface }: EndpointCall): void {

@@ -7,6 +7,7 @@ import { aclPolicyEndpoints } from './acl-policies.ts'
 import { aclReplicationEndpoints } from './acl-replication.ts'
 import { aclRoleEndpoints } from './acl-roles.ts'
 import { aclRuleEndpoints } from './acl-rules.ts'
+import { aclTemplateEndpoints } from './acl-templates.ts'
 import { aclTokenEndpoints } from './acl-tokens.ts'
 import { aclWhyEndpoints } from './acl-why.ts'
 import { agentEndpoints, localEndpoints, refusalEndpoints } from './agent.ts'
@@ -74,6 +75,7 @@ export const endpointSections: readonly EndpointSection[] = [
       aclTokenEndpoints,
       aclPolicyEndpoints,
       aclRoleEndpoints,
+      aclTemplateEndpoints,
       aclReplicationEndpoints,
       aclRuleEndpoints,
     ],

@@ -32,6 +32,7 @@ import {
   readStore,
   type StoreRead,
 } from './store-reads.ts'
+import { rejectUnknownFields } from './unknown-fields.ts'
 import { toWanAddresses } from './wan-addresses.ts'
 
 /** Time-out for all other datacenters together; after it the result is empty. */
@@ -324,20 +325,6 @@ const knownFields = {
   failover: ['NearestN', 'Datacenters', 'Targets'],
   target: ['Peer', 'Datacenter', 'Partition', 'Namespace'],
   dns: ['TTL'],
-}
-
-function rejectUnknownFields(given: unknown, names: readonly string[]): void {
-  const plain = (name: string) => name.toLowerCase().replaceAll('_', '')
-  for (const [name, value] of Object.entries(given ?? {})) {
-    if (!isZeroValue(value) && !names.some((each) => plain(each) === plain(name))) {
-      throw decodeError(`json: unknown field ${JSON.stringify(name)}`)
-    }
-  }
-}
-
-/** Whether this is the zero value of any Go type, as its encoder writes it. */
-function isZeroValue(value: unknown): boolean {
-  return typeof value === 'object' ? Object.keys(value ?? {}).length === 0 : !value
 }
 
 /** Validates a query by itself, in Consul's order. @throws Refused */

@@ -3,11 +3,13 @@
 import type { AgentSurface, StatePart, StateSource } from '../agent/surface.ts'
 import { BadRequest, Refused } from '../errors.ts'
 import type { Compression } from '../io/io.ts'
-import { firstLevel, type Level } from '../levels.ts'
+import { firstLevel, type Level, newerApiLevel } from '../levels.ts'
 import type { Index, Millis } from '../model.ts'
 import { agentKeysPrefix } from '../notifications/notification-state.ts'
+import { aclLevel } from '../store/acl-commands.ts'
 import { type Command, decodeCommand, encodeCommand, neededLevel } from '../store/command.ts'
 import type { StoreView } from '../store/view.ts'
+import { formerAclRows } from './acl-records.ts'
 import { readArchive, writeArchive } from './archive.ts'
 import { bodyChunks, readBody } from './body.ts'
 import { forwardRequest } from './datacenter-forwarding.ts'
@@ -163,7 +165,8 @@ async function restoreArchive(
     })
     const level = newer.length > 0 ? await target.level() : firstLevel
     for (const [type] of newer.filter(([, needed]) => needed > level)) {
-      const what = settingWords[type] ?? 'tokens, policies and roles'
+      const isKept = level >= aclLevel && (type === 'acl.token.set' || type === 'acl.role.set')
+      const what = isKept ? newerAclWords : (settingWords[type] ?? 'tokens, policies and roles')
       leftOut.set(what, (leftOut.get(what) ?? 0) + 1)
     }
     for (const [what, count] of leftOut) {
@@ -174,7 +177,10 @@ async function restoreArchive(
     const index = await put((take) =>
       read(({ rows, pairs }) =>
         take({
-          rows: rows.filter((row) => neededLevel(row) <= level),
+          rows: (level < newerApiLevel
+            ? rows.flatMap((row) => formerAclRows(row, call.surface.acl.digest))
+            : rows
+          ).filter((row) => neededLevel(row) <= level),
           // Agents would tell of problems that were there then.
           pairs: pairs.filter(([key]) => !key.startsWith(agentKeysPrefix)),
         }),
@@ -225,6 +231,8 @@ async function bodyOf(pieces: AsyncIterable<Uint8Array>): Promise<Pick<HttpRespo
   )
   return { body: '', stream }
 }
+
+const newerAclWords = 'names and auth methods of tokens, or templated policies (ordinary ones take their place)'
 
 const settingWords: Readonly<Record<string, string>> = {
   'naming.set': 'names of projects for containers',

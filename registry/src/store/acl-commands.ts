@@ -1,12 +1,6 @@
 /** Commands that change access control, from `aclLevel` on. The state checks names and references; the faces check everything else. */
 
-import {
-  type AclPolicyDefinition,
-  type AclRoleDefinition,
-  type AclTokenDefinition,
-  type Grants,
-  readOnlyPolicyId,
-} from '../acl/model.ts'
+import type { AclPolicyDefinition, AclRoleDefinition, AclTokenDefinition, Grants } from '../acl/model.ts'
 import type { Level } from '../levels.ts'
 import type { Index, Millis } from '../model.ts'
 import {
@@ -69,6 +63,7 @@ function validateToken(value: unknown): void {
   if (token.secret !== undefined && typeof token.secret !== 'string') throw malformedField('token.secret', 'text', '')
   expectText(token.description, 'token.description')
   for (const field of ['name', 'authMethod']) expectText(token[field] ?? '', `token.${field}`)
+  expectBoolean(token.isCopy ?? false, 'token.isCopy')
   validateGrants(token, 'token')
   for (const each of expectList(token.roles, 'token.roles')) expectUuid(each)
   expectBoolean(token.local, 'token.local')
@@ -108,17 +103,17 @@ export const aclShapes: Readonly<Record<AclCommand['type'], (command: Fields) =>
   ...loginShapes,
 }
 
-/** Whether the command has something that a cluster below `newerApiLevel` would lose. */
+/**
+ * Whether the command has something that a cluster below `newerApiLevel` would lose. `builtin/global-read-only` is an ordinary policy
+ * there, when an archive or the primary datacenter has brought it.
+ */
 export function isOfNewerApi(command: AclCommand): boolean {
-  const isNewer = ({ policies, templatedPolicies = [] }: Grants) =>
-    templatedPolicies.length > 0 || policies.includes(readOnlyPolicyId)
+  const isNewer = ({ templatedPolicies = [] }: Grants) => templatedPolicies.length > 0
   switch (command.type) {
     case 'acl.token.set':
       return isNewer(command.token) || Boolean(command.token.name || command.token.authMethod)
     case 'acl.role.set':
       return isNewer(command.role)
-    case 'acl.policy.set':
-      return command.policy.id === readOnlyPolicyId
     default:
       return Object.hasOwn(loginShapes, command.type)
   }

@@ -4,6 +4,7 @@
  * taken off whatever has them, so no reference is left open. Error texts are those of Consul 1.8.
  */
 
+import { templateWords } from '../acl/implied-policies.ts'
 import {
   type AclPolicy,
   type AclPolicyDefinition,
@@ -93,12 +94,14 @@ export class Acls implements AclView {
 
   /** Brings the built-in policies to the cluster's level. A cluster that never used access control still counts as one. */
   levelRose(index: Index): void {
-    if (this.#level() < newerApiLevel || this.policy(readOnlyPolicyId) !== undefined) return
+    if (this.#level() < newerApiLevel) return
     const management = this.policy(managementPolicyId)
     if (management?.description === managementPolicy.description) {
       this.#putPolicy({ ...management, description: managementDescription, modifyIndex: index })
     }
-    this.#putPolicy({ ...readOnlyPolicy, createIndex: index, modifyIndex: index })
+    // An archive or the primary datacenter may have brought it before.
+    const readOnly = this.policy(readOnlyPolicyId) ?? { ...readOnlyPolicy, createIndex: index }
+    this.#putPolicy({ ...readOnly, modifyIndex: index })
     this.#watchers.changed({ kind: 'acl' })
   }
 
@@ -210,7 +213,9 @@ export class Acls implements AclView {
     if ('error' in result) return result.error
     if (!result.value) return undefined
     if (command.type === 'acl.method.delete') {
-      for (const token of this.tokens()) if (this.#missingMethod(token) !== undefined) this.#removeToken(token)
+      const isOfMethod = ({ authMethod, isCopy }: AclToken) =>
+        authMethod !== undefined && !isCopy && methodKey(authMethod) === methodKey(command.name)
+      for (const token of this.tokens().filter(isOfMethod)) this.#removeToken(token)
     }
     return {}
   }
@@ -237,7 +242,8 @@ export class Acls implements AclView {
     if (!restored) {
       if (create && known !== undefined) return 'Invalid Token: AccessorID is already in use'
       if (!create && known === undefined) return `Cannot find token "${token.accessor}"`
-      const missing = this.#missingPolicy(token) ?? this.#missingRole(token) ?? this.#missingMethod(token)
+      const missing =
+        this.#missingPolicy(token) ?? this.#missingRole(token) ?? (create ? this.#missingMethod(token) : undefined)
       if (missing !== undefined) return missing
     }
     const namesake = create ? this.#byHash.get(token.hash) : undefined
@@ -251,7 +257,7 @@ export class Acls implements AclView {
     if (known !== undefined) this.#byHash.delete(known.hash)
     this.#putToken(row)
     const kind = known === undefined ? 'token-created' : 'token-changed'
-    return { kind, acl: row.accessor, aclName: row.description, news: () => this.#grantsText(row, row.roles) }
+    return { kind, acl: row.accessor, aclName: tokenLabel(row), news: () => this.#grantsText(row, row.roles) }
   }
 
   #putToken(row: AclToken): void {
@@ -264,7 +270,7 @@ export class Acls implements AclView {
     const known = this.token(accessor)
     if (known === undefined) return undefined
     this.#removeToken(known)
-    return { kind: 'token-deleted', acl: accessor, aclName: known.description }
+    return { kind: 'token-deleted', acl: accessor, aclName: tokenLabel(known) }
   }
 
   #expireTokens(upTo: Millis): AclChange | undefined {
@@ -273,7 +279,7 @@ export class Acls implements AclView {
     if (first === undefined) return undefined
     for (const token of expired) this.#removeToken(token)
     if (expired.length > 1) return { kind: 'token-expired', acl: '', aclName: '', count: expired.length }
-    return { kind: 'token-expired', acl: first.accessor, aclName: first.description }
+    return { kind: 'token-expired', acl: first.accessor, aclName: tokenLabel(first) }
   }
 
   #removeToken({ accessor, hash }: AclToken): void {
@@ -286,9 +292,10 @@ export class Acls implements AclView {
     return missing && `No such ACL policy with ID "${missing}"`
   }
 
+  /** A login may come after the deletion of its method. */
   #missingMethod(token: AclTokenDefinition): string | undefined {
-    const { authMethod } = newerTokenFields(token, this.#level())
-    return authMethod && this.authMethod(authMethod) === undefined ? missingMethod(authMethod) : undefined
+    const { authMethod, isCopy } = newerTokenFields(token, this.#level())
+    return authMethod && !isCopy && this.authMethod(authMethod) === undefined ? missingMethod(authMethod) : undefined
   }
 
   #missingRole({ roles }: AclTokenDefinition): string | undefined {
@@ -407,12 +414,14 @@ export class Acls implements AclView {
       ['roles', roles.map((id) => this.role(id)?.name)],
       ['services', serviceIdentities.map(({ service }) => service)],
       ['nodes', nodeIdentities.map(({ node }) => node)],
-      ['templates', templatedPolicies.map(({ template, name }) => `${template} ${name}`.trim())],
+      ['templates', templatedPolicies.map(templateWords)],
     ]
     const given = lists.filter(([, names]) => names.length > 0).map(([what, names]) => `${what} ${names.join(', ')}`)
     return given.length === 0 ? 'without any policy' : given.join('; ')
   }
 }
+
+const tokenLabel = ({ description, name = '' }: AclToken): string => description || name
 
 /** How many lost a policy or a role because it was deleted. */
 function losses(tokens: number, roles: number): string {

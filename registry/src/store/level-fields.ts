@@ -10,7 +10,7 @@ import type { CheckResult, ServiceDefinition } from '../model.ts'
 type ServiceFields = Pick<ServiceDefinition, 'socketPath' | 'ports' | 'locality'>
 type CheckFields = Pick<CheckResult, 'interval' | 'timeout'>
 type GrantFields = Pick<Grants, 'templatedPolicies'>
-type TokenFields = Pick<AclTokenDefinition, 'name' | 'authMethod'>
+type TokenFields = Pick<AclTokenDefinition, 'name' | 'authMethod' | 'isCopy'>
 
 export function newerServiceFields({ socketPath, ports, locality }: ServiceFields, level: Level): ServiceFields {
   if (level < newerApiLevel) return {}
@@ -32,6 +32,8 @@ export function newerGrantFields({ templatedPolicies = [] }: GrantFields, level:
   }
 }
 
-export function newerTokenFields({ name, authMethod }: TokenFields, level: Level): TokenFields {
-  return level < newerApiLevel ? {} : { ...(name && { name }), ...(authMethod && { authMethod }) }
+export function newerTokenFields({ name, authMethod, isCopy }: TokenFields, level: Level): TokenFields {
+  return level < newerApiLevel
+    ? {}
+    : { ...(name && { name }), ...(authMethod && { authMethod, ...(isCopy && { isCopy }) }) }
 }

@@ -1,13 +1,14 @@
 /** A server of dc2 copies access control from one of dc1, through the HTTP API there. */
 import assert from 'node:assert/strict'
 import { setImmediate as turn } from 'node:timers/promises'
-import { anonymousAccessor, managementPolicyId } from '../../src/acl/model.ts'
+import { anonymousAccessor, managementPolicyId, readOnlyPolicyId } from '../../src/acl/model.ts'
 import { checkCommand } from '../../src/agent/acl/command-check.ts'
 import { AclReplication } from '../../src/agent/acl/replication.ts'
 import type { ForwardedRequest } from '../../src/agent/surface.ts'
 import { DatacenterLost } from '../../src/errors.ts'
 import { Random } from '../../src/io/random.ts'
-import type { Command } from '../../src/store/command.ts'
+import { newerApiLevel, newestLevel } from '../../src/levels.ts'
+import { type Command, neededLevel } from '../../src/store/command.ts'
 import { aclPolicy, aclRole, aclToken, aclUuid } from '../store/samples.ts'
 import { SingleNode } from './single-node.ts'
 import { addToken } from './token-with-rules.ts'
@@ -16,9 +17,9 @@ const acl = { enabled: true, defaultPolicy: 'deny' } as const
 const place = { id: '38502396-82fb-bb58-6aeb-e90dac4376ea', name: 'golden2', host: '127.0.0.41', port: 8300 }
 
 /** @param rules of the replication token in dc1 */
-async function two({ copiesTokens = true, rules = 'acl = "write"' } = {}) {
-  const primary = new SingleNode({ acl })
-  const secondary = new SingleNode({ acl, identity: { ...place, datacenter: 'dc2' } })
+async function two({ copiesTokens = true, rules = 'acl = "write"', levels = [newestLevel, newestLevel] } = {}) {
+  const primary = new SingleNode({ acl, level: levels[0]! })
+  const secondary = new SingleNode({ acl, level: levels[1]!, identity: { ...place, datacenter: 'dc2' } })
   const replicator = addToken(primary, 'replicator', rules)
   await secondary.acl.setAgentToken('replication', 'replicator')
   const asked: ForwardedRequest[] = []
@@ -42,6 +43,7 @@ async function two({ copiesTokens = true, rules = 'acl = "write"' } = {}) {
     propose: async (command) => {
       written.push(command.type)
       try {
+        assert.ok(neededLevel(command) <= secondary.store.level)
         return { result: secondary.apply(command) }
       } catch (error) {
         return { result: { error: (error as Error).message } }
@@ -188,6 +190,112 @@ describe('replication of access control', () => {
     world.isLeader = false
     assert.deepEqual(await run(), [])
     assert.equal(replication.status().running, false)
+    await replication.stop()
+  })
+})
+
+describe('replication of what newer Consuls have', () => {
+  const templatedPolicies = [{ template: 'builtin/service', name: 'web', datacenters: [] }]
+  const method = {
+    name: 'ci',
+    type: 'jwt',
+    displayName: '',
+    description: '',
+    tokenLifetime: 0,
+    locality: '',
+    config: '{}',
+  }
+  const setToken = (node: SingleNode, number: number, more: Parameters<typeof aclToken>[1]) => {
+    const token = aclToken(number, { hash: node.acl.digest(`s${number}`), secret: `s${number}`, ...more })
+    node.apply({ type: 'acl.token.set', token, create: true })
+  }
+  const fill = (primary: SingleNode) => {
+    primary.apply({ type: 'acl.method.set', method })
+    primary.apply({ type: 'acl.role.set', role: aclRole(1, { templatedPolicies }), create: true })
+    setToken(primary, 1, { name: 'job', authMethod: 'ci', templatedPolicies })
+    setToken(primary, 2, { roles: [aclUuid(1)], policies: [readOnlyPolicyId] })
+  }
+
+  it("copies the token of a login, which does not end with this datacenter's method of the same name", async () => {
+    const { primary, secondary, replication, run } = await two()
+    fill(primary)
+    await run()
+    assert.equal(replication.status().error, '')
+    assert.partialDeepStrictEqual(secondary.store.acl.token(aclUuid(1)), {
+      name: 'job',
+      authMethod: 'ci',
+      templatedPolicies,
+    })
+    secondary.apply({ type: 'acl.method.set', method })
+    setToken(secondary, 3, { authMethod: 'ci', local: true })
+    secondary.apply({ type: 'acl.method.delete', name: 'ci' })
+    assert.deepEqual(
+      [1, 3].map((number) => secondary.store.acl.token(aclUuid(number))?.name),
+      ['job', undefined],
+    )
+    assert.equal(secondary.store.acl.token(aclUuid(3)), undefined)
+    primary.apply({
+      type: 'acl.token.set',
+      token: { ...primary.store.acl.token(aclUuid(1))!, name: 'b' },
+      create: false,
+    })
+    assert.deepEqual(await run(), ['acl.token.set'])
+    primary.apply({ type: 'acl.method.delete', name: 'ci' })
+    assert.deepEqual(await run(), ['acl.token.delete'])
+    await replication.stop()
+  })
+
+  it('leaves local tokens of the primary there, and deletes the copies that older builds made', async () => {
+    const { primary, secondary, replication, run } = await two()
+    for (const number of [1, 2, 3]) setToken(primary, number, { local: true, created: 1000 })
+    setToken(secondary, 2, { local: true, created: 1000 })
+    setToken(secondary, 3, { local: true, created: 2000 })
+    await run()
+    assert.deepEqual(
+      [1, 2, 3].map((number) => secondary.store.acl.token(aclUuid(number))?.created),
+      [undefined, undefined, 2000],
+    )
+    await replication.stop()
+  })
+
+  it('below their level tokens have the same rights by ordinary policies, and all the rest when it has risen', async () => {
+    const { primary, secondary, replication, run, contents } = await two({ levels: [newerApiLevel, newerApiLevel - 1] })
+    fill(primary)
+    await run()
+    assert.equal(replication.status().error, '')
+    const rights = ['s1', 's2'].map((secret) => {
+      const { authorizer } = secondary.acl.access(secret)
+      return [
+        authorizer.allows('service', 'write', 'web'),
+        authorizer.allows('service', 'write', 'db'),
+        authorizer.allows('key', 'read', 'a'),
+      ]
+    })
+    assert.deepEqual(rights, [
+      [true, false, false],
+      [true, false, true],
+    ])
+    addToken(primary, 'next', '')
+    assert.deepEqual(await run(), ['acl.policy.set', 'acl.token.set'])
+    assert.equal(
+      secondary.logged.filter(({ message }) => message.startsWith('until this datacenter has level')).length,
+      1,
+    )
+    secondary.apply({ type: 'level.set', level: newerApiLevel })
+    addToken(primary, 'last', '')
+    await run()
+    assert.deepEqual(
+      contents(secondary).map((row) => row.replace(',"isCopy":true', '')),
+      contents(primary),
+    )
+    await replication.stop()
+  })
+
+  it('keeps the built-in policy that a primary of a lower level lacks', async () => {
+    const { secondary, replication, run } = await two({ levels: [newerApiLevel - 1, newerApiLevel] })
+    await run()
+    assert.equal(replication.status().error, '')
+    assert.ok(secondary.store.acl.policy(readOnlyPolicyId))
     await replication.stop()
   })
 })

@@ -50,7 +50,13 @@ describe('access control over HTTP', () => {
     assert.equal(other.json().SecretID, '<hidden>')
     assert.equal((await ask('GET /v1/acl/token/self', undefined, token.SecretID)).json().SecretID, token.SecretID)
     assert.equal((await ask(`GET /v1/acl/token/${token.AccessorID}`)).json().SecretID, token.SecretID)
-    assert.doesNotMatch((await ask('GET /v1/acl/tokens')).text, /SecretID/)
+    const listed = async (secret: string) =>
+      (await ask('GET /v1/acl/tokens', undefined, secret))
+        .json()
+        .map(({ SecretID }: { SecretID: string }) => SecretID)
+        .sort()
+    assert.deepEqual(await listed(management), ['anonymous', management, token.SecretID].sort())
+    assert.deepEqual(await listed(token.SecretID), Array(3).fill('<hidden>'))
     assert.equal((await ask('GET /v1/acl/token/self', undefined, '')).said, '403 ACL not found')
   })
 
@@ -130,7 +136,7 @@ describe('access control over HTTP', () => {
       ['PUT /v1/acl/token', { Policies: [{ ID: unknown }] }, `500 No such ACL policy with ID "${unknown}"`],
       ['PUT /v1/acl/token', { Roles: [{ Name: 'x' }] }, '500 No such ACL role with name "x"'],
       ['PUT /v1/acl/token', { Rules: 'x' }, '500 Rules cannot be specified for this token'],
-      ['PUT /v1/acl/token', { AuthMethod: 'x' }, '500 AuthMethod field is disallowed outside of Login'],
+      ['PUT /v1/acl/token', { AuthMethod: 'x' }, '500 AuthMethod field is disallowed outside of login'],
       [
         'PUT /v1/acl/token',
         { ServiceIdentities: [{}] },
@@ -169,7 +175,7 @@ describe('access control over HTTP', () => {
       [
         'PUT /v1/acl/policy',
         { Name: 'a b' },
-        "500 Invalid Policy: invalid Name. Only alphanumeric characters, '-' and '_' are allowed",
+        "500 Invalid Policy: invalid Name. Only alphanumeric characters, a single '/', '-' and '_' are allowed",
       ],
       ['PUT /v1/acl/policy', { Name: 'p', Rules: 'acl = "list"' }, '500 Invalid acl policy: "list"'],
       [
@@ -287,5 +293,9 @@ describe('access control over HTTP', () => {
     assert.deepEqual(new Set(sent), new Set(['dc1 GET /v1/acl/token/self']))
     assert.equal((await agent.request('GET', '/v1/acl/policies')).status, 200)
     assert.equal(sent.length, 4)
+    assert.equal((await agent.request('GET', '/v1/acl/tokens')).status, 200)
+    assert.equal(sent.length, 4)
+    await agent.request('GET', '/v1/acl/tokens', undefined, { 'X-Consul-Token': management })
+    assert.deepEqual(sent.slice(4), ['dc1 GET /v1/acl/tokens'])
   })
 })

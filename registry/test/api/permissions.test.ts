@@ -146,6 +146,8 @@ function isWhole(answer: string): boolean {
 const differences: Record<string, Partial<Row>> = {
   'PUT /v1/agent/service/deregister/unknown': { anonymous: '200', narrow: '200', management: '200' },
   'PUT /v1/agent/check/pass/unknown': sameForAll('500 CheckID "unknown" does not have associated TTL'),
+  // The list has secrets, as in later Consuls.
+  'GET /v1/acl/tokens': { needs: ['acl:write'], partialFor: ['acl:read'] },
   // A query without a name belongs to its session.
   'GET /v1/query/{{q3}}': { needs: ['session:read', 'acl:write'], anonymous: refused },
   'POST /v1/query (without a name)': { needs: ['session:write'], anonymous: refused },
@@ -232,6 +234,9 @@ const others: Row[] = [
   guarded('PUT /v1/acl/policy/00000000-0000-0000-0000-000000000009', 'acl:write', '500', { Name: 'x' }),
   guarded('GET /v1/acl/role/00000000-0000-0000-0000-000000000009', 'acl:read', '404'),
   guarded('PUT /v1/acl/role/00000000-0000-0000-0000-000000000009', 'acl:write', '500', { Name: 'x' }),
+  guarded('GET /v1/acl/templated-policies', 'acl:read'),
+  guarded('GET /v1/acl/templated-policy/name/builtin/dns', 'acl:read'),
+  guarded('POST /v1/acl/templated-policy/preview/builtin/dns', 'acl:read'),
   guarded('GET /v1/acl/rules/translate/00000000-0000-0000-0000-000000000002', 'acl:read'),
   guarded('PUT /v1/acl/update', 'acl:write', '200', { ID: 'x' }),
   guarded('PUT /v1/acl/destroy/x', 'acl:write'),

@@ -3,8 +3,11 @@ import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { gunzipSync, gzipSync } from 'node:zlib'
-import { anonymousAccessor, managementPolicyId } from '../../src/acl/model.ts'
-import { aclToken } from '../store/samples.ts'
+import { anonymousAccessor, managementPolicyId, readOnlyPolicyId } from '../../src/acl/model.ts'
+import { ruleText } from '../../src/acl/rules.ts'
+import { tokenRules } from '../../src/acl/token-authorizer.ts'
+import { newerApiLevel } from '../../src/levels.ts'
+import { aclRole, aclToken, aclUuid } from '../store/samples.ts'
 import { SingleNode } from './single-node.ts'
 
 const session = '6ddeb1e7-e746-3f88-ea56-a58fc603490c'
@@ -116,6 +119,27 @@ describe('HTTP: /v1/snapshot', () => {
       assert.deepEqual(legacy?.legacy, { type: 'client', rules: 'key "a" { policy = "read" }' })
       assert.equal(found('anonymous')?.accessor, anonymousAccessor)
     }
+  })
+
+  it('has names and templated policies of tokens; below their level a token keeps its rights by ordinary policies', async () => {
+    const node = new SingleNode()
+    const templated = (template: string, name = '') => ({
+      templatedPolicies: [{ template, name, datacenters: ['dc1'] }],
+    })
+    node.apply({ type: 'acl.role.set', role: aclRole(1, templated('builtin/service', 'web')), create: true })
+    const grants = { ...templated('builtin/nomad-server'), roles: [aclUuid(1)], policies: [readOnlyPolicyId] }
+    const token = aclToken(1, { ...grants, name: 'job', secret: 's', hash: node.acl.digest('s') })
+    node.apply({ type: 'acl.token.set', token, create: true })
+    const { bytes } = await asking(node)('GET', '/v1/snapshot')
+    const [same, lower] = [new SingleNode(), new SingleNode({ level: newerApiLevel - 1 })]
+    const rules = ({ store: { acl } }: SingleNode) =>
+      tokenRules(acl.token(token.accessor)!, acl, 'dc1').map(ruleText).sort()
+    for (const other of [same, lower]) {
+      assert.equal(textOf(await asking(other)('PUT', '/v1/snapshot', bytes)), '200 ')
+      assert.deepEqual(rules(other), rules(node))
+    }
+    assert.partialDeepStrictEqual(same.store.acl.token(token.accessor), token)
+    assert.ok(lower.logged.some(({ level, message }) => level === 'warn' && /has names and auth methods/.test(message)))
   })
 
   it('keeps its tokens when the archive is of a cluster without access control', async () => {

@@ -44,6 +44,34 @@ describe('commands under access control', () => {
     }
   })
 
+  it('give a token a name and templates, and show all its rules', async () => {
+    const said = async (line: string) => {
+      const { code, output } = await type(`acl ${line}`.split(' '))
+      assert.equal(code, 0, output)
+      return output
+    }
+    const role = await said('role create -name=resolver -templated-policy=builtin/nomad-client')
+    const replaced = await said(
+      `role update -id=${/^ID: +(\S+)/.exec(role)?.[1]} -replace-templated-policy=builtin/dns`,
+    )
+    assert.match(replaced, /\nTemplated Policies:\n {3}builtin\/dns\n {6}Datacenters: all\n\n$/)
+    const made = await said('token create -name=job -role-name=resolver -templated-policy=builtin/node -var=name:n1')
+    const [, id, secret] = /^AccessorID: +(\S+)\nSecretID: +(\S+)\nName: +job\n/.exec(made) ?? assert.fail(made)
+    await said(`token update -id=${id} -append-templated-policy=builtin/service -var=name:web`)
+    assert.match(await said('token list'), new RegExp(`SecretID: +${secret}\nName: +job\n`))
+    assert.match(
+      await said(`token read -id=${id} -expanded`),
+      /\n\t{3}node "n1" \{.*\n\t{3}service "web" \{.*\n\tRole Name: resolver\n.*\n\t{5}query_prefix "" \{.*\nDefault Policy: deny\n/s,
+    )
+    assert.match(await said('templated-policy list'), /^builtin\/api-gateway\nbuiltin\/dns\n/)
+    assert.match(await said('templated-policy read -name=builtin/node'), /\tName: String - Required\n/)
+    assert.match(await said('templated-policy preview -name=builtin/node -var=name:n2'), /\nnode "n2" \{/)
+    assert.deepEqual(await type(['acl', 'token', 'create', '-service-identity=web', '-var=name:web']), {
+      code: 1,
+      output: 'Expected -var with one templated policy, received 0\n',
+    })
+  })
+
   it('ask at a terminal before a token loses what was not mentioned, and warn a script', async () => {
     const made = await type(['acl', 'token', 'create', '-service-identity=web', '-format=json'])
     const { AccessorID } = JSON.parse(made.output)

@@ -22,6 +22,8 @@ interface Step {
   as?: string
   /** Lines that only Consul's command prints, or only ours. */
   differs?: { there?: readonly string[]; here?: readonly string[] }
+  /** Takes back what our agent answers as later Consuls do. */
+  former?: (output: string) => string
 }
 
 const both = (there: string, here: string) => ({ there: [there], here: [here] })
@@ -29,10 +31,21 @@ const step = (words: Step['words'], differs?: Step['differs']): Step => ({ words
 const asWeak = (words: Step['words']): Step => ({ words, as: secret })
 const old = 'key "a" { policy = "read" }\noperator = "read" # all\n'
 
+const formerPolicies = (output: string) =>
+  output
+    .replace(/^builtin\/global-read-only:\n(?: {3}.*\n)+/m, '')
+    .replace(/ {4}\{\s+"ID": "[0-]+2",\s+"Name": "builtin\/global-read-only",[^}]+\},?\n/, '')
+    .replace(
+      'A built-in policy that grants read and write access to all Consul features',
+      'Builtin Policy that grants unlimited access',
+    )
+
 const steps: readonly Step[] = [
-  ...['acl bootstrap', 'acl token list', 'acl token list -meta', 'acl token list -format=json'].map((words) =>
-    step(words),
+  step('acl bootstrap'),
+  ...['acl token list', 'acl token list -meta'].map((words) =>
+    step(words, { here: ['SecretID:         <id>', 'SecretID:         anonymous'] }),
   ),
+  step('acl token list -format=json', { here: ['        "SecretID": "<id>"', '        "SecretID": "anonymous"'] }),
   step([
     'acl',
     'policy',
@@ -46,10 +59,13 @@ const steps: readonly Step[] = [
   step('acl policy create -name=pa'),
   step('acl policy create -name=pb -rules=@FOLDER/rules.hcl -format=json'),
   step('acl policy create -name=pa'),
-  step('acl policy create -name=a/b'),
+  { words: 'acl policy create -name=a.b', former: (output) => output.replace(" a single '/',", '') },
   step('acl policy create'),
   step('acl policy create -name=x -rules=x -from-token=y'),
-  ...['acl policy list', 'acl policy list -meta', 'acl policy list -format=json'].map((words) => step(words)),
+  ...['acl policy list', 'acl policy list -meta', 'acl policy list -format=json'].map((words) => ({
+    words,
+    former: formerPolicies,
+  })),
   ...['-id={web}', '-id={web…} -meta', '-name=web -format=json', '-name=nope', '-id=nope', `-id=${unknown}`, ''].map(
     (which) => step(`acl policy read ${which}`.trim()),
   ),
@@ -187,7 +203,10 @@ class Speaker {
     this.#run = run
   }
 
-  async says({ words, as = this.#secret }: Step, folder: string): Promise<{ code: number | null; lines: string[] }> {
+  async says(
+    { words, as = this.#secret, former }: Step,
+    folder: string,
+  ): Promise<{ code: number | null; lines: string[] }> {
     const given = (typeof words === 'string' ? words.split(' ') : words).map((word) =>
       word
         .replace('FOLDER', folder)
@@ -197,7 +216,7 @@ class Speaker {
     const [, id, name] = /ID"?: +"?([0-9a-f-]{36})"?,?\s+"?Name"?: +"?([\w-]+)/.exec(output) ?? []
     if (id !== undefined && name !== undefined) this.#ids.set(name, id)
     if (this.#secret === '') this.#secret = /SecretID: +(\S+)/.exec(output)?.[1] ?? ''
-    return { code, lines: shape(output) }
+    return { code, lines: shape(former?.(output) ?? output) }
   }
 }
 

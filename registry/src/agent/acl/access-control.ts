@@ -140,6 +140,10 @@ export class AccessControl implements AclSurface {
     return this.#settings.defaultPolicy
   }
 
+  get downPolicy(): string {
+    return this.#settings.downPolicy ?? 'extend-cache'
+  }
+
   get keyListPolicy(): boolean {
     return this.#settings.keyListPolicy === true
   }
@@ -242,14 +246,14 @@ export class AccessControl implements AclSurface {
         throw this.#notFound(origin)
       return this.forwardedAccess('')
     }
-    const { accessor, description } = token ?? view().token(anonymousAccessor)!
+    const { accessor, description, name = '' } = token ?? view().token(anonymousAccessor)!
     // Some give the recovery token and a token of the cluster the same secret: then it may do what the latter may, as in Consul.
     const authorizer = () =>
       isRecovery && this.#downAuthorizer() === nothing ? this.#recovery : this.#authorizerOf(accessor, origin)
     return {
       accessor,
       key: token === undefined ? '' : key,
-      description,
+      description: description || name,
       origin: token === undefined ? 'anonymous' : origin,
       get authorizer() {
         return authorizer()

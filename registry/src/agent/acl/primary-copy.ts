@@ -1,24 +1,28 @@
 /**
  * Makes the policies, roles and tokens of this datacenter those of the primary one, command by command. What others refer to is
- * written first and deleted last. Local tokens are left alone.
+ * written first and deleted last. Local tokens are left alone, here and there. Below `newerApiLevel` rows are copied
+ * as `formerRow` makes them, and again in full when the level has risen.
  */
 
 import { policyHash, roleHash, tokenHash } from '../../acl/content-hash.ts'
+import { formerRow, policyDefinition, templatePolicy } from '../../acl/implied-policies.ts'
 import {
   type AclPolicyDefinition,
-  type AclRole,
+  type AclRoleDefinition,
   type AclToken,
   type AclTokenDefinition,
   type AclView,
   anonymousAccessor,
   type Grants,
   managementPolicyId,
+  readOnlyPolicyId,
 } from '../../acl/model.ts'
 import type { AclPolicyShape, AclRoleShape, AclTokenShape } from '../../api/acl-shapes.ts'
+import { type Level, newerApiLevel } from '../../levels.ts'
 import type { AclCommand } from '../../store/acl-commands.ts'
 import type { Result } from '../../store/command.ts'
 import type { PrimaryReader } from './primary-reader.ts'
-import { policyOf, roleOf, tokenOf, wallTime } from './primary-rows.ts'
+import { grantsOf, policyOf, roleOf, tokenOf, wallTime } from './primary-rows.ts'
 import { rowDifferences } from './row-differences.ts'
 
 /** The lists of the primary datacenter. */
@@ -31,6 +35,7 @@ interface PrimaryLists {
 
 interface PrimaryCopyOptions {
   view: () => AclView
+  level: () => Level
   digest: (text: string) => string
   reader: Pick<PrimaryReader, 'row'>
   /** @throws NotLeader, LeadershipLost */
@@ -46,6 +51,8 @@ export class PrimaryCopy {
   /** Writes that the state did not allow in this run. */
   #refusals: string[] = []
   #written = 0
+  /** Whether this run began below `newerApiLevel`. */
+  #isFormer = false
 
   constructor(options: PrimaryCopyOptions) {
     this.#options = options
@@ -57,14 +64,20 @@ export class PrimaryCopy {
     this.#written = 0
     const { digest } = this.#options
     const acl = this.#options.view()
-    const policyChanges = rowDifferences(policies.map(listedRow), acl.policies(), (row) => policyHash(row, digest))
+    this.#isFormer = this.#options.level() < newerApiLevel
+    const substitutes = this.#substitutes([...roles, ...(tokens ?? []).filter(({ Local }) => !Local)])
+    const listed = [
+      ...policies.map(listedRow),
+      ...[...substitutes.values()].map((row) => ({ ...row, hash: policyHash(row, digest) })),
+    ]
+    const policyChanges = rowDifferences(listed, acl.policies(), (row) => policyHash(row, digest))
     const roleChanges = rowDifferences(roles.map(listedRow), acl.roles(), (row) => roleHash(row, digest))
     const tokenChanges = tokens && this.#tokenChanges(tokens, acl)
     const goneTokens = new Set(tokenChanges?.gone.map(({ id }) => id))
     try {
       // A name that moves from one row to another is free in between.
       for (const row of policyChanges.inTheWay) await this.#setPolicy({ ...row, name: row.id })
-      await this.#forEach(policyChanges.changed, (id) => this.#readPolicy(id, signal))
+      await this.#forEach(policyChanges.changed, (id) => this.#readPolicy(id, substitutes.get(id), signal))
       for (const row of roleChanges.inTheWay) await this.#setRole({ ...row, name: row.id })
       const changedRoles = new Set(roleChanges.changed)
       for (const role of roles) if (changedRoles.has(role.ID)) await this.#setRole(roleOf(role))
@@ -73,7 +86,9 @@ export class PrimaryCopy {
       // Also if the primary was lost halfway: what was revoked there must not go on here.
       for (const accessor of goneTokens) await this.#write({ type: 'acl.token.delete', accessor }, accessor)
       for (const { id } of roleChanges.gone) await this.#write({ type: 'acl.role.delete', id }, id)
-      for (const { id } of policyChanges.gone) await this.#write({ type: 'acl.policy.delete', id }, id)
+      // A primary of a lower level lacks a built-in policy.
+      for (const { id } of policyChanges.gone)
+        if (!this.#isBuiltin(id)) await this.#write({ type: 'acl.policy.delete', id }, id)
     }
     const [first] = this.#refusals
     if (first === undefined) return this.#written
@@ -81,18 +96,41 @@ export class PrimaryCopy {
     throw new Error(`not copied: ${first}${others}`)
   }
 
-  #tokenChanges(tokens: readonly AclTokenShape[], acl: AclView) {
+  /** The policies that take the place of templated ones, by id. */
+  #substitutes(rows: readonly (AclRoleShape | AclTokenShape)[]): Map<string, AclPolicyDefinition> {
+    const templated = this.#isFormer ? rows.flatMap((row) => grantsOf(row).templatedPolicies ?? []) : []
+    const policies = templated.map((use) => policyDefinition(templatePolicy(use), this.#options.digest))
+    return new Map(policies.map((policy) => [policy.id, policy]))
+  }
+
+  /** The row as this datacenter can store it. */
+  #storable<Row extends AclTokenDefinition | AclRoleDefinition>(given: Row): Row {
+    const row = this.#isFormer ? formerRow(given, this.#options.digest).row : given
+    return { ...row, policies: this.#knownPolicies(row) }
+  }
+
+  #isBuiltin(id: string): boolean {
+    return id === managementPolicyId || (id === readOnlyPolicyId && this.#options.level() >= newerApiLevel)
+  }
+
+  #tokenChanges(all: readonly AclTokenShape[], acl: AclView) {
     const { digest } = this.#options
-    const listed = new Set(tokens.map(({ AccessorID }) => AccessorID))
+    const tokens = all.filter(({ Local }) => !Local)
+    const listed = new Map(all.map((token) => [token.AccessorID, token]))
+    // Older builds have copied local tokens, too: such a copy has the time of its original, and is deleted.
+    const isListed = (token: AclToken) => {
+      const original = listed.get(token.accessor)
+      return original !== undefined && (!original.Local || wallTime(original.CreateTime) === token.created)
+    }
     const ours = acl
       .tokens()
-      .filter(({ accessor, local }) => listed.has(accessor) || !(local || accessor === anonymousAccessor))
-      .map((token) => ({ ...token, id: token.accessor, name: token.accessor }))
+      .filter((token) => isListed(token) || !(token.local || token.accessor === anonymousAccessor))
+      .map((token) => ({ token, id: token.accessor, name: token.accessor }))
     // One that was made anew under the same accessor has another time, and another secret.
     const theirs = tokens.map(({ AccessorID, Hash, CreateTime }) => {
       return { id: AccessorID, name: AccessorID, hash: `${Hash} ${wallTime(CreateTime)}` }
     })
-    return rowDifferences(theirs, ours, (token) => `${tokenHash(token, digest)} ${token.created}`)
+    return rowDifferences(theirs, ours, ({ token }) => `${tokenHash(token, digest)} ${token.created}`)
   }
 
   /** Reads several at a time, and writes them one after the other. @param read resolves to how to write it */
@@ -102,7 +140,8 @@ export class PrimaryCopy {
     }
   }
 
-  async #readPolicy(id: string, signal: AbortSignal) {
+  async #readPolicy(id: string, substitute: AclPolicyDefinition | undefined, signal: AbortSignal) {
+    if (substitute !== undefined) return () => this.#setPolicy(substitute)
     const found = await this.#options.reader.row<AclPolicyShape>('policy', id, signal)
     return found && (() => this.#setPolicy(policyOf(found)))
   }
@@ -110,18 +149,18 @@ export class PrimaryCopy {
   async #setPolicy(policy: AclPolicyDefinition): Promise<void> {
     const { view, digest } = this.#options
     const known = view().policy(policy.id)
-    // Its rules belong to the build: another one may write them in other words.
-    const next = known?.id === managementPolicyId ? { ...policy, rules: known.rules } : policy
+    // The rules of a built-in policy belong to the build: another one may write them in other words.
+    const next = known !== undefined && this.#isBuiltin(known.id) ? { ...policy, rules: known.rules } : policy
     // Builds may differ in their hashes.
     if (known !== undefined && policyHash(known, digest) === policyHash(next, digest)) return
     const command = { type: 'acl.policy.set', policy: next, create: known === undefined } as const
     await this.#write(command, `policy ${JSON.stringify(policy.name)}`)
   }
 
-  async #setRole(given: Omit<AclRole, 'createIndex' | 'modifyIndex'>): Promise<void> {
+  async #setRole(given: AclRoleDefinition): Promise<void> {
     const { view, digest } = this.#options
     const known = view().role(given.id)
-    const role = { ...given, policies: this.#knownPolicies(given) }
+    const role = this.#storable(given)
     if (known !== undefined && roleHash(known, digest) === roleHash(role, digest)) return
     await this.#write({ type: 'acl.role.set', role, create: known === undefined }, `role ${JSON.stringify(role.name)}`)
   }
@@ -146,7 +185,7 @@ export class PrimaryCopy {
     const { view, digest } = this.#options
     const acl = view()
     const roles = given.roles.filter((id) => acl.role(id) !== undefined)
-    const token = { ...given, policies: this.#knownPolicies(given), roles }
+    const token = this.#storable({ ...given, roles })
     const named = `token ${token.accessor}`
     const known = acl.token(token.accessor)
     const isSame = known !== undefined && isSameToken(known, token)

@@ -13,7 +13,12 @@ export function roleOf(json: AclRoleShape): AclRoleDefinition {
   return { id: json.ID, name: json.Name, description: json.Description, ...grantsOf(json) }
 }
 
-function grantsOf({ Policies, ServiceIdentities, NodeIdentities }: AclGrantsShape): Grants {
+export function grantsOf({ Policies, ServiceIdentities, NodeIdentities, TemplatedPolicies }: AclGrantsShape): Grants {
+  const templatedPolicies = (TemplatedPolicies ?? []).map(({ TemplateName, TemplateVariables, Datacenters }) => ({
+    template: TemplateName,
+    name: TemplateVariables?.name ?? '',
+    datacenters: Datacenters ?? [],
+  }))
   return {
     policies: (Policies ?? []).map(({ ID = '' }) => ID),
     serviceIdentities: (ServiceIdentities ?? []).map(({ ServiceName, Datacenters }) => ({
@@ -24,6 +29,7 @@ function grantsOf({ Policies, ServiceIdentities, NodeIdentities }: AclGrantsShap
       node: NodeName,
       datacenter: Datacenter,
     })),
+    ...(templatedPolicies.length > 0 && { templatedPolicies }),
   }
 }
 
@@ -39,6 +45,8 @@ export function tokenOf(json: AclTokenShape, secret: string, digest: Digest): Ac
     local: json.Local,
     created: wallTime(json.CreateTime),
     expires: wallTime(json.ExpirationTime),
+    ...(json.Name && { name: json.Name }),
+    ...(json.AuthMethod && { authMethod: json.AuthMethod, isCopy: true }),
   }
   // The API does not tell of which kind a token of before Consul 1.4 is; the hash of its content does.
   const rules = json.Rules ?? ''

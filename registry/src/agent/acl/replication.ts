@@ -6,6 +6,7 @@
 import type { AclPolicyShape, AclRoleShape, AclTokenShape } from '../../api/acl-shapes.ts'
 import { NotLeader } from '../../errors.ts'
 import type { Io } from '../../io/io.ts'
+import { newerApiLevel } from '../../levels.ts'
 import type { Index, Millis } from '../../model.ts'
 import { type AclCommand, aclLevel } from '../../store/acl-commands.ts'
 import type { Result } from '../../store/command.ts'
@@ -47,13 +48,20 @@ export class AclReplication {
   #index: Index = 0
   /** Of the term in which this server leads. */
   #term: AbortController | undefined
+  #hasToldOfLevel = false
 
   constructor(options: AclReplicationOptions) {
     this.#options = options
     const { io, acl, view, node, primary, http, propose } = options
     const token = () => acl.tokens.get('replication')
     this.#reader = new PrimaryReader({ datacenter: primary, node, token, http })
-    this.#copy = new PrimaryCopy({ view: () => view.acl, digest: acl.digest, reader: this.#reader, propose })
+    this.#copy = new PrimaryCopy({
+      view: () => view.acl,
+      level: () => view.level,
+      digest: acl.digest,
+      reader: this.#reader,
+      propose,
+    })
     this.#reconciler = new Reconciler({
       work: () => this.#run(),
       every: runInterval,
@@ -120,6 +128,7 @@ export class AclReplication {
     const roles = await this.#reader.list<AclRoleShape>('roles', 0, signal)
     const tokens = copiesTokens ? await this.#reader.list<AclTokenShape>('tokens', 0, signal) : undefined
     const lists = { policies: policies.rows, roles: roles.rows, tokens: tokens?.rows }
+    this.#tellOfLevel([...roles.rows, ...(tokens?.rows ?? [])])
     const before = view.acl.index
     const changes = await this.#copy.update(lists, signal)
     // One index counts for all tables, so the next run waits for what came after the first list.
@@ -133,6 +142,21 @@ export class AclReplication {
     }
     const level = view.acl.index === before ? 'debug' : 'info'
     io.log(level, 'acl', 'ACL replication completed through remote index', { index: policies.index, changes })
+  }
+
+  #tellOfLevel(rows: readonly (AclRoleShape | AclTokenShape)[]): void {
+    const { io, view } = this.#options
+    if (this.#hasToldOfLevel || view.level >= newerApiLevel) return
+    this.#hasToldOfLevel = rows.some(
+      (row) => row.TemplatedPolicies || ('Local' in row && !row.Local && (row.Name || row.AuthMethod)),
+    )
+    if (!this.#hasToldOfLevel) return
+    const until = `until this datacenter has level ${newerApiLevel}`
+    io.log(
+      'info',
+      'acl',
+      `${until}, templated policies are copied as ordinary ones, and tokens without name and auth method`,
+    )
   }
 
   #onFailure(error: Error): void {

@@ -18,7 +18,7 @@ export function initialManagementToken({ secret, hash, acl, uuid, wall }: Initia
     accessor: uuid(),
     hash,
     secret,
-    description: 'Master Token',
+    description: 'Initial Management Token',
     policies: [managementPolicyId],
     roles: [],
     serviceIdentities: [],

@@ -12,7 +12,7 @@ export const aclPolicyCreate: Command = {
   flags: [
     ...aclFlags,
     ...policyFlags,
-    { name: 'name', takes: 'value', value: 'name', help: 'Letters, digits, "-" and "_".' },
+    { name: 'name', takes: 'value', value: 'name', help: 'Letters, digits, "-", "_" and one "/".' },
     {
       name: 'from-token',
       takes: 'value',

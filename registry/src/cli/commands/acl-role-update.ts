@@ -1,7 +1,7 @@
 /** `acl role update`: changes a role, and so all tokens that have it. */
 import { type Command, during, type Invocation, WrongUsage } from '../command.ts'
 import { aclFlags } from './shared/acl-flags.ts'
-import { givenGrants, grantFlags, mergedGrants } from './shared/acl-grants.ts'
+import { appendFlags, givenGrants, grantFlags, mergedGrants, replaceTemplateFlag } from './shared/acl-grants.ts'
 import { roleId, roleNotFound, rowFlags } from './shared/acl-names.ts'
 import { printRole } from './shared/acl-text.ts'
 
@@ -15,6 +15,8 @@ export const aclRoleUpdate: Command = {
     ...aclFlags,
     ...rowFlags('role'),
     ...grantFlags,
+    ...appendFlags.filter(({ name }) => name === 'append-templated-policy'),
+    replaceTemplateFlag,
     { name: 'description', takes: 'value', value: 'text', help: 'What the role is for.' },
     { name: 'no-merge', takes: 'nothing', help: 'What is not given becomes empty, except the name.' },
   ],
@@ -25,9 +27,10 @@ export const aclRoleUpdate: Command = {
     const id = await during('Error determining role ID', roleId(client.acl, given))
     const role = await during('Error when retrieving current role', client.acl.role.read({ id }))
     if (role === undefined) throw roleNotFound('ID', id)
-    const grants = await givenGrants(call)
+    const grants = mergedGrants(await givenGrants(call), await givenGrants(call, 'append-'))
+    const kept = flagValues.has(replaceTemplateFlag.name) ? { ...role, TemplatedPolicies: [] } : role
     const isMerged = flagValues.get('no-merge') !== 'true'
-    const { Roles: _, ...changed } = isMerged ? mergedGrants(role, grants) : grants
+    const { Roles: _, ...changed } = isMerged ? mergedGrants(kept, grants) : grants
     const request = {
       ...changed,
       ID: id,

@@ -12,6 +12,7 @@ export const aclTokenCreate: Command = {
 
     $ registry acl token create -description="web on host1" -service-identity=web
     $ registry acl token create -description="agent of host1" -node-identity=host1:dc1
+    $ registry acl token create -name=dns -templated-policy=builtin/dns
     $ registry acl token create -policy-name=kv-read -expires-ttl=8h`,
   takesNoArguments: true,
   flags: [
@@ -20,6 +21,7 @@ export const aclTokenCreate: Command = {
     ...roleFlags,
     { name: 'accessor', takes: 'value', value: 'uuid', help: 'Default: random.' },
     { name: 'secret', takes: 'value', value: 'uuid', help: 'Default: random.' },
+    { name: 'name', takes: 'value', value: 'text', help: 'A short name beside the description.' },
     { name: 'description', takes: 'value', value: 'text', help: 'What the token is for.' },
     { name: 'expires-ttl', takes: 'value', value: '8h', help: 'Ends after this time, 1m to 24h. Default: never.' },
     { name: 'local', takes: 'nothing', help: 'Counts in this datacenter only.' },
@@ -31,12 +33,15 @@ export const aclTokenCreate: Command = {
       throw new WrongUsage(
         'Cannot create a token without specifying -policy-name, -policy-id, -role-name, -role-id, -service-identity, or -node-identity at least once',
       )
-    const [accessor, secret, ttl] = ['accessor', 'secret', 'expires-ttl'].map((flag) => flagValues.get(flag) ?? '')
+    const [name, accessor, secret, ttl] = ['name', 'accessor', 'secret', 'expires-ttl'].map(
+      (flag) => flagValues.get(flag) ?? '',
+    )
     if (ttl) await during('-expires-ttl', () => parseDuration(ttl))
     const token: AclTokenRequest = {
       ...grants,
       Description: flagValues.get('description') ?? '',
       Local: flagValues.get('local') === 'true',
+      ...(name ? { Name: name } : {}),
       ...(accessor ? { AccessorID: accessor } : {}),
       ...(secret ? { SecretID: secret } : {}),
       ...(ttl ? { ExpirationTTL: ttl } : {}),

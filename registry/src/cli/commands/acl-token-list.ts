@@ -1,4 +1,4 @@
-/** `acl token list`: lists the tokens, without their secrets. */
+/** `acl token list`: lists the tokens. */
 import type { Command, Invocation } from '../command.ts'
 import { aclFlags } from './shared/acl-flags.ts'
 import { printTokens } from './shared/acl-text.ts'
@@ -6,7 +6,9 @@ import { printTokens } from './shared/acl-text.ts'
 export const aclTokenList: Command = {
   usage: 'acl token list [options]',
   takesNoArguments: true,
-  help: `    $ registry acl token list
+  help: `Secrets are shown to a token that may write ACLs; others read <hidden>.
+
+    $ registry acl token list
     $ registry acl token list -format=json`,
   errorPrefix: 'Failed to retrieve the token list',
   flags: aclFlags,

@@ -10,6 +10,7 @@ import {
   grantFlags,
   isWithoutGrants,
   mergedGrants,
+  replaceTemplateFlag,
   roleFlags,
 } from './shared/acl-grants.ts'
 import { accessorFlags, accessorGiven, tokenAccessor } from './shared/acl-names.ts'
@@ -21,6 +22,7 @@ const kinds = {
   Roles: 'roles',
   ServiceIdentities: 'service-identities',
   NodeIdentities: 'node-identities',
+  TemplatedPolicies: 'templated-policies',
 } as const
 type Kind = keyof typeof kinds
 const allKinds = Object.keys(kinds) as Kind[]
@@ -39,11 +41,13 @@ with "append"; to change the description alone, those that begin with "merge".
     ...grantFlags,
     ...roleFlags,
     ...appendFlags,
+    replaceTemplateFlag,
     ...Object.values(kinds).map((name) => ({
       name: `merge-${name}`,
       takes: 'nothing' as const,
       help: `Keep the ${name.replace('-', ' ')} that the token has.`,
     })),
+    { name: 'name', takes: 'value', value: 'text', help: 'A short name beside the description.' },
     { name: 'description', takes: 'value', value: 'text', help: 'What the token is for.' },
     {
       name: 'upgrade-legacy',
@@ -65,6 +69,8 @@ with "append"; to change the description alone, those that begin with "merge".
     const grants = await updatedGrants(call, token)
     if (!(await losesAsMeant(call, token, grants))) return 1
     const changed = { ...token, ...grants, Description: flagValues.get('description') || token.Description }
+    const name = flagValues.get('name')
+    if (name) changed.Name = name
     if (isUpgrade) delete changed.Rules
     printToken(call, await during(`Failed to update token ${accessor}`, client.acl.token.update(accessor, changed)))
     return 0
@@ -99,6 +105,10 @@ async function losesAsMeant(call: Invocation, token: AclTokenShape, grants: Gran
 }
 
 function nameOf(grant: object): string {
-  const { Name, ServiceName, NodeName } = grant as Record<string, string | undefined>
-  return Name ?? (ServiceName === undefined ? `node identity ${NodeName}` : `service identity ${ServiceName}`)
+  const { Name, ServiceName, NodeName, TemplateName } = grant as Record<string, string | undefined>
+  return (
+    Name ??
+    TemplateName ??
+    (ServiceName === undefined ? `node identity ${NodeName}` : `service identity ${ServiceName}`)
+  )
 }

@@ -32,6 +32,7 @@ const registrations: ValueSource = async (client) =>
 const policies: ValueSource = async ({ acl }) => named((await acl.policy.list()).map(({ Name }) => Name))
 const policyIds: ValueSource = async ({ acl }) =>
   (await acl.policy.list()).map(({ ID: value, Name: name }) => ({ value, name }))
+const templates: ValueSource = async ({ acl }) => named(Object.keys(await acl.template.list()))
 const roles: ValueSource = async ({ acl }) => named((await acl.role.list()).map(({ Name }) => Name))
 const roleIds: ValueSource = async ({ acl }) =>
   (await acl.role.list()).map(({ ID: value, Name: name }) => ({ value, name }))
@@ -62,6 +63,10 @@ const ofFlags: Readonly<Record<string, ValueSource>> = {
   service: services,
   'service-identity': services,
   'append-service-identity': services,
+  'templated-policy': templates,
+  'append-templated-policy': templates,
+  'replace-templated-policy': templates,
+  'acl templated-policy name': templates,
   'acl policy id': policyIds,
   'acl policy name': policies,
   'acl policy create name': [],

@@ -9,8 +9,8 @@ import type { PageAccess } from '../page-access.ts'
 import { copyButton } from './copy.ts'
 
 /** As people know it; those without a description by their public name. */
-export const tokenName = ({ accessor, description }: Pick<TokenAccess, 'accessor' | 'description'>): string =>
-  description === '' ? accessor : description
+export const tokenName = (token: Pick<TokenAccess, 'accessor' | 'description'> & { name?: string }): string =>
+  token.description || token.name || token.accessor
 
 /** `“deploy” may not change the key app/a` */
 function refusalHeadline(need: Need, { token, signIn }: PageAccess): string {

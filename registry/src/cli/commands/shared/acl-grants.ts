@@ -1,10 +1,11 @@
-/** The flags that say what a token or a role is made of: policies, roles and identities. */
+/** The flags that say what a token or a role is made of: policies, roles, identities and templated policies. */
 import type {
   AclGrantsShape,
   AclLink,
   AclTokenRequest,
   NodeIdentityShape,
   ServiceIdentityShape,
+  TemplatedPolicyShape,
 } from '../../../api/acl-shapes.ts'
 import { CommandFailed, during, type Invocation } from '../../command.ts'
 import type { Flag } from '../../flags.ts'
@@ -12,7 +13,7 @@ import { policyId, roleId } from './acl-names.ts'
 
 const more = 'May be given several times.'
 
-export const grantFlags: readonly Flag[] = [
+const kindFlags: readonly Flag[] = [
   { name: 'policy-id', takes: 'value', value: 'id', help: `A policy; a unique beginning is enough. ${more}` },
   { name: 'policy-name', takes: 'value', value: 'name', help: `A policy. ${more}` },
   {
@@ -27,7 +28,30 @@ export const grantFlags: readonly Flag[] = [
     value: 'node:datacenter',
     help: `What the agent of this node needs. ${more}`,
   },
+  {
+    name: 'templated-policy',
+    takes: 'value',
+    value: 'name',
+    help: `The rules of a template, such as builtin/dns; see "acl templated-policy list". ${more}`,
+  },
 ]
+
+export const variableFlag: Flag = {
+  name: 'var',
+  takes: 'value',
+  value: 'name:value',
+  help: 'The variable of the templated policy, as in name:web.',
+}
+
+export const grantFlags: readonly Flag[] = [...kindFlags, variableFlag]
+
+/** Of commands that change a token or a role. */
+export const replaceTemplateFlag: Flag = {
+  name: 'replace-templated-policy',
+  takes: 'value',
+  value: 'name',
+  help: `As -templated-policy, in place of the templated policies that it has. ${more}`,
+}
 
 export const roleFlags: readonly Flag[] = [
   { name: 'role-id', takes: 'value', value: 'id', help: `A role; a unique beginning is enough. ${more}` },
@@ -35,10 +59,10 @@ export const roleFlags: readonly Flag[] = [
 ]
 
 /** As in newer Consuls: what is given is added to what the token has. */
-export const appendFlags: readonly Flag[] = [...grantFlags, ...roleFlags].map((flag) => ({
+export const appendFlags: readonly Flag[] = [...kindFlags, ...roleFlags].map((flag) => ({
   ...flag,
   name: `append-${flag.name}`,
-  help: `As -${flag.name}, and the token keeps what it has of the kind.`,
+  help: `As -${flag.name}, and it keeps what it has of the kind.`,
 }))
 
 /** Names are resolved by the servers. */
@@ -47,12 +71,14 @@ export interface Grants {
   Roles: AclLink[]
   ServiceIdentities: ServiceIdentityShape[]
   NodeIdentities: NodeIdentityShape[]
+  TemplatedPolicies: TemplatedPolicyShape[]
 }
 
 /** @param variant `append-` for `-append-policy-name` @throws CommandFailed in Consul's words */
 export async function givenGrants(call: Invocation, variant: '' | 'append-' = ''): Promise<Grants> {
   const { client, allValues } = call
   const given = (flag: string) => allValues(`${variant}${flag}`)
+  const variables = templateVariables(call)
   const links = async (kind: 'policy' | 'role', idOf: typeof policyId): Promise<AclLink[]> => {
     const found = given(`${kind}-name`).map((Name): AclLink => ({ Name }))
     for (const prefix of given(`${kind}-id`)) {
@@ -63,12 +89,32 @@ export async function givenGrants(call: Invocation, variant: '' | 'append-' = ''
   return {
     ServiceIdentities: given('service-identity').map(serviceIdentity),
     NodeIdentities: given('node-identity').map(nodeIdentity),
+    TemplatedPolicies: [
+      ...given('templated-policy'),
+      ...(variant === '' ? allValues(replaceTemplateFlag.name) : []),
+    ].map((TemplateName) => ({ TemplateName, ...variables })),
     Policies: await links('policy', policyId),
     Roles: await links('role', roleId),
   }
 }
 
 export const isWithoutGrants = (grants: Grants): boolean => Object.values(grants).every((list) => list.length === 0)
+
+function templateVariables(call: Invocation): Pick<TemplatedPolicyShape, 'TemplateVariables'> {
+  const name = givenVariable(call)
+  if (name === undefined) return {}
+  const { length } = ['', 'append-', 'replace-'].flatMap((variant) => call.allValues(`${variant}templated-policy`))
+  if (length !== 1) throw new CommandFailed(`Expected -var with one templated policy, received ${length}`)
+  return { TemplateVariables: { name } }
+}
+
+/** The value of `-var name:web`, the only variable that templates have. @throws CommandFailed */
+export function givenVariable({ allValues }: Invocation): string | undefined {
+  const [text, second] = allValues('var')
+  if (second !== undefined) throw new CommandFailed(`Expected one -var, received "${text}" and "${second}"`)
+  if (text !== undefined && !/^name:/i.test(text)) throw malformed('var', text)
+  return text?.slice('name:'.length)
+}
 
 function serviceIdentity(text: string): ServiceIdentityShape {
   const [ServiceName = '', datacenters, ...rest] = text.split(':')
@@ -108,5 +154,7 @@ export function mergedGrants(has: AclGrantsShape & Pick<AclTokenRequest, 'Roles'
     Roles: links(has.Roles, added.Roles),
     ServiceIdentities: [...services.values()],
     NodeIdentities: [...nodes.values()],
+    // The servers drop repetitions.
+    TemplatedPolicies: [...(has.TemplatedPolicies ?? []), ...added.TemplatedPolicies],
   }
 }

@@ -1,5 +1,12 @@
 /** Tokens, policies and roles as Consul prints them, which scripts parse, as lines or as JSON. */
-import type { AclGrantsShape, AclPolicyShape, AclRoleShape, AclTokenShape } from '../../../api/acl-shapes.ts'
+import type {
+  AclGrantsShape,
+  AclPolicyShape,
+  AclRoleShape,
+  AclTokenShape,
+  NodeIdentityShape,
+  ServiceIdentityShape,
+} from '../../../api/acl-shapes.ts'
 import type { Invocation } from '../../command.ts'
 import { printedAsJson } from '../../format-flag.ts'
 
@@ -14,7 +21,7 @@ const metaOf = ({ Hash = '', CreateIndex, ModifyIndex }: Row): [string, string][
 const fields = (rows: readonly [label: string, text: string][], width: number) =>
   rows.map(([label, text]) => `${`${label}:`.padEnd(width)}${text}`)
 
-const isWithMeta = ({ flagValues }: Pick<Invocation, 'flagValues'>) => flagValues.get('meta') === 'true'
+export const isWithMeta = ({ flagValues }: Pick<Invocation, 'flagValues'>): boolean => flagValues.get('meta') === 'true'
 
 /** With the fields in Consul's order. */
 const tokenJson = ({ CreateIndex, ModifyIndex, ...token }: AclTokenShape) => ({ CreateIndex, ModifyIndex, ...token })
@@ -31,19 +38,28 @@ export function printTokens(call: Invocation, tokens: readonly AclTokenShape[]):
 }
 
 function tokenLines(token: AclTokenShape, isWithMeta: boolean): string[] {
-  const { SecretID, AuthMethod, ExpirationTime, Legacy, Rules } = token
-  const rows: [string, string][] = [
+  const { Roles, Rules } = token
+  return [...tokenHead(token, isWithMeta), ...grantLines(token, Roles), ...(Rules ? ['Rules:', Rules] : [])]
+}
+
+export function tokenHead(token: AclTokenShape, isWithMeta: boolean): string[] {
+  const { AuthMethod, ExpirationTime } = token
+  const rows: [string, string | undefined][] = [
     ['AccessorID', token.AccessorID],
-    ...(SecretID === undefined ? [] : [['SecretID', SecretID] as [string, string]]),
+    ['SecretID', token.SecretID],
+    ['Name', token.Name],
     ['Description', token.Description],
     ['Local', String(token.Local)],
-    ...(AuthMethod ? [['Auth Method', AuthMethod] as [string, string]] : []),
+    ['Auth Method', AuthMethod ? `${AuthMethod} (Namespace: )` : undefined],
     ['Create Time', goTime(token.CreateTime)],
-    ...(ExpirationTime === undefined ? [] : [['Expiration Time', goTime(ExpirationTime)] as [string, string]]),
-    ...(Legacy === undefined ? [] : [['Legacy', String(Legacy)] as [string, string]]),
+    ['Expiration Time', ExpirationTime && goTime(ExpirationTime)],
+    ['Legacy', token.Legacy?.toString()],
     ...(isWithMeta ? metaOf(token) : []),
   ]
-  return [...fields(rows, 18), ...grantLines(token, token.Roles), ...(Rules ? ['Rules:', Rules] : [])]
+  return fields(
+    rows.filter((row): row is [string, string] => row[1] !== undefined),
+    18,
+  )
 }
 
 export function printPolicy(call: Invocation, policy: AclPolicyShape): void {
@@ -91,21 +107,29 @@ const roleRows = (call: Invocation, role: AclRoleShape): [string, string][] => [
 
 const indented = (lines: readonly string[]) => lines.map((line) => `   ${line}`)
 
+export const datacentersText = (names?: readonly string[]): string =>
+  `Datacenters: ${names?.length ? names.join(', ') : 'all'}`
+export const serviceText = ({ ServiceName, Datacenters }: ServiceIdentityShape): string =>
+  `${ServiceName} (${datacentersText(Datacenters)})`
+export const nodeText = ({ NodeName, Datacenter }: NodeIdentityShape): string =>
+  `${NodeName} (Datacenter: ${Datacenter})`
+
 /** A block for each kind that is not empty. */
 function grantLines(
-  { Policies, ServiceIdentities, NodeIdentities }: AclGrantsShape,
+  { Policies, ServiceIdentities, NodeIdentities, TemplatedPolicies }: AclGrantsShape,
   roles?: AclGrantsShape['Policies'],
 ): string[] {
   const links = (list: AclGrantsShape['Policies']) => (list ?? []).map(({ ID, Name }) => `${ID} - ${Name}`)
-  const services = (ServiceIdentities ?? []).map(({ ServiceName, Datacenters }) => {
-    return `${ServiceName} (Datacenters: ${Datacenters?.length ? Datacenters.join(', ') : 'all'})`
-  })
-  const nodes = (NodeIdentities ?? []).map(({ NodeName, Datacenter }) => `${NodeName} (Datacenter: ${Datacenter})`)
+  const templates = (TemplatedPolicies ?? []).flatMap(({ TemplateName, TemplateVariables, Datacenters }) => [
+    TemplateName,
+    ...indented([...(TemplateVariables ? [`Name: ${TemplateVariables.name}`] : []), datacentersText(Datacenters)]),
+  ])
   const blocks = {
     Policies: links(Policies),
     Roles: links(roles),
-    'Service Identities': services,
-    'Node Identities': nodes,
+    'Service Identities': (ServiceIdentities ?? []).map(serviceText),
+    'Node Identities': (NodeIdentities ?? []).map(nodeText),
+    'Templated Policies': templates,
   }
   return Object.entries(blocks).flatMap(([label, lines]) =>
     lines.length === 0 ? [] : [`${label}:`, ...indented(lines)],

@@ -1,7 +1,9 @@
 /** The pages about tokens, policies and roles. */
 import assert from 'node:assert/strict'
+import { aclToken } from '../../../../test/store/samples.ts'
 import { guardedPage } from '../../../../test/web/guarded-page.ts'
 import { PageReader } from '../../../../test/web/page-reader.ts'
+import { readOnlyPolicyId } from '../../../acl/model.ts'
 
 const readsAcls = 'acl = "read"'
 
@@ -17,13 +19,28 @@ describe('the pages Access', () => {
     const { client, token, accessorOf } = await withAuditor()
     token('deploy', 'key_prefix "apps/" { policy = "write" }')
     const { text, html } = await client.open('access')
-    assert.match(text, /Nobody gets in without a token 3 tokens, 3 policies and 0 roles/)
+    assert.match(text, /Nobody gets in without a token 3 tokens, 4 policies and 0 roles/)
     assert.match(text, new RegExp(`deploy ${accessorOf('deploy')} deploy never`))
     assert.doesNotMatch(html, /secret of/)
     const found = (await client.open('access?q=DEPL')).text
     assert.match(found, /deploy/)
     assert.doesNotMatch(found, /auditor/)
     assert.match((await client.open('access?q=nobody')).text, /No token, policy or role has “nobody” in it/)
+  })
+
+  it('show the name and the templates of a token, and a policy with a slash in its name', async () => {
+    const { client, node } = await withAuditor()
+    const templatedPolicies = [{ template: 'builtin/node', name: 'n1', datacenters: [] }]
+    const token = aclToken(1, { name: '<job>', description: '', templatedPolicies, policies: [readOnlyPolicyId] })
+    node.apply({ type: 'acl.token.set', token, create: true })
+    const { text, html } = await client.open(`tokens/${token.accessor}`)
+    assert.match(
+      text,
+      /It has builtin\/global-read-only , template builtin\/node n1 .* templated policy builtin\/node n1/,
+    )
+    assert.match(html, /<h1>&lt;job&gt; may change some things/)
+    const address = /href="(policies\/[^"]+)"/.exec(html)?.[1] ?? ''
+    assert.match((await client.open(address)).text, /builtin\/global-read-only lets a token read, and change nothing/)
   })
 
   it('answer which token may do something, and which rule decides', async () => {

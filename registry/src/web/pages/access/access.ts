@@ -1,6 +1,14 @@
 /** Who may do what: tokens, policies and roles, and the answer for any key, service or host. */
 import type { Need } from '../../../acl/access.ts'
-import { type AclPolicy, type AclRole, type AclToken, type AclView, anonymousAccessor } from '../../../acl/model.ts'
+import { templateWords } from '../../../acl/implied-policies.ts'
+import {
+  type AclPolicy,
+  type AclRole,
+  type AclToken,
+  type AclView,
+  anonymousAccessor,
+  type Grants,
+} from '../../../acl/model.ts'
 import { tokenRules } from '../../../acl/token-authorizer.ts'
 import { byName } from '../../../diagnosis/cluster-state.ts'
 import { policyLink, roleLink, tokenAddress } from '../../../diagnosis/links.ts'
@@ -67,7 +75,9 @@ const tokenLink = (token: AclToken): Html => html`<a href="${tokenAddress(token.
 
 function lists(tokens: readonly AclToken[], acl: AclView, words: string): Html {
   const isFound = (...texts: string[]) => texts.some((text) => text.toLowerCase().includes(words.toLowerCase()))
-  const found = tokens.filter((token) => isFound(token.description, token.accessor, ...namesOf(token, acl)))
+  const found = tokens.filter((token) =>
+    isFound(token.description, token.accessor, token.name ?? '', token.authMethod ?? '', ...namesOf(token, acl)),
+  )
   const policies = acl.policies().filter(({ id, name, description, rules }) => isFound(id, name, description, rules))
   const roles = acl.roles().filter((role) => isFound(role.id, role.name, role.description, ...namesOf(role, acl)))
   return html`<form class="filters" data-live method="get" action="access"><input type="text" name="q" value="${words}" placeholder="Find tokens, policies and roles" aria-label="Find tokens, policies and roles" autocomplete="off" spellcheck="false"></form>
@@ -80,9 +90,14 @@ ${section('Roles', ['Role', 'May do', 'Used by'], sorted(roles), (role) => roleR
 const sorted = <Row extends { name: string }>(rows: readonly Row[]) =>
   rows.toSorted((one, other) => byName(one.name, other.name))
 
-function namesOf({ policies, serviceIdentities, nodeIdentities }: AclToken | AclRole, acl: AclView): string[] {
-  const names = policies.flatMap((id) => acl.policy(id)?.name ?? [])
-  return [...names, ...serviceIdentities.map(({ service }) => service), ...nodeIdentities.map(({ node }) => node)]
+function namesOf(grants: Grants, acl: AclView): string[] {
+  const { policies, serviceIdentities, nodeIdentities, templatedPolicies = [] } = grants
+  return [
+    ...policies.flatMap((id) => acl.policy(id)?.name ?? []),
+    ...serviceIdentities.map(({ service }) => service),
+    ...nodeIdentities.map(({ node }) => node),
+    ...templatedPolicies.map(templateWords),
+  ]
 }
 
 function section<Row>(

@@ -1,15 +1,17 @@
 /** What a token or a role is made of, each with a link to it. */
+import { templateWords } from '../../../acl/implied-policies.ts'
 import type { AclToken, AclView, Grants } from '../../../acl/model.ts'
 import { hostLink, policyLink, roleLink, serviceLink } from '../../../diagnosis/links.ts'
 import { type Content, type Html, html } from '../../html.ts'
 
 export function grantLinks(grants: Grants & Partial<Pick<AclToken, 'roles'>>, acl: AclView): Html {
-  const { policies, roles = [], serviceIdentities, nodeIdentities } = grants
+  const { policies, roles = [], serviceIdentities, nodeIdentities, templatedPolicies = [] } = grants
   const parts: Content[] = [
     ...policies.map((id) => policyLink(acl.policy(id)?.name ?? id)),
     ...roles.map((id) => html`role ${roleLink(acl.role(id)?.name ?? id)}`),
     ...serviceIdentities.map(({ service }) => html`what ${serviceLink(service)} needs`),
     ...nodeIdentities.map(({ node }) => html`what the agent of ${hostLink(node)} needs`),
+    ...templatedPolicies.map((use) => html`template <code>${templateWords(use)}</code>`),
   ]
   return html`${parts.length === 0 ? 'nothing' : parts.map((part, at) => [at > 0 && ', ', part])}`
 }

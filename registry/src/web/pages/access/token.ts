@@ -51,8 +51,8 @@ function headline(token: AclToken, rules: readonly Rule[]): string {
   return rules.some(({ level }) => level !== 'deny') ? `${name} may only read` : `${name} has no permission`
 }
 
-function summary({ accessor, created, expires, local }: AclToken) {
+function summary({ accessor, created, expires, local, name, authMethod }: AclToken) {
   if (accessor === anonymousAccessor)
     return 'It counts for requests without a token, unless the agent has a default token.'
-  return html`Made ${time(created, 'ago')}. ${expires === 0 ? 'It never expires' : html`It expires ${time(expires)}`}${local && ', and counts in this datacenter only'}.`
+  return html`${name !== undefined && html`Its name is “${name}”. `}Made ${time(created, 'ago')}${authMethod !== undefined && ` by a login at ${authMethod}`}. ${expires === 0 ? 'It never expires' : html`It expires ${time(expires)}`}${local && ', and counts in this datacenter only'}.`
 }

@@ -1,0 +1,68 @@
+/** The policies that identities and templated policies stand for. Consul calls them synthetic. */
+import type { Digest } from './content-hash.ts'
+import type { AclPolicyDefinition, AclRoleDefinition, AclTokenDefinition, Grants, TemplatedPolicy } from './model.ts'
+import { nodeTemplate, serviceTemplate, templateRules } from './policy-templates.ts'
+
+export interface ImpliedPolicy extends Pick<AclPolicyDefinition, 'description' | 'rules' | 'datacenters'> {
+  /** Of its rules, for messages: `service identity web`. */
+  source: string
+}
+
+export function impliedPolicies(grants: Grants): ImpliedPolicy[] {
+  const { serviceIdentities, nodeIdentities, templatedPolicies = [] } = grants
+  return [
+    ...serviceIdentities.map(({ service, datacenters }) => identityPolicy('service', service, datacenters)),
+    ...nodeIdentities.map(({ node, datacenter }) => identityPolicy('node', node, [datacenter])),
+    ...templatedPolicies.map(templatePolicy),
+  ]
+}
+
+/** Consul's command finds the policy of an identity by this description. */
+export function identityPolicy(kind: 'service' | 'node', name: string, datacenters: string[]): ImpliedPolicy {
+  return {
+    source: `${kind} identity ${name}`,
+    description: `synthetic policy for ${kind} identity ${JSON.stringify(name)}`,
+    rules: templateRules({ template: kind === 'service' ? serviceTemplate : nodeTemplate, name }),
+    datacenters,
+  }
+}
+
+export function templatePolicy(use: TemplatedPolicy): ImpliedPolicy {
+  return {
+    source: `templated policy ${templateWords(use)}`,
+    description: `synthetic policy generated from templated policy: ${use.template}`,
+    rules: templateRules(use),
+    datacenters: use.datacenters,
+  }
+}
+
+/** `builtin/service web` */
+export const templateWords = ({ template, name }: TemplatedPolicy): string => `${template} ${name}`.trim()
+
+/** The same content has the same id everywhere. */
+export function policyDefinition(policy: ImpliedPolicy, digest: Digest): AclPolicyDefinition {
+  const { description, rules, datacenters } = policy
+  const id = uuidOf(digest(JSON.stringify([description, rules, datacenters])))
+  return { id, name: `synthetic-policy-${id.replaceAll('-', '')}`, description, rules, datacenters }
+}
+
+/** @param hash in hex */
+export const uuidOf = (hash: string): string => hash.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*$/, '$1-$2-$3-$4-$5')
+
+/**
+ * A token or role for a cluster below `newerApiLevel`, with the same rights: ordinary policies take the place of its templated
+ * ones. To leave these out could allow more, where the default policy allows. A token loses its name and its auth method.
+ */
+export function formerRow<Row extends AclTokenDefinition | AclRoleDefinition>(
+  given: Row,
+  digest: Digest,
+): { row: Row; policies: AclPolicyDefinition[] } {
+  const policies = (given.templatedPolicies ?? []).map((use) => policyDefinition(templatePolicy(use), digest))
+  const row: AclTokenDefinition | AclRoleDefinition = {
+    ...given,
+    policies: [...new Set([...given.policies, ...policies.map(({ id }) => id)])],
+  }
+  delete row.templatedPolicies
+  if ('accessor' in row) for (const field of ['name', 'authMethod', 'isCopy'] as const) delete row[field]
+  return { row: row as Row, policies }
+}

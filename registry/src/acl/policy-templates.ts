@@ -1,0 +1,84 @@
+/**
+ * Templates that a token, a role or a binding rule may name in place of rules (Consul 1.17). Identities of services and nodes stand
+ * for the first two. Rows store the name of a template, never its rules: a change here changes what stored tokens may do.
+ */
+import type { TemplatedPolicy } from './model.ts'
+
+export interface PolicyTemplate {
+  name: string
+  description: string
+  /** The only variable is `name`. */
+  hasVariable: boolean
+  /** With `{{.Name}}` for the variable. */
+  rules: string
+}
+
+export const serviceTemplate = 'builtin/service'
+export const nodeTemplate = 'builtin/node'
+
+const variable = '{{.Name}}'
+const rule = (kind: string, name: string, level: string) => `\n${kind} "${name}" {\n\tpolicy = "${level}"\n}`
+const all = (kind: string, level = 'read') => rule(`${kind}_prefix`, '', level)
+const ofNomad = [all('agent'), all('node'), all('service', 'write')]
+
+function template(name: string, purpose: string, ...parts: string[]): PolicyTemplate {
+  const rules = parts.join('')
+  return { name, description: `Permissions for ${purpose}.`, hasVariable: rules.includes(variable), rules }
+}
+
+/** By name. */
+export const policyTemplates: readonly PolicyTemplate[] = [
+  template(
+    'builtin/api-gateway',
+    'an API gateway',
+    '\nmesh = "read"',
+    all('node'),
+    all('service'),
+    rule('service', variable, 'write'),
+  ),
+  template('builtin/dns', 'answering DNS questions', all('node'), all('service'), all('query')),
+  template(nodeTemplate, 'the agent of a node', rule('node', variable, 'write'), all('service')),
+  template('builtin/nomad-client', 'a client of Nomad', ...ofNomad, all('key')),
+  template('builtin/nomad-server', 'a server of Nomad', '\nacl = "write"', ...ofNomad),
+  template(
+    serviceTemplate,
+    'an instance of a service',
+    rule('service', variable, 'write'),
+    rule('service', `${variable}-sidecar-proxy`, 'write'),
+    all('service'),
+    all('node'),
+  ),
+]
+
+export function policyTemplate(name: string): PolicyTemplate | undefined {
+  return policyTemplates.find((each) => each.name === name)
+}
+
+type TemplateUse = Pick<TemplatedPolicy, 'template' | 'name'>
+
+/** Consul's rule for the names of services and nodes in identities and templates: no capitals. */
+export function isIdentityName(name: string): boolean {
+  return name.length <= 256 && /^[a-z0-9]([a-z0-9\-_]*[a-z0-9])?$/.test(name)
+}
+
+/** Why the template cannot be used with this variable ('' for none); undefined if it can. */
+export function templateFault({ template, name }: TemplateUse): string | undefined {
+  const found = policyTemplate(template)
+  if (found === undefined) {
+    const names = policyTemplates.map((each) => each.name).join(', ')
+    return `no such ACL templated policy with Name ${JSON.stringify(template)}; expected one of ${names}`
+  }
+  if (!found.hasVariable) return name === '' ? undefined : `templated policy "${template}" has no variables`
+  if (name === '') return `templated policy "${template}" needs the variable "name"`
+  if (isIdentityName(name)) return undefined
+  const expected = "up to 256 lowercase letters, digits, '-' and '_', with a letter or digit at both ends"
+  return `templated policy "${template}" has the invalid name ${JSON.stringify(name)}: expected ${expected}`
+}
+
+/**
+ * The rules in HCL. The variable stays inside its quotes whatever it holds: rows of archives were not checked by `templateFault`.
+ * A template that this build does not know allows nothing, and templates never deny.
+ */
+export function templateRules({ template, name }: TemplateUse): string {
+  return policyTemplate(template)?.rules.replaceAll(variable, () => JSON.stringify(name).slice(1, -1)) ?? ''
+}
