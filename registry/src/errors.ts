@@ -19,7 +19,7 @@ export class TooLarge extends Error {
   override name = 'TooLarge'
 }
 
-/** The token of the request lacks a permission. The message is Consul's; `need` says what is missing. */
+/** The token of the request lacks a permission. With a `need`, clients get the words of `acl/refusal-message.ts`, not the message. */
 export class PermissionDenied extends Error {
   override name = 'PermissionDenied'
   readonly need: Need | undefined

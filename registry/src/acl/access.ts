@@ -25,6 +25,8 @@ export interface Need {
   access: Access
   /** '' for `acl`, `keyring` and `operator`. */
   name: string
+  /** The name is from the state, not from the request: a refusal tells it only to a token that may read it. */
+  isLookedUp?: true
 }
 
 /** Why a need is met or not, for people. */

@@ -49,7 +49,22 @@ describe('advice on refusals', () => {
       },
     )
 
-  it('name the token, what it lacks, and the rule that allows it', async () => {
+  it('add to the message where the token is from and the rule that it needs, and repeat nothing', async () => {
+    const text = `Permission denied: token with AccessorID '4be5' lacks permission 'key:write' on "a"`
+    const rule = 'A policy with this rule allows it: key "a" { policy = "write" }'
+    assert.deepEqual(await advice(text, { given: { token: 'x' } }), ['That is the token from -token ("web").', rule])
+    assert.deepEqual(await advice(text), [
+      `That is the agent's default token ("web"). Give another with -token-file, -token or CONSUL_HTTP_TOKEN.`,
+      rule,
+    ])
+  })
+
+  it('suggest no rule for all names where the one name is kept back', async () => {
+    const text = `Permission denied: token with AccessorID '4be5' lacks permission 'service:write' for a name that it may not read`
+    assert.equal((await advice(text))?.[1], 'The log of the agent has that name, in the line "Request refused".')
+  })
+
+  it('name the token and what it lacks where an agent of a former build does not', async () => {
     assert.deepEqual(
       await advice('Permission denied', { missing: 'key:write:app%2Fa%3Ab', environment: { CONSUL_HTTP_TOKEN: 'x' } }),
       [

@@ -1,9 +1,10 @@
 /**
- * Advice where access control stands in the way: which token counted, what it lacks, and the rule that allows it. Agents of ours
- * name what is missing in a header, newer Consuls in the message.
+ * Advice where access control stands in the way: where the token that counted is from, and the rule that it needs. The message names
+ * the token and what it lacks; agents of former builds have the latter only in a header, so for them it is said here.
  */
 import { type Access, type Need, type Resource, resources } from '../acl/access.ts'
 import { anonymousAccessor } from '../acl/model.ts'
+import { needText, secretName } from '../acl/refusal-message.ts'
 import { allowingRule } from '../acl/rules.ts'
 import type { Client, UnexpectedAnswer } from '../client/client.ts'
 import type { AccessNotes } from './access-notes.ts'
@@ -40,17 +41,28 @@ export async function refusalAdvice(
     .acl.token.self()
     .catch(() => undefined)
   if (text.includes('ACL not found')) return [self === undefined ? unknownToken(origin, path) : unknownRow(path)]
+  const isAnonymous = self === undefined || self.AccessorID === anonymousAccessor
+  const description = self?.Description ? `"${self.Description}"` : ''
+  const first =
+    origin === undefined && need?.resource === 'acl' ? ' "acl bootstrap" makes the first one of a cluster.' : ''
+  const rule =
+    need === undefined
+      ? []
+      : [text.includes(secretName) ? nameInLog : `A policy with this rule allows it: ${allowingRule(need)}`]
+  if (text.includes('lacks permission')) {
+    if (origin === undefined && isAnonymous) return [`Give a token with ${tokenSources}.${first}`, ...rule]
+    const token = origin === undefined ? "the agent's default token" : `the token from ${origin}`
+    const without = origin === undefined ? ` Give another with ${tokenSources}.` : ''
+    return [`That is ${token}${description && ` (${description})`}.${without}`, ...rule]
+  }
   const lacks = need === undefined ? 'lacks a permission' : `lacks ${needText(need)}`
-  const name = self === undefined ? '' : ` (${self.AccessorID}${self.Description && `, "${self.Description}"`})`
-  const rule = need === undefined ? [] : [`A policy with this rule allows it: ${allowingRule(need)}`]
+  const name = self === undefined ? '' : ` (${self.AccessorID}${description && `, ${description}`})`
   if (origin !== undefined) return [`The token from ${origin}${name} ${lacks}.`, ...rule]
-  const counted =
-    self === undefined || self.AccessorID === anonymousAccessor
-      ? 'the anonymous one'
-      : `the agent's default token${name}`
-  const first = need?.resource === 'acl' ? ' "acl bootstrap" makes the first one of a cluster.' : ''
+  const counted = isAnonymous ? 'the anonymous one' : `the agent's default token${name}`
   return [`${noToken}, and ${counted} ${lacks}.${first}`, ...rule]
 }
+
+const nameInLog = 'The log of the agent has that name, in the line "Request refused".'
 
 const isOff = 'Access control is off: acl { enabled = true } in the configuration of every agent switches it on.'
 
@@ -68,7 +80,8 @@ const leaderOf = (client: Client) =>
 /** For agents of former builds, whose message ends without the reason. */
 const noServer = 'The log of the agent says why it reaches no server.'
 
-const noToken = 'No token was given (-token-file, -token or CONSUL_HTTP_TOKEN)'
+const tokenSources = '-token-file, -token or CONSUL_HTTP_TOKEN'
+const noToken = `No token was given (${tokenSources})`
 
 function unknownToken(origin: string | undefined, path: string): string {
   if (origin !== undefined) {
@@ -84,9 +97,6 @@ function unknownRow(path: string): string {
   const [, kind = 'token'] = /^\/v1\/acl\/(policy|role)\//.exec(path) ?? []
   return `There is no such ${kind}; "acl ${kind} list" shows those there are.`
 }
-
-export const needText = ({ resource, access, name }: Need) =>
-  `${resource}:${access}${name === '' ? '' : ` on ${JSON.stringify(name)}`}`
 
 /** From `key:write:app%2Fa`. */
 function needInHeader(text: string): Need | undefined {

@@ -45,7 +45,7 @@ function list(call: EndpointCall): Promise<HttpResponse<AclPolicyShape[]>> {
 
 function read(call: EndpointCall, by: 'ID' | 'Name'): Promise<HttpResponse<AclPolicyShape>> {
   const { name, surface } = call
-  if (name === '') throw new BadRequest(`Bad request: Missing policy ${by}`)
+  if (name === '') throw new BadRequest(`Missing policy ${by}`)
   return readAcl(call, (view) => {
     const policy = by === 'ID' ? view.policy(aclId(name, lookup)) : view.policyByName(name)
     return policy === undefined ? notFound : { body: policyShape(policy, surface.acl.digest, true) }
@@ -57,9 +57,9 @@ async function write(call: EndpointCall): Promise<HttpResponse<AclPolicyShape>> 
   const fields = await aclBody<keyof AclPolicyShape>(call, ['ID', 'Name', 'Description', 'Rules', 'Datacenters'])
   const create = call.name === ''
   const given = fields.text('ID')
-  if (create && given !== '') throw new BadRequest('Bad request: Cannot specify the ID when creating a new policy')
+  if (create && given !== '') throw new BadRequest('Cannot specify the ID when creating a new policy')
   if (given !== '' && given !== call.name) {
-    throw new BadRequest('Bad request: Policy ID in URL and payload do not match')
+    throw new BadRequest('Policy ID in URL and payload do not match')
   }
   const [name, rules, datacenters] = [fields.text('Name'), fields.text('Rules'), fields.texts('Datacenters')]
   expectPolicyName(name, call.name === readOnlyPolicyId)
@@ -110,7 +110,7 @@ function warningsAbout(rules: string): string[] {
 }
 
 async function remove(call: EndpointCall): Promise<HttpResponse> {
-  if (call.name === '') throw new BadRequest('Bad request: Missing policy ID')
+  if (call.name === '') throw new BadRequest('Missing policy ID')
   await writeAcl(call, { type: 'acl.policy.delete', id: aclId(call.name, lookup) })
   return json(call, true)
 }

@@ -74,7 +74,7 @@ export async function aclBody<Field extends string>(
 /** Fields of responses, which clients send back with a change. Namespaces and partitions are of Consul Enterprise. */
 const returned = ['Hash', 'CreateTime', 'CreateIndex', 'ModifyIndex', 'Namespace', 'Partition']
 
-/** Errors about the body get Consul's beginning: `Bad request: Policy decoding failed: EOF`. */
+/** Errors about the body get Consul's beginning: `Policy decoding failed: EOF`. */
 export function decoding(failure: string, handle: (call: EndpointCall) => Promise<HttpResponse>): EndpointHandler {
   const general = /^Request decode failed: /
   return async (call) => {
@@ -82,7 +82,7 @@ export function decoding(failure: string, handle: (call: EndpointCall) => Promis
       return await handle(call)
     } catch (error) {
       if (!(error instanceof BadRequest && general.test(error.message))) throw error
-      throw new BadRequest(error.message.replace(general, `Bad request: ${failure}: `), { cause: error })
+      throw new BadRequest(error.message.replace(general, `${failure}: `), { cause: error })
     }
   }
 }

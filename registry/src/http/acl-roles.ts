@@ -49,7 +49,7 @@ function list(call: EndpointCall): Promise<HttpResponse<AclRoleShape[]>> {
 
 function read(call: EndpointCall, by: 'ID' | 'Name'): Promise<HttpResponse<AclRoleShape>> {
   const { name, surface } = call
-  if (name === '') throw new BadRequest(`Bad request: Missing role ${by}`)
+  if (name === '') throw new BadRequest(`Missing role ${by}`)
   return readAcl(call, (view) => {
     const role = by === 'ID' ? view.role(aclId(name, lookup)) : view.roleByName(name)
     return role === undefined ? noRole : { body: roleShape(role, view, surface.acl.digest) }
@@ -62,7 +62,7 @@ async function write(call: EndpointCall): Promise<HttpResponse<AclRoleShape>> {
   const fields = await aclBody<keyof AclRoleShape>(call, ['ID', 'Name', 'Description', ...grantFields])
   const given = fields.text('ID')
   if (given !== '' && given !== call.name) {
-    throw new BadRequest('Bad request: Role ID in URL and payload do not match')
+    throw new BadRequest('Role ID in URL and payload do not match')
   }
   const name = fields.text('Name')
   expectAclName('Role', name)
@@ -84,7 +84,7 @@ function roleId(text: string): string {
 }
 
 async function remove(call: EndpointCall): Promise<HttpResponse> {
-  if (call.name === '') throw new BadRequest('Bad request: Missing role ID')
+  if (call.name === '') throw new BadRequest('Missing role ID')
   await writeAcl(call, { type: 'acl.role.delete', id: aclId(call.name, lookup) })
   return json(call, true)
 }

@@ -41,7 +41,7 @@ async function answerQuestions(call: EndpointCall): Promise<HttpResponse> {
   const questions = parseJson(await readBody(call))
   if (!Array.isArray(questions)) throw decodeError('expected a list of questions: [{"Resource":"key","Access":"read"}]')
   if (questions.length > questionsMax) {
-    throw new BadRequest('Bad request: Refusing to process more than 64 authorizations at once')
+    throw new BadRequest('Refusing to process more than 64 authorizations at once')
   }
   const { authorizer } = accessOf(call)
   const answers = questions.map((question) => {
@@ -57,31 +57,23 @@ async function answerQuestions(call: EndpointCall): Promise<HttpResponse> {
 /** @throws BadRequest in Consul's words */
 function askedAccess(resource: string, access: string): [Resource, Access] {
   if (!resources.includes(resource as Resource)) {
-    throw new BadRequest(`Bad request: Invalid ACL resource requested: ${JSON.stringify(resource)}`)
+    throw new BadRequest(`Invalid ACL resource requested: ${JSON.stringify(resource)}`)
   }
   if (access !== 'read' && access !== 'write' && !(access === 'list' && resource === 'key')) {
-    throw new BadRequest(`Bad request: Invalid access level for ${resource} resource: ${access}`)
+    throw new BadRequest(`Invalid access level for ${resource} resource: ${access}`)
   }
   return [resource as Resource, access]
 }
 
 async function translate(call: EndpointCall): Promise<HttpResponse> {
-  return text(200, translation(decodeTextFile(await readBody(call))))
+  return text(200, translatedRules(decodeTextFile(await readBody(call))))
 }
 
 /** Of the rules that a token of before Consul 1.4 has in itself. */
 async function translateToken(call: EndpointCall): Promise<HttpResponse> {
-  if (call.name === '') throw new BadRequest('Bad request: Missing token ID')
+  if (call.name === '') throw new BadRequest('Missing token ID')
   return readAcl(call, (view) => {
     const token = view.token(aclId(call.name, 'failed acl token lookup'))
-    return token === undefined ? notFound : (headers) => text(200, translation(token.legacy?.rules ?? ''), headers)
+    return token === undefined ? notFound : (headers) => text(200, translatedRules(token.legacy?.rules ?? ''), headers)
   })
-}
-
-function translation(rules: string): string {
-  try {
-    return translatedRules(rules)
-  } catch (error) {
-    throw new BadRequest(`Bad request: ${(error as BadRequest).message}`, { cause: error })
-  }
 }

@@ -120,7 +120,7 @@ function list(call: EndpointCall): Promise<HttpResponse<AclTokenShape[]>> {
 }
 
 function read(call: EndpointCall): Promise<HttpResponse<AclTokenShape | ExpandedTokenShape>> {
-  if (call.name === '') throw new BadRequest('Bad request: Missing token ID')
+  if (call.name === '') throw new BadRequest('Missing token ID')
   const { acl, identity } = call.surface
   return readAcl(call, (view) => {
     const token = liveToken(call, view, aclId(call.name, lookup))
@@ -174,7 +174,7 @@ async function updateToken(call: EndpointCall): Promise<HttpResponse<AclTokenSha
   const fields = await aclBody(call, tokenFields)
   const given = fields.text('AccessorID')
   if (given !== '' && given !== call.name) {
-    throw new BadRequest('Bad request: Token Accessor ID in URL and payload do not match')
+    throw new BadRequest('Token Accessor ID in URL and payload do not match')
   }
   const accessor = aclId(call.name, `Failed acl token lookup by accessor: ${lookup}`)
   const { acl: view } = (await call.surface.read('default')).view
@@ -221,7 +221,7 @@ async function cloneToken(call: EndpointCall, accessor: string): Promise<HttpRes
 }
 
 async function remove(call: EndpointCall): Promise<HttpResponse> {
-  if (call.name === '') throw new BadRequest('Bad request: Missing token ID')
+  if (call.name === '') throw new BadRequest('Missing token ID')
   const found = parseUuid(call.name)
   if ('error' in found) throw new Refused('Accessor ID is missing or an invalid UUID')
   if (found.id === accessOf(call).accessor) {

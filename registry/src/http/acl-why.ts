@@ -6,6 +6,7 @@
 
 import type { Need, Ruling } from '../acl/access.ts'
 import { AskedAuthorizer, type AskedNeed } from '../acl/asked-authorizer.ts'
+import { isNameSecret } from '../acl/refusal-message.ts'
 import { tokenAuthorizer } from '../acl/token-authorizer.ts'
 import { DryRun, dryRunSurface } from '../agent/acl/dry-run.ts'
 import { restrictedSurface } from '../agent/acl/restricted-surface.ts'
@@ -41,6 +42,8 @@ export const aclWhyEndpoints: Endpoints = {
 /** What became of the attempt. */
 interface Attempt {
   refused: Need | undefined
+  /** The same as its check gave it, which says whether the name is from the state. */
+  missing?: Need | undefined
   notes: string[]
 }
 
@@ -63,7 +66,10 @@ async function explain(call: EndpointCall): Promise<HttpResponse<AclReasonShape>
     (asked.length > 0 && asked.every(({ ruling }) => !ruling.allowed))
   // The names of rows that the token may not read stay secret, unless the request itself has them.
   const isTold = ({ need }: AskedNeed) => need.name === '' || `${request}${name}`.includes(need.name)
-  const told = asked.filter((each) => each.ruling.allowed || each.need === attempt.refused || isTold(each))
+  // The token that asks counts, not the one that it asks about.
+  const named =
+    attempt.missing && isNameSecret(attempt.missing, accessOf(call).authorizer) ? undefined : attempt.refused
+  const told = asked.filter((each) => each.ruling.allowed || each.need === named || isTold(each))
   const leftOut = told.length < asked.length ? ['Rows that the token may not read are left out'] : []
   // Neither a request nor DNS has one of the agent's other tokens.
   const origin = access.origin as AclReasonShape['Token']['Origin']
@@ -110,8 +116,7 @@ async function tryRequest(
   if (permission === 'open') return { refused: undefined, notes: ['It needs no token'] }
   const need = typeof permission === 'function' ? permission(tried) : permission
   if (need !== 'rows') {
-    const question = { resource: need.resource, access: need.access, name: need.name }
-    return { refused: authorizer.ask(question).allowed ? undefined : question, notes: [] }
+    return { refused: authorizer.ask(need).allowed ? undefined : need, missing: need, notes: [] }
   }
   if (subject !== undefined && tried.name !== '')
     authorizer.ask({ resource: subject, access: 'read', name: tried.name })
@@ -130,7 +135,9 @@ async function outcome(call: EndpointCall, authorizer: AskedAuthorizer): Promise
     return { refused: undefined, notes: [] }
   } catch (thrown) {
     const error = thrown instanceof FailedRead ? thrown.cause : thrown
-    if (error instanceof PermissionDenied) return { refused: refusedNeed(error, authorizer), notes: [] }
+    if (error instanceof PermissionDenied) {
+      return { refused: refusedNeed(error, authorizer), missing: error.need, notes: [] }
+    }
     if (error instanceof DryRun) return { refused: undefined, notes: [] }
     const { message } = error as Error
     if (error instanceof BadRequest && authorizer.asked.length === 0) {

@@ -33,7 +33,7 @@ export const agentHealthEndpoints: Endpoints = {
 }
 
 function byName(call: EndpointCall): HttpResponse {
-  if (call.name === '') throw new Refused('Bad request: Missing service Name')
+  if (call.name === '') throw new Refused('Missing service Name')
   const found = sortedServices(call.surface)
     .filter(({ name }) => name === call.name)
     .map((service) => healthOf(call.surface, service))
@@ -43,7 +43,7 @@ function byName(call: EndpointCall): HttpResponse {
 }
 
 function byId(call: EndpointCall): HttpResponse {
-  if (call.name === '') throw new Refused('Bad request: Missing serviceID')
+  if (call.name === '') throw new Refused('Missing serviceID')
   const service = sortedServices(call.surface).find(({ id }) => id === call.name)
   if (service === undefined) {
     const nothing = { AggregatedStatus: 'critical', Service: null, Checks: null }

@@ -5,7 +5,7 @@ import type { CheckDefinition } from '../health/check-definition.ts'
 import { nodeMaintenanceId, serviceMaintenancePrefix } from '../model.ts'
 import { typedTruth } from '../words/typed-values.ts'
 import type { EndpointCall, Endpoints } from './endpoint.ts'
-import { localServices, ofLocalState } from './local-services.ts'
+import { localServices, ofLocalState, unknownIdMessage } from './local-services.ts'
 import { needsOnAgent, needsOnLocalService } from './permissions.ts'
 import { empty, type HttpResponse } from './response.ts'
 import { writeCause } from './write-cause.ts'
@@ -39,7 +39,7 @@ function serviceMaintenance(call: EndpointCall): Promise<HttpResponse> {
   const { surface, name, query } = call
   if (name === '') throw new BadRequest('Missing service ID')
   enableParameter(query)
-  if (!localServices(surface).has(name)) throw new NotFound(`No service registered with ID ${JSON.stringify(name)}`)
+  if (!localServices(surface).has(name)) throw new NotFound(unknownIdMessage('service', name))
   return setMaintenance(call, {
     ...maintenanceCheck('service', query),
     id: serviceMaintenancePrefix + name,

@@ -18,7 +18,7 @@ import { encode } from './encode-json.ts'
 import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { filterOf } from './filter.ts'
 import { checkSchema, memberSchema, serviceSchema } from './filter-selector.ts'
-import { localServices, ofLocalState, sortedById, sortedServices } from './local-services.ts'
+import { localServices, ofLocalState, sortedById, sortedServices, unknownIdMessage } from './local-services.ts'
 import { needs, needsOnAgent, needsOnLocalService } from './permissions.ts'
 import {
   checkRegistration,
@@ -289,13 +289,17 @@ async function updateTtl(
   status: CheckStatus,
   output = query.get('note') ?? '',
 ): Promise<HttpResponse> {
-  // Consul 1.8 does not distinguish an unknown check from one that is not a TTL check.
-  const refused = new Refused(`CheckID ${JSON.stringify(id)} does not have associated TTL`)
-  if (isMaintenance(id)) throw refused
+  const withoutTtl = `CheckID ${JSON.stringify(id)} does not have associated TTL`
+  if (isMaintenance(id)) throw new Refused(withoutTtl)
   try {
     await surface.local.updateTtl(id, status, output, query.get('reason') ?? undefined)
   } catch (error) {
-    throw error instanceof NotFound || error instanceof BadRequest ? refused : error
+    if (!(error instanceof NotFound || error instanceof BadRequest)) throw error
+    // Clients register again upon the status and the words of Consul 1.8, and npm's `consul` drops texts of 80 characters or more.
+    // So the hint of later Consuls follows only where it names the mistake.
+    const isName = surface.local.checks().some(({ definition }) => [definition.name, definition.serviceId].includes(id))
+    const isMistaken = error instanceof NotFound && id !== '' && isName
+    throw new Refused(isMistaken ? `${withoutTtl}. ${unknownIdMessage('check', id)}` : withoutTtl)
   }
   return empty()
 }

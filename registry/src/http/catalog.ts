@@ -5,7 +5,7 @@ import type { Node, NodeDefinition, Service, ServiceDefinition } from '../model.
 import type { Command } from '../store/command.ts'
 import { Store } from '../store/store.ts'
 import { byBytes } from '../store/table.ts'
-import type { CatalogView, Location, TaggedName } from '../store/view.ts'
+import type { CatalogReads, CatalogView, Location, TaggedName } from '../store/view.ts'
 import { readBody } from './body.ts'
 import { catalogCheck } from './catalog-check.ts'
 import { forwardRequest, isForwarded } from './datacenter-forwarding.ts'
@@ -235,7 +235,26 @@ async function register(call: EndpointCall): Promise<HttpResponse> {
   }
   expectLocalDatacenter(call, datacenter)
   validateRegistration(command)
-  return json(call, (await call.surface.write({ ...command, cause: writeCause(call) })).value)
+  try {
+    return json(call, (await call.surface.write({ ...command, cause: writeCause(call) })).value)
+  } catch (error) {
+    throw unknownServiceError(error, command, call.surface.view) ?? error
+  }
+}
+
+/** Names the check whose service is missing, as Consul 1.14 does. The store's own words are replicated state, and stay. */
+function unknownServiceError(
+  error: unknown,
+  { node, service, checks }: Register,
+  view: CatalogReads,
+): Refused | undefined {
+  if (!(error instanceof Refused && error.message.includes('Missing service registration'))) return undefined
+  const { value, leftOut } = view.node(node.name)
+  const known = ['', service?.id, ...(value?.services.map(({ id }) => id) ?? [])]
+  const [check, another] = checks.filter(({ serviceId }) => !known.includes(serviceId))
+  // A service that the token does not see may be there.
+  if (check === undefined || (leftOut && another !== undefined)) return undefined
+  return new Refused(`Unknown service ID '${check.serviceId}' for check ID '${check.id}'`)
 }
 
 type Register = Extract<Command, { type: 'catalog.register' }>
@@ -290,6 +309,8 @@ export function catalogService(fields: JsonFields): ServiceDefinition {
   }
 }
 
+export const missingServiceName = 'Must provide service name (Service.Service) when service ID is provided'
+
 /** What Consul rejects before it reads its state. */
 function validateRegistration({ node, service, skipNodeUpdate }: Register): void {
   if (node.name === '') throw new Refused('Must provide node')
@@ -299,7 +320,7 @@ function validateRegistration({ node, service, skipNodeUpdate }: Register): void
     throw new Refused('Must provide address if SkipNodeUpdate is not set')
   }
   if (service === undefined) return
-  if (service.id !== '' && service.name === '') throw new Refused('Must provide service name with ID')
+  if (service.id !== '' && service.name === '') throw new Refused(missingServiceName)
   if (isUnspecifiedAddress(service.address)) throw new Refused('Invalid service address')
   const complaint = metadataError(service.meta)
   if (service.name === '' || complaint === undefined) return

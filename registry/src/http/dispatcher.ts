@@ -28,12 +28,16 @@ import { bufferedRequest, ClientDisconnected, type HttpRequest } from './request
 import { RequestAccess } from './request-access.ts'
 import * as steps from './request-steps.ts'
 import { parsePath, splitTarget } from './request-target.ts'
-import { bufferedResponse, empty, type HttpResponse, text } from './response.ts'
+import { bufferedResponse, type HttpResponse, text } from './response.ts'
 import { responseEncoder } from './response-encoding.ts'
 import { endpointCall, type Route, Router } from './router.ts'
+import { unknownPathResponse } from './unknown-path.ts'
 
-/** The response to `/`, as from Consul. Load balancers check an agent with it. */
-const greeting = text(200, 'Consul Agent')
+/** The response to `/` without the web page (`mount.ts`), as from Consul. Load balancers check an agent with it. */
+const greeting = text(
+  200,
+  'Consul Agent: UI disabled. To enable, set ui_config.enabled=true in the agent configuration and restart.',
+)
 
 /** Never rejects. */
 export type Dispatched = Answer
@@ -82,7 +86,7 @@ export class Dispatcher {
     )
   }
 
-  /** Unknown paths are 404 without a body, wrong verbs (HEAD among them, as in Consul 1.8) 405 with `Allow`. */
+  /** Unknown paths are 404, wrong verbs (HEAD among them, as in Consul 1.8) 405 with `Allow`. */
   dispatch(request: HttpRequest): Dispatched {
     return this.#routed(request, always) ?? this.#unrouted(request)
   }
@@ -113,7 +117,7 @@ export class Dispatcher {
     if (path === '/' && (method === 'GET' || method === 'HEAD')) return greeting
     const below = this.routeOf(`${path}/`)
     if (below !== undefined) return redirect(below.path, method, query)
-    return uncleanPathResponse(method, target) ?? empty(404)
+    return uncleanPathResponse(method, target) ?? unknownPathResponse(path)
   }
 
   /** For an agent of another datacenter, whose client sent `?dc=`. @throws the reason of `signal` when that client is gone */
@@ -127,7 +131,8 @@ export class Dispatcher {
     const route = this.context.router.find(path)
     const endpoint = route?.verbs.get(method)
     // The other agent may be newer and know more endpoints.
-    if (route === undefined || endpoint === undefined || endpoint.datacenter === 'agent') return empty(404)
+    if (route === undefined || endpoint === undefined || endpoint.datacenter === 'agent')
+      return unknownPathResponse(path)
     // The client's token is among them.
     const headers = { ...forwarded.headers, 'content-length': String(body.length) }
     const request = bufferedRequest({ method, target: path, headers, body, signal, forwardedBy: node })

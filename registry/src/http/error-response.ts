@@ -3,7 +3,8 @@
  * name, what is missing, and the rule that decided; never with a secret.
  */
 
-import type { Need } from '../acl/access.ts'
+import { isNameSecret, needText, refusalMessage } from '../acl/refusal-message.ts'
+import type { TokenAccess } from '../agent/surface.ts'
 import {
   AclNotFound,
   BadRequest,
@@ -30,27 +31,28 @@ import { FailedRead } from './store-reads.ts'
 /** Consul's catalog and health reads have these headers when they fail, too, and its Go client parses them first. */
 const failedRead = { 'X-Consul-Index': '1', 'X-Consul-Knownleader': 'false', 'X-Consul-Lastcontact': '0' }
 
-/** The body is Consul's. The header says what is missing, for our command line. */
+/** The header has what is missing as data, for our command line. The log has the name also where the token may not learn it. */
 function denial({ message, need }: PermissionDenied, call: EndpointCall): HttpResponse {
   if (need === undefined) return text(403, message)
-  const { resource, access, name } = need
-  // As Consul has it: `key:write on "app/a"`.
-  const needs = name === '' ? `${resource}:${access}` : `${resource}:${access} on ${JSON.stringify(name)}`
-  call.services.log('warn', 'acl', 'Request refused', { request: requestLine(call), needs, ...reasonFor(need, call) })
-  return text(403, message, {
-    'X-Rollcall-Missing': `${resource}:${access}:${encodeURIComponent(name.toWellFormed())}`,
-  })
-}
-
-function reasonFor(need: Need, call: EndpointCall): Record<string, string> {
+  let token: TokenAccess
   try {
-    const { accessor, description, authorizer } = accessOf(call)
-    const { rule, source } = authorizer.ruling(need)
-    const because = rule === undefined ? 'no rule of the token is about it' : `${source} has ${rule}`
-    return { accessorID: accessor, token: description, because }
-  } catch {
-    return { because: 'the token has just been deleted' }
+    // The copy has the authorizer as a value, which does not throw any more.
+    token = { ...accessOf(call) }
+  } catch (error) {
+    // The token has just been deleted.
+    return errorResponse(error as Error, call)
   }
+  const { rule, source } = token.authorizer.ruling(need)
+  call.services.log('warn', 'acl', 'Request refused', {
+    request: requestLine(call),
+    needs: needText(need),
+    accessorID: token.accessor,
+    token: token.description,
+    because: rule === undefined ? 'no rule of the token is about it' : `${source} has ${rule}`,
+  })
+  const missing = `${need.resource}:${need.access}:${encodeURIComponent(need.name.toWellFormed())}`
+  const headers = isNameSecret(need, token.authorizer) ? {} : { 'X-Rollcall-Missing': missing }
+  return text(403, refusalMessage(need, token), headers)
 }
 
 const requestLine = (call: EndpointCall) => `${call.request.method} ${loggedPath(call)}`

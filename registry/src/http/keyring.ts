@@ -12,14 +12,14 @@ import { empty, type HttpResponse, json } from './response.ts'
 const relayFactorMax = 5
 
 const changesKeys = {
-  permission: needs('keyring', 'write', 'Modifying keyring denied due to ACLs'),
+  permission: needs('keyring', 'write'),
   datacenter: 'ignored',
 } as const
 
 export const keyringEndpoints: Endpoints = {
   'GET /v1/operator/keyring': {
     summary: 'Keys of gossip encryption, and how many members have each.',
-    permission: needs('keyring', 'read', 'Reading keyring denied by ACLs'),
+    permission: needs('keyring', 'read'),
     datacenter: 'ignored',
     answer: list,
   },
@@ -44,7 +44,7 @@ async function change(call: EndpointCall, type: KeyChange): Promise<HttpResponse
   const key = await keyOf(call)
   checkRelayFactor(call.query)
   if (isLocalOnly(call.query)) {
-    throw new BadRequest('Bad request: Invalid use of local-only: local-only can only be set for list requests')
+    throw new BadRequest('Invalid use of local-only: local-only can only be set for list requests')
   }
   await runKeyOperation(call.surface, { type, key })
   return empty()
@@ -85,15 +85,10 @@ function poolShape({ wan, datacenter, keys, primaryKeys, members }: KeyReport): 
 }
 
 async function keyOf(call: EndpointCall): Promise<string> {
-  const bytes = await readBody(call)
-  try {
-    const body = parseJson(bytes)
-    // Go's messages name the type with its package, and a field without it.
-    new JsonFields(body, 'agent.keyringArgs')
-    return new JsonFields(body, 'keyringArgs').text('Key')
-  } catch (error) {
-    throw error instanceof BadRequest ? new BadRequest(`Bad request: ${error.message}`, { cause: error }) : error
-  }
+  const body = parseJson(await readBody(call))
+  // Go's messages name the type with its package, and a field without it.
+  new JsonFields(body, 'agent.keyringArgs')
+  return new JsonFields(body, 'keyringArgs').text('Key')
 }
 
 /** Only validated: replies return on the connection of the request, so there is nothing to relay. */
@@ -102,10 +97,10 @@ function checkRelayFactor(query: URLSearchParams): void {
   if (given === '') return
   if (!/^[+-]?\d+$/.test(given)) {
     const quoted = JSON.stringify(given)
-    throw new BadRequest(`Bad request: Error parsing relay factor: strconv.Atoi: parsing ${quoted}: invalid syntax`)
+    throw new BadRequest(`Error parsing relay factor: strconv.Atoi: parsing ${quoted}: invalid syntax`)
   }
   if (Number(given) < 0 || Number(given) > relayFactorMax) {
-    throw new BadRequest('Bad request: Invalid relay-factor: Relay factor must be in range: [0, 5]')
+    throw new BadRequest('Invalid relay-factor: Relay factor must be in range: [0, 5]')
   }
 }
 
@@ -114,5 +109,5 @@ function isLocalOnly(query: URLSearchParams): boolean {
   if (/^(1|t|T|true|TRUE|True)$/.test(given)) return true
   if (given === '' || /^(0|f|F|false|FALSE|False)$/.test(given)) return false
   const quoted = JSON.stringify(given)
-  throw new BadRequest(`Bad request: Error parsing local-only: strconv.ParseBool: parsing ${quoted}: invalid syntax`)
+  throw new BadRequest(`Error parsing local-only: strconv.ParseBool: parsing ${quoted}: invalid syntax`)
 }

@@ -21,3 +21,8 @@ export function sortedServices(surface: AgentSurface): ServiceDefinition[] {
 export function sortedById(checks: readonly LocalCheck[]): LocalCheck[] {
   return checks.toSorted((a, b) => (a.result.id < b.result.id ? -1 : a.result.id > b.result.id ? 1 : 0))
 }
+
+/** In the words of Consul 1.14. */
+export function unknownIdMessage(kind: 'service' | 'check', id: string): string {
+  return `Unknown ${kind} ID ${JSON.stringify(id)}. Ensure that the ${kind} ID is passed, not the ${kind} name.`
+}

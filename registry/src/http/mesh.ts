@@ -28,10 +28,10 @@ export const meshEndpoints: Endpoints = {
     answer: nothing(missingService, serviceNodeSchema, 'of the service'),
   },
   'GET /v1/catalog/gateway-services/:gateway': {
-    summary: 'No services of a gateway: `null`.',
+    summary: 'An empty list of services of a gateway.',
     ...ofService,
     failsWithIndex: true,
-    answer: nothing(missingGateway, undefined, 'none', null),
+    answer: nothing(missingGateway, undefined, 'none'),
   },
   'GET /v1/health/connect/:service': {
     summary: 'An empty list of proxies.',
@@ -81,7 +81,6 @@ function nothing(
   missing: string | undefined,
   filterSchema: FilterSchema | undefined,
   index: 'of the service' | 'none',
-  value: [] | null = [],
 ): EndpointHandler {
   return async (call) => {
     const read = catalogRead(call)
@@ -89,14 +88,15 @@ function nothing(
     if (name === '' && missing !== undefined) throw new BadRequest(missing)
     if (filterSchema === checkServiceNodeSchema) passingOnly(query)
     const topics: Topic[] = index === 'none' ? [] : [{ kind: 'service', service: name }]
+    const value: never[] = []
     const found = (view: StoreView) => ({ index: index === 'none' ? 1 : view.instances(name, []).index, value })
     const { headers } = await read({ topics, read: found, ...(filterSchema !== undefined && { filterSchema }) })
-    if (value === null || filterSchema === undefined) return json(call, value, headers)
+    if (filterSchema === undefined) return json(call, value, headers)
     return listResponse(call, { rows: value, toJson: String, filterSchema }, headers)
   }
 }
 
 function chain({ name }: EndpointCall): never {
-  if (name === '') throw new BadRequest('Bad request: Missing chain name')
+  if (name === '') throw new BadRequest('Missing chain name')
   throw new FailedRead('there are no chains', { cause: new Refused(disabled) })
 }

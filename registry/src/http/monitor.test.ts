@@ -80,7 +80,7 @@ describe('the monitor', () => {
     it(`refuses the level "${level}" in the words of Consul`, async () => {
       const { node } = agent()
       const { status, text } = await node.request('GET', `/v1/agent/monitor?loglevel=${level}`)
-      assert.deepEqual([status, text], [400, `Bad request: Unknown log level: ${level}`])
+      assert.deepEqual([status, text], [400, `Unknown log level: ${level}`])
     })
   }
 

@@ -37,7 +37,7 @@ function monitor({ query, request: { client }, services: { logs, log } }: Endpoi
   if (logs === undefined) return empty(404)
   const name = query.get('loglevel') || 'info'
   const level = Object.hasOwn(levels, name.toLowerCase()) ? levels[name.toLowerCase()] : undefined
-  if (level === undefined) throw new BadRequest(`Bad request: Unknown log level: ${name}`)
+  if (level === undefined) throw new BadRequest(`Unknown log level: ${name}`)
   const tail = query.get('tail') || '0'
   if (!/^\d{1,9}$/.test(tail)) throw new BadRequest(`tail: expected a number of lines, received "${tail}"`)
   // As in Consul, the parameter counts whatever its value is.

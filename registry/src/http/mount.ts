@@ -2,7 +2,7 @@
 import { redirect } from './path-redirect.ts'
 import type { HttpRequest } from './request.ts'
 import { parsePath, splitTarget } from './request-target.ts'
-import { empty, type HttpResponse } from './response.ts'
+import { empty, type HttpResponse, text } from './response.ts'
 
 export interface Mount {
   /** Ends in `/`. */
@@ -22,6 +22,7 @@ export function mountResponse({ root }: Mount, request: HttpRequest): HttpRespon
   const isRead = method === 'GET' || method === 'HEAD'
   if (isRead && `${path}/` === root) return redirect(root, 'GET', '')
   if (`${path}/`.startsWith(root)) return 'mounted'
-  // Browsers ask for HTML; scripts and health checks expect the greeting of the API.
-  return isRead && path === '/' && headers.accept?.includes('text/html') ? empty(302, { Location: root }) : undefined
+  if (!isRead || path !== '/') return undefined
+  // Browsers ask for HTML; scripts and health checks expect Consul's greeting.
+  return headers.accept?.includes('text/html') ? empty(302, { Location: root }) : text(200, 'Consul Agent')
 }

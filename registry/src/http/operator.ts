@@ -109,11 +109,9 @@ async function removePeer({ surface, query }: EndpointCall): Promise<HttpRespons
   const id = query.get('id')
   const address = query.get('address')
   if (id === null && address === null) {
-    throw new BadRequest(
-      "Bad request: Must specify either ?id with the server's ID or ?address with IP:port of peer to remove",
-    )
+    throw new BadRequest("Must specify either ?id with the server's ID or ?address with IP:port of peer to remove")
   }
-  if (id !== null && address !== null) throw new BadRequest('Bad request: Must specify only one of ?id or ?address')
+  if (id !== null && address !== null) throw new BadRequest('Must specify only one of ?id or ?address')
   await surface.operator.removeServer(id === null ? { address: address ?? '' } : { id })
   return empty()
 }
@@ -158,7 +156,7 @@ function casIndex(text: string): Index {
   try {
     return Number(parseUint64(text))
   } catch (error) {
-    throw new BadRequest(`Bad request: Error parsing cas value: ${(error as Error).message}`)
+    throw new BadRequest(`Error parsing cas value: ${(error as Error).message}`)
   }
 }
 
@@ -183,7 +181,7 @@ async function readConfiguration(call: EndpointCall): Promise<AutopilotConfigura
   } catch (error) {
     if (!(error instanceof BadRequest)) throw error
     const reason = error.message.replace(/^Request decode failed: /, '')
-    throw new BadRequest(`Bad request: Error parsing autopilot config: ${reason}`)
+    throw new BadRequest(`Error parsing autopilot config: ${reason}`)
   }
 }
 

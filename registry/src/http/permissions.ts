@@ -3,26 +3,21 @@
  * writes is checked once more, row by row, by the surface that it gets (`agent/acl/restricted-surface.ts`).
  */
 import type { Access, Need, Resource } from '../acl/access.ts'
-import { localRefusal } from '../agent/acl/restricted-local.ts'
+import { lookedUp } from '../acl/refusal-message.ts'
 import type { EndpointCall } from './endpoint.ts'
-
-/** With Consul's words for its refusal, where they are not the usual ones. */
-interface WordedNeed extends Need {
-  message?: string
-}
 
 export type Permission =
   /** Nothing: also requests with a token that does not exist are answered. */
   | 'open'
   /** Nothing as a whole: rows that the token may not read are left out, and what it may not write is refused. */
   | 'rows'
-  | WordedNeed
+  | Need
   /** @param call with the agent unrestricted: return nothing of it but the need */
-  | ((call: EndpointCall) => WordedNeed | 'rows')
+  | ((call: EndpointCall) => Need | 'rows')
 
 /** For resources without names. */
-export function needs(resource: 'acl' | 'keyring' | 'operator', access: Access, message?: string): Permission {
-  return { resource, access, name: '', ...(message !== undefined && { message }) }
+export function needs(resource: 'acl' | 'keyring' | 'operator', access: Access): Permission {
+  return { resource, access, name: '' }
 }
 
 /** On the name in the path. */
@@ -40,8 +35,7 @@ export function needsOnLocalService(access: Access): Permission {
   return ({ name, surface }) => {
     const found = surface.local.services().find(({ definition }) => definition.id === name)
     if (found === undefined) return 'rows'
-    const need = { resource: 'service', access, name: found.definition.name } as const
-    return access === 'read' ? need : { ...need, message: localRefusal(need) }
+    return lookedUp({ resource: 'service', access, name: found.definition.name }, name)
   }
 }
 

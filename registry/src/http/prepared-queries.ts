@@ -283,6 +283,9 @@ function failoverDatacenters(failover: JsonFields, others: 'refused' | 'skipped'
     others === 'refused'
       ? given.map(targetDatacenter)
       : given.map((target) => new JsonFields(target, '').text('Datacenter')).filter((datacenter) => datacenter !== '')
+  if (others === 'refused' && targets.length > 0 && (named?.length || failover.integer('NearestN') !== 0)) {
+    throw new Refused('Invalid prepared query: Targets cannot be populated with NearestN or Datacenters')
+  }
   return targets.length === 0 ? named : [...(named ?? []), ...targets]
 }
 
@@ -388,17 +391,18 @@ export function consulQuery(query: PreparedQuery) {
 }
 
 /**
- * Here Consul writes null for the checks of an instance without any, and in results of other datacenters for all empty
- * lists.
+ * Here Consul writes null for the checks of an instance without any and for the tags of a node's check, and in results of
+ * other datacenters for all empty lists.
  */
 function localInstance(instance: Instance) {
   const { Node, Service, Checks } = checkServiceNode(instance)
-  return { Node, Service, Checks: Checks.length === 0 ? null : Checks }
+  const checks = Checks.map((check) => (check.ServiceID === '' ? { ...check, ServiceTags: null } : check))
+  return { Node, Service, Checks: checks.length === 0 ? null : checks }
 }
 
 function remoteInstance(instance: Instance) {
   const { Node, Service, Checks } = localInstance(instance)
-  const orNull = (tags: string[]) => (tags.length === 0 ? null : tags)
+  const orNull = (tags: string[] | null) => (tags?.length ? tags : null)
   return {
     Node,
     Service: { ...Service, Tags: orNull(Service.Tags) },

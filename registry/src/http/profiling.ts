@@ -1,13 +1,13 @@
-/** `/debug/pprof/`: Consul 1.8 keeps the profiles of Go behind access control. There are none here. */
+/** `/debug/pprof/`: Consul has the profiles of Go there, behind access control. There are none here. */
 import type { Endpoints } from './endpoint.ts'
 import { needs } from './permissions.ts'
-import { empty } from './response.ts'
+import { text } from './response.ts'
 
 const none = {
   summary: 'Not found.',
   permission: needs('operator', 'read'),
-  needsAcl: true,
-  answer: () => empty(404),
+  answer: () =>
+    text(404, 'There are no profiles here: /debug/pprof/ belongs to the runtime of Go, and Rollcall runs on Node.js'),
 } as const
 
 export const profilingEndpoints: Endpoints = {

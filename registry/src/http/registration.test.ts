@@ -35,7 +35,10 @@ describe('registrations of newer clients', () => {
 
   it('say after how many failures a check warns', () => {
     const check = { Name: 'c', TTL: '10s', FailuresBeforeCritical: 3 }
-    assert.equal(checkRegistration({ ...check, FailuresBeforeWarning: 2 }).failuresBeforeWarning, 2)
+    assert.equal(
+      checkRegistration({ ...check, FailuresBeforeWarning: 2, FailuresBeforeCritical: 2 }).failuresBeforeWarning,
+      2,
+    )
     assert.equal('failuresBeforeWarning' in checkRegistration(check), false)
   })
 

@@ -284,11 +284,15 @@ function validateCheck(check: GivenCheck): void {
   const periodic = args.length > 0 || [http, tcp, udp, grpc, osService, h2ping].some((target) => target !== '')
   const alias = check.aliasNode !== '' || check.aliasService !== ''
   if (check.interval > 0 && check.ttl > 0) throw invalid('Interval and TTL cannot both be specified')
-  if (periodic && check.interval <= 0) throw invalid('Interval must be > 0 for Script, HTTP, or TCP checks')
+  if (periodic && check.interval <= 0)
+    throw invalid('Interval must be > 0 for Script, HTTP, H2PING, TCP, UDP or OSService checks')
   if (periodic && alias) throw invalid('Interval cannot be set for Alias checks')
   if (alias && check.ttl > 0) throw invalid('TTL must be not be set for Alias checks')
   if (!periodic && !alias && check.ttl <= 0) throw invalid('TTL must be > 0 for TTL checks')
   if (check.outputMaxSize < 0) throw invalid('MaxOutputMaxSize must be positive')
+  if (check.failuresBeforeWarning > Math.max(0, check.failuresBeforeCritical)) {
+    throw invalid("FailuresBeforeWarning can't be higher than FailuresBeforeCritical")
+  }
 }
 
 function rejectScripts({ how }: CheckDefinition, scripts: ScriptPolicy): void {

@@ -2,7 +2,7 @@
 import type { Authorizer } from '../acl/access.ts'
 import { restrictedSurface } from '../agent/acl/restricted-surface.ts'
 import type { AgentSurface, TokenAccess } from '../agent/surface.ts'
-import { AclNotFound, PermissionDenied } from '../errors.ts'
+import { AclNotFound, NoTokensYet, PermissionDenied } from '../errors.ts'
 import type { ApiContext, EndpointCall } from './endpoint.ts'
 import { RequestLimit } from './request-limit.ts'
 import { accessOf } from './request-token.ts'
@@ -45,7 +45,7 @@ export class RequestAccess {
     }
     const need = typeof endpoint.permission === 'function' ? endpoint.permission(call) : endpoint.permission
     if (need !== 'rows' && !authorizer.allows(need.resource, need.access, need.name)) {
-      throw new PermissionDenied(need.message, need)
+      throw new PermissionDenied(undefined, need)
     }
     let known = this.#scopes.get(access)
     if (known?.authorizer !== authorizer) {
@@ -64,7 +64,18 @@ export class RequestAccess {
     } catch (error) {
       // A client that tries secrets is limited like all others.
       if (error instanceof AclNotFound) this.#limit?.count(call.request.client.address ?? '', call.request.method)
-      throw error
+      throw awaitsBootstrap(error, call) ? new AclNotFound(notBootstrapped) : error
     }
   }
+}
+
+const notBootstrapped =
+  'ACL system must be bootstrapped before making any requests that require authorization: ACL not found'
+
+/** Whether the token is unknown because none was ever made. Other agents compare the usual words, and get those. */
+function awaitsBootstrap(error: unknown, { surface, request }: EndpointCall): boolean {
+  if (!(error instanceof AclNotFound) || error instanceof NoTokensYet || request.forwardedBy !== undefined) return false
+  const { acl } = surface.view
+  // The anonymous token is always there.
+  return acl.bootstrapped === 0 && surface.acl.primary === undefined && acl.tokens().length === 1
 }

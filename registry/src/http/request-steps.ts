@@ -110,7 +110,7 @@ export const refuseNamespace: Step = (call, next) => {
     ? 'query parameter: "ns"'
     : request.headers['x-consul-namespace'] && 'header: "X-Consul-Namespace"'
   if (!place || !endpoint.refusesNamespace) return next(call)
-  throw new BadRequest(`Bad request: Invalid ${place} - Namespaces are a Consul Enterprise feature`)
+  throw new BadRequest(`Invalid ${place} - Namespaces are a Consul Enterprise feature`)
 }
 
 /** Access control can be switched on while the agent runs, so each request looks. */

@@ -17,17 +17,21 @@ const cacheMax = 4 * 1024 * 1024
 
 export type ResponseEncoder = (response: HttpResponse, request: HttpRequest) => HttpResponse | Promise<HttpResponse>
 
-export function responseEncoder({ settings, services }: ApiContext): ResponseEncoder {
+export function responseEncoder({ settings, services, surface }: ApiContext): ResponseEncoder {
   const { responseHeaders, translateWanAddresses } = settings
   const { gzip, compression } = services
-  const commonHeaders = {
+  const headersFor = (policy: string) => ({
     ...responseHeaders,
     Vary: 'Accept-Encoding',
     ...(translateWanAddresses && { 'X-Consul-Translate-Addresses': 'true' }),
-  }
+    'X-Consul-Default-Acl-Policy': policy,
+  })
+  const [allowing, denying] = [headersFor('allow'), headersFor('deny')]
   const cache = gzip === undefined ? undefined : new GzipCache(gzip)
   return (response, request) => {
     const { status, headers, body, stream } = response
+    // The policy changes while a cluster becomes protected. Cached responses belong to a token's scope, which ends then.
+    const commonHeaders = surface.acl.defaultPolicy === 'deny' && surface.acl.enabled ? denying : allowing
     const plain: HttpResponse = { status, headers: { ...commonHeaders, ...headers }, body, ...(stream && { stream }) }
     if (cache === undefined || (body.length < gzipBytesMin && stream === undefined)) return plain
     if (!acceptsGzip(request.headers['accept-encoding'])) return plain

@@ -6,7 +6,7 @@
 import type { SessionRequest, SessionShape } from '../api/shapes.ts'
 import { BadRequest, Refused } from '../errors.ts'
 import { type Millis, type Session, type SessionDefinition, serfHealthId } from '../model.ts'
-import { parseSessionId } from '../store/sessions.ts'
+import { normalizedId, parseSessionId } from '../store/sessions.ts'
 import type { Indexed, SessionReads, StoreView } from '../store/view.ts'
 import { formatDuration, parseDuration } from '../words/duration.ts'
 import { readBody } from './body.ts'
@@ -15,7 +15,7 @@ import type { EndpointCall, Endpoints } from './endpoint.ts'
 import type { HttpServices } from './http-options.ts'
 import { listResponse } from './list-response.ts'
 import { type HttpResponse, json, text } from './response.ts'
-import { expectLocalDatacenter, FailedRead, readStore, waitForChange } from './store-reads.ts'
+import { expectLocalDatacenter, readStore, waitForChange } from './store-reads.ts'
 
 const ttlMax: Millis = 24 * 3_600_000
 const ownNodeMax: Millis = 5_000
@@ -73,9 +73,7 @@ async function answerRead(
 }
 
 function readSession(view: SessionReads, name: string): Indexed<Session[]> {
-  const { index, value } = view.session(
-    requestedId(name, (refused) => new FailedRead('no such id', { cause: refused })),
-  )
+  const { index, value } = view.session(normalizedId(name))
   return { index, value: value === undefined ? [] : [value] }
 }
 
@@ -112,32 +110,22 @@ async function waitForOwnNode(call: EndpointCall): Promise<void> {
 async function destroy(call: EndpointCall): Promise<HttpResponse> {
   requireSession(call.name)
   expectLocalDatacenter(call)
-  const id = requestedId(call.name)
+  const named = parseSessionId(call.name)
   // No session has an id that is no UUID, and destroying an unknown session succeeds.
-  if (!id.includes('-')) return json(call, true)
-  return json(call, (await call.surface.write({ type: 'session.destroy', id })).value)
+  if ('error' in named || !named.id.includes('-')) return json(call, true)
+  return json(call, (await call.surface.write({ type: 'session.destroy', id: named.id })).value)
 }
 
 async function renew(call: EndpointCall): Promise<HttpResponse<SessionShape[]>> {
   requireSession(call.name)
   expectLocalDatacenter(call)
-  const session = await call.surface.renewSession(requestedId(call.name))
+  const session = await call.surface.renewSession(normalizedId(call.name))
   if (session === undefined) return text(404, `Session id '${call.name}' not found`)
   return json(call, [consulSession(session)])
 }
 
 function requireSession(name: string): void {
   if (name === '') throw new BadRequest('Missing session')
-}
-
-/**
- * @param failure wraps the error
- * @throws Refused, or what `failure` returns
- */
-function requestedId(name: string, failure: (refused: Refused) => Error = (refused) => refused): string {
-  const found = parseSessionId(name)
-  if ('error' in found) throw failure(new Refused(found.error))
-  return found.id
 }
 
 type RequestedSession = Omit<SessionDefinition, 'behavior' | 'lasts'> & { behavior: string }

@@ -8,7 +8,7 @@ import type { Applied } from '../store/command.ts'
 import type { Operation, OperationResult, ReadOperation } from '../store/operation.ts'
 import { readBase64 } from './base64.ts'
 import { readBody, transactionLimit, valueLimit } from './body.ts'
-import { catalogService, nodeIdError, uuidError } from './catalog.ts'
+import { catalogService, missingServiceName, nodeIdError, uuidError } from './catalog.ts'
 import { catalogCheck } from './catalog-check.ts'
 import { decodeError, JsonFields, parseJsonExactly } from './decode-json.ts'
 import type { EndpointCall, Endpoints } from './endpoint.ts'
@@ -265,7 +265,7 @@ function serviceOperation(fields: JsonFields): Operation | InvalidOperation {
   const { id } = service
   const bad =
     id !== '' && service.name === ''
-      ? 'Must provide service name with ID'
+      ? missingServiceName
       : isUnspecifiedAddress(service.address)
         ? 'Invalid service address'
         : undefined

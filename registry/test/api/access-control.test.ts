@@ -24,7 +24,7 @@ describe('requests under access control', () => {
     node.apply({ type: 'kv.set', key: 'a', value: Buffer.from('1'), flags: '0' })
     assert.equal((await node.request('GET', '/v1/kv/a')).status, 403)
     assert.equal((await node.request('GET', '/v1/kv/missing')).status, 403)
-    assert.equal((await node.request('PUT', '/v1/kv/a', '2')).text, 'Permission denied')
+    assert.equal((await node.request('PUT', '/v1/kv/a', '2')).status, 403)
     const nodes = await node.request('GET', '/v1/catalog/nodes')
     assert.equal(nodes.text, '[]')
     assert.equal(nodes.headers.get('X-Consul-Results-Filtered-By-ACLs'), 'true')
@@ -125,7 +125,7 @@ describe('requests under access control', () => {
   })
 
   it('a transaction does not tell which of the other keys exist', async () => {
-    const { token, setKey, transact } = guarded()
+    const { token, setKey, transact, accessors } = guarded()
     const app = token('key_prefix "app/" { policy = "write" }')
     for (const key of ['app/a', 'other']) setKey(key)
     const operation = (Verb: string, Key: string) => ({ KV: { Verb, Key, Value: 'dg==' } })
@@ -146,7 +146,8 @@ describe('requests under access control', () => {
     assert.deepEqual([status, json().Errors.map(({ OpIndex }: { OpIndex: number }) => OpIndex)], [409, [1]])
     for (const key of ['other', 'none']) {
       const { status, json } = await transact([operation('get', 'app/a'), operation('check-not-exists', key)], app)
-      assert.deepEqual([status, json().Errors], [409, [{ OpIndex: 1, What: 'Permission denied' }]])
+      const What = `Permission denied: token with AccessorID '${accessors[0]}' lacks permission 'key:read' on "${key}"`
+      assert.deepEqual([status, json().Errors], [409, [{ OpIndex: 1, What }]])
     }
   })
 

@@ -36,8 +36,8 @@ describe('access control over HTTP', () => {
     const token = (await ask('PUT /v1/acl/token', { Description: 'r', Policies: [{ Name: 'reader' }] })).json()
     assert.deepEqual(token.Policies, [{ ID: policy.json().ID, Name: 'reader' }])
     assert.equal((await ask('GET /v1/acl/tokens', undefined, token.SecretID)).status, 200)
-    assert.equal((await ask('PUT /v1/acl/token', {}, token.SecretID)).said, '403 Permission denied')
-    assert.equal((await ask('GET /v1/acl/tokens', undefined, '')).said, '403 Permission denied')
+    assert.match((await ask('PUT /v1/acl/token', {}, token.SecretID)).said, /^403 Permission denied: .* 'acl:write'$/)
+    assert.match((await ask('GET /v1/acl/tokens', undefined, '')).said, /^403 Permission denied: anonymous token/)
     assert.equal((await ask(`DELETE /v1/acl/token/${token.AccessorID}`)).said, '200 true')
     assert.equal((await ask('GET /v1/acl/tokens', undefined, token.SecretID)).said, '403 ACL not found')
   })
@@ -106,8 +106,8 @@ describe('access control over HTTP', () => {
     await ask('PUT /v1/acl/policy', { Name: 'Taken' })
     const unknown = '11111111-2222-3333-4444-555555555555'
     const refusals: [request: string, body: unknown, said: string][] = [
-      ['PUT /v1/acl/token', '', '400 Bad request: Token decoding failed: EOF'],
-      ['PUT /v1/acl/token', { Bogus: 1 }, '400 Bad request: Token decoding failed: json: unknown field "Bogus"'],
+      ['PUT /v1/acl/token', '', '400 Token decoding failed: EOF'],
+      ['PUT /v1/acl/token', { Bogus: 1 }, '400 Token decoding failed: json: unknown field "Bogus"'],
       ['PUT /v1/acl/token', { AccessorID: taken }, '500 Invalid Token: AccessorID is already in use'],
       ['PUT /v1/acl/token', { SecretID: taken }, '500 Invalid Token: SecretID is already in use'],
       ['PUT /v1/acl/token', { SecretID: 'x' }, '500 Invalid Token: SecretID is not a valid UUID'],
@@ -160,11 +160,7 @@ describe('access control over HTTP', () => {
       [`PUT /v1/acl/token/${taken}`, { SecretID: unknown }, '500 Changing a tokens SecretID is not permitted'],
       [`PUT /v1/acl/token/${taken}`, { Local: true }, `500 cannot toggle local mode of ${taken}`],
       [`PUT /v1/acl/token/${taken}`, { ExpirationTTL: '1h' }, `500 Cannot change expiration time of ${taken}`],
-      [
-        `PUT /v1/acl/token/${taken}`,
-        { AccessorID: unknown },
-        '400 Bad request: Token Accessor ID in URL and payload do not match',
-      ],
+      [`PUT /v1/acl/token/${taken}`, { AccessorID: unknown }, '400 Token Accessor ID in URL and payload do not match'],
       [`PUT /v1/acl/token/${unknown}`, {}, `500 Cannot find token "${unknown}"`],
       [
         'DELETE /v1/acl/token/00000000-0000-0000-0000-000000000002',
@@ -215,7 +211,7 @@ describe('access control over HTTP', () => {
       questions.map((question, at) => ({ ...question, Allow: at === 0 })),
     )
     const wrong = await ask('POST /v1/internal/acl/authorize', [{ Resource: 'foo', Access: 'read' }])
-    assert.equal(wrong.said, '400 Bad request: Invalid ACL resource requested: "foo"')
+    assert.equal(wrong.said, '400 Invalid ACL resource requested: "foo"')
   })
 
   it('tokens of before Consul 1.4 can be made, changed and used', async () => {

@@ -28,7 +28,7 @@ describe('registering with the agent', () => {
     const node = new SingleNode()
     const body = { Name: 'web', Partition: 'default', Namespace: 'default', SocketPath: '', Ports: [], Locality: null }
     assert.equal((await node.request('PUT', register, JSON.stringify(body))).status, 200)
-    const check = { Name: 'c', TTL: '10s', UDP: '', H2PING: '', FailuresBeforeWarning: 1 }
+    const check = { Name: 'c', TTL: '10s', UDP: '', H2PING: '', FailuresBeforeWarning: 0 }
     assert.equal((await node.request('PUT', '/v1/agent/check/register', JSON.stringify(check))).status, 200)
     const dereg = '{"Node":"nobody","Partition":"default"}'
     assert.equal((await node.request('PUT', '/v1/catalog/deregister', dereg)).text, 'true')
@@ -160,13 +160,13 @@ describe('registering with the agent', () => {
       register,
       { Name: 'w', Check: { GRPC: 'x' } },
       400,
-      'Invalid check: Interval must be > 0 for Script, HTTP, or TCP checks',
+      'Invalid check: Interval must be > 0 for Script, HTTP, H2PING, TCP, UDP or OSService checks',
     ],
     [
       register,
       { Name: 'w', Check: { H2PING: 'x' } },
       400,
-      'Invalid check: Interval must be > 0 for Script, HTTP, or TCP checks',
+      'Invalid check: Interval must be > 0 for Script, HTTP, H2PING, TCP, UDP or OSService checks',
     ],
     [register, { Name: 'w', Kind: 'connect-proxy' }, 400, 'Kind "connect-proxy" is not supported by this version'],
     [register, { Name: 'w', Connect: { SidecarService: {} } }, 400, 'Connect is not supported by this version'],

@@ -52,7 +52,7 @@ describe('npm consul', () => {
     await assert.rejects(consul.session.renew(id), /not found/i)
     await assert.rejects(consul.session.create({ ttl: '9s' }), /Invalid Session TTL '9000000000', must be between/)
     await assert.rejects(consul.session.create({ node: 'nowhere' }), /Missing node registration/)
-    await assert.rejects(consul.session.destroy('abc'), /UUID must be 36 characters/)
+    await assert.rejects(consul.session.renew('abc'), /not found/i)
   })
 
   it('takes a lock, waits for it to be let go, and takes it then', async () => {
@@ -104,7 +104,7 @@ describe('npm consul', () => {
     await assert.rejects(consul.agent.check.pass('nope'), /CheckID "nope" does not have associated TTL/)
     await assert.rejects(
       consul.agent.check.register({ name: 'h', http: 'http://x' } as never),
-      /Invalid check: Interval must be > 0 for Script, HTTP, or TCP checks|interval/i,
+      /Invalid check: Interval must be > 0 for Script, HTTP, H2PING, TCP, UDP or OSService checks|interval/i,
     )
     await assert.rejects(consul.query.execute('nope'), /not found/i)
   })

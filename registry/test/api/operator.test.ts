@@ -28,9 +28,9 @@ describe('/v1/operator/raft', () => {
   })
 
   for (const [query, expected, words] of [
-    ['', 400, "Bad request: Must specify either ?id with the server's ID or ?address with IP:port of peer to remove"],
-    ['?id=abc&address=x', 400, 'Bad request: Must specify only one of ?id or ?address'],
-    ['?id=&address=x', 400, 'Bad request: Must specify only one of ?id or ?address'],
+    ['', 400, "Must specify either ?id with the server's ID or ?address with IP:port of peer to remove"],
+    ['?id=abc&address=x', 400, 'Must specify only one of ?id or ?address'],
+    ['?id=&address=x', 400, 'Must specify only one of ?id or ?address'],
     ['?id=', 500, 'id "" was not found in the Raft configuration'],
     ['?id=abc', 500, 'id "abc" was not found in the Raft configuration'],
     ['?address=1.1.1.1:8300', 500, 'address "1.1.1.1:8300" was not found in the Raft configuration'],
@@ -182,7 +182,7 @@ describe('/v1/operator/autopilot/configuration', () => {
   ] as const) {
     it(`PUT ${query} ${body}: 400, ${words}`, async () => {
       const { status, text } = await new SingleNode().request('PUT', configuration + query, body)
-      assert.deepEqual([status, text], [400, `Bad request: Error parsing ${words}`])
+      assert.deepEqual([status, text], [400, `Error parsing ${words}`])
     })
   }
 })

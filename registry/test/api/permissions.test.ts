@@ -6,6 +6,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { Telemetry } from '../../src/agent/metrics/telemetry.ts'
+import { formerText, shortenedText } from '../conformance/later/later-answers.ts'
 import { SingleNode, settle } from './single-node.ts'
 import { addToken } from './token-with-rules.ts'
 
@@ -90,7 +91,7 @@ async function recordedNode() {
     const sent = body === undefined || typeof body === 'string' ? body : named(JSON.stringify(body))
     const headers: Record<string, string> = secret === '' ? {} : { 'X-Consul-Token': secret }
     const { status, text } = await node.request(method, named(path), sent, headers)
-    return `${status} ${text.trimEnd()}`
+    return `${status} ${formerText(path, text).trimEnd()}`
   }
   assert.match(await ask({ request: 'PUT /v1/acl/bootstrap', body: { BootstrapSecret: managementSecret } }), /^200/)
   for (const step of recorded.setup) {
@@ -130,7 +131,7 @@ const outline = (answer: string) => (/^[45].. [^[{]/.test(answer) ? withoutIds(a
 
 const refused = '403 Permission denied'
 const sameForAll = (answer: string) => ({ anonymous: answer, narrow: answer, management: answer })
-const refusedTo = (words: string) => ({ anonymous: `403 ${words}`, narrow: `403 ${words}` })
+const refusedToBoth = { anonymous: refused, narrow: refused }
 
 /** Long answers were cut when they were recorded. */
 function isWhole(answer: string): boolean {
@@ -154,10 +155,10 @@ const differences: Record<string, Partial<Row>> = {
   'PUT /v1/query/{{q3}}': { needs: ['session:write'], anonymous: refused },
   // The service of the check is found by its id, so that the permission on it suffices.
   'PUT /v1/txn (service check set)': { narrow: '200' },
-  'GET /v1/operator/keyring': refusedTo('Reading keyring denied by ACLs'),
-  'POST /v1/operator/keyring': refusedTo('Modifying keyring denied due to ACLs'),
-  'PUT /v1/operator/keyring': refusedTo('Modifying keyring denied due to ACLs'),
-  'DELETE /v1/operator/keyring': { ...refusedTo('Modifying keyring denied due to ACLs'), management: '500' },
+  'GET /v1/operator/keyring': refusedToBoth,
+  'POST /v1/operator/keyring': refusedToBoth,
+  'PUT /v1/operator/keyring': refusedToBoth,
+  'DELETE /v1/operator/keyring': { ...refusedToBoth, management: '500' },
   // There are no logins.
   'PUT /v1/acl/auth-method': { management: '500' },
   'PUT /v1/acl/binding-rule': { management: '500' },
@@ -279,7 +280,8 @@ describe('what each request needs of a token', () => {
         const part = (text: string) => JSON.stringify(text.slice(Math.max(0, at - 40), at + 60))
         problems.push(`${token}: expected ${part(expected)}, received ${part(found)}`)
       }
-      const expectOutline = (token: string, found: string, expected: string) => {
+      const expectOutline = (token: string, found: string, former: string) => {
+        const expected = former.slice(0, 4) + shortenedText(request.split(' ')[1]!, former.slice(4))
         if (/^... [[{n]/.test(expected) && isWhole(expected)) return expect(token, found, plain(expected))
         return expect(token, outline(found).slice(0, /^...$/.test(expected) ? 3 : undefined), outline(expected))
       }

@@ -132,6 +132,11 @@ describe('prepared queries over HTTP', () => {
       400,
       'Request decode failed: Service.Failover.Targets[0] names no Datacenter',
     ],
+    ...[{ Datacenters: ['dc3'] }, { NearestN: 1 }].map((beside): [object, number, string] => [
+      { Name: 'x', Service: { ...web, Failover: { ...beside, Targets: [{ Datacenter: 'dc2' }] } } },
+      500,
+      'Invalid prepared query: Targets cannot be populated with NearestN or Datacenters',
+    ]),
   ]
   describe('is refused in Consul’s words', () => {
     const single = withWeb()
@@ -220,9 +225,9 @@ describe('prepared queries over HTTP', () => {
       { Datacenter: 'dc2', Peer: '' },
       { Datacenter: 'dc3', Partition: 'default', Namespace: '' },
     ]
-    const id = await define(single, { Name: 'q', Service: { ...web, Failover: { Datacenters: ['dc1'], Targets } } })
+    const id = await define(single, { Name: 'q', Service: { ...web, Failover: { Datacenters: [], Targets } } })
     const [{ Service }] = (await single.request('GET', `/v1/query/${id}`)).json()
-    assert.deepEqual(Service.Failover.Datacenters, ['dc1', 'dc2', 'dc3'])
+    assert.deepEqual(Service.Failover.Datacenters, ['dc2', 'dc3'])
   })
 
   it('fields may be in snake_case, which Consul refuses', async () => {

@@ -177,7 +177,7 @@ describe('PUT /v1/txn', () => {
         '3 Must provide node',
         '4 Bad node ID: uuid string is wrong length',
         '5 unknown Node verb "swap"',
-        '6 Must provide service name with ID',
+        '6 Must provide service name (Service.Service) when service ID is provided',
         '7 Invalid service address',
         '8 unknown Service verb "swap"',
         '9 unknown Check verb "swap"',

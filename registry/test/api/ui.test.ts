@@ -159,7 +159,7 @@ describe("what Consul's web page asks", () => {
     }
     const chain = await single.request('GET', '/v1/discovery-chain/g-web?dc=dc1')
     assert.deepEqual([chain.status, chain.text], [500, 'Connect must be enabled in order to use this endpoint'])
-    assert.equal((await single.request('GET', '/v1/discovery-chain/')).text, 'Bad request: Missing chain name')
+    assert.equal((await single.request('GET', '/v1/discovery-chain/')).text, 'Missing chain name')
     assert.equal((await single.request('POST', '/v1/internal/acl/authorize', '[]')).text, 'ACL support disabled')
     assert.equal((await single.request('DELETE', '/v1/kv/folder/?dc=dc1&recurse')).text, 'true')
   })

@@ -26,8 +26,8 @@ describe('commands under access control', () => {
     const { code, output } = await type(['kv', 'get', 'a'], '')
     assert.equal(code, 1)
     assert.deepEqual(output.trimEnd().split('\n'), [
-      'Error querying Consul agent: Unexpected response code: 403 (Permission denied)',
-      'No token was given (-token-file, -token or CONSUL_HTTP_TOKEN), and the anonymous one lacks key:read on "a".',
+      `Error querying Consul agent: Unexpected response code: 403 (Permission denied: anonymous token lacks permission 'key:read' on "a". The anonymous token is used implicitly when a request does not specify a token.)`,
+      'Give a token with -token-file, -token or CONSUL_HTTP_TOKEN.',
       'A policy with this rule allows it: key "a" { policy = "read" }',
     ])
   })

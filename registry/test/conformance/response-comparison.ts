@@ -4,7 +4,7 @@
  */
 
 import type { ReceivedResponse } from './http-client.ts'
-import { formerText } from './later/later-answers.ts'
+import { formerText, shortenedText } from './later/later-answers.ts'
 import type { RecordedRequest, RecordedResponse, Recording } from './recordings.ts'
 
 const uuid = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g
@@ -68,14 +68,19 @@ export class ResponseComparison {
     if (answer.status !== response.status) {
       return `expected status ${response.status}, received ${answer.status} ${excerpt(answer.text)}`
     }
-    const text = formerText(request.path, response.text === undefined ? compact(answer.text) : answer.text)
-    return headersDiffer(response.headers, answer.headers) ?? this.#bodiesDiffer(request, response, text)
+    const former = formerText(request.path, response.text === undefined ? compact(answer.text) : answer.text)
+    // The answer may be that of a real 1.8.7.
+    const text = shortenedText(request.path, former)
+    // A text where 1.8.7 has none comes with its type.
+    const { 'Content-Type': _, ...untyped } = answer.headers
+    const headers = text === '' && answer.text !== '' ? untyped : answer.headers
+    return headersDiffer(response.headers, headers) ?? this.#bodiesDiffer(request, response, text)
   }
 
   #bodiesDiffer({ path }: RecordedRequest, response: RecordedResponse, received: string): string | undefined {
     if (response.bytes !== undefined) return undefined
     if (response.partial) return response.text ? textsDiffer(logForm(response.text), logForm(received)) : undefined
-    const recorded = response.text ?? JSON.stringify(response.json)
+    const recorded = shortenedText(path, response.text ?? JSON.stringify(response.json))
     const fact = recorded.startsWith('{') && facts.find(([of]) => of.test(path))
     if (fact) return this.#factsDiffer(fact[1], recorded, received)
     const named = [
@@ -138,8 +143,9 @@ function logForm(text: string): string {
   return line.replace(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z \[(DEBUG|INFO|WARN|ERROR)\] {1,2}[\w.]+: .*/, '<line>')
 }
 
-/** About the transfer, or about access control, which Consul 1.8 does not explain. */
-const isOwn = (name: string) => traveling.has(name) || /^X-Rollcall-|^X-Consul-Results-Filtered/.test(name)
+/** About the transfer, or about access control, which Consul 1.8 does not tell of. */
+const isOwn = (name: string) =>
+  traveling.has(name) || /^X-Rollcall-|^X-Consul-(Results-Filtered|Default-Acl-Policy)/.test(name)
 
 function headersDiffer(
   recorded: RecordedResponse['headers'],

@@ -6,6 +6,7 @@ import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { newestLevel } from '../../src/levels.ts'
+import { refusalReason } from '../conformance/later/error-rules.ts'
 import { Cluster, run, until } from '../processes/cluster.ts'
 import { typed } from '../processes/typed.ts'
 import { consulBinary, PeerConsul } from './consul.ts'
@@ -223,6 +224,7 @@ class Speaker {
 /** Sorted, because lists are in the order of random ids; without what is each cluster's own. */
 function shape(output: string): string[] {
   return output
+    .replace(refusalReason, '')
     .replace(/\nUsage: [\s\S]*$/, '')
     .replace(/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, (id) => (id.startsWith('0000') ? id : '<id>'))
     .replace(/\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d(\.\d+)?/g, '<time>')
@@ -292,7 +294,7 @@ describe('acl commands beside those of a real Consul', () => {
       assert.deepEqual(beyond(consul!.lines, own!.lines), there)
       // Refusals have advice of our own below them.
       const advice =
-        /^(The token from|No token was given|A policy with this rule|There is no such|There is no token with|There is a management token)/
+        /^(That is the token from|A policy with this rule|There is no such|There is no token with|There is a management token)/
       assert.deepEqual(
         beyond(own!.lines, consul!.lines).filter((line) => !advice.test(line)),
         here,

@@ -2,7 +2,7 @@
  * What two servers answer, compared: ids that each made itself under common names, each one's address as the same, and
  * indexes by their order.
  */
-import { formerText } from '../conformance/later/later-answers.ts'
+import { formerText, shortenedText } from '../conformance/later/later-answers.ts'
 import type { Made } from './words.ts'
 
 export interface Side {
@@ -55,7 +55,13 @@ export class Alike {
   }
 
   /** How the answers to a call differ; undefined: in nothing. */
-  difference(call: Made, theirs: Side, answer: Side): string | undefined {
+  difference(call: Made, original: Side, answer: Side): string | undefined {
+    // Later Consuls treat an id that is no UUID as one that no session has.
+    if (call.path.startsWith('/v1/session/') && original.text.startsWith('failed session lookup: index error: ')) {
+      const said = `${answer.status} ${answer.text}`
+      return /^(200 \[\]|200 true|404 Session id '.*' not found)$/.test(said) ? undefined : `no session is ${said}`
+    }
+    const theirs = { ...original, text: shortenedText(call.path, original.text) }
     const ours = { ...answer, text: formerText(call.path, answer.text) }
     // What is not there: a 404 in later Consuls, with the same words.
     const isLater = theirs.status === 500 && ours.status === 404 && theirs.text === ours.text

@@ -212,7 +212,7 @@ describe('the command of a real Consul', () => {
       ['maint -disable -service=web', 'Service maintenance is now disabled for "web"'],
       [
         'maint -enable -service=nope',
-        'Error enabling service maintenance: Unexpected response code: 404 (No service registered with ID "nope")',
+        'Error enabling service maintenance: Unexpected response code: 404 (Unknown service ID "nope". Ensure that the service ID is passed, not the service name.)',
         1,
       ],
       ['services deregister -id=web', 'Deregistered service: web'],
@@ -349,7 +349,7 @@ describe('the command of a real Consul', () => {
     await say([
       [
         'monitor -log-level=bogus',
-        'Error starting monitor: Unexpected response code: 400 (Bad request: Unknown log level: bogus)',
+        'Error starting monitor: Unexpected response code: 400 (Unknown log level: bogus)',
         1,
       ],
     ])

@@ -140,7 +140,7 @@ describe('three servers and one agent beside them', () => {
     assert.deepEqual(await run(['monitor', at(first), '-log-level=bogus']), {
       code: 1,
       output:
-        'Error starting monitor: Unexpected response code: 400 (Bad request: Unknown log level: bogus)\n' +
+        'Error starting monitor: Unexpected response code: 400 (Unknown log level: bogus)\n' +
         '-log-level is one of trace, debug, info, warn and err.\n',
     })
     const nobody = await run(['monitor', '-http-addr=127.0.0.1:1'])

@@ -85,6 +85,15 @@ const differences: Readonly<Record<string, Difference>> = {
     why: 'there is no such service, which is said',
     here: ['Warning: no service with the id "nope" was registered with this agent'],
   },
+  'maint -enable -service=nope': {
+    why: 'the words of later Consuls',
+    there: [
+      'Error enabling service maintenance: Unexpected response code: <number> (No service registered with ID "nope"',
+    ],
+    here: [
+      'Error enabling service maintenance: Unexpected response code: <number> (Unknown service ID "nope". Ensure that the service ID is passed, not the service name.',
+    ],
+  },
   'validate srv.json': {
     why: 'a server that expects one is no cause for warnings',
     there: [

@@ -4,17 +4,18 @@
  */
 
 import type { Access, Authorizer, Need, Resource } from '../../acl/access.ts'
+import { lookedUp } from '../../acl/refusal-message.ts'
 import { Refused } from '../../errors.ts'
 import {
-  type CheckResult,
   type NodeDefinition,
   type NodeName,
+  type PreparedQuery,
   privateNetworkService,
   type ServiceId,
   type SessionId,
 } from '../../model.ts'
 import type { Command } from '../../store/command.ts'
-import type { Operation, OperationError } from '../../store/operation.ts'
+import type { Operation } from '../../store/operation.ts'
 import { normalizedId } from '../../store/sessions.ts'
 import type { CatalogReads, SessionReads, StoreView } from '../../store/view.ts'
 import { hostOf } from '../security/host-tokens.ts'
@@ -56,11 +57,11 @@ export function missingPermission(
       return first(...command.updates.flatMap(({ node }) => nodeNeeds('node', node, view)))
     case 'query.set': {
       const known = view.query(command.query.id).value
-      return first(queryNeed(command.query, view, 'write'), known && queryNeed(known, view, 'write'))
+      return first(queryNeed(command.query, view, 'write'), known && storedQueryNeed(known, view, 'write'))
     }
     case 'query.delete': {
       const known = view.query(command.id).value
-      return known && first(queryNeed(known, view, 'write'))
+      return known && first(storedQueryNeed(known, view, 'write'))
     }
     case 'replacement.add':
     case 'replacement.take':
@@ -112,45 +113,45 @@ export function refusedOperations(
   operations: readonly Operation[],
   view: StoreView,
   token: Question,
-): OperationError[] {
-  return operations.flatMap((operation, position) =>
-    mayOperate(operation, view, token) ? [] : [{ operation: position, what: 'Permission denied' }],
-  )
+): { operation: number; missing: Need }[] {
+  return operations.flatMap((operation, position) => {
+    const missing = missingForOperation(operation, view, token)
+    return missing === undefined ? [] : [{ operation: position, missing }]
+  })
 }
 
-function mayOperate(operation: Operation, view: StoreView, token: Question): boolean {
-  const may = (command: Exclude<Command, { type: 'txn' }>) => missingPermission(command, view, token) === undefined
-  const mayDeregister = (what: Omit<Deregistration, 'type'>) => isMet(token, deregistrationNeed(what, view, token))
+function missingForOperation(operation: Operation, view: StoreView, token: Question): Need | undefined {
+  const missing = (command: Exclude<Command, { type: 'txn' }>) => missingPermission(command, view, token)
   switch (operation.type) {
     case 'kv.get':
     case 'kv.tree':
     case 'node.get':
     case 'service.get':
     case 'check.get':
-      return true
+      return undefined
     case 'kv.check':
     case 'kv.absent':
     case 'kv.session':
-      return token.allows('key', 'read', operation.key)
+      return token.allows('key', 'read', operation.key) ? undefined : need('key', 'read', operation.key)
     case 'kv.set':
     case 'kv.delete':
     case 'kv.lock':
     case 'kv.unlock':
-      return may(operation)
+      return missing(operation)
     case 'node.set':
-      return nodeNeeds('node', operation.node.name, view).every((each) => isMet(token, each))
+      return nodeNeeds('node', operation.node.name, view).find((each) => !isMet(token, each))
     case 'node.delete':
-      return mayDeregister({ node: operation.node })
+      return missing({ type: 'catalog.deregister', node: operation.node })
     case 'service.set':
-      return may(registrationOn(operation.node, view, { service: operation.service, checks: [] }))
+      return missing(registrationOn(operation.node, view, { service: operation.service, checks: [] }))
     case 'check.set': {
       const registration = registrationOn(operation.node, view, { checks: [operation.check] })
-      return may(registration) && missingForReplacedChecks(registration, view, token) === undefined
+      return missing(registration) ?? missingForReplacedChecks(registration, view, token)
     }
     case 'service.delete':
-      return mayDeregister({ node: operation.node, serviceId: operation.id })
+      return missing({ type: 'catalog.deregister', node: operation.node, serviceId: operation.id })
     case 'check.delete':
-      return mayDeregister({ node: operation.node, checkId: operation.id })
+      return missing({ type: 'catalog.deregister', node: operation.node, checkId: operation.id })
   }
 }
 
@@ -170,7 +171,7 @@ function missingBelow(token: Question, prefix: string): Need | undefined {
 /** The store finds a node whatever the case of its name, rules do not: the name that it has counts as well. */
 function nodeNeeds(resource: 'node' | 'session', name: NodeName, view: CatalogReads): Need[] {
   const known = view.node(name).value?.node.name ?? name
-  return [...new Set([known, name])].map((each) => need(resource, 'write', each))
+  return [...new Set([name, known])].map((each) => lookedUp(need(resource, 'write', each), name))
 }
 
 type Registration = Extract<Command, { type: 'catalog.register' }>
@@ -203,18 +204,18 @@ function registrationNeeds({ node, service, checks, skipNodeUpdate }: Registrati
     // One that replaces an instance of another service takes both.
     const replaced = nameOf(service.id)
     needs.push(need('service', 'write', service.name))
-    if (replaced !== undefined && replaced !== service.name) needs.push(need('service', 'write', replaced))
+    if (replaced !== undefined && replaced !== service.name) {
+      needs.push(lookedUp(need('service', 'write', replaced), service.id))
+    }
     // It has the key with which other hosts send to this one: a program of another host shall not replace it.
     if (service.name === privateNetworkService) needs.push(...nodeNeeds('node', node.name, view))
   }
-  const name = known?.node.name ?? node.name
-  for (const check of checks) needs.push(checkNeed(check, name, (id) => nameOf(id) ?? service?.name))
+  const ofNode = lookedUp(need('node', 'write', known?.node.name ?? node.name), node.name)
+  for (const { serviceId } of checks) {
+    const name = serviceId === '' ? undefined : (nameOf(serviceId) ?? service?.name)
+    needs.push(name === undefined ? ofNode : lookedUp(need('service', 'write', name), serviceId))
+  }
   return needs
-}
-
-function checkNeed({ serviceId }: CheckResult, node: NodeName, nameOf: (id: ServiceId) => string | undefined): Need {
-  const service = serviceId === '' ? undefined : nameOf(serviceId)
-  return service === undefined ? need('node', 'write', node) : need('service', 'write', service)
 }
 
 /**
@@ -229,7 +230,11 @@ export function missingForReplacedChecks(
   const known = view.node(node.name).value
   return checks
     .flatMap(({ id, serviceId }) => known?.checks.find((each) => each.id === id && each.serviceId !== serviceId) ?? [])
-    .map((check) => checkNeed(check, check.node, () => check.serviceName))
+    .map((check) =>
+      check.serviceId === ''
+        ? lookedUp(need('node', 'write', check.node), node.name)
+        : lookedUp(need('service', 'write', check.serviceName), check.id),
+    )
     .find((needed) => !isMet(token, needed))
 }
 
@@ -251,12 +256,14 @@ function deregistrationNeed(
   token: Question,
 ): Need {
   const known = view.node(node).value
-  const ofNode = need('node', 'write', known?.node.name ?? node)
+  const ofNode = lookedUp(need('node', 'write', known?.node.name ?? node), node)
   if (isMet(token, ofNode)) return ofNode
   const service = known?.services.find(({ id }) => id === serviceId)?.name
   const check = known?.checks.find(({ id }) => id === checkId)?.serviceName
   const name = serviceId === undefined ? check : service
-  return name === undefined || name === '' ? ofNode : need('service', 'write', name)
+  return name === undefined || name === ''
+    ? ofNode
+    : lookedUp(need('service', 'write', name), serviceId ?? checkId ?? '')
 }
 
 /** For a refused deregistration: what is not there has no permission that could be missing. @throws Refused in Consul's words */
@@ -269,20 +276,26 @@ export function expectKnown({ node, serviceId, checkId }: Deregistration, view: 
   }
 }
 
-function sessionNeed(id: SessionId, view: SessionReads): Need | undefined {
+/** Undefined: there is no such session. */
+export function sessionNeed(id: SessionId, view: SessionReads, access: Access = 'write'): Need | undefined {
   const session = view.session(normalizedId(id)).value
-  return session && need('session', 'write', session.node)
+  return session && lookedUp(need('session', access, session.node), id)
 }
 
 /** A query without a name belongs to its session. Undefined: nobody's, since the session is gone. */
-export function queryNeed(
+function queryNeed(
   { name, session, template }: { name: string; session: string; template: { type: string } },
   view: SessionReads,
   access: Access,
 ): Need | undefined {
   if (isNamed({ name, template })) return need('query', access, name)
-  const owner = session === '' ? undefined : view.session(normalizedId(session)).value
-  return owner && need('session', access, owner.node)
+  return session === '' ? undefined : sessionNeed(session, view, access)
+}
+
+/** For a query that was found by its id. */
+export function storedQueryNeed(query: PreparedQuery, view: SessionReads, access: Access): Need | undefined {
+  const needed = queryNeed(query, view, access)
+  return needed && lookedUp(needed, query.id)
 }
 
 /** A template without a name is for all names. */

@@ -1,5 +1,6 @@
 /** The services and checks of this agent, as one token may see and change them. */
-import type { Access, Need, Resource } from '../../acl/access.ts'
+import type { Need } from '../../acl/access.ts'
+import { lookedUp } from '../../acl/refusal-message.ts'
 import { PermissionDenied } from '../../errors.ts'
 import type { CheckDefinition } from '../../health/check-definition.ts'
 import type { CheckId, NodeName, ServiceId } from '../../model.ts'
@@ -12,17 +13,19 @@ export function restrictedLocal(local: LocalSurface, node: NodeName, access: Tok
   const { key } = access
   const serviceName = (id: ServiceId) =>
     local.services().find(({ definition }) => definition.id === id)?.definition.name
-  const expect = (resource: Resource, name: string, access: Access = 'write') => {
-    const needed = need(resource, access, name)
-    if (!rows.may(resource, name, access)) throw new PermissionDenied(localRefusal(needed), needed)
+  const expect = (needed: Need | undefined) => {
+    if (needed !== undefined && !rows.may(needed.resource, needed.name, needed.access)) {
+      throw new PermissionDenied(undefined, needed)
+    }
+  }
+  /** Undefined: there is no such service. @param given the id that the client gave */
+  const serviceNeed = (id: ServiceId, given = id) => {
+    const name = serviceName(id)
+    return name === undefined ? undefined : lookedUp(need('service', 'write', name), given)
   }
   /** A check belongs to its service, or to the node. An unknown one is left to the agent, which refuses it. */
-  const expectCheck = (check: Pick<CheckDefinition, 'serviceId'> | undefined) => {
-    if (check === undefined) return
-    const service = check.serviceId === '' ? undefined : serviceName(check.serviceId)
-    if (service === undefined) expect('node', node)
-    else expect('service', service)
-  }
+  const expectCheck = (check: Pick<CheckDefinition, 'serviceId'> | undefined, given: string) =>
+    expect(check && (serviceNeed(check.serviceId, given) ?? need('node', 'write', node)))
   const known = (id: CheckId) => local.checks().find(({ definition }) => definition.id === id)?.definition
   return {
     services: () => local.services().filter(({ definition }) => rows.may('service', definition.name)),
@@ -37,33 +40,26 @@ export function restrictedLocal(local: LocalSurface, node: NodeName, access: Tok
       return name !== undefined && rows.may('service', name) ? local.healthChecks(id) : []
     },
     async registerService(service, checks, replaceChecks, cause) {
-      expect('service', service.name)
-      const replaced = serviceName(service.id)
-      if (replaced !== undefined) expect('service', replaced)
+      expect(need('service', 'write', service.name))
+      expect(serviceNeed(service.id))
       return local.registerService(service, checks, replaceChecks, cause, key)
     },
     async deregisterService(id, cause) {
-      const name = serviceName(id)
-      if (name !== undefined) expect('service', name)
+      expect(serviceNeed(id))
       return local.deregisterService(id, cause, key)
     },
     async registerCheck(check) {
-      expectCheck(check)
-      expectCheck(known(check.id))
+      expectCheck(check, check.serviceId)
+      expectCheck(known(check.id), check.id)
       return local.registerCheck(check, key)
     },
     async deregisterCheck(id, cause) {
-      expectCheck(known(id))
+      expectCheck(known(id), id)
       return local.deregisterCheck(id, cause, key)
     },
     async updateTtl(id, status, output, cause) {
-      expectCheck(known(id))
+      expectCheck(known(id), id)
       return local.updateTtl(id, status, output, cause)
     },
   }
-}
-
-/** Consul's words when something registered at this agent may not be changed. */
-export function localRefusal({ resource, access, name }: Need): string {
-  return `Permission denied: Missing ${resource}:${access} on ${name}`
 }

@@ -19,7 +19,7 @@ import type {
   StateSurface,
   TokenAccess,
 } from '../surface.ts'
-import { expectKnown, missingForReplacedChecks, missingPermission, need } from './command-permissions.ts'
+import { expectKnown, missingForReplacedChecks, missingPermission, need, sessionNeed } from './command-permissions.ts'
 import { queryRights } from './query-rights.ts'
 import { restrictedLocal } from './restricted-local.ts'
 import { RestrictedView } from './restricted-view.ts'
@@ -90,8 +90,9 @@ export function restrictedSurface(agent: AgentSurface, access: TokenAccess): Age
     bootstrapAcl: (token) => agent.bootstrapAcl(token),
     aclReplication: () => agent.aclReplication(),
     async renewSession(id) {
-      const session = agent.view.session(id).value
-      if (session !== undefined) expect('session', 'write', session.node)
+      const needed = sessionNeed(id, agent.view)
+      if (needed !== undefined && !rows.may('session', needed.name, 'write'))
+        throw new PermissionDenied(undefined, needed)
       return agent.renewSession(id)
     },
     ...restrictedReads(agent, view),

@@ -4,6 +4,7 @@
  */
 
 import type { AclView } from '../../acl/model.ts'
+import { refusalMessage } from '../../acl/refusal-message.ts'
 import { PermissionDenied } from '../../errors.ts'
 import type { Level } from '../../levels.ts'
 import type {
@@ -34,7 +35,7 @@ import { hiddenToken } from '../../store/prepared-queries.ts'
 import type { ReplacementProgress } from '../../store/replacement.ts'
 import type { CatalogView, Indexed, KeysSnapshot, Location, StateExport, StoreView, Topic } from '../../store/view.ts'
 import type { TokenAccess } from '../surface.ts'
-import { isNamed, need, queryNeed, refusedOperations } from './command-permissions.ts'
+import { isNamed, need, refusedOperations, storedQueryNeed } from './command-permissions.ts'
 import { configEntryNeed } from './config-permissions.ts'
 import { restrictedCatalog } from './restricted-catalog.ts'
 import { filtered, type NodeContents, RowAccess } from './row-access.ts'
@@ -228,7 +229,7 @@ export class RestrictedView implements StoreView {
   query(id: string): Indexed<PreparedQuery | undefined> {
     const { index, value } = this.#view.query(id)
     if (value === undefined) return { index, value }
-    const needed = queryNeed(value, this.#view, 'read')
+    const needed = storedQueryNeed(value, this.#view, 'read')
     if (needed !== undefined && !this.#seesTokens && !this.#rows.may(needed.resource, needed.name)) {
       throw new PermissionDenied(undefined, needed)
     }
@@ -285,7 +286,10 @@ export class RestrictedView implements StoreView {
 
   /** A transaction that may also write. */
   restrictedTransaction<Each extends Operation>(operations: readonly Each[]): RestrictedTransaction<Each> {
-    const errors = refusedOperations(operations, this.#view, this.#access.authorizer)
+    const errors = refusedOperations(operations, this.#view, this.#access.authorizer).map(({ operation, missing }) => ({
+      operation,
+      what: refusalMessage(missing, this.#access),
+    }))
     // Other keys are not read at all: an error would tell which of them exist.
     const isReadable = (each: Operation) => each.type !== 'kv.get' || this.#rows.may('key', each.key)
     const places = operations.flatMap((each, place) => (isReadable(each) ? [place] : []))

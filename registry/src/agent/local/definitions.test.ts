@@ -98,6 +98,12 @@ describe('services and checks of the configuration', () => {
     assert.deepEqual(seen(await open()), [[], []])
   })
 
+  it('have stricter rules than stored registrations, which former builds accepted', async () => {
+    const { open } = node()
+    await (await open()).registerCheck({ ...check('lax'), failuresBeforeWarning: 3 })
+    assert.deepEqual(seen(await open()), [[], ['lax critical']])
+  })
+
   it('replace registrations with the same id', async () => {
     const { files, open } = node()
     const first = await open()

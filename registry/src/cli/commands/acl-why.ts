@@ -1,8 +1,8 @@
 /** `acl why`: why a request, or a question to DNS, is allowed or refused to a token. */
 import type { Access, Resource } from '../../acl/access.ts'
+import { needText } from '../../acl/refusal-message.ts'
 import { allowingRule } from '../../acl/rules.ts'
 import type { AclReasonShape } from '../../api/acl-shapes.ts'
-import { needText } from '../access-advice.ts'
 import { datacenterFlag } from '../agent-connection.ts'
 import { type Command, CommandFailed, during, type Invocation, WrongUsage } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'

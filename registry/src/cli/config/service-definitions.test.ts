@@ -14,7 +14,7 @@ describe('services and checks in configuration files', () => {
   it('have the fields of newer clients, as registrations over HTTP', () => {
     const check = {
       ...{ h2ping: 'x:1', h2ping_use_tls: true, tcp_use_tls: false, tls_server_name: 'web.example' },
-      ...{ interval: '10s', failures_before_warning: 1 },
+      ...{ interval: '10s', failures_before_warning: 1, failures_before_critical: 2 },
     }
     const { services, mistakes } = read({
       service: { name: 'web', ports: [{ name: 'http', port: 80, default: true }], check },
@@ -122,7 +122,11 @@ describe('services and checks in configuration files', () => {
     ],
     [
       { checks: [{ name: 'c', http: 'x' }] },
-      ['checks[0] ("c"): Invalid check: Interval must be > 0 for Script, HTTP, or TCP checks'],
+      ['checks[0] ("c"): Invalid check: Interval must be > 0 for Script, HTTP, H2PING, TCP, UDP or OSService checks'],
+    ],
+    [
+      { check: { name: 'c', ttl: '1h', failures_before_warning: 2 } },
+      [`check ("c"): Invalid check: FailuresBeforeWarning can't be higher than FailuresBeforeCritical`],
     ],
     [
       { service: { name: 'w', connect: { sidecar_service: {} } } },

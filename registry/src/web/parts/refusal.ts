@@ -1,5 +1,6 @@
 /** Why access control refused something: which token asked, what it lacks, and which rule said no. */
 import type { Need } from '../../acl/access.ts'
+import { isNameSecret } from '../../acl/refusal-message.ts'
 import type { TokenAccess } from '../../agent/surface.ts'
 import { allowingRule, needWords } from '../../diagnosis/permission-words.ts'
 import type { PermissionDenied } from '../../errors.ts'
@@ -39,15 +40,22 @@ export function hindrance(need: Need, access: PageAccess): string | undefined {
   return isAllowed ? undefined : `${refusalHeadline(need, access)}.`
 }
 
+/** Undefined also where it has a name that the reader may not learn. */
+function shownNeed({ need }: PermissionDenied, { token }: PageAccess): Need | undefined {
+  return need && token && isNameSecret(need, token.authorizer) ? undefined : need
+}
+
 /** For a form that stays as it is. */
-export function refusalText({ need, message }: PermissionDenied, access: PageAccess): Content {
-  if (need === undefined) return `${message}.`
+export function refusalText(error: PermissionDenied, access: PageAccess): Content {
+  const need = shownNeed(error, access)
+  if (need === undefined) return `${error.message}.`
   return [`${refusalHeadline(need, access)}. `, refusalReason(need, access), ' What you typed is still here.']
 }
 
 /** In place of a page, or after a form, that the token has no permission for. */
-export function deniedPage({ need, message }: PermissionDenied, access: PageAccess): Page {
-  const title = need === undefined ? message : refusalHeadline(need, access)
+export function deniedPage(error: PermissionDenied, access: PageAccess): Page {
+  const need = shownNeed(error, access)
+  const title = need === undefined ? error.message : refusalHeadline(need, access)
   return {
     title: 'Not allowed',
     content: html`<h1>${title}</h1>${

@@ -3,7 +3,7 @@
  * rules take back exactly what was added or reworded. Tests of the API assert the newer form.
  */
 import { catalogRules } from './catalog-rules.ts'
-import { errorRules } from './error-rules.ts'
+import { errorOmissions, errorRules } from './error-rules.ts'
 import { operatorRules } from './operator-rules.ts'
 import { tokenRules } from './token-rules.ts'
 
@@ -11,6 +11,11 @@ export type LaterRule = readonly [path: RegExp, ours: RegExp, former: string]
 
 const rules: readonly LaterRule[] = [...catalogRules, ...errorRules, ...operatorRules, ...tokenRules]
 
-export function formerText(path: string, text: string): string {
-  return rules.reduce((done, [of, ours, former]) => (of.test(path) ? done.replace(ours, former) : done), text)
+export const formerText = (path: string, text: string): string => applied(rules, path, text)
+
+/** A text of 1.8.7 without the parts that later Consuls leave out, which no rule could put back into ours. */
+export const shortenedText = (path: string, text: string): string => applied(errorOmissions, path, text)
+
+function applied(list: readonly LaterRule[], path: string, text: string): string {
+  return list.reduce((done, [of, pattern, instead]) => (of.test(path) ? done.replace(pattern, instead) : done), text)
 }

@@ -1,0 +1,30 @@
+/** The words of a refusal, as later Consuls have them: which token lacks which permission. */
+import type { Authorizer, Need } from './access.ts'
+import { anonymousAccessor } from './model.ts'
+
+/** Stands in the place of a name that `isNameSecret` keeps back. */
+export const secretName = 'for a name that it may not read'
+
+export function refusalMessage(need: Need, token: { accessor: string; authorizer: Authorizer }): string {
+  const { resource, access, name } = need
+  const subject = isNameSecret(need, token.authorizer) ? ` ${secretName}` : name && ` on ${JSON.stringify(name)}`
+  const lacks = `lacks permission '${resource}:${access}'${subject}`
+  // Tests of Consul's Go library compare the whole of this text.
+  return token.accessor === anonymousAccessor
+    ? `Permission denied: anonymous token ${lacks}. The anonymous token is used implicitly when a request does not specify a token.`
+    : `Permission denied: token with AccessorID '${token.accessor}' ${lacks}`
+}
+
+/** Whether a refusal would tell the token a name that it has not sent and may not read. Consul tells such names. */
+export function isNameSecret(need: Need, authorizer: Authorizer): boolean {
+  return need.isLookedUp === true && !authorizer.ruling({ ...need, access: 'read' }).allowed
+}
+
+/** For a need whose name was found in the state by the id that the client gave. */
+export function lookedUp(need: Need, id: string): Need {
+  return id.includes(need.name) ? need : { ...need, isLookedUp: true }
+}
+
+/** `key:write on "app/a"` */
+export const needText = ({ resource, access, name }: Need): string =>
+  `${resource}:${access}${name === '' ? '' : ` on ${JSON.stringify(name)}`}`
