@@ -16,7 +16,7 @@ groups:
         annotations:
           summary: A server has failed or is lagging; `registry operator raft list-peers` shows the voters.
       - alert: NoSpareServer
-        expr: consul_autopilot_failure_tolerance == 0 and on(instance) consul_members_servers > 2
+        expr: consul_autopilot_failure_tolerance == 0 and on(instance) consul_raft_peers > 2
         for: 10m
         annotations:
           summary: The cluster will lose its leader if one more server fails.

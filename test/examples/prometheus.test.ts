@@ -15,6 +15,11 @@ const folder = join(root, 'compose/examples/prometheus')
 const example = (name: string) => readFileSync(join(root, 'compose/examples', name), 'utf8')
 const hasPromtool = spawnSync('promtool', ['--version']).status === 0
 
+function passes(ruleTests: string): void {
+  const { status, stdout, stderr } = spawnSync('promtool', ['test', 'rules', ruleTests], { encoding: 'utf8' })
+  assert.equal(status, 0, stdout + stderr)
+}
+
 /** Debian's build of Prometheus has no `consul_sd_configs`, and neither has its `promtool`. */
 const withoutConsul = (text: string) => text.slice(0, text.indexOf('  - job_name: containers'))
 
@@ -65,7 +70,9 @@ describe('Prometheus', () => {
     )
     assert.ok(asked.size > 20)
     // Of what has not happened yet in a cluster of one server without certificates and backups.
-    const later = ['rollcall_certificate_remaining_seconds', 'rollcall_backup_failing', 'rollcall_dns_answers_total']
+    const later = ['certificate_remaining_seconds', 'backup_failing', 'dns_answers_total', 'member_failed'].map(
+      (name) => `rollcall_${name}`,
+    )
     assert.deepEqual(
       [...asked].filter((name) => found.find(name) === undefined && !later.includes(name)),
       [],
@@ -74,11 +81,30 @@ describe('Prometheus', () => {
 
   it('raises the alerts of the example when they are due', function () {
     if (!hasPromtool) return this.skip()
-    const { status, stdout, stderr } = spawnSync('promtool', ['test', 'rules', 'alerts.test.yml'], {
-      cwd: folder,
-      encoding: 'utf8',
-    })
-    assert.equal(status, 0, stdout + stderr)
+    passes(join(folder, 'alerts.test.yml'))
+  })
+
+  it('evaluates the alerts as often as their tests assume', () => {
+    const interval = (name: string) => /^ *evaluation_interval: (.+)$/m.exec(example(`prometheus/${name}`))?.[1] ?? '1m'
+    assert.equal(interval('prometheus.yml'), interval('alerts.test.yml'))
+  })
+
+  it("raises the alert about a spare server under Consul's names, too, when one of three is dead", function () {
+    if (!hasPromtool) return this.skip()
+    const series = { consul_autopilot_failure_tolerance: 0, consul_members_servers: 2, consul_raft_peers: 3 }
+    const summary = 'The cluster will lose its leader if one more server fails.'
+    const test = {
+      input_series: Object.entries(series).map(([series, value]) => ({ series, values: `${value}x11` })),
+      alert_rule_test: [
+        { eval_time: '11m', alertname: 'NoSpareServer', exp_alerts: [{ exp_annotations: { summary } }] },
+      ],
+    }
+    const file = join(cluster.folder, 'consul-names.test.yml')
+    writeFileSync(
+      file,
+      JSON.stringify({ rule_files: [join(root, 'compose/alerts.yml')], tests: [{ interval: '1m', ...test }] }),
+    )
+    passes(file)
   })
 
   it('watches the agents with the configuration of the example', async function () {
@@ -128,6 +154,34 @@ describe('Prometheus', () => {
     const answers = await Promise.all(addresses.map(async (address) => (await fetch(address)).text()))
     assert.deepEqual(answers.sort(), ['/metrics', '/stats'])
     server.close()
+  })
+})
+
+describe('Prometheus, when hosts die', () => {
+  const cluster = new Cluster(3)
+  after(() => cluster.end())
+
+  it('learns their names from a server that lives, until they are made to leave', async () => {
+    const [first, server, agent] = [cluster.host(1), cluster.host(2), cluster.host(3)]
+    const failed = async () => {
+      const text = await (await first.http('GET', '/metrics')).text()
+      return (text.match(/^rollcall_member_failed.*/gm) ?? []).sort()
+    }
+    await first.start('-server', '-bootstrap').shows(/Log data will now stream/)
+    server.start('-server', `-join=${first.address}`)
+    agent.start(`-join=${first.address}`)
+    await until('two voters and three members', async () => {
+      return (await first.json<string[]>('/v1/status/peers')).length === 2 && (await first.members()).length === 3
+    })
+    assert.deepEqual(await failed(), [])
+    await Promise.all([server, agent].map(({ process }) => process?.signal('SIGKILL')))
+    await until('two failed members', async () => (await first.members(4)).length === 2)
+    const lines = [server, agent].map(
+      ({ name, address }) => `rollcall_member_failed{host="${name}",address="${address}"} 1`,
+    )
+    assert.deepEqual(await failed(), lines)
+    await first.http('PUT', `/v1/agent/force-leave/${agent.name}`)
+    await until('the server alone', async () => (await failed()).join() === lines[0])
   })
 })
 

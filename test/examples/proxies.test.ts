@@ -80,6 +80,16 @@ describe('examples of reverse proxies', () => {
         await answers('first')
         await start('second')
         await answers('second')
+        // As many as HAProxy has room for, at one address, as the containers of one host are.
+        const more = Array.from({ length: 18 }, (_, at) => `more${at}`)
+        for (const each of more) await start(each)
+        const idle = new Set(servers.keys())
+        await until('a request for each instance', async () => {
+          for (const _ of servers) idle.delete((await answer()) ?? '')
+          assert.deepEqual([...idle], [])
+          return true
+        })
+        for (const each of more) await stop(each)
         await stop('first')
         await answers('second')
         await stop('second')

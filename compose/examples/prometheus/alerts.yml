@@ -11,12 +11,23 @@ groups:
           summary: The cluster has no leader
           description: Names still resolve; nothing can be written. "registry status" says which servers are away.
       - alert: AgentDown
-        expr: up{job="rollcall"} == 0
+        # DNS leaves out a dead server, so it is soon no target any more. The servers that live name every member that failed.
+        expr: |
+          max by (host, address) (rollcall_member_failed)
+          or on (address) label_replace(up{job="rollcall"} == 0, "address", "$1", "instance", `\[?(.*?)\]?:\d+`)
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: The agent at {{ $labels.instance }} does not answer
-          description: Look at its host first, then at "docker logs registry" there.
+          summary: The agent {{ with $labels.host }}of {{ . }} {{ end }}at {{ $labels.address }} does not answer
+          description: Look at its host first, then at "docker logs rollcall-registry-1" or "journalctl -u rollcall" there. If it is gone for good, "registry force-leave" ends this alert.
+      - alert: ServerRemoved
+        # Where the cluster is safer without a dead server, the leader removes it before AgentDown is due.
+        expr: max(rollcall_raft_servers) < max(max_over_time(rollcall_raft_servers[1h]))
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: The cluster has {{ $value }} servers, fewer than within the last hour
+          description: A server has left, or it failed and the leader removed it. "registry events" names it.
       - alert: NoSpareServer
         expr: max(rollcall_servers_spare) == 0 and max(rollcall_raft_servers) > 2
         for: 10m
@@ -29,8 +40,8 @@ groups:
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $value }} health checks are critical'
-          description: '"registry services" shows which services miss instances.'
+          summary: 'Critical health checks of services or hosts: {{ $value }}'
+          description: '"registry status" names the hosts that are down and the services that fail.'
       - alert: Elections
         expr: sum(increase(rollcall_raft_role_changes_total{role="leader"}[15m])) > 2
         labels: { severity: warning }

@@ -1,12 +1,13 @@
 # Watches the agents of Rollcall, and every container with the label prometheus.io/scrape=true, on all hosts.
 global:
   scrape_interval: 15s
+  evaluation_interval: 15s
 rule_files:
   - alerts.yml
 scrape_configs:
   - job_name: rollcall
     dns_sd_configs:
-      # All servers. A cluster with other agents lists those below static_configs, as HOST:8500.
+      # The servers that live; they tell of every agent that is down. For the metrics of other agents, list those below static_configs, as HOST:8500.
       - names: [consul.service.consul]
         type: A
         port: 8500

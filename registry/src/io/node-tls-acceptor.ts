@@ -15,6 +15,8 @@ interface TlsAcceptorOptions<Settings extends TlsSettings> {
   credentials(): TlsCredentials<Settings> | undefined
   /** Ask also those clients for a certificate that need none. */
   requestCertificate: boolean
+  /** With `verifyIncoming`, a client that sends no certificate gets TLS's alert, and `onFailed` is called in place of `onSecure`. */
+  alertWithoutCertificate?: boolean
   /** Protocols offered with ALPN. */
   protocols?: string[]
   /** After the handshake. `socket.authorized`: the client has a certificate of our authorities. */
@@ -92,17 +94,18 @@ export class TlsAcceptor<Settings extends TlsSettings = TlsSettings> {
 
   #serverFor(credentials: TlsCredentials<Settings>): Server {
     if (this.#server?.credentials === credentials) return this.#server.server
-    const { requestCertificate, protocols = [], onSecure, onFailed } = this.#options
+    const { requestCertificate, alertWithoutCertificate = false, protocols = [], onSecure, onFailed } = this.#options
     const { verifyIncoming, handshakeTimeout } = credentials.settings
+    const rejectUnauthorized = verifyIncoming && alertWithoutCertificate
     const server = createServer({
       ...credentials.options,
       requestCert: verifyIncoming || requestCertificate,
-      // `onSecure` refuses, in words.
-      rejectUnauthorized: false,
+      rejectUnauthorized,
       handshakeTimeout,
       ...(protocols.length > 0 ? { ALPNProtocols: protocols } : {}),
     })
     trustIssuingAuthorities(server)
+    if (rejectUnauthorized) passOnBadCertificates(server)
     server.on('secureConnection', (socket) => {
       this.#pending.delete(clientOf(socket))
       onSecure(socket, credentials)
@@ -130,6 +133,14 @@ function trustIssuingAuthorities(server: Server): void {
 }
 
 /**
+ * With `rejectUnauthorized`, Node sends the alert for a missing certificate, but closes the connection without a word for a bad one.
+ * This leaves bad ones to `onSecure`, which refuses in words. `keylog` is the one event that has the socket during its handshake.
+ */
+function passOnBadCertificates(server: Server): void {
+  server.on('keylog', (_, socket) => Object.assign(socket, { _rejectUnauthorized: false }))
+}
+
+/**
  * Says why a connection is refused, and closes it. Input is read for a moment longer: closing with bytes unread resets the
  * connection, and the client would not see the reason.
  */
@@ -140,7 +151,7 @@ export function refuseConnection(socket: Socket, reason: string | Uint8Array): v
   socket.resume()
 }
 
-function clientOf({ remoteAddress: host, remotePort: port }: Socket): string {
+export function clientOf({ remoteAddress: host, remotePort: port }: Socket): string {
   return host === undefined || port === undefined ? '' : addressText({ host, port })
 }
 

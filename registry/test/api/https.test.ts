@@ -6,6 +6,7 @@ import { Agent, type RequestOptions, request } from 'node:https'
 import { connect as connectTcp } from 'node:net'
 import { connect, type TLSSocket } from 'node:tls'
 import { type HttpListener, serve } from '../../src/http/server/listener.ts'
+import type { Log } from '../../src/io/io.ts'
 import type { TlsFiles, TlsSettings } from '../../src/io/tls-settings.ts'
 import { CertificateFiles, readCredentials } from '../certificates/certificate-files.ts'
 import { SingleNode } from './single-node.ts'
@@ -17,12 +18,17 @@ describe('HTTPS', () => {
   let listening: HttpListener
   let settings: TlsSettings & TlsFiles
   let agent: Agent
+  let warnings: string[]
 
   const open = async (more: Partial<TlsSettings> = {}) => {
     node = new SingleNode()
     settings = await files.settings('server.dc1.consul', more)
     let credentials = readCredentials(settings)
-    listening = await serve(node.dispatcher, { host: '127.0.0.1', port: 0, tls: () => credentials })
+    warnings = []
+    const log: Log = (level, _, message, fields) => {
+      if (level === 'warn') warnings.push(`${message} (${String(fields?.from).replace(/:\d+$/, '')})`)
+    }
+    listening = await serve(node.dispatcher, { host: '127.0.0.1', port: 0, tls: () => credentials, log })
     return (given: TlsSettings & TlsFiles) => {
       credentials = readCredentials(given)
     }
@@ -69,15 +75,18 @@ describe('HTTPS', () => {
 
   it('with verify_incoming answers only clients that have a certificate of the authority', async () => {
     await open({ verifyIncoming: true })
-    const missing = await ask('/v1/status/leader')
-    assert.equal(missing.status, 400)
-    assert.match(missing.text, /^no client certificate was sent, .*verify_incoming_https/)
+    await assert.rejects(ask('/v1/status/leader'), /alert certificate required/)
+    await assert.rejects(ask('/v1/status/leader', { maxVersion: 'TLSv1.2' }), /alert handshake failure/)
     const client = async (from: CertificateFiles) => {
       const { certFile, keyFile } = await from.issue('client.dc1.consul')
       return { cert: readFileSync(certFile), key: readFileSync(keyFile), agent: new Agent() }
     }
     assert.match((await ask('/v1/status/leader', await client(others))).text, /not of its authority/)
     assert.equal((await ask('/v1/status/leader', await client(files))).status, 200)
+    assert.deepEqual(warnings, [
+      'refused a client, verify_incoming_https is set: no client certificate was sent (127.0.0.1)',
+      'refused a client, verify_incoming_https is set: the client certificate is not of its authority (127.0.0.1)',
+    ])
   })
 
   it('speaks no version below tls_min_version, and the suites of tls_cipher_suites', async () => {

@@ -76,8 +76,8 @@ describe('an agent that answers verified clients by TLS alone', () => {
   it('tells everybody else what is missing', async () => {
     const { code, output } = await type(['members'], withoutCertificate)
     assert.equal(code, 1)
-    assert.match(output, /no client certificate was sent/)
-    assert.match(output, /^-client-cert and -client-key name one of its authority; "tls cert create -cli" makes it\.$/m)
+    assert.match(output, /remote error: tls: certificate required; .* -client-cert and -client-key/)
+    await host.process?.shows(/WARN.*verify_incoming_https is set: no client certificate was sent/)
     const plain = await type(['members'], { CONSUL_HTTP_ADDR: `http://${host.address}:8501` })
     assert.match(plain.output, /^That port speaks TLS: -http-addr=https:/m)
   })

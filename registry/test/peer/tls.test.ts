@@ -55,6 +55,6 @@ describe('the real consul command over TLS', () => {
   it('is told why it gets no answer without a certificate', async () => {
     const { code, output } = await consul(['kv', 'put', 'a', '2'], client)
     assert.equal(code, 1)
-    assert.match(output, /400 .*no client certificate was sent/)
+    assert.match(output, /remote error: tls: certificate required/)
   })
 })

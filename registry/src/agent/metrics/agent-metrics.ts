@@ -93,11 +93,15 @@ function* serverMetrics(counted: MetricSources, replica: Replica): Generator<Met
   yield gauge('state.services', services)
   yield gauge('state.service_instances', instances)
   yield gauge('state.kv_entries', keys)
-  const live = pools.members('lan').filter(isLive)
+  const members = pools.members('lan')
+  const live = members.filter(isLive)
   const servers = live.filter(({ tags }) => tags.role === 'consul').length
   yield gauge('members.servers', servers)
   yield gauge('members.clients', live.length - servers)
-  // Consul has no such metric.
+  // Consul has no such metrics.
+  for (const { name, address, status } of members) {
+    if (status === 'failed') yield { ...gauge('members.failed', 1), labels: { host: name, address: address.host } }
+  }
   for (const status of trackedStates) {
     yield { ...gauge('state.checks', checks.get(status) ?? 0), labels: { status } }
   }

@@ -98,6 +98,7 @@ export const prometheusNames: Readonly<Record<string, PrometheusName>> = {
     labels: { direction: 'sent', protocol: 'udp' },
   },
   'members.clients': { name: 'members', help: members, labels: { role: 'agent' } },
+  'members.failed': { name: 'member_failed', help: '1 for each member that has failed and is not back.' },
   'members.servers': { name: 'members', help: members, labels: { role: 'server' } },
   'prepared-query.apply': write('prepared_query'),
   'raft.applied_index': { name: 'raft_applied_index', help: 'The last entry of the log that this server has applied.' },

@@ -5,7 +5,8 @@
 import type { Socket } from 'node:net'
 import type { TLSSocket } from 'node:tls'
 import type { Log } from '../../io/io.ts'
-import { refuseConnection, TlsAcceptor } from '../../io/node-tls-acceptor.ts'
+import { LogThrottle } from '../../io/log-throttle.ts'
+import { clientOf, refuseConnection, TlsAcceptor } from '../../io/node-tls-acceptor.ts'
 import type { TlsCredentials } from '../../io/node-tls-credentials.ts'
 import { tlsFailure, untrustedCodes } from '../../io/node-tls-errors.ts'
 
@@ -15,14 +16,23 @@ export function httpsAcceptor(
   take: (socket: Socket) => void,
   log: Log = () => {},
 ): TlsAcceptor {
+  const throttle = new LogThrottle(log)
+  const warn = (from: string, problem: string) => {
+    const message = `refused a client, verify_incoming_https is set: ${problem}`
+    throttle.warn(`${problem} ${from.replace(/:\d+$/, '')}`, performance.now(), 'http', message, { from })
+  }
   return new TlsAcceptor({
     credentials,
     // A browser would ask its user for one.
     requestCertificate: false,
+    // As Consul: programs recognize `tls: certificate required`.
+    alertWithoutCertificate: true,
     protocols: ['http/1.1'],
     onSecure: (socket, { settings }) => {
-      if (settings.verifyIncoming && !socket.authorized) refuseClient(socket, log)
-      else take(socket)
+      if (!settings.verifyIncoming || socket.authorized) return take(socket)
+      const problem = certificateFault(socket)
+      warn(clientOf(socket), problem)
+      refuseClient(socket, problem)
     },
     onPlain: (socket, first) => {
       // As Go's server answers.
@@ -30,23 +40,22 @@ export function httpsAcceptor(
       refuseConnection(socket, /^[A-Z]+(?: |$)/.test(first.toString('latin1', 0, 8)) ? answer : '')
     },
     onFailed: (from, error) => {
+      const { code } = error as NodeJS.ErrnoException
+      if (code === 'ERR_SSL_PEER_DID_NOT_RETURN_A_CERTIFICATE') return warn(from, 'no client certificate was sent')
       const fields = { from, error: tlsFailure(error) ?? error.message }
       log('debug', 'http', 'TLS handshake failed', fields)
     },
   })
 }
 
-/** In words: after a failed handshake a client would see a broken connection. */
-function refuseClient(socket: TLSSocket, log: Log): void {
-  const problem = certificateFault(socket)
-  log('debug', 'http', 'refused a client', { from: socket.remoteAddress, error: problem })
+/** In words: no alert can be sent after the handshake, and the client would see a broken connection. */
+function refuseClient(socket: TLSSocket, problem: string): void {
   const body = `${problem}, and this agent takes only clients that have one (verify_incoming_https)\n`
   const head = ['HTTP/1.1 400 Bad Request', 'Content-Type: text/plain; charset=utf-8', `Content-Length: ${body.length}`]
   refuseConnection(socket, `${head.join('\r\n')}\r\nConnection: close\r\n\r\n${body}`)
 }
 
 function certificateFault(socket: TLSSocket): string {
-  if (socket.getPeerX509Certificate() === undefined) return 'no client certificate was sent'
   const code = String(socket.authorizationError)
   const reason = untrustedCodes.has(code) ? undefined : tlsFailure({ code, message: code })
   return `the client certificate is not ${reason === undefined ? 'of its authority' : `a valid one (${reason})`}`
