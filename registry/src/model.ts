@@ -358,5 +358,11 @@ export const serviceMaintenancePrefix = '_service_maintenance:'
 
 export const isLive = ({ status }: Pick<Member, 'status'>) => status === 'alive' || status === 'suspect'
 
+/** In the meta of each agent's node: the version of Consul that it names, as Consul does from 1.16 on. */
+export const versionMetaKey = 'consul-version'
+
+/** Consul's `BuildDate` for a program that was built without one. */
+export const noBuildDate = '1970-01-01T00:00:01Z'
+
 /** The leader's own service; every server has one. */
 export const consulServiceId: ServiceId = 'consul'

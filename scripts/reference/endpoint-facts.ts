@@ -102,7 +102,9 @@ export class ReferenceAgent {
   /** @param request `GET /v1/kv/:key` */
   async factsOf(request: string): Promise<EndpointFacts> {
     const sent = request.replace(/:(\w+)/, (_, name: string) => this.#names.get(name) ?? 'a')
-    const waitsWith = request.startsWith('GET ') ? await this.#waitParameter(sent) : undefined
+    // The answer of a stream has no end.
+    const waitsWith =
+      request.startsWith('GET ') && !request.endsWith('/stream') ? await this.#waitParameter(sent) : undefined
     return { needs: await this.#needsOf(request, sent), ...(waitsWith !== undefined && { waitsWith }) }
   }
 

@@ -16,7 +16,7 @@ case "$*" in
   *"inspect --format"*) echo /rollcall-registry-1 ;;
   "ps -aq"*distributed_app*) echo a1 ;;
   *"registry members")
-    for name in host1 host2 host3; do echo "$name 10.0.77.22:8301 alive server 1.8.7 2 dc1 <all>"; done ;;
+    for name in host1 host2 host3; do echo "$name 10.0.77.22:8301 alive server 1.14.11 2 dc1 <all>"; done ;;
   *"registry info") echo "	leader_addr = 10.0.77.22:8300" ;;
   stop* | rm*) echo "TOLD: $*" ;;
 esac

@@ -118,7 +118,7 @@ describe('the npm package', () => {
     const link = join(folder, 'consul')
     run(folder, 'ln', '-s', command('registry'), link)
     const output = run(folder, link, 'version')
-    assert.match(output, /^Consul v1\.8\.7\n/)
+    assert.match(output, /^Consul v1\.14\.11\n/)
     assert.ok(output.endsWith(`hash of the sources: ${run(root, 'scripts/source-hash.sh')}`), output)
   })
 

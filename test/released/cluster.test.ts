@@ -136,6 +136,19 @@ for (const { name: commit } of commits) {
       await until('dc1 reached', async () => (await far.get('settled', '&dc=dc1').catch(() => 'not yet')) === undefined)
     }
 
+    /** The catalog names for each server the version of Consul that the server names itself, whichever build leads. */
+    const versionsAgree = async () => {
+      type Row = { Node: string; NodeMeta: Record<string, string> | null; ServiceMeta: Record<string, string> }
+      for (const host of [one, two, three]) {
+        const { Version } = (await host.json<{ Config: { Version: string } }>('/v1/agent/self')).Config
+        await until(`the version of ${host.name} in the catalog`, async () => {
+          const row = (await one.json<Row[]>('/v1/catalog/service/consul')).find(({ Node }) => Node === host.name)
+          const ofNode = hasFormerBuild.has(host) ? undefined : Version
+          return row?.ServiceMeta.version === Version && row.NodeMeta?.['consul-version'] === ofNode
+        })
+      }
+    }
+
     it('does everything together, and again after every host took the other build on its data directory', async () => {
       one.words = ['-server', '-bootstrap-expect=3']
       two.words = [...one.words, `-retry-join=${one.address}`]
@@ -146,6 +159,7 @@ for (const { name: commit } of commits) {
       for (const host of cluster.hosts) start(host)
       await settled()
       await exerciseAll(near, far, 'first')
+      await versionsAgree()
 
       for (const host of cluster.hosts) {
         await host.process?.signal('SIGTERM')
@@ -155,6 +169,7 @@ for (const { name: commit } of commits) {
       }
       for (const host of near) assert.equal(await host.get(`first-${host.name}`), `first-${host.name}`)
       await exerciseAll(near, far, 'second')
+      await versionsAgree()
     })
 
     it("rises to a new level once every agent has today's build, and then refuses the former one", async () => {

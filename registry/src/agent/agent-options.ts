@@ -34,6 +34,8 @@ export interface AgentOptions {
   nodeId: NodeId | undefined
   raft: { electionTimeoutMin: Millis; electionTimeoutMax: Millis; heartbeatInterval: Millis }
   gossip?: { lan?: Partial<GossipConfig>; wan?: Partial<GossipConfig> }
+  /** For an agent that is no server: the others forget it this long after it has failed. */
+  advertiseReconnectTimeout?: Millis | undefined
   /** Gossip encryption; absent: none, unless the data directory has a keyring. */
   encrypt?: Partial<EncryptionRules> & {
     /** Base64 of 16, 24 or 32 bytes, for the first start; later starts use the keyring in the data directory. */

@@ -17,6 +17,6 @@ describe('an agent that has no cluster yet', () => {
       answer = given
     })
     await world.runWhile(() => answer === undefined, 10_000, 10)
-    assert.deepEqual(JSON.parse(answer!.text).Meta, { 'consul-network-segment': '' })
+    assert.deepEqual(JSON.parse(answer!.text).Meta, { 'consul-network-segment': '', 'consul-version': '1.8.0' })
   })
 })

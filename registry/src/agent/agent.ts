@@ -30,6 +30,7 @@ import {
   type NodeName,
   type Session,
   type SessionId,
+  versionMetaKey,
 } from '../model.ts'
 import type { Replica } from '../replica/replica.ts'
 import { expectKnownLevel } from '../replica/restore.ts'
@@ -276,8 +277,7 @@ export class Agent implements AgentSurface {
     const { leaderLoop } = this.#server ?? {}
     const operator = new Operator({
       ...{ expectServer, forward, replication, rpc, pools, datacenter, replica, leaderLoop },
-      self: name,
-      clock: io.clock,
+      ...{ self: name, view: store, clock: io.clock },
     })
     this.operator = operator
     const members = () => pools.members('lan')
@@ -463,10 +463,10 @@ export class Agent implements AgentSurface {
     this.#resolveDeparted()
   }
 
-  async forceLeave(name: NodeName, prune: boolean): Promise<'stays' | undefined> {
+  async forceLeave(name: NodeName, prune: boolean, onlyWan = false): Promise<'stays' | undefined> {
     this.#expectRunning()
     this.#io.log('info', 'agent', `Force leaving node: ${name}`)
-    return this.#forcedLeaves.force(name, prune)
+    return this.#forcedLeaves.force(name, prune, onlyWan)
   }
 
   /** Replaces the services and checks that the configuration defines. @throws BadRequest; then nothing has changed */
@@ -665,8 +665,8 @@ function nodeDefinition(options: AgentOptions, id: NodeId): NodeDefinition {
   }
 }
 
-function nodeMeta({ nodeMeta }: AgentOptions): Record<string, string> {
-  return { 'consul-network-segment': '', ...nodeMeta }
+function nodeMeta({ nodeMeta, version }: AgentOptions): Record<string, string> {
+  return { 'consul-network-segment': '', [versionMetaKey]: version, ...nodeMeta }
 }
 
 /** Undefined: the process cannot make certificates. */

@@ -123,9 +123,10 @@ export interface MembersSurface {
   /**
    * Marks a failed member as left; one that is not known to have failed yet, as soon as it is. With `prune` it is also removed
    * from the list of members. Resolves to `stays` if the member is alive, which changes nothing.
+   * @param onlyWan leaves the pool of the datacenter as it is
    * @throws NotFound
    */
-  forceLeave(name: NodeName, prune: boolean): Promise<'stays' | undefined>
+  forceLeave(name: NodeName, prune: boolean, onlyWan?: boolean): Promise<'stays' | undefined>
   /** Obstacles between this agent and others, as it finds them. */
   poolFaults(): PoolFaults
   /** `host:port` of the leader's RPC channel; '' while none is known. */
@@ -457,6 +458,8 @@ export interface RaftServer {
   address: string
   leader: boolean
   voter: boolean
+  /** Of its log. A follower knows only its own, and older builds tell none. */
+  lastIndex?: Index
 }
 
 export interface ClockDifference {
@@ -490,6 +493,8 @@ export interface ServerHealth {
   voter: boolean
   /** Wall clock time of the last change of `healthy`. */
   stableSince: Millis
+  /** Of its node. Leaders of older builds tell none. */
+  meta?: Readonly<Record<string, string>> | null
 }
 
 export interface EventsSurface {

@@ -193,7 +193,17 @@ export interface MemberShape {
 }
 
 export interface SelfShape {
-  Config: { Datacenter: string; NodeName: string; NodeID: string; Server: boolean; Revision: string; Version: string }
+  Config: {
+    Datacenter: string
+    /** Absent from older agents, like `BuildDate`. */
+    PrimaryDatacenter?: string
+    NodeName: string
+    NodeID: string
+    Server: boolean
+    Revision: string
+    Version: string
+    BuildDate?: string
+  }
   /** The agent's configuration, with our own names. */
   DebugConfig: Record<string, unknown>
   Member: MemberShape
@@ -279,7 +289,16 @@ export function textOf(pair: KvPairShape): string {
 
 /** `GET /v1/operator/raft/configuration`. */
 export interface RaftConfigurationShape {
-  Servers: { ID: string; Node: string; Address: string; Leader: boolean; ProtocolVersion: string; Voter: boolean }[]
+  Servers: {
+    ID: string
+    Node: string
+    Address: string
+    Leader: boolean
+    ProtocolVersion: string
+    Voter: boolean
+    /** Of its log; 0 or absent where the server that answers does not know it. */
+    LastIndex?: number
+  }[]
   Index: number
 }
 
@@ -556,6 +575,8 @@ export interface AutopilotServerShape {
   /** RFC 3339. */
   StableSince: string
   Status: string
+  /** Of its node. */
+  Meta?: Record<string, string> | null
   NodeType: string
 }
 

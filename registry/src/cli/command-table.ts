@@ -558,6 +558,12 @@ export const commands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/validate.ts')).validate,
   },
   {
+    name: 'snapshot decode',
+    summary: 'Prints the records of a file with a snapshot as JSON',
+    readOnly: true,
+    load: async () => (await import('./commands/snapshot-decode.ts')).decodeSnapshot,
+  },
+  {
     name: 'snapshot inspect',
     summary: 'Shows what a file with a snapshot is of',
     readOnly: true,

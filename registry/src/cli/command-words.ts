@@ -7,12 +7,29 @@ import { type Flag, type ParsedFlags, parseFlags } from './flags.ts'
 export const flagsOf = ({ flags, offline }: Command): readonly Flag[] => [...flags, ...(offline ? [] : connectionFlags)]
 
 /** As `consul`, options end at the first argument, as in Go: what Consul ignores or refuses must not delete or change anything. */
-export const parseWords = (
+export function parseWords(
   command: Command,
   words: readonly string[],
   calledAs: Invocation['calledAs'] = 'registry',
-): ParsedFlags =>
-  parseFlags(words, [...flagsOf(command), ...helpFlags], calledAs === 'consul' ? () => true : textPositions(command))
+): ParsedFlags {
+  // Only those that are typed: the others are not suggested for a mistyped flag.
+  const idle = [...(command.idleFlags ?? []), ...(command.offline ? [] : enterpriseFlags)].filter(({ name }) =>
+    words.some((word) => word.replace(/^--?|=.*$/gs, '') === name),
+  )
+  const isText = calledAs === 'consul' ? () => true : textPositions(command)
+  const parsed = parseFlags(words, [...idle, ...flagsOf(command), ...helpFlags], isText)
+  const isIdle = ({ name }: { name: string }) => idle.some((flag) => flag.name === name)
+  for (const { name, value } of parsed.values) {
+    if (enterpriseFlags.some((flag) => flag.name === name) && value !== '' && value !== 'default') {
+      parsed.mistakes.push(
+        `-${name}: expected "default" or nothing, received "${value}"; ${name}s are of Consul Enterprise`,
+      )
+    }
+  }
+  return { ...parsed, values: parsed.values.filter((given) => !isIdle(given)) }
+}
+
+const enterpriseFlags = ['namespace', 'partition'].map((name) => ({ name, takes: 'value', help: '' }) as const)
 
 const helpFlags = ['help', 'h'].map((name) => ({ name, takes: 'nothing', help: 'Show this.' }) as const)
 

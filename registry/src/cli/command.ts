@@ -49,6 +49,8 @@ export interface Command {
   /** Arguments after the flags get a warning. */
   takesNoArguments?: true
   flags: readonly Flag[]
+  /** Consul accepts them without any effect, and scripts pass them to all commands. Not in the help, and not in `flagValues`. */
+  idleFlags?: readonly Flag[]
   /** @returns the exit code: 0 done, 1 failed, 2 nothing matched */
   run(call: Invocation): Promise<number>
 }

@@ -118,8 +118,18 @@ const noLogins = 'Logins with credentials of other systems are out of scope here
 
 const noMesh = 'There is no service mesh here: programs reach each other by name, and "dns" shows what a name leads to.'
 
+const noPeering =
+  'Clusters do not peer here: "join" with -wan connects datacenters, which then find all services of each other.'
+
 /** Commands of Consul that are left out on purpose, and what to do instead. */
 export const absentCommands: ReadonlyMap<string, string> = new Map([
+  ['peering', noPeering],
+  ['services export', noPeering],
+  ['services exported-services', noPeering],
+  ['services imported-services', noPeering],
+  ['troubleshoot', 'There are no proxies of a mesh to examine here: "doctor" checks this host and its ports.'],
+  ['operator utilization', 'There is no licence to report to here: "operator usage instances" counts the services.'],
+  ['resource', 'There is no API of resources here: "services" and "catalog nodes" show the catalog.'],
   ['connect', noMesh],
   ['intention', noMesh],
   ['login', noLogins],

@@ -231,8 +231,8 @@ export class Client {
   readonly agent = {
     self: (): Promise<ReadResult<SelfShape>> => this.#read('/v1/agent/self'),
     /** There are no network segments: any but `_all` is an error. */
-    members: (pool: 'lan' | 'wan' = 'lan', segment?: string): Promise<ReadResult<MemberShape[]>> =>
-      this.#read('/v1/agent/members', { segment, wan: pool === 'wan' ? 1 : undefined }),
+    members: (pool: 'lan' | 'wan' = 'lan', segment?: string, filter?: string): Promise<ReadResult<MemberShape[]>> =>
+      this.#read('/v1/agent/members', { segment, filter, wan: pool === 'wan' ? 1 : undefined }),
     join: (address: string, pool: 'lan' | 'wan' = 'lan'): Promise<void> =>
       this.#put(`/v1/agent/join/${encodeURIComponent(address)}`, { wan: pool === 'wan' ? 1 : undefined }),
     leave: (): Promise<void> => this.#put('/v1/agent/leave'),
@@ -268,9 +268,9 @@ export class Client {
       return streamBody(this.#options, request)
     },
     /** Returns the agent's notice that the member is alive and stays, or ''. */
-    forceLeave: async (node: string, prune = false): Promise<string> => {
+    forceLeave: async (node: string, prune = false, onlyWan = false): Promise<string> => {
       const path = `/v1/agent/force-leave/${encodeURIComponent(node)}`
-      return (await this.#ok({ method: 'PUT', path, query: { prune } })).text.trim()
+      return (await this.#ok({ method: 'PUT', path, query: { prune, wan: onlyWan } })).text.trim()
     },
     /** Services registered at this agent, by id. */
     services: (options: QueryOptions = {}): Promise<ReadResult<Record<string, AgentServiceShape>>> =>
@@ -651,7 +651,7 @@ function readRequest(path: string, query: ApiRequest['query'], options: QueryOpt
       stale,
       consistent,
       dc: datacenter,
-      filter,
+      filter: filter ?? query?.filter,
     },
   }
   // Agents wait up to a sixteenth longer, to spread the end of blocking queries.

@@ -55,10 +55,13 @@ const watchTypes: Readonly<Record<string, WatchType>> = {
       valueOf: (answer) => (answer === undefined ? null : (answer as object[]).map(pair)),
     }),
   },
-  services: { parameterNames: [], target: () => ({ path: '/v1/catalog/services', query: {}, valueOf: unchanged }) },
-  nodes: { parameterNames: [], target: () => ({ path: '/v1/catalog/nodes', query: {}, valueOf: unchanged }) },
+  services: {
+    parameterNames: ['filter'],
+    target: () => ({ path: '/v1/catalog/services', query: {}, valueOf: unchanged }),
+  },
+  nodes: { parameterNames: ['filter'], target: () => ({ path: '/v1/catalog/nodes', query: {}, valueOf: unchanged }) },
   service: {
-    parameterNames: ['service', 'tag', 'passingonly'],
+    parameterNames: ['service', 'tag', 'passingonly', 'filter'],
     target: ({ text, texts, flag }) => ({
       path: `/v1/health/service/${encodeURIComponent(text('service', 'service'))}`,
       query: { tag: texts('tag'), passing: flag('passingonly') ? '1' : undefined },
@@ -67,7 +70,7 @@ const watchTypes: Readonly<Record<string, WatchType>> = {
     }),
   },
   checks: {
-    parameterNames: ['service', 'state'],
+    parameterNames: ['service', 'state', 'filter'],
     target: ({ text }) => {
       const [service, state] = [text('service'), text('state')]
       if (service !== '' && state !== '') throw new BadRequest('Cannot specify service and state')
@@ -114,7 +117,10 @@ export function watchTarget(parameters: WatchParameters): WatchTarget {
   const { parameterNames, target } = watchTypes[type]!
   const unknown = Object.keys(rest).filter((name) => !parameterNames.includes(name))
   if (unknown.length > 0) throw new BadRequest(`Invalid parameters: [${unknown.join(' ')}]`)
-  return { type, changeMarker: 'index', ...target(parameterReader(rest)) }
+  const read = parameterReader(rest)
+  const found = target(read)
+  const filter = read.text('filter')
+  return { type, changeMarker: 'index', ...found, query: { ...found.query, ...(filter && { filter }) } }
 }
 
 function parameterReader(given: WatchParameters): ParameterReader {

@@ -284,6 +284,13 @@ describe('an answer about a node', () => {
     assert.equal(ask(store, 'a.node.consul', types.A, { nodeMetaTxt: false }).additional.length, 0)
   })
 
+  it('leaves the room of its texts to the meta of the user: the version of Consul is not among them', () => {
+    const store = storeWithCatalog([
+      { Node: 'a', Address: '10.0.0.1', NodeMeta: { 'consul-version': '1.14.11', a: 'b' } },
+    ])
+    assert.deepEqual(texts(ask(store, 'a.node.consul', types.TXT).answers), ['a.node.consul. 0 IN TXT "a=b"'])
+  })
+
   it('finds names with dots, and in other letters', () => {
     const store = storeWithCatalog([{ Node: 'rack1.Host', Address: '10.0.0.1' }])
     assert.equal(ask(store, 'RACK1.host.node.dc1.consul').answers.length, 1)

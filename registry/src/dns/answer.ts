@@ -10,7 +10,7 @@ import type { LookupQuery, LookupResult, QueryResult } from '../agent/surface.ts
 import { isUnconfirmed } from '../container-marks.ts'
 import type { Random } from '../io/random.ts'
 import { formatIp, parseIp } from '../ip.ts'
-import { type Instance, type Node, privateNetworkTag } from '../model.ts'
+import { type Instance, type Node, privateNetworkTag, versionMetaKey } from '../model.ts'
 import { hexLabel } from './address-names.ts'
 import { isInternet } from './codec.ts'
 import type { DnsSettings } from './dns-options.ts'
@@ -646,6 +646,8 @@ const textDataMax = 65535
 function metaRecords(name: Name, node: Node, ttl: number): ResourceRecord[] {
   const records: ResourceRecord[] = []
   for (const [key, value] of Object.entries(node.meta ?? {})) {
+    // It would take the room of the user's own entries in every answer.
+    if (key === versionMetaKey) continue
     const text = toOctets(key.toLowerCase().startsWith('rfc1035-') ? value : attribute(key, value))
     const texts: string[] = []
     for (let from = 0; from === 0 || from < text.length; from += textMax) texts.push(text.slice(from, from + textMax))

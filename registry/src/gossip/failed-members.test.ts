@@ -241,6 +241,18 @@ describe('failing and coming back', () => {
     ])
   })
 
+  it('one that advertises a time of its own is forgotten after that time', () => {
+    const wire = new Wire({ config: lanConfig })
+    wire.hear(alive('b', 1, { tags: { id: 'b-1', rc_tm: '10m0s' } }))
+    wire.hear(alive('c', 1, { tags: { id: 'c-1', rc_tm: 'soon' } }))
+    for (const name of ['b', 'c']) wire.hear({ type: 'failed', name, incarnation: 1, from: 'd' })
+    const names = () => wire.gossip.members().map(({ name }) => name)
+    wire.run(9 * 60_000)
+    assert.deepEqual(names(), ['b', 'c', 'me'])
+    wire.run(3 * 60_000)
+    assert.deepEqual(names(), ['c', 'me'])
+  })
+
   it('the failed are forgotten after three days, those that left after one', () => {
     assert.deepEqual([lanConfig.failedReapTimeout, lanConfig.leftReapTimeout], [3 * day, day])
     const config = { ...lanConfig, failedReapTimeout: 20 * 60_000, leftReapTimeout: 30 * 60_000 }

@@ -32,6 +32,7 @@
 import { addressText } from '../io/address.ts'
 import type { Random } from '../io/random.ts'
 import type { Address, Member, Millis } from '../model.ts'
+import { parseDuration } from '../words/duration.ts'
 import type { Awareness } from './awareness.ts'
 import { BroadcastQueue } from './broadcast-queue.ts'
 import { type GossipConfig, suspicionTimeout, transmitLimit } from './config.ts'
@@ -191,7 +192,7 @@ export class Membership {
     }
     for (const { member, standing, since } of [...this.members.entries()]) {
       if (standing === 'alive' || standing === 'suspect' || member.name === this.#name) continue
-      if (now - since < this.#reapTimeout(standing)) continue
+      if (now - since < this.#reapTimeout(standing, member.tags)) continue
       this.members.remove(member.name)
       this.#duplicates.clear()
       if (standing !== 'pruned') this.#events.push({ type: 'reap', member })
@@ -266,7 +267,7 @@ export class Membership {
    * Not in the last tenth of their time, because the others are about to forget them.
    */
   #addDeparted(record: StateRecord, now: Millis): void {
-    if (record.age >= 0.9 * this.#reapTimeout(record.standing) || this.#isFull(now)) return
+    if (record.age >= 0.9 * this.#reapTimeout(record.standing, record.tags) || this.#isFull(now)) return
     if (this.#refusalReason(record.name, record.tags) !== undefined) return
     const { member } = this.members.set(record, record.standing, now - record.age)
     if (record.standing === 'failed') this.#events.push({ type: 'failed', member })
@@ -392,8 +393,15 @@ export class Membership {
     this.#broadcastSelf()
   }
 
-  #reapTimeout(standing: Standing): Millis {
-    return standing === 'failed' ? this.#config.failedReapTimeout : this.#config.leftReapTimeout
+  #reapTimeout(standing: Standing, tags: Member['tags']): Millis {
+    if (standing !== 'failed') return this.#config.leftReapTimeout
+    try {
+      // Consul's tag for `advertise_reconnect_timeout`.
+      if (tags.rc_tm !== undefined) return parseDuration(tags.rc_tm)
+    } catch {
+      // A tag of another member must not halt this one.
+    }
+    return this.#config.failedReapTimeout
   }
 
   #reportConflict(member: Member, news: AliveNews, now: Millis): void {

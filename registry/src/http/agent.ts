@@ -9,7 +9,7 @@ import type { AgentServiceShape, CheckShape, MemberShape, SelfShape } from '../a
 import { BoundedCache } from '../bounded-cache.ts'
 import { BadRequest, NotFound, PermissionDenied, Refused } from '../errors.ts'
 import { isMaintenance } from '../health/worst-status.ts'
-import { type CheckStatus, isLive } from '../model.ts'
+import { type CheckStatus, isLive, noBuildDate } from '../model.ts'
 import { typedTruth } from '../words/typed-values.ts'
 import { readBody } from './body.ts'
 import { consulCoordinate } from './coordinates.ts'
@@ -61,7 +61,8 @@ export const agentEndpoints: Endpoints = {
   },
   'PUT /v1/agent/leave': { summary: 'Makes the agent leave the cluster and end.', ...changesAgent, answer: leave },
   'PUT /v1/agent/force-leave/:node': {
-    summary: 'Makes a failed member count as left. `?prune`: removes it at once.',
+    summary:
+      'Makes a failed member count as left. `?prune`: removes it at once. `?wan`: only among the servers of all datacenters.',
     permission: needs('operator', 'write'),
     datacenter: 'agent',
     answer: forceLeave,
@@ -131,16 +132,19 @@ export const localEndpoints: Endpoints = {
 function selfShape(surface: AgentSurface) {
   const { identity } = surface
   const own = surface.ownMember()
+  const configuration = surface.configuration()
   return {
     Config: {
       Datacenter: identity.datacenter,
+      PrimaryDatacenter: String(configuration.PrimaryDatacenter ?? identity.datacenter),
       NodeName: identity.name,
       NodeID: identity.id,
       Revision: '',
       Server: identity.server,
       Version: identity.version,
+      BuildDate: noBuildDate,
     },
-    DebugConfig: { ...surface.configuration(), NodeID: identity.id },
+    DebugConfig: { ...configuration, NodeID: identity.id },
     Coord: consulCoordinate(surface.coordinates.own),
     Member: own === undefined ? null : consulMember(own),
     Stats: surface.statistics(),
@@ -150,7 +154,7 @@ function selfShape(surface: AgentSurface) {
 
 /** From Consul 1.11 on. There is no build date or commit: the agent runs from source. */
 function version({ identity }: SelfSurface): unknown {
-  return { SHA: '', BuildDate: '', HumanVersion: identity.version, FIPS: '' }
+  return { SHA: '', BuildDate: noBuildDate, HumanVersion: identity.version, FIPS: '' }
 }
 
 function members(call: EndpointCall): HttpResponse<MemberShape[]> {
@@ -316,9 +320,7 @@ async function join({ surface, name, query }: EndpointCall): Promise<HttpRespons
     throw joinFailed(
       causes.map((cause) => {
         const reason = cause instanceof Error ? cause.message : String(cause)
-        // A dial error already names the port.
-        if (reason.startsWith('Failed to')) return reason.replace(/:\d+: dial /, ': dial ')
-        return `Failed to join ${host}: ${reason}`
+        return reason.startsWith('Failed to') ? reason : `Failed to join ${host}: ${reason}`
       }),
     )
   }
@@ -343,9 +345,10 @@ async function leave({ surface }: EndpointCall): Promise<HttpResponse> {
 }
 
 async function forceLeave({ surface, name, query }: EndpointCall): Promise<HttpResponse> {
-  const tokens = query.has('prune') ? hostTokenAccessors(name, surface.view.acl) : []
+  const onlyWan = query.has('wan')
+  const tokens = query.has('prune') && !onlyWan ? hostTokenAccessors(name, surface.view.acl) : []
   try {
-    const done = await surface.forceLeave(name, query.has('prune'))
+    const done = await surface.forceLeave(name, query.has('prune'), onlyWan)
     // Consul's answer is empty, and clients ignore the body.
     if (done === 'stays') {
       return text(200, `${name} is alive and stays a member; let it leave by itself, or stop it and ask again`)

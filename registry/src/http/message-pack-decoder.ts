@@ -47,6 +47,11 @@ export class MessagePackDecoder {
     }
   }
 
+  /** Bytes that were added and are not decoded yet. */
+  get pendingBytes(): number {
+    return this.#bytes.length - this.#at
+  }
+
   get isEmpty(): boolean {
     return this.#at === this.#bytes.length
   }

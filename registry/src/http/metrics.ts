@@ -3,13 +3,13 @@
  * `GET /metrics`, where Prometheus looks by default: our own names (`agent/metrics/prometheus-names.ts`).
  */
 
-import { intervalLength, type Telemetry, type ValueSummary } from '../agent/metrics/telemetry.ts'
+import { intervalLength, type MetricInterval, type ValueSummary } from '../agent/metrics/telemetry.ts'
 import { goTimeString } from '../go-time.ts'
-import { sorted } from './encode-json.ts'
+import { encode, sorted } from './encode-json.ts'
 import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { needsOnAgent } from './permissions.ts'
 import { consulFamilies, ownFamilies, prometheusPage } from './prometheus-page.ts'
-import { empty, json } from './response.ts'
+import { empty, type HttpResponse, json } from './response.ts'
 
 export const metricsEndpoints: Endpoints = {
   'GET /v1/agent/metrics': {
@@ -17,6 +17,12 @@ export const metricsEndpoints: Endpoints = {
     permission: needsOnAgent('agent', 'read'),
     datacenter: 'agent',
     answer: metrics,
+  },
+  'GET /v1/agent/metrics/stream': {
+    summary: 'The same every ten seconds, a line of JSON each, for as long as the client is connected.',
+    permission: needsOnAgent('agent', 'read'),
+    datacenter: 'agent',
+    answer: metricsStream,
   },
 }
 
@@ -32,12 +38,25 @@ export const prometheusEndpoints: Endpoints = {
 function metrics(call: EndpointCall) {
   const { telemetry } = call.services
   if (telemetry === undefined) return empty(404)
-  if (call.query.get('format') !== 'prometheus') return json(call, lastInterval(telemetry))
+  if (call.query.get('format') !== 'prometheus') return json(call, intervalShape(telemetry.latest))
   return prometheusPage(consulFamilies(telemetry.series()))
 }
 
-function lastInterval({ latest }: Telemetry) {
-  const { at, gauges, counters, samples } = latest
+/** A client that reads too slowly misses intervals: nothing is kept for it. */
+function metricsStream({ services: { telemetry } }: EndpointCall): HttpResponse {
+  if (telemetry === undefined) return empty(404)
+  const stream = new ReadableStream<Uint8Array>(
+    {
+      pull: async (controller) => {
+        controller.enqueue(Buffer.from(`${encode(intervalShape(await telemetry.nextInterval()))}\n`))
+      },
+    },
+    { highWaterMark: 0 },
+  )
+  return { status: 200, headers: {}, body: '', stream }
+}
+
+function intervalShape({ at, gauges, counters, samples }: MetricInterval) {
   const shaped = (each: { name: string; labels: Readonly<Record<string, string>>; spread: ValueSummary }) => {
     const { count, sum, min, max, mean, deviation } = each.spread
     return {

@@ -15,6 +15,7 @@ import type { Command } from '../store/command.ts'
 import { formatDuration, parseDuration } from '../words/duration.ts'
 import { readBody } from './body.ts'
 import { JsonFields, parseJsonExactly } from './decode-json.ts'
+import { sorted } from './encode-json.ts'
 import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { needs, whileAclEnabled } from './permissions.ts'
 import { empty, type HttpResponse, json } from './response.ts'
@@ -93,7 +94,7 @@ async function raftConfiguration({ surface, query }: EndpointCall): Promise<Raft
   return { Servers: servers.map(serverShape), Index: 0 }
 }
 
-function serverShape({ id, name, address, leader, voter }: RaftServer) {
+function serverShape({ id, name, address, leader, voter, lastIndex = 0 }: RaftServer) {
   const known = name !== ''
   return {
     ID: id,
@@ -102,6 +103,7 @@ function serverShape({ id, name, address, leader, voter }: RaftServer) {
     Leader: leader,
     ProtocolVersion: known ? '3' : 'unknown',
     Voter: voter,
+    LastIndex: lastIndex,
   }
 }
 
@@ -248,7 +250,7 @@ function stateServerShape(server: ServerHealth) {
     StableSince: rfc3339Time(server.stableSince),
     ReadReplica: false,
     Status: server.leader ? 'leader' : server.voter ? 'voter' : 'non-voter',
-    Meta: null,
+    Meta: server.meta ? sorted(server.meta) : null,
     NodeType: 'voter',
   }
 }

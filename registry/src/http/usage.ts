@@ -55,6 +55,7 @@ async function countUsage(call: EndpointCall, catalog: CatalogView) {
     Services: names.size,
     ServiceInstances: instances,
     ConnectServiceInstances: {
+      'api-gateway': 0,
       'connect-native': 0,
       'connect-proxy': 0,
       'ingress-gateway': 0,

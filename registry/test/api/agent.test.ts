@@ -235,11 +235,13 @@ describe('the agent', () => {
     assert.deepEqual(Object.keys(self), ['Config', 'DebugConfig', 'Coord', 'Member', 'Stats', 'Meta'])
     assert.deepEqual(self.Config, {
       Datacenter: 'dc1',
+      PrimaryDatacenter: 'dc1',
       NodeName: 'golden',
       NodeID: 'c7ae8d2f-6635-46e7-e511-60dc18502a87',
       Revision: '',
       Server: true,
       Version: '1.8.7',
+      BuildDate: '1970-01-01T00:00:01Z',
     })
     assert.equal(self.Member.Name, 'golden')
     assert.equal(self.Stats.raft.state, 'Leader')

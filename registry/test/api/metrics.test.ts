@@ -16,7 +16,7 @@ import { RequestTimes } from '../../src/http/request-times.ts'
 import { NameResolver } from '../../src/io/node-name-resolver.ts'
 import { type Metric, Tally } from '../../src/tally.ts'
 import { Page } from '../prometheus.ts'
-import { requestFor, SingleNode } from './single-node.ts'
+import { requestFor, SingleNode, settle } from './single-node.ts'
 
 const start = Date.UTC(2026, 10, 22, 10, 5, 30)
 
@@ -42,6 +42,25 @@ function counting({ hostname }: { hostname?: string } = {}) {
 }
 
 describe('metrics over HTTP', () => {
+  it('come as a stream, a line for each finished interval', async () => {
+    const { single, counted, advance } = counting()
+    const response = await single.fetch('/v1/agent/metrics/stream', { headers: { 'Accept-Encoding': 'gzip' } })
+    const reader = response.body!.getReader()
+    for (const applied of [8, 9]) {
+      const read = reader.read()
+      await settle()
+      counted.applied = applied
+      advance(10_000)
+      const line = Buffer.from((await read).value!).toString()
+      assert.equal(line, `${(await single.request('GET', '/v1/agent/metrics')).text}\n`)
+      assert.equal(JSON.parse(line).Gauges[0].Value, applied)
+    }
+    const last = reader.read()
+    await reader.cancel()
+    advance(10_000)
+    assert.equal((await last).done, true)
+  })
+
   it('show the last ten seconds in the shape that Consul was recorded to use', async () => {
     const { single, counted, tally, advance } = counting()
     counted.leader = 2

@@ -14,7 +14,7 @@ describe('/v1/operator/raft', () => {
       assert.equal(headers.get('X-Consul-Index'), null)
       assert.equal(
         text,
-        '{"Servers":[{"ID":"c7ae8d2f-6635-46e7-e511-60dc18502a87","Node":"golden","Address":"127.0.0.1:18300","Leader":true,"ProtocolVersion":"3","Voter":true}],"Index":0}',
+        '{"Servers":[{"ID":"c7ae8d2f-6635-46e7-e511-60dc18502a87","Node":"golden","Address":"127.0.0.1:18300","Leader":true,"ProtocolVersion":"3","Voter":true,"LastIndex":133}],"Index":0}',
       )
     }
     const elsewhere = await node.request('GET', '/v1/operator/raft/configuration?dc=dc9')

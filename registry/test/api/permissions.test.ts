@@ -90,6 +90,11 @@ async function recordedNode() {
     const [method = '', path = ''] = request.split(' ')
     const sent = body === undefined || typeof body === 'string' ? body : named(JSON.stringify(body))
     const headers: Record<string, string> = secret === '' ? {} : { 'X-Consul-Token': secret }
+    if (path.endsWith('/metrics/stream')) {
+      // It has no end.
+      const response = await node.fetch(path, { headers })
+      if (response.ok) return response.body!.cancel().then(() => '200 ')
+    }
     const { status, text } = await node.request(method, named(path), sent, headers)
     return `${status} ${formerText(path, text).trimEnd()}`
   }
@@ -185,6 +190,7 @@ const guarded = (request: string, needs: string, management = '200', body?: unkn
 /** Of newer versions of Consul, of ours alone, or without a recording. */
 const others: Row[] = [
   guarded('GET /metrics', 'agent:read'),
+  guarded('GET /v1/agent/metrics/stream', 'agent:read'),
   guarded('GET /v1/agent/version', 'agent:read'),
   guarded('PUT /v1/agent/leave', 'agent:write'),
   guarded('POST /v1/operator/raft/transfer-leader', 'operator:write', '500'),

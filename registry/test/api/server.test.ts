@@ -41,6 +41,15 @@ function testListener({ serve, connect }: Transport): void {
     })
   }
 
+  it('answers 431 to a head above the configured limit', async () => {
+    await listening.close()
+    listening = await serve(node.dispatcher, { host: '127.0.0.1', port: 0, headBytesMax: 5000 })
+    const ask = (bytes: number) =>
+      raw(`GET /v1/status/leader HTTP/1.1\r\nHost: x\r\nX-Long: ${'v'.repeat(bytes)}\r\nConnection: close\r\n\r\n`)
+    assert.match(await ask(4500), /^HTTP\/1.1 200 /)
+    assert.match(await ask(5500), /^HTTP\/1.1 431 /)
+  })
+
   const get = (target: string, version = 'HTTP/1.1') =>
     raw(`GET ${target} ${version}\r\nHost: x\r\nConnection: close\r\n\r\n`)
 

@@ -436,7 +436,7 @@ export class SingleNode {
     return {
       servers: async () => {
         if (!this.hasLeader) throw new NoLeader()
-        return [own]
+        return [{ ...own, lastIndex: 133 }]
       },
       removeServer: async (which) => {
         if ('id' in which ? which.id === own.id : which.address === own.address) return

@@ -283,9 +283,25 @@ describe('operator raft list-peers', () => {
     '/v1/operator/raft/configuration': { Servers: [peer], Index: 0 },
     '/v1/rollcall/levels': { Agents: [{ Name: 'host3', Status: 'failed', Server: true, Build: '0.4.0', Level: 9 }] },
   }
-  it('says behind the columns of Consul that a server is dead, and has these alone as consul', async () => {
-    assert.match((await answered(listPeers, answers)).out[1] ?? '', / follower +true +3 +0\.4\.0 +failed$/)
-    assert.match((await answered(listPeers, answers, { calledAs: 'consul' })).out[1] ?? '', / follower +true +3$/)
+  it('says in a column of its own that a server is dead, but not as consul', async () => {
+    assert.match((await answered(listPeers, answers)).out[1] ?? '', / follower +true +3 +0\.4\.0 +failed +- +-$/)
+    assert.match((await answered(listPeers, answers, { calledAs: 'consul' })).out[1] ?? '', / follower +true +3 +- +-$/)
+  })
+
+  it('says how far the log of each server trails that of the leader', async () => {
+    const Servers = [
+      { ...peer, Leader: true, LastIndex: 34 },
+      ...[34, 33, 0].map((LastIndex) => ({ ...peer, LastIndex })),
+    ]
+    const { out } = await answered(
+      listPeers,
+      { '/v1/operator/raft/configuration': { Servers } },
+      { calledAs: 'consul' },
+    )
+    assert.deepEqual(
+      out.map((line) => line.split(/ {2,}/).slice(6).join('|')),
+      ['Commit Index|Trails Leader By', '34|-', '34|0 commits', '33|1 commit', '-|-'],
+    )
   })
 })
 

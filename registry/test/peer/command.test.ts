@@ -61,7 +61,7 @@ describe('the command of a real Consul', () => {
 
   it('members, in both pools, by status, with tags', async () => {
     const row = (name: string, address: string, port: number, type: string, segment: string) =>
-      `${name}|${address}:${port}|alive|${type}|1.8.7|2|dc1|${segment}`
+      `${name}|${address}:${port}|alive|${type}|1.14.11|2|dc1|${segment}`
     const head = 'Node|Address|Status|Type|Build|Protocol|DC|Segment'
     assert.deepEqual(await table('members'), [
       head,
@@ -71,8 +71,8 @@ describe('the command of a real Consul', () => {
     assert.deepEqual(await table('members -wan'), [head, row('host1.dc1', server.address, 8302, 'server', '<all>')])
     assert.equal((await table('members -status=alive')).length, 3)
     const detailed = await table('members -detailed')
-    assert.match(detailed[1]!, /^host1\|[\d.:]+\|alive\|acls=0,.*build=1\.8\.7:,dc=dc1,.*id=.*,role=consul,/)
-    assert.match(detailed[2]!, /^host2\|[\d.:]+\|alive\|acls=0,build=1\.8\.7:,dc=dc1,id=.*,role=node,/)
+    assert.match(detailed[1]!, /^host1\|[\d.:]+\|alive\|acls=0,.*build=1\.14\.11:,dc=dc1,.*id=.*,role=consul,/)
+    assert.match(detailed[2]!, /^host2\|[\d.:]+\|alive\|acls=0,build=1\.14\.11:,dc=dc1,id=.*,role=node,/)
     await say([
       ['members -status=^left$', '', 2],
       [
@@ -89,7 +89,12 @@ describe('the command of a real Consul', () => {
     for (const group of ['agent', 'build', 'consul', 'raft', 'serf_lan', 'serf_wan']) {
       assert.ok(groups.includes(`${group}:`), `${group} in ${groups}`)
     }
-    for (const line of ['leader = true', 'state = Leader', 'version = 1.8.7', `leader_addr = ${server.address}:8300`]) {
+    for (const line of [
+      'leader = true',
+      'state = Leader',
+      'version = 1.14.11',
+      `leader_addr = ${server.address}:8300`,
+    ]) {
       assert.ok(output.includes(`\t${line}\n`), `${line} in ${output}`)
     }
   })
@@ -190,7 +195,10 @@ describe('the command of a real Consul', () => {
     assert.deepEqual(await nodes('-node-meta=rack=r1'), ['Node', 'host2'])
     assert.deepEqual(await nodes('-service=web'), ['Node', 'host1'])
     assert.deepEqual(await nodes('-filter=Node!=host1'), ['Node', 'host2'])
-    assert.match((await table('catalog nodes -detailed'))[2]!, /\|lan=[\d.]+, .*\|consul-network-segment=, rack=r1$/)
+    assert.match(
+      (await table('catalog nodes -detailed'))[2]!,
+      /\|lan=[\d.]+, .*\|consul-network-segment=, consul-version=1\.14\.11, rack=r1$/,
+    )
     await say([
       [`services deregister ${file}`, 'Deregistered service: filed'],
       ['services deregister -id=web', 'Deregistered service: web'],

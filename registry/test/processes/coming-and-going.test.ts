@@ -33,6 +33,15 @@ describe('joining at the start', () => {
     await sees(server, client.name, 1)
   })
 
+  it('advertise_reconnect_timeout reaches the other members', async () => {
+    const [server, client] = cluster.hosts as [Host, Host]
+    client.start(`-retry-join=${server.address}`, '-retry-interval=1s', '-hcl=advertise_reconnect_timeout="1h"')
+    await serverOf(server)
+    await sees(server, client.name, 1)
+    const members = await server.json<{ Name: string; Tags: Record<string, string> }[]>('/v1/agent/members')
+    assert.equal(members.find(({ Name }) => Name === client.name)?.Tags.rc_tm, '1h0m0s')
+  })
+
   it('retry_join in a file; -retry-max attempts, and it ends with 1', async () => {
     const [host, nobody] = cluster.hosts as [Host, Host]
     const file = join(cluster.folder, 'options.json')

@@ -211,7 +211,7 @@ describe('the command line', () => {
     const refused = await run(['join', http(), third.address])
     assert.ok(
       refused.output.startsWith(
-        `Error joining address '${third.address}': Unexpected response code: 500 (1 error occurred:\n\t* Failed to join ${third.address}`,
+        `Error joining address '${third.address}': Unexpected response code: 500 (1 error occurred:\n\t* Failed to join ${third.address}:8301: dial `,
       ),
       refused.output,
     )
@@ -249,7 +249,7 @@ describe('the command line', () => {
     for (const path of [one, join(two, 'consul')]) {
       const { code, output } = await run(['version'], path, { PATH: barePath })
       assert.equal(code, 0, output)
-      assert.match(output, /^Consul v1\.8\.7\n/)
+      assert.match(output, /^Consul v1\.14\.11\n/)
     }
     const agent = new Process(
       ['agent', '-data-dir', join(cluster.folder, 'c'), `-bind=${third.address}`, `-client=${third.address}`],

@@ -152,18 +152,18 @@ describe('three servers and one agent beside them', () => {
     const plain = (await run(['members', at(aside)])).output.split('\n')
     assert.match(
       plain[0] ?? '',
-      /^Node {3}Address {9,}Status {2}Type {4}Build {2}Protocol {2}DC {3}Segment {4}Rollcall$/,
+      /^Node {3}Address {9,}Status {2}Type {4}Build {4}Protocol {2}DC {3}Segment {4}Rollcall$/,
     )
     assert.match(
       plain[1] ?? '',
-      /^host1 {2}127\.\d+\.\d+\.\d+:8301 {2,}alive {3}server {2}1\.8\.7 {2}2 {9}dc1 {2}<all> {6}\d+\.\d+\.\d+$/,
+      /^host1 {2}127\.\d+\.\d+\.\d+:8301 {2,}alive {3}server {2}1\.14\.11 {2}2 {9}dc1 {2}<all> {6}\d+\.\d+\.\d+$/,
     )
-    assert.match(plain[4] ?? '', /^host4 .* client {2}1\.8\.7 {2}2 {9}dc1 {2}<default> {2}\d+\.\d+\.\d+$/)
+    assert.match(plain[4] ?? '', /^host4 .* client {2}1\.14\.11 {2}2 {9}dc1 {2}<default> {2}\d+\.\d+\.\d+$/)
     const detailed = (await run(['members', at(aside), '-detailed'])).output
     assert.match(detailed, /^Node {3}Address {9,}Status {2}Tags\n/)
     assert.match(
       detailed,
-      /^host1 .*alive {3}acls=0,build=1\.8\.7:,dc=dc1,expect=3,ft_fs=1,id=[0-9a-f-]{36},port=8300,/m,
+      /^host1 .*alive {3}acls=0,build=1\.14\.11:,dc=dc1,expect=3,ft_fs=1,id=[0-9a-f-]{36},port=8300,/m,
     )
     assert.match(detailed, /,segment=<default>,/)
     const wan = (await run(['members', at(first), '-wan'])).output

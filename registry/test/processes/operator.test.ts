@@ -48,13 +48,31 @@ describe('operators of three servers', () => {
     const { code, output } = await command(agent, 'raft', 'list-peers')
     assert.equal(code, 0, output)
     const [head, ...rows] = output.split('\n')
-    assert.match(head ?? '', /^Node {3}ID {36}Address {7,}State {5}Voter {2}RaftProtocol {2}Rollcall {2}Health$/)
+    assert.match(
+      head ?? '',
+      /^Node {3}ID {36}Address {7,}State {5}Voter {2}RaftProtocol {2}Rollcall {2}Health {2}Commit Index {2}Trails Leader By$/,
+    )
     assert.equal(
       rows.filter((row) =>
-        /^host\d {2}\S{36} {2}\S+:8300 +(leader {4}|follower {2})true {3}3 {13}\d+\.\d+\.\d+ +alive$/.test(row),
+        /^host\d {2}\S{36} {2}\S+:8300 +(leader {4}|follower {2})true {3}3 {13}\d+\.\d+\.\d+ +alive +\d+ +(-|\d+ commits?)$/.test(
+          row,
+        ),
       ).length,
       3,
     )
+  })
+
+  it('see the version of Consul and the meta of each server', async () => {
+    type State = { Servers: Record<string, { Version: string; Meta: Record<string, string> | null }> }
+    const seen = await until('the meta of all', async () => {
+      const all = Object.values((await agent.json<State>('/v1/operator/autopilot/state')).Servers)
+      return all.every(({ Meta }) => Meta !== null) ? all : undefined
+    })
+    assert.deepEqual(
+      seen.map(({ Version, Meta }) => [Version, Meta]),
+      servers.map(() => ['1.14.11', { 'consul-network-segment': '', 'consul-version': '1.14.11' }]),
+    )
+    assert.match((await command(agent, 'autopilot', 'state')).output, /\n {6}Meta\n {9}"consul-network-segment": ""\n/)
   })
 
   it('let another server lead: one that they name, or any', async () => {

@@ -63,12 +63,31 @@ const differences: Readonly<Record<string, Difference>> = {
   },
   version: ownVersion,
   '--version': ownVersion,
-  'operator raft list-peers': { why: 'there were three', there: ['<node> <id> <address> follower true <number>'] },
+  'operator raft list-peers': {
+    why: 'there were three, and later Consuls have two more columns',
+    there: [
+      'Node ID Address State Voter RaftProtocol',
+      '<node> <id> <address> leader true <number>',
+      '<node> <id> <address> follower true <number>',
+    ],
+    here: [
+      'Node ID Address State Voter RaftProtocol Commit Index Trails Leader By',
+      '<node> <id> <address> leader true <number> <number> -',
+    ],
+  },
   'catalog nodes -detailed': {
-    why: 'one node had metadata',
+    why: 'one node had metadata, and later Consuls add their version',
     there: [
       '<node> <id> <address> <dc> lan=<address>, lan_ipv4=<address>, wan=<address>, wan_ipv4=<address> consul-network-segment=, rack=r9',
+      '<node> <id> <address> <dc> lan=<address>, lan_ipv4=<address>, wan=<address>, wan_ipv4=<address> consul-network-segment=',
     ],
+    here: [
+      '<node> <id> <address> <dc> lan=<address>, lan_ipv4=<address>, wan=<address>, wan_ipv4=<address> consul-network-segment=, consul-version=<number>',
+    ],
+  },
+  'snapshot inspect b.snap': {
+    why: 'later Consuls show what takes the space',
+    here: ['Type Count Size', '---- ---- ----', '<type> <number> <size>', 'Total <size>'],
   },
   'catalog services -node=c1': { why: 'all services are on one node here', here: ['consul', 'nl'] },
   'kv put -cas -modify-index=0 newk q': {
@@ -155,6 +174,8 @@ function shape(output: string): string[] {
     .replace(/\b\d+\.\d+\.\d+\.\d+(:\d+)?\b/g, '<address>')
     .replace(/\b(s1|s2|s3|c1|d2s1)\b/g, '<node>')
     .replace(/\bdc\d\b/g, '<dc>')
+    .replace(/ [\d.]+K?B$/gm, ' <size>')
+    .replace(/^ \w+(?= +\d+ +<size>$)/gm, '<type>')
     .replace(/= (go|node)[\d.]+$/gm, '= <language>')
     .replace(/(?<![A-Za-z0-9])(v?)\d+(\.\d+)*(ms|s)?\b/g, '$1<number>')
     .split('\n')

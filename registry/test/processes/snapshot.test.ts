@@ -39,7 +39,10 @@ describe('backups of a cluster, as processes', () => {
     const saved = await run(['snapshot', 'save', at(three), file])
     assert.match(saved.output, /^Saved and verified snapshot to index \d+\n[\d.]+ kB in \d+\.\d s\n$/)
     const inspected = await run(['snapshot', 'inspect', file])
-    assert.match(inspected.output, /^ID {11}\d+-\d+-\d+\nSize {9}\d+\nIndex {8}\d+\nTerm {9}\d+\nVersion {6}1\n\n$/)
+    assert.match(
+      inspected.output,
+      /^ID {11}\d+-\d+-\d+\nSize {9}\d+\nIndex {8}\d+\nTerm {9}\d+\nVersion {6}1\n\n Type +Count +Size\n/,
+    )
     const json = JSON.parse((await run(['snapshot', 'inspect', '-format=json', file])).output)
     assert.equal(json.Meta.Version, 1)
 

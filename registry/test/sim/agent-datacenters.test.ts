@@ -273,6 +273,10 @@ describe('two datacenters, whole agents', () => {
     void one.station('a1').life!.agent.forceLeave('b3.dc2', false)
     await until('the news', () => status(one, 'a2') === 'left' && status(other, 'b1') === 'left', 30_000)
     await assert.rejects(one.station('a1').life!.agent.forceLeave('b9.dc2', false), /No node found/)
+    // Among the servers of all datacenters, names have that of their datacenter.
+    await assert.rejects(one.station('a1').life!.agent.forceLeave('a2', false, true), /No node found/)
+    void one.station('a1').life!.agent.forceLeave('b3.dc2', true, true)
+    await until('its removal', () => status(one, 'a2') === undefined, 30_000)
   })
 
   it('two datacenters with one name report the conflict, because requests could reach only one of them', async () => {

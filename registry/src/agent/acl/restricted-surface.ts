@@ -137,9 +137,9 @@ export function restrictedSurface(agent: AgentSurface, access: TokenAccess): Age
       expect('agent', 'write', identity.name)
       return agent.leave(isForGood)
     },
-    async forceLeave(name, prune) {
+    async forceLeave(name, prune, onlyWan) {
       expect('operator', 'write')
-      return agent.forceLeave(name, prune)
+      return agent.forceLeave(name, prune, onlyWan)
     },
     leader: () => agent.leader(),
     peers: () => agent.peers(),

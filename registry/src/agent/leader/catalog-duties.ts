@@ -196,7 +196,7 @@ function register(member: Member, healthy: boolean, known: NodeDefinition | unde
   }
 }
 
-/** The build tag is `1.8.7:commit`. */
+/** From the member's own tag, `1.14.11:commit`: so leaders of all builds write the same. */
 const version = (member: Member) => (member.tags.build ?? '').replace(/:.*$/, '')
 
 function consulService(port: number, version: string): ServiceDefinition {

@@ -21,14 +21,14 @@ export class ForcedLeaves {
   }
 
   /** As `AgentSurface.forceLeave`. @param prune also remove it from the members */
-  async force(name: NodeName, prune: boolean): Promise<'stays' | undefined> {
+  async force(name: NodeName, prune: boolean, onlyWan: boolean): Promise<'stays' | undefined> {
     const waiting = this.#waiters.get(name) ?? new Set()
     this.#waiters.set(name, waiting)
     const { promise: stays, resolve } = Promise.withResolvers<'stays'>()
     const done = () => resolve('stays')
     waiting.add(done)
     try {
-      if (!this.#pools.forceLeave(name, prune)) throw new NotFound(`agent: No node found with name '${name}'`)
+      if (!this.#pools.forceLeave(name, prune, onlyWan)) throw new NotFound(`agent: No node found with name '${name}'`)
       if (!this.#isLive(name)) return undefined
       const timeout = this.#deadlines.until(this.#io.clock.now() + answerWait)
       return await Promise.race([stays, timeout.then(() => undefined)])

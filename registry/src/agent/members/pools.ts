@@ -2,6 +2,7 @@
  * The gossip pools of one agent: `lan` with all agents of its datacenter, and on servers `wan` with the servers of all
  * datacenters. Lists members, joins and leaves, and saves the members, so that a restarted agent finds them again, or misses them.
  */
+
 import { Refused } from '../../errors.ts'
 import { Gossip, type GossipEvent, lanConfig, wanConfig } from '../../gossip/gossip.ts'
 import type { StateRecord } from '../../gossip/message.ts'
@@ -10,6 +11,7 @@ import type { Io, Network } from '../../io/io.ts'
 import { type Level, newestLevel } from '../../levels.ts'
 import { isLive, type Member, type Millis, type NodeName } from '../../model.ts'
 import { majority } from '../../raft/quorum.ts'
+import { formatDuration } from '../../words/duration.ts'
 import type { AgentOptions } from '../agent-options.ts'
 import type { Deadlines } from '../deadlines.ts'
 import { EncryptedChannel } from '../encryption/encrypted-channel.ts'
@@ -286,7 +288,8 @@ export class Pools {
   }
 
   /** Returns false when there is no such member. */
-  forceLeave(name: NodeName, prune: boolean): boolean {
+  forceLeave(name: NodeName, prune: boolean, onlyWan = false): boolean {
+    if (onlyWan) return this.wan?.forceLeave(name, prune) === true
     const known = this.lan.forceLeave(name, prune)
     this.wan?.forceLeave(`${name}.${this.#options.agent.datacenter}`, prune)
     // For a server of another datacenter, the name includes the datacenter.
@@ -348,7 +351,8 @@ export class Pools {
       vsn_max: '3',
       ...levelTags(build, levelMax ?? newestLevel),
     }
-    if (!server) return { ...common, role: 'node', segment: '' }
+    const { advertiseReconnectTimeout: timeout } = this.#options.agent
+    if (!server) return { ...common, role: 'node', segment: '', ...(timeout && { rc_tm: formatDuration(timeout) }) }
     return {
       ...common,
       role: 'consul',

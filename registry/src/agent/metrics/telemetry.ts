@@ -50,6 +50,7 @@ export class Telemetry {
   /** Counters at the end of the last interval. */
   #previousTotals = new Map<string, number>()
   #startedAt: { at: Millis; wall: Millis }
+  #nextInterval = Promise.withResolvers<MetricInterval>()
   /** Called with each finished interval. */
   onInterval: (interval: MetricInterval) => void = () => {}
 
@@ -74,6 +75,13 @@ export class Telemetry {
     if (this.#finished.length > intervalsKept) this.#finished.shift()
     this.#startedAt = { at: this.#startedAt.at + elapsed, wall: this.#startedAt.wall + elapsed }
     this.onInterval(interval)
+    this.#nextInterval.resolve(interval)
+    this.#nextInterval = Promise.withResolvers()
+  }
+
+  /** Resolves when the present interval is finished. */
+  nextInterval(): Promise<MetricInterval> {
+    return this.#nextInterval.promise
   }
 
   /** The finished intervals, the oldest first. */

@@ -2,11 +2,13 @@
  * Operator requests: lists, checks and removes the servers of the Raft configuration, and transfers leadership. Any agent accepts
  * them and forwards them to the leader; a stale list comes from any server.
  */
+
 import { BadRequest, NoLeader, NotLeader, Refused } from '../../errors.ts'
 import { addressText } from '../../io/address.ts'
 import type { Clock } from '../../io/io.ts'
 import type { Millis, NodeId, NodeName } from '../../model.ts'
 import type { Replica } from '../../replica/replica.ts'
+import type { StoreView } from '../../store/view.ts'
 import type { LeaderLoop } from '../leader/leader-loop.ts'
 import type { Pools } from '../members/pools.ts'
 import { withoutStaleNames } from '../members/stale-names.ts'
@@ -42,6 +44,7 @@ interface OperatorOptions {
   replication: Replication
   rpc: RpcChannel
   pools: Pools
+  view: StoreView
   datacenter: string
   /** Name of this agent. */
   self: NodeName
@@ -150,8 +153,10 @@ export class Operator implements OperatorSurface {
     })
   }
 
-  #known({ status: { configuration, leader } }: Replica): RaftServer[] {
-    const { pools, datacenter } = this.#options
+  #known(replica: Replica): RaftServer[] {
+    const { pools, datacenter, self } = this.#options
+    const { configuration, leader, lastIndex } = replica.status
+    const lastIndexes = new Map(replica.servers().map((server) => [server.id, server.lastIndex]))
     const names = new Map(
       withoutStaleNames(pools.members('lan')).flatMap((member) => {
         const server = serverOf(member, datacenter)
@@ -164,6 +169,7 @@ export class Operator implements OperatorSurface {
       address,
       leader: id === leader,
       voter,
+      lastIndex: names.get(address) === self ? lastIndex : (lastIndexes.get(id) ?? 0),
     }))
   }
 
@@ -187,7 +193,10 @@ export class Operator implements OperatorSurface {
   }
 
   async #health(): Promise<HealthReport> {
-    return this.#lead(() => this.#options.leaderLoop?.health() as HealthReport)
+    const { leaderLoop, view } = this.#options
+    const report = await this.#lead(() => leaderLoop?.health() as HealthReport)
+    const servers = report.servers.map((server) => ({ ...server, meta: view.nodeById(server.id)?.meta ?? null }))
+    return { ...report, servers }
   }
 
   /** Calls `act` once it is certain that this server is the leader. @throws NotLeader */

@@ -35,6 +35,7 @@ export function agentOptions(config: AgentConfig, io: NodeIo): AgentOptions {
       heartbeatInterval: 100 * multiplier,
     },
     gossip: config.gossip,
+    advertiseReconnectTimeout: config.advertiseReconnectTimeout,
     encrypt: config.encrypt,
     acl: { ...config.acl, primaryDatacenter: config.primaryDatacenter },
     tokens: config.tokens,

@@ -58,7 +58,7 @@ export async function openListeners(
   const connections = new ConnectionLimit(config.http.connectionsPerClient, logger.log)
   telemetry.add(() => [{ type: 'gauge', name: 'http.connections', value: connections.size }])
   const dispatcher = new Dispatcher(agent, httpServices(agent, io, options), httpSettings(config))
-  const shared = { log: logger.log, connections }
+  const shared = { log: logger.log, connections, headBytesMax: config.http.headBytesMax }
   agent.datacenters.setForwardHandler((request, signal) => dispatcher.dispatchForwarded(request, signal))
   const ports: ListeningPorts = { http: -1, https: -1, dns: -1, rpc: -1 }
   // Closed last: names are found until the end.

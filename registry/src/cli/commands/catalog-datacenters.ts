@@ -1,4 +1,5 @@
 /** `catalog datacenters`: lists the datacenters, nearest first. */
+import { datacenterFlag, staleFlag } from '../agent-connection.ts'
 import { type Command, type Invocation, tooManyArguments } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 
@@ -8,6 +9,7 @@ export const datacenters: Command = {
 
     $ registry catalog datacenters`,
   errorPrefix: 'Error listing datacenters',
+  idleFlags: [datacenterFlag, staleFlag],
   flags: [formatFlag],
   async run(call: Invocation) {
     if (call.args.length > 0) return tooManyArguments(call, '0')

@@ -37,6 +37,7 @@ addresses are: look at it before you hand it on.
     { name: 'duration', takes: 'value', value: '2m', help: 'How long to record. Default: 2m.' },
     { name: 'interval', takes: 'value', value: '30s', help: 'How often to read the metrics. Default: 30s.' },
     { name: 'output', takes: 'value', value: 'path', help: 'Without .tar.gz. Default: consul-debug-TIME, here.' },
+    { name: 'since', takes: 'value', value: '1h', help: 'Accepted with a warning: the recording begins now.' },
   ],
   async run({ client, flagValues, allValues, args, out, err }: Invocation) {
     const [duration, interval] = [
@@ -52,6 +53,11 @@ addresses are: look at it before you hand it on.
     if (args.length > 0) throw new Error(`expected no arguments, received ${args.length}`)
     if (duration <= 0 || interval <= 0) throw new Error('-duration and -interval must be longer than 0s')
     if (allValues('capture').includes('pprof')) err('[WARN] There are no profiles of this agent to capture.')
+    if (flagValues.has('since')) {
+      err(
+        '[WARN] -since has no effect: the recording begins now. "events" and "monitor" show what has happened before.',
+      )
+    }
     const { value: self } = await client.agent.self()
     for (const path of [folder, target]) {
       if (existsSync(path)) throw new Error(`${path} is there already; -output names another place`)

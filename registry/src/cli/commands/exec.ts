@@ -4,7 +4,7 @@ import { bytesOf, type Client, InvalidName, textOf } from '../../client/client.t
 import { isUnsafeInPath } from '../../client/path.ts'
 import { RenewedSession } from '../../client/renewed-session.ts'
 import type { Millis } from '../../model.ts'
-import { datacenterFlag } from '../agent-connection.ts'
+import { datacenterFlag, staleFlag } from '../agent-connection.ts'
 import { type Command, type Invocation, WrongUsage } from '../command.ts'
 import { durationFlag, interruptSignal, timing } from '../command-timing.ts'
 import { confirmedForAll } from '../confirmation.ts'
@@ -20,6 +20,7 @@ this program is gone, the agents end what still runs.
 
 Exit codes: 0 all that began ended with 0, 1 it could not be asked for, 2 it failed somewhere or did not end in time.`,
   errorPrefix: 'Error',
+  idleFlags: [staleFlag],
   flags: [
     { name: 'node', takes: 'value', value: 'pattern', help: 'Only nodes whose name matches.' },
     { name: 'service', takes: 'value', value: 'pattern', help: 'Only nodes with a service that matches.' },

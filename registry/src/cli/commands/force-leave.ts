@@ -7,15 +7,28 @@ export const forceLeave: Command = {
 
     $ registry force-leave host3`,
   errorPrefix: 'Error force leaving',
-  flags: [{ name: 'prune', takes: 'nothing', help: 'Forget the member altogether.' }],
+  flags: [
+    { name: 'prune', takes: 'nothing', help: 'Forget the member altogether.' },
+    {
+      name: 'wan',
+      takes: 'nothing',
+      help: 'Only from the pool of servers of all datacenters, where names are like host3.dc2.',
+    },
+  ],
   async run({ client, flagValues, args, err }: Invocation) {
     const [name] = args
     if (name === undefined || args.length > 1)
       throw new WrongUsage('A single node name must be specified to force leave.')
-    const said = await client.agent.forceLeave(name, flagValues.get('prune') === 'true').catch((error: Error) => {
-      if (!error.message.includes('No node found')) throw error
-      throw new RemediableError(`Error force leaving: ${error.message}`, '"members" has the names.')
-    })
+    const onlyWan = flagValues.get('wan') === 'true'
+    const said = await client.agent
+      .forceLeave(name, flagValues.get('prune') === 'true', onlyWan)
+      .catch((error: Error) => {
+        if (!error.message.includes('No node found')) throw error
+        throw new RemediableError(
+          `Error force leaving: ${error.message}`,
+          `"members${onlyWan ? ' -wan' : ''}" has the names.`,
+        )
+      })
     if (said !== '') err(said)
     return 0
   },

@@ -2,7 +2,7 @@
 import { acquire, type HeldLock } from '../../client/lock.ts'
 import { timerDelay } from '../../io/timer-delay.ts'
 import type { Millis } from '../../model.ts'
-import { datacenterFlag } from '../agent-connection.ts'
+import { datacenterFlag, staleFlag } from '../agent-connection.ts'
 import { Child } from '../child-process.ts'
 import { type Command, type Invocation, WrongUsage } from '../command.ts'
 import { durationFlag, interruptSignal, timing } from '../command-timing.ts'
@@ -24,6 +24,7 @@ each later holder, and what is written to can refuse numbers below the highest i
 
 Exit codes: 0 the child ran, 1 it did not, or the lock was lost; with -child-exit-code 2 when it failed.`,
   errorPrefix: 'Lock acquisition failed',
+  idleFlags: [staleFlag],
   flags: [
     { name: 'n', takes: 'value', value: 'int', help: 'How many may hold it at once. Default: 1.' },
     { name: 'name', takes: 'value', help: 'Name of the session. Default: made of the child and the prefix.' },

@@ -29,6 +29,7 @@ export const members: Command = {
       value: 'pattern',
       help: 'Only members whose status matches this regular expression.',
     },
+    { name: 'filter', takes: 'value', value: 'expression', help: 'Only members that match it: Tags.role == node.' },
     { name: 'wan', takes: 'nothing', help: 'The pool of servers of all datacenters.' },
     { name: 'segment', takes: 'value', help: 'There are no segments: any but the default is an error.' },
     formatFlag,
@@ -49,7 +50,7 @@ export const members: Command = {
       err('-health is about the hosts of one datacenter: expected it without -wan')
       return 1
     }
-    const answer = await client.agent.members(pool, flagValues.get('segment') || '_all')
+    const answer = await client.agent.members(pool, flagValues.get('segment') || '_all', flagValues.get('filter'))
     const listed = asksForHealth ? withoutFormerNames(answer.value) : answer.value
     const shown = listed.filter(({ Status }) => pattern.matches(statusNames[Status] ?? 'none'))
     shown.sort((a, b) => rank(a) - rank(b) || (a.Name < b.Name ? -1 : 1))

@@ -1,7 +1,7 @@
 /** `operator autopilot set-config`: changes the configuration of autopilot. */
 import type { AutopilotShape } from '../../api/shapes.ts'
 import { parseDuration } from '../../words/duration.ts'
-import { datacenterFlag } from '../agent-connection.ts'
+import { datacenterFlag, staleFlag } from '../agent-connection.ts'
 import type { Command, Invocation } from '../command.ts'
 import type { Flag } from '../flags.ts'
 
@@ -69,6 +69,7 @@ export const setAutopilot: Command = {
     $ registry operator autopilot set-config -cleanup-dead-servers=false
     $ registry operator autopilot set-config -min-quorum=3`,
   errorPrefix: 'Error setting Autopilot configuration',
+  idleFlags: [staleFlag],
   flags: [datacenterFlag, ...settings.map(({ flag }) => flag)],
   async run({ client, flagValues, out, err }: Invocation) {
     const changes: [string, boolean | number | string][] = []

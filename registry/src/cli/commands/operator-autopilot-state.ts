@@ -42,10 +42,17 @@ function lines({
     'Servers:',
     ...Object.keys(Servers)
       .sort()
-      .flatMap((id) => [`   ${id}`, ...facts(Servers[id] as ServerState)]),
+      .flatMap((id) => [`   ${id}`, ...facts(Servers[id] as ServerState), ...metaLines(Servers[id]?.Meta)]),
     // Consul ends with an empty line.
     '',
   ]
+}
+
+function metaLines(meta: ServerState['Meta']): string[] {
+  const pairs = Object.entries(meta ?? {}).map(
+    (pair) => `         ${pair.map((text) => JSON.stringify(text)).join(': ')}`,
+  )
+  return pairs.length === 0 ? [] : ['      Meta', ...pairs]
 }
 
 const facts = (server: ServerState): string[] =>

@@ -30,14 +30,24 @@ export const listPeers: Command = {
     ])
     const agents = calledAs === 'registry' ? await rollcallAgents(client) : new Map<string, never>()
     if (agents.size > 0) {
-      // Behind all of Consul's columns, which scripts count.
+      // Scripts count the columns, so each keeps its place.
       titles.push('Rollcall', 'Health')
       for (const row of rows) {
         const { Build = '', Status = 'unknown' } = agents.get(row[0] ?? '') ?? agents.get(row[2] ?? '') ?? {}
         row.push(Build || '-', style.out.health(Status === 'alive' ? 'good' : 'bad', Status))
       }
     }
+    titles.push('Commit Index', 'Trails Leader By')
+    const leaderIndex = value.Servers.find(({ Leader }) => Leader)?.LastIndex
+    for (const [at, { Leader, LastIndex }] of value.Servers.entries()) {
+      rows[at]?.push(
+        String(LastIndex || '-'),
+        Leader || !LastIndex || !leaderIndex ? '-' : commits(leaderIndex - LastIndex),
+      )
+    }
     for (const line of columns([titles, ...rows])) out(line)
     return 0
   },
 }
+
+const commits = (number: number) => `${number} ${number === 1 ? 'commit' : 'commits'}`

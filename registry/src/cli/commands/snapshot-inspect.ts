@@ -1,27 +1,81 @@
-/** `snapshot inspect`: verifies a snapshot and shows its metadata. [door] */
-import { readArchive } from '../../http/archive.ts'
-import { compression } from '../../io/node-compression.ts'
-import type { Command, Invocation } from '../command.ts'
+/** `snapshot inspect`: verifies a snapshot, and shows its metadata and what takes its space. [door] */
+import { oneLine } from '../../one-line.ts'
+import { type Command, columns, type Invocation, WrongUsage } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { fileArgument, openSnapshot } from './shared/snapshot-file.ts'
+import { readRecords } from './shared/snapshot-records.ts'
 
 export const inspectSnapshot: Command = {
   usage: 'snapshot inspect [options] FILE',
   help: `Verifies the file, too.
 
-    $ registry snapshot inspect backup.snap`,
+    $ registry snapshot inspect backup.snap
+    $ registry snapshot inspect -kvdetails -kvdepth=1 backup.snap`,
   offline: true,
   errorPrefix: 'Error verifying snapshot',
-  flags: [{ ...formatFlag, help: 'Lines for people, or JSON. Default: pretty.' }],
+  flags: [
+    { name: 'kvdetails', takes: 'nothing', help: 'Also the space that keys take, by their first parts.' },
+    { name: 'kvdepth', takes: 'value', value: 'number', help: 'Parts of a key for -kvdetails. Default: 2.' },
+    { name: 'kvfilter', takes: 'value', value: 'prefix', help: 'For -kvdetails: only keys that begin with it.' },
+    { ...formatFlag, help: 'Lines for people, or JSON. Default: pretty.' },
+  ],
   async run({ flagValues, args, out, err }: Invocation) {
     const file = fileArgument(args)
-    const bytes = await openSnapshot(file, err)
-    if (bytes === undefined) return 1
-    const { ID, Size, Index, Term, Version } = await readArchive(bytes, compression)
-    const shown = { ID, Size, Index, Term, Version }
-    if (printedAsJson({ flagValues, out }, { Meta: shown })) return 0
-    for (const [name, value] of Object.entries(shown)) out(`${name.padEnd(13)}${value}`)
-    out('')
+    const depth = flagValues.get('kvdepth') ?? '2'
+    if (!/^\d+$/.test(depth)) throw new WrongUsage(`-kvdepth: expected a number of parts, received "${depth}"`)
+    const prefix = flagValues.get('kvfilter') ?? ''
+    const hasKeys = (flagValues.get('kvdetails') ?? String(flagValues.has('kvdepth') || prefix !== '')) === 'true'
+    const archive = await openSnapshot(file, err)
+    if (archive === undefined) return 1
+    const [types, keys] = [new SpaceTable(), new SpaceTable()]
+    let headerBytes = 0
+    const { meta, fault } = await readRecords(archive, ({ type, data, bytes }) => {
+      // As in Consul, the header counts with the first record: the total is then the size of the state.
+      if (type !== 'SnapshotHeader') types.add(type, headerBytes + bytes)
+      headerBytes = type === 'SnapshotHeader' ? bytes : 0
+      if (!hasKeys || type !== 'KVS') return
+      const key = String((data as { Key?: unknown } | null)?.Key)
+      if (key.startsWith(prefix)) keys.add(key.split('/').slice(0, Number(depth)).join('/'), bytes)
+    })
+    if (fault !== undefined) err(`Warning: the file is whole, but not all of its records are counted: ${fault}`)
+    const { ID, Size, Index, Term, Version } = meta
+    const Meta = { ID, Size, Index, Term, Version }
+    const StatsKV = hasKeys ? keys.rows() : null
+    const whole = { Meta, Stats: types.rows(), StatsKV, TotalSize: types.bytes, TotalSizeKV: keys.bytes }
+    if (printedAsJson({ flagValues, out }, whole)) return 0
+    for (const [name, value] of Object.entries(Meta)) out(`${name.padEnd(13)}${value}`)
+    for (const line of [...types.lines('Type'), ...(hasKeys ? keys.lines('Key Name') : [])]) out(line)
     return 0
   },
+}
+
+/** Records and their bytes, by a name. */
+class SpaceTable {
+  readonly #rows = new Map<string, { Name: string; Sum: number; Count: number }>()
+  bytes = 0
+
+  add(Name: string, bytes: number): void {
+    const { Sum = 0, Count = 0 } = this.#rows.get(Name) ?? {}
+    this.#rows.set(Name, { Name, Sum: Sum + bytes, Count: Count + 1 })
+    this.bytes += bytes
+  }
+
+  /** The largest first. */
+  rows() {
+    return [...this.#rows.values()].sort((one, other) => other.Sum - one.Sum || (one.Name < other.Name ? -1 : 1))
+  }
+
+  /** Indented as in Consul, so that a script that looks for `^Index` does not find the type of that name. */
+  lines(title: string): string[] {
+    const rule = ['----', '----', '----']
+    const rows = this.rows().map(({ Name, Count, Sum }) => [oneLine(Name), String(Count), binarySize(Sum)])
+    const table = [[title, 'Count', 'Size'], rule, ...rows, rule, ['Total', '', binarySize(this.bytes)]]
+    return ['', ...columns(table, 6).map((line) => ` ${line}`)]
+  }
+}
+
+/** As Consul writes it: `559B`, `3KB`, `1.9KB`, in units of 1024. */
+function binarySize(bytes: number): string {
+  const power = Math.min(4, Math.floor(Math.log2(Math.max(1, bytes)) / 10))
+  return `${Number((bytes / 1024 ** power).toFixed(1))}${['B', 'KB', 'MB', 'GB', 'TB'][power]}`
 }

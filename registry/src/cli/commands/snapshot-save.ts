@@ -1,11 +1,12 @@
 /** `snapshot save`: writes the state of the cluster to a file. [door] */
 import { createReadStream } from 'node:fs'
 import { open, rename, rm, stat } from 'node:fs/promises'
+import { extname } from 'node:path'
 import { type ArchiveMeta, readArchive } from '../../http/archive.ts'
 import { compression } from '../../io/node-compression.ts'
 import { sizeText } from '../../size-text.ts'
 import { datacenterFlag, staleFlag } from '../agent-connection.ts'
-import type { Command, Invocation } from '../command.ts'
+import { type Command, type Invocation, WrongUsage } from '../command.ts'
 import { fileArgument } from './shared/snapshot-file.ts'
 
 export const saveSnapshot: Command = {
@@ -15,9 +16,18 @@ export const saveSnapshot: Command = {
     $ registry snapshot save backup.snap
     $ registry snapshot save - | ssh backups 'cat > backup.snap'`,
   errorPrefix: 'Error saving snapshot',
-  flags: [datacenterFlag, staleFlag],
-  async run({ client, calledAs, args, out, err, writeBytes, progress }: Invocation) {
-    const file = fileArgument(args)
+  flags: [
+    {
+      name: 'append-filename',
+      takes: 'value',
+      value: 'version,dc,node,status',
+      help: 'Adds these facts of the agent to the name of the file: backup-1.14.11-dc1-host1-leader.snap.',
+    },
+    datacenterFlag,
+    staleFlag,
+  ],
+  async run({ client, calledAs, flagValues, args, out, err, writeBytes, progress }: Invocation) {
+    const file = await withFacts(fileArgument(args), flagValues, { client, err })
     if (file === '-' && process.stdout.isTTY) {
       throw new Error('a terminal cannot take a snapshot; send it to a file or a program')
     }
@@ -36,6 +46,36 @@ export const saveSnapshot: Command = {
     if (calledAs !== 'consul') err(`${sizeText(size)} in ${((performance.now() - begun) / 1_000).toFixed(1)} s`)
     return 0
   },
+}
+
+/** For `-append-filename`. As in Consul, the order of the facts is fixed. */
+async function withFacts(
+  file: string,
+  flagValues: Invocation['flagValues'],
+  { client, err }: Pick<Invocation, 'client' | 'err'>,
+): Promise<string> {
+  const wanted = (flagValues.get('append-filename') ?? '')
+    .split(',')
+    .map((word) => word.trim())
+    .filter((word) => word !== '')
+  if (wanted.length === 0) return file
+  if (file === '-') throw new WrongUsage('-append-filename: expected the name of a file, received "-"')
+  const { Config, Stats } = (await client.agent.self()).value
+  const facts = {
+    version: Config.Version,
+    dc: flagValues.get('datacenter') || Config.Datacenter,
+    node: Config.NodeName,
+    status: Stats.consul?.leader === 'true' ? 'leader' : 'follower',
+  }
+  for (const word of wanted.filter((each) => !Object.hasOwn(facts, each))) {
+    err(`Warning: -append-filename: expected ${Object.keys(facts).join(', ')}, received "${word}"; it is left out`)
+  }
+  // The name of a node must not lead to another folder.
+  const added = Object.entries(facts).map(([name, fact]) =>
+    wanted.includes(name) ? `-${fact.replaceAll(/[/\\]/g, '_')}` : '',
+  )
+  const extension = extname(file)
+  return file.slice(0, file.length - extension.length) + added.join('') + extension
 }
 
 /** The file has its name when it is whole. */

@@ -1,4 +1,5 @@
 /** `version`: our version, that of the Consul whose API we speak, and which program this is. [door] */
+import { noBuildDate } from '../../model.ts'
 import type { Command, Invocation } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { sourceHash } from '../source-hash.ts'
@@ -15,7 +16,13 @@ export const version: Command = {
     const program = process.argv[1] ?? process.execPath
     const sources = sourceHash()
     // Consul's fields, and our own.
-    const facts = { Version: consulVersion, Revision: '', Prerelease: '', RPC: { Default: 2, Min: 2, Max: 3 } }
+    const facts = {
+      Version: consulVersion,
+      Revision: '',
+      Prerelease: '',
+      BuildDate: noBuildDate,
+      RPC: { Default: 2, Min: 2, Max: 3 },
+    }
     const own = { Rollcall: rollcallVersion, Program: program, Node: process.version, Sources: sources }
     if (printedAsJson(call, { ...facts, ...own })) return 0
     if (calledAs === 'consul') {

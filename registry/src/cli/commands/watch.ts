@@ -37,6 +37,12 @@ the newest state. An agent that goes away is waited for. A child that fails ends
     { name: 'passingonly', takes: 'value', value: 'true|false', help: 'Only healthy instances; for service.' },
     { name: 'state', takes: 'value', help: 'passing, warning, critical or any; for checks.' },
     { name: 'name', takes: 'value', help: 'Only events of that name; for event.' },
+    {
+      name: 'filter',
+      takes: 'value',
+      value: 'expression',
+      help: 'Only rows that match it; for services, nodes, service and checks.',
+    },
     { name: 'shell', takes: 'nothing', help: 'Run the child through a shell, $SHELL or /bin/sh. Default: true.' },
     datacenterFlag,
     staleFlag,
@@ -55,6 +61,7 @@ the newest state. An agent that goes away is waited for. A child that fails ends
       passingonly: typedTruth(only).value,
       state: flagValues.get('state'),
       name: flagValues.get('name'),
+      filter: flagValues.get('filter'),
     }
     let target: ReturnType<typeof watchTarget>
     try {

@@ -139,6 +139,8 @@ export interface AgentConfig {
     /** Networks; none: all clients may write. */
     writers: string[]
     useCache: boolean
+    /** Of the first line and the headers of a request. Undefined: the listener's default. */
+    headBytesMax: number | undefined
     /** 0: no limit. */
     connectionsPerClient: number
     /** Undefined: requests are not counted. */
@@ -151,6 +153,8 @@ export interface AgentConfig {
   raftMultiplier: number
   rpcHold: Millis
   gossip: PoolSettings
+  /** Undefined: the other agents decide. */
+  advertiseReconnectTimeout: Millis | undefined
   autopilot: AutopilotConfiguration
   dns: {
     onlyPassing: boolean

@@ -330,6 +330,8 @@ const unsupportedFeatures = {
   ExposeMinPort: 21500,
   GRPCAddrs: [],
   GRPCPort: -1,
+  // Nomad expects it of Consul from 1.14 on, when it asks over HTTPS.
+  GRPCTLSPort: -1,
   KVMaxValueSize: 524288,
   KeyFile: 'hidden',
   LeaveDrainTime: '5s',

@@ -421,6 +421,11 @@ export const optionGroups = [
         help: 'Time after which a failed member of the datacenter is forgotten. Default: 72h; better not below 8h.',
       },
       {
+        key: 'advertise_reconnect_timeout',
+        kind: 'duration',
+        help: 'For agents that are no servers: time after which the others forget this one when it has failed. Default: their `reconnect_timeout`.',
+      },
+      {
         key: 'reconnect_timeout_wan',
         kind: 'duration',
         help: 'Time after which a failed server of another datacenter is forgotten. Default: 72h; better not below 8h.',
@@ -510,6 +515,11 @@ export const optionGroups = [
         value: 'network',
         kind: 'list',
         help: 'Networks such as `10.0.0.0/8` whose clients may change things over HTTP. Default: all.',
+      },
+      {
+        key: 'http_config.max_header_bytes',
+        kind: 'number',
+        help: 'Bytes that the first line and the headers of a request may have; as in Consul, 4096 more are accepted. Default: 1 MiB.',
       },
       {
         key: 'http_config.use_cache',

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { config, fakeHost, mistakes } from '../../../test/fake-host.ts'
 import { optionTable } from './option-table.ts'
 import { reportUnsupported, unsupportedOptions } from './unsupported-options.ts'
 
@@ -42,6 +43,35 @@ describe("options of Consul's that this version does without", () => {
         'tls.grpc has no effect: there is no service mesh here, and nothing listens for gRPC',
       ],
     })
+  })
+
+  it('of newer Consuls let the agent start', () => {
+    const text = `server_rejoin_age_max = "168h"
+      raft_boltdb { NoFreelistSync = true }
+      disable_kv_key_validation = true
+      enable_xds_load_balancing = true
+      performance { enable_xds_load_balancing = true }
+      license_poll_base_time = "1s"
+      version_metadata = "x"
+      read_replica = true
+      http_config { read_timeout = "15m", read_header_timeout = "1s", write_timeout = "15m", idle_timeout = "1m" }`
+    const { warnings } = config('-data-dir=/d -config-file=/c.hcl -auto-reload-config', fakeHost({ '/c.hcl': text }))
+    assert.deepEqual(
+      warnings.map((warning) => warning.split(' has no effect: ')[0]),
+      [
+        'read_replica',
+        ...['read', 'read_header', 'write', 'idle'].map((name) => `http_config.${name}_timeout`),
+        'auto_reload_config',
+      ],
+    )
+  })
+
+  it('do not include the limit of headers, and the time after which a client is forgotten', () => {
+    const text = 'advertise_reconnect_timeout = "1h"\nhttp_config { max_header_bytes = 1000 }'
+    const [words, host] = ['-data-dir=/d -config-file=/c.hcl', fakeHost({ '/c.hcl': text })]
+    const { advertiseReconnectTimeout, http, warnings } = config(words, host)
+    assert.deepEqual([advertiseReconnectTimeout, http.headBytesMax, warnings], [3_600_000, 5096, []])
+    assert.deepEqual(mistakes(`${words} -server`, host), ['advertise_reconnect_timeout can only be used on a client'])
   })
 
   it('a protection that is not there is refused', () => {

@@ -39,7 +39,22 @@ export const unsupportedOptions: readonly UnsupportedOption[] = [
   { key: 'use_streaming_backend', handling: 'silent', why: 'every agent answers from its own store' },
   { key: 'rpc', handling: 'silent', why: 'every agent answers from its own store' },
   { key: 'enable_debug', handling: 'warned', why: 'there is no /debug/pprof' },
-  { key: 'auto_reload_config', handling: 'warned', why: 'files are read again with SIGHUP or "reload"' },
+  {
+    key: 'auto_reload_config',
+    flag: { name: 'auto-reload-config', takes: 'nothing' },
+    handling: 'warned',
+    why: 'certificates are read again when they change, other files with SIGHUP or "reload"',
+  },
+  { key: 'server_rejoin_age_max', handling: 'silent', why: 'a server starts however long it was off' },
+  { key: 'disable_kv_key_validation', handling: 'silent', why: 'keys are not validated' },
+  ...['read_timeout', 'read_header_timeout', 'write_timeout', 'idle_timeout'].map(
+    (name) =>
+      ({
+        key: `http_config.${name}`,
+        handling: 'warned',
+        why: 'headers may take 20s and a request 60s, idle connections stay for 2m, and no blocking query is cut short',
+      }) as const,
+  ),
 
   { key: 'connect', handling: 'warned', why: noMesh },
   { key: 'enable_central_service_config', handling: 'silent', why: noMesh },
@@ -53,7 +68,9 @@ export const unsupportedOptions: readonly UnsupportedOption[] = [
     why: `${noMesh}; join the other datacenter with -retry-join-wan`,
   },
   { key: 'primary_gateways_interval', handling: 'silent', why: noMesh },
-  { key: 'xds', handling: 'silent', why: noMesh },
+  ...['xds', 'enable_xds_load_balancing', 'performance.enable_xds_load_balancing'].map(
+    (key) => ({ key, handling: 'silent', why: noMesh }) as const,
+  ),
   {
     key: 'ports.grpc',
     flag: { name: 'grpc-port', takes: 'value' },
@@ -104,8 +121,8 @@ export const unsupportedOptions: readonly UnsupportedOption[] = [
       ({
         key,
         flag: { name: key.replaceAll('_', '-'), takes: 'nothing' },
-        handling: 'refused',
-        why: 'this is of Consul Enterprise, and the server would vote',
+        handling: 'warned',
+        why: 'this is of Consul Enterprise; the server votes like any other',
       }) as const,
   ),
   {
@@ -138,12 +155,17 @@ export const unsupportedOptions: readonly UnsupportedOption[] = [
   ...[
     'ae_interval',
     'consul',
+    'license_poll_base_time',
+    'license_poll_max_time',
+    'license_update_base_time',
+    'license_update_max_time',
     'revision',
     'segment_limit',
     'segment_name_limit',
     'sync_coordinate_interval_min',
     'sync_coordinate_rate_target',
     'version',
+    'version_metadata',
     'version_prerelease',
   ].map((key) => ({ key, handling: 'silent', why: 'it is set by the program' }) as const),
   ...['check_deregister_interval_min', 'check_reap_interval'].map(
@@ -158,6 +180,7 @@ export const unsupportedOptions: readonly UnsupportedOption[] = [
     'raft_snapshot_threshold',
     'raft_snapshot_interval',
     'raft_trailing_logs',
+    'raft_boltdb',
     'raft_logstore',
     'raft_prevote_disabled',
   ].map((key) => ({ key, handling: 'silent', why: 'the log is cut when that is worth it' }) as const),

@@ -43,6 +43,8 @@ export interface ServeOptions {
   log?: Log
   /** Absent: a client may have any number. */
   connections?: ConnectionLimit
+  /** Of the first line and the headers of a request. Above 4096, which the fast lane reads without this check. */
+  headBytesMax?: number | undefined
   /** For clients that send slowly. */
   timeouts?: Timeouts
   /** The web page. */
@@ -62,7 +64,7 @@ interface Timeouts {
 
 const timeoutsDefault: Timeouts = { headers: 20_000, request: 60_000, every: 10_000 }
 /** As Go's server has it. */
-const headBytesMax = 1024 * 1024
+const headBytesDefault = 1024 * 1024
 /** A client may have sent a request before it learns that its idle connection closes. */
 const idleGrace: Millis = 100
 /** Turns of the event loop in which a closing listener still accepts connections, if any wait. */
@@ -80,7 +82,7 @@ export async function serve(dispatcher: Dispatcher, options: ServeOptions): Prom
   const respond = responder(dispatcher, options.web, () => isClosing)
   const server = createServer(
     {
-      maxHeaderSize: headBytesMax,
+      maxHeaderSize: options.headBytesMax ?? headBytesDefault,
       // `responder` refuses these, in words and with a length.
       requireHostHeader: false,
       headersTimeout: timeouts.headers,

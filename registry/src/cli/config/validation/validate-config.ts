@@ -11,7 +11,7 @@ import { validateAutopilot } from './validate-autopilot.ts'
 import { validateBackup } from './validate-backup.ts'
 import { checkDnsStart, validateDns } from './validate-dns.ts'
 import { validateEncryption } from './validate-encryption.ts'
-import { validateGossip } from './validate-gossip.ts'
+import { validateAdvertisedTimeout, validateGossip } from './validate-gossip.ts'
 import { validateHttp } from './validate-http.ts'
 import { validateJoining } from './validate-joining.ts'
 import { validateLogging } from './validate-logging.ts'
@@ -73,6 +73,7 @@ export function validateConfig(values: OptionValues, context: ValidationContext)
     raftMultiplier: multiplier,
     rpcHold: duration('performance.rpc_hold_timeout', 1),
     gossip: validateGossip(reader, dev, warnings),
+    advertiseReconnectTimeout: validateAdvertisedTimeout(reader, server, mistakes),
     autopilot: validateAutopilot(reader),
     dns: validateDns(reader, mistakes),
     telemetry: validateTelemetry(reader, mistakes),

@@ -34,7 +34,10 @@ export function validateHttp(
     const given = number(`limits.request_limits.${key}`)
     return given < 0 ? Number.POSITIVE_INFINITY : given
   }
+  const headBytes = number('http_config.max_header_bytes')
   return {
+    // As in Go's server, which has a buffer on top, and its default for 0 and less.
+    headBytesMax: headBytes > 0 ? headBytes + 4096 : undefined,
     rates:
       isMode(mode) && mode !== 'disabled'
         ? { mode, readRate: rate('read_rate'), writeRate: rate('write_rate') }

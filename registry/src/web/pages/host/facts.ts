@@ -5,6 +5,7 @@ import type { ChangeTimes, HostState } from '../../../diagnosis/cluster-state.ts
 import { isHeartbeat, registratorFault } from '../../../diagnosis/health.ts'
 import { address, hostLink, sessionAddress } from '../../../diagnosis/links.ts'
 import { time } from '../../../diagnosis/phrase.ts'
+import { versionMetaKey } from '../../../model.ts'
 import type { SessionReads, StoreView } from '../../../store/view.ts'
 import { count } from '../../../words/counts.ts'
 import { type Content, type Html, html } from '../../html.ts'
@@ -24,7 +25,7 @@ export function facts(host: HostState, times: ChangeTimes): Html {
     ['Rollcall', build || 'not known'],
     ['Registrator', registrator(host, times)],
     ...(node.id === '' ? [] : [['Id', html`<code>${node.id}</code>`] as [string, Content]]),
-    ...Object.entries(node.meta ?? {}).filter(([, value]) => value !== ''),
+    ...Object.entries(node.meta ?? {}).filter(([key, value]) => value !== '' && key !== versionMetaKey),
   ]
   return html`<dl class="facts">${rows.map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`
 }

@@ -1,0 +1,32 @@
+/** `snapshot decode`: prints the records of a snapshot as lines of JSON. [door] */
+import { exact } from '../../http/encode-json.ts'
+import type { Command, Invocation } from '../command.ts'
+import { fileArgument, openSnapshot } from './shared/snapshot-file.ts'
+import { readRecords } from './shared/snapshot-records.ts'
+
+export const decodeSnapshot: Command = {
+  usage: 'snapshot decode [options] FILE',
+  help: `One line of JSON for each record, with values of keys in base64. Secrets of tokens are shown, too. The file is verified at its
+end: the lines count when the exit code is 0.
+
+    $ registry snapshot decode backup.snap`,
+  offline: true,
+  errorPrefix: 'Error decoding snapshot',
+  flags: [],
+  async run({ args, err, writeBytes }: Invocation) {
+    const archive = await openSnapshot(fileArgument(args), err)
+    if (archive === undefined) return 1
+    const { fault } = await readRecords(archive, ({ type, data }) =>
+      writeBytes(Buffer.from(`${JSON.stringify({ Type: type, Data: data }, asInGo)}\n`)),
+    )
+    if (fault !== undefined) throw new Error(fault)
+    return 0
+  },
+}
+
+/** Bytes in base64, and numbers with all their digits. */
+function asInGo(this: Record<string, unknown>, name: string, value: unknown): unknown {
+  const given = this[name]
+  if (Buffer.isBuffer(given)) return given.toString('base64')
+  return typeof value === 'bigint' ? exact(String(value)) : value
+}
