@@ -9,6 +9,7 @@ import { dirname, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { crc32 } from 'node:zlib'
 import { newestLevel } from '../../registry/src/levels.ts'
+import { formerText } from '../../registry/test/conformance/later/later-answers.ts'
 import { Cluster, type Host, Process, until } from '../../registry/test/processes/cluster.ts'
 import { releasedAgent } from './program.ts'
 
@@ -119,8 +120,8 @@ type Answers = Record<string, string>
  */
 async function answersOf(host: Host): Promise<Answers> {
   const answers = reads.map(async (path) => {
-    const text = await ask(host, 'GET', path)
-    const told = text
+    // Today's answers have more fields.
+    const told = formerText(path, await ask(host, 'GET', path))
       .replace(/"Output":"(?!slow)([^"\\]|\\.)*"/g, '"Output"')
       .replace(/("Output",(?:[^{}]|\{\})*?"ModifyIndex"):\d+/g, '$1')
     return [path, told.replace(/[A-Za-z0-9+/=]{100,}/g, (long) => `${long.length} characters, CRC ${crc32(long)}`)]
@@ -247,9 +248,13 @@ for (const { name: commit } of commits) {
       assert.deepEqual(registrationsOf(host), registrations)
       const now = await answersOf(host)
       const archiveNow = await archiveOf(host)
+      const newer = { Ports: [{ Name: 'http', Port: 8080 }], SocketPath: '/run/s', Locality: { Region: 'eu' } }
+      await ask(host, 'PUT', '/v1/agent/service/register', { Name: 'newer', ...newer })
       await host.process?.signal('SIGKILL')
 
       await start('released')
+      assert.equal((await host.json<{ Port: number }>('/v1/agent/service/newer')).Port, 8080)
+      await ask(host, 'PUT', '/v1/agent/service/deregister/newer')
       await expectAnswers(host, now)
       await ask(host, 'PUT', '/v1/snapshot', archiveNow)
       await expectAnswers(host, now, withoutIndexes)

@@ -94,6 +94,13 @@ export interface KvOperation {
 /** The results of a transaction, or the operations that failed: then none was applied. */
 export type TxnAnswer = { results: { KV: KvPairShape }[] } | { errors: { OpIndex: number; What: string }[] }
 
+/** One of several ports of a service. The default one is also its `Port`. */
+export interface PortShape {
+  Name: string
+  Port: number
+  Default?: boolean
+}
+
 /** `PUT /v1/agent/service/register`. */
 export interface ServiceRegistration {
   ID?: string
@@ -101,6 +108,11 @@ export interface ServiceRegistration {
   Tags?: string[]
   Address?: string
   Port?: number
+  /** In place of `Port`. DNS has each as `NAME.port.SERVICE.service.consul`. */
+  Ports?: PortShape[]
+  /** A Unix socket, in place of address and port. */
+  SocketPath?: string
+  Locality?: { Region: string; Zone: string }
   Meta?: Record<string, string>
   EnableTagOverride?: boolean
   Weights?: { Passing: number; Warning: number }
@@ -151,7 +163,7 @@ export interface CheckRegistration {
 }
 
 /** A service in `GET /v1/agent/services`. */
-export interface AgentServiceShape {
+export interface AgentServiceShape extends Pick<ServiceRegistration, 'Ports' | 'SocketPath' | 'Locality'> {
   ID: string
   Service: string
   Tags: string[] | null
@@ -242,6 +254,7 @@ export interface CatalogServiceShape {
   /** '' stands for the address of the node. */
   ServiceAddress: string
   ServicePort: number
+  ServicePorts?: PortShape[]
   ServiceMeta: Record<string, string> | null
   /** Of the instance. */
   CreateIndex?: number
@@ -496,7 +509,7 @@ export interface ServiceInstancesShape extends KnownServersShape {
   ResultsFilteredByACLs: boolean
 }
 
-export interface InstanceStatusShape {
+export interface InstanceStatusShape extends Pick<ServiceRegistration, 'Ports' | 'SocketPath'> {
   ID: string
   Node: string
   Address: string

@@ -1,5 +1,6 @@
 /** The names under which DNS finds a service. */
 import type { Instance, ServiceName } from '../model.ts'
+import { containerPortService, portLabels } from '../port-names.ts'
 
 /** What resolvers accept as a part of a host name. */
 const label = /^[a-z0-9_-]{1,63}$/i
@@ -15,7 +16,31 @@ export function dnsNames(name: ServiceName, instances: readonly Instance[], doma
   const tags = new Set(instances.flatMap(({ service }) => service.tags))
   const usable = [...tags].filter((tag) => tag.split('.').every((part) => label.test(part)) && !tag.startsWith('_'))
   const tagged = usable.sort().map((tag) => `${tag}.${whole}`)
-  return [whole, ...tagged.filter((each) => each.length < 254).slice(0, tagsMax), `_${name}._tcp.service.${domain}`]
+  return [
+    whole,
+    ...tagged.filter((each) => each.length < 254).slice(0, tagsMax),
+    `_${name}._tcp.service.${domain}`,
+    ...portNames(whole, instances),
+  ]
+}
+
+type Instances = readonly Pick<Instance, 'service'>[]
+
+function portNames(whole: string, instances: Instances): string[] {
+  const ports = instances.flatMap(({ service }) => service.ports ?? []).filter(({ name }) => label.test(name))
+  return [...new Set(ports.map((port) => `${portLabels(port)}.${whole}`))].slice(0, tagsMax)
+}
+
+/** For a name whose port no instance has: the service of a container's port with that number, or the names that this service has. */
+export function namesInsteadOfPort(
+  { service, tag, domain }: Record<'service' | 'tag' | 'domain', string>,
+  instances: Instances,
+  isService: (name: ServiceName) => boolean,
+): string[] {
+  const other = containerPortService(service, tag)
+  if (other !== undefined && isService(other)) return [`${other}.service.${domain}`]
+  const whole = `${service}.service.${domain}`
+  return [whole, ...portNames(whole, instances)]
 }
 
 /** Says why a container has no name, on a host of `scripts/join.sh`. */

@@ -4,10 +4,11 @@
  */
 import type { Millis, NodeName } from '../model.ts'
 import type { Notice } from '../notices.ts'
+import { isAskedFor, portNameIn } from '../port-names.ts'
 import { count, shortened } from '../words/counts.ts'
 import { shownTag } from '../words/secrets.ts'
 import { byName, type ClusterState, type HostState, type InstanceState } from './cluster-state.ts'
-import { hasDnsName } from './dns-names.ts'
+import { hasDnsName, namesInsteadOfPort } from './dns-names.ts'
 import { leftOutReason } from './left-out.ts'
 import { nearNames } from './near-names.ts'
 import { type Phrase, phrase, time } from './phrase.ts'
@@ -71,9 +72,7 @@ function missingName(
   const [{ notice }] = askings as [Asking]
   const { subject: name, service: wanted } = notice
   const { lacking: told = '', tag = '', domain = '' } = notice.facts
-  const matching = instances.filter(
-    ({ service }) => told === 'service' && (tag === '' || service.tags.some((each) => each.toLowerCase() === tag)),
-  )
+  const matching = instances.filter(({ service }) => told === 'service' && isAskedFor(service, tag || undefined))
   if (matching.some(({ isLeftOut }) => !isLeftOut)) return undefined
   const isHost = state.hosts.some(({ node }) => node.name.toLowerCase() === wanted)
   if (told === 'node' && isHost) return undefined
@@ -122,6 +121,12 @@ function reason(
   switch (lacking) {
     case 'service': {
       if (instances.length === 0) return `No service is called ${wanted}.${thereAre(services)}`
+      if (portNameIn(tag) !== undefined) {
+        const others = namesInsteadOfPort({ service: wanted, tag, domain }, instances, (name) =>
+          state.services.has(name),
+        )
+        return `No instance of ${wanted} has a port called ${portNameIn(tag)}.${thereAre(others)}`
+      }
       const tags = [...new Set(instances.flatMap(({ service }) => service.tags.map(shownTag)))].filter(hasDnsName)
       const tagged = [...new Set([...nearNames(tag, tags), ...tags])].slice(0, tagsMax)
       const names = [...services, ...tagged.map((each) => `${each}.${wanted}.service.${domain}`)]

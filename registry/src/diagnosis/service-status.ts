@@ -9,6 +9,7 @@ import type { ServiceInstancesShape } from '../api/shapes.ts'
 import { rfc3339Time } from '../go-time.ts'
 import { worstStatus } from '../health/worst-status.ts'
 import type { Instance } from '../model.ts'
+import { consulPort } from '../port-names.ts'
 import { folded } from '../store/table.ts'
 import type { EventReads } from '../store/view.ts'
 import { shownTag } from '../words/secrets.ts'
@@ -76,6 +77,8 @@ function instanceShape({ node, service, checks }: Instance, times: ChangeTimes) 
     Node: node.name,
     Address: service.address || node.address,
     Port: service.port,
+    ...(service.ports && { Ports: service.ports.map(consulPort) }),
+    ...(service.socketPath && { SocketPath: service.socketPath }),
     Tags: service.tags.map(shownTag),
     Status: worstStatus(checks) as 'passing' | 'warning' | 'critical',
     Health: word,

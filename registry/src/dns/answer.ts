@@ -11,6 +11,7 @@ import { isUnconfirmed } from '../container-marks.ts'
 import type { Random } from '../io/random.ts'
 import { formatIp, parseIp } from '../ip.ts'
 import { type Instance, type Node, privateNetworkTag, versionMetaKey } from '../model.ts'
+import { askedInstances, askedPort, portLabels } from '../port-names.ts'
 import { hexLabel } from './address-names.ts'
 import { isInternet } from './codec.ts'
 import type { DnsSettings } from './dns-options.ts'
@@ -142,6 +143,14 @@ function instanceInPrivateNetwork({ node, service, checks }: Instance): Instance
   return inside === undefined
     ? { node, service, checks }
     : { node, service: { ...service, ...inside, taggedAddresses: {} }, checks }
+}
+
+/** An instance at the port that the name asks for, if it does. Tagged addresses have a port for the default one only. */
+function instanceAtPort(instance: Instance, tag: string): Instance {
+  const asked = askedPort(instance.service, tag)
+  if (asked === undefined || asked.isDefault) return instance
+  const { [privateNetworkTag]: _, ...taggedAddresses } = instance.service.taggedAddresses ?? {}
+  return { ...instance, service: { ...instance.service, port: asked.port, taggedAddresses } }
 }
 
 /** A catalog of nothing but what was found in another datacenter. */
@@ -316,7 +325,7 @@ class Lookup {
 
   /** SERVFAIL, which makes clients try again, while a container of the service comes back from a restart of Docker. */
   #failIfUnconfirmed(service: string, tag: string | undefined): Resolution | undefined {
-    const instances = this.#view.instances(service, tag === undefined ? [] : [tag]).value
+    const instances = askedInstances(this.#view, service, tag)
     return instances.some(({ checks }) => checks.some(isUnconfirmed)) ? emptyResolution(rcodes.SERVFAIL) : undefined
   }
 
@@ -405,7 +414,7 @@ class Lookup {
 
   /** Instances whose health allows them in an answer, in random order. */
   #healthy(service: string, tag: string | undefined): Instance[] {
-    const instances = this.#view.instances(service, tag === undefined ? [] : [tag]).value
+    const instances = askedInstances(this.#view, service, tag)
     return this.#random.shuffle(instances.filter((instance) => isHealthy(instance, this.#settings.onlyPassing)))
   }
 
@@ -419,7 +428,8 @@ class Lookup {
       )
     }
     if (onlySrv && this.#question.type !== types.SRV) return this.#noData()
-    return this.#instances(instances, serviceTtl(this.#settings, service))
+    const asked = tag === undefined ? instances : instances.map((instance) => instanceAtPort(instance, tag))
+    return this.#instances(asked, serviceTtl(this.#settings, service))
   }
 
   #instances(found: readonly Instance[], ttl: number): Resolution {
@@ -429,12 +439,14 @@ class Lookup {
     return result.answers.length === 0 ? this.#noData() : result
   }
 
-  /** Whether a name without records has others below it: tags may have dots, and `_tcp` stands behind services. */
+  /** Whether a name without records has others below it: tags may have dots, `port` stands behind ports and `_tcp` behind services. */
   #hasNamesBelow(service: string, tag: string | undefined): boolean {
     if (tag === undefined) return service === '_tcp'
     const ending = `.${tag}`
     const instances = this.#view.instances(service, []).value
-    return instances.some((instance) => instance.service.tags.some((each) => each.toLowerCase().endsWith(ending)))
+    return instances.some(({ service: { tags, ports = [] } }) =>
+      [...tags, ...ports.map(portLabels)].some((each) => each.toLowerCase().endsWith(ending)),
+    )
   }
 
   #addressRecords(instances: readonly Instance[], ttl: number): Resolution {

@@ -3,6 +3,7 @@
 import { isMaintenance } from '../health/worst-status.ts'
 import { parseIp } from '../ip.ts'
 import type { Check, Node, Service } from '../model.ts'
+import { askedPort, isAskedFor, portNameIn, portsText } from '../port-names.ts'
 import { hostMistake, isHost } from '../words/typed-values.ts'
 import { type Message, type ResourceRecord, types } from './message.ts'
 import { typeText } from './presentation.ts'
@@ -10,7 +11,7 @@ import { typeText } from './presentation.ts'
 /** What the reasons depend on; an `Instance` is one. */
 export interface ReasonedInstance {
   node: Pick<Node, 'name' | 'address'>
-  service: Pick<Service, 'id' | 'address' | 'port' | 'tags'>
+  service: Pick<Service, 'id' | 'address' | 'port' | 'ports' | 'tags'>
   checks: readonly Pick<Check, 'id' | 'status' | 'output' | 'notes' | 'serviceId' | 'node'>[]
 }
 
@@ -46,7 +47,8 @@ export function instanceReasons(
   return instances.map((instance) => {
     const { node, service } = instance
     const address = service.address || node.address
-    const where = `${address.includes(':') ? `[${address}]` : address}:${service.port}`
+    const { port } = askedPort(service, asked.tag) ?? service
+    const where = `${address.includes(':') ? `[${address}]` : address}:${port}`
     const reason = { node: node.name, id: service.id, where, answered: false }
     const lacking = withoutTag(instance, asked)
     const check = lacking === undefined ? decidingCheck(instance, asked) : undefined
@@ -55,14 +57,17 @@ export function instanceReasons(
     if (other !== undefined) return { ...reason, leftOutBy: 'question', why: `left out: ${other}` }
     if (!isHost(address))
       return { ...reason, leftOutBy: 'address', why: `not reachable: its address ${hostMistake(address)}` }
-    return isNamed(records, message, address, asked.type, service.port)
+    return isNamed(records, message, address, asked.type, port)
       ? { ...reason, answered: true, why: 'in the answer' }
       : { ...reason, leftOutBy: 'room', why: crowded }
   })
 }
 
-function withoutTag({ service: { tags } }: ReasonedInstance, { tag }: QueryFacts): string | undefined {
-  if (tag === undefined || tags.some((each) => each.toLowerCase() === tag.toLowerCase())) return undefined
+function withoutTag({ service }: ReasonedInstance, { tag }: QueryFacts): string | undefined {
+  if (isAskedFor(service, tag?.toLowerCase())) return undefined
+  const { tags, ports } = service
+  const portName = portNameIn(tag)
+  if (portName !== undefined) return `it has no port called "${portName}"${ports ? `, only ${portsText(ports)}` : ''}`
   return `it has not the tag "${tag}"${tags.length > 0 ? `, only ${tags.join(', ')}` : ''}`
 }
 

@@ -132,7 +132,7 @@ function noticeOf({ name, since, times, clients, streak }: AskedName, absence: A
     since,
     facts: {
       lacking: absence.lacking,
-      tag: harmless(absence.tag ?? ''),
+      tag: (absence.tag ?? '').split('.').map(harmless).join('.'),
       domain: absence.domain,
       // 1, 10, 100: the notice seldom changes.
       times: '1'.padEnd(String(times).length, '0'),

@@ -4,6 +4,7 @@ import type { AgentSurface } from '../agent/surface.ts'
 import { Refused } from '../errors.ts'
 import { consulServiceId } from '../model.ts'
 import { nearestWord } from '../nearest-word.ts'
+import { askedInstances, portNameIn } from '../port-names.ts'
 import type { CatalogReads } from '../store/view.ts'
 import { hostIn } from '../words/typed-values.ts'
 import type { DnsSettings } from './dns-options.ts'
@@ -63,9 +64,8 @@ function lackingPart(
       const { service, tag } = subject
       // Rollcall's own programs ask for `consul`, and so does a resolver that appends its search domain to a whole name.
       if (service === consulServiceId || (tag !== undefined && isCompleted(tag, service, agent.view))) return undefined
-      const tags = tag === undefined ? [] : [tag]
       const answers = (view: CatalogReads) =>
-        view.instances(service, tags).value.some((instance) => isHealthy(instance, settings.onlyPassing))
+        askedInstances(view, service, tag).some((instance) => isHealthy(instance, settings.onlyPassing))
       return unless(answers, { lacking: 'service', wanted: service, tag })
     }
     case 'node': {
@@ -92,7 +92,7 @@ function lackingPart(
  * service. Top-level domains consist of letters.
  */
 function isCompleted(tag: string, service: string, view: CatalogReads): boolean {
-  if (/^_|\./.test(tag)) return true
+  if (/^_|\./.test(portNameIn(tag) ?? tag)) return true
   return /^([a-z]+|xn--.*)$/.test(service) && view.instances(service).value.length === 0
 }
 

@@ -64,7 +64,7 @@ function isSame(one: string, other: string): boolean {
 
 /** What a name is about. Texts are in lower case. */
 export type Subject =
-  /** `onlySrv`: without the `service` label, `_web._tcp.consul`: such a name has SRV records, and no others. */
+  /** `onlySrv`: without the `service` label, `_web._tcp.consul`: such a name has SRV records, and no others. `tag` may name a port (`port-names.ts`). */
   | { kind: 'service'; service: string; tag: string | undefined; datacenter?: string; onlySrv?: true }
   /** `datacenter`: another one than ours, which may not exist; so it is for the other kinds. */
   | { kind: 'node'; node: string; datacenter?: string }
@@ -117,7 +117,7 @@ export function subjectOf(name: Name, options: NameOptions): Subject {
       // A node's name may have dots.
       return { kind: 'node', node: parts.join('.'), ...there }
     case 'query':
-      return { kind: 'query', query: parts.join('.'), ...there }
+      return { ...querySubject(parts), ...there }
     default:
       return { kind: 'unknown' }
   }
@@ -152,6 +152,14 @@ function serviceSubject(parts: readonly string[]): Subject & { kind: 'service' }
   }
   const tag = parts.length === 1 ? undefined : parts.slice(0, -1).join('.')
   return { kind: 'service', service: parts.at(-1) as string, tag }
+}
+
+/** `_NAME._tcp` is the form of RFC 2782. A query chooses its tags itself, so no other protocol stands for one. */
+function querySubject(parts: readonly string[]): Subject & { kind: 'query' | 'emptyNonTerminal' } {
+  const name = parts.join('.')
+  return name === '_tcp'
+    ? { kind: 'emptyNonTerminal' }
+    : { kind: 'query', query: /^_(.+)\._tcp$/.exec(name)?.[1] ?? name }
 }
 
 function addressSubject(parts: readonly string[]): Subject {

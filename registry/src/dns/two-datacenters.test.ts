@@ -89,6 +89,22 @@ describe('an instance of another datacenter, with translate_wan_addrs', () => {
     })
   }
 
+  it('has its named ports at the WAN address, where the port tagged `wan` stands for the default one', async () => {
+    const Ports = [
+      { Name: 'sql', Port: 80, Default: true },
+      { Name: 'admin', Port: 81 },
+    ]
+    const { ask } = two(
+      [],
+      [instance('db', { Port: 80, Ports, TaggedAddresses: { wan } }), instance('db', { ID: 'plain' })],
+      true,
+    )
+    for (const [port, number] of Object.entries({ sql: 8080, admin: 81 })) {
+      const name = `${port}.port.db.service.dc2.consul`
+      assert.deepEqual((await ask(name, types.SRV)).answers, [`${name}. SRV 1 1 ${number} c6120006.addr.dc2.consul.`])
+    }
+  })
+
   it('keeps the name of its node where that has no other address from here', async () => {
     const { ask } = two([], [instance('db', { Port: 1 }, { TaggedAddresses: { wan: '10.0.0.1' } })], true)
     assert.deepEqual((await ask('db.service.dc2.consul', types.SRV)).answers, [

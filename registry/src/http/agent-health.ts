@@ -59,7 +59,7 @@ function healthOf(surface: AgentSurface, service: ServiceDefinition) {
   const first = [...own, ...checks.filter(({ result }) => result.serviceId === '')]
   return {
     AggregatedStatus: checks.map(statusOf).reduce(moreSevere, 'passing'),
-    Service: agentService(service),
+    Service: agentService(service, surface.identity.datacenter),
     Checks: first.map((check) => shapedCheck(surface, check, service)),
   }
 }

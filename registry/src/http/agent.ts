@@ -14,6 +14,7 @@ import { typedTruth } from '../words/typed-values.ts'
 import { readBody } from './body.ts'
 import { consulCoordinate } from './coordinates.ts'
 import { JsonFields, parseJson } from './decode-json.ts'
+import { logDroppedFields } from './dropped-fields.ts'
 import { encode } from './encode-json.ts'
 import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { filterOf } from './filter.ts'
@@ -174,7 +175,7 @@ function members(call: EndpointCall): HttpResponse<MemberShape[]> {
 
 function services(call: EndpointCall): HttpResponse<Record<string, AgentServiceShape>> {
   const keep = filterOf(call.query, serviceSchema)
-  const all = sortedServices(call.surface).map(agentService)
+  const all = sortedServices(call.surface).map((each) => agentService(each, call.surface.identity.datacenter))
   const kept = keep === undefined ? all : all.filter(keep)
   return json(call, Object.fromEntries(kept.map((each) => [each.ID, each])))
 }
@@ -202,7 +203,7 @@ async function service(call: EndpointCall): Promise<HttpResponse<AgentServiceSha
   const look = () => {
     const found = localServices(surface).get(name)
     if (found === undefined) throw new NotFound(`unknown service ID: ${name}`)
-    const shaped = agentService(found)
+    const shaped = agentService(found, surface.identity.datacenter)
     return { shaped, hash: contentHash(encode(shaped)) }
   }
   const read = parseReadOptions(call)
@@ -239,6 +240,7 @@ async function registerService(call: EndpointCall): Promise<HttpResponse> {
     const replace = typedTruth(call.query.get('replace-existing-checks') ?? '').value === true
     await call.surface.local.registerService(service, checks, replace, writeCause(call))
     call.once(refusals).delete(service.id)
+    logDroppedFields(call, body, 'service', 'agent')
     return empty()
   } catch (error) {
     const { message } = error as Error
@@ -260,8 +262,9 @@ async function deregisterService(call: EndpointCall): Promise<HttpResponse> {
 }
 
 async function registerCheck(call: EndpointCall): Promise<HttpResponse> {
-  const check = checkRegistration(parseJson(await readBody(call)), scriptsOf(call))
-  await call.surface.local.registerCheck(check)
+  const body = parseJson(await readBody(call))
+  await call.surface.local.registerCheck(checkRegistration(body, scriptsOf(call)))
+  logDroppedFields(call, body, 'check', 'agent')
   return empty()
 }
 

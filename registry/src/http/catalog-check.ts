@@ -11,6 +11,8 @@ import { sorted } from './encode-json.ts'
 export function catalogCheck(fields: JsonFields): CheckResult {
   const definition = checkDefinition(fields.object('Definition', 'HealthCheckDefinition'))
   const id = fields.text('CheckID')
+  // Texts that only describe the check. Consul 1.8 skips them whatever their type is.
+  const [interval, timeout] = [fields.any('Interval'), fields.any('Timeout')]
   return {
     id: id || fields.text('Name'),
     name: fields.text('Name'),
@@ -20,6 +22,8 @@ export function catalogCheck(fields: JsonFields): CheckResult {
     serviceId: fields.text('ServiceID'),
     type: fields.text('Type') || typeOf(definition),
     definition,
+    ...(typeof interval === 'string' && interval !== '' && { interval }),
+    ...(typeof timeout === 'string' && timeout !== '' && { timeout }),
   }
 }
 

@@ -10,22 +10,17 @@ import { readBody } from './body.ts'
 import { catalogCheck } from './catalog-check.ts'
 import { forwardRequest, isForwarded } from './datacenter-forwarding.ts'
 import { JsonFields, parseJson } from './decode-json.ts'
+import { logDroppedFields } from './dropped-fields.ts'
 import { encode } from './encode-json.ts'
 import { always, type EndpointCall, type Endpoints } from './endpoint.ts'
 import { nodeSchema, serviceNodeSchema, serviceSchema } from './filter-selector.ts'
 import { JsonCache } from './json-cache.ts'
 import { cachedRowsMax, forEachSliced, jsonPieces, listResponse, piecesResponse, selectRows } from './list-response.ts'
 import { nearSorter } from './near.ts'
-import {
-  isUnspecifiedAddress,
-  metadataError,
-  serviceAddresses,
-  servicePort,
-  weightsError,
-  weightsOf,
-} from './registration.ts'
+import { isUnspecifiedAddress, metadataError, serviceAddresses, weightsError, weightsOf } from './registration.ts'
 import { type HttpResponse, json, jsonText } from './response.ts'
 import { consulNode, nodeService, serviceNode } from './response-shapes.ts'
+import { expectUsable, servicePlace } from './service-fields.ts'
 import {
   effectiveConsistency,
   expectLocalDatacenter,
@@ -227,8 +222,11 @@ async function node(call: EndpointCall, form: 'map' | 'list'): Promise<HttpRespo
 
 async function register(call: EndpointCall): Promise<HttpResponse> {
   const body = await readBody(call)
-  const fields = new JsonFields(parseJson(body), 'RegisterRequest')
+  const given = parseJson(body)
+  const fields = new JsonFields(given, 'RegisterRequest')
   const command = registerCommand(fields, call.surface.identity.datacenter)
+  if (command.service !== undefined)
+    expectUsable(fields.object('Service', 'NodeService.Service'), command.service, 'catalog')
   const datacenter = fields.text('Datacenter') || (call.query.get('dc') ?? '')
   if (isForwarded(call, datacenter)) {
     return forwardRequest(call, { datacenter, body })
@@ -236,7 +234,9 @@ async function register(call: EndpointCall): Promise<HttpResponse> {
   expectLocalDatacenter(call, datacenter)
   validateRegistration(command)
   try {
-    return json(call, (await call.surface.write({ ...command, cause: writeCause(call) })).value)
+    const { value } = await call.surface.write({ ...command, cause: writeCause(call) })
+    logDroppedFields(call, given, 'node', 'catalog')
+    return json(call, value)
   } catch (error) {
     throw unknownServiceError(error, command, call.surface.view) ?? error
   }
@@ -300,7 +300,7 @@ export function catalogService(fields: JsonFields): ServiceDefinition {
     name,
     tags: fields.texts('Tags'),
     address: fields.text('Address'),
-    port: fields.integer('Port') || servicePort(fields),
+    ...servicePlace(fields),
     taggedAddresses: serviceAddresses(fields),
     meta: fields.textMap('Meta'),
     // As in Consul, invalid weights are replaced with the default.

@@ -194,6 +194,8 @@ function zeroValue(shape: FilterSchema): unknown {
 
 const texts = { map: 'text' } as const
 const address = { map: { fields: { Address: 'text', Port: 'whole' } } } as const
+const ports = { list: { fields: { Name: 'text', Port: 'whole', Default: 'flag' } } } as const
+const locality = { fields: { Region: 'text', Zone: 'text' } } as const
 const weights = { fields: { Passing: 'whole', Warning: 'whole' } } as const
 
 const meshGateway = { fields: { Mode: 'text' } } as const
@@ -247,6 +249,9 @@ export const serviceNodeSchema: FilterSchema = {
     ServiceWeights: weights,
     ServiceMeta: texts,
     ServicePort: 'whole',
+    ServicePorts: ports,
+    ServiceSocketPath: 'text',
+    ServiceLocality: locality,
     ServiceEnableTagOverride: 'flag',
     ServiceProxy: proxy,
     ServiceConnect: connect,
@@ -264,6 +269,9 @@ export const serviceSchema: FilterSchema = {
     TaggedAddresses: address,
     Meta: texts,
     Port: 'whole',
+    Ports: ports,
+    SocketPath: 'text',
+    Locality: locality,
     Weights: weights,
     EnableTagOverride: 'flag',
     Proxy: proxy,
@@ -284,6 +292,9 @@ export const checkSchema: FilterSchema = {
     ServiceName: 'text',
     ServiceTags: 'texts',
     Type: 'text',
+    Interval: 'text',
+    Timeout: 'text',
+    ExposedPort: 'whole',
   },
 }
 

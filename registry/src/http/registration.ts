@@ -10,6 +10,7 @@ import { type CheckDefinition, type CheckKind, runsProgram } from '../health/che
 import type { CheckStatus, Millis, ServiceAddress, ServiceDefinition } from '../model.ts'
 import { hostMistake, isHost } from '../words/typed-values.ts'
 import { JsonFields } from './decode-json.ts'
+import { expectUsable, servicePlace } from './service-fields.ts'
 
 export interface ServiceWithChecks {
   service: ServiceDefinition
@@ -33,7 +34,7 @@ export function serviceRegistration(body: unknown, scripts: ScriptPolicy = remot
     ...(isDeepStrictEqual(single, readCheck(new JsonFields({}, ''))) ? [] : [single]),
     ...fields.list('Checks').map((check) => readCheck(new JsonFields(check, ''))),
   ]
-  rejectConnect(fields)
+  expectUsable(fields, service, 'agent')
   if (service.name === '') throw new BadRequest('Missing service name')
   if (isUnspecifiedAddress(service.address)) throw new BadRequest('Invalid service address')
   const wrongWeights = weightsError(service.weights)
@@ -69,7 +70,8 @@ export function checkRegistration(body: unknown, scripts: ScriptPolicy = remoteS
  * Warnings about names that DNS cannot ask for, and addresses that lead nowhere; like Consul, we accept the registration. Unlike
  * Consul, not about underscores: DNS answers such names.
  */
-export function dnsWarnings({ name, tags, address }: Pick<ServiceDefinition, 'name' | 'tags' | 'address'>): string[] {
+export function dnsWarnings(service: Pick<ServiceDefinition, 'name' | 'tags' | 'address' | 'ports'>): string[] {
+  const { name, tags, address, ports = [] } = service
   const warnings = addressWarnings(name, address)
   const look = (what: string, label: string) => {
     const problem = /[^A-Za-z0-9_-]/.test(label)
@@ -82,6 +84,7 @@ export function dnsWarnings({ name, tags, address }: Pick<ServiceDefinition, 'na
   look('Service name', name)
   // Tags like `traefik.enable=true` are settings for other programs, and not meant for DNS.
   for (const tag of tags) if (!/^(urlprefix-|[^=]+=)/.test(tag)) look('Service tag', tag)
+  for (const port of ports) look('Service port', port.name)
   return warnings
 }
 
@@ -98,30 +101,12 @@ function readService(fields: JsonFields<keyof ServiceRegistration>): ServiceDefi
     name,
     tags: fields.texts('Tags'),
     address: fields.text('Address'),
-    port: servicePort(fields, 'digits'),
+    ...servicePlace(fields, 'digits'),
     taggedAddresses: serviceAddresses(fields),
     meta: fields.textMap('Meta'),
     weights: weightsOf(fields),
     enableTagOverride: fields.boolean('EnableTagOverride'),
   }
-}
-
-/**
- * `Port` of a service, or the default one of `Ports` from Consul 2: here a service has one port.
- * @param digits also accepts a string of digits, which old clients send when they register with an agent
- * @throws BadRequest when there are several ports and no default
- */
-export function servicePort(fields: JsonFields, digits: 'digits' | 'numbers' = 'numbers'): number {
-  const port = fields.integer('Port', digits)
-  const several = fields.list('Ports').map((value) => new JsonFields(value, 'ServicePort'))
-  if (port !== 0 || several.length === 0) return port
-  const chosen = several.length === 1 ? several : several.filter((each) => each.boolean('Default'))
-  const found = chosen.length === 1 ? chosen[0]!.integer('Port') : 0
-  if (found !== 0) return found
-  const names = several.map((each) => `${each.text('Name')}:${each.integer('Port')}`).join(', ')
-  throw new BadRequest(
-    `Invalid Ports: a service has one port here; give it as Port, or mark one of Ports as Default, received ${names}`,
-  )
 }
 
 /** `TaggedAddresses` of a service: address and port by tag. */
@@ -169,18 +154,6 @@ export function metadataPairError(key: string, value: string, reserved: boolean)
   if (key.length > 128) return 'Key is too long (limit: 128 characters)'
   if (!reserved && key.startsWith('consul-')) return "Key prefix 'consul-' is reserved for internal use"
   return Buffer.byteLength(value) > 512 ? 'Value is too long (limit: 512 characters)' : undefined
-}
-
-/** Rejects registrations for the service mesh, which would only be half understood. */
-function rejectConnect(fields: JsonFields): void {
-  const kind = fields.text('Kind')
-  if (['connect-proxy', 'mesh-gateway', 'terminating-gateway', 'ingress-gateway'].includes(kind)) {
-    throw new BadRequest(`Kind ${JSON.stringify(kind)} is not supported by this version`)
-  }
-  const connect = fields.object('Connect')
-  if (connect.boolean('Native') || connect.has('SidecarService')) {
-    throw new BadRequest('Connect is not supported by this version')
-  }
 }
 
 /** As Consul's agent does: an IP address is also the LAN and WAN address, unless those are given. */

@@ -1,7 +1,7 @@
 /**
  * Nodes, services, checks and members in Consul's spelling and field order. Consul's use of null, `{}`, `[]` and absent
  * fields differs between endpoints, and clients in strictly typed languages depend on it: each shape follows recorded
- * answers of Consul 1.8.
+ * answers of Consul 1.8, with fields of later versions added.
  */
 import type { LocalCheck } from '../agent/surface.ts'
 import type {
@@ -14,6 +14,7 @@ import type {
   ServiceAddress,
   ServiceDefinition,
 } from '../model.ts'
+import { consulPort } from '../port-names.ts'
 import type { Location } from '../store/view.ts'
 import { sorted } from './encode-json.ts'
 
@@ -45,6 +46,7 @@ export function nodeService(service: Service) {
     ...taggedAddresses('TaggedAddresses', service.taggedAddresses),
     Meta: orNull(service.meta),
     Port: service.port,
+    ...optionalFields(service),
     Weights: consulWeights(service),
     EnableTagOverride: service.enableTagOverride,
     Proxy: proxy,
@@ -72,6 +74,9 @@ export function serviceNode({ node, service }: Location) {
     ServiceWeights: consulWeights(service),
     ServiceMeta: sorted(service.meta ?? {}),
     ServicePort: service.port,
+    ServiceSocketPath: service.socketPath ?? '',
+    ...(service.ports && { ServicePorts: service.ports.map(consulPort) }),
+    ...(service.locality && { ServiceLocality: consulLocality(service.locality) }),
     ServiceEnableTagOverride: service.enableTagOverride,
     ServiceProxy: proxy,
     ServiceConnect: connect,
@@ -93,6 +98,9 @@ export function consulCheck(check: Check) {
     ServiceName: check.serviceName,
     ServiceTags: check.serviceTags,
     Type: check.type,
+    Interval: check.interval ?? '',
+    Timeout: check.timeout ?? '',
+    ExposedPort: 0,
     Definition: check.definition,
     CreateIndex: check.createIndex,
     ModifyIndex: check.modifyIndex,
@@ -105,7 +113,7 @@ export function checkServiceNode({ node, service, checks }: Instance) {
 }
 
 /** A service as its agent lists it, without the fields of the catalog. */
-export function agentService(service: ServiceDefinition) {
+export function agentService(service: ServiceDefinition, datacenter: string) {
   return {
     ID: service.id,
     Service: service.name,
@@ -113,9 +121,11 @@ export function agentService(service: ServiceDefinition) {
     Meta: sorted(service.meta ?? {}),
     Port: service.port,
     Address: service.address,
+    ...optionalFields(service),
     ...taggedAddresses('TaggedAddresses', service.taggedAddresses),
     Weights: consulWeights(service),
     EnableTagOverride: service.enableTagOverride,
+    Datacenter: datacenter,
   }
 }
 
@@ -132,6 +142,9 @@ export function agentCheck(node: string, { result }: LocalCheck, service: Servic
     ServiceName: service?.name ?? '',
     ServiceTags: service?.tags ?? [],
     Type: result.type,
+    Interval: result.interval ?? '',
+    Timeout: result.timeout ?? '',
+    ExposedPort: 0,
     Definition: {},
     CreateIndex: 0,
     ModifyIndex: 0,
@@ -171,6 +184,18 @@ function consulTags({ rollcall, level, cluster, ...tags }: Member['tags']): Memb
 function consulWeights({ weights }: ServiceDefinition) {
   return { Passing: weights.passing, Warning: weights.warning }
 }
+
+/** Each is absent without a value. */
+function optionalFields({ ports, socketPath, locality }: ServiceDefinition) {
+  if (!ports && !socketPath && !locality) return undefined
+  return {
+    ...(ports && { Ports: ports.map(consulPort) }),
+    ...(socketPath && { SocketPath: socketPath }),
+    ...(locality && { Locality: consulLocality(locality) }),
+  }
+}
+
+const consulLocality = ({ region, zone }: ServiceDefinition['locality'] & {}) => ({ Region: region, Zone: zone })
 
 function orNull(map: Readonly<Record<string, string>> | null): Record<string, string> | null {
   return map === null ? null : sorted(map)

@@ -162,6 +162,10 @@ async function restoreArchive(
     // Verify the whole archive before any of it is used.
     const { meta, leftOut } = await read(async ({ rows }) => {
       for (const row of rows) if (neededLevel(row) > firstLevel) newer.push([row.type, neededLevel(row)])
+      for (const row of rows) {
+        const service = row.type === 'catalog.register' ? row.service : undefined
+        if (service?.ports ?? service?.socketPath ?? service?.locality) newer.push([row.type, newerApiLevel])
+      }
     })
     const level = newer.length > 0 ? await target.level() : firstLevel
     for (const [type] of newer.filter(([, needed]) => needed > level)) {
@@ -235,6 +239,7 @@ async function bodyOf(pieces: AsyncIterable<Uint8Array>): Promise<Pick<HttpRespo
 const newerAclWords = 'names and auth methods of tokens, or templated policies (ordinary ones take their place)'
 
 const settingWords: Readonly<Record<string, string>> = {
+  'catalog.register': 'Ports, SocketPath or Locality of services',
   'naming.set': 'names of projects for containers',
   'defaultChecks.set': 'default checks for containers',
 }

@@ -32,6 +32,7 @@ import { MessagePackDecoder } from './message-pack-decoder.ts'
 import { configurationShape } from './operator.ts'
 import { consulQuery, queryDefinition } from './prepared-queries.ts'
 import { consulCheck, nodeService } from './response-shapes.ts'
+import { meshRefusal } from './service-fields.ts'
 import { consulSession } from './sessions.ts'
 
 /** `digest` of `AclSurface`. */
@@ -242,10 +243,14 @@ export class StateReader {
           this.#characters += pair[0].length + pair[1].length
           return
         }
-        case kinds.register:
-          rows.push(registerCommand(new JsonFields(record, 'RegisterRequest'), this.#datacenter))
+        case kinds.register: {
+          const fields = new JsonFields(record, 'RegisterRequest')
+          rows.push(registerCommand(fields, this.#datacenter))
+          if (meshRefusal(fields.object('Service')))
+            this.#skip('mesh settings of services (these become ordinary ones)')
           this.#characters += 1000
           return
+        }
         case kinds.session:
           rows.push(sessionRow(new JsonFields(record, 'Session')))
           return

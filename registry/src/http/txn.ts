@@ -11,12 +11,14 @@ import { readBody, transactionLimit, valueLimit } from './body.ts'
 import { catalogService, missingServiceName, nodeIdError, uuidError } from './catalog.ts'
 import { catalogCheck } from './catalog-check.ts'
 import { decodeError, JsonFields, parseJsonExactly } from './decode-json.ts'
+import { logDroppedFields } from './dropped-fields.ts'
 import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { consulPair } from './kv.ts'
 import { type OptionalRead, readTransaction, writeTransaction } from './optional-reads.ts'
 import { isUnspecifiedAddress } from './registration.ts'
 import { type HttpResponse, json, text } from './response.ts'
 import { consulCheck, consulNode, nodeService } from './response-shapes.ts'
+import { expectUsable } from './service-fields.ts'
 import { expectLocalDatacenter, freshView, lastContactMillis, parseReadOptions } from './store-reads.ts'
 import { writeCause } from './write-cause.ts'
 
@@ -61,6 +63,8 @@ async function txn(call: EndpointCall): Promise<HttpResponse> {
     (await writeTransaction(surface.view, operations, (all) =>
       surface.write({ type: 'txn', operations: all, cause: writeCause(call) }),
     ))
+  if (done.value && operations.some(({ type }) => !type.startsWith('kv.')))
+    logDroppedFields(call, given, 'node', 'catalog')
   return json(call, shapeOf(done), undefined, done.value ? 200 : 409)
 }
 
@@ -261,6 +265,7 @@ function serviceOperation(fields: JsonFields): Operation | InvalidOperation {
   const given = fields.object('Service', 'AgentService')
   if (verb === 'get') return { type: 'service.get', node, id: given.text('ID') }
   const service = catalogService(given)
+  if (verb === 'set' || verb === 'cas') expectUsable(given, service, 'catalog')
   const cas = indexOf(given, 'ModifyIndex')
   const { id } = service
   const bad =

@@ -34,6 +34,8 @@ export class InternPool {
     row.status = this.#text(row.status)
     row.notes = this.#text(row.notes)
     row.type = this.#text(row.type)
+    if (row.interval !== undefined) row.interval = this.#text(row.interval)
+    if (row.timeout !== undefined) row.timeout = this.#text(row.timeout)
     row.serviceName = this.#text(row.serviceName)
     row.serviceTags = this.#structure(row.serviceTags)
     if (Object.keys(row.definition).length === 0) row.definition = noDefinition

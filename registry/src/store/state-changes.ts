@@ -117,6 +117,8 @@ function serviceEvent(before: Service | undefined, after: Service, cause: string
   return instanceEvent('service-changed', after, () => joined(cause, news(before, after)))
 }
 
+const settings = ['meta', 'taggedAddresses', 'weights', 'enableTagOverride', 'socketPath', 'locality'] as const
+
 /** What is new about an instance that was registered already. */
 function news(before: Service, after: Service): string {
   const isSame = (field: keyof Service) => isDeepStrictEqual(before[field], after[field])
@@ -125,7 +127,8 @@ function news(before: Service, after: Service): string {
     isSame('name') ? '' : `it was ${before.name}`,
     isSame('address') && isSame('port') ? '' : `new ${place}`,
     isSame('tags') ? '' : after.tags.length === 0 ? 'no tags any more' : `new tags ${after.tags.join(', ')}`,
-    (['meta', 'taggedAddresses', 'weights', 'enableTagOverride'] as const).every(isSame) ? '' : 'new settings',
+    isSame('ports') ? '' : 'other named ports',
+    settings.every(isSame) ? '' : 'new settings',
   )
 }
 

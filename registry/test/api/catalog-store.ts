@@ -1,5 +1,8 @@
 /** Stores with a catalog, made from the bodies of `PUT /v1/catalog/register`. */
 import assert from 'node:assert/strict'
+import type { PortShape } from '../../src/api/shapes.ts'
+import { newerApiLevel } from '../../src/levels.ts'
+import { namedPort } from '../../src/port-names.ts'
 import { encodeCommand, Store } from '../../src/store/store.ts'
 
 export interface Registration {
@@ -14,6 +17,7 @@ export interface Registration {
     Tags?: string[]
     Address?: string
     Port?: number
+    Ports?: PortShape[]
     TaggedAddresses?: Record<string, { Address: string; Port: number }>
     Weights?: { Passing: number; Warning: number }
   }
@@ -29,6 +33,8 @@ interface RegisteredCheck {
 
 export function storeWithCatalog(registrations: readonly Registration[]): Store {
   const store = new Store()
+  if (registrations.some(({ Service }) => Service?.Ports))
+    store.apply(1, encodeCommand({ type: 'level.set', level: newerApiLevel }))
   for (const registration of registrations) register(store, registration)
   return store
 }
@@ -58,6 +64,7 @@ export function register(store: Store, registration: Registration): void {
               tags: service.Tags ?? [],
               address: service.Address ?? '',
               port: service.Port ?? 0,
+              ...(service.Ports && { ports: service.Ports.map(namedPort) }),
               taggedAddresses: Object.fromEntries(
                 tagged.map(([key, { Address: address, Port: port }]) => [key, { address, port }]),
               ),

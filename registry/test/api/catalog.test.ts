@@ -33,9 +33,7 @@ describe('registrations through the catalog', () => {
     )
   })
 
-  it('a service may have its port among several', async () => {
-    await register({ Service: { Service: 'web', Ports: [{ Name: 'http', Port: 80, Default: true }, { Port: 81 }] } })
-    assert.equal((await node.request('GET', '/v1/catalog/service/web')).json()[0].ServicePort, 80)
+  it('the port of a service is a number', async () => {
     assert.equal((await register({ Service: { Service: 'web', Port: '80' } })).status, 400)
   })
 

@@ -3,6 +3,7 @@
  * index.
  */
 import assert from 'node:assert/strict'
+import { formerText } from '../conformance/later/later-answers.ts'
 import { recordings } from '../conformance/recordings.ts'
 import { SingleNode } from './single-node.ts'
 
@@ -44,7 +45,11 @@ describe("what Consul's web page asks", () => {
     const masked = (value: unknown) => JSON.stringify(value).replace(/"(Create|Modify)Index":\d+/g, '"$1Index":#')
     for (const { request, response } of recorded) {
       const answer = await single.request('GET', request.path)
-      assert.equal(masked(answer.json()), masked(response.json ?? JSON.parse(response.text ?? '')), request.path)
+      assert.equal(
+        masked(JSON.parse(formerText(request.path, answer.text))),
+        masked(response.json ?? JSON.parse(response.text ?? '')),
+        request.path,
+      )
     }
   })
 

@@ -87,6 +87,16 @@ describe('a name that is asked for in vain', () => {
     assert.deepEqual(told.at(-1), [])
   })
 
+  it('is told apart from the service of a further port of a container', async () => {
+    const { keepAsking, listed, register } = situation()
+    for (const name of ['blog', 'blog-9090']) register(name)
+    keepAsking(minute, '9090.port.blog.service.consul')
+    assert.match(
+      (await listed()).join(),
+      /No instance of blog has a port called 9090\. There is blog-9090\.service\.consul\./,
+    )
+  })
+
   it('is no problem once nobody asks, and leaves the list after an hour', async () => {
     const { keepAsking, during, titles, listed } = situation()
     keepAsking(4 * minute, 'db.service.consul')

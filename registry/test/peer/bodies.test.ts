@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { SingleNode } from '../api/single-node.ts'
+import { formerText } from '../conformance/later/later-answers.ts'
 import { consulBinary, PeerConsul } from './consul.ts'
 
 const runs = Number(process.env.RUNS ?? 150)
@@ -117,7 +118,7 @@ describe('bodies, beside a real Consul', () => {
     // Of several mistakes either names the one it finds first.
     const plain = ({ status, text: said }: { status: number; text: string }) =>
       `${status} ${said.replace(/"(Create|Modify)Index":\d+/g, '"$1Index":#').replace(/(decode failed): .*/, '$1')}`
-    assert.equal(plain(own), plain(theirs))
+    assert.equal(plain({ ...own, text: formerText(path, own.text) }), plain(theirs))
     return theirs.status
   }
 

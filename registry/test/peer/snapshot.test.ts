@@ -9,6 +9,7 @@ import { type AclTokenDefinition, managementPolicyId } from '../../src/acl/model
 import { type HttpListener, serve } from '../../src/http/server/listener.ts'
 import { firstLevel, newestLevel } from '../../src/levels.ts'
 import { SingleNode } from '../api/single-node.ts'
+import { formerText } from '../conformance/later/later-answers.ts'
 import { run } from '../processes/cluster.ts'
 import { aclPolicy, aclRole, aclToken, aclUuid } from '../store/samples.ts'
 import { consulBinary, PeerConsul } from './consul.ts'
@@ -51,7 +52,7 @@ describe('snapshots beside a real Consul', () => {
     Promise.all(
       paths.map(async (path) => {
         const { text } = await side.request('GET', path)
-        return `${path}: ${text.replaceAll(/"(Create|Modify)Index":\d+/g, '""')}`
+        return `${path}: ${formerText(path, text).replaceAll(/"(Create|Modify)Index":\d+/g, '""')}`
       }),
     )
 

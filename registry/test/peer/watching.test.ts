@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { Client } from '../../src/client/client.ts'
 import { watch } from '../../src/client/watch.ts'
 import { watchTarget } from '../../src/client/watch-target.ts'
+import { formerText } from '../conformance/later/later-answers.ts'
 import { Cluster, type Host, program, run, until } from '../processes/cluster.ts'
 import { consulBinary, PeerConsul } from './consul.ts'
 
@@ -111,7 +112,12 @@ describe('beside the real consul command, on one of our agents', () => {
       const words = Object.entries(parameters).map(([name, value]) => `-${name}=${value}`)
       const real = await run(['watch', http, ...words], theirs)
       const { value: own } = await watch(client, watchTarget(parameters), options).next()
-      assert.deepEqual(JSON.parse(JSON.stringify(own?.value)), JSON.parse(real.output), words.join(' '))
+      // The command of 1.8.7 leaves out the fields that it does not know.
+      assert.deepEqual(
+        JSON.parse(formerText('/v1/health/', JSON.stringify(own?.value))),
+        JSON.parse(real.output),
+        words.join(' '),
+      )
     }
   })
 })

@@ -94,6 +94,20 @@ describe('commands', () => {
     assert.match((await type('services', 'register', '-name=x', '-port=70000')).output, /-port: .*received "70000"/)
   })
 
+  it('a service may have a socket; a file is registered without its mesh, and not at all with a proxy', async () => {
+    await type('services', 'register', '-name=unix', '-socket=/run/unix.sock')
+    assert.equal((await host.json<{ SocketPath: string }>('/v1/agent/service/unix')).SocketPath, '/run/unix.sock')
+    const meshed = file(
+      'meshed.hcl',
+      'service { name = "unix" ports = [{ name = "a", port = 1 }] connect { sidecar_service {} } }',
+    )
+    assert.match((await type('services', 'register', meshed)).output, /"connect" has no effect/)
+    assert.equal((await host.json<{ Port: number }>('/v1/agent/service/unix')).Port, 1)
+    const proxy = await type('services', 'register', file('proxy.hcl', 'service { name = "p" kind = "connect-proxy" }'))
+    assert.deepEqual([proxy.code, /nothing was done/.test(proxy.output)], [1, true])
+    await type('services', 'deregister', '-id=unix')
+  })
+
   it('what shows facts shows them as the HTTP API does with -format=json', async () => {
     await type('maint', '-enable', '-reason=new disk')
     await type('kv', 'put', '-flags=18446744073709551615', 'a', 'b')

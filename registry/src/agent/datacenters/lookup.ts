@@ -2,6 +2,7 @@
 import { BadRequest } from '../../errors.ts'
 import type { Random } from '../../io/random.ts'
 import type { Instance } from '../../model.ts'
+import { askedInstances } from '../../port-names.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { LookupQuery, LookupResult } from '../surface.ts'
 
@@ -17,7 +18,7 @@ export function lookUp(view: StoreView, query: LookupQuery, random: Random): Loo
   }
   const { service, tag, onlyPassing } = query
   if (typeof service !== 'string' || (tag ?? '') !== `${tag ?? ''}`) throw new BadRequest('expected a name and a tag')
-  const named = view.instances(service, tag === undefined || tag === null ? [] : [tag]).value
+  const named = askedInstances(view, service, tag ?? undefined)
   const healthy = named.filter((instance) => isHealthy(instance, onlyPassing === true))
   const chosen = healthy.length > instancesMax ? random.shuffle(healthy).slice(0, instancesMax) : healthy
   return { index, instances: chosen.map(withoutOutput), node: undefined }

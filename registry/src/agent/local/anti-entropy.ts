@@ -4,6 +4,7 @@
  */
 import { LeadershipLost, NoLeader, Stopped } from '../../errors.ts'
 import type { Io } from '../../io/io.ts'
+import type { Level } from '../../levels.ts'
 import { consulServiceId, type Millis, type NodeDefinition } from '../../model.ts'
 import type { Command } from '../../store/command.ts'
 import type { StoreView } from '../../store/view.ts'
@@ -60,6 +61,8 @@ export class AntiEntropy {
   #runs = 0
   /** Of the local state, when it was last looked at. */
   #revision = 0
+  /** Of the cluster, at the same time: rows of a higher one have more fields. */
+  #level: Level | undefined
   #rowsLost = false
   #stopped = false
 
@@ -128,8 +131,10 @@ export class AntiEntropy {
 
   tick(now: Millis): void {
     const { revision } = this.#options.local
-    if (revision !== this.#revision) this.#reconciler.wake()
+    const { level } = this.#options.view
+    if (revision !== this.#revision || level !== (this.#level ?? level)) this.#reconciler.wake()
     this.#revision = revision
+    this.#level = level
     this.#reconciler.tick(now)
     this.#accepted.tick(now)
     this.#report.tick(now)

@@ -4,6 +4,7 @@ import { notAnsweredYetOutput } from '../../container-marks.ts'
 import { checkRegistration } from '../../http/registration.ts'
 import type { Io, ProbeOutcome } from '../../io/io.ts'
 import { Random } from '../../io/random.ts'
+import { firstLevel, newerApiLevel } from '../../levels.ts'
 import type { CheckResult, Millis, NodeDefinition, ServiceDefinition } from '../../model.ts'
 import { type Command, dated, encodeCommand } from '../../store/command.ts'
 import { Store } from '../../store/store.ts'
@@ -43,6 +44,7 @@ const check: CheckResult = {
 const here = (changes: Partial<LocalNode> = {}): LocalNode => ({
   node,
   server: false,
+  level: firstLevel,
   services: [],
   checks: [],
   outputMayWait: () => false,
@@ -77,6 +79,17 @@ describe('anti-entropy', () => {
     const [instance] = store.instances('web').value
     assert.equal(instance?.service.port, 81)
     assert.equal(instance?.checks[0]?.status, 'critical')
+  })
+
+  it('writes newer fields once the cluster has their level, and does not try before', () => {
+    const store = new Store()
+    const services = [{ ...web, socketPath: '/run/web.sock' }]
+    const state = { services, checks: [{ ...check, serviceId: '', interval: '10s' }] }
+    sync(store, here(state))
+    store.apply(store.index + 1, encodeCommand({ type: 'level.set', level: newerApiLevel }))
+    const done = sync(store, here({ ...state, level: newerApiLevel }))
+    assert.deepEqual(done, ["Synced service 'web1'", "Synced check 'service:web1'"])
+    assert.deepEqual(sync(store, here({ ...state, services: [web], level: newerApiLevel })), ["Synced service 'web1'"])
   })
 
   it('writes the node anew when its datacenter was renamed, and leaves its services alone', () => {
@@ -176,7 +189,7 @@ describe('the catalog while an agent restarts', () => {
     store.apply(store.index + 1, encodeCommand(dated(command, now), undefined, store.level))
 
   /** A process of the agent, which reads from the disk what is registered. */
-  async function start() {
+  async function start(log: Io['log'] = () => {}) {
     const io = {
       disk,
       clock: { now: () => now, wall: () => now },
@@ -186,7 +199,7 @@ describe('the catalog while an agent restarts', () => {
     } as Partial<Io> as Io
     const local = await LocalState.open(io)
     const sync = new CatalogSync({
-      ...{ node, server: false, local, syncedTags: local.syncedTags, log: () => {}, now: () => now, outputInterval: 0 },
+      ...{ node, server: false, local, syncedTags: local.syncedTags, log, now: () => now, outputInterval: 0 },
       view: async () => store,
       write: async (command) => write(command),
       accepted: new AcceptedRegistrations(io),
@@ -202,6 +215,20 @@ describe('the catalog while an agent restarts', () => {
     return { local, sync, run }
   }
   const statuses = () => store.nodeChecks(node.name).value.map(({ id, status, output }) => `${id} ${status} ${output}`)
+
+  it('says once what waits for a higher level, and writes it then', async () => {
+    const warnings: string[] = []
+    const { local, run } = await start((level, _area, message) => level === 'warn' && warnings.push(message))
+    await local.registerService({ ...web, socketPath: '/run/web.sock' }, [], false)
+    await run(0)
+    const { index } = store
+    await run(0)
+    assert.deepEqual([store.index, warnings.length], [index, 1])
+    assert.match(warnings.join(), /^Ports, SocketPath and Locality of services reach the catalog and DNS at level 7/)
+    write({ type: 'level.set', level: newerApiLevel })
+    await run(0)
+    assert.equal(store.instances('web').value[0]?.service.socketPath, '/run/web.sock')
+  })
 
   it('says why the catalog changes: what the client said, or what the comparison found', async () => {
     write({ type: 'level.set', level: store.levelMax })

@@ -10,6 +10,7 @@
 import { notAnsweredYetOutput } from '../../container-marks.ts'
 import { AclNotFound, NoLeader, PermissionDenied, Refused, Stopped } from '../../errors.ts'
 import type { Log } from '../../io/io.ts'
+import { type Level, newerApiLevel, newestLevel } from '../../levels.ts'
 import {
   type Check,
   type CheckId,
@@ -23,6 +24,7 @@ import {
   serfHealthId,
 } from '../../model.ts'
 import type { Command } from '../../store/command.ts'
+import { newerServiceFields } from '../../store/level-fields.ts'
 import type { CatalogReads, StoreView } from '../../store/view.ts'
 import type { AccessControl } from '../acl/access-control.ts'
 import type { LocalSurface } from '../surface.ts'
@@ -50,6 +52,8 @@ interface Difference {
 export interface LocalNode {
   node: NodeDefinition
   server: boolean
+  /** Of the cluster. Fields that its rows do not have yet are no difference. */
+  level: Level
   services: ServiceDefinition[]
   checks: CheckResult[]
   /** Whether a check that differs only in its output can be written later (`check_update_interval`). */
@@ -99,12 +103,12 @@ function serviceDifference(
   row: Service | undefined,
   local: LocalNode,
 ): Difference | undefined {
-  const { node, checks, matched, syncedTags } = local
+  const { node, level, checks, matched, syncedTags } = local
   const tagsAreNew = service.enableTagOverride && syncedTags.differ(service)
   if (row !== undefined && !tagsAreNew && matched.get(service) === row) return undefined
   const keepsTags = row !== undefined && service.enableTagOverride && !tagsAreNew
   const wanted = keepsTags ? { ...service, tags: row.tags } : service
-  if (row !== undefined && same(serviceFields(wanted), serviceFields(row))) {
+  if (row !== undefined && same(serviceFields(wanted, level), serviceFields(row, level))) {
     matched.set(service, row)
     if (tagsAreNew) syncedTags.record(service)
     return undefined
@@ -136,7 +140,7 @@ function checkDifferences(
     const row = rows.get(check.id)
     rows.delete(check.id)
     if (belongsToLeader(check) || written.has(check.id)) continue
-    if (row !== undefined && same(checkFields(check), checkFields(row))) {
+    if (row !== undefined && same(checkFields(check, local.level), checkFields(row, local.level))) {
       // The first output says why the check is as it is, and that of a default check whether it counts.
       const isUrgent = row.output === '' || [row.output, check.output].includes(notAnsweredYetOutput)
       if (row.output === check.output || (!isUrgent && local.outputMayWait(check.id))) continue
@@ -178,7 +182,8 @@ export function identityConflict(node: NodeDefinition, view: CatalogReads): stri
 }
 
 const nodeFields = (node: NodeDefinition) => [node.id, node.address, node.datacenter, node.taggedAddresses, node.meta]
-const serviceFields = (service: ServiceDefinition) => [
+/** Stored digests are made of this list, so a service without the newer fields has nothing in their place. */
+const serviceFields = (service: ServiceDefinition, level: Level) => [
   service.name,
   service.tags,
   service.address,
@@ -187,8 +192,12 @@ const serviceFields = (service: ServiceDefinition) => [
   service.meta,
   service.weights,
   service.enableTagOverride,
+  ...Object.entries(newerServiceFields(service, level)),
 ]
-const checkFields = ({ name, status, notes, serviceId, type }: CheckResult) => [name, status, notes, serviceId, type]
+const checkFields = ({ name, status, notes, serviceId, type, interval, timeout }: CheckResult, level: Level) =>
+  level < newerApiLevel
+    ? [name, status, notes, serviceId, type]
+    : [name, status, notes, serviceId, type, interval, timeout]
 
 /**
  * Deep equality: keys of maps in any order, elements of lists in theirs; null, {} and [] are equal. Fast, since every
@@ -266,7 +275,10 @@ interface CatalogSyncOptions {
 
 export class CatalogSync {
   readonly #options: CatalogSyncOptions
-  readonly #matched = new WeakMap<ServiceDefinition, Service>()
+  /** At `#level`. */
+  #matched = new WeakMap<ServiceDefinition, Service>()
+  #level: Level | undefined
+  #saidWhatWaits = false
   readonly #digests = new WeakMap<ServiceDefinition, string>()
   readonly #outputDue = new Map<string, Millis>()
   /** What no token may write, and when the log said so. */
@@ -299,9 +311,12 @@ export class CatalogSync {
       if (conflict !== undefined) throw new Refused(conflict)
       const catalogNode = view.node(node.name).value
       local.resumeChecks(catalogNode?.checks ?? [])
+      if (view.level !== this.#level) this.#matched = new WeakMap()
+      this.#level = view.level
       const localNode: LocalNode = {
         node,
         server,
+        level: view.level,
         services: local.services().map(({ definition }) => definition),
         checks: local.checks().map(({ result }) => result),
         outputMayWait: (id) => this.#outputMayWait(id),
@@ -312,6 +327,7 @@ export class CatalogSync {
         this.#consulSeen = true
         log('info', 'agent', `Synced service '${consulServiceId}'`)
       }
+      this.#logWhatWaits(localNode)
       const steps = differences(localNode, catalogNode)
       const digests = await this.#noteAccepted(localNode, catalogNode)
       const failures = new Set<ServiceId>()
@@ -364,7 +380,8 @@ export class CatalogSync {
     const rows = new Map(catalog?.services.map((row) => [row.id, row]))
     const held: string[] = []
     for (const service of services) {
-      const digest = this.#digests.get(service) ?? acl.digest(JSON.stringify([service.id, serviceFields(service)]))
+      const digest =
+        this.#digests.get(service) ?? acl.digest(JSON.stringify([service.id, serviceFields(service, newestLevel)]))
       this.#digests.set(service, digest)
       digests.set(digestKey(service.id), digest)
       if (rows.has(service.id) && this.#matched.get(service) === rows.get(service.id)) held.push(digest)
@@ -448,6 +465,16 @@ export class CatalogSync {
     const isDone = (await this.#attempt(command, acl.ownKey('work'))) === undefined
     if (isDone) log('warn', 'agent', `Deregistered service '${serviceId}': ${cause}`)
     return isDone
+  }
+
+  /** Not for the times of checks, which nearly every agent has. */
+  #logWhatWaits({ level, services }: LocalNode): void {
+    if (level >= newerApiLevel || this.#saidWhatWaits) return
+    const waiting = services.find(({ ports, socketPath, locality }) => ports ?? socketPath ?? locality)
+    if (waiting === undefined) return
+    this.#saidWhatWaits = true
+    const message = `Ports, SocketPath and Locality of services reach the catalog and DNS at level ${newerApiLevel}; "registry operator levels" says when that is`
+    this.#options.log('warn', 'agent', message, { service: waiting.id })
   }
 
   #logBlocked(command: Command, key: string, hasEnded: boolean): void {

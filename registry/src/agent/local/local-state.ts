@@ -4,12 +4,13 @@
  */
 import { signInKey } from '../../acl/secret-hash.ts'
 import { BadRequest, NotFound } from '../../errors.ts'
-import { type CheckDefinition, runsProgram, typeName } from '../../health/check-definition.ts'
+import { type CheckDefinition, type CheckKind, runsProgram, typeName } from '../../health/check-definition.ts'
 import { type CheckState, Checks, type OutputLimits } from '../../health/checks.ts'
 import type { Io, ProbeOutcome, ProbeRequest } from '../../io/io.ts'
 import { LogThrottle } from '../../io/log-throttle.ts'
 import type { CheckId, CheckResult, CheckStatus, Millis, NodeName, ServiceDefinition, ServiceId } from '../../model.ts'
 import { serfHealthId } from '../../model.ts'
+import { formatDuration } from '../../words/duration.ts'
 import type { LocalCheck, LocalService, LocalSurface } from '../surface.ts'
 import { AliasChecks, type AliasSources } from './alias-checks.ts'
 import { DefinitionFiles } from './definition-files.ts'
@@ -48,6 +49,8 @@ export class LocalState implements LocalSurface {
   readonly #scripts: ScriptRules
   readonly #services: DefinitionFiles<ServiceDefinition>
   readonly #checkDefinitions: DefinitionFiles<CheckDefinition>
+  /** A cache: anti-entropy lists all checks at every change of one. */
+  readonly #times = new WeakMap<CheckKind, CheckTimes>()
   readonly #checks: Checks
   readonly #aliases: AliasChecks
   readonly #ttlStatuses: TtlStatuses
@@ -219,6 +222,7 @@ export class LocalState implements LocalSurface {
         serviceId: definition.serviceId,
         type: typeName(definition.how),
         definition: {},
+        ...this.#timesOf(definition.how),
       } satisfies CheckResult,
     }))
   }
@@ -342,6 +346,16 @@ export class LocalState implements LocalSurface {
   /** Resolves when the operating system has all TTL statuses and synced tags. */
   async flush(): Promise<void> {
     await Promise.all([this.#ttlStatuses.flush(), this.syncedTags.flush()])
+  }
+
+  /** As they were given; a default timeout is absent, as in Consul. */
+  #timesOf(how: CheckKind): CheckTimes | undefined {
+    if (!('interval' in how)) return undefined
+    if (!this.#times.has(how)) {
+      const timeout = how.timeout > 0 && { timeout: formatDuration(how.timeout) }
+      this.#times.set(how, { interval: formatDuration(how.interval), ...timeout })
+    }
+    return this.#times.get(how)
   }
 
   #storedStatus({ id, how }: CheckDefinition): { status: CheckStatus; output: string } | undefined {
@@ -499,6 +513,8 @@ export class LocalState implements LocalSurface {
     this.#ttlStatuses.forget(id)
   }
 }
+
+type CheckTimes = Pick<CheckResult, 'interval' | 'timeout'>
 
 interface StateFiles {
   services: DefinitionFiles<ServiceDefinition>

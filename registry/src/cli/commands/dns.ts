@@ -12,6 +12,7 @@ import { questionFrom } from '../../dns/question.ts'
 import { addressText } from '../../io/address.ts'
 import { formatIp } from '../../ip.ts'
 import { oneLine } from '../../one-line.ts'
+import { containerPortService, namedPort } from '../../port-names.ts'
 import { agentAddress } from '../agent-connection.ts'
 import { type Command, columns, type Invocation } from '../command.ts'
 import { askDns, dnsServerOf } from '../dns-exchange.ts'
@@ -119,7 +120,12 @@ async function explanation(
       if (entries.length === 0) return { notes: await missingNotes(client, subject, domain), instances: [] }
       const instances = instanceReasons(entries.map(reasonedInstance), { type, tag, onlyPassing }, message)
       const answered = instances.filter(({ answered }) => answered).length
-      return { notes: [`Service "${service}": ${answered} of ${entries.length} instances in the answer`], instances }
+      const notes = [`Service "${service}": ${answered} of ${entries.length} instances in the answer`]
+      const other = answered === 0 ? containerPortService(service, tag) : undefined
+      if (other !== undefined && (await client.health.service(other, options)).value.length > 0) {
+        notes.push(`A further port of a container is a service of its own: ${other}.service.${domain}`)
+      }
+      return { notes, instances }
     }
     case 'node': {
       const there = message.answers.length > 0 || message.rcode === rcodes.NOERROR
@@ -144,7 +150,7 @@ async function explanation(
     case 'emptyNonTerminal':
     case 'unknown':
       return only(
-        `Below "${domain}" there are NAME.service, TAG.NAME.service, _NAME._TAG.service, NAME.node, NAME.query and HEX.addr`,
+        `Below "${domain}" there are NAME.service, TAG.NAME.service, PORT.port.NAME.service, _NAME._TAG.service, NAME.node, NAME.query and HEX.addr`,
       )
     case 'outside':
       if (followsHost) return only(`Not below "${domain}": what the name servers of the agent's host say`)
@@ -176,7 +182,13 @@ async function missingNotes(
 function reasonedInstance({ Node, Service, Checks }: ServiceEntryShape): ReasonedInstance {
   return {
     node: { name: Node.Node, address: Node.Address },
-    service: { id: Service.ID, address: Service.Address, port: Service.Port, tags: Service.Tags ?? [] },
+    service: {
+      id: Service.ID,
+      address: Service.Address,
+      port: Service.Port,
+      tags: Service.Tags ?? [],
+      ...(Service.Ports && { ports: Service.Ports.map(namedPort) }),
+    },
     checks: Checks.map((check) => ({
       id: check.CheckID,
       status: check.Status,

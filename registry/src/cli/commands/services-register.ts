@@ -24,6 +24,7 @@ export const register: Command = {
     { name: 'meta', takes: 'value', value: 'key=value', help: 'May be given several times.' },
     { name: 'name', takes: 'value', value: 'name', help: 'Required without a FILE.' },
     { name: 'port', takes: 'value', value: 'number', help: 'Default: none.' },
+    { name: 'socket', takes: 'value', value: 'path', help: 'A Unix socket, in place of -address and -port.' },
     { name: 'tag', takes: 'value', value: 'tag', help: 'May be given several times.' },
     {
       name: 'tagged-address',
@@ -78,7 +79,12 @@ function fromFlags(call: Invocation): ServiceRegistration {
     ...listWarnings('meta', allValues('meta'), /,[\w-]+=/),
   ]
   for (const warning of warnings) err(`Warning: ${warning}`)
-  const texts = { ID: flagValues.get('id'), Address: host?.value ?? address, Kind: flagValues.get('kind') }
+  const texts = {
+    ID: flagValues.get('id'),
+    Address: host?.value ?? address,
+    Kind: flagValues.get('kind'),
+    SocketPath: flagValues.get('socket'),
+  }
   return {
     Name: flagValues.get('name') ?? '',
     ...Object.fromEntries(Object.entries(texts).filter(([, value]) => value)),

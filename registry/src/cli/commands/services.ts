@@ -2,6 +2,7 @@
 import type { InstanceStatusShape, ServiceInstancesShape } from '../../api/shapes.ts'
 import { addressText } from '../../io/address.ts'
 import { oneLine } from '../../one-line.ts'
+import { namedPort, portsText } from '../../port-names.ts'
 import { datacenterFlag } from '../agent-connection.ts'
 import type { TextStyle } from '../colour.ts'
 import { type Command, type Invocation, tooManyArguments } from '../command.ts'
@@ -75,8 +76,11 @@ function description({ Headline, DNSNames, Instances, Time }: ServiceInstancesSh
 }
 
 /** Not every service has a port. */
-const placeOf = ({ Address, Port }: InstanceStatusShape) =>
-  Port === 0 ? Address : addressText({ host: Address, port: Port })
+function placeOf({ Address, Port, Ports, SocketPath }: InstanceStatusShape): string {
+  if (Port === 0) return SocketPath ?? Address
+  const named = Ports ? ` (${portsText(Ports.map(namedPort))})` : ''
+  return addressText({ host: Address, port: Port }) + named
+}
 
 /** `in maintenance for 4 minutes: new disk` */
 function healthText(

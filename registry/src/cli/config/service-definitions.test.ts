@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { serviceRegistration } from '../../http/registration.ts'
+import { type ParsedFiles, readTextInto } from './config-files.ts'
 import { readDefinitions } from './service-definitions.ts'
 
 const off = { files: false, remote: false }
@@ -10,7 +11,43 @@ function read(given: Record<string, unknown>, rules = off) {
   return { ...readDefinitions(entries, rules, mistakes), mistakes }
 }
 
+function readHcl(text: string) {
+  const files: ParsedFiles = { values: new Map(), definitions: [], unsupported: new Map(), encodingErrors: [] }
+  const [mistakes, warnings]: [string[], string[]] = [[], []]
+  readTextInto(files, { path: 'web.hcl', text, format: 'hcl' }, mistakes)
+  const { services, checks } = readDefinitions(files.definitions, off, mistakes, warnings)
+  assert.deepEqual(mistakes, [])
+  return { services: services.map(({ service }) => service), checks, warnings }
+}
+
 describe('services and checks in configuration files', () => {
+  it('may have a list of one port, a socket and a locality', () => {
+    const { services } = readHcl(`services = [
+      { name = "web", ports = [{ name = "http", port = 80 }] },
+      { name = "db", socket_path = "/run/db.sock", locality = { region = "eu", zone = "eu-1" } },
+    ]`)
+    const [web, db] = services
+    assert.deepEqual([web?.port, web?.ports], [80, [{ name: 'http', port: 80, isDefault: true }]])
+    assert.deepEqual([db?.socketPath, db?.locality], ['/run/db.sock', { region: 'eu', zone: 'eu-1' }])
+  })
+
+  it('are registered without their mesh, and a proxy is left out with its checks', () => {
+    const { services, checks, warnings } = readHcl(`services = [
+      { name = "web", connect = { sidecar_service = {} }, proxy = { mode = "direct" } },
+      { name = "side", kind = "connect-proxy", proxy = { destination_service_name = "web" } },
+    ]
+    checks = [{ name = "a", ttl = "1s", service_id = "side" }, { name = "b", ttl = "1s" }]`)
+    assert.deepEqual(
+      [...services, ...checks].map(({ id }) => id),
+      ['web', 'b'],
+    )
+    assert.deepEqual(warnings, [
+      'web.hcl: services[0] ("web"): "connect" has no effect: there is no service mesh here',
+      'web.hcl: services[0] ("web"): "proxy" has no effect: there is no service mesh here',
+      'web.hcl: services[1] ("side") is left out: its kind is "connect-proxy", and there is no service mesh here',
+    ])
+  })
+
   it('have the fields of newer clients, as registrations over HTTP', () => {
     const check = {
       ...{ h2ping: 'x:1', h2ping_use_tls: true, tcp_use_tls: false, tls_server_name: 'web.example' },
@@ -127,10 +164,6 @@ describe('services and checks in configuration files', () => {
     [
       { check: { name: 'c', ttl: '1h', failures_before_warning: 2 } },
       [`check ("c"): Invalid check: FailuresBeforeWarning can't be higher than FailuresBeforeCritical`],
-    ],
-    [
-      { service: { name: 'w', connect: { sidecar_service: {} } } },
-      ['service.connect: the service mesh is not supported by this version, received {"sidecar_service":{}}'],
     ],
     [
       { service: { name: 'w', tagged_addresses: { lan: { prt: 1 } } } },

@@ -12,6 +12,7 @@ import {
   type ServiceWithChecks,
   serviceRegistration,
 } from '../../http/registration.ts'
+import { isProxyKind } from '../../http/service-fields.ts'
 import { type CheckId, consulServiceId, type ServiceId } from '../../model.ts'
 import { parseDuration } from '../../words/duration.ts'
 
@@ -90,6 +91,8 @@ const serviceFields: FieldShapes = {
   port: 'number',
   ports: [{ name: 'text', port: 'number', default: 'boolean' }],
   address: 'text',
+  socketpath: 'text',
+  locality: { region: 'text', zone: 'text' },
   token: 'text',
   enabletagoverride: 'boolean',
   weights: { passing: 'number', warning: 'number' },
@@ -117,6 +120,7 @@ export function readDefinitions(
   const services: ServiceWithChecks[] = []
   const checks: CheckDefinition[] = []
   const tokens = { services: new Map<ServiceId, string>(), checks: new Map<CheckId, string>() }
+  const proxies = new Set<unknown>()
   const paths = new Map<string, string>()
   const warnOfRepeat = (what: string, path: string) => {
     const before = paths.get(what)
@@ -128,14 +132,23 @@ export function readDefinitions(
   for (const { path, key, value } of given) {
     if (key === 'watches') continue
     const many = Array.isArray(value)
-    for (const [nth, each] of (many ? value : [value]).entries()) {
+    for (const [nth, written] of (many ? value : [value]).entries()) {
       const where = many ? `${key}[${nth}]` : key
       const say = (what: string) => mistakes.push(`failed to parse ${path}: ${what}`)
       const isService = key.startsWith('service')
+      const each = isService ? asRegistration(written) : written
       if (!validateFields(each, isService ? serviceFields : checkFields, where, say)) continue
       try {
         const token = tokenOf(each)
-        if (isService) {
+        const kind = isService ? String(fieldOf(each, 'kind')) : ''
+        if (isProxyKind(kind)) {
+          // As an ordinary service, a proxy would get clients that cannot talk to it.
+          proxies.add(fieldOf(each, 'id') || fieldOf(each, 'name'))
+          warnings.push(`${path}: ${where}${nameOf(each)} is left out: its kind is "${kind}", and ${noMesh}`)
+        } else if (isService) {
+          for (const name of meshKeys.filter((name) => fieldOf(written, name))) {
+            warnings.push(`${path}: ${where}${nameOf(each)}: "${name}" has no effect: ${noMesh}`)
+          }
           const defined = serviceRegistration(each, scripts)
           const { id, address } = defined.service
           services.push(defined)
@@ -155,15 +168,30 @@ export function readDefinitions(
       }
     }
   }
-  return { services, checks, tokens }
+  return { services, checks: checks.filter(({ serviceId }) => !proxies.has(serviceId)), tokens }
+}
+
+const meshKeys = ['connect', 'proxy']
+const noMesh = 'there is no service mesh here'
+
+/** A service of a file as an agent takes it: without the mesh, and with a list of one port, which the reader of files has unwrapped. */
+export function asRegistration(definition: unknown): unknown {
+  if (!isRecord(definition)) return definition
+  const kept = Object.entries(definition).filter(([name]) => !meshKeys.includes(normalizedName(name)))
+  const isOnePort = (name: string, value: unknown) => normalizedName(name) === 'ports' && isRecord(value)
+  return Object.fromEntries(kept.map(([name, value]) => [name, isOnePort(name, value) ? [value] : value]))
+}
+
+/** @param field a normalized name */
+function fieldOf(definition: unknown, field: string): unknown {
+  return Object.entries(definition as object).find(([name]) => normalizedName(name) === field)?.[1]
 }
 
 const isToken = (name: string) => normalizedName(name) === 'token'
 
 /** The secret with which the agent writes the definition to the catalog; '' for none. */
 function tokenOf(definition: unknown): string {
-  const found = Object.entries(definition as Record<string, string | null>).find(([name]) => isToken(name))
-  return found?.[1]?.trim() ?? ''
+  return String(fieldOf(definition, 'token') ?? '').trim()
 }
 
 const addressHint = '; Consul starts with it and never lists the service. Leave the address out for that of the node'
@@ -199,13 +227,9 @@ export function validateFields(
   for (const [name, member] of Object.entries(value)) {
     const at = `${where}.${name}`
     const shape = shapeOf(fields, name, member)
-    if (shape === 'absent' || shape === 'unknown') {
+    if (shape === 'unknown') {
       fine = false
-      say(
-        shape === 'absent'
-          ? `${at}: the service mesh is not supported by this version, received ${JSON.stringify(member)}`
-          : `invalid config key ${at}`,
-      )
+      say(`invalid config key ${at}`)
     } else if (member === null) continue
     else if (typeof shape === 'string') {
       if (isOf(shape, member)) continue
@@ -224,14 +248,11 @@ export function validateFields(
   return fine
 }
 
-function shapeOf(fields: FieldShapes, name: string, member: unknown): FieldShapes[string] | 'absent' | 'unknown' {
+function shapeOf(fields: FieldShapes, name: string, member: unknown): FieldShapes[string] | 'unknown' {
   const plain = normalizedName(name)
-  if (fields === serviceFields) {
-    // Any name is valid as the tag of an address.
-    if (plain === 'taggedaddresses' && isRecord(member)) {
-      return Object.fromEntries(Object.keys(member).map((tag) => [normalizedName(tag), addressFields]))
-    }
-    if (plain === 'connect' || plain === 'proxy') return 'absent'
+  // Any name is valid as the tag of an address.
+  if (fields === serviceFields && plain === 'taggedaddresses' && isRecord(member)) {
+    return Object.fromEntries(Object.keys(member).map((tag) => [normalizedName(tag), addressFields]))
   }
   return Object.hasOwn(fields, plain) ? fields[plain]! : 'unknown'
 }

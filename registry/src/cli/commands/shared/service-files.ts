@@ -4,7 +4,7 @@ import { datacenterFlag, staleFlag } from '../../agent-connection.ts'
 import type { Invocation } from '../../command.ts'
 import { type ParsedFiles, readPathInto } from '../../config/config-files.ts'
 import { hostSystem } from '../../config/host-system.ts'
-import { readDefinitions } from '../../config/service-definitions.ts'
+import { asRegistration, readDefinitions } from '../../config/service-definitions.ts'
 import type { Flag } from '../../flags.ts'
 
 /** Accepted as in Consul, without effect: the request is about the agent itself. */
@@ -13,7 +13,7 @@ export const ignoredFlags: readonly Flag[] = [datacenterFlag, staleFlag].map((fl
   help: 'Without effect here.',
 }))
 
-/** Unchanged: agents accept the spelling of files, too. Undefined after mistakes, which are printed. */
+/** In the spelling of files, which agents accept, too. Undefined after mistakes, which are printed. */
 export function servicesInFiles({ args, err }: Pick<Invocation, 'args' | 'err'>): ServiceRegistration[] | undefined {
   const files: ParsedFiles = { values: new Map(), definitions: [], unsupported: new Map(), encodingErrors: [] }
   const mistakes: string[] = []
@@ -25,11 +25,14 @@ export function servicesInFiles({ args, err }: Pick<Invocation, 'args' | 'err'>)
   for (const warning of warnings) err(warning)
   for (const mistake of mistakes) err(`Error: ${mistake}`)
   if (mistakes.length > 0) return undefined
+  const written = files.definitions.filter(({ key }) => key.startsWith('service')).flatMap(({ value }) => value)
+  if (services.length < written.length) {
+    err('Error: nothing was done. Take the proxies and gateways out of the files.')
+    return undefined
+  }
   if (checks.length > 0) err('Checks that stand beside services are left out; write them into a service.')
   if (services.length === 0) err('No service is defined there: expected {"service": {"name": …}} or {"services": […]}.')
-  return files.definitions
-    .filter(({ key }) => key.startsWith('service'))
-    .flatMap(({ value }) => value as ServiceRegistration[])
+  return written.map(asRegistration) as ServiceRegistration[]
 }
 
 export const serviceName = (service: ServiceRegistration) => serviceField(service, 'name')

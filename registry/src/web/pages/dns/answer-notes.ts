@@ -2,11 +2,12 @@
 
 import type { DnsFacts } from '../../../agent/dns-facts.ts'
 import { isUnconfirmed } from '../../../container-marks.ts'
-import { explainCommand } from '../../../diagnosis/dns-names.ts'
+import { explainCommand, namesInsteadOfPort } from '../../../diagnosis/dns-names.ts'
 import { leftOutReason } from '../../../diagnosis/left-out.ts'
 import { address } from '../../../diagnosis/links.ts'
 import { nearNames } from '../../../diagnosis/near-names.ts'
 import type { Instance } from '../../../model.ts'
+import { isAskedFor, portNameIn } from '../../../port-names.ts'
 import type { CatalogReads, StoreView } from '../../../store/view.ts'
 import { count, listed } from '../../../words/counts.ts'
 import { shownTag } from '../../../words/secrets.ts'
@@ -86,7 +87,17 @@ function serviceNotes(
   }
   const instances = view.instances(service).value
   const tags = [...new Set(instances.flatMap((each) => each.service.tags.map(shownTag)))]
-  if (tag !== undefined && !tags.some((each) => each.toLowerCase() === tag)) {
+  if (tag !== undefined && !instances.some((each) => isAskedFor(each.service, tag))) {
+    if (portNameIn(tag) !== undefined) {
+      const others = namesInsteadOfPort(
+        { service, tag, domain },
+        instances,
+        (name) => view.instances(name).value.length > 0,
+      )
+      return [
+        html`<li>No instance of <b>${service}</b> has a port called <b>${portNameIn(tag)}</b>.${meant(others)}</li>`,
+      ]
+    }
     const near = tags.slice(0, 5).map((each) => `${each}.${service}.service.${domain}`)
     return [
       html`<li>No instance of <b>${service}</b> has the tag <b>${tag}</b>.${meant([`${service}.service.${domain}`, ...near])}</li>`,
@@ -146,7 +157,7 @@ function otherNotes(
     case 'emptyNonTerminal':
     case 'unknown':
       return [
-        html`<li>Below <b>${domain}</b> there are <code>NAME.service</code>, <code>TAG.NAME.service</code>, <code>_NAME._tcp.service</code> for ports, <code>HOST.node</code> and <code>NAME.query</code>.</li>`,
+        html`<li>Below <b>${domain}</b> there are <code>NAME.service</code>, <code>TAG.NAME.service</code>, <code>PORT.port.NAME.service</code>, <code>_NAME._tcp.service</code> for ports, <code>HOST.node</code> and <code>NAME.query</code>.</li>`,
       ]
     default:
       return about satisfies never

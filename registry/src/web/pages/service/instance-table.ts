@@ -6,6 +6,7 @@ import type { LastChanges } from '../../../diagnosis/last-changes.ts'
 import { hostLink } from '../../../diagnosis/links.ts'
 import { time } from '../../../diagnosis/phrase.ts'
 import { type Instance, type Service, serfHealthId } from '../../../model.ts'
+import { portsText } from '../../../port-names.ts'
 import { count } from '../../../words/counts.ts'
 import { type Html, html } from '../../html.ts'
 import { healthMark } from '../../parts/marks.ts'
@@ -25,9 +26,12 @@ function row({ node, service, checks }: Instance, since: number | undefined): Ht
   const { word, cause } = health
   const { title, details } = descriptionOf(service)
   return html`<tr id="instance-${node.name}-${service.id}"><td class="health">${healthMark(health)} ${word}${cause && cause.id !== serfHealthId && html`<small>${cause.name || cause.id}</small>`}</td>
-<td class="address"><code>${endpointOf({ node, service })}</code></td><td>${hostLink(node.name)}</td>
+<td class="address"><code>${placeOf({ node, service })}</code>${service.ports && html`<small>${portsText(service.ports)}</small>`}</td><td>${hostLink(node.name)}</td>
 <td class="wide">${title}${details !== '' && html`<small>${details}</small>`}</td><td class="wide short">${since !== undefined && time(since)}</td></tr>`
 }
+
+const placeOf = ({ node, service }: Pick<Instance, 'node' | 'service'>) =>
+  service.port === 0 && service.socketPath ? service.socketPath : endpointOf({ node, service })
 
 export function endpointOf({ node, service }: Pick<Instance, 'node' | 'service'>): string {
   const address = service.address || node.address
