@@ -10,7 +10,7 @@ import { type CheckDefinition, type CheckKind, runsProgram } from '../health/che
 import type { CheckStatus, Millis, ServiceAddress, ServiceDefinition } from '../model.ts'
 import { hostMistake, isHost } from '../words/typed-values.ts'
 import { JsonFields } from './decode-json.ts'
-import { expectUsable, servicePlace } from './service-fields.ts'
+import { expectUsable, type OnDoubt, refuse, servicePlace } from './service-fields.ts'
 
 export interface ServiceWithChecks {
   service: ServiceDefinition
@@ -25,7 +25,11 @@ export const remoteScriptsDisabled: ScriptPolicy = {
 }
 
 /** `PUT /v1/agent/service/register`. @throws BadRequest, Refused */
-export function serviceRegistration(body: unknown, scripts: ScriptPolicy = remoteScriptsDisabled): ServiceWithChecks {
+export function serviceRegistration(
+  body: unknown,
+  scripts: ScriptPolicy = remoteScriptsDisabled,
+  onDoubt = refuse,
+): ServiceWithChecks {
   const fields = new JsonFields(body, '')
   const service = readService(fields)
   const single = readCheck(fields.object('Check', ''))
@@ -34,14 +38,14 @@ export function serviceRegistration(body: unknown, scripts: ScriptPolicy = remot
     ...(isDeepStrictEqual(single, readCheck(new JsonFields({}, ''))) ? [] : [single]),
     ...fields.list('Checks').map((check) => readCheck(new JsonFields(check, ''))),
   ]
-  expectUsable(fields, service, 'agent')
+  expectUsable(fields, service, 'agent', onDoubt)
   if (service.name === '') throw new BadRequest('Missing service name')
   if (isUnspecifiedAddress(service.address)) throw new BadRequest('Invalid service address')
   const wrongWeights = weightsError(service.weights)
   if (wrongWeights !== undefined) throw new BadRequest(`Invalid Weights: ${wrongWeights}`)
   const wrongMeta = metadataError(service.meta)
   if (wrongMeta !== undefined) throw new BadRequest(`Invalid Service Meta: ${wrongMeta}`)
-  for (const check of given) validateCheck(check)
+  for (const check of given) validateCheck(check, onDoubt)
   for (const { status } of given) {
     if (!isStatus(status)) throw new BadRequest("Status for checks must 'passing', 'warning', 'critical'")
   }
@@ -55,12 +59,16 @@ export function serviceRegistration(body: unknown, scripts: ScriptPolicy = remot
 }
 
 /** `PUT /v1/agent/check/register`. @throws BadRequest, Refused */
-export function checkRegistration(body: unknown, scripts: ScriptPolicy = remoteScriptsDisabled): CheckDefinition {
+export function checkRegistration(
+  body: unknown,
+  scripts: ScriptPolicy = remoteScriptsDisabled,
+  onDoubt = refuse,
+): CheckDefinition {
   const fields = new JsonFields(body, '')
   const check = readCheck(fields)
   if (check.name === '') throw new BadRequest('Missing check name')
   if (!isStatus(check.status)) throw new BadRequest('Bad check status')
-  validateCheck(check)
+  validateCheck(check, onDoubt)
   const definition = checkDefinition(check, check.id || check.name, check.name, fields.text('ServiceID'))
   rejectScripts(definition, scripts)
   return definition
@@ -251,7 +259,7 @@ function argsOf(fields: JsonFields): string[] {
 }
 
 /** Applies Consul's rules in Consul's order. */
-function validateCheck(check: GivenCheck): void {
+function validateCheck(check: GivenCheck, onDoubt: OnDoubt): void {
   const invalid = (reason: string) => new BadRequest(`Invalid check: ${reason}`)
   const { args, http, tcp, udp, grpc, osService, h2ping } = check
   const periodic = args.length > 0 || [http, tcp, udp, grpc, osService, h2ping].some((target) => target !== '')
@@ -264,7 +272,7 @@ function validateCheck(check: GivenCheck): void {
   if (!periodic && !alias && check.ttl <= 0) throw invalid('TTL must be > 0 for TTL checks')
   if (check.outputMaxSize < 0) throw invalid('MaxOutputMaxSize must be positive')
   if (check.failuresBeforeWarning > Math.max(0, check.failuresBeforeCritical)) {
-    throw invalid("FailuresBeforeWarning can't be higher than FailuresBeforeCritical")
+    onDoubt("Invalid check: FailuresBeforeWarning can't be higher than FailuresBeforeCritical")
   }
 }
 

@@ -4,6 +4,13 @@ import { BadRequest } from '../errors.ts'
 import type { NamedPort, ServiceDefinition } from '../model.ts'
 import { JsonFields } from './decode-json.ts'
 
+/** Hears of a mistake that released builds accepted. A request is refused for it; a file must not keep an upgraded agent from starting. */
+export type OnDoubt = (mistake: string) => void
+
+export const refuse: OnDoubt = (mistake) => {
+  throw new BadRequest(mistake)
+}
+
 type Place = Pick<ServiceDefinition, 'port' | 'ports' | 'socketPath' | 'locality'>
 
 /**
@@ -33,13 +40,18 @@ export function servicePlace(fields: JsonFields, digits: 'digits' | 'numbers' = 
  * that it is not kept: there it only describes the service, while an agent is asked for certificates or a sidecar.
  * @throws BadRequest for a part of the mesh, and for invalid ports
  */
-export function expectUsable(fields: JsonFields, service: ServiceDefinition, at: 'agent' | 'catalog'): void {
+export function expectUsable(
+  fields: JsonFields,
+  service: ServiceDefinition,
+  at: 'agent' | 'catalog',
+  onDoubt = refuse,
+): void {
   const refusal = at === 'agent' || isProxyKind(fields.text('Kind')) ? meshRefusal(fields) : undefined
   if (refusal !== undefined) throw new BadRequest(refusal)
   const mistake = portsMistake(service)
   if (mistake === undefined) return
   const given = service.ports?.map(({ name, port, isDefault }) => `${name}:${port}${isDefault ? ' (Default)' : ''}`)
-  throw new BadRequest(`Invalid Ports: ${mistake}, received ${given?.join(', ')}`)
+  onDoubt(`Invalid Ports: ${mistake}, received ${given?.join(', ')}`)
 }
 
 /** Unlike Consul we accept `Port` beside `Ports`: answers have both, and clients send them back. */

@@ -31,6 +31,17 @@ describe('services and checks in configuration files', () => {
     assert.deepEqual([db?.socketPath, db?.locality], ['/run/db.sock', { region: 'eu', zone: 'eu-1' }])
   })
 
+  it('start with a warning where the API refuses what released builds accepted', () => {
+    const { services, checks, warnings } = readHcl(`
+      service = { name = "web", ports = [{ name = "a", port = 80 }, { name = "b", port = 81 }] }
+      check = { name = "c", ttl = "1h", failures_before_warning = 2 }`)
+    assert.deepEqual([services.length, checks.length], [1, 1])
+    assert.deepEqual(warnings.sort(), [
+      `web.hcl: check ("c"): Invalid check: FailuresBeforeWarning can't be higher than FailuresBeforeCritical`,
+      'web.hcl: service ("web"): Invalid Ports: mark exactly one port as Default, received a:80, b:81',
+    ])
+  })
+
   it('are registered without their mesh, and a proxy is left out with its checks', () => {
     const { services, checks, warnings } = readHcl(`services = [
       { name = "web", connect = { sidecar_service = {} }, proxy = { mode = "direct" } },
@@ -160,10 +171,6 @@ describe('services and checks in configuration files', () => {
     [
       { checks: [{ name: 'c', http: 'x' }] },
       ['checks[0] ("c"): Invalid check: Interval must be > 0 for Script, HTTP, H2PING, TCP, UDP or OSService checks'],
-    ],
-    [
-      { check: { name: 'c', ttl: '1h', failures_before_warning: 2 } },
-      [`check ("c"): Invalid check: FailuresBeforeWarning can't be higher than FailuresBeforeCritical`],
     ],
     [
       { service: { name: 'w', tagged_addresses: { lan: { prt: 1 } } } },

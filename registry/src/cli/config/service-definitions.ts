@@ -138,6 +138,7 @@ export function readDefinitions(
       const isService = key.startsWith('service')
       const each = isService ? asRegistration(written) : written
       if (!validateFields(each, isService ? serviceFields : checkFields, where, say)) continue
+      const warn = (mistake: string) => void warnings.push(`${path}: ${where}${nameOf(each)}: ${mistake}`)
       try {
         const token = tokenOf(each)
         const kind = isService ? String(fieldOf(each, 'kind')) : ''
@@ -149,14 +150,14 @@ export function readDefinitions(
           for (const name of meshKeys.filter((name) => fieldOf(written, name))) {
             warnings.push(`${path}: ${where}${nameOf(each)}: "${name}" has no effect: ${noMesh}`)
           }
-          const defined = serviceRegistration(each, scripts)
+          const defined = serviceRegistration(each, scripts, warn)
           const { id, address } = defined.service
           services.push(defined)
           warnOfRepeat(`service "${id}"`, path)
           warnings.push(...addressWarnings(id, address).map((warning) => `${path}: ${warning}`))
           if (token !== '') tokens.services.set(id, token)
         } else {
-          const check = checkRegistration(each, scripts)
+          const check = checkRegistration(each, scripts, warn)
           checks.push(check)
           warnOfRepeat(`check "${check.id}"`, path)
           if (token !== '') tokens.checks.set(check.id, token)
