@@ -343,6 +343,12 @@ export const clusterEventKinds = [
   'role-created',
   'role-changed',
   'role-deleted',
+  /** Of an auth method. A change of its binding rules is one of the method. */
+  'method-created',
+  'method-changed',
+  'method-deleted',
+  'login',
+  'logout',
   /** More happened at once than the log keeps; `count` says how much. */
   'events-skipped',
 ] as const

@@ -44,6 +44,7 @@ import type { AclBootstrapRequest } from './acl/acl-bootstrap.ts'
 import { type AgentTokenSecrets, AgentTokens } from './acl/agent-tokens.ts'
 import { checkCommand } from './acl/command-check.ts'
 import { DnsAccess } from './acl/dns-access.ts'
+import { Logins } from './acl/logins.ts'
 import type { AgentOptions } from './agent-options.ts'
 import { ContainerNames } from './container-names.ts'
 import { Coordinates } from './coordinates.ts'
@@ -131,6 +132,7 @@ export class Agent implements AgentSurface {
   readonly levels: Levels
   readonly events: Events
   readonly acl: AccessControl
+  readonly logins: Logins
   readonly #protection: Protection | undefined
   readonly security: SecuritySurface
   /** What DNS answers from. */
@@ -142,9 +144,9 @@ export class Agent implements AgentSurface {
   /** Resolves when this agent has left its pools; the process ends then. */
   readonly departed: Promise<void>
   #resolveDeparted = () => {}
-  /** Resolves when this agent has to be stopped and started again, if `canRestart` is set. */
-  readonly restartDue: Promise<void>
   readonly #restart = Promise.withResolvers<void>()
+  /** Resolves when this agent has to be stopped and started again, if `canRestart` is set. */
+  readonly restartDue: Promise<void> = this.#restart.promise
   readonly #memberCounts = new MemberCounts()
   #readCount = 0
   #parkedQueries = 0
@@ -190,7 +192,6 @@ export class Agent implements AgentSurface {
     this.departed = new Promise((resolve) => {
       this.#resolveDeparted = resolve
     })
-    this.restartDue = this.#restart.promise
 
     const rpc = new RpcChannel(io, deadlines)
     this.#rpc = rpc
@@ -223,6 +224,7 @@ export class Agent implements AgentSurface {
     const expectServer = serverExpectation(options)
     const read = (freshness: Freshness) => this.read(freshness)
     const write = (command: Command, tokenKey?: string) => this.write(command, tokenKey)
+    this.logins = new Logins({ io, store, acl, datacenter, forward, replication, rpc })
     this.notices = new NoticeBoard({ io, view: store, node: name, replication, acl, write })
     const datacenters = new DatacenterRouter({
       ...{ io, deadlines, rpc, datacenter, server, servers, acl },

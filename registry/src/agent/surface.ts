@@ -39,6 +39,7 @@ import type { Applied, Command } from '../store/command.ts'
 import type { ReplacementPair, ReplacementRow } from '../store/replacement.ts'
 import type { CatalogView, StoreView, Topic } from '../store/view.ts'
 import type { AgentTokenKind } from './acl/agent-tokens.ts'
+import type { LoginsSurface } from './acl/logins.ts'
 import type { IdentityGrant } from './security/identity-grant.ts'
 import type { TokenlessClient } from './security/tokenless-clients.ts'
 
@@ -185,6 +186,7 @@ export interface AgentSurface extends SelfSurface, StateSurface, MembersSurface 
   readonly events: EventsSurface
   /** What the sender of a request may do. */
   readonly acl: AclSurface
+  readonly logins: LoginsSurface
   /** How far the cluster is protected. */
   readonly security: SecuritySurface
   /**

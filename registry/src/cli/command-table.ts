@@ -99,6 +99,8 @@ export const commandGroups: readonly CommandGroup[] = [
     $ registry acl token create -policy-name=kv-app
     $ registry acl why "PUT /v1/kv/app/a"`,
   },
+  { name: 'acl auth-method', summary: 'Which tokens of other systems are believed at a login' },
+  { name: 'acl binding-rule', summary: 'What the token of a login may do' },
   { name: 'acl policy', summary: 'Rules under a name, for tokens and roles' },
   { name: 'acl role', summary: 'Policies and identities under a name, for tokens' },
   { name: 'acl templated-policy', summary: 'Rules for common jobs, which tokens and roles can name' },
@@ -156,6 +158,60 @@ here, and these there.
 ]
 
 export const commands: readonly CommandEntry[] = [
+  {
+    name: 'acl auth-method create',
+    summary: 'Makes an auth method',
+    load: async () => (await import('./commands/acl-auth-method.ts')).createMethod,
+  },
+  {
+    name: 'acl auth-method delete',
+    summary: 'Removes an auth method',
+    load: async () => (await import('./commands/acl-auth-method.ts')).deleteMethod,
+  },
+  {
+    name: 'acl auth-method list',
+    summary: 'Lists the auth methods',
+    readOnly: true,
+    load: async () => (await import('./commands/acl-auth-method.ts')).listMethods,
+  },
+  {
+    name: 'acl auth-method read',
+    summary: 'Shows an auth method',
+    readOnly: true,
+    load: async () => (await import('./commands/acl-auth-method.ts')).readMethod,
+  },
+  {
+    name: 'acl auth-method update',
+    summary: 'Changes an auth method',
+    load: async () => (await import('./commands/acl-auth-method.ts')).updateMethod,
+  },
+  {
+    name: 'acl binding-rule create',
+    summary: 'Makes a binding rule',
+    load: async () => (await import('./commands/acl-binding-rule.ts')).createRule,
+  },
+  {
+    name: 'acl binding-rule delete',
+    summary: 'Removes a binding rule',
+    load: async () => (await import('./commands/acl-binding-rule.ts')).deleteRule,
+  },
+  {
+    name: 'acl binding-rule list',
+    summary: 'Lists the binding rules',
+    readOnly: true,
+    load: async () => (await import('./commands/acl-binding-rule.ts')).listRules,
+  },
+  {
+    name: 'acl binding-rule read',
+    summary: 'Shows a binding rule',
+    readOnly: true,
+    load: async () => (await import('./commands/acl-binding-rule.ts')).readRule,
+  },
+  {
+    name: 'acl binding-rule update',
+    summary: 'Changes a binding rule',
+    load: async () => (await import('./commands/acl-binding-rule.ts')).updateRule,
+  },
   {
     name: 'acl bootstrap',
     summary: 'Makes the first management token',
@@ -409,6 +465,16 @@ export const commands: readonly CommandEntry[] = [
     name: 'lock',
     summary: 'Runs a program while it holds a lock',
     load: async () => (await import('./commands/lock.ts')).lock,
+  },
+  {
+    name: 'login',
+    summary: 'Gets a token for the JSON web token of another system',
+    load: async () => (await import('./commands/login.ts')).login,
+  },
+  {
+    name: 'logout',
+    summary: 'Ends the token of a login',
+    load: async () => (await import('./commands/login.ts')).logout,
   },
   {
     name: 'maint on',

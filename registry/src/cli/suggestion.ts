@@ -114,8 +114,6 @@ export const synonyms: Readonly<Record<string, string | readonly string[]>> = {
   'snapshot verify': 'snapshot inspect',
 }
 
-const noLogins = 'Logins with credentials of other systems are out of scope here: "acl token create" makes tokens.'
-
 const noMesh = 'There is no service mesh here: programs reach each other by name, and "dns" shows what a name leads to.'
 
 const noPeering =
@@ -132,10 +130,6 @@ export const absentCommands: ReadonlyMap<string, string> = new Map([
   ['resource', 'There is no API of resources here: "services" and "catalog nodes" show the catalog.'],
   ['connect', noMesh],
   ['intention', noMesh],
-  ['login', noLogins],
-  ['logout', `${noLogins} "acl token delete" ends them.`],
-  ['acl auth-method', noLogins],
-  ['acl binding-rule', noLogins],
 ])
 
 /**

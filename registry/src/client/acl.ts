@@ -11,6 +11,13 @@ import type {
   ExpandedTokenShape,
   PolicyTemplateShape,
 } from '../api/acl-shapes.ts'
+import type {
+  AuthMethodRequest,
+  AuthMethodShape,
+  BindingRuleRequest,
+  BindingRuleShape,
+  LoginRequestShape,
+} from '../api/login-shapes.ts'
 import { type ApiRequest, type ApiResponse, type ClientOptions, send, UnexpectedAnswer } from './request.ts'
 
 export class AclClient {
@@ -80,6 +87,38 @@ export class AclClient {
       this.#json('GET', `/v1/acl/templated-policy/name/${escaped(name)}`),
     preview: (name: string, variables: { name?: string }): Promise<AclPolicyShape> =>
       this.#json('POST', `/v1/acl/templated-policy/preview/${escaped(name)}`, variables),
+  }
+
+  readonly authMethod = {
+    /** Without `Config`. */
+    list: (): Promise<AuthMethodShape[]> => this.#json('GET', '/v1/acl/auth-methods'),
+    read: (name: string): Promise<AuthMethodShape | undefined> =>
+      this.#optional(`/v1/acl/auth-method/${escaped(name)}`),
+    /** Replaces one of the same name. */
+    set: (method: AuthMethodRequest): Promise<AuthMethodShape> => this.#json('PUT', '/v1/acl/auth-method', method),
+    /** With its rules and its tokens. */
+    delete: (name: string): Promise<unknown> => this.#json('DELETE', `/v1/acl/auth-method/${escaped(name)}`),
+  }
+
+  readonly bindingRule = {
+    list: (method?: string): Promise<BindingRuleShape[]> =>
+      this.#json('GET', '/v1/acl/binding-rules', undefined, method ? { authmethod: method } : {}),
+    read: (id: string): Promise<BindingRuleShape | undefined> => this.#optional(`/v1/acl/binding-rule/${escaped(id)}`),
+    create: (rule: BindingRuleRequest): Promise<BindingRuleShape> => this.#json('PUT', '/v1/acl/binding-rule', rule),
+    update: (id: string, rule: BindingRuleRequest): Promise<BindingRuleShape> =>
+      this.#json('PUT', `/v1/acl/binding-rule/${escaped(id)}`, rule),
+    delete: (id: string): Promise<unknown> => this.#json('DELETE', `/v1/acl/binding-rule/${escaped(id)}`),
+  }
+
+  /** Makes a token for a JSON web token. */
+  login(request: LoginRequestShape): Promise<AclTokenShape> {
+    return this.#json('POST', '/v1/acl/login', request)
+  }
+
+  /** Deletes the token of this client, or the one with that secret, if a login has made it. */
+  async logout(secret?: string): Promise<void> {
+    const options = secret === undefined ? this.#options : { ...this.#options, token: secret }
+    expectOk(await send(options, { method: 'POST', path: '/v1/acl/logout' }))
   }
 
   /** Sets a token that the agent itself uses. @param kind as in the path: `default`, `agent`, `agent_master` */

@@ -74,17 +74,23 @@ function storyOf(event: ClusterEvent): Story {
     case 'token-created':
     case 'policy-created':
     case 'role-created':
+    case 'method-created':
       return story(undefined, ...aclWords(event), ' was created')
     case 'token-changed':
     case 'policy-changed':
     case 'role-changed':
+    case 'method-changed':
       return story(undefined, ...aclWords(event), ' was changed')
     case 'token-deleted':
     case 'policy-deleted':
     case 'role-deleted':
+    case 'method-deleted':
       return story(undefined, ...aclWords(event), ' was deleted')
     case 'token-expired':
       return event.acl === '' ? story(undefined, 'tokens expired') : story(undefined, ...aclWords(event), ' expired')
+    case 'login':
+    case 'logout':
+      return story(undefined, `${kind} with auth method ${event.aclName}`)
     case 'events-skipped':
       return story(undefined, 'more happened at once than the log keeps')
     default:
@@ -95,6 +101,7 @@ function storyOf(event: ClusterEvent): Story {
 /** `policy ops-read`; of a token without a description, its accessor. */
 function aclWords({ kind, acl, aclName }: ClusterEvent): Story['words'] {
   const name = aclName === '' ? acl : aclName
+  if (kind.startsWith('method-')) return [`auth method ${name}`]
   if (kind.startsWith('policy-')) return ['policy ', policyLink(name)]
   return kind.startsWith('role-') ? ['role ', roleLink(name)] : ['token ', link(tokenAddress(acl), name)]
 }

@@ -76,6 +76,7 @@ export const endpointSections: readonly EndpointSection[] = [
       aclPolicyEndpoints,
       aclRoleEndpoints,
       aclTemplateEndpoints,
+      aclLoginEndpoints,
       aclReplicationEndpoints,
       aclRuleEndpoints,
     ],
@@ -88,8 +89,8 @@ export const endpointSections: readonly EndpointSection[] = [
   { title: "For dashboards written for Consul's web page", endpoints: [uiEndpoints] },
   {
     title: 'Not supported',
-    text: 'There is no service mesh, no login and no profiling. Clients that ask for them get these answers.',
-    endpoints: [meshEndpoints, aclLoginEndpoints, profilingEndpoints],
+    text: 'There is no service mesh and no profiling. Clients that ask for them get these answers.',
+    endpoints: [meshEndpoints, profilingEndpoints],
   },
   {
     title: "Rollcall's own",

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { parseFilter } from './filter.ts'
+import { parseFilter } from '../filter-expression.ts'
 import { checkServiceNodeSchema, serviceNodeSchema } from './filter-selector.ts'
 
 const row = {

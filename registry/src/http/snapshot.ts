@@ -239,6 +239,8 @@ async function bodyOf(pieces: AsyncIterable<Uint8Array>): Promise<Pick<HttpRespo
 const newerAclWords = 'names and auth methods of tokens, or templated policies (ordinary ones take their place)'
 
 const settingWords: Readonly<Record<string, string>> = {
+  'acl.method.set': 'auth methods',
+  'acl.rule.set': 'binding rules',
   'catalog.register': 'Ports, SocketPath or Locality of services',
   'naming.set': 'names of projects for containers',
   'defaultChecks.set': 'default checks for containers',

@@ -28,6 +28,7 @@ import { aclKinds, aclRecords, aclRow } from './acl-records.ts'
 import { registerCommand } from './catalog.ts'
 import { consulNodeCoordinate } from './coordinates.ts'
 import { JsonFields } from './decode-json.ts'
+import { loginKinds, loginRecords, loginRow } from './login-records.ts'
 import { MessagePackDecoder } from './message-pack-decoder.ts'
 import { configurationShape } from './operator.ts'
 import { consulQuery, queryDefinition } from './prepared-queries.ts'
@@ -50,8 +51,6 @@ const unsupportedKinds: Readonly<Record<number, string>> = {
   4: 'ACLs of former versions',
   12: 'intentions',
   22: 'configuration entries',
-  25: 'ACL binding rules',
-  27: 'ACL authentication methods',
 }
 
 /** Approximate size of a piece. */
@@ -98,6 +97,7 @@ function* recordsOf(everything: StateExport, digest: Digest): Generator<[kind: n
   for (const coordinate of everything.coordinates()) yield [kinds.coordinates, [consulNodeCoordinate(coordinate)]]
   for (const session of everything.sessions()) yield [kinds.session, sessionRecord(session)]
   if (everything.acl !== undefined) yield* aclRecords(everything.acl, digest, stamps)
+  if (everything.acl !== undefined) yield* loginRecords(everything.acl, stamps, nanoseconds)
   for (const pair of everything.pairs()) yield [kinds.pair, pairRecord(pair)]
   for (const query of everything.queries()) yield [kinds.query, { ...consulQuery(query), ...stamps(query) }]
   if (everything.autopilot !== undefined) yield [kinds.autopilot, autopilotRecord(everything.autopilot)]
@@ -262,6 +262,11 @@ export class StateReader {
           return
         case kinds.autopilot:
           rows.push({ type: 'autopilot.set', configuration: autopilotOf(new JsonFields(record, 'AutopilotConfig')) })
+          return
+        case loginKinds.method:
+        case loginKinds.rule:
+          rows.push(loginRow(kind, new JsonFields(record, 'ACL')))
+          this.#characters += JSON.stringify(rows.at(-1)).length
           return
         case aclKinds.token:
         case aclKinds.policy:

@@ -12,6 +12,8 @@ export interface Io {
   network: Network
   cipher: Cipher
   probe: Probe
+  /** Absent: there are no logins. */
+  issuers?: Issuers
   log: Log
   /** Resolves after the event loop has handled what arrived meanwhile. Long work waits for it between its steps. */
   turn(): Promise<void>
@@ -127,6 +129,24 @@ export interface Cipher {
   sha256(text: string): string
   /** For secrets: nobody can predict them, unlike what `Random` gives. */
   randomBytes(length: number): Uint8Array
+}
+
+/** A public key as a JSON web key (RFC 7517). */
+export type PublicJwk = Readonly<Record<string, unknown>>
+
+/** The systems that issue JSON web tokens, and their keys. */
+export interface Issuers {
+  /**
+   * The body of a GET, within limits of time and size. Does not follow redirects.
+   * @param authorities in PEM, for HTTPS; '': those of this machine
+   * @throws Error with the URL and the reason
+   */
+  document(url: string, authorities: string): Promise<string>
+  hasCertificates(pem: string): boolean
+  /** Of a public key or a certificate; undefined for anything else. */
+  publicKey(pem: string): PublicJwk | undefined
+  /** Never rejects because of the token or the key. */
+  isSigned(jwt: string, key: PublicJwk, algorithms: string[]): Promise<boolean>
 }
 
 /** Streaming gzip (RFC 1952) and SHA-256. */

@@ -8,6 +8,7 @@ import type { Channel, Disk, Io, Log } from './io.ts'
 import { aesGcm } from './node-cipher.ts'
 import { type CheckTls, Dialer } from './node-dialer.ts'
 import { NodeDisk } from './node-disk.ts'
+import { nodeIssuers } from './node-issuers.ts'
 import { NameResolver } from './node-name-resolver.ts'
 import { type NetworkLimits, NodeNetwork } from './node-network.ts'
 import type { PeerTls } from './node-peer-tls.ts'
@@ -83,6 +84,7 @@ export async function openIo({
     network,
     cipher: aesGcm((bytes) => randomFillSync(bytes)),
     probe: (request) => probe(request, programs, dialer),
+    issuers: nodeIssuers(resolver.lookup),
     resolver,
     log,
     turn: () => new Promise((resolve) => setImmediate(resolve)),

@@ -23,8 +23,8 @@ export type AclCommand =
   | { type: 'acl.bootstrap'; token: AclTokenDefinition; reset?: Index }
   /** `create`: accessor and secret must be new; otherwise the token must exist, and keeps its secret. */
   | { type: 'acl.token.set'; token: AclTokenDefinition; create: boolean }
-  /** A missing one is not an error, in this and the other deletions. */
-  | { type: 'acl.token.delete'; accessor: string }
+  /** A missing one is not an error, in this and the other deletions. `logout`: the token itself asks for it. */
+  | { type: 'acl.token.delete'; accessor: string; logout?: true }
   /** The time of these tokens is over, by the clock of the leader. */
   | { type: 'acl.token.expire'; upTo: Millis }
   | { type: 'acl.policy.set'; policy: AclPolicyDefinition; create: boolean }

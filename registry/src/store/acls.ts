@@ -26,7 +26,7 @@ import type { AclCommand } from './acl-commands.ts'
 import { anonymousToken, managementDescription, managementPolicy, readOnlyPolicy } from './builtin-acls.ts'
 import type { Result } from './command.ts'
 import { newerGrantFields, newerTokenFields } from './level-fields.ts'
-import { applyLogin, type LoginCommand, type LoginState, methodKey, missingMethod } from './logins.ts'
+import { aboutMethod, applyLogin, type LoginCommand, type LoginState, methodKey, missingMethod } from './logins.ts'
 import type { StateChange } from './state-changes.ts'
 import { folded, Table } from './table.ts'
 import type { Watchers } from './watchers.ts'
@@ -52,7 +52,7 @@ export function freshAclState(): AclState {
 }
 
 /** A change, as the log of events tells it. */
-type AclChange = Omit<Extract<StateChange, { type: 'acl' }>, 'type'> | { kind?: undefined }
+type AclChange = Omit<Extract<StateChange, { type: 'acl' }>, 'type'>
 
 export class Acls implements AclView {
   readonly #watchers: Watchers
@@ -180,7 +180,7 @@ export class Acls implements AclView {
     if (outcome === undefined) return { value: true }
     this.#state.changed = index
     this.#watchers.changed({ kind: 'acl' })
-    if (outcome.kind !== undefined) this.#onChange({ type: 'acl', ...outcome })
+    this.#onChange({ type: 'acl', ...outcome })
     return { value: true }
   }
 
@@ -192,7 +192,7 @@ export class Acls implements AclView {
       case 'acl.token.set':
         return this.#setToken(index, command, restored)
       case 'acl.token.delete':
-        return this.#deleteToken(command.accessor)
+        return this.#deleteToken(command)
       case 'acl.token.expire':
         return this.#expireTokens(command.upTo)
       case 'acl.policy.set':
@@ -209,15 +209,13 @@ export class Acls implements AclView {
   }
 
   #changeLogins(index: Index, command: LoginCommand, restored: boolean): AclChange | string | undefined {
-    const result = applyLogin(this.#state, index, command, restored)
-    if ('error' in result) return result.error
-    if (!result.value) return undefined
-    if (command.type === 'acl.method.delete') {
-      const isOfMethod = ({ authMethod, isCopy }: AclToken) =>
-        authMethod !== undefined && !isCopy && methodKey(authMethod) === methodKey(command.name)
-      for (const token of this.tokens().filter(isOfMethod)) this.#removeToken(token)
-    }
-    return {}
+    const change = applyLogin(this.#state, index, command, restored)
+    if (typeof change !== 'object' || change.kind !== 'method-deleted') return change
+    const tokens = this.tokens().filter(
+      ({ authMethod, isCopy }) => authMethod && !isCopy && methodKey(authMethod) === methodKey(change.acl),
+    )
+    for (const token of tokens) this.#removeToken(token)
+    return { ...change, news: losses(tokens.length, 0) }
   }
 
   #bootstrap(index: Index, { token, reset }: Extract<AclCommand, { type: 'acl.bootstrap' }>): AclChange | string {
@@ -256,6 +254,9 @@ export class Acls implements AclView {
     )
     if (known !== undefined) this.#byHash.delete(known.hash)
     this.#putToken(row)
+    if (known === undefined && row.authMethod) {
+      return { ...aboutMethod('login', row.authMethod), news: () => this.#grantsText(row, row.roles) }
+    }
     const kind = known === undefined ? 'token-created' : 'token-changed'
     return { kind, acl: row.accessor, aclName: tokenLabel(row), news: () => this.#grantsText(row, row.roles) }
   }
@@ -265,11 +266,15 @@ export class Acls implements AclView {
     this.#byHash.set(row.hash, row)
   }
 
-  #deleteToken(accessor: string): AclChange | string | undefined {
+  #deleteToken({
+    accessor,
+    logout,
+  }: Extract<AclCommand, { type: 'acl.token.delete' }>): AclChange | string | undefined {
     if (accessor === anonymousAccessor) return 'Delete operation not permitted on the anonymous token'
     const known = this.token(accessor)
     if (known === undefined) return undefined
     this.#removeToken(known)
+    if (logout && known.authMethod) return aboutMethod('logout', known.authMethod)
     return { kind: 'token-deleted', acl: accessor, aclName: tokenLabel(known) }
   }
 

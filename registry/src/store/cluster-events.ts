@@ -5,10 +5,10 @@
  * A log that people read must stay short, whatever happens:
  * - It has the last 10,000 events, and 2 MB at most. While changes of checks take more than half of that, the oldest of them goes
  *   first, so they do not displace the others.
- * - What happens to one subject (a check, an instance, a host, a lock, the leadership) three times within ten minutes is one row
+ * - What happens to one subject (a check, an instance, a host, a lock, the leadership, logins) three times within ten minutes is one row
  *   with a count. Each repetition moves it to the top. It tells the last failure, since that is what one has to know.
  * - Of a second, 100 events are kept, and 80 changes of checks. The rest is counted, in one row. What happens to hosts and servers
- *   is always kept, and so is every change of tokens, policies and roles, each in a row of its own.
+ *   is always kept, and so is every change of tokens, policies, roles and auth methods, each in a row of its own.
  *
  * Time is that of the agents that write. Where their clocks differ by more than a second, more than 100 may be kept.
  */
@@ -212,7 +212,7 @@ function rowOf(index: Index, at: number, draft: EventDraft, by: string): Cluster
 
 const isCheckChange = (kind: ClusterEventKind) => kind === 'check-changed'
 /** Each change of a right is told by itself. That tokens expire is no such change: they were made for it. */
-const isAudited = (kind: ClusterEventKind) => /^(?:token|policy|role)-(?!expired)/.test(kind)
+const isAudited = (kind: ClusterEventKind) => /^(?:token|policy|role|method)-(?!expired)/.test(kind)
 const isRare = (kind: ClusterEventKind) => /^(?:member|leader|server)-/.test(kind) || isAudited(kind)
 
 function isGoodNews({ kind, status }: ClusterEvent): boolean {

@@ -253,16 +253,6 @@ describe('access control over HTTP', () => {
     assert.equal(translated.said, '200 service_prefix "" {\n  policy = "read"\n}')
   })
 
-  it('requests for logins say that there are none', async () => {
-    const { ask } = await guardedNode()
-    assert.equal((await ask('GET /v1/acl/auth-methods')).said, '200 []')
-    assert.match(
-      (await ask('PUT /v1/acl/auth-method', { Name: 'm', Type: 'kubernetes' })).said,
-      /^500 logins are not supported/,
-    )
-    assert.match((await ask('POST /v1/acl/login', {}, '')).said, /^403 ACL not found: logins are not supported/)
-  })
-
   it('an agent that is no server has what needs secrets answered by one, with its own default token', async () => {
     const { node: server, ask } = await guardedNode()
     await ask('PUT /v1/acl/policy', { Name: 'reader', Rules: 'acl = "read"' })

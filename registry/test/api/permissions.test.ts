@@ -164,10 +164,10 @@ const differences: Record<string, Partial<Row>> = {
   'POST /v1/operator/keyring': refusedToBoth,
   'PUT /v1/operator/keyring': refusedToBoth,
   'DELETE /v1/operator/keyring': { ...refusedToBoth, management: '500' },
-  // There are no logins.
+  // Auth methods have the type jwt alone.
   'PUT /v1/acl/auth-method': { management: '500' },
-  'PUT /v1/acl/binding-rule': { management: '500' },
-  'POST /v1/acl/login': sameForAll('403'),
+  // The refusal names the method, as in later Consuls.
+  'POST /v1/acl/login': sameForAll('403 ACL not found: auth method "none" not found'),
   'GET /debug/pprof/cmdline': { anonymous: refused, narrow: refused, management: '404' },
   // There are no gateways, and so no part of their list.
   'GET /v1/catalog/gateway-services/gw': { narrow: '200 null' },
@@ -249,11 +249,11 @@ const others: Row[] = [
   guarded('PUT /v1/acl/destroy/x', 'acl:write'),
   guarded('PUT /v1/acl/clone/x', 'acl:write', '403'),
   everyone('GET /v1/acl/info/x', '200'),
-  guarded('PUT /v1/acl/auth-method/x', 'acl:write', '500'),
+  guarded('PUT /v1/acl/auth-method/x', 'acl:write', '500', {}),
   guarded('DELETE /v1/acl/auth-method/x', 'acl:write'),
-  guarded('PUT /v1/acl/binding-rule/x', 'acl:write', '500'),
-  guarded('DELETE /v1/acl/binding-rule/x', 'acl:write'),
-  everyone('POST /v1/acl/logout', '403'),
+  guarded('PUT /v1/acl/binding-rule/x', 'acl:write', '500', {}),
+  guarded('DELETE /v1/acl/binding-rule/00000000-0000-0000-0000-000000000009', 'acl:write'),
+  { ...everyone('POST /v1/acl/logout', '403'), needs: ['anyone, answered for the token that asks'] },
   everyone('POST /v1/acl/oidc/auth-url', '403'),
   ...['GET', 'POST'].map((verb) => ({
     ...{ request: `${verb} /v1/rollcall/acl/why?request=GET%20/v1/status/leader`, ...sameForAll('200') },

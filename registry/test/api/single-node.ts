@@ -6,6 +6,7 @@
 import { randomFillSync } from 'node:crypto'
 import { setImmediate as turn } from 'node:timers/promises'
 import { AccessControl, type AclSettings } from '../../src/agent/acl/access-control.ts'
+import { Logins } from '../../src/agent/acl/logins.ts'
 import { ContainerNames } from '../../src/agent/container-names.ts'
 import { Deadlines } from '../../src/agent/deadlines.ts'
 import { EncryptedChannel } from '../../src/agent/encryption/encrypted-channel.ts'
@@ -42,6 +43,7 @@ import type { Io, LogLevel } from '../../src/io/io.ts'
 import { aesGcm } from '../../src/io/node-cipher.ts'
 import { compression } from '../../src/io/node-compression.ts'
 import { gzipped } from '../../src/io/node-gzip.ts'
+import { nodeIssuers } from '../../src/io/node-issuers.ts'
 import { Random } from '../../src/io/random.ts'
 import { firstLevel, type Level, newestLevel } from '../../src/levels.ts'
 import type {
@@ -202,10 +204,14 @@ export class SingleNode {
   }
 
   apply(command: Command): WriteResult {
-    const written = dated(command, this.options.clock.wall())
-    const result = this.store.apply(++this.#index, encodeCommand(written, undefined, this.store.level))
+    const result = this.#outcome(command)
     if ('error' in result) throw new Refused(result.error)
     return { ...result, index: this.#index }
+  }
+
+  #outcome(command: Command) {
+    const written = dated(command, this.options.clock.wall())
+    return this.store.apply(++this.#index, encodeCommand(written, undefined, this.store.level))
   }
 
   /** The index of the last write. */
@@ -314,6 +320,7 @@ export class SingleNode {
       local: this.#local(),
       events: this.events,
       acl: this.acl,
+      logins: this.#logins(),
       security: unprotected(),
       keys: this.#keys(member('golden', 18301, tags), member('golden.dc1', 18302, tags)),
       operator: self.#operator(),
@@ -405,6 +412,21 @@ export class SingleNode {
       statistics: () => ({ raft: { state: 'Leader', term: '2' }, consul: { leader: 'true' } }),
       configuration: () => ({ Datacenter: 'dc1' }),
     }
+  }
+
+  #logins(): Logins {
+    const { clock, log } = this.options
+    const { store, acl } = this
+    return new Logins({
+      ...{ io: { clock, log, issuers: nodeIssuers() }, store, acl, datacenter: this.#identity.datacenter },
+      ...{ replication: { cluster: this.cluster, isLeader: true }, rpc: { register() {} } },
+      forward: {
+        requestLeader: (_method, _request, lead) => lead(),
+        proposeOwn: async (command) => ({ result: this.#outcome(command), index: this.#index }),
+        waitUntilFresh: async () => void (await this.surface.read('default')),
+        expectCluster() {},
+      },
+    })
   }
 
   #snapshots(): Snapshots {

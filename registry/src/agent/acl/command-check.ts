@@ -13,6 +13,7 @@ import { missingPermission, refusedOperations } from './command-permissions.ts'
 /** @param tokenKey '' for the anonymous one @throws PermissionDenied, AclNotFound */
 export function checkCommand(command: Command, tokenKey: string, acl: AccessControl, view: StoreView): void {
   if (!acl.enabled || view.level < aclLevel) return
+  if (isLogout(command, tokenKey, acl, view)) return
   const access = acl.forwardedAccess(tokenKey)
   const missing =
     command.type === 'txn'
@@ -26,6 +27,12 @@ export function checkCommand(command: Command, tokenKey: string, acl: AccessCont
       `this is copied from datacenter "${where}": change it there, with -datacenter=${where} or ?dc=${where}`,
     )
   }
+}
+
+/** A token that a login made may delete itself. */
+function isLogout(command: Command, tokenKey: string, acl: AccessControl, view: StoreView): boolean {
+  if (command.type !== 'acl.token.delete' || command.accessor !== acl.accessorOf(tokenKey)) return false
+  return view.acl.token(command.accessor)?.authMethod !== undefined
 }
 
 /** Whether the command changes what is copied from the primary datacenter, which would undo it. */

@@ -20,6 +20,7 @@ import type {
   TokenAccess,
 } from '../surface.ts'
 import { expectKnown, missingForReplacedChecks, missingPermission, need, sessionNeed } from './command-permissions.ts'
+import type { LoginsSurface } from './logins.ts'
 import { queryRights } from './query-rights.ts'
 import { restrictedLocal } from './restricted-local.ts'
 import { RestrictedView } from './restricted-view.ts'
@@ -87,6 +88,7 @@ export function restrictedSurface(agent: AgentSurface, access: TokenAccess): Age
       },
       waitForEvent: (wait, signal) => agent.events.waitForEvent(wait, signal),
     },
+    logins: restrictedLogins(agent.logins, expect),
     bootstrapAcl: (token) => agent.bootstrapAcl(token),
     aclReplication: () => agent.aclReplication(),
     async renewSession(id) {
@@ -171,6 +173,16 @@ function restrictedNotices(
       if (!access.authorizer.allowsAllBelow('service', 'write', '')) expect('agent', 'write', name)
       notices.tellFor(program, list)
     },
+  }
+}
+
+function restrictedLogins(logins: LoginsSurface, expect: (resource: Resource, access: Access) => void): LoginsSurface {
+  return {
+    async expectUsable(method) {
+      expect('acl', 'write')
+      return logins.expectUsable(method)
+    },
+    login: (request) => logins.login(request),
   }
 }
 

@@ -53,7 +53,7 @@ export class RowAccess {
   }
 
   event({ kind, node, service, key }: ClusterEvent): boolean {
-    if (/^(?:token|policy|role)-/.test(kind)) return this.may('acl', '')
+    if (/^(?:token-|policy-|role-|method-|login|logout)/.test(kind)) return this.may('acl', '')
     if (key !== '') return this.may('key', key)
     return (service === '' || this.may('service', service)) && (node === '' || this.may('node', node))
   }

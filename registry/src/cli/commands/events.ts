@@ -153,6 +153,11 @@ function happening(event: ClusterEventShape): string {
     'role-created': `${acl} created`,
     'role-changed': `${acl} changed`,
     'role-deleted': `${acl} deleted`,
+    'method-created': `auth ${acl} created`,
+    'method-changed': `auth ${acl} changed`,
+    'method-deleted': `auth ${acl} deleted`,
+    login: `login with auth method ${ACLName}`,
+    logout: `logout with auth method ${ACLName}`,
     'events-skipped': `${Count} more, not kept`,
   }
   // A newer agent may know more.

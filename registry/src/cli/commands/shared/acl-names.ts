@@ -21,10 +21,15 @@ export const roleId = (client: AclClient, prefix: string): Promise<string> =>
   idWith(prefix, 'role', async () => (await client.role.list()).map(({ ID }) => ID))
 
 /** A whole id is taken as it is: reading a list may need more permissions. */
-async function idWith(prefix: string, kind: string, all: () => Promise<string[]>): Promise<string> {
+export async function idWith(
+  prefix: string,
+  kind: string,
+  all: () => Promise<string[]>,
+  group: string = kind,
+): Promise<string> {
   if (prefix.length === idLength) return prefix
   const [found, second] = (await all()).filter((id) => id.startsWith(prefix))
-  if (found === undefined) throw new RemediableError(`No such ${kind} ID with prefix: ${prefix}`, seeList(kind))
+  if (found === undefined) throw new RemediableError(`No such ${kind} ID with prefix: ${prefix}`, seeList(group))
   if (second !== undefined)
     throw new RemediableError(`Partial ${kind} ID is not unique`, `${found} and ${second} begin so.`)
   return found

@@ -18,10 +18,14 @@ const metaOf = ({ Hash = '', CreateIndex, ModifyIndex }: Row): [string, string][
   ['Modify Index', String(ModifyIndex)],
 ]
 
-const fields = (rows: readonly [label: string, text: string][], width: number) =>
+export const fields = (rows: readonly [label: string, text: string][], width: number) =>
   rows.map(([label, text]) => `${`${label}:`.padEnd(width)}${text}`)
 
 export const isWithMeta = ({ flagValues }: Pick<Invocation, 'flagValues'>): boolean => flagValues.get('meta') === 'true'
+
+/** With `-meta`, of rows without a hash. */
+export const indexRows = (call: Invocation, row: Row): [string, string][] =>
+  isWithMeta(call) ? metaOf(row).slice(1) : []
 
 /** With the fields in Consul's order. */
 const tokenJson = ({ CreateIndex, ModifyIndex, ...token }: AclTokenShape) => ({ CreateIndex, ModifyIndex, ...token })
@@ -105,7 +109,7 @@ const roleRows = (call: Invocation, role: AclRoleShape): [string, string][] => [
   ...(isWithMeta(call) ? metaOf(role) : []),
 ]
 
-const indented = (lines: readonly string[]) => lines.map((line) => `   ${line}`)
+export const indented = (lines: readonly string[]) => lines.map((line) => `   ${line}`)
 
 export const datacentersText = (names?: readonly string[]): string =>
   `Datacenters: ${names?.length ? names.join(', ') : 'all'}`

@@ -49,6 +49,7 @@ export const eventGroups = {
       ...(['token-created', 'token-changed', 'token-deleted', 'token-expired'] as const),
       ...(['policy-created', 'policy-changed', 'policy-deleted'] as const),
       ...(['role-created', 'role-changed', 'role-deleted'] as const),
+      ...(['method-created', 'method-changed', 'method-deleted', 'login', 'logout'] as const),
     ],
   },
 } satisfies Record<string, EventGroup>

@@ -1,0 +1,102 @@
+/**
+ * Binding rules: what the claims of a login become. A claim fills the place that its rule has for it, once, and the result has to be
+ * one valid name: a claim cannot add a grant, change the kind of one, or choose a template.
+ */
+import { Refused } from '../errors.ts'
+import type { FilterSchema, RowFilter } from '../filter-comparison.ts'
+import { parseFilter } from '../filter-expression.ts'
+import type { MappedClaims } from './jwt-claims.ts'
+import type { JwtConfig } from './jwt-config.ts'
+import type { AclTokenDefinition, AclView, BindingRuleDefinition, Grants } from './model.ts'
+import { isIdentityName, templateFault } from './policy-templates.ts'
+
+type BoundGrants = Required<Grants> & Pick<AclTokenDefinition, 'roles'>
+
+const templateType = 'templated-policy'
+
+/** By `bindType`. */
+const validNames: Readonly<Record<string, (name: string, rule: BindingRuleDefinition) => boolean>> = {
+  service: isIdentityName,
+  node: isIdentityName,
+  role: (name) => /^[\w-]{1,256}$/.test(name),
+  policy: (name) => name.length <= 128 && /^[\w-]+(\/[\w-]+)?$/.test(name),
+  [templateType]: (name, { bindName }) => templateFault({ template: bindName, name }) === undefined,
+}
+
+const claimsSchema: FilterSchema = { fields: { value: { map: 'text' }, list: { map: 'texts' } } }
+
+const selectorOf = ({ selector }: BindingRuleDefinition): RowFilter =>
+  selector === '' ? () => true : parseFilter(selector, claimsSchema)
+
+const invalid = (reason: string) => new Refused(`Invalid Binding Rule: ${reason}`)
+
+/** @param config of its auth method @throws Refused in Consul's words */
+export function expectValidRule(rule: BindingRuleDefinition, config: JwtConfig): void {
+  const { bindType, bindName, bindVariable } = rule
+  try {
+    selectorOf(rule)
+  } catch (cause) {
+    const reason = (cause as Error).message.replace('Failed to create boolean expression evaluator: ', '')
+    throw new Refused(`invalid Binding Rule: Selector is invalid: ${reason}`, { cause })
+  }
+  if (bindType === '') throw invalid('no BindType is set')
+  if (bindName === '') throw invalid('no BindName is set')
+  if (!Object.hasOwn(validNames, bindType)) {
+    throw invalid(`unknown BindType ${JSON.stringify(bindType)}; expected one of ${Object.keys(validNames).join(', ')}`)
+  }
+  if (bindType !== templateType && bindVariable !== '') throw invalid(`BindVars are for the BindType ${templateType}`)
+  const name = filledName(rule, config, () => 'claim')
+  if (validNames[bindType]!(name, rule)) return
+  throw invalid(bindType === templateType ? templateFault({ template: bindName, name })! : 'invalid BindName')
+}
+
+/** @throws Refused for a variable that the method does not map */
+function filledName(rule: BindingRuleDefinition, { values }: JwtConfig, textOf: (name: string) => string): string {
+  const [field, text] = rule.bindType === templateType ? ['BindVars', rule.bindVariable] : ['BindName', rule.bindName]
+  return text.replace(/\$\{([^}]*)(\}?)/g, (_, variable: string, end: string) => {
+    if (end === '') throw invalid(`invalid ${field}: expected "}" but found end of string`)
+    const [, name] = values.find(([, each]) => `value.${each}` === variable.trim()) ?? []
+    if (name === undefined) throw invalid(`invalid ${field}: unknown variable accessed: ${variable}`)
+    return textOf(name)
+  })
+}
+
+/**
+ * The grants of all rules that match. A role or a policy that does not exist gives nothing.
+ * @param place `datacenter`: of node identities
+ * @returns undefined if there are none
+ * @throws Refused if a claim makes an invalid name
+ */
+export function boundGrants(
+  rules: readonly BindingRuleDefinition[],
+  claims: MappedClaims,
+  { config, view, datacenter }: { config: JwtConfig; view: AclView; datacenter: string },
+): BoundGrants | undefined {
+  const bound = rules
+    .filter((rule) => selectorOf(rule)(claims))
+    .map((rule) => ({ ...rule, name: boundName(rule, claims, config) }))
+  const unique = (names: (string | undefined)[]) => [...new Set(names)].filter((each) => each !== undefined).sort()
+  const ofType = (type: string) => bound.filter(({ bindType }) => bindType === type)
+  const named = (type: string) => unique(ofType(type).map(({ name }) => name))
+  const grants: BoundGrants = {
+    policies: unique(named('policy').map((name) => view.policyByName(name)?.id)),
+    roles: unique(named('role').map((name) => view.roleByName(name)?.id)),
+    serviceIdentities: named('service').map((service) => ({ service, datacenters: [] })),
+    nodeIdentities: named('node').map((node) => ({ node, datacenter })),
+    templatedPolicies: unique(ofType(templateType).map(({ bindName, name }) => `${bindName} ${name}`)).map((each) => {
+      const [template = '', name = ''] = each.split(' ')
+      return { template, name, datacenters: [] }
+    }),
+  }
+  return Object.values(grants).some(({ length }) => length > 0) ? grants : undefined
+}
+
+function boundName(rule: BindingRuleDefinition, { value }: MappedClaims, config: JwtConfig): string {
+  const { bindType } = rule
+  // In ASCII only: the Kelvin sign would become the `k` of somebody else's name.
+  const lowered = (text: string) => text.replace(/[A-Z]/g, (letter) => letter.toLowerCase())
+  const filled = filledName(rule, config, (name) => (Object.hasOwn(value, name) ? value[name]! : ''))
+  const name = bindType === 'role' || bindType === 'policy' ? filled : lowered(filled)
+  if (Object.hasOwn(validNames, bindType) && validNames[bindType]!(name, rule)) return name
+  throw new Refused(`computed "${bindType}" bind name for bind target is invalid: ${JSON.stringify(name)}`)
+}

@@ -1,0 +1,116 @@
+/**
+ * The keys with which one auth method verifies tokens. Those of a URL are fetched at the first login, when no known key fits, and when
+ * they are old. Logins need no token, so they share one fetch, and fetches are as rare as wrong secrets may be. While the URL does not
+ * answer, known keys go on working.
+ */
+import { invalidMethod, isObject, type JwtConfig } from '../../acl/jwt-config.ts'
+import { Refused } from '../../errors.ts'
+import type { Io, Issuers, PublicJwk } from '../../io/io.ts'
+import type { Millis } from '../../model.ts'
+import { SecretAttempts } from '../../secret-attempts.ts'
+
+/** A key that its issuer has withdrawn works for at most this long. */
+const keysLifetime: Millis = 10 * 60_000
+
+export class IssuerKeys {
+  readonly config: JwtConfig
+  readonly #io: Pick<Io, 'clock' | 'log'>
+  readonly #issuers: Issuers
+  readonly #attempts: SecretAttempts
+  #keys: PublicJwk[]
+  #fetchedAt: Millis = Number.NEGATIVE_INFINITY
+  #fetch: Promise<void> | undefined
+  /** Of the last fetch. */
+  #failure: string | undefined
+
+  /** @throws Refused for keys or certificates that cannot be read */
+  constructor(config: JwtConfig, issuers: Issuers, io: Pick<Io, 'clock' | 'log'>) {
+    this.config = config
+    this.#io = io
+    this.#issuers = issuers
+    this.#attempts = new SecretAttempts(io.clock)
+    this.#keys = config.keys.map((pem, at) => {
+      const key = issuers.publicKey(pem)
+      if (key !== undefined) return key
+      const reason = 'data does not contain any valid RSA, ECDSA, or ED25519 public keys'
+      throw invalidMethod(`error parsing public key JWTValidationPubKeys[${at}]: ${reason}`)
+    })
+    if (config.authorities !== '' && !issuers.hasCertificates(config.authorities)) {
+      const field = config.keysUrl ? 'JWKSCACert' : 'OIDCDiscoveryCACert'
+      throw invalidMethod(`error checking ${field}: could not parse CA PEM value successfully`)
+    }
+  }
+
+  /** @throws Refused with the words that `nomad setup consul` looks for */
+  async expectReachable(): Promise<void> {
+    await this.#refresh()
+    const field = this.config.keysUrl ? 'JWKSURL' : 'OIDCDiscoveryURL'
+    if (this.#failure !== undefined) throw invalidMethod(`error checking ${field}: ${this.#failure}`)
+  }
+
+  /** @param keyId `kid` of its header @throws Refused */
+  async expectSigned(jwt: string, keyId: unknown): Promise<void> {
+    const isOld = this.#io.clock.now() - this.#fetchedAt > keysLifetime
+    if (!isOld && (await this.#isSigned(jwt, keyId))) return
+    await this.#refresh()
+    if (await this.#isSigned(jwt, keyId)) return
+    const failure = this.#failure === undefined ? '' : `; ${this.#failure}`
+    throw new Refused(`no known key successfully validated the token signature${failure}`)
+  }
+
+  async #isSigned(jwt: string, keyId: unknown): Promise<boolean> {
+    for (const key of this.#keys) {
+      if (keyId !== undefined && key.kid !== undefined && key.kid !== keyId) continue
+      if (await this.#issuers.isSigned(jwt, key, this.config.algorithms)) return true
+    }
+    return false
+  }
+
+  async #refresh(): Promise<void> {
+    if (this.config.keys.length > 0) return
+    if (this.#fetch === undefined && this.#attempts.pause('') === 0) {
+      this.#attempts.countWrong('')
+      this.#fetch = this.#replaceKeys()
+    }
+    await this.#fetch
+  }
+
+  async #replaceKeys(): Promise<void> {
+    try {
+      const url = this.config.keysUrl || (await this.#discoveredUrl())
+      const { keys } = await this.#document(url)
+      if (!Array.isArray(keys)) throw new Error(`expected a list "keys" at ${url}`)
+      this.#keys = keys.filter(isObject)
+      this.#failure = undefined
+    } catch (error) {
+      const failure = `fetching keys failed: ${(error as Error).message}`
+      if (failure !== this.#failure) this.#io.log('warn', 'acl', `auth method: ${failure}`)
+      this.#failure = failure
+    }
+    this.#fetchedAt = this.#io.clock.now()
+    this.#fetch = undefined
+  }
+
+  /** OpenID Connect Discovery 1.0, section 4. */
+  async #discoveredUrl(): Promise<string> {
+    const { discoveryUrl } = this.config
+    const found = await this.#document(`${discoveryUrl.replace(/\/$/, '')}/.well-known/openid-configuration`)
+    if (found.issuer !== discoveryUrl) {
+      throw new Error(`expected the issuer "${discoveryUrl}", the provider names ${JSON.stringify(found.issuer)}`)
+    }
+    const url = URL.parse(String(found.jwks_uri))
+    const schemes = ['https:', new URL(discoveryUrl).protocol]
+    if (url === null || !schemes.includes(url.protocol)) throw new Error('expected a URL with https:// as jwks_uri')
+    return url.href
+  }
+
+  async #document(url: string): Promise<Record<string, unknown>> {
+    const text = await this.#issuers.document(url, this.config.authorities)
+    try {
+      return { ...JSON.parse(text) }
+    } catch {
+      // Without the parser's message, which quotes what the server can read and the client perhaps cannot.
+      throw new Error(`expected JSON at ${url}`)
+    }
+  }
+}

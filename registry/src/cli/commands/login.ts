@@ -1,0 +1,86 @@
+/** `login` exchanges a JSON web token for a token of the cluster, and `logout` ends that token. [door] */
+import { mkdir, rename, rm, writeFile } from 'node:fs/promises'
+import { dirname } from 'node:path'
+import { UnexpectedAnswer } from '../../client/request.ts'
+import { decodeTextFile } from '../../text-file.ts'
+import { datacenterFlag, idleStaleFlag } from '../agent-connection.ts'
+import { type Command, CommandFailed, during, type Invocation } from '../command.ts'
+import { keyValueFlag } from '../key-value-flags.ts'
+import { requiredFlag } from '../required-flag.ts'
+
+export const login: Command = {
+  usage: 'login -method NAME -bearer-token-file FILE -token-sink-file FILE [options]',
+  help: `Prints nothing. Other commands use the token with -token-file.
+
+    $ registry login -method=ci -bearer-token-file=jwt -token-sink-file=token`,
+  takesNoArguments: true,
+  flags: [
+    datacenterFlag,
+    idleStaleFlag,
+    { name: 'method', takes: 'value', value: 'name', help: 'Name of the auth method.' },
+    {
+      name: 'type',
+      takes: 'value',
+      value: 'jwt',
+      oneOf: ['jwt', 'kubernetes'],
+      help: 'Has no effect: the method has the type.',
+    },
+    { name: 'bearer-token-file', takes: 'value', value: 'file', help: 'Has the JSON web token; - is standard input.' },
+    { name: 'token-sink-file', takes: 'value', value: 'file', help: 'Gets the secret; its owner alone can read it.' },
+    {
+      name: 'meta',
+      takes: 'value',
+      value: 'key=value',
+      help: 'For the description of the token. May be given several times.',
+    },
+  ],
+  async run(call: Invocation) {
+    const AuthMethod = requiredFlag(call, 'method')
+    const sink = requiredFlag(call, 'token-sink-file')
+    const source = requiredFlag(call, 'bearer-token-file')
+    const BearerToken = decodeTextFile(await call.readBytes(source), source).trim()
+    if (BearerToken === '') throw new CommandFailed(`No bearer token found in ${source}`)
+    const request = { AuthMethod, BearerToken, Meta: keyValueFlag(call, 'meta') }
+    const { SecretID = '' } = await asked('Error logging in', call.client.acl.login(request))
+    try {
+      await during('Error writing token to file sink', writeSecret(sink, SecretID))
+    } catch (error) {
+      // Nobody else has the secret, and the token may never expire.
+      await call.client.acl.logout(SecretID).catch(() => {})
+      throw error
+    }
+    return 0
+  },
+}
+
+export const logout: Command = {
+  usage: 'logout [options]',
+  help: '    $ registry logout -token-file=token',
+  takesNoArguments: true,
+  flags: [datacenterFlag, idleStaleFlag],
+  async run({ client }: Invocation) {
+    await asked('Error destroying token', client.acl.logout())
+    return 0
+  },
+}
+
+/** A refusal says all there is to say: the usual advice after a 403, about the rights of a token, would mislead. */
+function asked<T>(step: string, request: Promise<T>): Promise<T> {
+  return during(step, request).catch((error: Error) => {
+    throw error.cause instanceof UnexpectedAnswer && error.cause.status === 403
+      ? new CommandFailed(error.message)
+      : error
+  })
+}
+
+/** By a new file: one that is there may be readable for others, and a program may be reading it. */
+async function writeSecret(path: string, secret: string): Promise<void> {
+  const temporary = `${path}.${process.pid}.tmp`
+  await mkdir(dirname(path), { recursive: true, mode: 0o700 })
+  await writeFile(temporary, secret, { mode: 0o600, flag: 'wx' })
+  try {
+    await rename(temporary, path)
+  } finally {
+    await rm(temporary, { force: true })
+  }
+}
