@@ -38,6 +38,7 @@ const putMethod = {
 }
 const putRule = { ...aclWrite, answer: decoding('BindingRule decoding failed', writeRule) }
 const open = { permission: 'open', needsAcl: true } as const
+const jwtInstead = 'the type jwt also takes the tokens of Kubernetes and of OIDC providers'
 const noBrowsers = 'logins in a browser are not supported here; POST /v1/acl/login takes the JWT of an OIDC provider'
 
 export const aclLoginEndpoints: Endpoints = {
@@ -126,16 +127,19 @@ async function writeMethod(call: EndpointCall): Promise<HttpResponse<AuthMethodS
   if (former !== undefined && former.type !== method.type)
     throw new Refused('the Type field of an Auth Method is immutable')
   expectValidMethod(method, surface.acl.primary?.datacenter)
-  await surface.logins.expectUsable(method)
+  if (method.type === 'jwt') await surface.logins.expectUsable(method)
   await writeAcl(call, { type: 'acl.method.set', method })
+  if (method.type !== 'jwt') {
+    const outcome = 'An auth method of type kubernetes is stored without its ServiceAccountJWT, and refuses all logins'
+    call.services.log('warn', 'acl', `${outcome}: ${jwtInstead}`, { method: name })
+  }
   return json(call, { ...consulMethod(method), ...stamps(surface.view.acl.authMethod(name)) })
 }
 
 /** @param primary undefined: this datacenter has no other as its primary one */
 function expectValidMethod({ type, tokenLifetime, locality }: AuthMethodDefinition, primary: string | undefined): void {
-  if (type !== 'jwt') {
-    const instead = 'the type jwt also takes the tokens of Kubernetes and of OIDC providers'
-    throw invalidMethod(`Type should be one of: [jwt], received ${JSON.stringify(type)}; ${instead}`)
+  if (type !== 'jwt' && type !== 'kubernetes') {
+    throw invalidMethod(`Type should be one of: [jwt], received ${JSON.stringify(type)}; ${jwtInstead}`)
   }
   const lifetime = `MaxTokenTTL ${formatDuration(tokenLifetime)}`
   if (tokenLifetime !== 0 && tokenLifetime < 60_000) throw new Refused(`${lifetime} cannot be less than 1m0s`)
@@ -186,6 +190,10 @@ async function writeRule(call: EndpointCall): Promise<HttpResponse<BindingRuleSh
   if (rule.method === '') throw new Refused('Invalid Binding Rule: no AuthMethod is set')
   const method = view.authMethod(rule.method)
   if (method === undefined) throw new Refused(missingMethod(rule.method))
+  if (method.type !== 'jwt')
+    throw new Refused(
+      `auth method "${method.name}" has the type ${method.type}, which refuses all logins: ${jwtInstead}`,
+    )
   expectValidRule(rule, jwtConfig(method.config))
   await writeAcl(call, { type: 'acl.rule.set', rule, create })
   return json(call, { ...consulRule(rule), ...stamps(call.surface.view.acl.bindingRule(id)) })

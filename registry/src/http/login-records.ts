@@ -57,8 +57,9 @@ export function consulRule(rule: BindingRuleDefinition): BindingRuleRequest & { 
   }
 }
 
-/** @throws BadRequest */
+/** Without the secret of a method of type `kubernetes`: it has no use here, and every agent would have it. @throws BadRequest */
 export function methodOf(fields: JsonFields): AuthMethodDefinition {
+  const config = Object.entries(fields.map('Config', (value) => value) ?? {})
   return {
     name: fields.text('Name'),
     type: fields.text('Type'),
@@ -66,7 +67,7 @@ export function methodOf(fields: JsonFields): AuthMethodDefinition {
     description: fields.text('Description'),
     tokenLifetime: Math.ceil(fields.duration('MaxTokenTTL')),
     locality: fields.text('TokenLocality'),
-    config: sortedJson(fields.map('Config', (value) => value) ?? {}),
+    config: sortedJson(Object.fromEntries(config.filter(([name]) => !/^ServiceAccountJWT$/i.test(name)))),
   }
 }
 

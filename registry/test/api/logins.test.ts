@@ -68,12 +68,21 @@ describe('auth methods and binding rules', () => {
     assert.deepEqual(Object.keys(replaced), ['Name', 'Type', 'Config', 'CreateIndex', 'ModifyIndex'])
   })
 
+  it('of type kubernetes are stored without their secret, and their rules and logins are refused in words', async () => {
+    const { ask, rule, login } = await guardedNode()
+    const Config = { Host: 'https://cluster.test', ServiceAccountJWT: 'secret' }
+    await ask('PUT /v1/acl/auth-method', { Name: 'ci', Type: 'kubernetes', Config })
+    assert.deepEqual((await ask('GET /v1/acl/auth-method/ci')).json().Config, { Host: Config.Host })
+    for (const { said } of [await rule('service', 'web'), await login()])
+      assert.match(said, /^500 .* has the type kubernetes.* type jwt/)
+  })
+
   it('are refused with the reason', async () => {
     const { method, rule } = await guardedNode()
     const invalid = '500 Invalid Auth Method: '
     const methods: [object, object, string][] = [
       [withKey, { Name: '' }, `${invalid}no Name is set`],
-      [withKey, { Type: 'kubernetes' }, `${invalid}Type should be one of: [jwt], received "kubernetes"`],
+      [withKey, { Type: 'oidc' }, `${invalid}Type should be one of: [jwt], received "oidc"`],
       [withKey, { MaxTokenTTL: '1s' }, '500 MaxTokenTTL 1s cannot be less than 1m0s'],
       [withKey, { MaxTokenTTL: '48h' }, '500 MaxTokenTTL 48h0m0s cannot be more than 24h0m0s'],
       [withKey, { TokenLocality: 'x' }, `${invalid}TokenLocality should be one of`],

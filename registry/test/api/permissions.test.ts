@@ -96,7 +96,8 @@ async function recordedNode() {
       if (response.ok) return response.body!.cancel().then(() => '200 ')
     }
     const { status, text } = await node.request(method, named(path), sent, headers)
-    return `${status} ${formerText(path, text).trimEnd()}`
+    // Only their secrets tell the tokens that a reader gets from those that a writer gets.
+    return `${status} ${(path === '/v1/acl/tokens' ? text : formerText(path, text)).trimEnd()}`
   }
   assert.match(await ask({ request: 'PUT /v1/acl/bootstrap', body: { BootstrapSecret: managementSecret } }), /^200/)
   for (const step of recorded.setup) {
