@@ -97,7 +97,7 @@ async function recordedNode() {
     }
     const { status, text } = await node.request(method, named(path), sent, headers)
     // Only their secrets tell the tokens that a reader gets from those that a writer gets.
-    return `${status} ${(path === '/v1/acl/tokens' ? text : formerText(path, text)).trimEnd()}`
+    return `${status} ${(path === '/v1/acl/tokens' && status === 200 ? text : formerText(path, text)).trimEnd()}`
   }
   assert.match(await ask({ request: 'PUT /v1/acl/bootstrap', body: { BootstrapSecret: managementSecret } }), /^200/)
   for (const step of recorded.setup) {
