@@ -29,6 +29,9 @@ const bodies: Record<string, unknown> = {
     { Service: { Verb: 'set', Node: 'golden', Service: { ID: 'web-1', Service: 'web' } } },
   ],
   'POST /v1/internal/acl/authorize': [],
+  'PUT /v1/config': { Kind: 'service-defaults', Name: 'web' },
+  'POST /v1/connect/intentions': { SourceName: 'b', DestinationName: 'web', Action: 'allow' },
+  'PUT /v1/connect/intentions/:intention': { SourceName: 'a', DestinationName: 'web', Action: 'allow' },
   'PUT /v1/rollcall/notices/:program': [],
 }
 
@@ -37,6 +40,7 @@ const rules = [
   ...['agent', 'event', 'key', 'node', 'query', 'service', 'session'].map(
     (name) => `${name}_prefix "" { policy = "write" }`,
   ),
+  'service "web" { policy = "write" intentions = "write" }',
   'operator = "write"',
   'keyring = "write"',
 ].join('\n')
@@ -56,6 +60,7 @@ export class ReferenceAgent {
     ['check_id', 'service:web-1'],
     ['node', 'golden'],
     ['state', 'any'],
+    ['entry', 'service-defaults/web'],
   ])
 
   private constructor() {
@@ -90,6 +95,7 @@ export class ReferenceAgent {
     const made = {
       session: await agent.#ask('PUT /v1/session/create', {}),
       query: await agent.#ask('POST /v1/query', { Name: 'q', Service: { Service: 'web' } }),
+      intention: await agent.#ask('POST /v1/connect/intentions', bodies['PUT /v1/connect/intentions/:intention']),
       role: await agent.#ask('PUT /v1/acl/role', { Name: 'a' }),
     }
     for (const [name, { text }] of Object.entries(made)) agent.#names.set(name, JSON.parse(text).ID)
@@ -101,7 +107,8 @@ export class ReferenceAgent {
 
   /** @param request `GET /v1/kv/:key` */
   async factsOf(request: string): Promise<EndpointFacts> {
-    const sent = request.replace(/:(\w+)/, (_, name: string) => this.#names.get(name) ?? 'a')
+    const names = /\/intentions\/\w/.test(request) ? '?source=a&destination=web&by=destination&name=web' : ''
+    const sent = request.replace(/:(\w+)/, (_, name: string) => this.#names.get(name) ?? 'a') + names
     // The answer of a stream has no end.
     const waitsWith =
       request.startsWith('GET ') && !request.endsWith('/stream') ? await this.#waitParameter(sent) : undefined
@@ -126,7 +133,7 @@ export class ReferenceAgent {
     const { headers } = await this.#ask(sent)
     const hash = headers.get('x-consul-contenthash')
     const index = headers.get('x-consul-index')
-    const target = hash !== null ? `${sent}?hash=${hash}` : `${sent}?index=${index ?? 1}`
+    const target = sent + (sent.includes('?') ? '&' : '?') + (hash !== null ? `hash=${hash}` : `index=${index ?? 1}`)
     const waits = () => this.#node.parked + this.#eventWaits
     const before = waits()
     let hasAnswer = false

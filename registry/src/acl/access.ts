@@ -8,6 +8,7 @@ export const resources = [
   'intention',
   'key',
   'keyring',
+  'mesh',
   'node',
   'operator',
   'query',
@@ -23,7 +24,7 @@ export type Access = 'read' | 'list' | 'write'
 export interface Need {
   resource: Resource
   access: Access
-  /** '' for `acl`, `keyring` and `operator`. */
+  /** '' for `acl`, `keyring`, `mesh` and `operator`. */
   name: string
   /** The name is from the state, not from the request: a refusal tells it only to a token that may read it. */
   isLookedUp?: true

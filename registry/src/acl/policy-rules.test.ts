@@ -89,7 +89,7 @@ session "" { policy = "write" }
 key "app/" { policy = "read" sop = 1 }
 service_prefix "web-*" { policy = "read" }`
     assert.deepEqual(readPolicy(text, 'p').warnings, [
-      'line 2: "sevice" has no effect: expected agent, event, key, node, query, service, session, each also with _prefix; acl, keyring or operator',
+      'line 2: "sevice" has no effect: expected agent, event, key, node, query, service, session, each also with _prefix; acl, keyring, mesh or operator',
       'line 3: session "" covers the empty name alone; session_prefix "" covers all',
       'line 4: "sop" has no effect in a rule for keys',
       'line 4: key "app/" covers this key alone; key_prefix "app/" covers everything below it',

@@ -100,7 +100,7 @@ class PolicyReader {
   /** @throws BadRequest */
   add(given: string, value: HclValue): void {
     const kind = kindOf(given.toLowerCase(), this.#language)
-    if (/^(?:mesh|peering)$/i.test(given)) {
+    if (given.toLowerCase() === 'peering') {
       this.#warn(given, `"${given}" is stored and has no effect: there is no service mesh`)
     } else if (kind === undefined) {
       this.#warn(given, `"${given}" has no effect: expected ${kindsText(this.#language)}`)
@@ -176,7 +176,7 @@ function kindOf(word: string, language: PolicyLanguage): Kind | undefined {
 
 function kindsText(language: PolicyLanguage): string {
   const also = language === 'legacy' ? '' : ', each also with _prefix'
-  return `${namedKinds.join(', ')}${also}; acl, keyring or operator`
+  return `${namedKinds.join(', ')}${also}; acl, keyring, mesh or operator`
 }
 
 const levels = ['read', 'list', 'write', 'deny'] as const

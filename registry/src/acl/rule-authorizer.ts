@@ -71,6 +71,8 @@ export class RuleAuthorizer implements Authorizer {
   constructor(rules: readonly Rule[], allowsByDefault: boolean) {
     this.#allowsByDefault = allowsByDefault
     const byResource = Map.groupBy(rules, ({ resource }) => resource)
+    // As in Consul, the rule for `operator` counts for `mesh`, unless there is one for that.
+    if (!byResource.has('mesh')) byResource.set('mesh', byResource.get('operator') ?? [])
     this.#indexes = new Map([...byResource].map(([resource, its]) => [resource, new RuleIndex(its)]))
   }
 

@@ -3,7 +3,7 @@ import type { Access, Need, Resource } from './access.ts'
 
 export interface Rule {
   resource: Resource
-  /** '' for `acl`, `keyring` and `operator`. */
+  /** '' for `acl`, `keyring`, `mesh` and `operator`. */
   name: string
   /** The rule covers all names that begin with `name`. */
   isPrefix: boolean
@@ -18,10 +18,10 @@ export interface Rule {
 }
 
 /** These have one rule, for no name. */
-type NamelessResource = 'acl' | 'keyring' | 'operator'
+type NamelessResource = 'acl' | 'keyring' | 'mesh' | 'operator'
 
 export function isNameless(resource: Resource): resource is NamelessResource {
-  return resource === 'acl' || resource === 'keyring' || resource === 'operator'
+  return resource === 'acl' || resource === 'keyring' || resource === 'mesh' || resource === 'operator'
 }
 
 /** As a policy has it: `key_prefix "app/" = "read"`. */

@@ -115,6 +115,12 @@ export const commandGroups: readonly CommandGroup[] = [
     $ registry catalog services -tags`,
   },
   {
+    name: 'config',
+    summary: 'Stores entries for a service mesh, without effect',
+    help: 'For scripts that were written for Consul. The configuration of an agent is checked by "validate".',
+  },
+  { name: 'intention', summary: 'Stores who may talk to whom in a service mesh, without effect' },
+  {
     name: 'kv',
     summary: 'Reads and writes keys',
     help: `Write a value, read it, and remove it:
@@ -360,6 +366,28 @@ export const commands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/completion.ts')).completion(commandTable),
   },
   {
+    name: 'config delete',
+    summary: 'Removes a configuration entry',
+    load: async () => (await import('./commands/config.ts')).configDelete,
+  },
+  {
+    name: 'config list',
+    summary: 'Lists the configuration entries of a kind',
+    readOnly: true,
+    load: async () => (await import('./commands/config.ts')).configList,
+  },
+  {
+    name: 'config read',
+    summary: 'Shows a configuration entry',
+    readOnly: true,
+    load: async () => (await import('./commands/config.ts')).configRead,
+  },
+  {
+    name: 'config write',
+    summary: 'Stores a configuration entry, which has no effect',
+    load: async () => (await import('./commands/config.ts')).configWrite,
+  },
+  {
     name: 'debug',
     summary: 'Records what an agent does, for somebody who helps from afar',
     readOnly: true,
@@ -405,6 +433,40 @@ export const commands: readonly CommandEntry[] = [
     summary: 'Shows what the agent says of itself',
     readOnly: true,
     load: async () => (await import('./commands/info.ts')).info,
+  },
+  {
+    name: 'intention check',
+    summary: 'Says whether a service mesh would allow a connection',
+    readOnly: true,
+    load: async () => (await import('./commands/intention.ts')).intentionCheck,
+  },
+  {
+    name: 'intention create',
+    summary: 'Stores an intention, which has no effect',
+    load: async () => (await import('./commands/intention.ts')).intentionCreate,
+  },
+  {
+    name: 'intention delete',
+    summary: 'Removes an intention',
+    load: async () => (await import('./commands/intention.ts')).intentionDelete,
+  },
+  {
+    name: 'intention get',
+    summary: 'Shows an intention',
+    readOnly: true,
+    load: async () => (await import('./commands/intention.ts')).intentionGet,
+  },
+  {
+    name: 'intention list',
+    summary: 'Lists the intentions',
+    readOnly: true,
+    load: async () => (await import('./commands/intention.ts')).intentionList,
+  },
+  {
+    name: 'intention match',
+    summary: 'Lists the intentions that can count for a service',
+    readOnly: true,
+    load: async () => (await import('./commands/intention.ts')).intentionMatch,
   },
   {
     name: 'join',

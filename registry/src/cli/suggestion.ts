@@ -43,7 +43,6 @@ export const synonyms: Readonly<Record<string, string | readonly string[]>> = {
   check: ['doctor', 'validate'],
   cat: 'kv get',
   cluster: ['status', 'members'],
-  config: ['validate', 'info'],
   cordon: 'maint on',
   delete: ['kv delete', 'services deregister'],
   deregister: 'services deregister',
@@ -129,7 +128,6 @@ export const absentCommands: ReadonlyMap<string, string> = new Map([
   ['operator utilization', 'There is no licence to report to here: "operator usage instances" counts the services.'],
   ['resource', 'There is no API of resources here: "services" and "catalog nodes" show the catalog.'],
   ['connect', noMesh],
-  ['intention', noMesh],
 ])
 
 /**

@@ -164,12 +164,12 @@ function sendable({ TemplatedPolicies, ...rest }: AclGrantsShape): AclGrantsShap
   return TemplatedPolicies?.length ? { ...rest, TemplatedPolicies } : rest
 }
 
-function expectOk(response: ApiResponse): ApiResponse {
+export function expectOk(response: ApiResponse): ApiResponse {
   if (response.status !== 200) throw new UnexpectedAnswer(response.status, response.text)
   return response
 }
 
-function parsed<T>({ status, text }: ApiResponse): T {
+export function parsed<T>({ status, text }: ApiResponse): T {
   try {
     return JSON.parse(text) as T
   } catch (error) {

@@ -51,6 +51,7 @@ import type { NamingScheme } from '../container-marks.ts'
 import type { Index, Millis } from '../model.ts'
 import type { Notice } from '../notices.ts'
 import { AclClient } from './acl.ts'
+import { MeshClient } from './mesh.ts'
 import { agentPath } from './path.ts'
 import {
   type ApiRequest,
@@ -128,10 +129,13 @@ export class Client {
   constructor(options: ClientOptions) {
     this.#options = options
     this.acl = new AclClient(options)
+    this.mesh = new MeshClient(options)
   }
 
   /** Tokens, policies and roles. */
   readonly acl: AclClient
+  /** Configuration entries and intentions. */
+  readonly mesh: MeshClient
 
   readonly kv = {
     /** Undefined when the key does not exist. */

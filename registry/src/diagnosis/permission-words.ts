@@ -1,9 +1,9 @@
 /** Permissions in words: `change the key app/a`, `keys that begin with app/`. */
 import type { Access, Need, Resource } from '../acl/access.ts'
-import type { Rule } from '../acl/rules.ts'
+import { isNameless, type Rule } from '../acl/rules.ts'
 
 /** Of resources with names: one, all, and those whose names begin alike. */
-const named: Readonly<Record<Exclude<Resource, 'acl' | 'keyring' | 'operator'>, readonly [string, string, string]>> = {
+const named: Readonly<Record<Exclude<Resource, keyof typeof nameless>, readonly [string, string, string]>> = {
   agent: ['the agent', 'all agents', 'agents'],
   event: ['the event', 'all events that users fire', 'events'],
   intention: ['intentions for', 'all intentions', 'intentions for services'],
@@ -17,11 +17,12 @@ const named: Readonly<Record<Exclude<Resource, 'acl' | 'keyring' | 'operator'>, 
 const nameless = {
   acl: 'tokens, policies and roles',
   keyring: 'the keys of gossip',
+  mesh: 'the settings of a service mesh',
   operator: 'the servers and their settings',
 }
 
 export function subjectWords({ resource, name, isPrefix }: Pick<Rule, 'resource' | 'name' | 'isPrefix'>): string {
-  if (resource === 'acl' || resource === 'keyring' || resource === 'operator') return nameless[resource]
+  if (isNameless(resource)) return nameless[resource]
   const [one, all, some] = named[resource]
   if (!isPrefix) return `${one} ${name}`
   return name === '' ? all : `${some} that begin with ${name}`
@@ -46,7 +47,7 @@ export const levelWords: Readonly<Record<Rule['level'], string>> = {
 
 /** A line for a policy: `key "app/a" { policy = "write" }`. */
 export function allowingRule({ resource, access, name }: Need): string {
-  if (resource === 'acl' || resource === 'keyring' || resource === 'operator') return `${resource} = "${access}"`
+  if (isNameless(resource)) return `${resource} = "${access}"`
   const kind = isAboutMany({ resource, access, name }) ? `${resource}_prefix` : resource
   return `${kind} ${JSON.stringify(name)} { policy = "${access}" }`
 }

@@ -175,7 +175,7 @@ const texts = (fields: JsonFields, name: string) => (fields.has(name) ? fields.t
 const goEpoch = 62_135_596_800
 
 /** A time as Go encodes it: version, seconds since the year 1, nanoseconds, minutes east of Greenwich (-1: UTC). */
-function goTime(wall: Millis): Buffer {
+export function goTime(wall: Millis): Buffer {
   const bytes = Buffer.alloc(15)
   bytes[0] = 1
   if (wall !== 0) {
@@ -187,7 +187,7 @@ function goTime(wall: Millis): Buffer {
 }
 
 /** 0 for none. @throws Refused for what is no time: a token must not outlive its own */
-function millisOf(fields: JsonFields, name: string): Millis {
+export function millisOf(fields: JsonFields, name: string): Millis {
   const value = fields.any(name)
   if (value === undefined || value === null) return 0
   if (!(value instanceof Uint8Array) || value.length < 15) throw new Refused(`${name} is no time`)

@@ -17,11 +17,13 @@ import { agentTokenEndpoints } from './agent-tokens.ts'
 import { catalogEndpoints } from './catalog.ts'
 import { clusterEventEndpoints } from './cluster-events.ts'
 import { clusterStatusEndpoints } from './cluster-status.ts'
+import { configEntryEndpoints } from './config-entries.ts'
 import { coordinateEndpoints } from './coordinates.ts'
 import type { Endpoints } from './endpoint.ts'
 import { eventEndpoints } from './events.ts'
 import { healthEndpoints } from './health.ts'
 import { hostEndpoints } from './host.ts'
+import { intentionEndpoints } from './intentions.ts'
 import { keyringEndpoints } from './keyring.ts'
 import { kvEndpoints } from './kv.ts'
 import { levelEndpoints } from './levels.ts'
@@ -85,6 +87,11 @@ export const endpointSections: readonly EndpointSection[] = [
     title: 'Tokens from before Consul 1.4',
     text: 'They have rules of their own instead of policies, and are named by their secrets.',
     endpoints: [aclLegacyEndpoints],
+  },
+  {
+    title: 'Configuration entries and intentions',
+    text: 'They are stored and given back, and have no effect: there is no service mesh, and `deny` stops no connection.',
+    endpoints: [configEntryEndpoints, intentionEndpoints],
   },
   { title: "For dashboards written for Consul's web page", endpoints: [uiEndpoints] },
   {

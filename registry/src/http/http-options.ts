@@ -23,6 +23,8 @@ export interface HttpSettings {
   /** Replaces addresses of nodes and services of other datacenters by their WAN addresses (`translate_wan_addrs`). */
   translateWanAddresses: boolean
   sessionTtlMin: Millis
+  /** `default_intention_policy`; absent: the default policy of access control. */
+  defaultIntentionPolicy?: 'allow' | 'deny' | undefined
   /** `http_config.response_headers`, for every response of an endpoint. */
   responseHeaders: Readonly<Record<string, string>>
   /** `http_config.block_endpoints`: prefixes of paths that are refused with 403. */

@@ -50,11 +50,6 @@ export const meshEndpoints: Endpoints = {
   },
   'GET /v1/discovery-chain/:service': { summary: 'Refused: the mesh is off.', ...ofService, answer: chain },
   'POST /v1/discovery-chain/:service': { summary: 'Refused: the mesh is off.', ...ofService, answer: chain },
-  'GET /v1/connect/intentions': {
-    summary: 'An empty list of rules of a mesh.',
-    permission: 'rows',
-    answer: nothing(undefined, { fields: {} }, 'none'),
-  },
   'GET /v1/agent/connect/ca/roots': {
     summary: 'Refused: the mesh is off.',
     permission: 'open',
@@ -78,14 +73,14 @@ export const meshEndpoints: Endpoints = {
  * @param filterSchema undefined: Consul ignores `?filter` there
  */
 function nothing(
-  missing: string | undefined,
+  missing: string,
   filterSchema: FilterSchema | undefined,
   index: 'of the service' | 'none',
 ): EndpointHandler {
   return async (call) => {
     const read = catalogRead(call)
     const { name, query } = call
-    if (name === '' && missing !== undefined) throw new BadRequest(missing)
+    if (name === '') throw new BadRequest(missing)
     if (filterSchema === checkServiceNodeSchema) passingOnly(query)
     const topics: Topic[] = index === 'none' ? [] : [{ kind: 'service', service: name }]
     const value: never[] = []

@@ -6,7 +6,7 @@
 import { Refused } from '../errors.ts'
 
 /** Fields of a record that stay bytes; all others of that type are decoded as text. */
-const bytesNames = new Set(['Value', 'CreateTime', 'ExpirationTime'])
+const bytesNames = new Set(['Value', 'CreateTime', 'ExpirationTime', 'CreatedAt', 'UpdatedAt'])
 /** Larger than any valid record: a log entry could not hold it. */
 const recordBytesMax = 8 * 1024 * 1024
 const depthMax = 64
@@ -24,6 +24,12 @@ export class MessagePackDecoder {
   #at = 0
   /** Number of values in the current record. */
   #values = 0
+  readonly #isBytes: (name: string, depth: number) => boolean
+
+  /** @param isBytes whether a field stays bytes; those of a record itself have depth 0 */
+  constructor(isBytes = (name: string, depth: number) => depth === 0 && bytesNames.has(name)) {
+    this.#isBytes = isBytes
+  }
 
   add(piece: Uint8Array): void {
     const rest = this.#bytes.subarray(this.#at)
@@ -32,12 +38,12 @@ export class MessagePackDecoder {
   }
 
   /** The next complete value; undefined when more bytes are needed. @throws Refused for invalid MessagePack */
-  next(): unknown {
+  next(asBytes = false): unknown {
     const start = this.#at
     if (start === this.#bytes.length) return undefined
     this.#values = 0
     try {
-      return this.#value(false, 0)
+      return this.#value(asBytes, 0)
     } catch (error) {
       if (error !== missing) throw error
       this.#at = start
@@ -117,7 +123,7 @@ export class MessagePackDecoder {
     const map: Record<string, unknown> = {}
     for (let left = size; left > 0; left--) {
       const name = String(this.#value(false, expectShallow(depth)))
-      const value = this.#value(depth === 0 && bytesNames.has(name), depth + 1)
+      const value = this.#value(this.#isBytes(name, depth), depth + 1)
       if (name !== '__proto__') map[name] = value
       else Object.defineProperty(map, name, { value, enumerable: true, configurable: true, writable: true })
     }

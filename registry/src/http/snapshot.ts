@@ -12,6 +12,7 @@ import type { StoreView } from '../store/view.ts'
 import { formerAclRows } from './acl-records.ts'
 import { readArchive, writeArchive } from './archive.ts'
 import { bodyChunks, readBody } from './body.ts'
+import { warnOfNoEffect } from './config-entries.ts'
 import { forwardRequest } from './datacenter-forwarding.ts'
 import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { needs } from './permissions.ts'
@@ -173,6 +174,7 @@ async function restoreArchive(
       const what = isKept ? newerAclWords : (settingWords[type] ?? 'tokens, policies and roles')
       leftOut.set(what, (leftOut.get(what) ?? 0) + 1)
     }
+    if (newer.some(([type, needed]) => type === 'config.set' && needed <= level)) call.once(warnOfNoEffect)
     for (const [what, count] of leftOut) {
       call.services.log('warn', 'consul', `the snapshot has ${what}, which this cluster does without: left out`, {
         count,
@@ -243,5 +245,6 @@ const settingWords: Readonly<Record<string, string>> = {
   'acl.rule.set': 'binding rules',
   'catalog.register': 'Ports, SocketPath or Locality of services',
   'naming.set': 'names of projects for containers',
+  'config.set': 'configuration entries and intentions',
   'defaultChecks.set': 'default checks for containers',
 }

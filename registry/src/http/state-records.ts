@@ -1,7 +1,7 @@
 /**
  * Reads and writes `state.bin` of Consul 1.8: a header, then records, each a type byte and a map in MessagePack. So we
- * can restore Consul's backups, and Consul ours. What only Consul has (intentions, certificates, configuration
- * entries) is skipped; the indexes in an archive are not used.
+ * can restore Consul's backups, and Consul ours. What only Consul has (certificates, peerings)
+ * is skipped; the indexes in an archive are not used.
  */
 
 import { pack } from 'msgpackr/pack'
@@ -26,6 +26,7 @@ import type { StateExport } from '../store/view.ts'
 import { parseDuration } from '../words/duration.ts'
 import { aclKinds, aclRecords, aclRow } from './acl-records.ts'
 import { registerCommand } from './catalog.ts'
+import { ConfigRecordReader, configRecordKinds, configRecords } from './config-records.ts'
 import { consulNodeCoordinate } from './coordinates.ts'
 import { JsonFields } from './decode-json.ts'
 import { loginKinds, loginRecords, loginRow } from './login-records.ts'
@@ -42,15 +43,13 @@ type Digest = (text: string) => string
 const kinds = { register: 0, pair: 2, session: 3, coordinates: 6, query: 7, autopilot: 9 } as const
 
 /**
- * Records that another cluster does not need: tombstones, table indexes, parts of large commands, federation states,
+ * Records that another cluster does not need: tombstones, parts of large commands, federation states,
  * internal data; and the certificates that every Consul creates, used or not.
  */
-const ignoredKinds = new Set([5, 13, 14, 15, 16, 29, 30, 31])
+const ignoredKinds = new Set([5, 13, 14, 15, 29, 30, 31])
 /** Records that are skipped with a warning. */
 const unsupportedKinds: Readonly<Record<number, string>> = {
   4: 'ACLs of former versions',
-  12: 'intentions',
-  22: 'configuration entries',
 }
 
 /** Approximate size of a piece. */
@@ -100,6 +99,7 @@ function* recordsOf(everything: StateExport, digest: Digest): Generator<[kind: n
   if (everything.acl !== undefined) yield* loginRecords(everything.acl, stamps, nanoseconds)
   for (const pair of everything.pairs()) yield [kinds.pair, pairRecord(pair)]
   for (const query of everything.queries()) yield [kinds.query, { ...consulQuery(query), ...stamps(query) }]
+  yield* configRecords([...everything.configEntries()], digest, stamps)
   if (everything.autopilot !== undefined) yield [kinds.autopilot, autopilotRecord(everything.autopilot)]
 }
 
@@ -169,6 +169,7 @@ export class StateReader {
   readonly #datacenter: string
   readonly #digest: Digest
   readonly #records = new MessagePackDecoder()
+  readonly #configRecords = new ConfigRecordReader()
   #begun = false
   /** Type of the next record. */
   #kind: number | undefined
@@ -215,12 +216,13 @@ export class StateReader {
     if (!this.#begun || this.#kind !== undefined || !this.#records.isEmpty) {
       throw new Refused('failed to restore snapshot: the state ends in the middle of a record')
     }
+    for (const entry of this.#configRecords.finish()) this.#addEntry(entry)
     return this.#takePart()
   }
 
   #next(): unknown {
     try {
-      return this.#records.next()
+      return this.#records.next(this.#kind === configRecordKinds.entry)
     } catch (cause) {
       throw new Refused(`failed to restore snapshot: ${(cause as Error).message}`, { cause })
     }
@@ -274,6 +276,11 @@ export class StateReader {
           rows.push(aclRow(kind, new JsonFields(record, 'ACL'), this.#digest))
           this.#characters += 1000
           return
+        case configRecordKinds.intention:
+        case configRecordKinds.tableIndex:
+        case configRecordKinds.entry:
+          this.#addEntry(this.#configRecords.read(kind, record))
+          return
         default:
           if (!ignoredKinds.has(kind)) this.#skip(unsupportedKinds[kind] ?? `records of kind ${kind}`)
       }
@@ -281,6 +288,13 @@ export class StateReader {
       const reason = (cause as Error).message.replace(/^Request decode failed: (json: )?/, '')
       throw new Refused(`failed to restore snapshot: a record of kind ${kind} makes no sense: ${reason}`, { cause })
     }
+  }
+
+  #addEntry(entry: ReturnType<ConfigRecordReader['read']>): void {
+    if (typeof entry === 'string') this.#skip(entry)
+    if (typeof entry !== 'object') return
+    this.#part.rows.push({ type: 'config.set', entry })
+    this.#characters += entry.json.length
   }
 
   #skip(what: string): void {

@@ -5,6 +5,7 @@
 import type { ConfigEntry, ConfigEntryDefinition, Index } from '../model.ts'
 import type { Result } from './command.ts'
 import { expectIndex, expectRecord, expectText, type Fields } from './command-validation.ts'
+import { type Intention, type IntentionQuery, intentionsIn } from './intentions.ts'
 import { rowKey } from './rows.ts'
 import { Table } from './table.ts'
 import type { Indexed } from './view.ts'
@@ -14,7 +15,7 @@ import type { Watchers } from './watchers.ts'
 export type ConfigCommand =
   /** The same content again is accepted whatever `cas` is, and changes nothing. */
   | { type: 'config.set'; entry: ConfigEntryDefinition; cas?: Index }
-  /** Without `cas`, a missing entry is not an error. */
+  /** A missing entry counts as deleted whatever `cas` is, as in Consul. */
   | { type: 'config.delete'; kind: string; name: string; cas?: Index }
 
 export const configShapes: Readonly<Record<ConfigCommand['type'], (command: Fields) => void>> = {
@@ -52,8 +53,14 @@ export class ConfigEntries {
     return { changed: this.#state.changed, entries: this.#state.entries.clone() }
   }
 
-  all(): Indexed<ConfigEntry[]> {
-    return { index: Math.max(1, this.#state.changed), value: [...this.#state.entries.rows()] }
+  all(kind?: string): Indexed<ConfigEntry[]> {
+    const value = [...this.#state.entries.rows()].filter((entry) => kind === undefined || entry.kind === kind)
+    return { index: Math.max(1, this.#state.changed), value }
+  }
+
+  intentions(query: IntentionQuery): Indexed<Intention[]> {
+    const { index, value } = this.all()
+    return { index, value: intentionsIn(value, query) }
   }
 
   one(kind: string, name: string): Indexed<ConfigEntry | undefined> {
@@ -65,12 +72,12 @@ export class ConfigEntries {
     const key = configEntryKey(command.type === 'config.set' ? command.entry : command)
     const known = entries.get(key)
     if (command.type === 'config.set' && command.entry.json === known?.json) return { value: true }
+    if (command.type === 'config.delete' && known === undefined) return { value: true }
     if (command.cas !== undefined && command.cas !== (known?.modifyIndex ?? 0)) return { value: false }
     if (command.type === 'config.set') {
       const { kind, name, json } = command.entry
       entries.set(key, { kind, name, json, createIndex: known?.createIndex ?? index, modifyIndex: index })
-    } else if (known === undefined) return { value: command.cas === undefined }
-    else entries.delete(key)
+    } else entries.delete(key)
     this.#state.changed = index
     this.#watchers.changed({ kind: 'configEntries' })
     return { value: true }

@@ -33,6 +33,7 @@ import { applySecurity, noSecurity, type SecurityCommand, type SecurityState } f
 import { type Applied, type Command, decodeCommand, type LoggedCommand, levelOf, type Result } from './command.ts'
 import { ConfigEntries } from './config-entries.ts'
 import { Coordinates } from './coordinates.ts'
+import type { Intention, IntentionQuery } from './intentions.ts'
 import { Kv, pairsWithHolders } from './kv.ts'
 import type { LockDelay } from './locks.ts'
 import { applyNaming, type Naming, namingLevel, namingOf } from './naming.ts'
@@ -337,8 +338,12 @@ export class Store implements StoreView {
     return this.#queries.resolve(name)
   }
 
-  configEntries(): Indexed<ConfigEntry[]> {
-    return this.#configEntries.all()
+  configEntries(kind?: string): Indexed<ConfigEntry[]> {
+    return this.#configEntries.all(kind)
+  }
+
+  intentions(query: IntentionQuery): Indexed<Intention[]> {
+    return this.#configEntries.intentions(query)
   }
 
   configEntry(kind: string, name: string): Indexed<ConfigEntry | undefined> {

@@ -26,6 +26,7 @@ import type {
 import type { AutopilotRow } from './autopilot.ts'
 import type { SecurityState } from './cluster-security.ts'
 import type { Applied } from './command.ts'
+import type { Intention, IntentionQuery } from './intentions.ts'
 import type { LockDelay } from './locks.ts'
 import type { Naming } from './naming.ts'
 import type { NoticeList } from './notices.ts'
@@ -234,8 +235,9 @@ export interface StoreView extends KeyReads, CatalogReads, SessionReads, Coordin
   readonly notices: readonly NoticeList[]
   /** Whether registrators check the TCP ports of containers that have no check. */
   readonly hasDefaultChecks: boolean
-  /** By kind, then name. The index of both is the last change of any entry; watch topic `configEntries`. */
-  configEntries(): Indexed<ConfigEntry[]>
+  /** By kind, then name. The index of all three is the last change of any entry; watch topic `configEntries`. */
+  configEntries(kind?: string): Indexed<ConfigEntry[]>
+  intentions(query: IntentionQuery): Indexed<Intention[]>
   configEntry(kind: string, name: string): Indexed<ConfigEntry | undefined>
   exportState(): StateExport
   /** The restore in progress, if any. */

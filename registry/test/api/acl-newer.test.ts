@@ -228,11 +228,8 @@ describe('policies of newer Consuls', () => {
     assert.match((await ask(`PUT ${path}`, { ...policy, Datacenters: ['a'] })).said, /^500 Changing the Datacenters/)
   })
 
-  it('rules for the mesh are stored, with a warning', async () => {
+  it('rules for the mesh are stored, those for peerings with a warning', async () => {
     const { Warnings } = await guardedNode().made('policy', { Name: 'm', Rules: 'mesh = "write"\npeering = "read"' })
-    assert.deepEqual(Warnings, [
-      'line 1: "mesh" is stored and has no effect: there is no service mesh',
-      'line 2: "peering" is stored and has no effect: there is no service mesh',
-    ])
+    assert.deepEqual(Warnings, ['line 2: "peering" is stored and has no effect: there is no service mesh'])
   })
 })

@@ -38,6 +38,8 @@ const refusals: readonly RegExp[] = [
   /^Scripts are disabled on this agent from remote calls/,
   /^(error in regexp|error parsing regexp|invalid )/i,
   /^incompatible coordinate$/,
+  /^(required query parameter '|'by' parameter |Cannot (modify|delete) non-existent intention|Meta must not |Sources\[\d+\])/,
+  /^\d errors? occurred:\n\t\* (SourceName|DestinationName|Action)/,
   /^this agent cannot protect the cluster$/,
   /^ID must be empty when creating a new prepared query$/,
 ]

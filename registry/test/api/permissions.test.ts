@@ -79,6 +79,13 @@ function includes(token: string, needed: string): boolean {
   return needed.split('+').every((each) => own.includes(each) || own.includes(each.replace(':read', ':write')))
 }
 
+const intention = (SourceName: string) => ({ SourceName, DestinationName: 'web', Action: 'allow' })
+/** The recorded node had these, too. */
+const meshSetup: typeof recorded.setup = [
+  { request: 'PUT /v1/config', body: { Kind: 'service-defaults', Name: 'web', Protocol: 'http' } },
+  { request: 'POST /v1/connect/intentions', body: intention('db'), id: 'intention' },
+]
+
 /** The node of the recording, in the state that it had. */
 async function recordedNode() {
   const options = { telemetry: new Telemetry({ clock, prefix: 'consul', hostname: undefined }), logs, host }
@@ -100,7 +107,7 @@ async function recordedNode() {
     return `${status} ${(path === '/v1/acl/tokens' && status === 200 ? text : formerText(path, text)).trimEnd()}`
   }
   assert.match(await ask({ request: 'PUT /v1/acl/bootstrap', body: { BootstrapSecret: managementSecret } }), /^200/)
-  for (const step of recorded.setup) {
+  for (const step of [...recorded.setup, ...meshSetup]) {
     const done = await ask(step, managementSecret)
     assert.match(done, /^200/, step.request)
     if (step.id !== undefined) names.set(step.id, JSON.parse(done.slice(4)).ID)
@@ -170,13 +177,15 @@ const differences: Record<string, Partial<Row>> = {
   // The refusal names the method, as in later Consuls.
   'POST /v1/acl/login': sameForAll('403 ACL not found: auth method "none" not found'),
   'GET /debug/pprof/cmdline': { anonymous: refused, narrow: refused, management: '404' },
+  // Its body was not recorded.
+  'POST /v1/connect/intentions': { body: intention('other') },
   // There are no gateways, and so no part of their list.
   'GET /v1/catalog/gateway-services/gw': { narrow: '200 null' },
   'GET /v1/internal/ui/gateway-services-nodes/gw': { needs: ['service:read'] },
 }
 
 /** Of the service mesh. */
-const absent = /^\S+ \/v1\/(config\b|connect\/intentions\/|agent\/connect\/authorize)|^POST \/v1\/connect/
+const absent = /^\S+ \/v1\/agent\/connect\/authorize/
 
 function expectedHere(row: Row): Row {
   return { ...row, ...(differences[`${row.request} (${row.note})`] ?? differences[row.request]) }
@@ -231,6 +240,11 @@ const others: Row[] = [
   guarded('PUT /v1/rollcall/security/join-token', 'acl:write', '500'),
   everyone('POST /v1/rollcall/security/join', '400'),
   guarded('PUT /v1/snapshot/part', 'acl:write', '404'),
+  ...['exact?source=db&destination=web', '{{intention}}'].flatMap((which) => [
+    { ...guarded(`GET /v1/connect/intentions/${which}`, ''), needs: ['service:read', 'intentions:read'] },
+    guarded(`PUT /v1/connect/intentions/${which}`, 'intentions:write', '200', intention('db')),
+    guarded(`DELETE /v1/connect/intentions/${which}`, 'intentions:write'),
+  ]),
   everyone('GET /v1/catalog/connect/web', '200'),
   everyone('GET /v1/health/connect/web', '200'),
   everyone('GET /v1/health/ingress/web', '200'),

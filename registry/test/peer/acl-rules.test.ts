@@ -3,7 +3,7 @@
  * in small letters: Consul 1.8 accepts others, and then forgets some of them.
  */
 import assert from 'node:assert/strict'
-import { type Access, type Resource, resources } from '../../src/acl/access.ts'
+import { type Access, resources as ownResources, type Resource } from '../../src/acl/access.ts'
 import { policyRules } from '../../src/acl/policy-rules.ts'
 import { RuleAuthorizer } from '../../src/acl/rule-authorizer.ts'
 import { Random } from '../../src/io/random.ts'
@@ -11,6 +11,8 @@ import { consulBinary, PeerConsul } from './consul.ts'
 
 const calls = Number(process.env.CALLS ?? 60)
 const management = 'ffffffff-aaaa-bbbb-cccc-000000000001'
+/** Consul 1.8 has no `mesh`. */
+const resources = ownResources.filter((resource) => resource !== 'mesh')
 const nameless = ['acl', 'keyring', 'operator']
 const named = resources.filter((resource) => !nameless.includes(resource) && resource !== 'intention')
 const names = ['', 'a', 'ab', 'a/', 'a/b', 'b']

@@ -134,6 +134,39 @@ describe('snapshots beside a real Consul', () => {
     }
   })
 
+  it('Consul takes the configuration entries and intentions that it knows, and they come back from it', async () => {
+    const node = new SingleNode()
+    const known = [
+      { Kind: 'proxy-defaults', Name: 'global', Config: { a: [1.5, null], b: null } },
+      { Kind: 'service-resolver', Name: 'web', ConnectTimeout: '5s', Subsets: { v1: {} }, DefaultSubset: 7 },
+    ]
+    const Sources = [
+      { Name: 'a', Permissions: [{ Action: 'allow' }] },
+      { Name: '*', Action: 'allow' },
+    ]
+    for (const entry of [...known, { Kind: 'mesh' }, { Kind: 'service-intentions', Name: 'db', Sources }]) {
+      assert.equal((await node.request('PUT', '/v1/config', JSON.stringify(entry))).text, 'true')
+    }
+    const other = await PeerConsul.start(binary, 'entries')
+    try {
+      writeFileSync(file, new Uint8Array(await (await node.fetch('/v1/snapshot')).arrayBuffer()))
+      await snapshot('restore', `-http-addr=${other.address}`, file)
+      await snapshot('save', `-http-addr=${other.address}`, file)
+    } finally {
+      await other.stop()
+    }
+    assert.equal((await node.fetch('/v1/snapshot', { method: 'PUT', body: readFileSync(file) })).status, 200)
+    const [proxy, intentions, resolver, ...more] = (await node.request('GET', '/v1/config/')).json()
+    assert.deepEqual(
+      [proxy.Config, resolver.ConnectTimeout, resolver.Subsets, more],
+      [{ a: [1.5] }, '5s', { v1: {} }, []],
+    )
+    assert.deepEqual(
+      intentions.Sources.map(({ Name, Action }: Record<string, string>) => `${Name} ${Action}`),
+      ['a deny', '* allow'],
+    )
+  })
+
   it('what Consul has can be restored here', async () => {
     await peer.request('DELETE', '/v1/kv/a')
     await peer.request('PUT', '/v1/kv/theirs', 'x')

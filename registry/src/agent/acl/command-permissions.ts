@@ -19,7 +19,7 @@ import type { Operation } from '../../store/operation.ts'
 import { normalizedId } from '../../store/sessions.ts'
 import type { CatalogReads, SessionReads, StoreView } from '../../store/view.ts'
 import { hostOf } from '../security/host-tokens.ts'
-import { configEntryNeed } from './config-permissions.ts'
+import { missingForEntry } from './config-permissions.ts'
 
 type Question = Pick<Authorizer, 'allows' | 'allowsAllBelow'>
 
@@ -89,9 +89,9 @@ export function missingPermission(
       // Another time is permitted by a file, which the leader looks at itself (`acl-bootstrap.ts`).
       return command.reset === undefined ? undefined : first(need('acl', 'write'))
     case 'config.set':
-      return first(configEntryNeed(command.entry, 'write'))
+      return missingForEntry(command.entry, 'write', token)
     case 'config.delete':
-      return first(configEntryNeed(command, 'write'))
+      return missingForEntry(command, 'write', token)
     case 'naming.use':
     case 'notices.set':
       return first(...nodeNeeds('node', command.node, view))

@@ -1,9 +1,42 @@
-/** The permissions that configuration entries take. */
-import type { Access, Need } from '../../acl/access.ts'
+/** The kinds of configuration entries, and the permissions that each takes. */
+import type { Access, Authorizer, Need } from '../../acl/access.ts'
 import type { ConfigEntry } from '../../model.ts'
 
-export function configEntryNeed({ kind, name }: Pick<ConfigEntry, 'kind' | 'name'>, access: Access): Need {
-  if (kind === 'service-intentions') return { resource: 'intention', access, name }
-  if (kind === 'service-defaults') return { resource: 'service', access, name }
-  return { resource: 'operator', access, name: '' }
+type Guard = 'service' | 'intention' | 'mesh'
+type EntryName = Pick<ConfigEntry, 'kind' | 'name'>
+
+/** Those of Consul's community edition. Without `read`, everybody may. */
+export const configKinds: ReadonlyMap<string, { read?: Guard; write: Guard }> = new Map([
+  ['api-gateway', { read: 'service', write: 'mesh' }],
+  ['exported-services', { read: 'mesh', write: 'mesh' }],
+  ['file-system-certificate', { read: 'mesh', write: 'mesh' }],
+  ['http-route', { read: 'mesh', write: 'mesh' }],
+  ['ingress-gateway', { read: 'service', write: 'mesh' }],
+  ['inline-certificate', { read: 'mesh', write: 'mesh' }],
+  ['jwt-provider', { read: 'mesh', write: 'mesh' }],
+  ['mesh', { write: 'mesh' }],
+  ['proxy-defaults', { write: 'mesh' }],
+  ['service-defaults', { read: 'service', write: 'service' }],
+  ['service-intentions', { read: 'intention', write: 'intention' }],
+  ['service-resolver', { read: 'service', write: 'service' }],
+  ['service-router', { read: 'service', write: 'service' }],
+  ['service-splitter', { read: 'service', write: 'service' }],
+  ['tcp-route', { read: 'mesh', write: 'mesh' }],
+  ['terminating-gateway', { read: 'service', write: 'mesh' }],
+])
+
+/** Undefined: the token may. A kind that only newer builds know takes `mesh`. */
+export function missingForEntry(
+  { kind, name }: EntryName,
+  access: Exclude<Access, 'list'>,
+  token: Pick<Authorizer, 'allows' | 'allowsAllBelow'>,
+): Need | undefined {
+  const resource = configKinds.has(kind) ? configKinds.get(kind)?.[access] : 'mesh'
+  if (resource === undefined) return undefined
+  // Intentions for all services take the permission on each.
+  if (resource === 'intention' && name === '*' && access === 'write') {
+    return token.allowsAllBelow(resource, access, '') ? undefined : { resource, access, name: '' }
+  }
+  const need = { resource, access, name: resource === 'mesh' ? '' : name }
+  return token.allows(resource, access, need.name) ? undefined : need
 }

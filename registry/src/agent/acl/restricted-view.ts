@@ -4,7 +4,7 @@
  */
 
 import type { AclView } from '../../acl/model.ts'
-import { refusalMessage } from '../../acl/refusal-message.ts'
+import { lookedUp, refusalMessage } from '../../acl/refusal-message.ts'
 import { PermissionDenied } from '../../errors.ts'
 import type { Level } from '../../levels.ts'
 import type {
@@ -26,6 +26,7 @@ import type {
 import type { AutopilotRow } from '../../store/autopilot.ts'
 import type { SecurityState } from '../../store/cluster-security.ts'
 import type { Applied } from '../../store/command.ts'
+import type { Intention, IntentionQuery } from '../../store/intentions.ts'
 import { foldedKeys } from '../../store/kv.ts'
 import type { LockDelay } from '../../store/locks.ts'
 import type { Naming } from '../../store/naming.ts'
@@ -36,7 +37,7 @@ import type { ReplacementProgress } from '../../store/replacement.ts'
 import type { CatalogView, Indexed, KeysSnapshot, Location, StateExport, StoreView, Topic } from '../../store/view.ts'
 import type { TokenAccess } from '../surface.ts'
 import { isNamed, need, refusedOperations, storedQueryNeed } from './command-permissions.ts'
-import { configEntryNeed } from './config-permissions.ts'
+import { missingForEntry } from './config-permissions.ts'
 import { restrictedCatalog } from './restricted-catalog.ts'
 import { filtered, type NodeContents, RowAccess } from './row-access.ts'
 
@@ -241,18 +242,28 @@ export class RestrictedView implements StoreView {
     return this.#view.resolveQuery(name)
   }
 
-  configEntries(): Indexed<ConfigEntry[]> {
-    return this.#rows.some(this.#view.configEntries(), (entry) => {
-      const { resource, name } = configEntryNeed(entry, 'read')
-      return this.#rows.may(resource, name)
-    })
+  configEntries(kind?: string): Indexed<ConfigEntry[]> {
+    const { authorizer } = this.#access
+    return this.#rows.some(this.#view.configEntries(kind), (entry) => !missingForEntry(entry, 'read', authorizer))
   }
 
   /** @throws PermissionDenied */
   configEntry(kind: string, name: string): Indexed<ConfigEntry | undefined> {
-    const needed = configEntryNeed({ kind, name }, 'read')
-    if (!this.#rows.may(needed.resource, needed.name)) throw new PermissionDenied(undefined, needed)
+    const missing = missingForEntry({ kind, name }, 'read', this.#access.authorizer)
+    if (missing !== undefined) throw new PermissionDenied(undefined, missing)
     return this.#view.configEntry(kind, name)
+  }
+
+  /** The permission on either end shows an intention, and that on a service all that can count for it. @throws PermissionDenied */
+  intentions(query: IntentionQuery): Indexed<Intention[]> {
+    const found = this.#view.intentions(query)
+    const may = (name: string) => this.#rows.may('intention', name)
+    const isShown = ({ entry, source }: Intention) => may(entry.name) || (!source.Peer && may(source.Name))
+    if (query.by === 'nothing') return this.#rows.some(found, isShown)
+    const name = 'name' in query ? query.name : found.value.find((each) => !isShown(each))?.entry.name
+    if (name === undefined || may(name)) return found
+    const needed = need('intention', 'read', name)
+    throw new PermissionDenied(undefined, query.by === 'id' ? lookedUp(needed, '') : needed)
   }
 
   clusterEvents(): Indexed<Iterable<ClusterEvent>> {

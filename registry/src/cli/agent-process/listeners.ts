@@ -118,6 +118,7 @@ function httpSettings(config: AgentConfig): HttpSettings {
     remoteScripts: config.scripts.remote,
     pretty: config.dev,
     sessionTtlMin: config.sessionTtlMin,
+    defaultIntentionPolicy: config.defaultIntentionPolicy,
     waitDefault: config.waits.default,
     waitMax: config.waits.max,
     translateWanAddresses: config.translateWanAddresses,

@@ -131,6 +131,7 @@ export interface AgentConfig {
   /** The output of checks. */
   outputs: { max: number; discard: boolean }
   sessionTtlMin: Millis
+  defaultIntentionPolicy?: 'allow' | 'deny'
   /** Of blocking queries. */
   waits: { default: Millis; max: Millis }
   http: {

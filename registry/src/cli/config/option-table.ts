@@ -500,6 +500,11 @@ export const optionGroups = [
         help: 'Shortest TTL of a session that is created at this agent.',
       },
       {
+        key: 'default_intention_policy',
+        kind: 'text',
+        help: '`allow` or `deny`: the answer of `intention check` where no intention counts. It stops no connection. Default: `acl.default_policy`.',
+      },
+      {
         key: 'http_config.response_headers',
         kind: 'map',
         help: 'Headers of every response of the HTTP API: names and values.',

@@ -59,7 +59,6 @@ export const unsupportedOptions: readonly UnsupportedOption[] = [
   { key: 'connect', handling: 'warned', why: noMesh },
   { key: 'enable_central_service_config', handling: 'silent', why: noMesh },
   { key: 'config_entries', handling: 'warned', why: noMesh },
-  { key: 'default_intention_policy', handling: 'warned', why: noMesh },
   { key: 'peering', handling: 'warned', why: 'clusters meet with -join-wan only' },
   {
     key: 'primary_gateways',

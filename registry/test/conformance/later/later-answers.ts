@@ -3,13 +3,14 @@
  * rules take back exactly what was added or reworded. Tests of the API assert the newer form.
  */
 import { catalogRules } from './catalog-rules.ts'
+import { entryRules } from './entry-rules.ts'
 import { errorOmissions, errorRules } from './error-rules.ts'
 import { operatorRules } from './operator-rules.ts'
 import { tokenRules } from './token-rules.ts'
 
 export type LaterRule = readonly [path: RegExp, ours: RegExp, former: string]
 
-const rules: readonly LaterRule[] = [...catalogRules, ...errorRules, ...operatorRules, ...tokenRules]
+const rules: readonly LaterRule[] = [...catalogRules, ...entryRules, ...errorRules, ...operatorRules, ...tokenRules]
 
 export const formerText = (path: string, text: string): string => applied(rules, path, text)
 

@@ -13,6 +13,7 @@ import { checkDnsStart, validateDns } from './validate-dns.ts'
 import { validateEncryption } from './validate-encryption.ts'
 import { validateAdvertisedTimeout, validateGossip } from './validate-gossip.ts'
 import { validateHttp } from './validate-http.ts'
+import { validateIntentions } from './validate-intentions.ts'
 import { validateJoining } from './validate-joining.ts'
 import { validateLogging } from './validate-logging.ts'
 import { validateNode } from './validate-node.ts'
@@ -67,6 +68,7 @@ export function validateConfig(values: OptionValues, context: ValidationContext)
     outputs: { max: number('check_output_max_size'), discard: isTrue('discard_check_output') },
     waits: { default: duration('default_query_time', 1), max: duration('max_query_time', 1) },
     sessionTtlMin: duration('session_ttl_min', 1),
+    ...validateIntentions(reader, context),
     http: validateHttp(reader, context),
     translateWanAddresses: isTrue('translate_wan_addrs'),
     leaveDrain: duration('performance.leave_drain_time'),

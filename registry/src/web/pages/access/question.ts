@@ -1,6 +1,7 @@
 /** "May this token do that, and why?": the form, and the answer for any token. */
 import { type Access, type Need, type Resource, type Ruling, resources } from '../../../acl/access.ts'
 import type { AclToken } from '../../../acl/model.ts'
+import { isNameless } from '../../../acl/rules.ts'
 import { tokenAuthorizer } from '../../../acl/token-authorizer.ts'
 import { type Html, html } from '../../html.ts'
 import type { PageContext } from '../../page.ts'
@@ -21,9 +22,8 @@ const subjects: Readonly<Record<Resource, string>> = {
   acl: 'tokens and policies',
   operator: 'the servers',
   keyring: 'gossip keys',
+  mesh: 'settings of a service mesh',
 }
-
-const isNameless = (resource: Resource) => resource === 'acl' || resource === 'operator' || resource === 'keyring'
 
 /** Undefined: nothing is asked. */
 export function askedNeed(query: URLSearchParams): Need | undefined {

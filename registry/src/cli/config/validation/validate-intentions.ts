@@ -1,0 +1,18 @@
+/** `default_intention_policy`. */
+import type { AgentConfig } from '../agent-config.ts'
+import type { OptionReader } from '../option-reader.ts'
+import type { ValidationContext } from './validation-context.ts'
+
+export function validateIntentions(
+  { text }: OptionReader,
+  { warnings }: ValidationContext,
+): Pick<AgentConfig, 'defaultIntentionPolicy'> {
+  const given = text('default_intention_policy')
+  if (given === 'deny')
+    warnings.push('default_intention_policy = "deny" stops no connection: there is no service mesh here')
+  if (given === 'allow' || given === 'deny') return { defaultIntentionPolicy: given }
+  // No mistake: agents have started with any word.
+  if (given !== '')
+    warnings.push(`default_intention_policy has no effect: expected "allow" or "deny", received "${given}"`)
+  return {}
+}

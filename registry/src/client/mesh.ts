@@ -1,0 +1,58 @@
+/** The calls of `/v1/config` and `/v1/connect/intentions`. Part of `Client`, and fails like it. What they store has no effect. */
+import type { ConfigEntryShape, IntentionRequest, IntentionShape } from '../api/config-shapes.ts'
+import { expectOk, parsed } from './acl.ts'
+import { type ApiRequest, type ClientOptions, send } from './request.ts'
+
+export type IntentionName = { id: string } | { source: string; destination: string }
+
+const intentions = '/v1/connect/intentions'
+const entryPath = (...names: string[]) => `/v1/config/${names.map(encodeURIComponent).join('/')}`
+const place = (which: IntentionName): [path: string, query?: ApiRequest['query']] =>
+  'id' in which ? [`${intentions}/${encodeURIComponent(which.id)}`] : [`${intentions}/exact`, which]
+
+export class MeshClient {
+  readonly #options: ClientOptions
+
+  constructor(options: ClientOptions) {
+    this.#options = options
+  }
+
+  /** With `cas`, `write` and `delete` give false when the entry's `ModifyIndex` is another one. */
+  readonly entry = {
+    list: (kind: string): Promise<ConfigEntryShape[]> => this.#json('GET', entryPath(kind)),
+    read: (kind: string, name: string): Promise<ConfigEntryShape> => this.#json('GET', entryPath(kind, name)),
+    write: (entry: object, cas?: string): Promise<boolean> => this.#json('PUT', '/v1/config', { cas }, entry),
+    delete: async (kind: string, name: string, cas?: string): Promise<boolean> =>
+      (await this.#json('DELETE', entryPath(kind, name), { cas })) !== false,
+  }
+
+  readonly intention = {
+    list: (): Promise<IntentionShape[]> => this.#json('GET', intentions),
+    /** Undefined when there is none. */
+    read: async (which: IntentionName): Promise<IntentionShape | undefined> => {
+      const [path, query = {}] = place(which)
+      const response = await send(this.#options, { method: 'GET', path, query })
+      return response.status === 404 ? undefined : parsed(expectOk(response))
+    },
+    match: (by: 'source' | 'destination', name: string): Promise<Record<string, IntentionShape[]>> =>
+      this.#json('GET', `${intentions}/match`, { by, name }),
+    check: (source: string, destination: string): Promise<{ Allowed: boolean }> =>
+      this.#json('GET', `${intentions}/check`, { source, destination }),
+    create: (intention: IntentionRequest): Promise<{ ID: string }> => this.#json('POST', intentions, {}, intention),
+    replace: (which: IntentionName, intention: IntentionRequest): Promise<unknown> => {
+      const [path, query] = place(which)
+      return this.#json('PUT', path, query, intention)
+    },
+    delete: (which: IntentionName): Promise<unknown> => this.#json('DELETE', ...place(which)),
+  }
+
+  async #json<T>(
+    method: ApiRequest['method'],
+    path: string,
+    query: ApiRequest['query'] = {},
+    body?: object,
+  ): Promise<T> {
+    const request = { method, path, query, ...(body && { body: JSON.stringify(body) }) }
+    return parsed(expectOk(await send(this.#options, request)))
+  }
+}

@@ -1,0 +1,108 @@
+/** `config` and `intention`: the output of Consul's commands, and a warning that nothing has an effect. */
+import assert from 'node:assert/strict'
+import { runCommandLine } from '../../src/cli/command-line.ts'
+import { type HttpListener, serve } from '../../src/http/server/listener.ts'
+import { SingleNode } from '../api/single-node.ts'
+
+describe('the commands for configuration entries and intentions', () => {
+  let listener: HttpListener
+  beforeEach(async () => {
+    listener = await serve(new SingleNode().dispatcher, { host: '127.0.0.1', port: 0 })
+  })
+  afterEach(() => listener.close())
+
+  /** @param file the content of any file */
+  async function type(line: string, file: string | Uint8Array = '') {
+    const [out, err]: [string[], string[]] = [[], []]
+    const code = await runCommandLine(line.split(' '), {
+      calledAs: 'consul',
+      environment: { CONSUL_HTTP_ADDR: `127.0.0.1:${listener.port}` },
+      out: (text) => out.push(text),
+      err: (text) => err.push(text),
+      readBytes: async () => Buffer.from(file),
+      writeBytes: () => {},
+    })
+    return [code, out.join('\n'), err[0] ?? ''] as const
+  }
+  const noEffect = 'Warning: the entry has no effect: there is no service mesh here.'
+  const stopsNothing =
+    'Warning: intentions have no effect: there is no service mesh here, and "deny" stops no connection.'
+
+  it('HCL and JSON give the same entry, also as Windows saves them', async () => {
+    const entry = {
+      ...{ Kind: 'service-resolver', Name: 'web', Subsets: { v_1: { OnlyPassing: true }, v2: { Filter: 'ü' } } },
+      ...{ LoadBalancer: { HashPolicies: [{ SourceIP: true }] }, NewerBlock: { A: 1 } },
+    }
+    const hcl = `kind = "service-resolver"
+      name = "web" # the shop
+      subsets "v_1" { only_passing = true }
+      subsets "v2" { filter = "ü" }
+      load_balancer = { hash_policies { source_ip = true } }
+      newer_block { a = 1 }`
+    const files = [hcl, JSON.stringify(entry, undefined, 2)].flatMap((text) => {
+      const saved = `\ufeff${text.replaceAll('\n', '\r\n')}`
+      return [text, saved, Buffer.from(saved, 'utf16le')]
+    })
+    for (const file of files) {
+      assert.deepEqual(await type('config write -cas f', file), [
+        0,
+        'Config entry written: service-resolver/web',
+        noEffect,
+      ])
+      const { CreateIndex, ModifyIndex, ...found } = JSON.parse(
+        (await type('config read -kind service-resolver -name web'))[1],
+      )
+      assert.deepEqual(found, entry)
+      assert.deepEqual(await type('config list -kind service-resolver'), [0, 'web', ''])
+      assert.deepEqual(await type('config delete -filename f', file), [
+        0,
+        'Config entry deleted: service-resolver/web',
+        '',
+      ])
+    }
+  })
+
+  it('a write that was not done says so', async () => {
+    await type('config write f', 'Kind = "mesh"')
+    const failures = [
+      ['config write -cas f', 'Kind = "mesh"\nMeta { a = "b" }', 'Config entry not updated: mesh/mesh'],
+      ['config delete -kind mesh -name mesh -cas -modify-index=1', '', 'Config entry not deleted: mesh/mesh'],
+      ['config write -modify-index=1 f', 'Kind = "mesh"', 'Cannot specify -modify-index without -cas'],
+      [
+        'config write f',
+        '',
+        'Failed to decode config entry input: Payload does not contain a kind/Kind key at the top level',
+      ],
+    ] as const
+    for (const [line, file, error] of failures) assert.deepEqual(await type(line, file), [1, '', error])
+  })
+
+  it('each that makes or shows an intention says that it stops nothing', async () => {
+    assert.deepEqual(await type('intention list'), [2, '', 'There are no intentions.'])
+    const entry = 'Kind = "service-intentions"\nName = "db"\nSources { Name = "a"\nPermissions { Action = "allow" } }'
+    const steps = [
+      ['config write f', 0, 'Config entry written: service-intentions/db', entry],
+      ['intention list', 0, 'ID  Source  Action  Destination  Precedence\n    a               db           9'],
+      ['intention create -deny -meta k=v web db', 0, 'Created: web => db (deny)'],
+      ['intention check web db', 1, 'Denied'],
+      ['intention create -replace -file f', 0, '', '{"SourceName":"web","DestinationName":"db","Action":"allow"}'],
+      ['intention check web db', 0, 'Allowed'],
+      ['intention match db', 0, 'a => db (1 permission)\nweb => db (allow)'],
+      ['intention create -replace -deny a db', 0, ''],
+      [
+        'intention get a db',
+        0,
+        'Source:       a\nDestination:  db\nAction:       deny\nCreated At:   Monday, 01-Jan-01 00:00:00 UTC',
+      ],
+    ] as const
+    for (const [line, code, out, file] of steps)
+      assert.deepEqual(await type(line, file), [code, out, stopsNothing], line)
+    assert.deepEqual(await type('intention delete web db'), [0, 'Intention deleted.', ''])
+    assert.deepEqual(await type('intention get web db'), [
+      1,
+      '',
+      'Intention not found with source "web" and destination "db"',
+    ])
+    assert.equal((await type('intention check web'))[0], 2)
+  })
+})
