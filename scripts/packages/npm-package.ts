@@ -45,7 +45,7 @@ async function build(folder: string): Promise<void> {
     minifyWhitespace: true,
     minifySyntax: true,
     // Node prints the line that threw.
-    lineLimit: 400,
+    lineLimit: 1000,
   })
   numberParts(Object.keys(metafile.outputs).map((path) => resolve(root, path)))
   // Readable, since people debug their programs with it. It contains no other package.
