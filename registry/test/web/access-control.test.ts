@@ -84,7 +84,7 @@ describe('the web page under access control', () => {
       await page.getByRole('alert').getByText('No token has this secret').waitFor()
       await signIn(page, management)
       await heading(page, 'one is ann/one')
-      await page.getByRole('link', { name: 'Master Token' }).click()
+      await page.getByRole('link', { name: 'Initial Management Token' }).click()
       await page.getByRole('button', { name: 'Sign out' }).click()
       await heading(page, 'Sign in to dc1')
       assert.deepEqual(somebody.complaints, [])
