@@ -16,6 +16,7 @@
 #   scripts/soak.sh clients [N]        so many idle clients, a tenth as many that send a byte a second, and as many that never read (default 10,000)
 #   scripts/soak.sh peer [CALLS]       random calls to a real Consul and to ours, every answer compared (default 10,000)
 #   scripts/soak.sh go-library [CONSUL]  the tests of Consul's Go library against ours, or against that program (needs Go; TESTS=REGEX picks some)
+#   scripts/soak.sh waits [WRITES]     random writes beside blocking queries at a real Consul (or CONSUL=binary) and at ours (default 5,000)
 #   scripts/soak.sh processes [N]     the tests of whole processes, N times over (default 10)
 #   scripts/soak.sh upgrades [ROUNDS]  every host of a cluster gets another build while clients use it: pauses and losses (default 100)
 #   scripts/soak.sh faults [SECONDS]   three processes with a fault proxy between them, their history checked (default 600)
@@ -74,6 +75,12 @@ soak() {
       mocha --require ./test/setup.ts registry/test/peer/calls.test.ts
       ;;
     go-library) scripts/go-library.sh "$count" ;;
+    waits)
+      [[ -n ${CONSUL:-} ]] || scripts/peer-consul.sh
+      export WRITES=${count:-5000} PROPERTIES=${PROPERTIES:-$RANDOM}
+      echo "PROPERTIES=$PROPERTIES"
+      mocha --require ./test/setup.ts registry/test/peer/waits.test.ts
+      ;;
     processes)
       for ((run = 1; run <= ${count:-10}; run++)); do
         echo "-- run $run"
@@ -114,7 +121,7 @@ soak() {
       ;;
     all) for each in raft sim agents gossip processes faults properties; do soak "$each"; done ;;
     *)
-      echo "scripts/soak.sh: expected raft, sim, agents, gossip, swarm, fuzz-gossip, fuzz-rpc, fuzz-http, fuzz-dns, dns-saturation, dns-changes, idle, clients, peer, go-library, processes, upgrades, faults, cuts, chaos, network, names, registrator, explore, seeded, properties or all, received \"$name\"" >&2
+      echo "scripts/soak.sh: expected raft, sim, agents, gossip, swarm, fuzz-gossip, fuzz-rpc, fuzz-http, fuzz-dns, dns-saturation, dns-changes, idle, clients, peer, waits, go-library, processes, upgrades, faults, cuts, chaos, network, names, registrator, explore, seeded, properties or all, received \"$name\"" >&2
       exit 2
       ;;
   esac

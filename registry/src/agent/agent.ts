@@ -206,7 +206,7 @@ export class Agent implements AgentSurface {
     this.#observer = replication instanceof Observer ? replication : undefined
     this.#replication = replication
     const refusal = () => this.#pools.refusalText()
-    this.acl = openAccessControl(io, options, { view: () => store.acl, tokens, replication, refusal })
+    this.acl = openAccessControl(io, options, { store, tokens, replication, refusal })
     const authorize = (command: Command, tokenKey: string) => checkCommand(command, tokenKey, this.acl, store)
     const waiting = { holdTimeout: options.rpcHold, refusal }
     const forward = new Forward({ io, deadlines, rpc, store, replication, replica, authorize, ...waiting })
@@ -613,7 +613,11 @@ interface OpenedState {
 function openAccessControl(
   io: Io,
   { name, datacenter, acl }: AgentOptions,
-  { replication, ...parts }: Pick<AccessControlOptions, 'view' | 'tokens' | 'refusal'> & { replication: Replication },
+  {
+    replication,
+    store,
+    ...parts
+  }: Pick<AccessControlOptions, 'tokens' | 'refusal'> & { replication: Replication; store: Store },
 ): AccessControl {
   const own: AclSettings = { enabled: false, defaultPolicy: 'allow', ...acl, datacenter }
   const observer = replication instanceof Observer ? replication : undefined
@@ -626,7 +630,8 @@ function openAccessControl(
   // A server that has just started may have the newest tokens in its log, but applies them only once there is a leader.
   const isCurrent = () => observer !== undefined || replication.leader !== ''
   const { clock, cipher } = io
-  return new AccessControl({ ...parts, settings, node: name, clock, cipher, lastContact, isCurrent })
+  const state = { view: () => store.acl, isNewCluster: () => store.autopilot() === undefined }
+  return new AccessControl({ ...parts, ...state, settings, node: name, clock, cipher, lastContact, isCurrent })
 }
 
 async function openTokens(io: Io, { acl, tokens: configured, server }: AgentOptions): Promise<AgentTokens> {

@@ -294,6 +294,8 @@ export interface AclSurface {
   readonly defaultPolicy: 'allow' | 'deny'
   /** `down_policy`, as it is configured. */
   readonly downPolicy: string
+  /** The leader may be about to make the token of `acl.tokens.initial_management`, or this agent to receive it. */
+  readonly awaitsFirstToken: boolean
   /** `enable_key_list_policy`: lists of keys need `list`. */
   readonly keyListPolicy: boolean
   /** Another datacenter that has our policies and roles, and with `hasTokens` all tokens but local ones: they are changed there. */

@@ -29,6 +29,7 @@ import {
   readStore,
   type StoreRead,
   type StoreReadResult,
+  versionOfRows,
 } from './store-reads.ts'
 import { writeCause } from './write-cause.ts'
 
@@ -122,6 +123,7 @@ async function nodes(call: EndpointCall): Promise<HttpResponse<NodeShape[]>> {
   const { value, headers } = await read({
     topics: [{ kind: 'nodes' }],
     read: (view) => view.nodes(),
+    ...(matches && { version: (all: Node[]) => versionOfRows(all.filter(matches), (node) => node.modifyIndex) }),
     filterSchema: nodeSchema,
   })
   return listResponse(call, { rows: value, matches, order, toJson: consulNode, filterSchema: nodeSchema }, headers)
@@ -138,6 +140,9 @@ async function services(call: EndpointCall): Promise<HttpResponse> {
       const { index, leftOut } = value.taggedNames()
       return { index: all ? index : Math.max(index, value.nodes().index), value, ...(leftOut && { leftOut }) }
     },
+    ...(wanted && {
+      version: (now: CatalogView) => versionOfRows(now.nodes().value.filter(wanted), ({ name }) => now.nodeIndex(name)),
+    }),
     filterSchema: serviceNodeSchema,
   })
   // As in Consul from 1.14 on, the filter selects instances in the shape of catalog/service; 1.8 has no filter here.
@@ -200,7 +205,8 @@ async function node(call: EndpointCall, form: 'map' | 'list'): Promise<HttpRespo
   if (call.name === '') throw new BadRequest('Missing node name')
   const name = call.surface.view.nodeById(call.name)?.name ?? call.name
   const { value, headers } = await read({
-    topics: [{ kind: 'node', node: name }],
+    // The node with this id may not be there yet.
+    topics: [{ kind: 'node', node: name }, ...(uuidError(call.name.toLowerCase()) ? [] : [{ kind: 'nodes' as const }])],
     read: (view) => view.node(view.nodeById(call.name)?.name ?? call.name),
     filterSchema: serviceSchema,
   })

@@ -4,6 +4,7 @@
  *
  *     timeRequest               for the metrics
  *     refuseBySettings          blocked paths, wrong verbs, clients that may not write
+ *     holdForFirstToken         between the first leader and the token of `acl.tokens.initial_management`
  *     noteRefusedRegistrator    a registrator whose token is refused becomes a notice
  *     authorize                 the token; from here on the agent is restricted to it
  *     shareResponse             from the cache, or from a poll that others wait for
@@ -21,6 +22,7 @@ import { forwardToDatacenter, forwardToPrimary, forwardToServer } from './datace
 import { type Answer, type ApiContext, always, type EndpointHandler, type Step } from './endpoint.ts'
 import { endpointSections } from './endpoints.ts'
 import { errorResponse } from './error-response.ts'
+import { holdForFirstToken } from './first-token.ts'
 import { type HttpServices, type HttpSettings, httpSettingsDefault } from './http-options.ts'
 import { redirect, uncleanPathResponse } from './path-redirect.ts'
 import { noteRefusedRegistrator } from './refused-registrator.ts'
@@ -77,6 +79,7 @@ export class Dispatcher {
       [
         steps.timeRequest,
         steps.refuseBySettings(encode),
+        holdForFirstToken(surface, services),
         noteRefusedRegistrator(surface, services),
         steps.authorize(this.#access, encode),
         steps.shareResponse(services),

@@ -94,13 +94,15 @@ async function checks(
   const meta = nodeMetaFilter(call.query)
   const order = nearSorter<Check>(call.surface, call.query, ({ node }) => node)
   const { value, headers } = await read({
-    topics: [topic],
+    topics: meta === undefined ? [topic] : [topic, { kind: 'nodes' }],
     filterSchema: checkSchema,
     read: (view): Indexed<Pick<ListSource<Check>, 'rows' | 'matches'>> => {
       const { index, value: rows } = look(view)
       if (meta === undefined) return { index, value: { rows } }
-      const nodes = new Set(view.nodes().value.flatMap((node) => (meta(node) ? folded(node.name) : [])))
-      return { index, value: { rows, matches: ({ node }: Check) => nodes.has(folded(node)) } }
+      const all = view.nodes()
+      const nodes = new Set(all.value.flatMap((node) => (meta(node) ? folded(node.name) : [])))
+      const matches = ({ node }: Check) => nodes.has(folded(node))
+      return { index: Math.max(index, all.index), value: { rows, matches } }
     },
   })
   return listResponse(call, { ...value, order, toJson: consulCheck, filterSchema: checkSchema }, headers)

@@ -55,7 +55,7 @@ async function get(call: EndpointCall): Promise<HttpResponse<SentPair[] | string
     if (keys || recurse) {
       const { value, headers } = await readStore(
         call,
-        { topics: [{ kind: 'prefix', prefix: key }], read: (view) => view.keysSnapshot(key) },
+        { topics: [{ kind: 'prefix', prefix: key, orNearest: true }], read: (view) => view.keysSnapshot(key) },
         read,
       )
       if (value.isEmpty && (key !== '' || !keys)) return empty(404, headers)

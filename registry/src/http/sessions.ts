@@ -15,7 +15,7 @@ import type { EndpointCall, Endpoints } from './endpoint.ts'
 import type { HttpServices } from './http-options.ts'
 import { listResponse } from './list-response.ts'
 import { type HttpResponse, json, text } from './response.ts'
-import { expectLocalDatacenter, readStore, waitForChange } from './store-reads.ts'
+import { expectLocalDatacenter, readStore, versionOfRows, waitForChange } from './store-reads.ts'
 
 const ttlMax: Millis = 24 * 3_600_000
 const ownNodeMax: Millis = 5_000
@@ -68,7 +68,8 @@ async function answerRead(
   call: EndpointCall,
   read: (view: StoreView) => Indexed<Session[]>,
 ): Promise<HttpResponse<SessionShape[]>> {
-  const { value, headers } = await readStore(call, { topics: [{ kind: 'sessions' }], read })
+  const version = (sessions: Session[]) => versionOfRows(sessions, ({ createIndex }) => createIndex)
+  const { value, headers } = await readStore(call, { topics: [{ kind: 'sessions' }], read, version })
   return listResponse(call, { rows: value, toJson: consulSession }, headers)
 }
 

@@ -118,6 +118,11 @@ export interface StoreRead<T> {
   /** A change of any of them wakes a blocking query. */
   topics: Topic[]
   read: (view: StoreView) => Indexed<T>
+  /**
+   * For an answer whose index also moves with rows that it leaves out: a text that changes whenever the answer does. A blocking
+   * query goes on while the text stays the same.
+   */
+  version?(value: T): string
   /** What `?filter` can select: an invalid filter is refused before the query blocks. */
   filterSchema?: FilterSchema
 }
@@ -170,9 +175,14 @@ export async function freshView(
 function blockingRead<T>(call: EndpointCall, read: ReadOptions, storeRead: StoreRead<T>): Promise<Indexed<T>> {
   const { surface } = call
   const { cluster } = surface.identity
+  /** The version of the answer that the client has. */
+  let known: string | undefined
   return waitForChange(call, read.wait, storeRead.topics, (over) => {
     const found = storeRead.read(surface.view)
-    if (over || found.index > read.index) return found
+    if (over) return found
+    const version = storeRead.version?.(found.value)
+    if (found.index === read.index) known = version
+    if (found.index > read.index && (known === undefined || version !== known)) return found
     // After a recovery the store may come from another history, in which what the client read at its index never happened.
     // A store that goes back within its history follows a server that is behind: the query blocks until it has caught up.
     // '': an agent that has just started learns its cluster's id, which is no change of clusters.
@@ -250,6 +260,11 @@ export function nodeMetaFilter(query: URLSearchParams): ((node: Node) => boolean
   if (wanted.length === 0) return undefined
   return ({ meta }) =>
     wanted.every(({ key, value }) => meta !== null && Object.hasOwn(meta, key) && meta[key] === value)
+}
+
+/** A `version` of an answer that is made from these rows. A row that changes or is added has to get the highest index. */
+export function versionOfRows<Row>(rows: readonly Row[], indexOf: (row: Row) => Index): string {
+  return `${rows.length} ${rows.reduce((newest, row) => Math.max(newest, indexOf(row)), 0)}`
 }
 
 /** An unsigned 64-bit number in decimal, as Go's strconv.ParseUint takes it. */

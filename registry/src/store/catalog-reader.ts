@@ -44,11 +44,14 @@ export class CatalogReader implements CatalogView {
   }
 
   node(name: NodeName): Indexed<{ node: Node; services: Service[]; checks: Check[] } | undefined> {
-    const { rows, changeIndexes } = this.#catalog
+    const { rows } = this.#catalog
     const node = rows.node(name)
-    if (node === undefined) return indexed(changeIndexes.nodeExtinction, undefined)
-    const value = { node, services: rows.servicesOf(name), checks: rows.checksOf(name) }
-    return indexed(changeIndexes.node(name)?.any ?? changeIndexes.nodeExtinction, value)
+    return indexed(this.nodeIndex(name), node && { node, services: rows.servicesOf(name), checks: rows.checksOf(name) })
+  }
+
+  nodeIndex(name: NodeName): Index {
+    const { changeIndexes } = this.#catalog
+    return changeIndexes.node(name)?.any ?? changeIndexes.nodeExtinction
   }
 
   services(): Indexed<Map<ServiceName, string[]>> {

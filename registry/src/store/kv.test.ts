@@ -207,7 +207,6 @@ describe('keys and values', () => {
           const log = new Log()
           const pairs = new Map<string, KvPair>()
           const deletions: { key: string; index: number }[] = []
-          const trees: { key: string; index: number }[] = []
           let reaped = 0
           let changed = 0
           for (const command of commands) {
@@ -237,7 +236,6 @@ describe('keys and values', () => {
               const matches = recurse === true || cas === undefined || old === undefined || cas === old.modifyIndex
               assert.deepEqual(result, { value: matches })
               const gone = [...pairs.keys()].filter((each) => (recurse === true ? each.startsWith(key) : each === key))
-              if (recurse === true && gone.length > 0) trees.push({ key, index })
               for (const each of matches ? gone : []) {
                 pairs.delete(each)
                 deletions.push({ key: each, index })
@@ -258,10 +256,8 @@ describe('keys and values', () => {
               assert.deepEqual(answer.value, expected)
               const gone = deletions.filter((each) => each.key.startsWith(prefix) && each.index > reaped)
               const newest = Math.max(0, ...expected.map((pair) => pair.modifyIndex), ...gone.map((each) => each.index))
-              // Without keys, both the index of the table and that of the last deletion under the prefix are correct; so is
-              // that of the last deletion of a whole tree above it.
-              const above = trees.filter((each) => prefix.startsWith(each.key) && each.index > reaped)
-              const others = [Math.max(1, changed), ...above.map((each) => each.index)]
+              // Without keys, both the index of the table and that of the last deletion under the prefix are correct.
+              const others = [Math.max(1, changed)]
               const allowed =
                 expected.length === 0 || prefix === '' ? [newest, ...others].filter((each) => each >= newest) : [newest]
               assert.ok(allowed.includes(answer.index), `${prefix}: expected ${allowed}, received ${answer.index}`)
@@ -274,7 +270,7 @@ describe('keys and values', () => {
     )
   })
 
-  it('the index under a prefix is that of the last removal of all under a shorter one too, wherever others are', () => {
+  it('the index under a prefix is that of all keys once all under a shorter one were removed, wherever others are', () => {
     const key = fc.string({ unit: fc.constantFrom('a', 'b', '\uffee', '\u{10000}'), maxLength: 4 })
     const what = fc.constantFrom('set' as const, 'delete' as const, 'deleteUnder' as const)
     fc.assert(
@@ -302,15 +298,13 @@ describe('keys and values', () => {
           }
           for (const prefix of asked.filter((each) => each !== '')) {
             const indexes = [...keys].filter(([each]) => each.startsWith(prefix)).map(([, index]) => index)
+            let above = 1
             for (const [each, { index, treeIndex }] of gone) {
               if (each.startsWith(prefix)) indexes.push(index)
-              else if (prefix.startsWith(each)) indexes.push(treeIndex)
+              else if (prefix.startsWith(each)) above = Math.max(above, treeIndex)
             }
-            assert.equal(
-              log.store.kvWithPrefix(prefix).index,
-              Math.max(0, ...indexes) || changed,
-              JSON.stringify(prefix),
-            )
+            const own = Math.max(0, ...indexes)
+            assert.equal(log.store.kvWithPrefix(prefix).index, own >= above ? own : changed, JSON.stringify(prefix))
           }
         },
       ),

@@ -236,22 +236,44 @@ export class Kv {
       value.pairs = () => pairsWithHolders(state, tableKey)
       value.keys = (separator) => foldedKeys(state.pairs.keys(tableKey), prefix.length, separator)
     }
-    return { index: this.#prefixIndex(prefix, newest), value }
+    return { index: (prefix !== '' && this.#ownIndex(tableKey, newest)) || this.#tableIndex, value }
   }
 
-  /** The index of the empty prefix, which covers every change; also that of an empty prefix without tombstones. */
+  /**
+   * The prefix whose changes end a wait for `prefix`. An unused folder has the index of all keys, and Consul ends a wait for it
+   * when one of the keys changes that begin most like it. Spring relies on that: it waits for its folders one after the other.
+   * Keys outside its top folder never count, or each write would end all such waits.
+   */
+  awaitedPrefix(prefix: string): string {
+    const tableKey = sortKey(prefix)
+    const hasKeys = (length: number) => !this.#pairs.keys(tableKey.slice(0, length)).next().done
+    if (hasKeys(prefix.length) || this.#ownIndex(tableKey, 0) > 0) return prefix
+    // A binary search for the longest beginning that a key shares.
+    let shared = prefix.slice(0, -1).indexOf('/') + 1
+    let tooLong = prefix.length
+    while (shared + 1 < tooLong) {
+      const middle = (shared + tooLong) >> 1
+      if (hasKeys(middle)) shared = middle
+      else tooLong = middle
+    }
+    return prefix.slice(0, shared)
+  }
+
+  /** The index of the empty prefix, which covers every change; also that of an unused prefix. */
   get #tableIndex(): Index {
     return Math.max(1, this.#changed)
   }
 
-  #prefixIndex(prefix: string, newest: Index): Index {
-    if (prefix === '') return this.#tableIndex
+  /**
+   * The last change or deletion under a prefix. 0: it is unused, as nothing happened there since a tree above it was deleted.
+   * @param newest of its keys
+   */
+  #ownIndex(tableKey: string, newest: Index): Index {
     let index = newest
-    this.#tombstones.eachWithPrefix(sortKey(prefix), (tombstone) => {
+    this.#tombstones.eachWithPrefix(tableKey, (tombstone) => {
       index = Math.max(index, tombstone.index)
     })
-    index = Math.max(index, this.#treeIndexAbove(sortKey(prefix)))
-    return index === 0 ? this.#tableIndex : index
+    return index >= this.#treeIndexAbove(tableKey) ? index : 0
   }
 
   /**

@@ -429,7 +429,8 @@ export class Store implements StoreView {
   }
 
   watch(topic: Topic, onChange: () => void): () => void {
-    return this.#watchers.add(topic, onChange)
+    const isWidened = topic.kind === 'prefix' && topic.orNearest
+    return this.#watchers.add(isWidened ? { ...topic, prefix: this.#kv.awaitedPrefix(topic.prefix) } : topic, onChange)
   }
 
   #applyWithEvents(index: Index, command: LoggedCommand): Result {

@@ -50,7 +50,8 @@ export interface Indexed<T> {
  */
 export type Topic =
   | { kind: 'key'; key: string }
-  | { kind: 'prefix'; prefix: string }
+  /** With `orNearest`, for a prefix that is unused when the watch begins: the keys nearest to it, too (`Kv.awaitedPrefix`). */
+  | { kind: 'prefix'; prefix: string; orNearest?: true }
   | { kind: 'nodes' }
   /** The node, its services and its checks. */
   | { kind: 'node'; node: NodeName }
@@ -122,6 +123,8 @@ export interface KeysSnapshot {
 
 /** The catalog as of one moment, for answers produced in several steps; later changes do not affect it. */
 export interface CatalogView extends Pick<CatalogReads, 'nodes' | 'node'> {
+  /** The index of `node`, without the cost of its rows. */
+  nodeIndex(name: NodeName): Index
   /** `checksInState`, as an iterator. */
   eachCheckInState(state: string): Indexed<Iterable<Check>>
   /** `services`, one service at a time, in folded order. Names that differ only in case come together. */

@@ -37,6 +37,95 @@ async function betweenLives(writes: number, stale: boolean) {
   return { node, other, state, answer, index: other.store.kv('a').index }
 }
 
+describe('the end of a wait', () => {
+  const register = (node: SingleNode, body: object) =>
+    node.request('PUT', '/v1/catalog/register', JSON.stringify({ Address: '10.0.0.1', ...body }))
+
+  /** Of reads that wait, those that `write` ends. */
+  async function endedBy(node: SingleNode, paths: string[], write: () => Promise<unknown>): Promise<string[]> {
+    const polls = []
+    for (const path of paths) {
+      const index = (await node.request('GET', `/v1/${path}`)).headers.get('X-Consul-Index')
+      polls.push({ path, ...poll(node, withQuery(`/v1/${path}`, `index=${index}`)) })
+    }
+    await settle()
+    assert.ok(polls.every(({ state }) => !state.done))
+    await write()
+    await settle()
+    return polls.filter(({ state }) => state.done).map(({ path }) => path)
+  }
+
+  const springFolders = ['shop,default', 'shop', 'application,default'].map((name) => `kv/config/${name}/?recurse`)
+
+  it('for an empty folder comes with a change beside it, also after the folder above was deleted', async () => {
+    const node = new SingleNode()
+    const paths = [...springFolders, 'kv/config/shop/?keys']
+    const change = (value: string) => endedBy(node, paths, () => put(node, 'config/application/greeting', value))
+    await put(node, 'config/application/greeting', 'first')
+    assert.deepEqual(await change('second'), paths)
+    await put(node, 'config/shop/greeting', 'own')
+    await node.request('DELETE', '/v1/kv/config/shop/greeting')
+    await node.request('DELETE', '/v1/kv/config/?recurse')
+    assert.deepEqual(await change('anew'), paths)
+    assert.deepEqual(await change('again'), paths)
+  })
+
+  it('for an empty folder comes with a key that its token may not read, and shows nothing of it', async () => {
+    const node = new SingleNode({ acl: { enabled: true, defaultPolicy: 'deny' } })
+    node.apply(set('config/application/password', 'first'))
+    const { answer } = poll(node, `/v1/kv/config/shop/?recurse&index=${node.index}`)
+    await settle()
+    const { index } = node.apply(set('config/application/password', 'second'))
+    const { status, headers, text } = await answer
+    assert.deepEqual([status, headers.get('X-Consul-Index'), text], [404, String(index), ''])
+  })
+
+  it('for empty folders is not even considered for keys elsewhere', async () => {
+    const node = new SingleNode()
+    const woken: string[] = []
+    for (let n = 100; n < 200; n++) node.apply(set(`jobs/${n}/state`, ''))
+    for (let n = 100; n < 200; n++) {
+      for (const prefix of [`jobs/${n}/result/`, `jury/${n}/`]) {
+        node.store.watch({ kind: 'prefix', prefix, orNearest: true }, () => woken.push(prefix))
+      }
+    }
+    for (const key of ['other', 'jobs/200/state', 'jobs/150/state']) node.apply(set(key, 'done'))
+    assert.deepEqual(woken, ['jobs/150/result/'])
+  })
+
+  it('for a list with `node-meta` comes with the nodes that have it, get it or lose it', async () => {
+    const node = new SingleNode()
+    const [services, nodes, checks] = ['catalog/services', 'catalog/nodes', 'health/state/any'].map(
+      (path) => `${path}?node-meta=rack:1`,
+    ) as [string, string, string]
+    const after = (paths: string[], Node: string, rack: string, more = {}) =>
+      endedBy(node, paths, () => register(node, { Node, NodeMeta: { rack }, ...more }))
+    const all = [services, nodes, checks]
+    assert.deepEqual(await after(all, 'n1', '1'), all)
+    const rows = { Service: { Service: 'web' }, Check: { Name: 'disk' } }
+    assert.deepEqual(await after([services, nodes], 'n2', '2', rows), [])
+    assert.deepEqual(await after(all, 'n1', '1', { Service: { Service: 'db' } }), [services])
+    assert.deepEqual(await after(all, 'n2', '1'), all)
+    assert.deepEqual(await after(all, 'n1', '2'), all)
+  })
+
+  it('for a node by its id comes when it is registered', async () => {
+    const node = new SingleNode()
+    const ID = '0f6d1c52-7a3e-4b8c-9d21-5e4f3a2b1c0d'
+    const paths = [`catalog/node/${ID}`, `catalog/node-services/${ID}`]
+    assert.deepEqual(await endedBy(node, paths, () => register(node, { Node: 'n1', ID })), paths)
+  })
+
+  it('for a session does not come with other sessions', async () => {
+    const node = new SingleNode()
+    const create = () => node.request('PUT', '/v1/session/create')
+    const { ID } = (await create()).json()
+    const paths = ['session/list', `session/info/${ID}`]
+    assert.deepEqual(await endedBy(node, paths, create), ['session/list'])
+    assert.deepEqual(await endedBy(node, paths, () => node.request('PUT', `/v1/session/destroy/${ID}`)), paths)
+  })
+})
+
 describe('blocking queries', () => {
   async function parkedOn(path: string) {
     const node = new SingleNode()

@@ -47,6 +47,8 @@ export interface AccessControlOptions {
   lastContact?: () => Millis
   /** Whether a token that is not in the view does not exist. Absent: it does not. */
   isCurrent?: () => boolean
+  /** Whether the state lacks what the first leader of a cluster writes. */
+  isNewCluster?: () => boolean
   /** Why others do not let this agent in; undefined: none refuses it. */
   refusal?: () => string | undefined
 }
@@ -142,6 +144,13 @@ export class AccessControl implements AclSurface {
 
   get downPolicy(): string {
     return this.#settings.downPolicy ?? 'extend-cache'
+  }
+
+  get awaitsFirstToken(): boolean {
+    if (!this.enabled) return false
+    const { view, isNewCluster } = this.#options
+    const { management } = this.tokens
+    return management === '' ? isNewCluster?.() === true : view().tokenByHash(this.digest(management)) === undefined
   }
 
   get keyListPolicy(): boolean {

@@ -43,14 +43,14 @@ export class AgentTokens {
   #set: AgentTokenSecrets
   #given = ''
   /** On a server with `acl.tokens.initial_management`, that; else ''. */
-  readonly #management: string
+  readonly management: string
   readonly #listeners = new Set<() => void>()
 
   private constructor(log: Log, disk: Disk | undefined, options: AgentTokenOptions, set: AgentTokenSecrets) {
     this.#log = log
     this.#disk = disk
     this.#configured = options.configured ?? {}
-    this.#management = options.management ?? ''
+    this.management = options.management ?? ''
     this.#set = set
     if (disk !== undefined) this.#warnOfBoth()
   }
@@ -88,7 +88,7 @@ export class AgentTokens {
 
   /** The secret with which the agent writes its own node to the catalog. */
   get forOwnWork(): string {
-    return this.get('agent') || this.#management || this.get('default')
+    return this.get('agent') || this.management || this.get('default')
   }
 
   /**

@@ -7,6 +7,7 @@ export function restrictedCatalog(catalog: CatalogView, rows: RowAccess): Catalo
   return {
     nodes: () => rows.some(catalog.nodes(), ({ name }) => rows.may('node', name)),
     node: (name) => rows.node(catalog.node(name)),
+    nodeIndex: (name) => catalog.nodeIndex(name),
     eachCheckInState: (state) => {
       const { index, value } = catalog.eachCheckInState(state)
       return { index, value: filtered(value, (check) => rows.check(check)) }

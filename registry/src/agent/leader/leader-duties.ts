@@ -30,7 +30,8 @@ export function duties(situation: Situation): Duty[] {
   const first: Duty[] = situation.view.autopilot() === undefined ? [initialAutopilot(situation.initial)] : []
   const { managementToken, nextLevel, view } = situation
   if (managementToken !== undefined && (nextLevel ?? view.level) >= aclLevel) {
-    first.push({ log: 'Created the token of acl.tokens.initial_management', command: managementToken })
+    // Before autopilot, by which agents without that option know that the token is there (`awaitsFirstToken`).
+    first.unshift({ log: 'Created the token of acl.tokens.initial_management', command: managementToken })
   }
   // Before everything else: another agent may join while the rest is done.
   if (nextLevel !== undefined) first.unshift(higherLevel(nextLevel))

@@ -26,6 +26,43 @@ describe('a registration', () => {
     )
   })
 
+  it('has its reported status in the catalog when the report is answered, also when two clients report it', async () => {
+    const { agents, given, put } = await simulatedCluster(1, 3)
+    const { store } = agents.station('c1').life!
+    await put('c1', '/v1/agent/service/register', service('a'))
+    const statusAfter = async (verb: string, body?: string) => {
+      await agents.request('c1', 'PUT', `/v1/agent/check/${verb}/ttl%20a`, body)
+      return store.serviceChecks('web').value[0]?.status
+    }
+    for (const [verb, status] of [
+      ['fail', 'critical'],
+      ['warn', 'warning'],
+      ['pass', 'passing'],
+      ['update', 'critical'],
+    ] as const) {
+      const reports = [1, 2].map(() => statusAfter(verb, JSON.stringify({ Status: status })))
+      assert.deepEqual(await given('the answers', Promise.all(reports)), [status, status])
+    }
+  })
+
+  it('has a report answered without a leader, and at once when it repeats the status', async () => {
+    const { world, agents, given, put } = await simulatedCluster(2, 1)
+    await put('c1', '/v1/agent/service/register', service('a'))
+    const durationOf = async (verb: string) => {
+      const began = world.now
+      const answered = agents.request('c1', 'PUT', `/v1/agent/check/${verb}/ttl%20a`).then((answer) => {
+        assert.equal(answer?.status, 200)
+        return world.now - began
+      })
+      return given('the answer', answered)
+    }
+    world.network.way = () => 60_000
+    assert.ok((await durationOf('pass')) < 10)
+    assert.ok((await durationOf('fail')) <= 1_200)
+    await given('the stop of the server', agents.stop('s1'))
+    assert.ok((await durationOf('pass')) <= 1_200)
+  })
+
   it('is answered without a leader, and is in the catalog once there is one', async () => {
     const { world, agents, until, given, put } = await simulatedCluster(2, 1)
     await given('the stop of the server', agents.stop('s1'))

@@ -14,6 +14,8 @@ export class Registrations implements LocalSurface {
   readonly #state: LocalState
   readonly #antiEntropy: AntiEntropy
   readonly #acl: Pick<AccessControl, 'ownKey'>
+  /** Of the checks whose reported status is on its way to the catalog. */
+  readonly #statusSyncs = new Map<CheckId, Promise<void>>()
 
   constructor(state: LocalState, antiEntropy: AntiEntropy, acl: Pick<AccessControl, 'ownKey'>) {
     this.#state = state
@@ -49,9 +51,15 @@ export class Registrations implements LocalSurface {
     await this.#antiEntropy.sync()
   }
 
-  /** Does not wait for the catalog: clients report every few seconds, and most reports change nothing. */
-  updateTtl(id: CheckId, status: CheckStatus, output: string, cause?: string): Promise<void> {
-    return this.#state.updateTtl(id, status, output, cause)
+  /** Clients report every few seconds. A report that repeats the status starts no comparison with the catalog. */
+  async updateTtl(id: CheckId, status: CheckStatus, output: string, cause?: string): Promise<void> {
+    const before = this.#state.check(id)?.status
+    await this.#state.updateTtl(id, status, output, cause)
+    if (status === before) return this.#statusSyncs.get(id)
+    const sync = this.#antiEntropy.sync()
+    this.#statusSyncs.set(id, sync)
+    await sync
+    if (this.#statusSyncs.get(id) === sync) this.#statusSyncs.delete(id)
   }
 
   services(): LocalService[] {
