@@ -30,6 +30,7 @@ services:
     logging:
       driver: json-file
       options: { max-size: "10m", max-file: "3" }
+    environment: { NETWORK_PROJECTS: "${NETWORK_PROJECTS:-}" }
     # The token is there in a protected cluster.
     command:
       - "-port=${NETWORK_PORT:-51820}"

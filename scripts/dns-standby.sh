@@ -49,6 +49,13 @@ standby_rules() { # DNS_BIND
   cat <<SCRIPT
     set -e
     iptables -w -t nat -N $standby_chain
+    # Containers of projects go on asking their listener, which asks the standby for other names.
+    if iptables -w -t nat -A $standby_chain -j ROLLCALL-P-NAMES 2>/dev/null && [ -n "$standby_bridge" ]; then
+      for protocol in udp tcp; do
+        iptables -w -t nat -A $standby_chain -d $1 -p \$protocol --dport ${env_values[NETWORK_DNS_PORT]:-8654} -m time --datestop $until \\
+          -j DNAT --to-destination $1:$standby_network_port
+      done
+    fi
     $nat
     iptables -w -t nat -I PREROUTING -j $standby_chain
     iptables -w -t nat -I OUTPUT -j $standby_chain

@@ -106,6 +106,8 @@ say_next_host() {
   fi
   if [[ $words == --secure* ]]; then words="--secure $public_ip${words#--secure}"; else words="$public_ip$words"; fi
   echo "  scripts/join.sh $words            ($note)"
+  # Not in the line, which also upgrades hosts that have named others.
+  [[ -z ${network_projects:-} ]] || say "add --projects $network_projects where a host is to have parts of these"
 }
 
 # The same in each shell. Its program gets the file `join`, compares its hash, and runs it.

@@ -7,6 +7,8 @@
 #
 #   --network      also connects the containers of this host with those of all others, in a private network (docs/docker-hosts.md). It needs a
 #                  protected cluster, or --insecure: each host that joins an open one reaches them all. --no-network takes this host out
+#   --projects     names of Compose projects, in quotes, whose containers reach those of the same project on other hosts that name it. It
+#                  replaces this host's list, and "" takes all back. It needs --network, and a protected cluster
 #   --docker-dns   all containers of this host ask the registry for names: it writes "dns" into /etc/docker/daemon.json, and restarts Docker
 #                  once. The private network needs it from Docker 28 on, and with a resolver on loopback. On a terminal it is offered then
 #   --hand-out     prints a line that makes another host a member, or upgrades it. That host needs Docker alone: it gets files and images
@@ -88,6 +90,11 @@ while (($# > 0)); do
     --network | --no-network)
       network=$1
       shift
+      ;;
+    --projects)
+      (($# > 1)) && [[ $2 != -* ]] || fail '--projects needs names, such as "blog forum"; "" takes all back'
+      name_projects "$2"
+      shift 2
       ;;
     --insecure)
       insecure=yes
@@ -206,6 +213,7 @@ fi
 [[ $compose_file != *host-network.yml* ]] || ! remaps_users ||
   fail 'the registry needs the network of this host here (compose/host-network.yml), and cannot have it with userns-remap. Remove that from /etc/docker/daemon.json, or give the host IPv4 and Docker its userland proxy'
 
+[[ $network != --no-network || -z ${network_projects:-} ]] || fail '--projects: they reach other hosts through the private network, which --no-network leaves'
 if [[ $network == --network ]]; then
   [[ -n $secure$insecure || $compose_file == *secure.yml* ]] ||
     fail '--network: this cluster is open, so that every host can join it and reach all containers of the network. Protect it with --secure, or say --insecure'
@@ -216,6 +224,7 @@ elif [[ $network == --no-network ]] && has_network; then
 elif has_network; then
   expect_network_ports
 fi
+settle_projects
 
 # A host of a protected cluster stays one. After it had left, its programs need the tokens that it gets now.
 [[ -n $secure || $compose_file != *secure.yml* ]] || secure=stays
@@ -225,7 +234,7 @@ fi
 declare -A now=(
   [NODE_NAME]=$name [PUBLIC_IP]=$(url_host "$public_ip") [JOIN_IP]=$join_ip [SERVERS]=$servers [DNS_BIND]=$dns_bind [RECURSOR]=$(was RECURSOR)
   [HTTP_BIND]=$(was HTTP_BIND) [DOCKER_GID]=$gid [COMPOSE_PROFILES]=$profiles [COMPOSE_PROJECT_NAME]=$project
-  [DOCKER_SOCKET]=$(was DOCKER_SOCKET) [COMPOSE_FILE]=$compose_file
+  [DOCKER_SOCKET]=$(was DOCKER_SOCKET) [COMPOSE_FILE]=$compose_file [NETWORK_PROJECTS]=$network_projects
 )
 if ! says DOCKER_SOCKET && [[ $socket != /var/run/docker.sock && $socket != /run/docker.sock ]]; then now[DOCKER_SOCKET]=$socket; fi
 new=()

@@ -1,6 +1,8 @@
 # Sourced by scripts/join.sh and scripts/leave.sh: the private network of the containers of all hosts (docs/docker-hosts.md).
 #
 #   use_network              adds it to `compose_file`
+#   name_projects NAMES      for --projects: sets `network_projects`, separated by commas
+#   settle_projects          takes them from compose/.env, unless they were named. Fails where projects cannot span hosts
 #   has_network              succeeds when this host is in it
 #   expect_network_ports     fails while another program has a port that it needs. `hosts_port` is then the one for the other hosts
 #   await_network            returns when containers can be started in it; fails, with a message, when that takes too long
@@ -19,6 +21,29 @@ use_network() {
   [[ $compose_file != *host-network.yml* ]] || file=on-host-network.yml
   compose_file=${compose_file:-compose.yml}:$file
   say 'containers of all hosts reach each other in the Docker network "rollcall"; a firewall has to let UDP '"$hosts_port through between the hosts"
+}
+
+name_projects() {
+  local names each
+  read -rd '' -a names <<<"${1//,/ }" || true
+  for each in "${names[@]}"; do
+    [[ ${each,,} =~ ^[a-z0-9][a-z0-9_-]*$ ]] || fail "--projects: expected names as \"docker compose ls\" shows them, received \"$each\""
+  done
+  network_projects=$(IFS=, && echo "${names[*],,}") projects_named=yes
+}
+
+settle_projects() {
+  if [[ -z ${projects_named:-} ]]; then
+    network_projects=''
+    ! has_network || name_projects "$(was NETWORK_PROJECTS)"
+    return 0
+  fi
+  [[ -n $network_projects ]] || return 0
+  [[ -n $secure || $compose_file == *secure.yml* ]] ||
+    fail '--projects: this cluster is open, so that any host could join it and pose as the database of a project. Add --secure, on each host: a cluster that runs becomes protected while it works (docs/security.md)'
+  has_network || fail '--projects: they reach other hosts through the private network; add --network'
+  [[ ,$network_projects, != *,"${project:-compose}",* ]] || fail "--projects: \"$project\" is the project of the registry itself; name others"
+  say "containers of ${network_projects//,/, } reach those of their project on all hosts that name it"
 }
 
 # By a program that has it at this address or at all of them.

@@ -20,7 +20,7 @@
 #   holder PORT            the program or container that uses it, like "dnsmasq (process 12)"
 
 # The settings that scripts/join.sh writes.
-keys=(NODE_NAME PUBLIC_IP JOIN_IP SERVERS DNS_BIND RECURSOR HTTP_BIND DOCKER_GID DOCKER_SOCKET COMPOSE_PROFILES COMPOSE_PROJECT_NAME COMPOSE_FILE)
+keys=(NODE_NAME PUBLIC_IP JOIN_IP SERVERS DNS_BIND RECURSOR HTTP_BIND DOCKER_GID DOCKER_SOCKET COMPOSE_PROFILES COMPOSE_PROJECT_NAME COMPOSE_FILE NETWORK_PROJECTS)
 # Not that of the caller's environment.
 project=''
 

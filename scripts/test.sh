@@ -128,7 +128,7 @@ unfinished() { awk '$1 == "began" { open[$2] } $1 == "took" { delete open[$2] } 
 
 # A long file that begins last would run alone at the end.
 longest=(
-  test/docker/{manual,network,network-life,join,join-compose-1,manual-docker,manual-consul,upgrade,join-line,demo,secure,restarts,registrator}.test.ts
+  test/docker/{manual,network,network-life,projects,join,join-compose-1,manual-docker,manual-consul,upgrade,join-line,demo,secure,restarts,registrator}.test.ts
   registry/test/web/web.test.ts
   registry/test/conformance/conformance.test.ts
   registry/test/doctor/doctor.test.ts

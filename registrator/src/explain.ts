@@ -1,6 +1,9 @@
 /** The output of `registrator explain`: for each port of a container its service, the rules that decided, and the checks' results. */
-import type { CheckShape } from 'registry/client'
+import type { CheckShape, Client } from 'registry/client'
 import { containerMarks, defaultCheckId, dockerCheckId } from 'registry/container-marks'
+import { privateNetworkService } from 'registry/model'
+import { destinationLines } from 'registry/project-words'
+import { readProjects } from 'registry/projects'
 import type { Container } from './container.ts'
 import type { DesiredService } from './desired-services.ts'
 import { Neighbours } from './neighbours.ts'
@@ -25,7 +28,7 @@ export function explanation(
   const { decisions, dockerChecks, warnings } = desired
   const checks = registered?.checks
   const saidOf = (name: string) => warnings.filter((warning) => /^container ([^:, ]+)/.exec(warning)?.[1] === name)
-  const container = containers.find(({ name }) => name === which) ?? containers.find(({ id }) => id.startsWith(which))
+  const container = containerCalled(which, containers)
   // A container that could not be inspected appears only in a warning.
   if (container === undefined) return saidOf(which).length > 0 ? saidOf(which) : undefined
   const { id, name, image, state, networkMode, exposed, published } = container
@@ -88,6 +91,19 @@ export function explanation(
   }
   const ofAll = warnings.filter((warning) => !warning.startsWith('container '))
   return [...lines, ...[...saidOf(name), ...ofAll].map((warning) => `  warning: ${warning}`)]
+}
+
+export function containerCalled(which: string, containers: readonly Container[]): Container | undefined {
+  return containers.find(({ name }) => name === which) ?? containers.find(({ id }) => id.startsWith(which))
+}
+
+/** Where names lead for a container of a project that spans hosts. Nothing for others, and when the registry does not tell. */
+export async function projectExplanation(container: string, client: Client): Promise<string[]> {
+  const answers = Promise.all([client.catalog.service(privateNetworkService, { stale: true }), client.agent.self()])
+  const [entries, self] = await answers.catch(() => [])
+  const all = entries?.value.flatMap(({ Node, ServiceMeta }) => readProjects(Node, ServiceMeta).containers) ?? []
+  const asker = all.find(({ host, name }) => host === self?.value.Config.NodeName && name === container)
+  return asker === undefined ? [] : destinationLines(asker, all).map((line) => `  ${line}`)
 }
 
 /** Nothing while the agent has the service under this name. */

@@ -10,7 +10,7 @@ import { connect } from 'registry/connection'
 import type { Millis } from 'registry/model'
 import { rollcallVersion } from 'registry/versions'
 import { dockerEngine, isStaleSocket, socketOf } from './docker.ts'
-import { explanation } from './explain.ts'
+import { containerCalled, explanation, projectExplanation } from './explain.ts'
 import { watchHost } from './host-watch.ts'
 import { createLog, type Log, withoutSecrets } from './log.ts'
 import { Metrics, prometheusText } from './metrics.ts'
@@ -75,7 +75,7 @@ async function main(): Promise<void> {
 }
 
 async function network(words: readonly string[]): Promise<void> {
-  const options = exitOnError(() => parseNetworkOptions(words))
+  const options = exitOnError(() => parseNetworkOptions(words, process.env))
   if (options === 'help') return console.log(networkUsage)
   const registry = exitOnError(() => registryUrl(options.registry, process.env.CONSUL_HTTP_ADDR))
   if (hasToken(options)) process.env.CONSUL_HTTP_TOKEN_FILE = options.tokenFile
@@ -225,7 +225,9 @@ async function explain(container: string, options: CommandLineOptions): Promise<
     for (const id of lastResult?.unregistered ?? []) refusals.set(id, await of.client.agent.refusal(id).catch(() => ''))
     const lines = lastResult && explanation(container, lastResult, options.rules, refusals)
     if (lines === undefined) continue
-    for (const line of lines) console.log(line)
+    const found = lastResult && containerCalled(container, lastResult.containers)
+    const ofProject = found === undefined ? [] : await projectExplanation(found.name, of.client)
+    for (const line of [...lines, ...ofProject]) console.log(line)
     return failed ? 1 : 0
   }
   if (failed) return 1

@@ -51,13 +51,15 @@ export class PrivateHosts {
   }
 
   /** The first host alone, then the others with the line that it printed. @returns all that it printed */
-  async join(): Promise<string> {
-    const output = await this.type('host1', this.script('host1', 'join.sh --secure --network'))
+  async join(more = ''): Promise<string> {
+    const output = await this.type('host1', this.script('host1', `join.sh --secure --network ${more}`))
     const words =
       new RegExp(`scripts/(join\\.sh --secure ${addresses.host1} \\S+ --network)`).exec(output)?.[1] ??
       assert.fail(output)
     this.#managementToken = /Management token.*: (\S+)/.exec(output)?.[1] ?? assert.fail(output)
-    await Promise.all((['host2', 'host3'] as const).map((host) => this.type(host, this.script(host, words))))
+    await Promise.all(
+      (['host2', 'host3'] as const).map((host) => this.type(host, this.script(host, `${words} ${more}`))),
+    )
     writeFileSync(this.#tokenFile, this.#managementToken, { mode: 0o600 })
     return output
   }

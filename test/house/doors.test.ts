@@ -12,7 +12,7 @@ const doors = [
   // Runs in browsers, which are a world of their own.
   /^registry\/src\/web\/browser\//,
   /^registrator\/src\/(docker|host-watch|socket-proxy)\.ts$/,
-  /^registrator\/src\/network\/(docker-network|host-change|host-tools|network-command|network-keeper|packet-probe)\.ts$/,
+  /^registrator\/src\/network\/(docker-network|host-change|host-tools|network-command|network-keeper|packet-probe|projects\/(name-listener|project-docker))\.ts$/,
   /^registrator\/src\/starter\//,
   /^distributed_app\/src\/(master|worker)\.ts$/,
   /\/main\.ts$/,

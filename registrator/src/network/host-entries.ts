@@ -5,6 +5,7 @@
  * Two hosts may claim one subnet at the same moment. It belongs to the older instance, and the other host takes another one, which is
  * another instance. Pure.
  */
+import { isDeepStrictEqual } from 'node:util'
 import type { AgentServiceShape, CatalogServiceShape, ServiceRegistration } from 'registry/client'
 import { parseIp } from 'registry/ip'
 import { privateNetworkService } from 'registry/model'
@@ -20,6 +21,8 @@ interface Peer {
 export interface HostEntry extends Peer {
   host: string
   subnet: Subnet
+  /** Of its projects (`registry/src/projects.ts`). */
+  meta?: Readonly<Record<string, string>>
 }
 
 const idOf = (subnet: Subnet): string => `${privateNetworkService}-${addressIn(subnet, 0)}`
@@ -28,7 +31,7 @@ const entryLasts = '60s'
 
 /** @param check what the entry says of the ways to other hosts */
 export function registrationOf(
-  { publicKey, address, port, subnet }: Omit<HostEntry, 'host'>,
+  { publicKey, address, port, subnet, meta }: Omit<HostEntry, 'host'>,
   check: { status: 'passing' | 'warning'; notes: string } = { status: 'passing', notes: '' },
 ): ServiceRegistration & { ID: string } {
   return {
@@ -36,18 +39,17 @@ export function registrationOf(
     Name: privateNetworkService,
     Address: address,
     Port: port,
-    Meta: { 'public-key': publicKey },
+    Meta: { ...meta, 'public-key': publicKey },
     Check: { Name: 'Ways to the other hosts', TTL: entryLasts, Status: check.status, Notes: check.notes },
   }
 }
 
 export function isSameEntry(wanted: ServiceRegistration, actual: AgentServiceShape | undefined): boolean {
-  const key = ({ Meta }: Pick<AgentServiceShape, 'Meta'>) => Meta?.['public-key']
   return (
     actual !== undefined &&
     actual.Address === wanted.Address &&
     actual.Port === wanted.Port &&
-    key(actual) === wanted.Meta?.['public-key']
+    isDeepStrictEqual({ ...actual.Meta }, wanted.Meta)
   )
 }
 
@@ -65,7 +67,7 @@ export function readHostEntries(instances: readonly CatalogServiceShape[]): Host
     if (!/^[A-Za-z0-9+/]{43}=$/.test(publicKey) || parseIp(address) === undefined || port < 1 || port > 65535) continue
     taken.add(subnet.first)
     hosts.add(host)
-    entries.push({ host, subnet, publicKey, address, port })
+    entries.push({ host, subnet, publicKey, address, port, meta: ServiceMeta ?? {} })
   }
   return entries
 }

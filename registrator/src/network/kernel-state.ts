@@ -35,7 +35,8 @@ export interface KernelState {
   rules: Readonly<Record<Table, readonly string[]>>
 }
 
-export const tables = ['filter', 'nat'] as const
+/** In the order in which they are changed: a connection that is let through before its address is translated would stay without. */
+export const tables = ['nat', 'filter'] as const
 export type Table = (typeof tables)[number]
 
 export interface Route {

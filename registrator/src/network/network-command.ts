@@ -1,15 +1,20 @@
 /** `registrator network`: keeps this host in the private network of all hosts, until a signal. `remove` takes it out again. This file is a door. */
+
 import { existsSync } from 'node:fs'
 import { setTimeout as pause } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import type { Client } from 'registry/client'
 import { parseIp } from 'registry/ip'
 import type { Millis } from 'registry/model'
+import { isProjectName } from 'registry/projects'
 import type { Log } from '../log.ts'
 import { DockerNetwork } from './docker-network.ts'
 import { HostChange } from './host-change.ts'
 import { HostTools } from './host-tools.ts'
-import { PrivateNetwork } from './private-network.ts'
+import { PrivateNetwork, projectMemoryOf } from './private-network.ts'
+import { NameListener } from './projects/name-listener.ts'
+import { ProjectDocker } from './projects/project-docker.ts'
+import { Projects } from './projects/projects.ts'
 
 export const networkUsage = `Usage: registrator network [options] consul://HOST:PORT
        registrator network remove [options] consul://HOST:PORT
@@ -21,10 +26,15 @@ capability NET_ADMIN and the engine's socket. remove takes away all that it made
   -dns ADDRESS:PORT     where containers of the network ask for names (the host's own resolver)
   -mtu N                of the tunnel: 80 less than what the way to the other hosts carries (1420)
   -token-file FILE      a token with node:write for this host and service:write, where the file exists (CONSUL_HTTP_TOKEN)
+  -projects NAMES       Compose projects whose containers reach those of the same project on other hosts; needs -dns and a token (NETWORK_PROJECTS)
   -key FILE             the private key of this host (/data/network/private-key)`
 
 const retryMin: Millis = 500
 const retryMax: Millis = 1_000
+/** Of a question for news of Docker. Docker itself waits 4 s for the answer. */
+const questionWait: Millis = 2_000
+const openClusterText =
+  'its projects stay on this host: in an open cluster any host could pose as their database. "scripts/join.sh --secure" protects the cluster'
 
 interface NetworkOptions {
   remove: boolean
@@ -34,10 +44,11 @@ interface NetworkOptions {
   dns: string | undefined
   key: string
   tokenFile: string | undefined
+  projects: string[]
 }
 
 /** @throws Error that names what is wrong */
-export function parseNetworkOptions(words: readonly string[]): NetworkOptions | 'help' {
+export function parseNetworkOptions(words: readonly string[], env: NodeJS.ProcessEnv = {}): NetworkOptions | 'help' {
   const { values, positionals } = parseArgs({
     args: words.map((word) => word.replace(/^-(?=\w{2})/, '--')),
     allowPositionals: true,
@@ -47,6 +58,7 @@ export function parseNetworkOptions(words: readonly string[]): NetworkOptions | 
       dns: { type: 'string' },
       key: { type: 'string', default: '/data/network/private-key' },
       'token-file': { type: 'string' },
+      projects: { type: 'string', default: env.NETWORK_PROJECTS ?? '' },
       help: { type: 'boolean' },
     },
   })
@@ -62,7 +74,14 @@ export function parseNetworkOptions(words: readonly string[]): NetworkOptions | 
   if (values.dns !== undefined && (parseIp(address)?.length !== 4 || Number(dnsPort) > 65535)) {
     throw new Error(`-dns: expected an IPv4 address and a port like 172.17.0.1:53, received "${values.dns}"`)
   }
+  const projects = [...new Set(values.projects.toLowerCase().split(/[\s,]+/))].filter((name) => name !== '')
+  const wrong = projects.find((name) => !isProjectName(name))
+  if (wrong !== undefined)
+    throw new Error(`-projects: expected names as "docker compose ls" shows them, received "${wrong}"`)
+  if (projects.length > 0 && values.dns === undefined)
+    throw new Error('-projects needs -dns, where the registry answers containers')
   return {
+    projects,
     remove,
     registry,
     port: numberIn('-port', values.port, 1, 65535),
@@ -86,7 +105,20 @@ export async function runNetwork(options: NetworkOptions, client: Client, log: L
   const { port, mtu, dns, key: privateKeyFile, remove } = options
   const tools = new HostTools(log)
   const docker = new DockerNetwork(process.env.DOCKER_HOST)
+  // A cluster that becomes protected gives the token to a host that is in the network already. The client was made without it.
+  const hadToken = hasToken(options)
+  const hasProjects = options.projects.length > 0 && !remove
+  const isProtected = hadToken || Boolean(process.env.CONSUL_HTTP_TOKEN)
+  const onChange = coalesced(async () => {
+    await network
+      .reconnect()
+      .catch((error: Error) => log('warn', `not in line with the containers yet: ${error.message}`))
+    change.tell()
+  })
+  const projects = hasProjects && isProtected ? projectsOf(options, tools, onChange) : undefined
   const network = new PrivateNetwork({
+    projects,
+    projectRefusal: hasProjects && !isProtected ? openClusterText : undefined,
     client,
     docker,
     tools,
@@ -99,8 +131,6 @@ export async function runNetwork(options: NetworkOptions, client: Client, log: L
     timeText: (seconds) => `${new Date(seconds * 1000).toISOString().slice(0, 19)}Z`,
   })
   if (remove) return network.remove()
-  // A cluster that becomes protected gives the token to a host that is in the network already. The client was made without it.
-  const hadToken = hasToken(options)
   const stopped = new AbortController()
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => stopped.abort())
   const change = new HostChange()
@@ -127,5 +157,40 @@ export async function runNetwork(options: NetworkOptions, client: Client, log: L
       await pause(Math.min(retryMin * 2 ** failures++, retryMax), undefined, { signal: stopped.signal }).catch(() => {})
     }
   }
+  projects?.close()
   tools.stop()
+}
+
+function projectsOf(
+  { projects: names, dns = '', key }: NetworkOptions,
+  tools: HostTools,
+  onChange: () => void,
+): Projects {
+  const [address = '', port] = dns.split(':')
+  return new Projects({
+    names,
+    tools,
+    onChange,
+    docker: new ProjectDocker(process.env.DOCKER_HOST),
+    listenerFor: (source) => new NameListener(source),
+    dns: { address, port: Number(port) },
+    memory: projectMemoryOf(key),
+    patience: () => pause(questionWait),
+    now: () => performance.now(),
+  })
+}
+
+/** Calls that come while it works make one more run. */
+function coalesced(work: () => Promise<void>): () => void {
+  let state: 'idle' | 'busy' | 'again' = 'idle'
+  const run = async () => {
+    state = 'busy'
+    await work()
+    if ((state as string) === 'again') void run()
+    else state = 'idle'
+  }
+  return () => {
+    if (state === 'idle') void run()
+    else state = 'again'
+  }
 }

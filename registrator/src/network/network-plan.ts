@@ -2,8 +2,12 @@
  * Compares what the kernel of this host has with what the cluster says of its hosts, and returns the commands that bring them in line.
  * Pure; remembers nothing of earlier commands. Touches only the tunnel, routes through it, and chains of its own.
  */
+
 import type { HostEntry } from './host-entries.ts'
 import { bridge, type KernelState, type Table, type Tunnel, tables, tunnel } from './kernel-state.ts'
+import { type Chain, projectChainPrefix } from './projects/project-rules.ts'
+import type { ProjectGoal } from './projects/projects.ts'
+import { projectPool } from './projects/tunnel-addresses.ts'
 import { addressIn, overlaps, parseSubnet, pool, type Subnet, subnetText } from './subnet.ts'
 import { handshakeLasts } from './ways.ts'
 
@@ -28,6 +32,8 @@ interface NetworkGoal {
   needsMasquerade: boolean
   /** The other hosts. */
   others: readonly HostEntry[]
+  /** Undefined: this host has named none. */
+  projects?: ProjectGoal | undefined
   /** Those that gave another address since the last plan. */
   moved: ReadonlySet<string>
   /** In seconds since 1970. */
@@ -71,8 +77,15 @@ export function withoutDnsPlan({ rules }: Pick<KernelState, 'rules'>): Command[]
 
 /** Takes away all that `networkPlan` makes. */
 export function removalPlan(state: KernelState): Command[] {
-  const rules = ruleCommands((table) => removedChains(state.rules[table]))
+  const rules = ruleCommands((table) =>
+    removedChains(chainNames(state.rules[table]).filter(isOwnChain), state.rules[table]),
+  )
   return state.tunnel === undefined ? rules : [...rules, ...ipCommands([`link delete dev ${tunnel}`])]
+}
+
+/** The addresses of another host. */
+function rangesOf({ projects }: NetworkGoal, { host, subnet }: Pick<HostEntry, 'host' | 'subnet'>): string[] {
+  return [subnet, projects?.blocks.get(host) ?? []].flat().map(subnetText)
 }
 
 function peerCommands(goal: NetworkGoal, actual: Tunnel): Command[] {
@@ -83,14 +96,14 @@ function peerCommands(goal: NetworkGoal, actual: Tunnel): Command[] {
   for (const { publicKey } of actual.peers) if (!wanted.has(publicKey)) settings.push('peer', publicKey, 'remove')
   for (const [publicKey, { host, address, port, subnet }] of wanted) {
     const there = actual.peers.find((each) => each.publicKey === publicKey)
-    const range = subnetText(subnet)
+    const range = rangesOf(goal, { host, subnet }).sort().join()
     const endpoint = address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`
     const words: string[] = []
     // The kernel answers a host where it was heard last, which is not the address that a host behind translation knows of itself.
     const isHeard = there !== undefined && goal.now - there.handshakeAt < handshakeLasts && !goal.moved.has(host)
     if (there?.endpoint !== endpoint && !isHeard) words.push('endpoint', endpoint)
     if (there?.keepalive !== true) words.push('persistent-keepalive', String(keepaliveSeconds))
-    if (there?.subnets.join() !== range) words.push('allowed-ips', range)
+    if (there?.subnets.toSorted().join() !== range) words.push('allowed-ips', range)
     if (words.length > 0) settings.push('peer', publicKey, ...words)
   }
   return settings.length === 0 ? [] : [{ program: 'wg', words: ['set', tunnel, ...settings] }]
@@ -107,8 +120,8 @@ function tunnelLines(goal: NetworkGoal, actual: Tunnel): string[] {
   return lines
 }
 
-function routeLines({ others }: NetworkGoal, { routes }: KernelState): string[] {
-  const wanted = new Set(others.map(({ subnet }) => subnetText(subnet)))
+function routeLines(goal: NetworkGoal, { routes }: KernelState): string[] {
+  const wanted = new Set(goal.others.flatMap((entry) => rangesOf(goal, entry)))
   const actual = new Set(routes.filter(({ device }) => device === tunnel).map(({ subnet }) => subnetText(subnet)))
   // The kernel has one route to the same addresses, and this one was somebody's wish. The health check names it.
   const elsewhere = new Set(routes.filter(({ device }) => device !== tunnel).map(({ subnet }) => subnetText(subnet)))
@@ -120,16 +133,14 @@ function routeLines({ others }: NetworkGoal, { routes }: KernelState): string[] 
 }
 
 /** A chain of our own, and the rule that leads there from a chain that others use, too. */
-interface OwnChain {
-  table: Table
-  name: string
+interface OwnChain extends Chain {
   /** The first of these that exists. */
   from: readonly string[]
   condition: string
-  rules: readonly string[]
 }
 
-function chainsOf({ subnet, dns, guests, needsMasquerade }: NetworkGoal): OwnChain[] {
+function chainsOf({ subnet, dns, guests, needsMasquerade, projects }: NetworkGoal): OwnChain[] {
+  const ofBridge = `-i ${bridge} `
   const all = subnetText(pool)
   return [
     {
@@ -139,6 +150,7 @@ function chainsOf({ subnet, dns, guests, needsMasquerade }: NetworkGoal): OwnCha
       from: ['DOCKER-USER', 'FORWARD'],
       condition: '',
       rules: [
+        ...(projects?.forward ?? []),
         `-i ${tunnel} -o ${bridge} -j ACCEPT`,
         `-i ${bridge} -o ${tunnel} -j ACCEPT`,
         ...guests.flatMap((address) => [
@@ -156,6 +168,7 @@ function chainsOf({ subnet, dns, guests, needsMasquerade }: NetworkGoal): OwnCha
       from: ['POSTROUTING'],
       condition: '',
       rules: [
+        ...(projects?.source ?? []),
         // Containers see each other's own addresses.
         `-s ${subnetText(subnet)} -d ${all} -j ACCEPT`,
         ...(needsMasquerade ? [`-s ${subnetText(subnet)} ! -o ${bridge} -j MASQUERADE`] : []),
@@ -165,13 +178,15 @@ function chainsOf({ subnet, dns, guests, needsMasquerade }: NetworkGoal): OwnCha
       table: 'nat',
       name: dnsChain,
       from: ['PREROUTING'],
-      condition: `-i ${bridge} `,
-      rules:
-        dns === undefined
-          ? []
-          : ['udp', 'tcp'].map(
-              (protocol) => `-p ${protocol} -m ${protocol} --dport 53 -j DNAT --to-destination ${dns}`,
-            ),
+      // All chains of projects hang below these three, so a build that does not know them cuts them off.
+      condition: projects === undefined ? ofBridge : '',
+      rules: [
+        ...(projects?.destination ?? []),
+        ...(dns === undefined ? [] : ['udp', 'tcp']).map(
+          (protocol) =>
+            `${projects === undefined ? '' : ofBridge}-p ${protocol} -m ${protocol} --dport 53 -j DNAT --to-destination ${dns}`,
+        ),
+      ],
     },
   ]
 }
@@ -179,14 +194,17 @@ function chainsOf({ subnet, dns, guests, needsMasquerade }: NetworkGoal): OwnCha
 /** For `iptables-restore`, like all that are called so. */
 function ruleLines(goal: NetworkGoal, { rules }: KernelState, table: Table): string[] {
   const there = rules[table]
-  return chainsOf(goal).flatMap(({ table: of, name, from, condition, rules: wanted }) => {
-    if (of !== table) return []
+  const contents = Map.groupBy(there, (line) => line.split(' ', 2)[1])
+  const fill = ({ name, rules: wanted }: Chain): string[] => {
     const lines = wanted.map((rule) => `-A ${name} ${rule}`)
-    const isRight =
-      there.includes(`-N ${name}`) &&
-      there.filter((line) => line.startsWith(`-A ${name} `)).join('\n') === lines.join('\n')
-    // Makes the chain, or empties it.
-    const changes = isRight ? [] : [`:${name} - [0:0]`, ...lines]
+    // The first line makes the chain, or empties it.
+    return contents.get(name)?.join('\n') === [`-N ${name}`, ...lines].join('\n') ? [] : [`:${name} - [0:0]`, ...lines]
+  }
+  const ofProjects = goal.projects?.chains.filter((chain) => chain.table === table) ?? []
+  const own = chainsOf(goal).flatMap((chain) => {
+    const { name, from, condition } = chain
+    if (chain.table !== table) return []
+    const changes = fill(chain)
     const parent = from.find((chain) => there.includes(`-N ${chain}`)) ?? (from.at(-1) as string)
     // In front: Docker's own rules translate and drop.
     const [first, second] = there.filter((line) => line.startsWith(`-A ${parent} `))
@@ -197,6 +215,10 @@ function ruleLines(goal: NetworkGoal, { rules }: KernelState, table: Table): str
     }
     return changes
   })
+  const unused = chainNames(there).filter(
+    (name) => name.startsWith(projectChainPrefix) && !ofProjects.some((chain) => chain.name === name),
+  )
+  return [...ofProjects.flatMap(fill), ...own, ...removedChains(unused, there)]
 }
 
 const jumps = (name: string, rules: readonly string[]): string[] =>
@@ -204,12 +226,23 @@ const jumps = (name: string, rules: readonly string[]): string[] =>
 
 const removed = (line: string): string => line.replace(/^-A/, '-D')
 
-function removedChains(rules: readonly string[]): string[] {
-  const own = [forwardChain, dnsChain, sourceChain].filter((name) => rules.includes(`-N ${name}`))
-  return own.flatMap((name) => [...jumps(name, rules).map(removed), `-F ${name}`, `-X ${name}`])
+const chainNames = (rules: readonly string[]): string[] =>
+  rules.flatMap((line) => (line.startsWith('-N ') ? line.slice(3) : []))
+
+const isOwnChain = (name = ''): boolean =>
+  [forwardChain, dnsChain, sourceChain].includes(name) || name.startsWith(projectChainPrefix)
+
+/** Chains of our own that lead to these have to be among them, or be written anew before. */
+function removedChains(names: readonly string[], rules: readonly string[]): string[] {
+  if (names.length === 0) return []
+  const ofOthers = rules.filter((line) => !isOwnChain(line.split(' ', 2)[1]))
+  return [
+    ...names.flatMap((name) => [...jumps(name, ofOthers).map(removed), `-F ${name}`]),
+    ...names.map((name) => `-X ${name}`),
+  ]
 }
 
 function isInPool(text: string): boolean {
   const subnet = parseSubnet(text)
-  return subnet !== undefined && overlaps(subnet, pool)
+  return subnet !== undefined && (overlaps(subnet, pool) || overlaps(subnet, projectPool))
 }

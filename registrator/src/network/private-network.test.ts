@@ -15,7 +15,7 @@ const instance = (Node: string, subnet: string, letter: string, CreateIndex: num
 })
 
 /** A host without a registry, whose kernel has nothing of the network. */
-function lonelyHost(files: Record<string, string>, answersDns: boolean) {
+function lonelyHost(files: Record<string, string>, answersDns: boolean, projects?: object) {
   const commands: string[] = []
   const clock = { now: 1_000_000 }
   const state: KernelState = { tunnel: undefined, routes: [], rules: { filter: [], nat: [] } }
@@ -33,6 +33,7 @@ function lonelyHost(files: Record<string, string>, answersDns: boolean) {
     client: { catalog: { service: () => Promise.reject(new Error('connection refused')) } } as unknown as Client,
     docker: { guests: async () => [], needsMasquerade: async () => false } as unknown as DockerNetwork,
     tools: tools as unknown as HostTools,
+    projects: projects as never,
     ...{ log: () => {}, port: 51820, mtu: 1420, privateKeyFile: '/key', dns: '172.17.0.1:8654' },
     ...{ now: () => clock.now, timeText: String },
   })
@@ -52,6 +53,12 @@ describe('a host of the private network whose registry is away', () => {
     )
     assert.ok(commands.includes('route add 10.210.2.0/24 dev rollcall'))
     assert.ok(commands.some((command) => command.includes('--to-destination 172.17.0.1:8654')))
+  })
+
+  it('is connected although its projects fail', async () => {
+    const { network, commands } = lonelyHost(files, true, { goal: () => Promise.reject(new Error('no space left')) })
+    await network.restore()
+    assert.ok(commands.includes('route add 10.210.2.0/24 dev rollcall'))
   })
 
   it('leaves names to the resolver of the host when the agent is away for longer than a restart, and keeps the ways', async () => {

@@ -3,6 +3,7 @@
  * and keeps the Docker network, the tunnel, routes and rules as they have to be. Each round looks at the whole state, so it may be
  * killed at any moment, and what it left is right in the end.
  */
+
 import { type CatalogServiceShape, type Client, nextIndex } from 'registry/client'
 import { type Millis, privateNetworkService } from 'registry/model'
 import type { Log } from '../log.ts'
@@ -13,6 +14,7 @@ import type { HostTools } from './host-tools.ts'
 import { KeeperWatch } from './keeper-watch.ts'
 import type { KernelState, Route } from './kernel-state.ts'
 import { type Command, networkPlan, removalPlan, withoutDnsPlan } from './network-plan.ts'
+import type { Projects } from './projects/projects.ts'
 import { addressIn, freeSubnet, overlaps, type Subnet, subnetText } from './subnet.ts'
 import { type Hearing, waysToHosts } from './ways.ts'
 
@@ -25,6 +27,10 @@ interface PrivateNetworkOptions {
   mtu: number
   privateKeyFile: string
   dns: string | undefined
+  /** Undefined: this host has named none. */
+  projects?: Projects | undefined
+  /** Why the projects that it has named stay on this host. */
+  projectRefusal?: string | undefined
   /** Time of day. */
   now: () => Millis
   timeText: (seconds: number) => string
@@ -35,12 +41,17 @@ const roundWait: Millis = 5_000
 /** Of an agent. Names are not led elsewhere for it, which would say that services do not exist. */
 const restartLasts: Millis = 10_000
 
+/** Of one command. The rules of projects may be thousands. */
+const loggedLinesMax = 40
+
 /** What the cluster said last of its hosts. */
 interface Hosts {
   /** The name of this one. */
   host: string
   instances: CatalogServiceShape[]
 }
+
+export const projectMemoryOf = (privateKeyFile: string): string => `${privateKeyFile}.containers`
 
 export class PrivateNetwork {
   readonly #options: PrivateNetworkOptions
@@ -51,13 +62,21 @@ export class PrivateNetwork {
   #hearings: ReadonlyMap<string, Hearing> = new Map()
   #largest = new Map<string, number>()
   #probe: Promise<void> | undefined
-  #notes = ''
+  /** As it was registered last. */
+  #check: Parameters<typeof registrationOf>[1]
   readonly #keeper: KeeperWatch
   /** When the agent stopped answering DNS. */
   #silentSince: Millis | undefined
+  /** The kernel is read and changed by one caller at a time. */
+  #turn: Promise<unknown> = Promise.resolve()
+  /** The kernel as it was read, until it is changed. */
+  #state: KernelState | undefined
+  #ledDns: string | undefined
+  #projectFailure: string | undefined
 
   constructor(options: PrivateNetworkOptions) {
     this.#options = options
+    this.#ledDns = options.dns
     const { docker, tools, dns, log, now } = options
     const registryFinds = async () => dns !== undefined && (await tools.askDns(dns)) === 'found'
     this.#keeper = new KeeperWatch(docker.keeper, { log, now, registryFinds })
@@ -73,7 +92,7 @@ export class PrivateNetwork {
     const { index, value } = await client.catalog.service(privateNetworkService, { ...wait, signal })
     const entries = readHostEntries(value)
     const { host, address } = await this.#self()
-    const state = await tools.state()
+    const state = await this.#look()
     const known = entries.find((entry) => entry.host === host)?.subnet
     const foreign = foreignRoutes(state)
     const isHeld = known !== undefined && !foreign.some((route) => overlaps(route.subnet, known))
@@ -84,13 +103,14 @@ export class PrivateNetwork {
           entries.filter((entry) => entry.host !== host),
         )
     const publicKey = await tools.publicKey(privateKeyFile)
-    const entry = { subnet, publicKey, address, port }
-    await this.#announce(entry)
+    const entry = () => ({ subnet, publicKey, address, port, meta: this.#options.projects?.meta ?? {} })
+    await this.#announce(entry())
     // Another host may have claimed it at the same moment: the catalog decides.
     if (isHeld) {
       await docker.expect(subnet, mtu)
       await this.#remember({ host, instances: value })
-      const connected = await this.#connect(dns, state)
+      const connected = await this.#connect(dns)
+      if (this.#options.projects !== undefined) await this.#announce(entry())
       await this.#keeper.tend(subnet)
       await this.#report(entry, connected)
     }
@@ -105,9 +125,13 @@ export class PrivateNetwork {
 
   /** Connects this host as it was connected last, without the registry, which may start later or have no leader yet. */
   async restore(): Promise<void> {
-    const { dns, tools } = this.#options
     this.#hosts = await this.#remembered()
-    if (this.#hosts !== undefined) await this.#connect(dns, await tools.state())
+    await this.reconnect()
+  }
+
+  /** Follows a change of this host's containers, without the registry. */
+  async reconnect(): Promise<void> {
+    if (this.#hosts !== undefined) await this.#connect(this.#ledDns)
   }
 
   /** After a failed round: the ways to other hosts stay, and containers find names outside, unless the agent is back in a moment. */
@@ -116,8 +140,8 @@ export class PrivateNetwork {
     const isAnswered = dns !== undefined && (await tools.askDns(dns)) !== 'silent'
     this.#silentSince = isAnswered ? undefined : (this.#silentSince ?? now())
     const isAway = this.#silentSince !== undefined && now() - this.#silentSince >= restartLasts
-    const state = await tools.state()
-    if (this.#hosts !== undefined) await this.#connect(isAway ? undefined : dns, state)
+    const state = await this.#look()
+    if (this.#hosts !== undefined) await this.#connect(isAway ? undefined : dns)
     else if (isAway) await this.#execute(withoutDnsPlan(state))
   }
 
@@ -127,12 +151,35 @@ export class PrivateNetwork {
     await docker.remove()
     await this.#execute(removalPlan(await tools.state()))
     await tools.forget(this.#memory)
+    await tools.forget(projectMemoryOf(this.#options.privateKeyFile))
     await this.#withdraw('')
   }
 
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const done = this.#turn.then(work)
+    this.#turn = done.catch(() => {})
+    return done
+  }
+
+  #look(): Promise<KernelState> {
+    return this.#inTurn(async () => {
+      this.#state = await this.#options.tools.state()
+      return this.#state
+    })
+  }
+
   /** Brings tunnel, routes and rules in line with what the cluster said last. */
-  async #connect(dns: string | undefined, before: KernelState): Promise<KernelState> {
-    const { docker, tools, mtu, port, privateKeyFile, now } = this.#options
+  #connect(dns: string | undefined): Promise<KernelState> {
+    this.#ledDns = dns
+    return this.#inTurn(async () => {
+      const state = this.#state ?? (await this.#options.tools.state())
+      this.#state = undefined
+      return this.#change(dns, state)
+    })
+  }
+
+  async #change(dns: string | undefined, before: KernelState): Promise<KernelState> {
+    const { docker, tools, mtu, port, privateKeyFile, now, projects } = this.#options
     const { own, others } = this.#entries()
     if (own === undefined) return before
     const [guests, needsMasquerade, publicKey, made] = await Promise.all([
@@ -158,19 +205,32 @@ export class PrivateNetwork {
       moved,
       now: now() / 1000,
     }
-    await this.#execute(networkPlan(goal, state))
+    try {
+      await this.#execute(networkPlan({ ...goal, projects: await projects?.goal(own, others, state.routes) }, state))
+      projects?.applied()
+      this.#projectFailure = undefined
+    } catch (error) {
+      if (projects === undefined) throw error
+      // The network of all hosts does not depend on them. A part of the plan may have been carried out.
+      const failure = `its projects stay on this host: ${(error as Error).message}`
+      if (failure !== this.#projectFailure) this.#options.log('error', failure)
+      this.#projectFailure = failure
+      const after = await tools.state()
+      await this.#execute(networkPlan(goal, { ...after, tunnel: after.tunnel ?? made }))
+    }
     this.#addresses = addresses
     return state
   }
 
   /** Tells the cluster which hosts this one reaches. */
-  async #report(entry: Omit<HostEntry, 'host'>, state: KernelState): Promise<void> {
-    const { client, mtu, now, timeText } = this.#options
+  async #report(entry: () => Omit<HostEntry, 'host'>, state: KernelState): Promise<void> {
+    const { client, mtu, now, timeText, projects, projectRefusal } = this.#options
     const { others } = this.#entries()
     if (state.tunnel === undefined) return
     const foreign = foreignRoutes(state)
     const members = (await client.agent.members()).value
     const alive = new Set(members.filter(({ Status }) => Status === 1).map(({ Name }) => Name))
+    if (projects !== undefined) projects.alive = alive
     // A packet that gets no answer takes seconds, for which no change of the network should wait.
     this.#probe ??= this.#measure(others.filter(({ subnet }) => obstacleTo(subnet, foreign) === undefined)).finally(
       () => {
@@ -182,15 +242,16 @@ export class PrivateNetwork {
     const { status, output, notes, hearings } = waysToHosts({
       ...facts,
       lacksNames: this.#keeper.lacksNames,
+      projectTroubles: [this.#projectFailure ?? projectRefusal ?? projects?.troubles ?? []].flat(),
       now: now() / 1000,
       timeText,
     })
     this.#hearings = hearings
-    const registration = registrationOf(entry, { status, notes })
+    const registration = registrationOf(entry(), { status, notes })
     await client.agent.updateCheck(`service:${registration.ID}`, status, output)
     // Another output alone gets into the catalog minutes later. Other notes take it along at once.
-    if (notes !== this.#notes) await client.agent.registerService(registration)
-    this.#notes = notes
+    if (notes !== this.#check?.notes) await client.agent.registerService(registration)
+    this.#check = { status, notes }
   }
 
   async #measure(others: readonly HostEntry[]): Promise<void> {
@@ -231,7 +292,8 @@ export class PrivateNetwork {
   async #execute(commands: readonly Command[]): Promise<void> {
     for (const command of commands) {
       const { program, words, input = [] } = command
-      this.#options.log('info', [`${program} ${words.join(' ')}`, ...input].join('\n  '))
+      const shown = input.length > loggedLinesMax ? [`${input.length} lines`] : input
+      this.#options.log('info', [`${program} ${words.join(' ')}`, ...shown].join('\n  '))
       await this.#options.tools.execute(command)
     }
   }
@@ -257,9 +319,10 @@ export class PrivateNetwork {
     const wanted = registrationOf(entry)
     const { value: services } = await client.agent.services()
     if (isSameEntry(wanted, services[wanted.ID])) return
-    log('info', `the containers of this host have addresses of ${subnetText(entry.subnet)}`)
+    if (services[wanted.ID] === undefined)
+      log('info', `the containers of this host have addresses of ${subnetText(entry.subnet)}`)
     await this.#withdraw(wanted.ID)
-    await client.agent.registerService(wanted)
+    await client.agent.registerService(registrationOf(entry, this.#check))
   }
 
   async #withdraw(except: string): Promise<void> {

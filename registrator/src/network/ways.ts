@@ -31,6 +31,8 @@ interface WaysGoal {
   largest: ReadonlyMap<string, number>
   /** Containers of this host do not ask the registry. */
   lacksNames?: boolean
+  /** Sentences about the projects of this host. */
+  projectTroubles?: readonly string[]
   /** Of the tunnel. */
   mtu: number
   /** What the last call returned as `hearings`. */
@@ -85,6 +87,10 @@ export function waysToHosts(goal: WaysGoal): Ways {
     lines.push(
       'Containers of this host find no names in the network, unless they are started with --dns. Run scripts/join.sh --docker-dns here, which restarts Docker. If that was done: does a firewall keep containers from this host?',
     )
+  }
+  for (const trouble of goal.projectTroubles ?? []) {
+    troubles.push(trouble.replace(/:.*/, '').replace(/^\d+ /, ''))
+    lines.push(`${trouble[0]?.toUpperCase()}${trouble.slice(1)}`)
   }
   const output = lines.join('\n')
   const notes = `To ${others.map(({ host }) => host).join(', ') || 'nobody yet'}${troubles.map((each) => `; ${each}`).join('')}`

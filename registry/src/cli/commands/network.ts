@@ -1,6 +1,9 @@
 /** `network`: the hosts of the private network, and which of them reach each other. */
+
 import type { ServiceEntryShape } from '../../api/shapes.ts'
 import { privateNetworkService } from '../../model.ts'
+import { readProjects } from '../../projects.ts'
+import { placeText, projectOverviews } from '../../words/project-words.ts'
 import { type Command, columns, type Invocation } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 
@@ -8,7 +11,7 @@ export const network: Command = {
   usage: 'network [options]',
   takesNoArguments: true,
   help: `Shows the private network in which containers of all hosts reach each other at their own addresses: which host has which
-addresses, and what it says of the ways to the others. Ends with 2 when a way is interrupted.
+addresses, and what it says of the ways to the others; and the containers of projects that span hosts. Ends with 2 when a way is interrupted.
 
     $ registry network`,
   errorPrefix: 'Error',
@@ -35,6 +38,18 @@ addresses, and what it says of the ways to the others. Ends with 2 when a way is
       out(`${Node.Node}:`)
       const told = Checks.filter(({ ServiceID, Status }) => ServiceID !== '' || Status !== 'passing')
       for (const line of told.flatMap(({ Output }) => Output.split('\n'))) out(`  ${line}`)
+    }
+    for (const { project, hosts: members, notes } of projectOverviews(
+      hosts.map(({ Node, Service }) => readProjects(Node.Node, Service.Meta)),
+    )) {
+      out('')
+      out(`Project ${project}:`)
+      const places = members.flatMap(({ host, containers }) =>
+        containers.length === 0
+          ? [[host, '(no container)']]
+          : containers.map((each) => [host, each.name, placeText(each)]),
+      )
+      for (const line of [...columns(places), ...notes]) out(`  ${line}`)
     }
     return hosts.every(isWell) ? 0 : 2
   },

@@ -3,7 +3,9 @@
 import type { HostState, InstanceState } from '../../../diagnosis/cluster-state.ts'
 import { hostLink } from '../../../diagnosis/links.ts'
 import { type Check, privateNetworkService } from '../../../model.ts'
+import { readProjects } from '../../../projects.ts'
 import { shortened, spelled } from '../../../words/counts.ts'
+import { type ProjectOverview, placeText, projectOverviews } from '../../../words/project-words.ts'
 import { type Html, html } from '../../html.ts'
 import { checkList } from '../../parts/check-list.ts'
 
@@ -17,7 +19,16 @@ export function networkWays(hosts: readonly HostState[]): Html | undefined {
   const subnets = new Map(members.map(({ host, instance }) => [host.node.name, subnetOf(instance)]))
   const checks = members.flatMap(({ host, instance }) => (host.isSilent ? [] : instance.checks))
   return html`<h2 id="network">Private network of containers</h2><p>${headline(members)}</p>
-${checkList(checks, { placeOf: ({ node }: Check) => html`${hostLink(node)}, containers in ${subnets.get(node)}` })}`
+${checkList(checks, { placeOf: ({ node }: Check) => html`${hostLink(node)}, containers in ${subnets.get(node)}` })}
+${projectOverviews(members.map(({ host, instance }) => readProjects(host.node.name, instance.service.meta))).map(projectPart)}`
+}
+
+function projectPart({ project, hosts, notes }: ProjectOverview): Html {
+  const items = hosts.map(({ host, containers }) => {
+    const listed = containers.map((each) => `${each.name} (${placeText(each)})`).join(', ')
+    return html`<li>${hostLink(host)}: ${listed || 'no container'}</li>`
+  })
+  return html`<h3>Project ${project}</h3><ul>${items}</ul>${notes.map((note) => html`<p>${note}</p>`)}`
 }
 
 /** The id of the instance ends with it. */

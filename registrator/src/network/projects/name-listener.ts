@@ -1,0 +1,192 @@
+/**
+ * Answers the questions of a project's containers for their neighbours on other hosts, over UDP and TCP, and passes all others on as they
+ * are. It listens in the host's network, where it sees the address of the container that asks. This file is a door.
+ */
+import { createSocket, type Socket as UdpSocket } from 'node:dgram'
+import { once } from 'node:events'
+import { writeFileSync } from 'node:fs'
+import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
+import { decode, encode } from 'registry/dns-codec'
+import { framed, takeMessage } from 'registry/dns-framing'
+import { classes, type Message, opcodes, rcodes, record, type Transport, types } from 'registry/dns-message'
+import type { Millis } from 'registry/model'
+import { lease } from './project-rules.ts'
+
+export interface NameSource {
+  /** None: the name is the project's, and nothing of it runs. Undefined: it is no name of the asker's neighbours on other hosts. */
+  addresses(asker: string, name: string): Promise<readonly string[] | undefined>
+  /** The servers for all other questions; the next is asked when one is away. */
+  upstreams(asker: string): readonly { address: string; port: number }[]
+}
+
+/** In seconds. A container keeps its address, so this only delays news of further instances. */
+const ttl = 5
+/** Docker waits 4 s for a server, and then asks the next. */
+const upstreamTimeout: Millis = 5_000
+const nextUpstreamAfter: Millis = 2_000
+const idleTimeout: Millis = 10_000
+const pendingMax = 2_000
+const renewEvery: Millis = 500
+const leaseFile = `/proc/net/xt_recent/${lease.name}`
+
+export class NameListener {
+  readonly #source: NameSource
+  #sockets: { udp: UdpSocket; tcp: Server } | undefined
+  #pending = 0
+  #renewal: NodeJS.Timeout | undefined
+  /** Why the kernel leads no questions here; '' while it does. */
+  leaseFailure = ''
+
+  constructor(source: NameSource) {
+    this.#source = source
+  }
+
+  /** At ports that the system chooses. Does nothing while it listens. */
+  async listen(address: string): Promise<Record<Transport, number>> {
+    if (this.#sockets === undefined) {
+      const udp = createSocket('udp4').on('message', async (packet, { address: asker, port }) => {
+        const reply = await this.#reply(packet, asker, 'udp')
+        if (reply !== undefined && port !== 0) udp.send(reply, port, asker, () => {})
+      })
+      const tcp = createServer({ allowHalfOpen: true }, (socket) => this.#serve(socket))
+      tcp.maxConnections = pendingMax
+      this.#sockets = { udp, tcp }
+      try {
+        await Promise.all([once(udp.bind(0, address), 'listening'), once(tcp.listen(0, address), 'listening')])
+      } catch (error) {
+        this.close()
+        throw error
+      }
+      for (const each of [udp, tcp]) each.on('error', () => {})
+    }
+    return { udp: this.#sockets.udp.address().port, tcp: (this.#sockets.tcp.address() as AddressInfo).port }
+  }
+
+  /** To be called when the rules lead here. From then on it renews the lease by itself. */
+  holdLease(): void {
+    this.#setLease('+')
+    this.#renewal ??= setInterval(() => this.#setLease('+'), renewEvery)
+  }
+
+  close(): void {
+    if (this.#renewal !== undefined) this.#setLease('-')
+    clearInterval(this.#renewal)
+    this.#sockets?.udp.close()
+    this.#sockets?.tcp.close()
+    this.#sockets = this.#renewal = undefined
+  }
+
+  #setLease(verb: '+' | '-'): void {
+    try {
+      writeFileSync(leaseFile, `${verb}0.0.0.0\n`)
+      this.leaseFailure = ''
+    } catch (error) {
+      this.leaseFailure = (error as Error).message
+    }
+  }
+
+  #serve(socket: Socket): void {
+    let received: Buffer = Buffer.alloc(0)
+    let answered: Promise<unknown> = Promise.resolve()
+    socket.setTimeout(idleTimeout, () => socket.destroy()).on('error', () => socket.destroy())
+    socket.on('end', () => answered.then(() => socket.end()))
+    socket.on('data', (bytes: Buffer) => {
+      received = Buffer.concat([received, bytes])
+      for (let packet = takeMessage(received); packet !== undefined; packet = takeMessage(received)) {
+        received = received.subarray(2 + packet.length)
+        const sent = this.#reply(packet, socket.remoteAddress ?? '', 'tcp').then((reply) => {
+          // The second is a client that does not read.
+          if (reply === undefined || socket.writableNeedDrain) socket.destroy()
+          else socket.write(framed(reply))
+        })
+        answered = Promise.all([answered, sent])
+      }
+    })
+  }
+
+  async #reply(packet: Buffer, asker: string, transport: Transport): Promise<Uint8Array | undefined> {
+    const query = decode(packet)
+    if (query === undefined || query.response || this.#pending >= pendingMax) return undefined
+    this.#pending++
+    try {
+      const [question] = query.questions
+      const isPlain = query.opcode === opcodes.QUERY && query.questions.length === 1 && question?.class === classes.IN
+      const addresses = isPlain ? await this.#source.addresses(asker, question.name.join('.').toLowerCase()) : undefined
+      if (addresses !== undefined) return answer(query, addresses, transport)
+      const upstreams = this.#source.upstreams(asker)
+      for (const upstream of upstreams) {
+        const isLast = upstream === upstreams.at(-1)
+        const reply = await exchange(packet, upstream, transport, isLast ? upstreamTimeout : nextUpstreamAfter)
+        // Silence of the last is passed on as silence.
+        if (reply !== 'away' && (reply !== undefined || isLast)) return reply
+      }
+      return encode(replyTo(query, rcodes.SERVFAIL))
+    } catch {
+      // A question that cannot be written again.
+      return undefined
+    } finally {
+      this.#pending--
+    }
+  }
+}
+
+function replyTo(query: Message, rcode: number): Message {
+  const edns = query.edns && { size: 1232, version: 0, dnssec: false, options: [] }
+  const flags = { response: true, truncated: false, recursionAvailable: true, authenticData: false }
+  return {
+    ...query,
+    ...flags,
+    rcode,
+    questions: query.questions.slice(0, 1),
+    answers: [],
+    authority: [],
+    additional: [],
+    edns,
+  }
+}
+
+function answer(query: Message, addresses: readonly string[], transport: Transport): Uint8Array {
+  const empty = { ...replyTo(query, addresses.length === 0 ? rcodes.NXDOMAIN : rcodes.NOERROR), authoritative: true }
+  const { name, type } = query.questions[0] as Message['questions'][0]
+  const first = Math.floor(Math.random() * addresses.length)
+  const rotated = type === types.A ? [...addresses.slice(first), ...addresses.slice(0, first)] : []
+  const whole = encode({ ...empty, answers: rotated.map((address) => record(name, ttl, { type: 'A', address })) })
+  const fits = transport === 'tcp' || whole.length <= Math.max(512, Math.min(query.edns?.size ?? 0, 1232))
+  return fits ? whole : encode({ ...empty, truncated: true })
+}
+
+/** Undefined: no reply in time. */
+function exchange(
+  packet: Buffer,
+  { address, port }: { address: string; port: number },
+  transport: Transport,
+  timeout: Millis,
+): Promise<Buffer | 'away' | undefined> {
+  return new Promise((resolve) => {
+    const closing = new AbortController()
+    const timer = setTimeout(end, timeout, undefined)
+    function end(outcome: Buffer | 'away' | undefined): void {
+      clearTimeout(timer)
+      closing.abort()
+      resolve(outcome)
+    }
+    const { signal } = closing
+    if (transport === 'udp') {
+      const socket = createSocket({ type: 'udp4', signal })
+        .on('message', end)
+        .on('error', () => end('away'))
+      socket.on('connect', () => socket.send(packet)).connect(port, address)
+      return
+    }
+    let received: Buffer = Buffer.alloc(0)
+    const socket = connect({ port, host: address, signal })
+      .on('error', () => {})
+      .on('close', () => end('away'))
+    socket.write(framed(packet))
+    socket.on('data', (bytes: Buffer) => {
+      received = Buffer.concat([received, bytes])
+      const reply = takeMessage(received)
+      if (reply !== undefined) end(reply)
+    })
+  })
+}

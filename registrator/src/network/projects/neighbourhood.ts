@@ -1,0 +1,84 @@
+/** The containers that the named projects have on all hosts, at one moment. Pure. */
+import { type Destination, destinationsOf, type ProjectContainer, readProjects } from 'registry/projects'
+import type { HostEntry } from '../host-entries.ts'
+import { type Route, tunnel } from '../kernel-state.ts'
+import { overlaps, parseSubnet, type Subnet, subnetText } from '../subnet.ts'
+import type { LocalContainer } from './local-containers.ts'
+import { blockOf, projectPool } from './tunnel-addresses.ts'
+
+export class Neighbourhood {
+  readonly #all: readonly ProjectContainer[]
+  readonly #askers: ReadonlyMap<string, ProjectContainer>
+  readonly #remoteNames: ReadonlySet<string>
+  readonly #shared: ReadonlySet<string>
+  readonly #destinations = new Map<ProjectContainer, Map<string, Destination>>()
+
+  constructor(
+    local: readonly (ProjectContainer & Pick<LocalContainer, 'endpoints'>)[],
+    remote: readonly ProjectContainer[],
+  ) {
+    this.#all = [...local, ...remote]
+    this.#askers = new Map(local.flatMap((each) => each.endpoints.map(({ address }) => [address, each])))
+    this.#shared = new Set(
+      local.flatMap(({ endpoints }) => endpoints.flatMap(({ address, isOwn }) => (isOwn ? [] : address))),
+    )
+    this.#remoteNames = new Set(
+      remote.flatMap(({ name, networks }) => [name.toLowerCase(), ...networks.flatMap(({ aliases }) => aliases)]),
+    )
+  }
+
+  hasRemote(name: string): boolean {
+    return this.#remoteNames.has(name)
+  }
+
+  hasAsker(address: string): boolean {
+    return this.#askers.has(address)
+  }
+
+  /** Whether the address is of a network that is not the project's own. */
+  isShared(address: string): boolean {
+    return this.#shared.has(address)
+  }
+
+  destination(address: string, name: string): Destination | undefined {
+    const asker = this.#askers.get(address)
+    if (asker === undefined) return undefined
+    if (!this.#destinations.has(asker)) this.#destinations.set(asker, destinationsOf(asker, this.#all))
+    return this.#destinations.get(asker)?.get(name)
+  }
+}
+
+interface RemoteContainers {
+  remote: ProjectContainer[]
+  /** Of the hosts with which this one shares a project. */
+  blocks: Map<string, Subnet>
+  troubles: string[]
+}
+
+export function remoteContainers(
+  names: readonly string[],
+  others: readonly HostEntry[],
+  routes: readonly Route[],
+): RemoteContainers {
+  const found: RemoteContainers = { remote: [], blocks: new Map(), troubles: [] }
+  for (const { host, subnet, meta } of others) {
+    const { projects, containers } = readProjects(host, meta)
+    if (!projects.some((project) => names.includes(project))) continue
+    const block = blockOf(subnet)
+    const obstacle = routes.find(
+      (route) => route.device !== tunnel && route.subnet.bits >= projectPool.bits && overlaps(route.subnet, block),
+    )
+    if (obstacle !== undefined) {
+      found.troubles.push(
+        `the projects of ${host} (${subnetText(block)}) are not reached: this host routes ${subnetText(obstacle.subnet)} to ${obstacle.device}`,
+      )
+      continue
+    }
+    found.blocks.set(host, block)
+    // A host speaks for its own addresses alone.
+    const isOfHost = ({ address }: ProjectContainer) =>
+      address === '' || overlaps(parseSubnet(address) as Subnet, block)
+    found.remote.push(...containers.filter((each) => names.includes(each.project) && isOfHost(each)))
+  }
+  return found
+}

@@ -1,0 +1,82 @@
+/** Asks Docker for the containers and networks of projects, and hears when they change. This file is a door. */
+import type { IncomingMessage } from 'node:http'
+import type Docker from 'dockerode'
+import type { Millis } from 'registry/model'
+import { dockerAtHost } from '../../docker.ts'
+import type { InspectedContainer, ListedNetwork } from './local-containers.ts'
+
+interface DockerState {
+  containers: InspectedContainer[]
+  networks: ListedNetwork[]
+}
+
+const answerWithin: Millis = 10_000
+const events = {
+  type: ['container', 'network'],
+  event: ['create', 'start', 'die', 'destroy', 'rename', 'connect', 'disconnect'],
+}
+
+export class ProjectDocker {
+  readonly #docker: Docker
+  /** By id, with the facts of the list at that time. */
+  #inspected = new Map<string, { facts: string; container: InspectedContainer }>()
+  #isSubscribed = false
+
+  /** @param host like DOCKER_HOST */
+  constructor(host: string | undefined) {
+    this.#docker = dockerAtHost(host)
+  }
+
+  /** Does nothing while it is subscribed. `onChange` is also called when the stream ends. @returns whether the subscription is new */
+  async subscribe(onChange: () => void): Promise<boolean> {
+    if (this.#isSubscribed) return false
+    const stream = (await this.#docker.getEvents({ filters: JSON.stringify(events) })) as IncomingMessage
+    this.#isSubscribed = true
+    stream.on('data', onChange).on('error', () => {})
+    stream.on('close', () => {
+      this.#isSubscribed = false
+      onChange()
+    })
+    return true
+  }
+
+  async state(projects: readonly string[]): Promise<DockerState> {
+    const abortSignal = AbortSignal.timeout(answerWithin)
+    const label = 'com.docker.compose.project'
+    const listed = await this.#docker.listContainers({ all: true, filters: { label: [label] }, abortSignal })
+    const networks = (await this.#docker.listNetworks({ abortSignal })) as ListedNetwork[]
+    const inspected = new Map<string, { facts: string; container: InspectedContainer }>()
+    for (const { Id, Names, State, Labels, NetworkSettings } of listed) {
+      if (!projects.includes(Labels[label] ?? '')) continue
+      const facts = JSON.stringify([Names, State, NetworkSettings])
+      const known = this.#inspected.get(Id)
+      const container = known?.facts === facts ? known.container : await this.#inspect(Id)
+      if (container !== undefined) inspected.set(Id, { facts, container })
+    }
+    this.#inspected = inspected
+    return { containers: [...inspected.values()].map(({ container }) => container), networks }
+  }
+
+  /** Undefined: it was removed a moment ago. */
+  async #inspect(id: string): Promise<InspectedContainer | undefined> {
+    try {
+      const abortSignal = AbortSignal.timeout(answerWithin)
+      const { Id, Name, State, Config, HostConfig, NetworkSettings } = (await this.#docker
+        .getContainer(id)
+        .inspect({ abortSignal })) as InspectedContainer
+      const { Dns = null, DnsOptions = null, DnsSearch = null } = HostConfig
+      // The rest has the environment, with its secrets.
+      return {
+        Id,
+        Name,
+        State,
+        Config: { Labels: Config.Labels ?? null },
+        HostConfig: { Dns, DnsOptions, DnsSearch },
+        NetworkSettings: NetworkSettings ?? null,
+      }
+    } catch (error) {
+      if ((error as { statusCode?: number }).statusCode === 404) return undefined
+      throw error
+    }
+  }
+}

@@ -1,0 +1,128 @@
+/**
+ * The rules of iptables for projects that span hosts, as `iptables-save` prints them. Pure.
+ *
+ * Containers stay in their own networks. The host translates their addresses at the tunnel, and lets through what goes between
+ * neighbours; the other host checks the same. Rules name the bridge as well as the address: a network that is made anew has another bridge, so
+ * a rule that is out of date leads to no other project. In a network that projects share, a rule holds only while this program
+ * lives to keep it up to date. Only packets of the tunnel and questions for names come to these chains.
+ */
+import { mayTalk, type ProjectContainer } from 'registry/projects'
+import { type Table, tunnel } from '../kernel-state.ts'
+import { subnetText } from '../subnet.ts'
+import type { Endpoint } from './local-containers.ts'
+import { projectPool } from './tunnel-addresses.ts'
+
+export interface Chain {
+  table: Table
+  name: string
+  rules: readonly string[]
+}
+
+export interface ProjectRules {
+  /** A chain comes after those that it leads to. */
+  chains: Chain[]
+  /** For the beginnings of the private network's own chains. */
+  forward: string[]
+  source: string[]
+  destination: string[]
+}
+
+interface ListenerPlace {
+  address: string
+  udp: number
+  tcp: number
+  /** Questions for these name servers go to the listener. */
+  servers: readonly string[]
+}
+
+export const projectChainPrefix = 'ROLLCALL-P-'
+
+/** A list of the kernel's module `recent`. Questions go to the listener only while it renews its entry there, so none goes to one that was killed. */
+export const lease = { name: 'rollcall', seconds: 2 }
+
+const isAlive = `-m recent --rcheck --seconds ${lease.seconds} --name ${lease.name} --mask 0.0.0.0 --rsource`
+
+const chain = (table: Table, name: string, rules: readonly string[]): Chain => ({
+  table,
+  name: projectChainPrefix + name,
+  rules,
+})
+const jump = ({ name }: Chain): string => `-j ${name}`
+
+type Placed = ProjectContainer & { endpoints: readonly Endpoint[] }
+
+/** @param bridges of the projects' own networks */
+export function projectRules(
+  local: readonly Placed[],
+  remote: readonly ProjectContainer[],
+  bridges: readonly string[],
+  listener: ListenerPlace | undefined,
+): ProjectRules {
+  const byProject = Map.groupBy(remote, ({ project }) => project)
+  /** By the addresses of the neighbours. */
+  const lists = new Map<string, Chain>()
+  const rules = { out: [] as string[], in: [] as string[], source: [] as string[], target: [] as string[] }
+  for (const container of local) {
+    const { endpoints } = container
+    const neighbours = (byProject.get(container.project) ?? [])
+      .filter((each) => mayTalk(container, each))
+      .map(({ address }) => address)
+    const target = endpoints.find(({ isOwn }) => isOwn)
+    if (neighbours.length === 0 || target === undefined) continue
+    const accepted = neighbours.flatMap((address) => [
+      `-d ${address}/32 -o ${tunnel} -j ACCEPT`,
+      `-s ${address}/32 -i ${tunnel} -j ACCEPT`,
+    ])
+    const list = lists.get(`${neighbours}`) ?? chain('filter', `${lists.size + 1}`, accepted)
+    lists.set(`${neighbours}`, list)
+    for (const { bridge, address, isOwn } of endpoints) {
+      const outcome = isOwn ? jump(list) : `${isAlive} ${jump(list)}`
+      rules.out.push(`-s ${address}/32 -i ${bridge} ${outcome}`)
+      rules.in.push(`-d ${address}/32 -o ${bridge} ${outcome}`)
+      rules.source.push(`-s ${address}/32 -j SNAT --to-source ${container.address}`)
+    }
+    rules.target.push(`-d ${container.address}/32 -j DNAT --to-destination ${target.address}`)
+    // Its answers would leave through another network than the one through which it was asked.
+    if (target !== endpoints[0]) rules.source.push(`-d ${target.address}/32 -j MASQUERADE`)
+  }
+  // Open connections of TCP pass two rules. Datagrams are checked each: their receiver may have changed.
+  const open = ['-p tcp -m conntrack --ctstate ESTABLISHED -j ACCEPT', '-m conntrack --ctstate RELATED -j ACCEPT']
+  const outgoing = chain('filter', 'OUT', [...open, ...rules.out, '-j DROP'])
+  const incoming = chain('filter', 'IN', [...open, ...rules.in, '-j DROP'])
+  const source = chain('nat', 'SOURCE', rules.source)
+  const target = chain('nat', 'TARGET', rules.target)
+  const names = listener === undefined ? [] : nameChains(local, bridges, listener)
+  const all = subnetText(projectPool)
+  const [toTunnel, fromTunnel] = [`-d ${all} -o ${tunnel}`, `-s ${all} -i ${tunnel}`]
+  return {
+    chains: [...lists.values(), outgoing, incoming, source, target, ...names],
+    forward: [`${toTunnel} ${jump(outgoing)}`, `${fromTunnel} ${jump(incoming)}`, `-d ${all} -i ${tunnel} -j DROP`],
+    source: [`${toTunnel} ${jump(source)}`, `-s ${all} ${jump(source)}`],
+    destination: [`${fromTunnel} ${jump(target)}`, ...names.slice(-1).map(jump)],
+  }
+}
+
+function nameChains(local: readonly Placed[], bridges: readonly string[], place: ListenerPlace): Chain[] {
+  const protocols = ['udp', 'tcp'] as const
+  const listener = chain(
+    'nat',
+    'LISTENER',
+    protocols.map((each) => `-p ${each} -j DNAT --to-destination ${place.address}:${place[each]}`),
+  )
+  // A whole bridge, so that the first question of a new container comes here, too.
+  const elsewhere = local.flatMap(({ endpoints }) => endpoints.filter(({ bridge }) => !bridges.includes(bridge)))
+  const from = [
+    ...bridges.map((bridge) => `-i ${bridge}`),
+    ...elsewhere.map(({ bridge, address }) => `-s ${address}/32 -i ${bridge}`),
+  ]
+  const askers = chain(
+    'nat',
+    'ASKERS',
+    from.map((each) => `${each} ${jump(listener)}`),
+  )
+  const questions = place.servers.flatMap((server) =>
+    protocols.map((each) => `-d ${server}/32 -p ${each} -m ${each} --dport 53 ${isAlive} ${jump(askers)}`),
+  )
+  // scripts/dns-standby.sh knows this name.
+  return [listener, askers, chain('nat', 'NAMES', questions)]
+}

@@ -1,0 +1,298 @@
+import assert from 'node:assert/strict'
+import { type ProjectContainer, projectMeta, readProjects } from 'registry/projects'
+import type { HostEntry } from '../host-entries.ts'
+import { type KernelState, readRoutes, readTunnel, type Table } from '../kernel-state.ts'
+import { parseNetworkOptions } from '../network-command.ts'
+import { networkPlan, removalPlan } from '../network-plan.ts'
+import { parseSubnet, type Subnet, subnetText } from '../subnet.ts'
+import type { InspectedContainer, ListedNetwork } from './local-containers.ts'
+import { type ProjectGoal, Projects } from './projects.ts'
+import { addressCount, blockOf, placesFor } from './tunnel-addresses.ts'
+
+const subnet = (text: string) => parseSubnet(text) as Subnet
+const network = (Name: string, project?: string): ListedNetwork => ({
+  ...{ Id: Name.replace('_', '').padEnd(64, '0'), Name, Driver: 'bridge', Internal: false },
+  Labels: project === undefined ? {} : { 'com.docker.compose.project': project },
+})
+const networks = [
+  network('blog_default', 'blog'),
+  network('forum_default', 'forum'),
+  network('app_default', 'app'),
+  network('a-proxy'),
+]
+
+function inspected(
+  project: string,
+  service: string,
+  addresses: Record<string, string>,
+  HostConfig = {},
+): InspectedContainer {
+  const Labels = { 'com.docker.compose.project': project, 'com.docker.compose.service': service }
+  const endpoints = Object.entries(addresses).map(([name, IPAddress]) => [
+    name,
+    { IPAddress, Aliases: ['0123456789ab', service] },
+  ])
+  const NetworkSettings = { Networks: Object.fromEntries(endpoints) }
+  return {
+    Id: '0123456789abcdef',
+    Name: `/${project}-${service}-1`,
+    State: { Running: true },
+    Config: { Labels },
+    HostConfig,
+    NetworkSettings,
+  }
+}
+
+function entry(number: number, ...dbs: [project: string, address: string][]): HostEntry {
+  const host = `host${number}`
+  const containers = dbs.map(
+    ([project, address]): ProjectContainer => ({
+      ...{ host, project, name: `${project}-db-${number}`, isRunning: address !== '', address, nameFault: undefined },
+      networks: [{ name: `${project}_default`, aliases: ['db'], isInternal: false }],
+    }),
+  )
+  const { meta } = projectMeta(
+    dbs.map(([project]) => project),
+    containers,
+  )
+  return {
+    host,
+    subnet: subnet(`10.210.${number}.0/24`),
+    publicKey: `${number}`,
+    address: `10.0.77.${number}`,
+    port: 51820,
+    meta,
+  }
+}
+const own = entry(1)
+const host2 = entry(2, ['blog', '10.212.4.1'], ['forum', '10.212.4.2'], ['app', '10.212.4.3'])
+
+function host(containers: InspectedContainer[], files: Record<string, string> = {}) {
+  const docker = { containers, tell: () => {} }
+  const patience = { wait: async () => {} }
+  const projects = new Projects({
+    names: ['blog', 'forum'],
+    docker: {
+      async subscribe(onChange) {
+        docker.tell = onChange
+        return false
+      },
+      state: async () => ({ containers: docker.containers, networks }),
+    },
+    tools: {
+      read: async (file) => files[file] ?? assert.fail(file),
+      write: async (file, text) => void Object.assign(files, { [file]: text }),
+    },
+    listenerFor: () => ({
+      listen: async () => ({ udp: 1001, tcp: 1002 }),
+      holdLease() {},
+      close() {},
+      leaseFailure: '',
+    }),
+    ...{ dns: { address: '172.17.0.1', port: 8654 }, memory: '/memory', onChange() {}, now: () => 0 },
+    patience: () => patience.wait(),
+  })
+  const apply = async (others = [host2], routes = '[]') => {
+    const goal = await projects.goal(own, others, readRoutes(routes))
+    projects.applied()
+    return goal
+  }
+  const published = () =>
+    readProjects('host1', projects.meta).containers.map(({ name, address }) => `${name} ${address}`)
+  return { projects, docker, patience, apply, published }
+}
+const webs = ['blog', 'forum', 'app'].map((project, at) =>
+  inspected(project, 'web', { [`${project}_default`]: `172.2${at}.0.2` }),
+)
+const rulesOf = ({ chains }: ProjectGoal, name: string) =>
+  chains.find((each) => each.name === `ROLLCALL-P-${name}`)?.rules
+
+describe('the projects that a host has named', () => {
+  it('each finds its own database, and a project that was not named none', async () => {
+    const { projects, apply, published } = host(webs)
+    await apply()
+    assert.deepEqual(published(), ['blog-web-1 10.212.2.1', 'forum-web-1 10.212.2.2'])
+    const found = await Promise.all(
+      ['172.20.0.2', '172.21.0.2', '172.22.0.2'].map((asker) => projects.addresses(asker, 'db')),
+    )
+    assert.deepEqual(found, [['10.212.4.1'], ['10.212.4.2'], undefined])
+    assert.equal(await projects.addresses('172.20.0.2', 'forum-db-2'), undefined)
+  })
+
+  it('lets a container through to its neighbours alone, from each of its networks', async () => {
+    const goal = await host([inspected('blog', 'web', { blog_default: '172.20.0.2', 'a-proxy': '172.30.0.9' })]).apply()
+    assert.deepEqual(rulesOf(goal, '1'), [
+      '-d 10.212.4.1/32 -o rollcall -j ACCEPT',
+      '-s 10.212.4.1/32 -i rollcall -j ACCEPT',
+    ])
+    assert.deepEqual(rulesOf(goal, 'OUT')?.slice(2), [
+      '-s 172.30.0.9/32 -i br-a-proxy00000 -m recent --rcheck --seconds 2 --name rollcall --mask 0.0.0.0 --rsource -j ROLLCALL-P-1',
+      '-s 172.20.0.2/32 -i br-blogdefault0 -j ROLLCALL-P-1',
+      '-j DROP',
+    ])
+    // Another project may get its address in the shared network.
+    assert.deepEqual(rulesOf(goal, 'TARGET'), ['-d 10.212.2.1/32 -j DNAT --to-destination 172.20.0.2'])
+    assert.equal(rulesOf(goal, 'SOURCE')?.at(-1), '-d 172.20.0.2/32 -j MASQUERADE')
+  })
+
+  it('believes no host about addresses of another, and prefers instances on hosts that are alive', async () => {
+    const { projects, apply } = host(webs)
+    await apply([host2, entry(3, ['blog', '10.212.6.1'], ['forum', '10.212.4.1'])])
+    assert.deepEqual(await projects.addresses('172.21.0.2', 'db'), ['10.212.4.2'])
+    assert.deepEqual(await projects.addresses('172.20.0.2', 'db'), ['10.212.4.1', '10.212.6.1'])
+    projects.alive = new Set(['host1', 'host3'])
+    assert.deepEqual(await projects.addresses('172.20.0.2', 'db'), ['10.212.6.1'])
+    await apply([entry(2, ['blog', ''])])
+    assert.deepEqual(await projects.addresses('172.20.0.2', 'db'), [])
+  })
+
+  it('a question waits for a container that has just started, and for no other news', async () => {
+    const { projects, docker, patience, apply } = host(webs)
+    await apply()
+    patience.wait = () => new Promise(() => {})
+    docker.containers = [inspected('forum', 'web', { forum_default: '172.21.0.3' })]
+    docker.tell()
+    assert.deepEqual(await projects.addresses('172.20.0.2', 'db'), ['10.212.4.1'])
+    const answer = projects.addresses('172.21.0.3', 'db')
+    await apply()
+    assert.deepEqual(await answer, ['10.212.4.2'])
+  })
+
+  it('a container of a shared network is not answered for the one that had its address', async () => {
+    const web = (project: string, own: string) =>
+      inspected(project, 'web', { [`${project}_default`]: own, 'a-proxy': '172.30.0.9' })
+    const { projects, docker, patience, apply } = host([web('blog', '172.20.0.2')])
+    await apply()
+    patience.wait = () => new Promise(() => {})
+    docker.containers = [web('forum', '172.21.0.2')]
+    docker.tell()
+    const answer = projects.addresses('172.30.0.9', 'db')
+    await apply()
+    assert.deepEqual(await answer, ['10.212.4.2'])
+  })
+
+  it('tells of a search domain under which another project may have the name', async () => {
+    const { projects, apply } = host(webs, { '/etc/resolv.conf': 'search example.org service.consul\n' })
+    await apply()
+    assert.equal(readProjects('host1', projects.meta).containers[0]?.nameFault, 'search')
+  })
+
+  it('containers keep their addresses through a new start of the program, unless its file is damaged', async () => {
+    const files = {}
+    await host(webs, files).apply()
+    for (const [memory, address] of [
+      [files, '10.212.2.2'],
+      [{ '/memory': '[["x",7]]' }, '10.212.2.1'],
+      [{ '/memory': '{' }, '10.212.2.1'],
+    ] as const) {
+      const again = host(webs.slice(1), { ...memory })
+      await again.apply()
+      assert.deepEqual(again.published(), [`forum-web-1 ${address}`])
+    }
+  })
+
+  it('an address is given again only when all are given, the one that was not in use for longest first', () => {
+    const all = Array.from({ length: addressCount }, (_, at) => `c${at}`)
+    const places = placesFor(
+      ['new', ...all.slice(2)],
+      placesFor(all.slice(2), placesFor(all.toSpliced(1, 1), placesFor(all, []))),
+    )
+    assert.deepEqual([new Map(places).get('new'), new Map(places).get('c0')], [2, 1])
+    assert.equal(new Map(placesFor([...all, 'late'], [])).has('late'), false)
+    assert.equal(subnetText(blockOf(subnet('10.211.255.0/24'))), '10.215.254.0/23')
+  })
+
+  it('tells of ndots, and of a route that is in the way', async () => {
+    const { projects, apply } = host(webs, { '/etc/resolv.conf': 'nameserver 172.17.0.1\noptions timeout:1 ndots:1\n' })
+    const goal = await apply([host2], '[{"dst":"10.212.0.0/16","dev":"eth1"}]')
+    assert.deepEqual([...goal.blocks], [])
+    assert.match(
+      projects.troubles.join('\n'),
+      /^the projects of host2 .* routes 10\.212\.0\.0\/16 to eth1\n.*the option ndots.*daemon\.json/,
+    )
+  })
+
+  it("hears questions for the registry, and for the host's servers where containers ask those first", async () => {
+    for (const [servers, heard] of [
+      ['172.17.0.1 10.0.0.1', '172.17.0.1'],
+      ['10.0.0.1 127.0.0.53', '172.17.0.1,10.0.0.1'],
+    ] as const) {
+      const text = servers
+        .split(' ')
+        .map((each) => `nameserver ${each}\n`)
+        .join('')
+      const { projects, apply } = host(
+        [inspected('blog', 'web', { blog_default: '172.20.0.2' }, { Dns: ['9.9.9.9'] })],
+        { '/etc/resolv.conf': text },
+      )
+      const rules = rulesOf(await apply(), 'NAMES') ?? []
+      assert.equal(`${[...new Set(rules.map((rule) => /-d ([\d.]+)/.exec(rule)?.[1]))]}`, heard)
+      assert.equal(readProjects('host1', projects.meta).containers[0]?.nameFault, 'own-dns')
+    }
+  })
+
+  it('takes names of projects as people type them', () => {
+    const projectsOf = (NETWORK_PROJECTS: string) =>
+      (parseNetworkOptions(['-dns=172.17.0.1:8654', 'consul://x'], { NETWORK_PROJECTS }) as { projects: string[] })
+        .projects
+    assert.deepEqual(projectsOf(' Blog, forum blog\n'), ['blog', 'forum'])
+    assert.throws(() => projectsOf('my.blog'), /expected names as "docker compose ls" shows them, received "my.blog"/)
+  })
+})
+
+describe('the chains of projects', () => {
+  /** What iptables has after these lines. Like iptables, it refuses a jump to nothing. */
+  function after(rules: KernelState['rules'], lines: readonly string[]): KernelState['rules'] {
+    const next = { filter: [...rules.filter], nat: [...rules.nat] }
+    let table: Table = 'nat'
+    for (const line of lines) {
+      const [verb = '', name = verb.slice(1)] = line.startsWith(':') ? [line.split(' ')[0]] : line.split(' ')
+      const without = (unwanted: (rule: string) => boolean) => next[table].filter((rule) => !unwanted(rule))
+      if (verb.startsWith('*')) table = name as Table
+      else if (verb.startsWith(':')) next[table] = [...without((rule) => rule.split(' ')[1] === name), `-N ${name}`]
+      else if (verb === '-A') next[table].push(line)
+      else if (verb === '-I') next[table].unshift(line.replace('-I', '-A'))
+      else if (verb === '-D') next[table] = without((rule) => rule === line.replace('-D', '-A'))
+      else if (verb === '-F') next[table] = without((rule) => rule.startsWith(`-A ${name} `))
+      else if (verb === '-X') next[table] = without((rule) => rule === `-N ${name}`)
+      for (const rule of next[table]) {
+        const target = / -j (ROLLCALL\S*)$/.exec(rule)?.[1]
+        assert.ok(target === undefined || next[table].includes(`-N ${target}`), `after ${line}: ${rule}`)
+      }
+    }
+    return next
+  }
+
+  it('are made, changed, taken back and removed without a rest', async () => {
+    const tunnel = readTunnel('[{"mtu":1420,"flags":["UP"]}]', '\t\t1\toff')
+    const restored = (commands: ReturnType<typeof removalPlan>) =>
+      commands.find(({ program }) => program === 'iptables-restore')?.input ?? []
+    const base = {
+      ...own,
+      mtu: 1420,
+      privateKeyFile: '',
+      dns: '172.17.0.1:8654',
+      guests: [],
+      needsMasquerade: false,
+      others: [host2],
+      moved: new Set<string>(),
+      now: 0,
+    }
+    const bare = { filter: [], nat: [] }
+    const lines = (rules: KernelState['rules'], projects?: ProjectGoal) =>
+      restored(networkPlan({ ...base, projects }, { tunnel, routes: [], rules }))
+    let rules: KernelState['rules'] = bare
+    for (const projects of [
+      await host(webs).apply(),
+      await host(webs.slice(1)).apply(),
+      undefined,
+      await host(webs).apply(),
+    ]) {
+      rules = after(rules, lines(rules, projects))
+      assert.deepEqual(lines(rules, projects), [])
+      const fresh = after(bare, lines(bare, projects))
+      assert.deepEqual([...rules.filter, ...rules.nat].sort(), [...fresh.filter, ...fresh.nat].sort())
+    }
+    assert.deepEqual(after(rules, restored(removalPlan({ tunnel, routes: [], rules }))), bare)
+  })
+})

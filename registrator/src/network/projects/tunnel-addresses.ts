@@ -1,0 +1,39 @@
+/**
+ * The addresses that containers of projects have at the tunnel. Pure.
+ *
+ * A host's block follows from its subnet, so it needs no claim of its own. A container keeps its address by its name, also when it is made
+ * anew. An address goes to another name only when all are given, and then the one that was not in use for longest: other hosts and open
+ * connections have forgotten it by then.
+ */
+import { addressIn, pool, type Subnet } from '../subnet.ts'
+
+/** Behind `pool`, and twice its size. */
+export const projectPool: Subnet = { first: 0x0ad4_0000, bits: 14 }
+
+/** Of one host. */
+export const addressCount = 510
+
+export function blockOf(subnet: Subnet): Subnet {
+  return { first: projectPool.first + 2 * (subnet.first - pool.first), bits: subnet.bits - 1 }
+}
+
+/** Names with their places in the block, the one that was not in use for longest first. */
+export type Places = readonly (readonly [name: string, place: number])[]
+
+/** Containers beyond `addressCount` get none. */
+export function placesFor(running: readonly string[], before: Places): Places {
+  const wanted = new Set(running)
+  const idle = before.filter(([name]) => !wanted.has(name))
+  const used = before.filter(([name]) => wanted.has(name))
+  for (const [name] of used) wanted.delete(name)
+  for (const name of wanted) {
+    const given = idle.length + used.length
+    const place = given < addressCount ? given + 1 : idle.shift()?.[1]
+    if (place !== undefined) used.push([name, place])
+  }
+  return [...idle, ...used]
+}
+
+export function addressesOf(places: Places, subnet: Subnet): Map<string, string> {
+  return new Map(places.map(([name, place]) => [name, addressIn(blockOf(subnet), place)]))
+}
