@@ -97,6 +97,14 @@ service_prefix "web-*" { policy = "read" }`
     ])
   })
 
+  it('a rule for mesh that cannot be read costs a policy no other rule', () => {
+    const { rules, warnings } = readPolicy('mesh { policy = "read" }\nacl = "read"', 'p')
+    assert.deepEqual(
+      [rules.length, warnings],
+      [1, ['line 1: "mesh" has no effect: expected "read", "write" or "deny"']],
+    )
+  })
+
   it('a long text with thousands of mistakes is read at once, and gets the first warnings', () => {
     // Each of these took minutes, in which the agent did nothing else.
     assert.deepEqual(readPolicy('a{}'.repeat(100_000), 'p').warnings.length, 1)

@@ -104,6 +104,9 @@ class PolicyReader {
       this.#warn(given, `"${given}" is stored and has no effect: there is no service mesh`)
     } else if (kind === undefined) {
       this.#warn(given, `"${given}" has no effect: expected ${kindsText(this.#language)}`)
+    } else if (kind.resource === 'mesh' && !(typeof value === 'string' && /^(read|write|deny|)$/i.test(value))) {
+      // Released builds stored any rule for it. Their tokens keep their other rights.
+      this.#warn(given, `"${given}" has no effect: expected "read", "write" or "deny"`)
     } else if (isNameless(kind.resource)) {
       const level = textOf(value, kind.word)
       // An empty text is as good as no rule.

@@ -3,6 +3,7 @@
 import { type AclToken, type AclTokenDefinition, type AclView, anonymousAccessor, type Grants } from '../acl/model.ts'
 import type { AclTokenShape, ExpandedTokenShape } from '../api/acl-shapes.ts'
 import { AclNotFound, BadRequest, Refused } from '../errors.ts'
+import { newerApiLevel } from '../levels.ts'
 import { folded } from '../store/table.ts'
 import { parseUuid } from '../store/uuid.ts'
 import { grantFields, grantsOf, rolesOf } from './acl-grants.ts'
@@ -50,7 +51,8 @@ export const aclTokenEndpoints: Endpoints = {
     summary:
       'All tokens; their secrets with `acl:write`. One of `?policy=ID`, `?role=ID`, `?servicename=` and `?authmethod=` selects some.',
     ...aclRead,
-    needsServer: (call) => whileAclEnabled(call) && mayAcl(call, 'write'),
+    // A server of an older build would answer a selection with all tokens.
+    needsServer: (call) => whileAclEnabled(call) && mayAcl(call, 'write') && call.surface.view.level >= newerApiLevel,
     answer: list,
   },
   'PUT /v1/acl/token': { summary: 'Makes a token.', ...changesTokens, answer: decoding(failure, createToken) },

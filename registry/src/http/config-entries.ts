@@ -2,7 +2,7 @@
 import { configKinds } from '../agent/acl/config-permissions.ts'
 import type { ConfigEntryShape } from '../api/config-shapes.ts'
 import { BadRequest, NotFound, Refused } from '../errors.ts'
-import type { ConfigEntry, Index } from '../model.ts'
+import type { ConfigEntry, ConfigEntryDefinition, Index } from '../model.ts'
 import type { Indexed, StoreView } from '../store/view.ts'
 import { readBody } from './body.ts'
 import { entryFields } from './config-entry-fields.ts'
@@ -48,9 +48,22 @@ export function readEntries<T>(call: EndpointCall, read: (view: StoreView) => In
 
 async function write(call: EndpointCall): Promise<HttpResponse<boolean>> {
   const entry = decoded(await readBody(call))
+  if (entry.kind === 'service-intentions') await expectOwnIds(call, entry)
   const { value } = await call.surface.write({ type: 'config.set', entry, ...casOf(call) })
   call.once(warnOfNoEffect)
   return json(call, value === true)
+}
+
+/** An id of the old form belongs to its destination: a copy under another name would answer for it. @throws Refused */
+async function expectOwnIds(call: EndpointCall, { kind, name, json }: ConfigEntryDefinition): Promise<void> {
+  const idsOf = (text = '{}'): string[] =>
+    JSON.parse(text).Sources?.flatMap(({ LegacyID }: { LegacyID?: string }) => LegacyID || []) ?? []
+  const given = idsOf(json)
+  if (given.length === 0) return
+  const known = idsOf((await call.surface.read('default')).view.configEntry(kind, name).value?.json)
+  const foreign = given.find((id) => !known.includes(id))
+  if (foreign !== undefined)
+    throw new Refused(`LegacyID ${JSON.stringify(foreign)} is not one of this entry; leave it out`)
 }
 
 function decoded(body: Uint8Array) {

@@ -242,7 +242,7 @@ export class Kv {
   /**
    * The prefix whose changes end a wait for `prefix`. An unused folder has the index of all keys, and Consul ends a wait for it
    * when one of the keys changes that begin most like it. Spring relies on that: it waits for its folders one after the other.
-   * Keys outside its top folder never count, or each write would end all such waits.
+   * Keys outside its top folder do not count. For a top folder that no key resembles, each write does, as in Consul.
    */
   awaitedPrefix(prefix: string): string {
     const tableKey = sortKey(prefix)

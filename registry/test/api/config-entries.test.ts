@@ -130,6 +130,14 @@ describe('configuration entries', () => {
 })
 
 describe('intentions', () => {
+  it('keep their id when their entry is written again, and give it to no other', async () => {
+    const { ask, get, put } = agent()
+    await ask('POST', intentions, { SourceName: 'web', DestinationName: 'db', Action: 'deny' })
+    const entry = await get('/v1/config/service-intentions/db')
+    assert.equal(await put(entry), '200 true')
+    assert.match(await put({ ...entry, Name: 'app' }), /^500 LegacyID ".*" is not one of this entry/)
+  })
+
   it('by names and by id are sources of one entry, which goes with the last of them', async () => {
     const { node, ask, get } = agent()
     assert.equal(await ask('PUT', exact('*', 'db'), { Action: 'deny' }), '200 true')

@@ -92,7 +92,7 @@ describe('logins in a protected cluster', () => {
     }
     assert.deepEqual(await login(jwt()), { code: 0, output: '' })
     assert.equal((await type('kv get -stale shop/version', readFileSync(sink, 'utf8'))).output, '42\n')
-    assert.notEqual(await observer.leader(), leader)
+    await until('another leader', async () => ![leader, ''].includes(await observer.leader()))
     assert.equal(statSync(sink).mode & 0o777, 0o600)
     assert.equal(await loginTokens(), 1)
   })
@@ -110,6 +110,10 @@ describe('logins in a protected cluster', () => {
     )
     assert.equal(await manage('acl auth-method read -name=ci'), method)
     assert.match(await manage('acl auth-method list'), /^ci:\n {3}Type: {9}jwt\n {3}Description: {2}Pipelines\n/)
+    assert.match(
+      (await type('acl binding-rule create -method=ci -bind-name=a -selector=')).output,
+      /-selector is empty/,
+    )
     const id = (await manage('acl binding-rule list -method=ci')).slice(0, 8)
     const rule = await manage(
       `acl binding-rule update -id=${id} -bind-type=templated-policy -bind-name=builtin/node -bind-vars=name=a -selector=`,

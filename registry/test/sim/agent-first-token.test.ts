@@ -39,6 +39,17 @@ describe('the first token', () => {
     }
   })
 
+  it('is not the only thing that works then: a write that needs the newest level waits for it', async () => {
+    const { world, agents, follows } = openScene(stations)
+    for (const name of names) agents.start(name)
+    assert.ok(await world.runWhile(() => !names.some(follows), 30_000, 1))
+    let answer: { status: number } | undefined
+    const entry = JSON.stringify({ Kind: 'service-defaults', Name: 'web' })
+    void agents.request(names.find(follows)!, 'PUT', '/v1/config', entry).then((given) => (answer = given))
+    assert.ok(await world.runWhile(() => answer === undefined, 30_000, 1))
+    assert.equal(answer?.status, 200)
+  })
+
   it('is not waited for in a cluster that has none', async () => {
     for (const { status, duration } of await firstAnswers(openScene(stations, { access: () => ({ acl }) }))) {
       assert.equal(status, 403)

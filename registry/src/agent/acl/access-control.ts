@@ -147,7 +147,8 @@ export class AccessControl implements AclSurface {
   }
 
   get awaitsFirstToken(): boolean {
-    if (!this.enabled) return false
+    // Where tokens are copied from the primary datacenter, the leader makes none.
+    if (!this.enabled || this.primary?.hasTokens === true) return false
     const { view, isNewCluster } = this.#options
     const { management } = this.tokens
     return management === '' ? isNewCluster?.() === true : view().tokenByHash(this.digest(management)) === undefined

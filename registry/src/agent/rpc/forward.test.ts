@@ -61,7 +61,7 @@ function trial(
     },
     abandonLeader: (to: Address) => abandoned.push(to),
   }
-  const store = { level: 1 }
+  const store = { level: 1, autopilot: () => undefined }
   const forward = new Forward({
     io: { clock: { now: () => now, wall: () => 0 }, random: new Random(1) } as unknown as Io,
     deadlines,

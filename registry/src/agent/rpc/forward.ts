@@ -82,7 +82,7 @@ interface ForwardOptions {
   io: Io
   deadlines: Deadlines
   rpc: RpcChannel
-  store: Pick<StoreView, 'level'>
+  store: Pick<StoreView, 'level' | 'autopilot'>
   replication: Replication
   replica: Replica | undefined
   /** Whether the token with this key may write the command; '' for the anonymous one. @throws PermissionDenied, AclNotFound */
@@ -136,6 +136,7 @@ export class Forward {
    */
   async write(command: Command, tokenKey = ''): Promise<WriteResult> {
     const { replication, io } = this.#options
+    if (this.#options.store.level < neededLevel(command)) await this.#awaitLevel(command)
     const sequence = ++this.#sequence
     this.#pendingWrites.add(sequence)
     let written: Written
@@ -202,11 +203,7 @@ export class Forward {
       throw new TooLarge(store.level < bytesLevel ? `${bytes}; ${remedy}` : bytes)
     }
     const decoded = asked.command ?? decodeCommand(data)
-    const needed = neededLevel(decoded)
-    if (store.level < needed) {
-      const reason = `"${decoded.type}" needs level ${needed} of the cluster, which has level ${store.level}`
-      throw new Refused(`${reason}: "registry operator levels" says what it waits for`)
-    }
+    this.#expectLevel(decoded)
     if (asked.tokenKey !== undefined) authorize(decoded, asked.tokenKey)
     const startedAt = this.#options.io.clock.now()
     const { index, result } = await replica.propose(data, decoded)
@@ -271,6 +268,27 @@ export class Forward {
     }
     this.#rounds.set(consistent, { running: next, next: undefined })
     void next.catch(() => undefined).finally(() => this.#startNextRound(consistent, next))
+  }
+
+  /**
+   * A leader of an older build would skip the fields that it does not know, so the sender looks at the level, too. The first leader of a
+   * cluster raises it a moment after its election, before it sets autopilot. @throws Refused
+   */
+  async #awaitLevel(command: Command): Promise<void> {
+    const { store, replication, io, holdTimeout } = this.#options
+    await this.waitUntilFresh(false)
+    const until = io.clock.now() + holdTimeout
+    while (store.level < neededLevel(command) && store.autopilot() === undefined) {
+      if (!(await this.#waitApplied(replication.applied + 1, until))) break
+    }
+    this.#expectLevel(command)
+  }
+
+  #expectLevel(command: Command): void {
+    const [needed, { level }] = [neededLevel(command), this.#options.store]
+    if (level >= needed) return
+    const reason = `"${command.type}" needs level ${needed} of the cluster, which has level ${level}`
+    throw new Refused(`${reason}: "registry operator levels" says what it waits for`)
   }
 
   async #writeOnce(command: Command, sequence: number, tokenKey: string): Promise<Written> {

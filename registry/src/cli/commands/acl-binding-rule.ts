@@ -33,6 +33,9 @@ export const createRule: Command = {
   takesNoArguments: true,
   flags: [...contentFlags, methodFlag],
   async run(call: Invocation) {
+    if (call.flagValues.get('selector') === '') {
+      throw new WrongUsage('-selector is empty, which would let every JWT of the method in; leave it out to mean that')
+    }
     const rule = { ...emptyRule, AuthMethod: requiredFlag(call, 'method'), BindName: requiredFlag(call, 'bind-name') }
     const made = call.client.acl.bindingRule.create(withFlags(call, rule))
     return print(call, await during('Failed to create new binding rule', made))
