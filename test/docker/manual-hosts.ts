@@ -24,7 +24,7 @@ const pages = readdirSync(join(root, 'docs'))
   .map((name) => `docs/${name}`)
   .concat('README.md')
   .map((page) => ({ page, text: readFileSync(join(root, page), 'utf8') }))
-  .filter(({ text }) => stepsOf(text).some(({ host }) => host !== 'debian'))
+  .filter(({ text }) => !text.includes('<!-- typed beside') && stepsOf(text).some(({ host }) => host !== 'debian'))
 
 /** Tests of all pages that begin so. */
 export function typePages(beginning: Beginning): void {
