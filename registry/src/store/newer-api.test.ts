@@ -67,6 +67,17 @@ describe('the level that stores what programs of newer Consuls write', () => {
     assert.deepEqual([store.acl.index, store.acl.tokens().length], [100, 2])
   })
 
+  it('replicas agree after the rise, whether or not they came from a snapshot since an archive was restored', () => {
+    const log = new EventLog(newerApiLevel - 1)
+    log.apply({ type: 'replacement.add', id: 'r', part: 0, rows: [], pairs: [] })
+    log.apply({ type: 'replacement.take', id: 'r', parts: 1 })
+    const copy = new Store()
+    copy.restore(log.store.snapshot())
+    for (const store of [log.store, copy])
+      store.apply(100, new Uint8Array(), { type: 'level.set', level: newerApiLevel })
+    assert.deepEqual(bytesOf(copy.snapshot()), bytesOf(log.store.snapshot()))
+  })
+
   it('snapshots and restored archives have all of it', () => {
     const copy = new Store()
     copy.restore(filled().store.snapshot())

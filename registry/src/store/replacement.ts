@@ -8,6 +8,7 @@
  * the index they know. With the indexes of the archive, some would wait too long, and some would overwrite values that they
  * have never seen.
  */
+import { newerApiLevel } from '../levels.ts'
 import type { Index, RaftIndexes, Session, SessionId } from '../model.ts'
 import { restoredAclState } from './acls.ts'
 import type { Command } from './command.ts'
@@ -96,7 +97,11 @@ export function restoredState(index: Index, next: StoreState, before: StoreState
     queries: { changed: index, queries: next.queries.queries.map(stamped) },
     clusterEvents: before.clusterEvents,
     acls: restoredAclState(index, next.acls, before.acls),
-    configEntries: { changed: index, entries: next.configEntries.entries.map(stamped) },
+    // Snapshots below their level do not have the index, so it must not move there.
+    configEntries:
+      before.level < newerApiLevel
+        ? before.configEntries
+        : { changed: index, entries: next.configEntries.entries.map(stamped) },
     security: before.security,
     // The programs of the archive's time know its names.
     naming: next.naming,

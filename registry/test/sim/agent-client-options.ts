@@ -26,7 +26,7 @@ export function randomAgent({ agents, random }: ClientsOptions): string | undefi
 
 /** Whether the answer shows that the write was not proposed. */
 export function isNotProposed(answer: AgentAnswer | undefined): boolean {
-  return answer?.status === 500 && answer.text === 'No cluster leader'
+  return answer?.status === 500 && /^No cluster leader($|: this agent is not let in at )/.test(answer.text)
 }
 
 /** Every failure must have a known reason; anything else is a bug. */
