@@ -113,11 +113,8 @@ describe('beside the real consul command, on one of our agents', () => {
       const real = await run(['watch', http, ...words], theirs)
       const { value: own } = await watch(client, watchTarget(parameters), options).next()
       // The command of 1.8.7 leaves out the fields that it does not know.
-      assert.deepEqual(
-        JSON.parse(formerText('/v1/health/', JSON.stringify(own?.value))),
-        JSON.parse(real.output),
-        words.join(' '),
-      )
+      const known = (value: unknown) => JSON.parse(formerText('/v1/health/', JSON.stringify(value)))
+      assert.deepEqual(known(own?.value), known(JSON.parse(real.output)), words.join(' '))
     }
   })
 })
