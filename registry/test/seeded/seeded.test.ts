@@ -63,6 +63,8 @@ describe('seeded bugs', () => {
       const first = firstSeed[bug.number] ?? 1
       const { message, seeds } = await hunt(patches, bug, hunter, { first, seedsMax: seedsMax[hunter] })
       assert.notEqual(message, undefined)
+      if (seeds > 3)
+        console.log(`        bug ${bug.number} took ${seeds} seeds; its firstSeed could be ${first + seeds - 1}`)
       const control = await hunt(patches, noBug, hunter, { first: first + seeds - 1, seedsMax: 1 })
       assert.equal(control.message, undefined)
     })
