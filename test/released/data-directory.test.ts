@@ -122,6 +122,9 @@ async function answersOf(host: Host): Promise<Answers> {
   const answers = reads.map(async (path) => {
     // Today's answers have more fields.
     const told = formerText(path, await ask(host, 'GET', path))
+      // The two builds name other versions of Consul, so each writes its own node and the service `consul` again.
+      .replace(/("Meta":\{"consul-network-segment":""\},"CreateIndex":\d+,"ModifyIndex"):\d+/g, '$1')
+      .replace(/("consul":\{"ID":"consul",.*?"ModifyIndex"):\d+/, '$1')
       .replace(/"Output":"(?!slow)([^"\\]|\\.)*"/g, '"Output"')
       .replace(/("Output",(?:[^{}]|\{\})*?"ModifyIndex"):\d+/g, '$1')
     return [path, told.replace(/[A-Za-z0-9+/=]{100,}/g, (long) => `${long.length} characters, CRC ${crc32(long)}`)]

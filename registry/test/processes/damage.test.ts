@@ -138,7 +138,7 @@ describe('a data directory that is in trouble', () => {
     await until('the build on the disk', () => /"build"/.test(readFileSync(join(host.dataDir, 'node.json'), 'utf8')))
     await host.process?.signal('SIGTERM')
     const bytes = readFileSync(firstSegment(host))
-    bytes[5] = '7'.charCodeAt(0)
+    bytes.write(`${newestLevel + 1}`, 5)
     bytes.writeUInt32BE(crc32(bytes.subarray(0, 28)), 28)
     writeFileSync(firstSegment(host), bytes)
     // Its service is not registered, so a start removes it.
@@ -161,7 +161,7 @@ describe('a data directory that is in trouble', () => {
     assert.match(
       newer.output,
       new RegExp(
-        `raft/wal/0000000001\\.wal has format 7, and this version .* understands format ${newestLevel}: .* Start Rollcall \\d\\S+ again`,
+        `raft/wal/0000000001\\.wal has format ${newestLevel + 1}, and this version .* understands format ${newestLevel}: .* Start Rollcall \\d\\S+ again`,
       ),
     )
     assert.deepEqual(readFileSync(firstSegment(host)), bytes)

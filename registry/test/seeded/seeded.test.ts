@@ -10,8 +10,8 @@ const firstSeed: Readonly<Record<number, number>> = {
   1: 20,
   2: 18,
   3: 10_003,
-  6: 20_025,
-  9: 10_002,
+  6: 20_035,
+  9: 10_045,
   10: 20_008,
   12: 40_009,
   13: 89,
@@ -23,9 +23,9 @@ const firstSeed: Readonly<Record<number, number>> = {
   19: 10_005,
   24: 10_001,
   25: 20_001,
-  26: 2,
-  27: 28,
-  28: 55,
+  26: 22,
+  27: 131,
+  28: 317,
   29: 10_013,
 }
 /** The limits for simulations of agents are far above what is needed; those of the others take ten seconds at most. */
