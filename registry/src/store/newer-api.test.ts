@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { aclToken, aclUuid, bytesOf, check, EventLog, node, service } from '../../test/store/samples.ts'
+import { aclToken, aclUuid, authMethod, bytesOf, check, EventLog, node, service } from '../../test/store/samples.ts'
 import { readOnlyPolicyId } from '../acl/model.ts'
 import { newerApiLevel } from '../levels.ts'
 import { type Command, neededLevel } from './command.ts'
@@ -12,15 +12,7 @@ const registration: Command = {
   service: service('web', ofService),
   checks: [check('c', { interval: '10s' })],
 }
-const method = {
-  name: 'ci',
-  type: 'jwt',
-  displayName: '',
-  description: '',
-  tokenLifetime: 0,
-  locality: '',
-  config: '{}',
-}
+const method = authMethod('ci')
 const rule = {
   id: aclUuid(9),
   method: 'ci',

@@ -6,20 +6,12 @@ import { policyRules } from '../../src/acl/policy-rules.ts'
 import { templateRules } from '../../src/acl/policy-templates.ts'
 import type { AclPolicyShape, AclTokenShape } from '../../src/api/acl-shapes.ts'
 import { newerApiLevel } from '../../src/levels.ts'
-import { aclRole, aclToken, aclUuid } from '../store/samples.ts'
+import { aclRole, aclToken, aclUuid, authMethod } from '../store/samples.ts'
 import { SingleNode } from './single-node.ts'
 import { addToken } from './token-with-rules.ts'
 
 const web = { TemplateName: 'builtin/service', TemplateVariables: { name: 'web' } }
-const method = {
-  name: 'ci',
-  type: 'jwt',
-  displayName: '',
-  description: '',
-  tokenLifetime: 0,
-  locality: '',
-  config: '{}',
-}
+const method = authMethod('ci')
 
 function guardedNode(level = newerApiLevel) {
   const node = new SingleNode({ level, acl: { enabled: true, defaultPolicy: 'deny' } })

@@ -9,7 +9,7 @@ import { DatacenterLost } from '../../src/errors.ts'
 import { Random } from '../../src/io/random.ts'
 import { newerApiLevel, newestLevel } from '../../src/levels.ts'
 import { type Command, neededLevel } from '../../src/store/command.ts'
-import { aclPolicy, aclRole, aclToken, aclUuid } from '../store/samples.ts'
+import { aclPolicy, aclRole, aclToken, aclUuid, authMethod } from '../store/samples.ts'
 import { SingleNode } from './single-node.ts'
 import { addToken } from './token-with-rules.ts'
 
@@ -196,15 +196,7 @@ describe('replication of access control', () => {
 
 describe('replication of what newer Consuls have', () => {
   const templatedPolicies = [{ template: 'builtin/service', name: 'web', datacenters: [] }]
-  const method = {
-    name: 'ci',
-    type: 'jwt',
-    displayName: '',
-    description: '',
-    tokenLifetime: 0,
-    locality: '',
-    config: '{}',
-  }
+  const method = authMethod('ci')
   const setToken = (node: SingleNode, number: number, more: Parameters<typeof aclToken>[1]) => {
     const token = aclToken(number, { hash: node.acl.digest(`s${number}`), secret: `s${number}`, ...more })
     node.apply({ type: 'acl.token.set', token, create: true })

@@ -5,6 +5,7 @@ import {
   type AclPolicyDefinition,
   type AclRoleDefinition,
   type AclTokenDefinition,
+  type AuthMethodDefinition,
   anonymousAccessor,
   managementPolicyId,
 } from '../../src/acl/model.ts'
@@ -440,6 +441,10 @@ export function aclToken(number: number, changes: Partial<AclTokenDefinition> = 
 
 export function aclPolicy(number: number, changes: Partial<AclPolicyDefinition> = {}): AclPolicyDefinition {
   return { id: aclUuid(number), name: `policy-${number}`, description: '', rules: '', datacenters: [], ...changes }
+}
+
+export function authMethod(name: string): AuthMethodDefinition {
+  return { name, type: 'jwt', displayName: '', description: '', tokenLifetime: 0, locality: '', config: '{}' }
 }
 
 export function aclRole(number: number, changes: Partial<AclRoleDefinition> = {}): AclRoleDefinition {
