@@ -228,6 +228,8 @@ end_run() {
   local code=$?
   trap - EXIT
   if ! standby_running || does answers; then
+    # The new registry answers with this host's containers once the registrator has seen them.
+    ! standby_running || await_agent 10 'return !(await ask("GET", "/v1/agent/self")).body.Member.Tags.unconfirmed' >/dev/null || true
     standby_end
   else
     say "a copy of the catalog answers names for at most $standby_minutes minutes; run this again to go on"

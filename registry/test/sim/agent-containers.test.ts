@@ -74,6 +74,36 @@ describe('the service of a container', () => {
     assert.deepEqual(await answersDuring('web', 5000, ['s1']), ['32769', 'NXDOMAIN'])
   })
 
+  it('is not handed out on its own host after a restart until the registrator has seen it, for at most half a minute', async () => {
+    const { agents, settled, ask, register, answersDuring, lookUp } = await cluster()
+    const seen = () => ask('s2', 'GET', '/v1/rollcall/names/claims?seen=1')
+    const restart = async () => {
+      await settled(agents.stop('s2'))
+      agents.start('s2')
+    }
+    await register('s2', 'web', 32768)
+    await register('s1', 'db', 32768)
+    await seen()
+    await answersDuring('web', 5000)
+    for (const _ of ['once', 'again, before the registrator was back']) {
+      await restart()
+      assert.deepEqual(await answersDuring('web', 5000, ['s2']), ['SERVFAIL'])
+    }
+    assert.equal(lookUp('s2', 'db'), '32768')
+    await register('s2', 'web', 32769)
+    await seen()
+    assert.ok(!(await answersDuring('web', 2000, ['s2'])).includes('32768'))
+    assert.equal(lookUp('s2', 'web'), '32769')
+    await restart()
+    assert.deepEqual(await answersDuring('web', 29_000, ['s2']), ['SERVFAIL'])
+    await answersDuring('web', 2000)
+    assert.equal(lookUp('s2', 'web'), '32769')
+    // The registrator is gone for good.
+    await restart()
+    await answersDuring('web', 5000)
+    assert.equal(lookUp('s2', 'web'), '32769')
+  })
+
   it('leaves DNS with all others of its host when Docker stops, though the registrator reaches only the first', async () => {
     const { agents, agent, settled, ask, register, answersDuring, lookUp, until } = await cluster()
     for (const name of ['web', 'db']) await register('s2', name, 32768)

@@ -10,7 +10,8 @@
  * - When Docker stops, the registrator sets the marks, and an agent that stops at the same moment waits for them.
  *
  * On a busy host the registrator may be too late for that, and the agent takes itself for restarted alone. So it has the tag then, too,
- * until a registrator says that it has seen the containers. That costs nothing unless the host had failed meanwhile.
+ * until a registrator says that it has seen the containers. That costs nothing unless the host had failed meanwhile. DNS on this host
+ * waits for the same word before it answers with this host's containers, where a registrator has given it in the last run.
  */
 
 import { dockerCheckHours, dockerCheckId, isUnconfirmed, markOf, unconfirmedOutput } from '../../container-marks.ts'
@@ -41,6 +42,8 @@ interface LastRun {
   bootId: string
   /** Wall clock. Absent while the agent runs, after a crash, and when it stopped with Docker. */
   stoppedAt?: Millis
+  /** A registrator has said that it has seen the containers. Those of former builds never do. */
+  hasRegistrator?: boolean
 }
 
 /** Docker may have been restarted while an agent was off for longer. */
@@ -66,8 +69,11 @@ interface ContainerGuardOptions {
   replication: Pick<Replication, 'leader'>
 }
 
-/** `first`: a new data directory, or the first start after an upgrade. `reboot`: containers may have other addresses. */
-type StartKind = 'first' | 'alone' | 'reboot'
+/**
+ * `first`: a new data directory, or the first start after an upgrade. `reboot`: containers may have other addresses. `alone`: they seem to
+ * have kept them. `uncertain`: the same, and a registrator is going to tell.
+ */
+type StartKind = 'first' | 'alone' | 'uncertain' | 'reboot'
 
 /** Also records that the agent runs now. */
 export async function startKind(io: Io, bootId: string | undefined): Promise<StartKind> {
@@ -76,7 +82,8 @@ export async function startKind(io: Io, bootId: string | undefined): Promise<Sta
   await save(io, { bootId })
   if (last === undefined) return 'first'
   const isSoon = Math.abs(io.clock.wall() - (last?.stoppedAt ?? Number.NaN)) < restartMax
-  return isSoon && last.bootId === bootId ? 'alone' : 'reboot'
+  if (!isSoon || last.bootId !== bootId) return 'reboot'
+  return last.hasRegistrator === true ? 'uncertain' : 'alone'
 }
 
 /** On a full disk the former file stays, and the next start has doubts. */
@@ -90,6 +97,8 @@ export class ContainerGuard {
   #hasTag = false
   /** After a restart alone: the tag stays until then, or until a registrator has seen the containers. */
   #heldUntil: Millis = 0
+  #isUncertain = false
+  #hasRegistrator = false
 
   constructor(options: ContainerGuardOptions) {
     this.#options = options
@@ -101,10 +110,11 @@ export class ContainerGuard {
     const { io, lan } = this.#options
     const count = this.#containerServices().length
     this.#hasDoubts = start === 'reboot'
+    this.#isUncertain = start === 'uncertain'
     if (start === 'first' || count === 0) return
     this.#hasTag = true
     lan.setTag(unconfirmedTag, '1')
-    if (start === 'alone') this.#heldUntil = io.clock.now() + holdMax
+    if (start !== 'reboot') this.#heldUntil = io.clock.now() + holdMax
     else {
       this.#markAll()
       io.log('info', 'agent', 'services of containers wait until the registrator has seen them', { count })
@@ -113,6 +123,7 @@ export class ContainerGuard {
 
   /** A registrator says that the registrations are those of the containers as they run now. */
   onContainersSeen(): void {
+    this.#hasRegistrator = true
     if (this.#heldUntil === 0) return
     void this.#options.antiEntropy.sync().then(() => {
       this.#heldUntil = 0
@@ -131,7 +142,7 @@ export class ContainerGuard {
 
   /** Says of an instance in this agent's store whether its address may be another container's by now. Undefined: of none. */
   get doubts(): ((instance: Instance) => boolean) | undefined {
-    return this.#hasDoubts ? (instance) => this.#isInDoubt(instance) : undefined
+    return this.#hasDoubts || this.#doubtsOwn ? (instance) => this.#isInDoubt(instance) : undefined
   }
 
   /** To be called after a stop signal, while the agent still answers. */
@@ -149,17 +160,25 @@ export class ContainerGuard {
   async stop(): Promise<void> {
     const { io, bootId } = this.#options
     const isCurrent = !this.#hasMarks && (!this.#hasDoubts || this.#options.antiEntropy.firstSyncAt !== undefined)
-    if (bootId !== undefined && isCurrent) await save(io, { bootId, stoppedAt: Math.round(io.clock.wall()) })
+    if (bootId === undefined || !isCurrent) return
+    const hasRegistrator = this.#hasRegistrator || this.#doubtsOwn
+    await save(io, { bootId, stoppedAt: Math.round(io.clock.wall()), hasRegistrator })
+  }
+
+  get #doubtsOwn(): boolean {
+    return this.#isUncertain && this.#heldUntil > 0 && this.#options.io.clock.now() < this.#heldUntil
   }
 
   #isInDoubt({ node, service }: Instance): boolean {
     const { io, local, antiEntropy, replication, lan } = this.#options
     if (markOf(service, 'container') === undefined) return false
     if (folded(node.name) === folded(this.#options.node)) {
+      if (this.#isUncertain && !this.#hasRegistrator) return true
       const own = local.service(service.id)
       const check = local.check(dockerCheckId(service.id))
       return own === undefined || placeOf(own) !== placeOf(service) || (check !== undefined && isUnconfirmed(check))
     }
+    if (!this.#hasDoubts) return false
     // Without a quorum nobody can have written anything newer.
     const isAlone = replication.leader === '' && io.clock.now() - this.#startedAt > leaderTimeout
     if (antiEntropy.firstSyncAt === undefined && !isAlone) return true
