@@ -9,6 +9,8 @@ import { execFileSync } from 'node:child_process'
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, dirname, join, resolve } from 'node:path'
+import { gunzipSync } from 'node:zlib'
+import zopfli from '@gfx/zopfli'
 import { bundle, programs, root } from './bundling.ts'
 import { thirdPartyLicenses } from './third-party-licenses.ts'
 
@@ -27,7 +29,10 @@ async function pack(folder: string): Promise<void> {
     const environment = Object.entries(process.env).filter(([name]) => !name.startsWith('npm_'))
     const words = ['pack', stage, '--pack-destination', folder, '--ignore-scripts', '--loglevel=warn']
     const name = execFileSync('npm', words, { env: Object.fromEntries(environment), encoding: 'utf8' }).trim()
-    console.log(join(folder, name))
+    const archive = join(folder, name)
+    // The same tar file in 4 % fewer bytes than npm needs for it.
+    writeFileSync(archive, await zopfli.gzipAsync(gunzipSync(readFileSync(archive)), { numiterations: 1 }))
+    console.log(archive)
   } finally {
     rmSync(stage, { recursive: true })
   }

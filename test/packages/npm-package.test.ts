@@ -2,6 +2,7 @@
  * The npm package as its users have it: installed by npm in a folder of its own, without this repository around it. Installation from git
  * needs git, and npm's cache as `npm ci` leaves it, or a network.
  */
+
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import {
@@ -18,6 +19,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { basename, dirname, join } from 'node:path'
+import { gunzipSync } from 'node:zlib'
 import { transform } from 'esbuild'
 import { DaemonDouble } from '../../registrator/test/daemon-double.ts'
 import { freshAddresses, Process } from '../../registry/test/processes/cluster.ts'
@@ -212,7 +214,8 @@ describe('the npm package', () => {
       run(user, 'npm', 'install', '--allow-git=all', `git+file://${clone}`)
       isWhole(user)
       run(user, 'npm', 'pack', './node_modules/rollcall/dist/package')
-      assert.ok(readFileSync(join(user, basename(archive))).equals(readFileSync(archive)))
+      const tarOf = (path: string) => gunzipSync(readFileSync(path))
+      assert.ok(tarOf(join(user, basename(archive))).equals(tarOf(archive)))
     })
   })
 })
