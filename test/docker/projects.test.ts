@@ -93,6 +93,18 @@ describe('Compose projects that span hosts', () => {
     await until('one is found', () => found('db').length === 1)
   })
 
+  it('name a container whose options keep single words from the host', async () => {
+    await network.type(
+      'host1',
+      `docker compose -p blog -f - up -d <<'END'
+        services: { dotted: { image: node:24-bookworm-slim, init: true, command: [sleep, infinity], dns_opt: ['ndots:1'] } }
+END`,
+    )
+    await until('it is named', () => /blog-dotted-1 on host1: with the option ndots/.test(shown()))
+    assert.equal(hosts.try('host1', 'docker exec blog-dotted-1 getent ahostsv4 db').stdout, '')
+    hosts.type('host1', 'docker rm -f blog-dotted-1')
+  })
+
   it('keep their addresses when they are made anew', async () => {
     const before = addresses().get('blog-db-1')
     await projects.compose('host2', 'blog', 'up -d --no-deps --force-recreate db')
@@ -115,7 +127,7 @@ describe('Compose projects that span hosts', () => {
     )
   })
 
-  it('leave nothing in the kernel of a host that takes them back, or leaves the network', async () => {
+  it('leave nothing in the kernel of a host that takes them back, leaves the network, or the cluster', async () => {
     const traces = (host: HostName, pattern: string) =>
       hosts.try(host, `{ iptables-save; ip route; ls /proc/net/xt_recent; } 2>&1 | grep -E '${pattern}'`).stdout
     const ofProjects = 'ROLLCALL-P-|10\\.212\\.|^rollcall$'
@@ -127,5 +139,8 @@ describe('Compose projects that span hosts', () => {
     await until('host2 has nothing of them', () => traces('host2', ofProjects) === '')
     assert.equal(traces('host3', `ROLLCALL|${ofProjects}`), '')
     await until('host1 is alone with them', () => /Only host1 has named it/.test(shown()) && found('db').length === 0)
+    assert.notEqual(traces('host1', ofProjects), '')
+    await network.type('host1', `docker rm -f zoo-web-1; ${network.script('host1', 'leave.sh --yes')}`)
+    assert.equal(traces('host1', `ROLLCALL|${ofProjects}`), '')
   })
 })

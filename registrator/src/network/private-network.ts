@@ -36,8 +36,8 @@ interface PrivateNetworkOptions {
   timeText: (seconds: number) => string
 }
 
-/** Between two looks at the kernel when the cluster has no news. */
-const roundWait: Millis = 5_000
+/** Between two looks at the kernel when the cluster has no news; `calm` while all hosts answer. */
+const roundWaits = { usual: 5_000, calm: 10_000 }
 /** Of an agent. Names are not led elsewhere for it, which would say that services do not exist. */
 const restartLasts: Millis = 10_000
 
@@ -62,6 +62,7 @@ export class PrivateNetwork {
   #hearings: ReadonlyMap<string, Hearing> = new Map()
   #largest = new Map<string, number>()
   #probe: Promise<void> | undefined
+  #isCalm = false
   /** As it was registered last. */
   #check: Parameters<typeof registrationOf>[1]
   readonly #keeper: KeeperWatch
@@ -85,7 +86,7 @@ export class PrivateNetwork {
   /** Waits for news of other hosts, some seconds at most. @throws Error when something has to be tried again */
   async round(signal: AbortSignal): Promise<void> {
     const { client, docker, tools, mtu, port, privateKeyFile, dns } = this.#options
-    const wait = this.#index === 0 ? {} : { index: this.#index, wait: roundWait }
+    const wait = this.#index === 0 ? {} : { index: this.#index, wait: roundWaits[this.#isCalm ? 'calm' : 'usual'] }
     // After a failure the next answer is news, whatever its index.
     const before = this.#index
     this.#index = 0
@@ -247,6 +248,7 @@ export class PrivateNetwork {
       timeText,
     })
     this.#hearings = hearings
+    this.#isCalm = status === 'passing' && others.every(({ host }) => this.#largest.has(host))
     const registration = registrationOf(entry(), { status, notes })
     await client.agent.updateCheck(`service:${registration.ID}`, status, output)
     // Another output alone gets into the catalog minutes later. Other notes take it along at once.
