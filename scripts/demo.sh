@@ -1,12 +1,13 @@
 #!/usr/bin/env bash
 # Shows the whole thing on this one machine: three hosts, an application on two of them, a client on the third.
 #
-#   scripts/demo.sh [--docker | --loopback] [--once] [--no-install]
+#   scripts/demo.sh [--docker | --book | --loopback] [--once] [--no-install]
 #
-#   --docker       three real Docker engines, with everything typed as on three real hosts (root; Debian's docker.io
-#                  is installed when it is missing)
+#   --docker       three real Docker engines, set up with scripts/join.sh as three real hosts are (root; Debian's
+#                  docker.io is installed when it is missing)
+#   --book         the same engines, with the commands and logs of The Docker Book's chapter on service discovery
 #   --loopback     three agents, the application and the client as plain processes on 127.0.77.22, .16 and .17
-#                  (neither given: it chooses, and says why)
+#                  (none given: it chooses, and says why)
 #   --once         tear everything down again at the end
 #   --no-install   install nothing on this machine; fail and name what is missing
 #
@@ -17,10 +18,12 @@ set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 cd "$root"
-mode='' once=no install=yes down=no
+mode='' story=join once=no install=yes down=no
 
 if [[ -t 1 ]]; then bold=$'\e[1m' dim=$'\e[2m' plain=$'\e[0m'; else bold='' dim='' plain=''; fi
 title() { printf '\n%s== %s%s\n' "$bold" "$*" "$plain"; }
+steps=0
+step() { title "$((++steps)). $*"; }
 say() { printf '%s\n' "$*"; }
 note() { printf '%s%s%s\n' "$dim" "$*" "$plain"; }
 # Conditions run with their output discarded. The descriptor `told` still prints the reason for giving up.
@@ -36,6 +39,7 @@ for argument in "$@"; do
       [[ -z $mode || $mode == "${argument#--}" ]] || fail '--docker or --loopback, not both'
       mode=${argument#--}
       ;;
+    --book) story=book ;;
     --once) once=yes ;;
     --no-install) install=no ;;
     --down) down=yes ;;
@@ -46,6 +50,10 @@ for argument in "$@"; do
     *) fail "unknown option \"$argument\"; see scripts/demo.sh --help" ;;
   esac
 done
+if [[ $story == book ]]; then
+  [[ $mode != loopback ]] || fail '--book or --loopback, not both: the chapter needs Docker'
+  mode=docker
+fi
 
 # until_so SECONDS WHAT COMMAND...: waits until the command succeeds; after the timeout fails with the message WHAT.
 until_so() {
@@ -107,9 +115,27 @@ page_shows_four() {
   })' "$1"
 }
 
+explain_report() { note 'An "element" is one instance of the application; each of its hosts runs two.'; }
+
+# last_step ADDRESS: checks the web page there, and says how to open it. Ends the script with --once; otherwise commands to try follow.
+last_step() {
+  local server
+  step 'The web page'
+  until_so 20 'the four instances on the web page' page_shows_four "http://$1/ui/services/distributed_app"
+  if [[ $once == yes ]]; then
+    say 'It shows the four instances. Done; without --once it stays, for your browser.'
+    exit 0
+  fi
+  read -r _ _ server _ <<<"${SSH_CONNECTION:-}"
+  say "http://$1/ui/"
+  note "From another computer: ssh -L 8500:$1 ${SUDO_USER:-$(id -un)}@${server:-$HOSTNAME}, and open localhost:8500/ui/ there."
+  title 'It goes on running. Try:'
+}
+
 source "$root/scripts/debian.sh"
 source "$root/scripts/demo/loopback.sh"
 source "$root/scripts/demo/docker.sh"
+source "$root/scripts/demo/docker-$story.sh"
 
 if [[ $down == yes ]]; then
   loopback_down

@@ -15,7 +15,7 @@ export interface ReportOptions {
 
 export const usage = `Usage: distributed_client [options]
 
-Reports which instances of a service the registry knows and what DNS answers for it.
+Reports which instances of a service are healthy, and what DNS answers for it.
 
   --registry URL     the registry's HTTP address (REGISTRY_URL, CONSUL_HTTP_ADDR; http://consul.service.consul:8500)
   --dns HOST[:PORT]  ask this DNS server (DNS_SERVER; the servers of /etc/resolv.conf)

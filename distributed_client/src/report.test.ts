@@ -1,27 +1,18 @@
 import assert from 'node:assert/strict'
-import { type CatalogServiceShape, UnexpectedAnswer, Unreachable } from 'registry/client'
+import { type ServiceEntryShape, UnexpectedAnswer, Unreachable } from 'registry/client'
 import { failureLine, joinWithAnd, linesOf, reportOf } from './report.ts'
 
-function instance(node: string, address: string, number: number): CatalogServiceShape {
+function instance(node: string, address: string, number: number, statuses = ['passing']): ServiceEntryShape {
   return {
-    ID: '',
-    Node: node,
-    Address: address,
-    Datacenter: 'dc1',
-    TaggedAddresses: null,
-    NodeMeta: null,
-    ServiceID: `server${number}`,
-    ServiceName: 'distributed_app',
-    ServiceTags: [],
-    ServiceAddress: '',
-    ServicePort: 2000 + number,
-    ServiceMeta: {},
-  }
+    Node: { Node: node, Address: address },
+    Service: { ID: `server${number}`, Address: '', Port: 2000 + number },
+    Checks: statuses.map((Status) => ({ Status })),
+  } as ServiceEntryShape
 }
 
 const host1 = [instance('host1', '10.0.77.22', 1), instance('host1', '10.0.77.22', 2)]
 const host2 = [instance('host2', '10.0.77.16', 1), instance('host2', '10.0.77.16', 2)]
-const lines = (instances: CatalogServiceShape[], resolved: string[] | Error) =>
+const lines = (instances: ServiceEntryShape[], resolved: string[] | Error) =>
   linesOf(reportOf('distributed_app', instances, resolved))
 
 describe('the report', () => {
@@ -48,6 +39,17 @@ describe('the report', () => {
     assert.deepEqual(lines([], []), ['There are no distributed applications registered in Consul'])
   })
 
+  it('finds no instance of a dead host, and one with a warning as DNS does', () => {
+    const dead = instance('host1', '10.0.77.22', 1, ['critical', 'passing'])
+    const leftOut = 'Leaving out server1 on node host1 (10.0.77.22): it is registered, but not healthy.'
+    assert.deepEqual(lines([dead, instance('host2', '10.0.77.16', 1, ['warning'])], ['10.0.77.16']), [
+      'Application distributed_app with element server1 on port 2001 found on node host2 (10.0.77.16).',
+      'We can also resolve DNS - distributed_app resolves to 10.0.77.16.',
+      leftOut,
+    ])
+    assert.deepEqual(lines([dead], []), [leftOut])
+  })
+
   it('counts addresses as one speaks', () => {
     const table: [string[], string][] = [
       [[], 'We cannot resolve DNS - distributed_app resolves to no address.'],
@@ -69,7 +71,8 @@ describe('the report', () => {
   })
 
   it('orders an address of a service that is not its node’s with its instance', () => {
-    const elsewhere = { ...instance('host1', '10.0.77.22', 1), ServiceAddress: '10.9.9.9' }
+    const elsewhere = instance('host1', '10.0.77.22', 1)
+    elsewhere.Service.Address = '10.9.9.9'
     const { addresses } = reportOf('distributed_app', [...host2, elsewhere], ['10.0.77.16', '10.9.9.9'])
     assert.deepEqual(addresses, ['10.9.9.9', '10.0.77.16'])
   })

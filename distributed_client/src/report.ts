@@ -2,7 +2,7 @@
  * The report about a service's instances, and its text. Pure, and independent of the order in which the registry and DNS return
  * their results.
  */
-import { type CatalogServiceShape, UnexpectedAnswer } from 'registry/client'
+import { type ServiceEntryShape, UnexpectedAnswer } from 'registry/client'
 
 interface Instance {
   node: string
@@ -14,8 +14,10 @@ interface Instance {
 
 export interface Report {
   service: string
-  /** By node, then id. */
+  /** Those without a critical check, as in DNS. By node, then id. */
   instances: Instance[]
+  /** The others, if there are any. The instances of a dead host stay registered. */
+  unhealthy?: Instance[]
   /** Addresses that DNS returns for the service: those of the instances in their order, then any others. */
   addresses: string[]
   /** Why the DNS query failed. A name that does not exist is no failure; it has no addresses. */
@@ -23,34 +25,33 @@ export interface Report {
 }
 
 /** @param resolved addresses from DNS, or the error of the query */
-export function reportOf(service: string, answered: CatalogServiceShape[], resolved: string[] | Error): Report {
-  const instances = answered
-    .map(({ Node, Address, ServiceID, ServicePort }) => ({
-      node: Node,
-      address: Address,
-      id: ServiceID,
-      port: ServicePort,
-    }))
-    .sort((one, other) => compare(one.node, other.node) || compare(one.id, other.id))
-  if (resolved instanceof Error) return { service, instances, addresses: [], dnsFailure: resolved.message }
+export function reportOf(service: string, answered: ServiceEntryShape[], resolved: string[] | Error): Report {
+  const entries = answered.toSorted(
+    (one, other) => compare(one.Node.Node, other.Node.Node) || compare(one.Service.ID, other.Service.ID),
+  )
+  const instances = entries.filter(isHealthy).map(instanceOf)
+  const unhealthy = entries.filter((entry) => !isHealthy(entry)).map(instanceOf)
+  const registered = { service, instances, ...(unhealthy.length > 0 && { unhealthy }) }
+  if (resolved instanceof Error) return { ...registered, addresses: [], dnsFailure: resolved.message }
   // DNS shuffles its answers on purpose; sort by node, so that repeated reports are equal.
-  const known = answered
-    .slice()
-    .sort((one, other) => compare(one.Node, other.Node) || compare(one.ServiceID, other.ServiceID))
-    .flatMap((instance) => [instance.ServiceAddress, instance.Address])
+  const known = entries.flatMap(({ Node, Service }) => [Service.Address, Node.Address])
   const answers = new Set(resolved)
   const inOrder = [...new Set(known)].filter((address) => answers.has(address))
   const others = [...answers].filter((address) => !inOrder.includes(address)).sort(compare)
-  return { service, instances, addresses: [...inOrder, ...others] }
+  return { ...registered, addresses: [...inOrder, ...others] }
 }
 
-/** Two lines per instance, or one line if there is no instance. */
+/** The book's two lines per healthy instance and one line per other, or one line if there is no instance. */
 export function linesOf(report: Report): string[] {
-  if (report.instances.length === 0) return ['There are no distributed applications registered in Consul']
-  return report.instances.flatMap((instance) => [
+  const found = report.instances.flatMap((instance) => [
     `Application ${report.service} with element ${instance.id} on port ${instance.port} found on node ${instance.node} (${instance.address}).`,
     dnsLine(report),
   ])
+  const leftOut = (report.unhealthy ?? []).map(
+    ({ id, node, address }) => `Leaving out ${id} on node ${node} (${address}): it is registered, but not healthy.`,
+  )
+  const lines = [...found, ...leftOut]
+  return lines.length > 0 ? lines : ['There are no distributed applications registered in Consul']
 }
 
 /** Printed in place of a report when the registry cannot be queried. */
@@ -63,6 +64,14 @@ export function failureLine(error: Error, { again }: { again: boolean }): string
 export function joinWithAnd(items: readonly string[]): string {
   if (items.length < 2) return items.join('')
   return `${items.slice(0, -1).join(', ')} and ${items.at(-1)}`
+}
+
+function isHealthy({ Checks }: ServiceEntryShape): boolean {
+  return Checks.every(({ Status }) => Status !== 'critical')
+}
+
+function instanceOf({ Node, Service }: ServiceEntryShape): Instance {
+  return { node: Node.Node, address: Node.Address, id: Service.ID, port: Service.Port }
 }
 
 function dnsLine({ service, addresses, dnsFailure }: Report): string {

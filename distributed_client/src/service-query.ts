@@ -7,9 +7,9 @@ export type Resolve = (name: string) => Promise<string[]>
 
 /** @throws Unreachable or UnexpectedAnswer when the registry gave no answer; DNS failing is part of the report. */
 export async function queryService(client: Client, resolve: Resolve, service: string): Promise<Report> {
-  const [catalog, resolved] = await Promise.all([
-    client.catalog.service(service, { stale: true }),
+  const [entries, resolved] = await Promise.all([
+    client.health.service(service, { stale: true }),
     resolve(`${service}.service.consul`).catch((error: Error) => error),
   ])
-  return reportOf(service, catalog.value, resolved)
+  return reportOf(service, entries.value, resolved)
 }

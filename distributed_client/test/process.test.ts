@@ -107,6 +107,17 @@ describe('the client as a process', () => {
     assert.equal(output, `${found.join('\n')}\n`)
   })
 
+  it('does not find an instance that fails its check', async () => {
+    await register()
+    await client.agent.registerService({ ID: 'server2', Name: 'distributed_app', Port: 2002, Check: { TTL: '10s' } })
+    await start('--once')
+    const leftOut = 'Leaving out server2 on node host1 (10.0.77.22): it is registered, but not healthy.'
+    assert.equal(output, `${[...found, leftOut].join('\n')}\n`)
+    await start('--once', '--json')
+    const { instances, unhealthy } = JSON.parse(output)
+    assert.deepEqual([instances.length, unhealthy[0].id], [1, 'server2'])
+  })
+
   it('finds an application on a host with IPv6 alone', async () => {
     const { address } = agent
     agent.address = 'fd77::22'

@@ -86,7 +86,7 @@ demo_loopback() {
   trap loopback_stop EXIT
   trap 'exit 130' INT TERM
 
-  title 'Three agents'
+  step 'Three agents'
   # Use port 53 if this user may bind it and it is free.
   if node -e 'const s = require("node:dgram").createSocket("udp4"); s.on("error", () => process.exit(1)); s.bind(53, "127.0.77.22", () => process.exit(0))'; then
     dns_port=53
@@ -107,7 +107,7 @@ demo_loopback() {
   until_so 20 'a leader, elected once the third was there' has_leader
   note "leader: $(get 'http://127.0.77.17:8500/v1/status/leader')"
 
-  title 'The application on host1 and host2, the client on host3'
+  step 'The application on host1 and host2, the client on host3'
   for host in host1 host2; do
     address=${loopback_addresses[$host]}
     local words=(node distributed_app/src/main.ts --registry "http://$address:8500" --dns "$address:$dns_port" --bind "$address")
@@ -120,17 +120,11 @@ demo_loopback() {
   launch host3_client "${words[@]}"
   until_so 30 'a report of four instances' loopback_report
 
-  until_so 20 'the four instances on the web page' page_shows_four http://127.0.77.17:8500/ui/services/distributed_app
+  step 'What the client on host3 reports'
+  report_of "$folder/host3_client.log" | sort -u
+  explain_report
 
-  title 'What the client on host3 reports'
-  report_of "$folder/host3_client.log"
-
-  if [[ $once == yes ]]; then
-    title 'Done'
-    return
-  fi
-  title 'It goes on running. Open this page in a browser, then try what is below it'
-  say '  http://127.0.77.17:8500/ui/'
+  last_step 127.0.77.17:8500
   cat <<WORDS
   tail -f $folder/host3_client.log
   $dns @127.0.77.17 distributed_app.service.consul SRV

@@ -1,10 +1,12 @@
 /**
- * The demo on three engines, and its behaviour when hosts fail. scripts/demo.sh checks the output of sections 1 to 5 itself. The
- * later tests continue with the containers that it leaves running, and depend on their order.
+ * The demo on three engines, and its behaviour when hosts fail. scripts/demo.sh checks the output of its steps itself. It runs as the README
+ * has it, and then with --book on the same hosts. The tests continue with the containers that it leaves running, and depend on their order.
  */
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { addresses, assertReport, type HostName, Hosts, names, root, skipAfterFailure, until } from './hosts.ts'
 import { partitionAndHeal } from './partitions.ts'
 
@@ -67,16 +69,57 @@ function startContainers(host: HostName): void {
   hosts.type(host, `docker start $(docker ps -aq --filter status=exited --filter status=created)`)
 }
 
+/** Runs the demo, and checks what both of its forms promise. @returns its output */
+function demo(option: string): string {
+  const { code, output, stdout } = hosts.script(['scripts/demo.sh', option])
+  assert.equal(code, 0, output)
+  const steps = [...stdout.matchAll(/^== (\d+)\. /gm)].map(([, number]) => Number(number))
+  assert.deepEqual([steps[0], steps.at(-1)], [1, steps.length], stdout)
+  const [page, ...more] = stdout.matchAll(/http:\/\/(127\.0\.0\.1:\d+)\/ui\//g)
+  assert.deepEqual(more, [])
+  assert.ok(stdout.includes(`ssh -L 8500:${page?.[1]} `), stdout)
+  return stdout
+}
+
 describe('the demo on three Docker engines', () => {
   skipAfterFailure()
   before(() => {
     hosts.hosts('down')
-    const { code, output } = hosts.script(['scripts/demo.sh', '--docker'])
-    assert.equal(code, 0, output)
-    assertReport(output)
   })
   after(() => {
     hosts.must(['scripts/hosts.sh', 'down'])
+  })
+
+  it('shows join.sh in forty lines, of which none looks like a failure, and leaves the settings of the clone alone', () => {
+    const file = join(root, 'compose/.env')
+    const settings = () => existsSync(file) && readFileSync(file, 'utf8')
+    const before = settings()
+    const output = demo('--docker')
+    assert.ok(output.split('\n').filter((line) => line !== '').length <= 40, output)
+    assert.doesNotMatch(output, /\b(err|warn|fail|cannot)/i)
+    assert.match(output, /^host2\$ \.\/scripts\/join\.sh 10\.0\.77\.22\njoin: host2 is a member$/m)
+    assert.equal(output.match(/^Application .* found on node/gm)?.length, 4, output)
+    assert.equal(output.match(/^We can also resolve DNS/gm)?.length, 1, output)
+    assert.equal(settings(), before)
+  })
+
+  it('its client goes on with host2 when host1 has no power', async () => {
+    await until('three voters', () => voters('host3').length === 3)
+    hosts.hosts('kill', 'host1')
+    const client = '$(docker ps -q --filter label=com.docker.compose.service=distributed_client)'
+    const report = [
+      'Application distributed_app with element server1 on port 2001 found on node host2 (10.0.77.16).',
+      'We can also resolve DNS - distributed_app resolves to 10.0.77.16.',
+      'Application distributed_app with element server2 on port 2002 found on node host2 (10.0.77.16).',
+      'We can also resolve DNS - distributed_app resolves to 10.0.77.16.',
+      'Leaving out server1 on node host1 (10.0.77.22): it is registered, but not healthy.',
+      'Leaving out server2 on node host1 (10.0.77.22): it is registered, but not healthy.',
+    ].join('\n')
+    await until(report, () => hosts.type('host3', `docker logs --tail 6 ${client}`) === report)
+  })
+
+  it("--book types the book's chapter, on hosts that an earlier demo has left", () => {
+    assertReport(demo('--book'))
   })
 
   it('leaves exactly four instances, whoever is asked', async () => {

@@ -98,6 +98,16 @@ export class AgentDouble {
       context.header('X-Consul-Index', String(this.#index))
       return context.json(this.#instances(context.req.param('name')))
     })
+    app.get('/v1/health/service/:name', (context) => {
+      context.header('X-Consul-Index', String(this.#index))
+      return context.json(
+        this.#instances(context.req.param('name')).map(({ Node, Address, ServiceID }) => ({
+          Node: { Node, Address },
+          Service: this.services[ServiceID],
+          Checks: Object.values(this.checks).filter((check) => check.ServiceID === ServiceID),
+        })),
+      )
+    })
     app.put('/v1/kv/:key', async (context) => {
       this.put(context.req.param('key'), await context.req.text())
       return context.json(true)

@@ -1,0 +1,75 @@
+# Sourced by scripts/demo.sh: the commands of the README, on the hosts of docker.sh. Each host has a copy of the scripts on its own disk, so
+# that no compose/.env is written in the clone.
+
+# scripts/join.sh needs Compose. Debian's Compose 2 fits every engine, and is only unpacked; other systems install their own.
+find_compose() {
+  if docker compose version >/dev/null 2>&1; then return; fi
+  if quietly 'fetching Docker Compose' "$root/scripts/peer-compose.sh" 2 2>/dev/null; then
+    DOCKER_CONFIG=$(tail -n 1 "$folder/output")
+    export DOCKER_CONFIG=${DOCKER_CONFIG%/cli-plugins/*}
+  else
+    debian_need "$install" 'docker-compose:docker-compose-v2|docker-compose' || docker compose version >/dev/null 2>&1 ||
+      fail 'scripts/join.sh needs Docker Compose; --book does without'
+  fi
+}
+
+copy_scripts() { # HOST
+  rm -rf "${disks:?}/$1/rollcall"
+  mkdir "$disks/$1/rollcall"
+  (source "$root/scripts/join-files.sh" && cp --parents "${host_files[@]}" "$disks/$1/rollcall")
+}
+
+# join_on HOST ARGUMENT...: without a terminal, so that it asks nothing. All hosts have the images, so none hands them out.
+join_on() {
+  local words=(./scripts/join.sh "${@:2}")
+  say "$1\$ ${words[*]}"
+  quietly "setting up $1" on "$1" env -C "$disks/$1/rollcall" JOIN_FILES_PORT=none "${words[@]}" ||
+    fail "scripts/join.sh failed on $1, see above"
+}
+
+join_cluster() { # HOST [ADDRESS]
+  copy_scripts "$1"
+  join_on "$@"
+  grep -om1 "join: $1 is a member" "$folder/output" || fail "$1 is no member; scripts/join.sh said: $(<"$folder/output")"
+}
+
+container_on() { on "$1" docker ps --filter "label=com.docker.compose.service=$2" --format '{{.Names}}'; }
+
+docker_story() {
+  local client registry=registry
+  find_compose
+
+  step 'One command on each host makes a cluster'
+  join_cluster host1
+  join_cluster host2 10.0.77.22
+  join_cluster host3 10.0.77.22
+  until_so 60 'three servers in DNS' dns_has host3 consul.service.consul 10.0.77.22 10.0.77.16 10.0.77.17
+
+  step 'A container with a published port is a service, and every host finds it by name'
+  type_on host2 <<<'docker run -d -p 10000:6379 --name redis.0 rollcall/redis' | sed '2,$d'
+  until_so 60 'redis.service.consul on host3' dns_has host3 redis.service.consul 10.0.77.16
+  type_on host3 <<<'dig +short @172.17.0.1 redis.service.consul'
+
+  step 'An application on two hosts, and a client on the third that finds it'
+  join_on host1 --with app
+  join_on host2 --with app
+  join_on host3 --with client
+  client=$(container_on host3 distributed_client)
+  follow host3 "$client" "$folder/client.log"
+  until_so 60 'a report of four instances' report_is_complete "$folder/client.log" 10.0.77.22 10.0.77.16
+  type_on host3 <<<"docker logs --tail 8 $client | sort -u"
+  explain_report
+
+  on host3 test -f /usr/local/bin/registry || registry="docker exec $(container_on host3 registry) registry"
+  docker_page
+  cat <<WORDS
+  scripts/hosts.sh run host3 -- docker logs -f $client
+  scripts/hosts.sh run host3 -- $registry status
+  scripts/hosts.sh run host2 -- docker stop redis.0        # and redis.service.consul is gone
+  scripts/hosts.sh kill host1                              # its power plug; the client goes on with host2
+  scripts/hosts.sh start host1                             # all of it comes back by itself
+  scripts/hosts.sh cut host2                               # its network cable;  heal host2
+  scripts/demo.sh --book                                   # instead of all this: the chapter of The Docker Book
+  scripts/demo.sh --down                                   # when you have seen enough
+WORDS
+}
