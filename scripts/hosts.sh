@@ -27,6 +27,7 @@
 #  - The switch is a bridge in a namespace of its own: in the machine's namespace its frames would pass the
 #    machine's own firewall, which Docker sets to drop.
 #  - /run is the host's own, so /var/run/docker.sock inside is that host's engine and never the machine's.
+#  - /etc/docker and /usr/local/bin are its own, too. The latter has links to the machine's programs.
 #  - nsenter rather than `ip netns exec`: the latter mounts /sys anew, and the engine then finds no cgroups.
 #  - No engine is ever started in the machine's own network namespace.
 set -euo pipefail
@@ -137,6 +138,14 @@ boot_script='
   mount --bind "$folder/run" /run
   mkdir -p /run/lock /etc/docker
   mount --bind "$folder/etc-docker" /etc/docker
+  mkdir -p "$folder/bin" /run/machine-bin
+  mount --bind /usr/local/bin /run/machine-bin
+  for each in /usr/local/bin/*; do
+    name=${each##*/}
+    [[ -e $each && $name != registry && $name != registrator ]] || continue
+    ln -sfn "$(readlink "$each" || echo "/run/machine-bin/$name")" "$folder/bin/$name"
+  done
+  mount --bind "$folder/bin" /usr/local/bin
   # Ranges of users for userns-remap.
   for each in subuid subgid; do
     echo daemon:200000:65536 >"$folder/$each"
@@ -340,14 +349,17 @@ has_new_engine() { # HOST SOCKET
 }
 
 run() {
-  local host=$1 pid
+  local host=$1 pid path
   shift
   [[ ${1:-} == -- ]] && shift
   (($# > 0)) || fail 'expected a command after --'
   pid=$(init_of "$host") || fail "$host is not running"
+  # Hosts have no `registry` of this repository.
+  path=$(tr : '\n' <<<"$PATH" | sed '\|/node_modules/\.bin$|d' | paste -sd: -)
   # A command outlives neither its caller (pdeathsig) nor its host (it is in the host's process namespace).
   exec nsenter --target "$pid" --net --uts --mount --pid -- setpriv --pdeathsig TERM \
-    env -C "$PWD" -u SSH_CONNECTION "HOSTNAME=$host" DOCKER_HOST=unix:///run/docker.sock "PATH=$folder/programs:$PATH:/usr/sbin:/sbin" "$@"
+    env -C "$PWD" -u SSH_CONNECTION -u ROLLCALL_BIN "HOSTNAME=$host" DOCKER_HOST=unix:///run/docker.sock \
+    "PATH=$folder/programs:$path:/usr/local/bin:/usr/sbin:/sbin" "$@"
 }
 
 status() {

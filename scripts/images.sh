@@ -64,22 +64,27 @@ if [[ $older == yes ]]; then
   exit 0
 fi
 
+# The address may have a password.
+npm_wait() { echo "npm's packages from $(sed 's|//.*@|//|' <<<"${1:-its usual registry}")"; }
+other_way='Without a way there, begin with a released archive: docs/install.md'
+
 context=$(mktemp)
 trap 'rm -f "$context"' EXIT
 if command -v npm >/dev/null || { [[ -d node_modules/esbuild ]] && scripts/node.sh >/dev/null 2>&1; }; then
   if [[ ! -d node_modules/esbuild ]]; then
     echo 'images: installing the development dependencies (npm ci)'
-    patiently 'installing them' scripts/node.sh npm ci --silent || fail 'npm ci failed; the bundles need esbuild'
+    awaited="it waits for $(npm_wait "$(scripts/node.sh npm config get registry 2>/dev/null)"). $other_way" \
+      logged 'installing them' scripts/node.sh npm ci --loglevel=http || { show_log; fail 'npm ci failed; the bundles need esbuild'; }
   fi
   # Bundle all four even for one image: the classic builder executes all stages before the requested one.
   rm -f dist/sources
-  scripts/node.sh node scripts/bundle.ts | sed 's/^/images: /'
+  logged 'making the programs' scripts/node.sh node scripts/bundle.ts || { show_log; fail 'could not make the programs'; }
   echo "$sources" >dist/sources
   tar -c --exclude dist/package --exclude dist/release dist compose/Dockerfile compose/image >"$context"
-  folder=-
+  folder=- awaited="Docker may wait for the image $image, or for Debian's packages. $other_way"
 else
   echo 'images: found no npm here, so Docker makes the programs'
-  folder=.
+  folder=. awaited="Docker may wait for the image $image, or for $(npm_wait "${NPM_REGISTRY:-}"). $other_way"
 fi
 if [[ $stand_in == yes ]]; then scripts/base-image.sh >/dev/null; fi
 
@@ -89,17 +94,16 @@ labels=(--label "rollcall.sources=$sources")
 if revision=$(git rev-parse --short HEAD 2>/dev/null); then labels+=(--label "org.opencontainers.image.revision=$revision"); fi
 arguments=(--build-arg "NODE_IMAGE=$image" --build-arg "RUNTIME_IMAGE=${RUNTIME_IMAGE:-}" --build-arg "NPM_REGISTRY=${NPM_REGISTRY:-}"
   --build-arg "VERSION=$(sed -n 's/^  "version": "\(.*\)",$/\1/p' package.json)")
-docker_build() { DOCKER_BUILDKIT=$builder docker build "${arguments[@]}" "${labels[@]}" "$@" 2>&1; }
+docker_build() { DOCKER_BUILDKIT=$builder docker build "${arguments[@]}" "${labels[@]}" "$@"; }
 build() { # NAME ARGUMENTS...
-  local output
-  # Print the output only after a failure.
-  if output=$(patiently "building rollcall/$1" docker_build -t "rollcall/$1" "${@:2}" <"$context"); then
+  if logged "building rollcall/$1" docker_build -t "rollcall/$1" "${@:2}" <"$context"; then
     echo "images: rollcall/$1"
   elif [[ $builder == 0 ]] && docker buildx version >/dev/null 2>&1; then
+    rm -f "$log"
     builder=1
     build "$@"
   else
-    printf '%s\n' "$output" >&2
+    show_log
     fail "could not build rollcall/$1"
   fi
 }

@@ -15,6 +15,8 @@
 #                  from this one, within an hour. The first host of a cluster prints the line by itself
 #   --secure       the cluster is protected: hosts come in with a token, and requests need one (docs/security.md). On the first
 #                  host it prints the line for the next ones. A cluster that runs open becomes protected while it works.
+#   --insecure     a new cluster is open. Without this or --secure, the first host asks on a terminal; elsewhere it is open
+#   --yes          on a terminal, do not ask before an upgrade, or before a cluster that runs is protected
 #   TOKEN          from that line; "-" reads it from standard input and @FILE from a file, where other users do not see it
 #   JOIN_IP        address or name of any host that is already a member; none on the first host
 #   --with         also run the demo's application or its client here (may be repeated)
@@ -25,10 +27,11 @@
 # It finds the host's public address, docker0's address and the Docker socket's group,
 # writes them to compose/.env, builds images that are missing or older than the sources, starts the project in
 # compose/ with `docker compose` or docker-compose, and waits until this host is a member. What compose/.env already says
-# stays, unless an argument says otherwise.
+# stays, unless an argument says otherwise. `registry` and `registrator` are commands of this host afterwards.
 #
 #   COMPOSE=docker-compose    environment: which of the two commands to use, when both are there
 #   CONSUL_HTTP_TOKEN         environment: the management token of a protected cluster. The line of --hand-out then has a join token
+#   ROLLCALL_BIN              environment: the folder of the two commands (default: /usr/local/bin, or ~/.local/bin without root)
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
@@ -36,6 +39,7 @@ source "$root/scripts/env-file.sh"
 source "$root/scripts/progress.sh"
 source "$root/scripts/project.sh"
 source "$root/scripts/host-addresses.sh"
+source "$root/scripts/host-commands.sh"
 source "$root/scripts/dns-standby.sh"
 source "$root/scripts/protection.sh"
 source "$root/scripts/private-network.sh"
@@ -46,7 +50,7 @@ env_file=$root/compose/.env
 # servers seem to be present.
 member_seconds=90 refused_seconds=15 leader_seconds=5
 
-said=''
+said='' yes=''
 say() { echo "join: $*"; }
 fail() {
   said=yes
@@ -98,6 +102,10 @@ while (($# > 0)); do
       ;;
     --insecure)
       insecure=yes
+      shift
+      ;;
+    --yes)
+      yes=yes
       shift
       ;;
     --docker-dns)
@@ -213,12 +221,15 @@ fi
 [[ $compose_file != *host-network.yml* ]] || ! remaps_users ||
   fail 'the registry needs the network of this host here (compose/host-network.yml), and cannot have it with userns-remap. Remove that from /etc/docker/daemon.json, or give the host IPv4 and Docker its userland proxy'
 
+if [[ -z $secure$insecure$join_ip && $compose_file != *secure.yml* ]] && ((${#projects[@]} == 0)); then offer_protection; fi
+
 [[ $network != --no-network || -z ${network_projects:-} ]] || fail '--projects: they reach other hosts through the private network, which --no-network leaves'
 if [[ $network == --network ]]; then
   [[ -n $secure$insecure || $compose_file == *secure.yml* ]] ||
     fail '--network: this cluster is open, so that every host can join it and reach all containers of the network. Protect it with --secure, or say --insecure'
   use_network
 elif [[ $network == --no-network ]] && has_network; then
+  say_network_guests
   end_network
   compose_file=$(sed -E 's/(^|:)(on-host-)?network\.yml//' <<<"$compose_file")
 elif has_network; then
@@ -228,6 +239,21 @@ settle_projects
 
 # A host of a protected cluster stays one. After it had left, its programs need the tokens that it gets now.
 [[ -n $secure || $compose_file != *secure.yml* ]] || secure=stays
+
+# --- build the images before stopping anything that runs, and before compose/.env asks for them
+
+needed=(registry registrator)
+[[ ,$profiles, == *,app,* ]] && needed+=(distributed_app)
+[[ ,$profiles, == *,client,* ]] && needed+=(distributed_client)
+# The other hosts of the demo may get their images from the first one. One whose images were loaded may lack the tools to build more.
+has_images() { docker image inspect "${@/#/rollcall/}" >/dev/null 2>&1; }
+demo=(registry registrator distributed_app distributed_client)
+if [[ -z $join_ip ]] && ((${#needed[@]} > 2)) && { has_images "${demo[@]}" || ! has_images "${needed[@]}"; }; then needed=("${demo[@]}"); fi
+! has_network || needed+=(network)
+build_images "${needed[@]}"
+[[ -z $build_failed ]] || say 'building did not succeed, see above; going on with the images that are here'
+
+[[ -z $secure ]] || preview_protection
 
 # --- write compose/.env: keeps the lines of other keys, and does not touch the file if nothing has changed
 
@@ -253,42 +279,12 @@ else
   say 'compose/.env stays as it is'
 fi
 
-# --- build the images before stopping anything that runs
-
-needed=(registry registrator)
-[[ ,$profiles, == *,app,* ]] && needed+=(distributed_app)
-[[ ,$profiles, == *,client,* ]] && needed+=(distributed_client)
-# The other hosts of the demo may get their images from the first one. One whose images were loaded may lack the tools to build more.
-has_images() { docker image inspect "${@/#/rollcall/}" >/dev/null 2>&1; }
-demo=(registry registrator distributed_app distributed_client)
-if [[ -z $join_ip ]] && ((${#needed[@]} > 2)) && { has_images "${demo[@]}" || ! has_images "${needed[@]}"; }; then needed=("${demo[@]}"); fi
-! has_network || needed+=(network)
-build_images "${needed[@]}"
-[[ -z $build_failed ]] || say 'building did not succeed, see above; going on with the images that are here'
-
 # --- start, and wait
 
-cd "$root/compose"
-former_registry=$(container_of registry)
-is_running() { [[ $(docker inspect --format '{{.State.Running}}' "$(container_of "$1")" 2>/dev/null) == true ]]; }
-# A registry that does not run shall not be started before it is protected.
-if [[ -n $(container_of registry) && (-z $secure || $(is_running registry && echo yes)) ]] &&
-  { is_outdated registry || standby_exists; }; then
-  if ! "$root/scripts/upgrade.sh" --no-build; then
-    said=yes
-    exit 1
-  fi
-fi
-forget_former_recursor
-if [[ -n $secure ]]; then
-  prepare_protection
-fi
-say "starting: ${compose[*]} up -d, in compose/"
-up() { "${compose[@]}" up -d 2>&1; }
-
-if ! output=$(patiently 'starting the containers' up); then
-  printf '%s\n' "$output" >&2
-  taken=$(grep -E 'address already in use|port is already allocated' <<<"$output" | grep -oE '[0-9.]+:[0-9]+' | head -n 1) || true
+start_containers() { # [SERVICE]
+  local taken who resolver
+  ! compose_up -d "$@" || return 0
+  taken=$(grep -E 'address already in use|port is already allocated' "$log" | grep -oE '[0-9.]+:[0-9]+' | head -n 1) || true
   [[ -n $taken ]] || fail 'starting did not succeed, see above'
   who=$(holder "${taken##*:}") || true
   [[ ${taken##*:} != 8501 ]] ||
@@ -302,12 +298,31 @@ if ! output=$(patiently 'starting the containers' up); then
     '') fail "another program has the port $taken; \"ss -lntup\", as root, names it" ;;
     *) fail "$who has the port $taken; stop it, or have it listen elsewhere, and run this again" ;;
   esac
+}
+
+cd "$root/compose"
+former_registry=$(container_of registry)
+is_running() { [[ $(docker inspect --format '{{.State.Running}}' "$(container_of "$1")" 2>/dev/null) == true ]]; }
+# A registry that does not run shall not be started before it is protected.
+if [[ -n $(container_of registry) && (-z $secure || $(is_running registry && echo yes)) ]] &&
+  { is_outdated registry || standby_exists; }; then
+  if ! "$root/scripts/upgrade.sh" --no-build ${yes:+--yes}; then
+    said=yes
+    exit 1
+  fi
 fi
+forget_former_recursor
+if [[ -n $secure ]]; then
+  prepare_protection
+fi
+say "starting: ${compose[*]} up -d, in compose/"
+start_containers
 container=$(container_of registry)
 [[ -n $container ]] || fail "\"${compose[*]} up -d\" started no registry; see \"${compose[*]} ps\" in compose/"
 # An interrupted scripts/leave.sh has told Docker not to start it again.
 [[ $(docker inspect --format '{{.HostConfig.RestartPolicy.Name}}' "$container") != no ]] ||
   docker update --restart=unless-stopped "$container" >/dev/null
+install_commands
 
 # Remove programs whose profile is no longer enabled: Compose ignores services of disabled profiles.
 for profile in app client; do
@@ -443,12 +458,12 @@ say_next_host
 say "on this one${found:+:}$([[ -n $found ]] || echo ', when it has begun:')"
 echo "  dig @$dns_bind consul.service.consul"
 if [[ $compose_file == *secure.yml* ]]; then
-  echo "  docker exec $registry registry members -token-file=/data/security/tokens/agent"
+  echo "  $(command_for registry) members -token-file=/data/security/tokens/agent"
 else
-  echo "  docker exec $registry registry members"
+  echo "  $(command_for registry) members"
 fi
 echo "  http://$(url_host "$page_host"):8500/ui/            (in a browser: what runs where, what is wrong, what happened)"
-echo "  docker exec $(container_name registrator) registrator explain $registry            (or any other container: why is it a service, or none?)"
+echo "  $(command_for registrator) explain $registry            (or any other container: why is it a service, or none?)"
 if [[ ,$profiles, == *,client,* ]]; then echo "  docker logs -f $(container_name distributed_client)"; fi
 if [[ $compose_file != *secure.yml* ]]; then
   say "open: everybody who reaches $public_ip may read and change everything; scripts/join.sh --secure protects the cluster while it works"

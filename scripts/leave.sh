@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Takes a host out of the cluster, for good.
 #
-#   scripts/leave.sh [--yes] [--purge]    this host: its vote, its services, its tokens, its containers
+#   scripts/leave.sh [--yes] [--purge]    this host: its vote, its services, its tokens, its containers, the commands `registry` and `registrator`
 #   scripts/leave.sh [--yes] HOST         another one that is dead, by its name in the cluster: what the cluster still has of it
 #
 #   --yes      do not ask. Without a terminal this is needed where data would be lost, or nothing could be written afterwards
@@ -11,12 +11,14 @@
 # containers, volumes and images of this project are touched. scripts/join.sh makes the host a member again.
 #
 #   CONSUL_HTTP_TOKEN    environment: in a protected cluster, the management token. Only HOST needs it
+#   ROLLCALL_BIN         environment: the folder of the commands, if scripts/join.sh was given one
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 source "$root/scripts/env-file.sh"
 source "$root/scripts/progress.sh"
 source "$root/scripts/project.sh"
+source "$root/scripts/host-commands.sh"
 source "$root/scripts/dns-standby.sh"
 source "$root/scripts/join-files.sh"
 source "$root/scripts/private-network.sh"
@@ -73,6 +75,11 @@ volumes() {
     sed -nE 's/ (registry-data|network-data|host-dns|(registrator|app|client|network)-credentials)$//p'
 }
 images() { docker image ls --format '{{.Repository}}:{{.Tag}}' | grep -E '^rollcall/(registry|registrator|distributed_app|distributed_client|network):' || true; }
+# Former builds, and the stages that the classic builder leaves: that of compose/Dockerfile which makes the programs has no label.
+untagged_images() {
+  docker images -q --no-trunc --filter dangling=true | xargs -r docker image inspect --format '{{.Id}} {{json .Config}}' |
+    sed -nE 's/ .*("org\.opencontainers\.image\.title":"rollcall\/|"WorkingDir":"\/rollcall").*//p'
+}
 
 registry=$(containers registry | head -n 1)
 name=${env_values[NODE_NAME]:-}
@@ -260,7 +267,9 @@ remove_containers() {
 
 purge_all() {
   volumes | xargs -r docker volume rm >/dev/null || fail 'a volume is still in use, see above; run this again when its container is gone'
-  images | xargs -r docker image rm >/dev/null || say 'an image is still in use, see above'
+  # Docker keeps those that containers use, and `say_what_stays` names them.
+  images | xargs -r docker image rm 2>&1 >/dev/null | sed '/conflict: /d' >&2 || true
+  untagged_images | xargs -r docker image rm >/dev/null 2>&1 || true
   rm -f "$env_file"
 }
 
@@ -272,14 +281,37 @@ resolver_files() {
   done
 }
 
+say_removed() { # KIND
+  local list
+  list=$(paste -sd' ' -)
+  [[ -z $list ]] || say "  $1: $list"
+}
+
+say_what_goes() {
+  say 'this is removed from this host:'
+  containers "$programs|registry" | xargs -r docker inspect --format '{{.Name}}' | sed 's|^/||' | say_removed containers
+  installed_commands | say_removed commands
+  [[ -n $purge ]] || return 0
+  volumes | say_removed 'volumes, with all data'
+  images | say_removed images
+  [[ ! -e $env_file ]] || say '  settings: compose/.env'
+}
+
 say_what_stays() {
-  local data images
+  local data images users
   data=$(volumes | paste -sd' ' -) images=$(images | paste -sd' ' -)
   [[ -z $data ]] || say "its data and credentials stay: docker volume rm $data"
-  [[ -z $images ]] || say "images stay: docker image rm $images"
+  if [[ -n $images && -n $purge ]]; then
+    users=$(docker ps -a $(printf ' --filter ancestor=%s' $images) --format '{{.Names}}' | paste -sd' ' -)
+    say "images stay that other containers use${users:+ ($users)}; without these: docker image rm $images"
+  elif [[ -n $images ]]; then
+    say "images stay: docker image rm $images"
+  fi
+  [[ -z $purge || ! -d $root/registry/src || -z $(docker images -q node:24-bookworm-slim) ]] ||
+    say 'the base of the images stays, which others may use: docker image rm node:24-bookworm-slim'
   [[ ! -e $env_file ]] || say 'its settings stay, in compose/.env'
   [[ -d $root/registry/src ]] || say "scripts and Compose files stay: rm -r$(printf ' %q' "$root"/{scripts,compose})"
-  [[ -z $data$images && ! -e $env_file ]] || say 'scripts/leave.sh --purge removes data, images and settings'
+  [[ -n $purge || (-z $data$images && ! -e $env_file) ]] || say 'scripts/leave.sh --purge removes data, images and settings'
   ! grep -qsF "\"${env_values[DNS_BIND]:-172.17.0.1}\"" /etc/docker/daemon.json ||
     say "Docker still has containers ask the registry for names: remove ${env_values[DNS_BIND]:-172.17.0.1} from \"dns\" in /etc/docker/daemon.json, and restart Docker"
   resolver_files | while read -r file; do
@@ -306,11 +338,13 @@ leave_here() {
   if [[ -z $registry && -z $(containers "$programs") ]]; then
     if [[ -z $(volumes) && ! -e $env_file ]]; then
       say 'this host is no member of a cluster: it has no container, no data and no settings of one'
+      remove_commands
       [[ -z $purge ]] || purge_all
       return
     fi
     say 'this host has no containers of the project any more'
     remove_keeper
+    [[ -z $purge ]] || say_what_goes
     [[ -z $purge ]] || confirm 'Remove its data, images and settings?' 'its data would be lost'
   else
     [[ -z $registry ]] || ! has_ended || ! has_left || left=yes
@@ -329,7 +363,8 @@ leave_here() {
         left=yes
       fi
     fi
-    [[ -z $purge || -n $risk ]] || say 'its data, images and settings go, too'
+    say_what_goes
+    say_network_guests
     [[ $(tr -d ' \t\r\n' 2>/dev/null </etc/docker/daemon.json) != *"\"dns\":[\"${env_values[DNS_BIND]:-172.17.0.1}\"]"* ]] ||
       say 'warning: the registry is the only name server in /etc/docker/daemon.json: containers will find no names until Docker is restarted without it'
     confirm 'Go on?' "$risk"
@@ -341,6 +376,7 @@ leave_here() {
     remove_containers
     say "${name:-this host} is no member any more, and its containers are removed"
   fi
+  remove_commands
   [[ -z $purge ]] || purge_all
   say_what_stays
   if [[ -n $member ]]; then

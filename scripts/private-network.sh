@@ -7,6 +7,7 @@
 #   expect_network_ports     fails while another program has a port that it needs. `hosts_port` is then the one for the other hosts
 #   await_network            returns when containers can be started in it; fails, with a message, when that takes too long
 #   network_finds_names      succeeds when a container in it finds a name of the registry without --dns
+#   say_network_guests       names the containers that cannot do without it
 #   end_network [left]       takes away what `registrator network` made on this host. Fails, with the reason, while containers are in the network,
 #                            and without a registry that takes the entry of this host back, unless the host has left the cluster
 
@@ -99,6 +100,15 @@ say_names_blocked() {
 
 # Also where the container that has made it is gone.
 remove_keeper() { docker rm -fv rollcall-network-keeper >/dev/null 2>&1 || true; }
+
+say_network_guests() {
+  local guests
+  [[ -n $(container_of network) ]] || return 0
+  guests=$(docker ps -a --filter network=rollcall --format '{{.Names}}' | sed '/^rollcall-network-keeper$/d' | paste -sd' ' -)
+  [[ -n $guests ]] || return 0
+  say "the private network goes, and these containers are in it: $guests. Stopped, they could not start again, and would have to be made anew"
+  say '"docker network disconnect rollcall NAME" takes one out, and keeps it'
+}
 
 end_network() {
   local container output options

@@ -5,7 +5,10 @@
 #   engine_release         prints the engine's major version
 #   host_network_options   prints options of `docker run` for a container that has the host's network and the registry's files
 #   use_only_env_file      a variable of this shell would override compose/.env, and be lost with the next shell
-#   build_images NAME...   makes images that are missing or were made from other sources; `build_failed` is then empty or "yes"
+#   agrees QUESTION        asks on a terminal, with yes as the default. Succeeds without one, and when `yes` is set
+#   compose_up WORD...     starts containers, with Compose's output in the file `log`, whose end is shown after a failure
+#   build_images NAME...   loads the images of a released archive, and makes those that are missing or were made from other sources;
+#                          `build_failed` is then empty or "yes"
 #   projects_with_data     Compose projects that have a volume of our registry
 #   container_of SERVICE   id of its container, running or not, in `project` or the one that compose/.env names
 #   is_outdated SERVICE    to be called in compose/: Compose would replace or start its container: it does not run, or the image or the settings are others now
@@ -64,14 +67,41 @@ use_only_env_file() {
   for key in "${keys[@]}" FORMER_RECURSOR PROXIED_SOCKET REGISTRATOR_ENGINE NETWORK_PORT NETWORK_DNS_PORT NETWORK_MTU; do unset "$key"; done
 }
 
+is_asked() { [[ -z ${yes:-} && -t 0 && -t 2 ]]; }
+agrees() {
+  local reply
+  is_asked || return 0
+  while true; do
+    read -rp "$1 [Y/n] " reply || fail 'got no answer; run this again'
+    case ${reply,,} in
+      '' | y | yes) return 0 ;;
+      n | no) return 1 ;;
+      *) echo "expected yes or no, received \"$reply\"" >&2 ;;
+    esac
+  done
+}
+
+compose_up() { logged 'starting containers' "${compose[@]}" up "$@" || { show_log && return 1; }; }
+
+# The file is removed, or each later run would undo scripts/upgrade.sh --back.
+load_images() {
+  local made_for engine
+  say 'loading the images of this release'
+  logged 'loading them' docker load -i "$root/images.tar.gz" || { show_log; fail "Docker could not load $root/images.tar.gz, see above; unpack the archive again"; }
+  made_for=$(docker image inspect --format '{{.Architecture}}' rollcall/registry) engine=$(docker version --format '{{.Server.Arch}}')
+  [[ $made_for == "$engine" ]] || fail "the images are for $made_for, and Docker is for $engine here; build them from a clone of the repository on this host"
+  rm -f "$root/images.tar.gz"
+}
+
 build_images() {
   local image missing=() older=()
   build_failed=''
+  [[ ! -e $root/images.tar.gz ]] || load_images
   for image in "$@"; do
     docker image inspect "rollcall/$image" >/dev/null 2>&1 || missing+=("$image")
   done
   if ((${#missing[@]} > 0)); then
-    [[ -x $root/scripts/images.sh ]] || fail "this engine has no image rollcall/${missing[0]}, and this folder no sources. On a host with a clone of the repository run scripts/images.sh ${missing[0]} && scripts/join.sh --hand-out, and give the new line here"
+    [[ -x $root/scripts/images.sh ]] || fail "this engine has no image rollcall/${missing[0]}, and this folder no sources. On a host with a clone of the repository run scripts/images.sh ${missing[0]} && scripts/join.sh --hand-out, and give the new line here; or unpack a released archive again"
     say "building ${missing[*]} (once per host)"
     "$root/scripts/images.sh" "${missing[@]}" || fail 'building did not succeed, see above'
   fi

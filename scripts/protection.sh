@@ -1,6 +1,8 @@
-# Sourced by scripts/join.sh --secure, which defines `say`, `fail` and the settings of this host. Secrets go from program to program over
+# Sourced by scripts/join.sh --secure, which defines `say`, `fail`, `start_containers` and the settings of this host. Secrets go from program to program over
 # standard input: they are in no file of this host outside Docker's volumes, in no argument, and not in what `docker inspect` shows.
 #
+#   offer_protection      on a terminal, asks whether a new cluster is to be protected, and sets `secure`
+#   preview_protection    says what --secure changes on a host that runs open; on a terminal it asks
 #   prepare_protection    starts the registry of this host as a member of a protected cluster, and gives each program its token
 #   make_host_token       makes `host_token`, with which other hosts join
 
@@ -14,14 +16,45 @@ in_data() { # none|host COMMAND...
   docker run --rm -i $network --volumes-from "$registry_container" --entrypoint "$1" rollcall/registry "${@:2}"
 }
 
+data_state() {
+  in_data none sh -c 'cd /data; if [ -e security/identity.json ]; then echo protected; elif grep -qs "\"cluster\": \"[^\"]" node.json; then echo open; else echo new; fi' </dev/null
+}
+
+offer_protection() {
+  # An open cluster must not be the result of --yes.
+  local yes=''
+  is_asked || return 0
+  say 'this host begins a new cluster. In an open one, everybody who reaches a host may read and change everything; in a protected one, hosts and'
+  say 'requests need tokens, and names are found without. --secure and --insecure answer beforehand'
+  if agrees 'join: protect it?'; then secure=yes; fi
+}
+
+preview_protection() {
+  registry_container=$(container_of registry)
+  [[ -n $registry_container && $compose_file != *secure.yml* && -z $join_token ]] || return 0
+  case $(data_state) in
+    open)
+      say '--secure changes this, while the cluster works:'
+      say '  all hosts get certificates and encrypt what they send to each other; new hosts need a join token'
+      say '  you get the management token, which is shown once'
+      say "  Rollcall's other containers on this host are started anew, with tokens; yours go on running"
+      say '  requests without a token succeed until "registry secure -require-tokens"'
+      say '  there is no way back to an open cluster'
+      agrees 'join: go on?' || fail 'the cluster stays open'
+      yes=yes
+      ;;
+    protected) say "the cluster is protected already: Rollcall's other containers on this host are started anew, with tokens; yours go on running" ;;
+  esac
+}
+
 prepare_protection() {
   local state
   registry_container=$(container_of registry)
   if [[ -z $registry_container ]]; then
-    "${compose[@]}" up --no-start registry >/dev/null 2>&1 || fail "\"${compose[*]} up --no-start registry\" did not succeed"
+    compose_up --no-start registry || fail 'the container of the registry could not be made, see above'
     registry_container=$(container_of registry)
   fi
-  state=$(in_data none sh -c 'cd /data; if [ -e security/identity.json ]; then echo protected; elif grep -qs "\"cluster\": \"[^\"]" node.json; then echo open; else echo new; fi' </dev/null)
+  state=$(data_state)
   case $state in
     new)
       [[ $secure != stays || -n $join_ip ]] ||
@@ -78,8 +111,7 @@ join_token_text() {
 }
 
 start_registry() {
-  local output
-  output=$("${compose[@]}" up -d registry 2>&1) || fail "$output"
+  start_containers registry
   registry_container=$(container_of registry)
 }
 

@@ -7,8 +7,9 @@
 #     registry-linux-x64, -arm64              one file that needs no Node
 #     rollcall_VERSION_amd64.deb, _arm64.deb  for Debian
 #     rollcall-images-VERSION.tar.gz          all images, for `docker load` on hosts that build nothing
+#     rollcall-docker-VERSION.tar             the folder rollcall/ of a Docker host: scripts/join.sh, its files, and the images
 #
-#   --images    only the images. Needs Docker alone; scripts/images.sh names the variables that choose their base
+#   --images    only the last two. Needs Docker alone; scripts/images.sh names the variables that choose their base
 set -euo pipefail
 
 fail() {
@@ -61,10 +62,16 @@ patiently 'saving the images' save || fail 'could not save the images, see above
 mv "$folder/$archive.part" "$folder/$archive"
 echo "$folder/$archive"
 
+source scripts/join-files.sh
+host_archive=rollcall-docker-$version.tar
+tar -cf "$folder/$host_archive" --owner=0 --group=0 --mode=a+rX,go-w --transform 's|^rollcall-images-.*|images.tar.gz|;s|^|rollcall/|' \
+  "${host_files[@]}" -C "$folder" "$archive" || fail "could not make $host_archive, see above"
+echo "$folder/$host_archive"
+
 # The folder may have other files, and those of other versions.
 cd "$folder"
 files=()
-for file in "rollcall-$version.tgz" registry-linux-{x64,arm64} "rollcall_$version"_{amd64,arm64}.deb "$archive"; do
+for file in "rollcall-$version.tgz" registry-linux-{x64,arm64} "rollcall_$version"_{amd64,arm64}.deb "$archive" "$host_archive"; do
   if [[ -e $file ]]; then files+=("$file"); fi
 done
 sha256sum "${files[@]}" >SHA256SUMS

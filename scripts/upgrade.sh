@@ -2,15 +2,16 @@
 # Replaces this host's registry, registrator and private network by those of these sources, while the cluster and the containers here go on.
 # scripts/join.sh calls it when other images run than the newest ones: `git pull && ./scripts/join.sh` is all that is needed.
 #
-#   scripts/upgrade.sh [--now] [--no-build | --back]
+#   scripts/upgrade.sh [--yes] [--now] [--no-build | --back]
 #
+#   --yes         on a terminal, do not ask before the registry is replaced
 #   --now         do not wait until the cluster can spare this server
 #   --no-build    use the images that this engine has
 #   --back        use the images that ran here before the last upgrade
 #
-# It builds the images, waits for its turn (one server after the other, and only while the others are a majority without it), has a
-# copy of the catalog answer the containers' DNS queries, replaces the registry, and waits until it is healthy and votes. If it does
-# not become so, the former one is started again. Run again at any time, it goes on where it was.
+# It builds the images, says what will change, waits for its turn (one server after the other, and only while the others are a majority
+# without it), has a copy of the catalog answer the containers' DNS queries, replaces the registry, and waits until it is healthy and
+# votes. If it does not become so, the former one is started again. Run again at any time, it goes on where it was.
 #
 #   COMPOSE=docker-compose    environment: which of the two commands to use, when both are there
 set -euo pipefail
@@ -31,13 +32,14 @@ fail() {
   exit 1
 }
 
-now='' build=yes back=''
+yes='' now='' build=yes back=''
 for argument in "$@"; do
   case $argument in
     -h | --help)
       sed -n '2,/^set -euo/{/^set -euo/d;s/^# \{0,1\}//;p}' "${BASH_SOURCE[0]}"
       exit 0
       ;;
+    --yes) yes=yes ;;
     --now) now=yes ;;
     --no-build) build='' ;;
     --back) back=yes build='' ;;
@@ -177,19 +179,28 @@ until_it() { # EXPECTED
   done
 }
 
-up() { "${compose[@]}" up -d "$@" 2>&1; }
+# Prints the image that its container has, unless that is the one which would be started.
+other_image() { # SERVICE
+  local running
+  running=$(docker inspect --format '{{.Image}}' "$(container_of "$1")" 2>/dev/null) || return 1
+  [[ $running != "$(docker image inspect --format '{{.Id}}' "rollcall/$1")" ]] && echo "$running"
+}
 
-# For --back, unless it is the image that would be started anyway.
+# For --back.
 keep_former() { # SERVICE
   local running
-  running=$(docker inspect --format '{{.Image}}' "$(container_of "$1")" 2>/dev/null) || return 0
-  [[ $running == "$(docker image inspect --format '{{.Id}}' "rollcall/$1")" ]] || docker tag "$running" "rollcall/$1:former"
+  ! running=$(other_image "$1") || docker tag "$running" "rollcall/$1:former"
+}
+
+say_other_changes() {
+  local service running
+  for service in "${services[@]:1}"; do
+    ! running=$(other_image "$service") || say "its $service has build $(build_of "$running") and gets $(build_of "rollcall/$service")"
+  done
 }
 
 start_registry() { # EXPECTED
-  local output
-  if ! output=$(patiently 'starting the registry' up registry); then
-    printf '%s\n' "$output" >&2
+  if ! compose_up -d registry; then
     obstacle="\"${compose[*]} up -d registry\" fails"
     return 1
   fi
@@ -247,17 +258,19 @@ if is_outdated registry || standby_exists; then
   fi
   output=$(docker run --rm --entrypoint /usr/local/bin/registry "$new_image" version 2>&1) ||
     fail "the new image does not run: $(tail -n 1 <<<"$output"). Nothing has changed on this host"
+  say_other_changes
+  say 'data and your own containers stay, and names are answered; the HTTP API of this host pauses for seconds'
   say_what_if "$name" 'services writes locks' "should the registry of $name stay away for more than seconds:" || true
+  agrees 'upgrade: go on?' || fail 'the containers of this host stay as they are; run this again to replace them'
   trap end_run EXIT
   trap 'exit 130' INT TERM HUP
   [[ -n $now ]] || wait_for_turn
   keep_former registry
   forget_former_recursor
   replace_registry
+else
+  say_other_changes
 fi
 for service in "${services[@]:1}"; do keep_former "$service"; done
-output=$(patiently 'starting the other containers' up) || {
-  printf '%s\n' "$output" >&2
-  fail 'the registry is new, and other containers could not be started, see above. Run this again when the reason is gone'
-}
+compose_up -d || fail 'the registry is new, and other containers could not be started, see above. Run this again when the reason is gone'
 say "registry and registrator run build $(build_of "$new_image")"

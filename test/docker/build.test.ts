@@ -84,7 +84,7 @@ describe('docker compose up in a fresh clone, with Docker alone', () => {
     for (const name of tools.split(' ')) symlinkSync(join('/usr/bin', name), join(folder, 'bin', name))
     await type('.', 'scripts/release.sh', '--images', join(folder, 'release'))
     const archive = execFileSync('sha256sum', ['-c', 'SHA256SUMS'], { cwd: join(folder, 'release'), encoding: 'utf8' })
-    assert.match(archive, /^rollcall-images-[\d.]+\.tar\.gz: OK\n$/)
+    assert.match(archive, /^rollcall-images-[\d.]+\.tar\.gz: OK\nrollcall-docker-[\d.]+\.tar: OK\n$/)
     engine.docker('rmi', '-f', 'rollcall/distributed_client')
     engine.docker('load', '-qi', join(folder, 'release', archive.split(':')[0] ?? ''))
     assert.match(engine.docker('images', '-q', 'rollcall/distributed_client'), /^\w+$/)

@@ -46,13 +46,14 @@ describe('scripts/join.sh reads compose/.env as Compose does', () => {
     writeFileSync(join(folder, name), text)
     chmodSync(join(folder, name), 0o755)
   }
-  /** Runs join.sh. @returns exit code, output, and the resulting compose/.env */
-  const run = (text: string | undefined, words = '', answers = '') => {
+  /** Runs join.sh; on a terminal, if there is something `typed`. @returns exit code, output, and the resulting compose/.env */
+  const run = (text: string | undefined, words = '', answers = '', typed?: string) => {
     if (text !== undefined) writeFileSync(file(), text)
     rmSync(join(folder, 'bin/docker.started'), { force: true })
     program('bin/docker', docker.replace('ANSWERS', answers))
     const socket = `import socket,sys; socket.socket(socket.AF_UNIX).bind(sys.argv[1])`
     spawnSync('python3', ['-c', socket, join(folder, 'sock')])
+    const script = [`${folder}/scripts/join.sh`, ...words.split(' ').filter(Boolean)]
     const command = [
       '--net',
       '--uts',
@@ -61,14 +62,16 @@ describe('scripts/join.sh reads compose/.env as Compose does', () => {
       '-c',
       ownHost,
       '_',
-      `${folder}/scripts/join.sh`,
-      ...words.split(' ').filter(Boolean),
+      ...(typed === undefined ? script : ['script', '-qec', script.join(' '), '/dev/null']),
     ]
     const { status, stdout, stderr } = spawnSync('unshare', command, {
       encoding: 'utf8',
+      input: typed,
       env: {
         ...process.env,
         PATH: `${folder}/bin:${process.env.PATH}`,
+        ROLLCALL_BIN: join(folder, 'bin'),
+        TMPDIR: folder,
         DOCKER_HOST: `unix://${folder}/sock`,
         JOIN_FILES_PORT: 'none',
         ETC_DOCKER: join(folder, 'etc-docker'),
@@ -279,6 +282,77 @@ describe('scripts/join.sh reads compose/.env as Compose does', () => {
     const { code, output } = run(three, '', `*" up "*) echo '${refused}'; exit 1 ;;`)
     assert.equal(code, 1, output)
     assert.match(output, /dnsmasq \(process 12\) has the port 172\.17\.0\.1:53.*host-dns\.sh dnsmasq --apply/)
+  })
+
+  it('shows the end of what Compose said when it fails, and names the file with all', () => {
+    const { output } = run(three, '', `*" up "*) seq 50; echo ' Container rollcall-registry-1  Creating'; exit 1 ;;`)
+    const [, log = ''] =
+      /^31\n[\s\S]*^50\n +\(all output is in (\S+)\)\n.*starting did not/m.exec(output) ?? assert.fail(output)
+    assert.match(readFileSync(log, 'utf8'), /^1\n[\s\S]*Creating\n$/)
+  })
+
+  it('leaves compose/.env as it is when the image of the private network is missing', () => {
+    rmSync(join(folder, 'scripts/images.sh'))
+    const { code, output, text } = run(three, '--network --insecure', '"image inspect rollcall/network") exit 1 ;;')
+    assert.match(output, /this engine has no image rollcall\/network/)
+    assert.deepEqual([code, text], [1, three])
+  })
+
+  it('loads the images of a released archive once, unless they are for another processor', () => {
+    writeFileSync(join(folder, 'images.tar.gz'), '')
+    const engine = (kind: string) => `*.Architecture*) echo amd64 ;; *Server.Arch*) echo ${kind} ;;`
+    assert.match(run(three, '', engine('arm64')).output, /the images are for amd64, and Docker is for arm64 here/)
+    const { code, output } = run(three, '', `${engine('amd64')} load*) touch $0.loaded ;;`)
+    assert.deepEqual([code, existsSync(join(folder, 'bin/docker.loaded'))], [0, true], output)
+    assert.doesNotMatch(run(three).output, /loading/)
+  })
+
+  describe('on a terminal', () => {
+    const data = (state: string) => `"run "*"cd /data"*) echo ${state} ;; "ps -aq"*service=registry*) echo c1 ;;`
+    const fresh = '"run "*"cd /data"*) echo new ;; *"--no-start"*) touch $0.started ;; "run "*/credentials*) cat ;;'
+    const table: [title: string, words: string, typed: string | undefined, asks: boolean, protects: boolean][] = [
+      ['a new cluster is protected by Enter', '', '\n', true, true],
+      ['no leaves it open, also at the second try', '', 'maybe\nNo\n', true, false],
+      ['--insecure says no beforehand', '--insecure', '\n', false, false],
+      ['a host that joins another is not asked', '10.0.78.9', '\n', false, false],
+      ['without one, a new cluster is open', '', undefined, false, false],
+    ]
+    for (const [title, words, typed, asks, protects] of table) {
+      it(title, () => {
+        const { code, output, values } = run(three, words, fresh, typed)
+        assert.equal(code, 0, output)
+        assert.equal(output.includes('protect it? [Y/n]'), asks, output)
+        assert.equal(values.COMPOSE_FILE, protects ? 'compose.yml:secure.yml' : undefined)
+      })
+    }
+
+    it('a host that has data is not asked', () => {
+      const { code, output } = run(three, '', '"volume ls"*) echo compose ;;', '\n')
+      assert.equal(code, 0, output)
+      assert.doesNotMatch(output, /Y\/n/)
+    })
+
+    it('--secure says what it will change in a cluster that runs, and no changes nothing', () => {
+      const { code, output, text } = run(three, '--secure', data('open'), 'n\n')
+      assert.match(output, /no way back to an open cluster\s+join: go on\? \[Y\/n\] [\s\S]*the cluster stays open/)
+      assert.deepEqual([code, text], [1, three])
+    })
+
+    it('an upgrade says what it will change, and no starts nothing', () => {
+      const images =
+        '*"{{.Image}} c1") echo old ;; *"{{.Id}} rollcall/"*) echo new ;; *image.version*old) echo 0.4.0 ;; *image.version*) echo 0.5.0 ;;'
+      const { code, output } = run(
+        three,
+        '',
+        `"volume ls"*) echo compose ;; *Config.Image*) echo rollcall/registry ;; "ps -aq"*) echo c1 ;; ${images}`,
+        'n\n',
+      )
+      assert.match(
+        output,
+        /registry runs build 0\.4\.0 and gets 0\.5\.0\s+.*registrator has build 0\.4\.0 and gets 0\.5\.0[\s\S]*go on\? /,
+      )
+      assert.deepEqual([code, existsSync(join(folder, 'bin/docker.started'))], [1, false], output)
+    })
   })
 
   it('begins no second protected cluster on a host that has lost its data', () => {

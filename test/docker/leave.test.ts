@@ -18,10 +18,8 @@ describe('scripts/leave.sh', () => {
     return output
   }
   /** As the operator, at the agent of that host. */
-  const registry = (host: HostName, words: string) => {
-    const container = '$(docker ps -q --filter label=com.docker.compose.service=registry)'
-    return hosts.type(host, `docker exec -e CONSUL_HTTP_TOKEN=${management} ${container} registry ${words}`)
-  }
+  const registry = (host: HostName, words: string) =>
+    hosts.type(host, `CONSUL_HTTP_TOKEN=${management} /usr/local/bin/registry ${words}`)
   /** What the cluster has of a host. */
   const traces = (host: HostName) => ({
     alive: new RegExp(`^${host} .* alive `, 'm').test(registry('host1', 'members')),
@@ -90,6 +88,19 @@ describe('scripts/leave.sh', () => {
     }
   }
 
+  it('the command of a host takes files, and its program ends with it', async () => {
+    hosts.type('host1', `echo blue >${folder}/color`)
+    registry('host1', `kv put color @${folder}/color`)
+    assert.equal(registry('host2', 'kv get color'), 'blue')
+    registry('host1', `snapshot save ${folder}/saved.snap`)
+    assert.match(registry('host1', `snapshot inspect ${folder}/saved.snap`), /Index/)
+    const watches = () => hosts.type('host1', 'docker top rollcall-registry-1').includes('-type=nodes')
+    const pid = registry('host1', 'watch -type=nodes true >/dev/null 2>&1 & echo $!')
+    await until('the watch runs', watches)
+    hosts.type('host1', `kill ${pid}`)
+    await until('the watch has ended', () => !watches())
+  })
+
   it('takes the vote, services, tokens and containers of its host, while the others answer', async () => {
     await appRunsOn('host3')
     assert.deepEqual(traces('host3'), everything)
@@ -101,6 +112,7 @@ describe('scripts/leave.sh', () => {
     assert.deepEqual(failures, [])
     assert.ok(count > 0)
     assert.equal(hosts.type('host3', "docker ps -a --format '{{.Names}}'"), 'mine')
+    assert.equal(hosts.type('host3', 'find /usr/local/bin -name registry -o -name registrator'), '')
   })
 
   it('the host joins again with the data that it had, and its programs have tokens that count', async () => {

@@ -9,7 +9,7 @@ export interface Shell {
 
 /** Commands that change nothing. What they tell may come a moment later: they are typed again until it does. */
 const reading =
-  /^(dig|curl(?! .*-X)|docker (logs|ps|exec \S+ registrator explain)|registry (members|status|doctor|services|info|catalog|leader|events|dns|what-if|kv get)|consul (members|kv get))\b/
+  /^(dig|curl(?! .*-X)|docker (logs|ps)|(docker exec \S+ )?registrator explain|(docker exec \S+ )?registry (members|status|doctor|services|info|catalog|leader|events|dns|what-if|kv get)|consul (members|kv get))\b/
 const settleTimeout = 60_000
 
 /** @param page its name, for the failure */

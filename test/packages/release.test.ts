@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { gunzipSync } from 'node:zlib'
+import { copyHostFiles } from '../docker/hosts.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
@@ -34,7 +35,8 @@ describe('scripts/release.sh', () => {
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'rollcall-release-'))
     for (const each of ['scripts/packages', 'bin']) mkdirSync(join(folder, each), { recursive: true })
-    for (const each of ['scripts/release.sh', 'scripts/progress.sh']) cpSync(join(root, each), join(folder, each))
+    copyHostFiles(folder)
+    cpSync(join(root, 'scripts/release.sh'), join(folder, 'scripts/release.sh'))
     for (const each of ['npm-package', 'executable', 'debian-package']) {
       writeFileSync(join(folder, `scripts/packages/${each}.ts`), '')
     }
@@ -56,6 +58,7 @@ describe('scripts/release.sh', () => {
       'rollcall_1.2.3_amd64.deb: OK',
       'rollcall_1.2.3_arm64.deb: OK',
       'rollcall-images-1.2.3.tar.gz: OK',
+      'rollcall-docker-1.2.3.tar: OK',
     ])
     const images = gunzipSync(readFileSync(join(folder, 'made here/rollcall-images-1.2.3.tar.gz')))
       .toString()
@@ -63,6 +66,22 @@ describe('scripts/release.sh', () => {
     const built = readFileSync(join(folder, 'built'), 'utf8').trim()
     assert.match(built, /^registry registrator .*network$/, 'docs/docker-hosts.md needs the last one')
     assert.equal(images, `save ${built.replaceAll(/\w+/g, 'rollcall/$&')}`)
+  })
+
+  it('packs the images with the files of a host, whose scripts run', () => {
+    assert.equal(release('--images', 'made').status, 0)
+    const place = join(folder, 'made')
+    spawnSync('tar', ['-xf', 'rollcall-docker-1.2.3.tar'], { cwd: place })
+    assert.deepEqual(
+      readFileSync(join(place, 'rollcall/images.tar.gz')),
+      readFileSync(join(place, 'rollcall-images-1.2.3.tar.gz')),
+    )
+    for (const script of ['join', 'upgrade', 'leave']) {
+      const { status, stderr } = spawnSync(join(place, `rollcall/scripts/${script}.sh`), ['--help'], {
+        encoding: 'utf8',
+      })
+      assert.deepEqual([status, stderr], [0, ''])
+    }
   })
 
   it('names what is missing, and what did not succeed', () => {

@@ -1,7 +1,7 @@
 /** scripts/images.sh with a stand-in for the docker command: its choice of the builder, and its detection of outdated images. */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { chmodSync, cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { appendFileSync, chmodSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -45,7 +45,7 @@ describe('scripts/images.sh', () => {
     const { DOCKER_BUILDKIT: _, ...environment } = process.env
     const { status, stdout, stderr } = spawnSync(join(folder, 'scripts/images.sh'), words, {
       encoding: 'utf8',
-      env: { ...environment, PATH: `${folder}/bin:${process.env.PATH}` },
+      env: { ...environment, PATH: `${folder}/bin:${process.env.PATH}`, TMPDIR: folder },
     })
     return { code: status, stdout, stderr }
   }
@@ -66,7 +66,32 @@ describe('scripts/images.sh', () => {
     program('bin/docker', `case "$1" in build) echo 'no space left'; exit 1 ;; buildx) exit 1 ;; esac`)
     const { code, stderr } = images('registry')
     assert.equal(code, 1)
-    assert.match(stderr, /no space left\nscripts\/images\.sh: could not build rollcall\/registry/)
+    assert.match(
+      stderr,
+      /^no space left\n.*all output is in .*\nscripts\/images\.sh: could not build rollcall\/registry/,
+    )
+  })
+
+  it('says after a minute where it waits for npm, without the password', () => {
+    rmSync(join(folder, 'node_modules'), { recursive: true })
+    // Minutes pass faster.
+    appendFileSync(join(folder, 'scripts/progress.sh'), 'progress_seconds=0.01\n')
+    program('bin/docker', '')
+    program('bin/npm', '')
+    program(
+      'scripts/node.sh',
+      `[[ $2 != config ]] || exec echo https://me:secret@npm.example.com/
+      until grep -q 'it waits' ${folder}/said; do sleep 0.01; done; seq 100; exit 1`,
+    )
+    const env = { ...process.env, PATH: `${folder}/bin:${process.env.PATH}`, TMPDIR: folder }
+    spawnSync('bash', ['-c', 'timeout 60 scripts/images.sh registry 2>said'], { cwd: folder, env })
+    const said = readFileSync(join(folder, 'said'), 'utf8')
+    const [, log = ''] =
+      /it waits for npm's packages from https:\/\/npm\.example\.com\/\. .*archive.* is in (\S+)\n/.exec(said) ??
+      assert.fail(said)
+    assert.match(said, /^81\n[\s\S]*^100\n[\s\S]*npm ci failed/m)
+    assert.doesNotMatch(said, /^80$/m)
+    assert.match(readFileSync(log, 'utf8'), /^1\n2\n/)
   })
 
   it('knows which images were made from other sources', () => {

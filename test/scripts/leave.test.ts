@@ -53,7 +53,7 @@ describe('scripts/leave.sh', () => {
     chmodSync(join(folder, 'bin/docker'), 0o755)
     const { status, stdout, stderr } = spawnSync(`${folder}/scripts/leave.sh`, words.split(' ').filter(Boolean), {
       encoding: 'utf8',
-      env: { ...process.env, PATH: `${folder}/bin:${process.env.PATH}` },
+      env: { ...process.env, PATH: `${folder}/bin:${process.env.PATH}`, ROLLCALL_BIN: `${folder}/bin` },
     })
     return { code: status, output: `${stdout}${stderr}` }
   }
@@ -121,6 +121,47 @@ describe('scripts/leave.sh', () => {
     assert.equal(code, 0, output)
     assert.match(output, /TOLD: volume rm rollcall_registry-data\n(.*\n)*TOLD: image rm rollcall\/registry:latest/)
     assert.equal(existsSync(join(folder, 'compose/.env')), false)
+  })
+
+  it('lists what it will remove before it does, and removes its own commands alone', () => {
+    cpSync(join(root, 'scripts/in-container.sh'), join(folder, 'bin/registrator'))
+    writeFileSync(join(folder, 'bin/registry'), 'of somebody else')
+    const names = `*"{{.Name}} c1 c2") printf '/rollcall-%s-1\\n' registry registrator ;;`
+    const refused = leave('--purge', `${names} *autopilot/health*) echo '1 0 true' ;;`)
+    assert.match(
+      refused.output,
+      /containers: rollcall-registry-1 rollcall-registrator-1\n.*commands: \S+\/registrator\n.*all data: rollcall_registry-data\n.*images: rollcall\/registry:latest\n.*compose\/\.env\n.*Nothing was changed/,
+    )
+    const commands = () => ['registry', 'registrator'].filter((name) => existsSync(join(folder, 'bin', name)))
+    assert.deepEqual(commands(), ['registry', 'registrator'])
+    assert.equal(leave().code, 0)
+    assert.deepEqual(commands(), ['registry'])
+  })
+
+  it('removes the untagged images of its builds, and no others', () => {
+    const images = [
+      'i1 {"WorkingDir":"/rollcall"}',
+      'i2 {"WorkingDir":"/app"}',
+      'i3 {"Labels":{"org.opencontainers.image.title":"rollcall/registry"}}',
+    ]
+    const answers = `*dangling=true) echo i1 i2 i3 ;; "image inspect"*) echo '${images.join('\n')}' ;;
+      "image rm i"*) echo "$*" >${folder}/told ;;`
+    assert.equal(leave('--purge', answers).code, 0)
+    assert.equal(readFileSync(join(folder, 'told'), 'utf8'), 'image rm i1 i3\n')
+  })
+
+  it('names the container that keeps an image from --purge, and does not advise --purge', () => {
+    const answers = `"image rm"*) echo 'Error: conflict: unable to remove' >&2; exit 1 ;; *ancestor=rollcall/registry*) echo mine ;;`
+    const { code, output } = leave('--purge', answers)
+    assert.equal(code, 0, output)
+    assert.match(output, /images stay that other containers use \(mine\); without these: docker image rm rollcall/)
+    assert.doesNotMatch(output, /Error|--purge removes/)
+  })
+
+  it('says beforehand that containers of the private network cannot start without it', () => {
+    const answers = `"ps -aq"*service=network*) echo n1 ;; *network=rollcall*) printf '%s\\n' cache.0 rollcall-network-keeper ;;
+      *autopilot/health*) echo '1 0 true' ;;`
+    assert.match(leave('', answers).output, /in it: cache\.0\. .*made anew\n.*docker network disconnect rollcall NAME/)
   })
 
   it('leaves containers alone whose image is another one', () => {

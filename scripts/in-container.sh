@@ -1,0 +1,83 @@
+#!/usr/bin/env bash
+# Rollcall's command of a Docker host, written by scripts/join.sh and removed by scripts/leave.sh.
+#
+# As `registry` or `registrator`, it runs that program in its container of this host. The program sees no file of the host: one file
+# that is named as @FILE, or to `snapshot`, `services register|deregister` or `config write`, goes through standard input or output.
+set -uo pipefail
+project=rollcall
+program=${0##*/}
+
+fail() {
+  echo "$program: $*" >&2
+  exit 1
+}
+
+container=$(docker ps -q --filter "label=com.docker.compose.project=$project" --filter "label=com.docker.compose.service=$program" \
+  --filter label=com.docker.compose.oneoff=False) || fail 'it runs in a container, and Docker cannot be used, see above; that takes root or the group docker'
+container=${container%%$'\n'*}
+[[ -n $container ]] || fail "its container does not run on this host; \"docker ps -a\" shows it, and scripts/join.sh starts it"
+
+# --- variables go by name, so that no list of processes has their values. The registrator keeps its own way to the agent.
+
+options=() variables=(NO_COLOR FORCE_COLOR)
+if [[ $program == registry ]]; then
+  variables+=(CONSUL_HTTP_{ADDR,TOKEN,TOKEN_FILE,AUTH,SSL,SSL_VERIFY} CONSUL_TLS_SERVER_NAME)
+  if [[ -f ${CONSUL_HTTP_TOKEN_FILE:-} ]]; then
+    CONSUL_HTTP_TOKEN=$(<"$CONSUL_HTTP_TOKEN_FILE") || exit 1
+    export CONSUL_HTTP_TOKEN
+    unset CONSUL_HTTP_TOKEN_FILE
+  fi
+fi
+for each in "${variables[@]}"; do [[ -z ${!each:-} ]] || options+=(-e "$each"); done
+
+# --- standard input, and a file
+
+# Docker reads all input, needed or not, which would end a loop such as `while read key; do registry kv get "$key"; done`.
+words=("$@") last=$(($# - 1)) reads='' input='' output=''
+for each; do [[ $each != - && $each != *[=@]- && $each != */dev/stdin ]] || reads=yes; done
+[[ ${1:-} != lock && "${1:-} ${2:-} $#" != 'kv put 3' ]] || reads=yes
+if [[ -z $reads ]] && (($# > 2)); then
+  case "$1 $2" in
+    # The container has /data.
+    'snapshot save') [[ ${words[last]} == -* || ${words[last]} == /data/* ]] || output=${words[last]} words[last]=- ;;
+    'snapshot '* | 'services register' | 'services deregister' | 'config write')
+      [[ ! -f ${words[last]} ]] || input=${words[last]} words[last]=-
+      ;;
+    'kv '* | 'acl '*)
+      for index in "${!words[@]}"; do
+        [[ -z $input && ${words[index]} =~ ^(-[a-z-]+=)?@(.+)$ && -f ${BASH_REMATCH[2]} ]] || continue
+        input=${BASH_REMATCH[2]} words[index]=${BASH_REMATCH[1]}@-
+      done
+      ;;
+  esac
+fi
+if [[ -n $input ]]; then exec <"$input" || exit 1; fi
+
+# A terminal would mix standard error into a pipe, and change the ends of lines there.
+if [[ -t 0 && -t 1 && -t 2 && -z $output ]]; then
+  exec docker exec -it -e TERM "${options[@]}" "$container" "$program" "${words[@]}"
+fi
+[[ -z $reads$input ]] || options+=(-i)
+
+# The file has its name when it is whole, and is for its owner alone.
+if [[ -n $output ]]; then
+  [[ ! -e $output || -f $output ]] || fail "$output is a folder, a device or a pipe: expected the name of a file, or \"-\" for standard output"
+  unverified=$(mktemp -- "$output.XXXXXX") || exit 1
+  trap 'rm -f -- "$unverified"' EXIT
+  exec >"$unverified"
+fi
+
+# --- without a terminal Docker passes no signal on, and the program would stay, perhaps with a lock
+
+mark=ROLLCALL_CALLER=$$.$RANDOM$RANDOM
+end_program() { # SIGNAL
+  docker exec -u 10001:10001 "$container" sh -c 'for each in $(grep -lsxzF "$1" /proc/[0-9]*/environ); do each=${each%/*}; kill "${each##*/}"; done' \
+    _ "$mark" >/dev/null 2>&1
+  kill "$client" 2>/dev/null
+  exit $((128 + $1))
+}
+docker exec -e "$mark" "${options[@]}" "$container" "$program" "${words[@]}" <&0 &
+client=$!
+for each in 1 2 15; do trap "end_program $each" "$each"; done
+wait "$client" || exit
+[[ -z $output ]] || mv -f -- "$unverified" "$output"
