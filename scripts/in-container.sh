@@ -12,11 +12,6 @@ fail() {
   exit 1
 }
 
-container=$(docker ps -q --filter "label=com.docker.compose.project=$project" --filter "label=com.docker.compose.service=$program" \
-  --filter label=com.docker.compose.oneoff=False) || fail 'it runs in a container, and Docker cannot be used, see above; that takes root or the group docker'
-container=${container%%$'\n'*}
-[[ -n $container ]] || fail "its container does not run on this host; \"docker ps -a\" shows it, and scripts/join.sh starts it"
-
 # --- variables go by name, so that no list of processes has their values. The registrator keeps its own way to the agent.
 
 options=() variables=(NO_COLOR FORCE_COLOR)
@@ -29,6 +24,18 @@ if [[ $program == registry ]]; then
   fi
 fi
 for each in "${variables[@]}"; do [[ -z ${!each:-} ]] || options+=(-e "$each"); done
+
+# The wait has to outlast the registry's container, so it gets one of its own.
+if [[ "$program ${1:-}" == 'registry wait' ]]; then
+  export CONSUL_HTTP_ADDR=${CONSUL_HTTP_ADDR:-127.0.0.1:8400}
+  exec docker run --rm --pull never --network host --userns host --cap-drop ALL --no-healthcheck -e CONSUL_HTTP_ADDR "${options[@]}" \
+    --entrypoint registry rollcall/registry "$@"
+fi
+
+container=$(docker ps -q --filter "label=com.docker.compose.project=$project" --filter "label=com.docker.compose.service=$program" \
+  --filter label=com.docker.compose.oneoff=False) || fail 'it runs in a container, and Docker cannot be used, see above; that takes root or the group docker'
+container=${container%%$'\n'*}
+[[ -n $container ]] || fail "its container does not run on this host; \"docker ps -a\" shows it, and scripts/join.sh starts it"
 
 # --- standard input, and a file
 

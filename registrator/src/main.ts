@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net'
 import { hostname } from 'node:os'
 import { basename } from 'node:path'
 import type { Client } from 'registry/client'
-import { connect } from 'registry/connection'
+import { asProgram, connect } from 'registry/connection'
 import type { Millis } from 'registry/model'
 import { rollcallVersion } from 'registry/versions'
 import { dockerEngine, isStaleSocket, socketOf } from './docker.ts'
@@ -109,7 +109,9 @@ function exitOnError<T>(made: () => T): T {
 }
 
 function clientOf({ registry }: Pick<CommandLineOptions, 'registry'>): Client {
-  return exitOnError(() => connect(new Map([['http-addr', registry]]), process.env, answerWithin))
+  return exitOnError(() =>
+    connect(new Map([['http-addr', registry]]), process.env, answerWithin, asProgram('registrator')),
+  )
 }
 
 function runSocketProxy({ host, port }: { host: string; port: number }): void {

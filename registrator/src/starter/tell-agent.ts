@@ -7,7 +7,10 @@ import type { Notice } from 'registry/notices'
 /** @throws Error with the `status` of a refusal */
 export async function tellAgent(agent: string, env: NodeJS.ProcessEnv, notices: readonly Notice[]): Promise<void> {
   const { CONSUL_HTTP_TOKEN_FILE: file, CONSUL_HTTP_TOKEN: token = '' } = env
-  const headers = { 'X-Consul-Token': file ? readFileSync(file, 'utf8').trim() : token }
+  const headers = {
+    'User-Agent': 'rollcall-starter',
+    'X-Consul-Token': file ? readFileSync(file, 'utf8').trim() : token,
+  }
   const options = { method: 'PUT', headers, agent: false, signal: AbortSignal.timeout(5_000) }
   const body = JSON.stringify(notices.map(({ kind, since }) => ({ Kind: kind, Since: new Date(since) })))
   const sent = request(`${agent}/v1/rollcall/notices/starter`, options).on('error', () => {})

@@ -129,7 +129,7 @@ describe('advice on refusals', () => {
   })
 
   it('say how access control is switched on', async () => {
-    assert.match((await advice('ACL support disabled', { status: 401 }))?.[0] ?? '', /enabled = true/)
+    assert.match((await advice('ACL support disabled', { status: 401 }))?.[0] ?? '', /"registry secure" switches it on/)
   })
 
   it('say how to get in when the management token is lost', async () => {

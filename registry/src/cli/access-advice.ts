@@ -64,7 +64,7 @@ export async function refusalAdvice(
 
 const nameInLog = 'The log of the agent has that name, in the line "Request refused".'
 
-const isOff = 'Access control is off: acl { enabled = true } in the configuration of every agent switches it on.'
+const isOff = 'Access control is off. "registry secure" switches it on; on Docker hosts, scripts/join.sh --secure does.'
 
 /** Once there is a management token, another one is for those who have access to the leader's disk. */
 const resetAdvice = (index: string, leader: string) =>

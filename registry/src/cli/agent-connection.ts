@@ -129,6 +129,13 @@ function warnOfUnclearTls(environment: Environment): void {
   console.error(`Warning: CONSUL_HTTP_SSL: expected true or false, received "${text}"; it counts as false`)
 }
 
+/** For `around` of `connect`: agents list clients without a token by this name. Programs that use the library are not ours. */
+export const asProgram =
+  (name: string) =>
+  (fetch: Fetch): Fetch =>
+  (url, init) =>
+    fetch(url, { ...init, headers: { 'User-Agent': `rollcall-${name}`, ...init.headers } })
+
 /**
  * @param timeout how long a request may take
  * @param around stands between the client and its transport

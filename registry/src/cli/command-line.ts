@@ -5,12 +5,13 @@ import type { Fetch } from '../client/client.ts'
 import type { Millis } from '../model.ts'
 import { typedTruth } from '../words/typed-values.ts'
 import { AccessNotes } from './access-notes.ts'
-import { connect, type Environment, staleFlag } from './agent-connection.ts'
+import { asProgram, connect, type Environment, staleFlag } from './agent-connection.ts'
 import { plainStyle, styleFor } from './colour.ts'
 import { type Command, CommandFailed, type Invocation, RemediableError, WrongUsage } from './command.ts'
 import { type CommandEntry, commands, commandTable } from './command-table.ts'
 import { flagsOf, parseWords, runsProgram, textPositions } from './command-words.ts'
 import { homePath } from './config/host-system.ts'
+import { containerAdvice, isFileError } from './container-advice.ts'
 import { unknownFlag } from './flags.ts'
 import { commandHelp, commandIn, groupHelp } from './help.ts'
 import { InvalidConnection } from './invalid-connection.ts'
@@ -20,7 +21,7 @@ import { attended } from './request-wait.ts'
 export interface CommandContext
   extends Pick<
     Invocation,
-    'calledAs' | 'out' | 'err' | 'readBytes' | 'writeBytes' | 'prompt' | 'hasInput' | 'screenHeight'
+    'calledAs' | 'out' | 'err' | 'readBytes' | 'writeBytes' | 'prompt' | 'hasInput' | 'isInContainer' | 'screenHeight'
   > {
   environment: Environment
   /** Whether standard output is a terminal. */
@@ -42,8 +43,17 @@ export async function runCommandLine(words: readonly string[], around: CommandCo
     const meant = await aliasedWords(words.slice(0, 2), words.slice(2), around)
     if (meant !== undefined) return runCommandLine(meant, around)
   }
-  if (row !== undefined) return call(row, await row.load(), words.slice(row.name.split(' ').length), around)
-  return withoutCommand(words, around)
+  if (row === undefined) return withoutCommand(words, around)
+  let fileError: string | undefined
+  const err = (line: string) => {
+    if (isFileError(line)) fileError = line
+    around.err(line)
+  }
+  const code = await call(row, await row.load(), words.slice(row.name.split(' ').length), { ...around, err })
+  if (code !== 0 && fileError !== undefined && (await around.isInContainer?.())) {
+    around.err(containerAdvice(around.calledAs, row.name, fileError))
+  }
+  return code
 }
 
 /** For a group without a command, and for unknown commands. */
@@ -107,7 +117,8 @@ async function call(
   if (command.takesNoArguments && !acceptsArguments(row, command, parsed.args, around)) return 1
   const access = new AccessNotes()
   const output = outputs(around, access)
-  const adviser = () => connect(flagValues, environment, adviceTimeout)
+  const named = asProgram('command')
+  const adviser = () => connect(flagValues, environment, adviceTimeout, named)
   // A program that the command runs has the terminal. As `consul`, a command waits as long as Consul's.
   const isPatient = calledAs === 'consul' || runsProgram(command)
   const attend = (fetch: Fetch) =>
@@ -120,7 +131,9 @@ async function call(
     const code = await command.run({
       ...output,
       get client() {
-        return connect(flagValues, environment, undefined, (fetch) => access.around(isPatient ? fetch : attend(fetch)))
+        return connect(flagValues, environment, undefined, (fetch) =>
+          named(access.around(isPatient ? fetch : attend(fetch))),
+        )
       },
       flagValues,
       allValues: (flag) => parsed.values.filter(({ name }) => name === flag).map(({ value }) => value),

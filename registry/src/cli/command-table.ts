@@ -43,6 +43,7 @@ const commandTopics: readonly CommandTopic[] = [
       ['status', 'Whether all is well, and what needs attention'],
       ['services', 'What runs where, and whether it is healthy'],
       ['dns NAME', 'What a name leads to, and why an instance is left out'],
+      ['wait NAME', 'End once a service answers, on any host'],
       ['kv get KEY', 'A value; with -keys the names of keys'],
       ['kv get -watch KEY', 'The same, and each new value as it comes'],
       ['monitor', 'Follow the log of the agent, from its last lines on'],
@@ -729,6 +730,12 @@ export const commands: readonly CommandEntry[] = [
     summary: 'Shows the version',
     readOnly: true,
     load: async () => (await import('./commands/version.ts')).version,
+  },
+  {
+    name: 'wait',
+    summary: 'Waits until services answer, on any host',
+    readOnly: true,
+    load: async () => (await import('./commands/wait.ts')).wait,
   },
   {
     name: 'watch',

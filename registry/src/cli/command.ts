@@ -26,6 +26,8 @@ export interface Invocation {
   prompt?: ((question: string) => Promise<string>) | undefined
   /** Whether standard input is a pipe, or a file that is not empty. */
   hasInput?: (() => boolean) | undefined
+  /** Whether this process runs in the container of an agent. */
+  isInContainer?: (() => Promise<boolean>) | undefined
   /** Marks and colours for the text of each stream. Plain where a program reads it, and as `consul`. */
   style: { out: TextStyle; err: TextStyle }
   /** In lines, where standard output is a terminal. */

@@ -63,7 +63,7 @@ export function instanceReasons(
   })
 }
 
-function withoutTag({ service }: ReasonedInstance, { tag }: QueryFacts): string | undefined {
+export function withoutTag({ service }: ReasonedInstance, { tag }: Pick<QueryFacts, 'tag'>): string | undefined {
   if (isAskedFor(service, tag?.toLowerCase())) return undefined
   const { tags, ports } = service
   const portName = portNameIn(tag)
@@ -73,7 +73,10 @@ function withoutTag({ service }: ReasonedInstance, { tag }: QueryFacts): string 
 
 type ReasonedCheck = ReasonedInstance['checks'][number]
 
-function decidingCheck({ checks }: ReasonedInstance, { onlyPassing }: QueryFacts): ReasonedCheck | undefined {
+export function decidingCheck(
+  { checks }: ReasonedInstance,
+  { onlyPassing }: Pick<QueryFacts, 'onlyPassing'>,
+): ReasonedCheck | undefined {
   const maintenance = checks.find(({ id }) => isMaintenance(id))
   return maintenance ?? checks.find(({ status }) => status === 'critical' || (onlyPassing && status !== 'passing'))
 }
@@ -85,7 +88,7 @@ function ofOtherFamily(address: string, { type }: QueryFacts): string | undefine
   return `${typeText(type)} asks for another kind of address`
 }
 
-function checkText({ id, status, output, notes, serviceId, node }: ReasonedCheck): string {
+export function checkText({ id, status, output, notes, serviceId, node }: ReasonedCheck): string {
   if (isMaintenance(id)) return `${serviceId === '' ? `node ${node} is ` : ''}in maintenance: ${notes}`
   const whose = serviceId === '' ? `of node ${node} ` : ''
   const [said = ''] = output.trim().split('\n')

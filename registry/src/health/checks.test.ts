@@ -567,6 +567,16 @@ describe('the default check of a port', () => {
     assert.deepEqual([after('passing'), now - failedAt], [answering, 15_000])
   })
 
+  it('is repeated soon while a new container may be starting, and then once in its interval', () => {
+    checks.set(port(), now)
+    const pauses = Array.from({ length: 30 }, () => {
+      const before = now
+      after('critical')
+      return now - before
+    })
+    assert.deepEqual([pauses[1], pauses.at(-1)], [1000, 30_000])
+  })
+
   it('neither fails nor vouches when the agent cannot reach the port any more', () => {
     checks.set(port(), now)
     assert.deepEqual([after('passing', 'warning'), after(...fails)], [waiting, waiting])

@@ -60,6 +60,7 @@ interface LastStatus {
 }
 
 interface TrackedCheck extends CheckState {
+  definedAt: Millis
   /** When the next probe may start; never for a TTL check. */
   dueAt: Millis
   /** A random moment of the first interval: the second probe starts then, or an interval later if that is too soon. */
@@ -118,6 +119,7 @@ export class Checks {
     const phase = isProbed(how) ? this.#random.fraction() : 0
     this.#checks.set(definition.id, {
       definition,
+      definedAt: now,
       status,
       output: isDefault ? notAnsweredYetOutput : output,
       dueAt: isProbed(how) ? now + phase * Math.min(intervalOf(how), firstProbeWithin) : Number.POSITIVE_INFINITY,
@@ -203,7 +205,8 @@ export class Checks {
     const isDefault = isDefaultCheck(life.definition)
     if (isDefault && (outcome.status === 'warning' || (failed && awaitsAnswer(life)))) {
       // No result: `resume` may still tell that the port has answered before the agent restarted.
-      life.dueAt = now + interval
+      // Soon while the program may be starting, since `registry wait` waits for it; seldom for a port at which nothing ever listens.
+      life.dueAt = now + Math.min(interval, Math.max(intervalMin, (now - life.definedAt) / 4))
       this.#update(life, 'passing', notAnsweredYetOutput, now)
       return
     }

@@ -188,7 +188,7 @@ describe('commands that are probably not meant', () => {
     assert.equal(code, 0)
     assert.match(output, /^Warning: "node" is not expected; .*\n$/)
     const asRegistry = await typed(['kv', 'delete', 'app', '-recurse'], agent, '', { calledAs: 'registry' })
-    assert.equal(asRegistry.output, 'Success! Deleted keys with prefix: app\n')
+    assert.equal(asRegistry.output, 'Success! Deleted keys with prefix: app\nThat was 1 key.\n')
   })
 
   it('maintenance is begun and ended with a word, for this node or one of its services', async () => {

@@ -55,6 +55,17 @@ describe('status', () => {
     assert.equal(out.at(-1), '4 minutes ago  web on host2 began')
   })
 
+  it('says once how many servers may be lost', async () => {
+    const { out } = await shown({ Summary: '10 services, 30 instances, 3 hosts. One of the 3 servers may fail.' })
+    assert.deepEqual(out.slice(1, 3), [well.Summary, 'host1 leads for 2 hours. All 3 servers answer; 1 may be lost.'])
+  })
+
+  it('cuts long events on a screen, and not in a pipe', async () => {
+    const Events = [{ ...well.Events[0]!, Text: 'long '.repeat(30).trim() }]
+    assert.equal((await shown({ Events })).out.at(-1), `4 minutes ago  ${Events[0]?.Text}`)
+    assert.match((await shown({ Events }, 24)).out.at(-1) ?? '', /^.{79}…$/)
+  })
+
   it('counts what is well of many hosts and services, and shows the others', async () => {
     const silent = host(200, { Status: 'critical', Health: 'host silent', Answering: 0 })
     const Hosts = [...many(299, host).filter(({ Name }) => Name !== 'host200'), silent]

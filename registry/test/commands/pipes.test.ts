@@ -22,6 +22,16 @@ describe('commands in a shell', () => {
   })
   after(() => cluster.end())
 
+  it('definitions come from standard input, and an archive of debug goes to standard output', async () => {
+    const piped = (words: string) => shell(`echo '{"service": {"name": "piped"}}' | $registry ${words} -`)
+    assert.deepEqual(await piped('services register'), { code: 0, output: 'Registered service: piped\n' })
+    assert.deepEqual(await piped('services deregister'), { code: 0, output: 'Deregistered service: piped\n' })
+    const checked = await shell(`echo 'datacentre = "a"' | $registry validate -`)
+    assert.deepEqual([checked.code, /datacentre/.test(checked.output)], [1, true], checked.output)
+    const { code, output } = await shell('$registry debug -capture=agent -output=- | tar -tz')
+    assert.deepEqual([code, /^consul-debug-\d+\/agent\.json$/m.test(output)], [0, true], output)
+  })
+
   it('a snapshot goes through a pipe, and no file is called "-"', async () => {
     await host.put('kept', '1')
     const saved = await shell(

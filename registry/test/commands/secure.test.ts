@@ -23,6 +23,18 @@ describe('the command secure', () => {
     assert.deepEqual([code, /older release: upgrade all agents first/.test(output)], [1, true], output)
   })
 
+  it("names the clients without a token that are Rollcall's own, as this command is", async () => {
+    const { output } = await secureAt(({ method, headers }, response) => {
+      const programs = ['rollcall-registrator', headers['user-agent'], 'curl/8', '']
+      const ClientsWithoutToken = programs.map((Program) => ({ Node: 'a', Address: '::1', Requests: 2, Program }))
+      if (method === 'PUT') response.writeHead(403).end('ACL bootstrap no longer allowed')
+      else response.end(JSON.stringify({ Stage: 4, Target: 4, Obstacles: [], ClientsWithoutToken }))
+    })
+    const named = [...output.matchAll(/2 requests +(.*)/g)].map(([, program]) => program)
+    assert.deepEqual(named, ["Rollcall's own registrator", 'the command "registry"', 'curl/8', 'unknown program'])
+    assert.match(output, /^scripts\/join\.sh --secure gives Rollcall's own programs their tokens/m)
+  })
+
   it('goes on when the cluster loses its leader for a moment, whatever it asks for then', async () => {
     const asked = new Set<string>()
     let stage = 0

@@ -102,6 +102,12 @@ describe('logins in a protected cluster', () => {
     assert.equal(await loginTokens(), 1)
   })
 
+  it('the secret goes to standard output for "-"', async () => {
+    const { output } = await login(jwt(), '-')
+    assert.deepEqual(await type('logout', output.trim()), { code: 0, output: '' })
+    assert.equal(await loginTokens(), 1)
+  })
+
   it('commands change what they are given, and show the rest', async () => {
     const method = await manage('acl auth-method update -name=ci -description=Pipelines')
     assert.match(

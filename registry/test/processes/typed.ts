@@ -16,7 +16,7 @@ export async function typed(
   words: readonly string[],
   agent: string,
   input = '',
-  place: Partial<Pick<CommandContext, 'calledAs' | 'prompt' | 'hasInput' | 'environment'>> = {},
+  place: Partial<Pick<CommandContext, 'calledAs' | 'prompt' | 'hasInput' | 'isInContainer' | 'environment'>> = {},
 ): Promise<Typed> {
   let output = ''
   const say = (line: string) => {

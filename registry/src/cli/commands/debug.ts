@@ -3,7 +3,8 @@
  * so that an interruption loses nothing. Their names are Consul's. [door]
  */
 import { existsSync } from 'node:fs'
-import { appendFile, mkdir, open, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { appendFile, mkdir, mkdtemp, open, readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { type Client, jsonText } from '../../client/client.ts'
@@ -36,69 +37,87 @@ addresses are: look at it before you hand it on.
     },
     { name: 'duration', takes: 'value', value: '2m', help: 'How long to record. Default: 2m.' },
     { name: 'interval', takes: 'value', value: '30s', help: 'How often to read the metrics. Default: 30s.' },
-    { name: 'output', takes: 'value', value: 'path', help: 'Without .tar.gz. Default: consul-debug-TIME, here.' },
+    {
+      name: 'output',
+      takes: 'value',
+      value: 'path',
+      help: 'Without .tar.gz; - is standard output. Default: consul-debug-TIME, here.',
+    },
     { name: 'since', takes: 'value', value: '1h', help: 'Accepted with a warning: the recording begins now.' },
   ],
-  async run({ client, flagValues, allValues, args, out, err }: Invocation) {
-    const [duration, interval] = [
-      durationFlag(flagValues, 'duration', '2m'),
-      durationFlag(flagValues, 'interval', '30s'),
-    ]
-    if (typeof duration === 'string') throw new WrongUsage(duration)
-    if (typeof interval === 'string') throw new WrongUsage(interval)
-    const folder = (flagValues.get('output') ?? `consul-debug-${seconds()}`).replace(/(\.tar\.gz|\/+)$/, '')
-    const archived = flagValues.get('archive') !== 'false'
-    const target = archived ? `${folder}.tar.gz` : folder
-    const captured = targets.filter((name) => allValues('capture').length === 0 || allValues('capture').includes(name))
-    if (args.length > 0) throw new Error(`expected no arguments, received ${args.length}`)
-    if (duration <= 0 || interval <= 0) throw new Error('-duration and -interval must be longer than 0s')
-    if (allValues('capture').includes('pprof')) err('[WARN] There are no profiles of this agent to capture.')
-    if (flagValues.has('since')) {
-      err(
-        '[WARN] -since has no effect: the recording begins now. "events" and "monitor" show what has happened before.',
-      )
+  async run(call: Invocation) {
+    const name = `consul-debug-${seconds()}`
+    const output = call.flagValues.get('output') ?? name
+    if (output !== '-') return record(call, output)
+    if (process.stdout.isTTY || call.flagValues.get('archive') === 'false') {
+      throw new WrongUsage('-output=- writes an archive: expected a file or a program behind it, and no -archive=false')
     }
-    const { value: self } = await client.agent.self()
-    for (const path of [folder, target]) {
-      if (existsSync(path)) throw new Error(`${path} is there already; -output names another place`)
+    const scratch = await mkdtemp(join(tmpdir(), 'rollcall-'))
+    try {
+      const out = (line: string) => call.err(line.replace(`${join(scratch, name)}.tar.gz`, '-'))
+      const code = await record({ ...call, out }, join(scratch, name))
+      await call.writeBytes(await readFile(`${join(scratch, name)}.tar.gz`))
+      return code
+    } finally {
+      await rm(scratch, { recursive: true })
     }
-    await mkdir(folder, { recursive: true, mode: 0o700 })
-
-    out('==> Starting debugger and capturing static information...')
-    const facts = {
-      'Agent Version': self.Config.Version,
-      Interval: flagValues.get('interval') ?? '30s',
-      Duration: flagValues.get('duration') ?? '2m',
-      Output: target,
-      Capture: captured.join(', '),
-    }
-    for (const [name, value] of Object.entries(facts)) out(`${name.padStart(18)}: '${value}'`)
-    const recording = new Recording(client, folder, err)
-    if (captured.includes('agent')) await recording.keep('agent.json', async () => self)
-    if (captured.includes('host')) await recording.keep('host.json', async () => (await client.agent.host()).value)
-    if (captured.includes('cluster')) {
-      await recording.keep('cluster.json', async () => (await client.agent.members('wan')).value)
-      await recording.keep('members.json', async () => (await client.agent.members()).value)
-      await recording.keep('raft.json', async () => (await client.operator.raftConfiguration({ stale: true })).value)
-    }
-    if (captured.includes('metrics') || captured.includes('logs')) {
-      await recording.follow({ duration, interval, captured, out })
-    }
-    const index = {
-      Version: 1,
-      AgentVersion: self.Config.Version,
-      Interval: facts.Interval,
-      Duration: facts.Duration,
-      Targets: captured,
-    }
-    await recording.keep('index.json', async () => index)
-    if (archived) {
-      await pack(folder, target)
-      await rm(folder, { recursive: true })
-    }
-    out(`    Saved debug archive: ${target}`)
-    return 0
   },
+}
+
+async function record({ client, flagValues, allValues, args, out, err }: Invocation, output: string): Promise<number> {
+  const [duration, interval] = [durationFlag(flagValues, 'duration', '2m'), durationFlag(flagValues, 'interval', '30s')]
+  if (typeof duration === 'string') throw new WrongUsage(duration)
+  if (typeof interval === 'string') throw new WrongUsage(interval)
+  const folder = output.replace(/(\.tar\.gz|\/+)$/, '')
+  const archived = flagValues.get('archive') !== 'false'
+  const target = archived ? `${folder}.tar.gz` : folder
+  const captured = targets.filter((name) => allValues('capture').length === 0 || allValues('capture').includes(name))
+  if (args.length > 0) throw new Error(`expected no arguments, received ${args.length}`)
+  if (duration <= 0 || interval <= 0) throw new Error('-duration and -interval must be longer than 0s')
+  if (allValues('capture').includes('pprof')) err('[WARN] There are no profiles of this agent to capture.')
+  if (flagValues.has('since')) {
+    err('[WARN] -since has no effect: the recording begins now. "events" and "monitor" show what has happened before.')
+  }
+  const { value: self } = await client.agent.self()
+  for (const path of [folder, target]) {
+    if (existsSync(path)) throw new Error(`${path} is there already; -output names another place`)
+  }
+  await mkdir(folder, { recursive: true, mode: 0o700 })
+
+  out('==> Starting debugger and capturing static information...')
+  const facts = {
+    'Agent Version': self.Config.Version,
+    Interval: flagValues.get('interval') ?? '30s',
+    Duration: flagValues.get('duration') ?? '2m',
+    Output: target,
+    Capture: captured.join(', '),
+  }
+  for (const [name, value] of Object.entries(facts)) out(`${name.padStart(18)}: '${value}'`)
+  const recording = new Recording(client, folder, err)
+  if (captured.includes('agent')) await recording.keep('agent.json', async () => self)
+  if (captured.includes('host')) await recording.keep('host.json', async () => (await client.agent.host()).value)
+  if (captured.includes('cluster')) {
+    await recording.keep('cluster.json', async () => (await client.agent.members('wan')).value)
+    await recording.keep('members.json', async () => (await client.agent.members()).value)
+    await recording.keep('raft.json', async () => (await client.operator.raftConfiguration({ stale: true })).value)
+  }
+  if (captured.includes('metrics') || captured.includes('logs')) {
+    await recording.follow({ duration, interval, captured, out })
+  }
+  const index = {
+    Version: 1,
+    AgentVersion: self.Config.Version,
+    Interval: facts.Interval,
+    Duration: facts.Duration,
+    Targets: captured,
+  }
+  await recording.keep('index.json', async () => index)
+  if (archived) {
+    await pack(folder, target)
+    await rm(folder, { recursive: true })
+  }
+  out(`    Saved debug archive: ${target}`)
+  return 0
 }
 
 interface RecordingOptions {

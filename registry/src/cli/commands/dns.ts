@@ -1,10 +1,9 @@
 /** `dns [NAME [TYPE]]`: queries the agent like a resolver, and shows the response and the reasons for it; or lists missing names. [door] */
 import { env } from 'node:process'
 import { type DnsFacts, dnsFacts } from '../../agent/dns-facts.ts'
-import type { ServiceEntryShape } from '../../api/shapes.ts'
 import type { Client } from '../../client/client.ts'
 import { thereAre } from '../../diagnosis/missing-names.ts'
-import { type InstanceReason, instanceReasons, type ReasonedInstance } from '../../dns/instance-reasons.ts'
+import { type InstanceReason, instanceReasons } from '../../dns/instance-reasons.ts'
 import { type Message, type Question, rcodes, types } from '../../dns/message.ts'
 import { nameFrom, type Subject, subjectOf, textOf } from '../../dns/name.ts'
 import { messageLines, rcodeText, recordText, typeText } from '../../dns/presentation.ts'
@@ -12,12 +11,13 @@ import { questionFrom } from '../../dns/question.ts'
 import { addressText } from '../../io/address.ts'
 import { formatIp } from '../../ip.ts'
 import { oneLine } from '../../one-line.ts'
-import { containerPortService, namedPort } from '../../port-names.ts'
+import { containerPortService } from '../../port-names.ts'
 import { agentAddress } from '../agent-connection.ts'
 import { type Command, columns, type Invocation } from '../command.ts'
 import { askDns, dnsServerOf } from '../dns-exchange.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { missingServiceLines } from './shared/missing-service.ts'
+import { abandonedHosts, abandonedText, reasonedInstance } from './shared/service-entries.ts'
 import { upgradeAdvice } from './shared/upgrade-advice.ts'
 
 export const dns: Command = {
@@ -125,6 +125,7 @@ async function explanation(
       if (other !== undefined && (await client.health.service(other, options)).value.length > 0) {
         notes.push(`A further port of a container is a service of its own: ${other}.service.${domain}`)
       }
+      for (const host of await abandonedHosts(client, entries)) notes.push(abandonedText(host))
       return { notes, instances }
     }
     case 'node': {
@@ -177,25 +178,4 @@ async function missingNotes(
     `No service is called "${service}"${near === '' ? '; registry catalog services lists those there are' : `.${near}`}`,
     ...(found === undefined ? [] : missingServiceLines(found)),
   ]
-}
-
-function reasonedInstance({ Node, Service, Checks }: ServiceEntryShape): ReasonedInstance {
-  return {
-    node: { name: Node.Node, address: Node.Address },
-    service: {
-      id: Service.ID,
-      address: Service.Address,
-      port: Service.Port,
-      tags: Service.Tags ?? [],
-      ...(Service.Ports && { ports: Service.Ports.map(namedPort) }),
-    },
-    checks: Checks.map((check) => ({
-      id: check.CheckID,
-      status: check.Status,
-      output: check.Output,
-      notes: check.Notes,
-      serviceId: check.ServiceID,
-      node: check.Node,
-    })),
-  }
 }

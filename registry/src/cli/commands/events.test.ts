@@ -59,6 +59,7 @@ describe('events', () => {
     assert.deepEqual((await printed([])).asked, ['/v1/rollcall/events?limit=50'])
     assert.deepEqual((await printed([], { since: '1h', service: 'web' })).asked, [
       '/v1/rollcall/events?service=web&since=1h',
+      '/v1/rollcall/status',
     ])
     assert.deepEqual((await printed([], { filter: 'Count != 1', limit: '5' })).asked, [
       '/v1/rollcall/events?limit=5&filter=Count%20!%3D%201',

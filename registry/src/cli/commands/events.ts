@@ -7,6 +7,7 @@ import { datacenterFlag, staleFlag } from '../agent-connection.ts'
 import type { Command, Invocation } from '../command.ts'
 import { interruptSignal, timing } from '../command-timing.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
+import { noEventsText } from './shared/no-events.ts'
 
 const limitDefault = 50
 const pollWait: Millis = 60_000
@@ -63,7 +64,7 @@ each with its cause, the newest at the end. What happens again and again is one 
     const table = new EventTable()
     if (flagValues.get('f') !== 'true') {
       if (printedAsJson(call, first.value)) return 0
-      if (first.value.length === 0) err('Nothing happened that these options ask for.')
+      if (first.value.length === 0) err(await noEventsText(call))
       for (const line of table.lines(first.value)) out(line)
       return 0
     }

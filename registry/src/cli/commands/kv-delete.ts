@@ -1,6 +1,8 @@
 /** `kv delete`: deletes a key, or all keys under a prefix. */
 
 import { isUnsafeInPath } from '../../client/path.ts'
+import { oneLine } from '../../one-line.ts'
+import { count, shortened } from '../../words/counts.ts'
 import { shellWord } from '../../words/shell-word.ts'
 import { datacenterFlag, idleStaleFlag } from '../agent-connection.ts'
 import { type Command, type Invocation, tooManyArguments, WrongUsage } from '../command.ts'
@@ -42,6 +44,9 @@ export const kvDelete: Command = {
       err(`Error! No key begins with ${key}, and "*" is no wildcard; write kv delete -recurse ${meant}`)
       return 1
     }
+    // The API does not say what it has deleted, and a token may delete keys that it may not list.
+    const isTold = recurse && calledAs === 'registry'
+    const keys = isTold ? (await client.kv.keys(key).catch(() => undefined))?.value : undefined
     const index = cas ? { cas: Number(modifyIndex) } : {}
     const done =
       isUnsafeInPath(key) && !recurse
@@ -52,6 +57,16 @@ export const kvDelete: Command = {
       return 1
     }
     out(recurse ? `Success! Deleted keys with prefix: ${key}` : `Success! Deleted key: ${key}`)
+    if (keys !== undefined) err(deletedText(key, keys))
     return 0
   },
+}
+
+/** As in Consul, the prefix `site` takes `sites/b`, too. */
+function deletedText(prefix: string, keys: readonly string[]): string {
+  if (keys.length === 0) return 'No key began so.'
+  const beside = /(^|\/)$/.test(prefix) ? [] : keys.filter((key) => key !== prefix && !key.startsWith(`${prefix}/`))
+  const others =
+    beside.length === 0 ? '' : `, ${beside.length} of them outside ${prefix}/: ${shortened(beside.map(oneLine))}`
+  return `That was ${count(keys.length, 'key')}${others}.`
 }

@@ -10,7 +10,7 @@ import { requiredFlag } from '../required-flag.ts'
 
 export const login: Command = {
   usage: 'login -method NAME -bearer-token-file FILE -token-sink-file FILE [options]',
-  help: `Prints nothing. Other commands use the token with -token-file.
+  help: `Other commands use the token with -token-file.
 
     $ registry login -method=ci -bearer-token-file=jwt -token-sink-file=token`,
   takesNoArguments: true,
@@ -26,7 +26,12 @@ export const login: Command = {
       help: 'Has no effect: the method has the type.',
     },
     { name: 'bearer-token-file', takes: 'value', value: 'file', help: 'Has the JSON web token; - is standard input.' },
-    { name: 'token-sink-file', takes: 'value', value: 'file', help: 'Gets the secret; its owner alone can read it.' },
+    {
+      name: 'token-sink-file',
+      takes: 'value',
+      value: 'file',
+      help: 'Gets the secret; its owner alone can read it. - is standard output.',
+    },
     {
       name: 'meta',
       takes: 'value',
@@ -43,7 +48,8 @@ export const login: Command = {
     const request = { AuthMethod, BearerToken, Meta: keyValueFlag(call, 'meta') }
     const { SecretID = '' } = await asked('Error logging in', call.client.acl.login(request))
     try {
-      await during('Error writing token to file sink', writeSecret(sink, SecretID))
+      if (sink === '-') call.out(SecretID)
+      else await during('Error writing token to file sink', writeSecret(sink, SecretID))
     } catch (error) {
       // Nobody else has the secret, and the token may never expire.
       await call.client.acl.logout(SecretID).catch(() => {})

@@ -142,10 +142,13 @@ async function isOwnNode({ client, calledAs, flagValues, err }: Invocation): Pro
 }
 
 async function show(call: Invocation): Promise<number> {
-  const { client, out } = call
+  const { client, calledAs, out, err } = call
   const { value } = await client.agent.checks()
   const found = Object.values(value).filter(({ CheckID }) => isMaintenance(CheckID))
   if (printedAsJson(call, found)) return 0
+  if (found.length === 0 && calledAs === 'registry') {
+    err('Nothing is in maintenance on this host. "registry status" shows that of all hosts.')
+  }
   for (const { CheckID, Node, ServiceID, Notes } of found) {
     out(CheckID === nodeMaintenanceId ? `Node:\n  Name:   ${Node}` : `Service:\n  ID:     ${ServiceID}`)
     out(`  Reason: ${Notes}\n`)

@@ -137,13 +137,27 @@ function clientsWithoutToken({ Stage: stage, ClientsWithoutToken: clients }: Sec
       'No client has come without a token in the last ten minutes. Agents count them since the cluster has tokens: if it has just got them, run this again later.',
     ]
   }
-  const rows = clients.map((each) => [
+  const named = clients.map(withOwnName)
+  const rows = named.map((each) => [
     `  ${each.Address}`,
     `at ${each.Node}`,
     `${each.Requests} requests`,
     each.Program || 'unknown program',
   ])
-  return ['', 'These clients came without a token in the last ten minutes:', ...columns(rows)]
+  const own = clients.some(({ Program }) => ownContainer.test(Program))
+    ? [
+        "scripts/join.sh --secure gives Rollcall's own programs their tokens. They stay in this list for ten minutes more.",
+      ]
+    : []
+  return ['', 'These clients came without a token in the last ten minutes:', ...columns(rows), ...own]
+}
+
+const ownContainer = /^rollcall-(registrator|starter|distributed_app|distributed_client)$/
+
+/** `Program` is the client's `User-Agent`. */
+function withOwnName(client: SecurityShape['ClientsWithoutToken'][number]) {
+  const named = client.Program.replace(ownContainer, "Rollcall's own $1")
+  return { ...client, Program: named === 'rollcall-command' ? 'the command "registry"' : named }
 }
 
 function nextSteps(stage: number): string[] {

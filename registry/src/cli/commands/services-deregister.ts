@@ -15,21 +15,21 @@ export const deregister: Command = {
     $ registry services deregister web.json`,
   flags: [...ignoredFlags, { name: 'id', takes: 'value', value: 'id', help: 'Required without a FILE.' }],
   async run(call: Invocation) {
-    const { client, calledAs, flagValues, args, out, err } = call
+    const { client, calledAs, flagValues, args, out, err, readBytes } = call
     const id = flagValues.get('id') ?? ''
     if (args.length === 0 && id === '')
       throw new WrongUsage('Service deregistration requires at least one argument or -id.')
     if (args.length > 0 && id !== '')
       throw new WrongUsage('Service deregistration requires arguments or -id, not both.')
-    const names = args.filter((path) => !existsSync(path))
+    const files = args.filter((path) => path === '-' || existsSync(path))
+    const names = args.filter((path) => !files.includes(path))
     if (calledAs === 'consul' && names[0] !== undefined) {
       // A script whose file is missing must not take the service of that name away.
       err(`Error: config: Open failed on ${names[0]}. open ${names[0]}: no such file or directory`)
       err(`A service is named by its id: services deregister -id=${names[0]}`)
       return 1
     }
-    const files = args.filter((path) => existsSync(path))
-    const defined = files.length === 0 ? [] : servicesInFiles({ args: files, err })
+    const defined = files.length === 0 ? [] : await servicesInFiles({ args: files, err, readBytes })
     const listed = client.agent.services()
     // An id is enough for an agent that refuses to list them.
     const registered = (await (names.length > 0 ? listed : listed.catch(() => undefined)))?.value

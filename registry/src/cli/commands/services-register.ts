@@ -11,10 +11,10 @@ import { ignoredFlags, serviceName, servicesInFiles } from './shared/service-fil
 
 export const register: Command = {
   usage: 'services register [options] [FILE...]',
-  help: `A FILE has definitions as a configuration file has them; a folder stands for all files in it. The service stays until
-"services deregister" is told of it.
+  help: `A FILE has definitions as a configuration file has them; a folder stands for all files in it, and "-" for standard input. The service
+stays until "services deregister" is told of it.
 
-    $ registry services register web.json
+    $ registry services register - <web.json
     $ registry services register -name=web -port=8080 -tag=v1 -meta=team=a`,
   flags: [
     ...ignoredFlags,
@@ -40,9 +40,9 @@ export const register: Command = {
       throw new WrongUsage('Service registration requires at least one argument or flags.')
     if (args.length > 0 && name !== '')
       throw new WrongUsage('Service registration requires arguments or -name, not both.')
-    const services = args.length === 0 ? [fromFlags(call)] : servicesInFiles(call)
+    const services = args.length === 0 ? [fromFlags(call)] : await servicesInFiles(call)
     const [word = '', port = ''] = args
-    if (services === undefined && calledAs !== 'consul' && !existsSync(word) && !/[./]/.test(word)) {
+    if (services === undefined && calledAs !== 'consul' && !existsSync(word) && !/[./]|^-$/.test(word)) {
       const portFlag = /^\d+$/.test(port) ? ` -port=${port}` : ''
       err(`Without a file it is "registry services register -name=${shellWord(word)}${portFlag}".`)
     }

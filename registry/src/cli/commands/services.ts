@@ -1,8 +1,10 @@
 /** `services`: all services with the health of their instances, or the instances of one. As `consul`, this is only a group of commands. */
 import type { InstanceStatusShape, ServiceInstancesShape } from '../../api/shapes.ts'
+import type { Client } from '../../client/client.ts'
 import { addressText } from '../../io/address.ts'
 import { oneLine } from '../../one-line.ts'
 import { namedPort, portsText } from '../../port-names.ts'
+import { instanceFilter } from '../../web/pages/services/service-search.ts'
 import { datacenterFlag } from '../agent-connection.ts'
 import type { TextStyle } from '../colour.ts'
 import { type Command, type Invocation, tooManyArguments } from '../command.ts'
@@ -13,13 +15,19 @@ import { namedColumns, serviceTable, tones, uncheckedLines } from './shared/serv
 import { upgradeAdvice } from './shared/upgrade-advice.ts'
 
 export const services: Command = {
-  usage: 'services [options] [NAME]',
+  usage: 'services [options] [NAME | SEARCH...]',
   help: `All services with the health of their instances, or the instances of one, with the reason why some do not answer. A name that is that
 of a subcommand stands behind two dashes.
 
     $ registry services
     $ registry services web
     $ registry services -- register
+
+Words with ":" or "|" search, as on the page Services: tag:v1, host:host3, meta.team:a, tag:v* for a beginning, a|b for either. Further words
+are parts of a name or a tag. It lists the services with an instance that fits all words.
+
+    $ registry services host:host3
+    $ registry services 'tag:v1|v2' blog
 
 Two subcommands change what the agent has:
 
@@ -30,28 +38,49 @@ Two subcommands change what the agent has:
   flags: [datacenterFlag, formatFlag],
   async run(call: Invocation) {
     const { args } = call
-    if (args.length > 1) return tooManyArguments(call, '1')
+    if (args.length > 1) return args.some(isSearch) ? all(call, args) : tooManyArguments(call, '1')
     const [name] = args
     return name === undefined || name === '' ? all(call) : one(call, name)
   },
 }
 
-async function all(call: Invocation): Promise<number> {
+const isSearch = (word: string) => /[:|]/.test(word)
+
+async function all(call: Invocation, search: readonly string[] = []): Promise<number> {
   const { client, out, err, style } = call
   const found = await upgradeAdvice(client.operator.status())
-  if (printedAsJson(call, found.Services)) return 0
-  if (found.Services.length === 0 && !found.ResultsFilteredByACLs) err('No service is registered.')
-  if (found.Services.length > 0) for (const line of namedColumns(serviceTable(found.Services, style.out))) out(line)
-  for (const line of uncheckedLines(found.Services)) err(line)
+  const names = await matchingNames(client, search)
+  const shown = found.Services.filter(({ Name }) => names?.has(Name) ?? true)
+  const exitCode = names !== undefined && shown.length === 0 ? 2 : 0
+  if (printedAsJson(call, shown)) return exitCode
+  if (shown.length > 0) for (const line of namedColumns(serviceTable(shown, style.out))) out(line)
+  else if (names !== undefined) err(`No service matches ${oneLine(search.join(' '))}.`)
+  else if (!found.ResultsFilteredByACLs) err('No service is registered.')
+  for (const line of uncheckedLines(shown)) err(line)
   const note = leaderlessNote(found)
   if (note !== undefined) err(note)
-  return 0
+  return exitCode
+}
+
+/** Undefined: nothing is searched for. Stale reads, since the list works without a leader. */
+async function matchingNames({ catalog }: Client, search: readonly string[]): Promise<Set<string> | undefined> {
+  const matches = instanceFilter(search.join(' '))
+  if (matches === undefined) return undefined
+  const names = new Set<string>()
+  for (const { Node: name } of (await catalog.nodes({ stale: true })).value) {
+    const { value } = await catalog.node(name, { stale: true })
+    for (const { Service, Tags, Meta } of Object.values(value?.Services ?? {})) {
+      if (matches({ node: { name }, service: { name: Service, tags: Tags ?? [], meta: Meta } })) names.add(Service)
+    }
+  }
+  return names
 }
 
 async function one(call: Invocation, name: string): Promise<number> {
   const { client, out, err, style } = call
   const found = await upgradeAdvice(client.operator.instances(name))
   if (found.Instances.length === 0 && ['list', 'ls'].includes(name)) return all(call)
+  if (found.Instances.length === 0 && isSearch(name)) return all(call, [name])
   const exitCode = found.Instances.length === 0 ? 2 : 0
   if (printedAsJson(call, found)) return exitCode
   if (exitCode === 0) for (const line of description(found, style.out)) out(line)

@@ -5,6 +5,9 @@ import { Readable } from 'node:stream'
 import { type Client, UnexpectedAnswer } from '../../client/client.ts'
 import { readArchive } from '../../http/archive.ts'
 import { compression } from '../../io/node-compression.ts'
+import { consulServiceId } from '../../model.ts'
+import { oneLine } from '../../one-line.ts'
+import { shortened } from '../../words/counts.ts'
 import { datacenterFlag, idleStaleFlag } from '../agent-connection.ts'
 import type { Command, Invocation } from '../command.ts'
 import { confirmedOrYes } from '../confirmation.ts'
@@ -45,6 +48,13 @@ const namingOf = ({ operator }: Client) =>
     () => undefined,
   )
 
+/** Those with instances. None if the agent does not tell. */
+async function hostsWithoutAgent({ operator }: Client): Promise<string[]> {
+  const { Hosts = [], Services = [] } = (await operator.status().catch(() => undefined)) ?? {}
+  const used = new Set(Services.flatMap((service) => (service.Name === consulServiceId ? [] : service.Hosts)))
+  return Hosts.filter(({ Name, Role }) => Role === 'external' && used.has(Name)).map(({ Name }) => oneLine(Name))
+}
+
 export const restoreSnapshot: Command = {
   usage: 'snapshot restore [options] FILE',
   help: `What the cluster has now is replaced on all servers, at once or not at all. What is registered with agents that run
@@ -83,6 +93,13 @@ is back in the catalog a moment later. A terminal is asked first. With "-" the s
     if (naming && naming !== former) {
       err(
         `Containers are named as in the snapshot now: "${naming}" in place of "${former}". "registry names ${former}" changes that back.`,
+      )
+    }
+    const agentless = calledAs === 'registry' ? await hostsWithoutAgent(client) : []
+    if (agentless.length > 0) {
+      err(
+        `No agent of this cluster runs on ${shortened(agentless)}: DNS hands out the instances there, and nobody checks them. ` +
+          'A host that had an agent is removed within minutes, unless that joins; others stay.',
       )
     }
     if (await isUnknownNow(client)) {

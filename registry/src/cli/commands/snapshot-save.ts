@@ -7,6 +7,7 @@ import { compression } from '../../io/node-compression.ts'
 import { sizeText } from '../../size-text.ts'
 import { datacenterFlag, staleFlag } from '../agent-connection.ts'
 import { type Command, type Invocation, WrongUsage } from '../command.ts'
+import { containerAdvice } from '../container-advice.ts'
 import { fileArgument } from './shared/snapshot-file.ts'
 
 export const saveSnapshot: Command = {
@@ -26,7 +27,7 @@ export const saveSnapshot: Command = {
     datacenterFlag,
     staleFlag,
   ],
-  async run({ client, calledAs, flagValues, args, out, err, writeBytes, progress }: Invocation) {
+  async run({ client, calledAs, flagValues, args, out, err, writeBytes, progress, isInContainer }: Invocation) {
     const file = await withFacts(fileArgument(args), flagValues, { client, err })
     if (file === '-' && process.stdout.isTTY) {
       throw new Error('a terminal cannot take a snapshot; send it to a file or a program')
@@ -44,6 +45,7 @@ export const saveSnapshot: Command = {
     const say = file === '-' ? err : out
     say(`Saved and verified snapshot to index ${Index}`)
     if (calledAs !== 'consul') err(`${sizeText(size)} in ${((performance.now() - begun) / 1_000).toFixed(1)} s`)
+    if (file !== '-' && (await isInContainer?.())) err(containerAdvice(calledAs, 'snapshot save'))
     return 0
   },
 }

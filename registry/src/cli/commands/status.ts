@@ -23,6 +23,8 @@ const unwellMax = 10
 const width = 78
 const eventsMin = 2
 const blankLine = 1
+/** Of the summary; the line about the servers says it, too. */
+const spareSentence = / \w+ of the \d+ servers may fail\./
 
 export const status: Command = {
   usage: 'status [options]',
@@ -50,7 +52,7 @@ knows itself, so this works without a leader, too.
     if (printedAsJson(call, found)) return exitCode
     const lines = [
       style.out.strong(found.Headline),
-      ...wrap(found.Summary, width, '').split('\n'),
+      ...wrap(found.Summary.replace(spareSentence, ''), width, '').split('\n'),
       ...wrap(serversLine(found), width, '').split('\n'),
       ...found.Problems.flatMap((problem) => ['', ...problemLines(problem, style.out)]),
       ...(found.Hosts.length > 0 ? ['', ...hostLines(found.Hosts, style.out)] : []),
@@ -58,7 +60,11 @@ knows itself, so this works without a leader, too.
     // The prompt comes back below them, and the headline stays on the screen.
     const room = screenHeight - 1 - lines.length
     lines.push(...serviceLines(found, room - blankLine - eventsMin, style.out))
-    lines.push(...eventLines(found, Math.max(eventsMin, screenHeight - 1 - lines.length - blankLine), style.out))
+    const eventsMax = Math.max(eventsMin, screenHeight - 1 - lines.length - blankLine)
+    // Only a screen needs each event on one line.
+    lines.push(
+      ...eventLines(found, eventsMax, call.screenHeight === undefined ? Number.POSITIVE_INFINITY : width, style.out),
+    )
     for (const line of lines) out(line)
     const note = isRefused(found) ? undefined : leaderlessNote(found)
     if (note !== undefined) err(`\n${note}`)
@@ -131,7 +137,7 @@ function restLines(rest: number, what: string, well: number, command: string): s
   return [`${count(well, what)} ${well === 1 ? 'is' : 'are'} well${others}: ${command}`]
 }
 
-function eventLines({ Events, Time }: ClusterStatusShape, max: number, { soft }: TextStyle): string[] {
+function eventLines({ Events, Time }: ClusterStatusShape, max: number, lineMax: number, { soft }: TextStyle): string[] {
   const now = Date.parse(Time)
   const rows = Events.slice(0, max).map((event) => [
     `${ageText(now - Date.parse(event.Time))} ago`,
@@ -139,7 +145,7 @@ function eventLines({ Events, Time }: ClusterStatusShape, max: number, { soft }:
   ])
   const ageWidth = Math.max(0, ...rows.map(([age = '']) => age.length))
   const lines = rows.map(
-    ([age = '', text = '']) => `${soft(age.padEnd(ageWidth))}  ${shortened(text, width - ageWidth)}`,
+    ([age = '', text = '']) => `${soft(age.padEnd(ageWidth))}  ${shortened(text, lineMax - ageWidth)}`,
   )
   return lines.length === 0 ? [] : ['', ...lines]
 }

@@ -5,14 +5,15 @@ import { AgentTls } from '../agent-process/agent-tls.ts'
 import { type Command, type Invocation, WrongUsage } from '../command.ts'
 import type { AgentConfig } from '../config/agent-config.ts'
 import { configure } from '../config/configure.ts'
-import { hostSystem } from '../config/host-system.ts'
+import { systemWithInput } from '../config/host-system.ts'
 
 export const validate: Command = {
   usage: 'validate [options] FILE_OR_FOLDER...',
   help: `Every mistake is named with its file and key. What the agent would be given as flags is missing here: all that must be known,
 such as data_dir, has to stand in the files. Certificates and keys are read too; one that cannot be opened here gets a warning.
 
-    $ registry validate /etc/rollcall`,
+    $ registry validate /etc/rollcall
+    $ registry validate - <agent.hcl`,
   offline: true,
   flags: [
     {
@@ -24,12 +25,12 @@ such as data_dir, has to stand in the files. Certificates and keys are read too;
     },
     { name: 'quiet', takes: 'nothing', help: 'Say nothing when all is well.' },
   ],
-  async run({ flagValues, args, out, err }: Invocation) {
+  async run({ flagValues, args, out, err, readBytes }: Invocation) {
     if (args.length === 0) throw new WrongUsage('Must specify at least one config file or directory')
     const words = args.map((path) => `-config-file=${path}`)
     const format = flagValues.get('config-format')
     if (format !== undefined) words.push(`-config-format=${format}`)
-    const configured = configure(words, hostSystem, false)
+    const configured = configure(words, await systemWithInput(args, readBytes), false)
     if ('help' in configured) return 0
     const { mistakes, warnings } = 'config' in configured ? findingsOf(configured.config) : configured
     if (mistakes.length > 0) {

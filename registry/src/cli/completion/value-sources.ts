@@ -120,6 +120,7 @@ const ofArguments: Readonly<Record<string, readonly ValueSource[]>> = {
   rtt: [nodes, nodes],
   services: [services],
   'services deregister': [registrations],
+  wait: [services, services, services],
 }
 
 /** Undefined: it takes no names of the cluster; the shell completes files then. */

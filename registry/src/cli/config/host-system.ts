@@ -27,6 +27,16 @@ export const hostSystem: HostSystem = {
   addresses: hostAddresses,
 }
 
+/** This host, on which the file `-` is standard input if it is among the paths. */
+export async function systemWithInput(
+  paths: readonly string[],
+  readBytes: (path: string) => Promise<Uint8Array>,
+): Promise<HostSystem> {
+  if (!paths.includes('-')) return hostSystem
+  const input = await readBytes('-')
+  return { ...hostSystem, readFile: (path) => (path === '-' ? input : hostSystem.readFile(path)) }
+}
+
 /** Expands `~/`, which shells leave as it is behind `=`. Not where there is a folder called `~`: an agent may have its data in it. */
 export function homePath(path: string, host = hostSystem): string {
   return path.startsWith('~/') && !host.isFolder('~') ? host.home().replace(/\/$/, '') + path.slice(1) : path

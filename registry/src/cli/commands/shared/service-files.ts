@@ -3,7 +3,7 @@ import type { ServiceRegistration } from '../../../api/shapes.ts'
 import { datacenterFlag, staleFlag } from '../../agent-connection.ts'
 import type { Invocation } from '../../command.ts'
 import { type ParsedFiles, readPathInto } from '../../config/config-files.ts'
-import { hostSystem } from '../../config/host-system.ts'
+import { systemWithInput } from '../../config/host-system.ts'
 import { asRegistration, readDefinitions } from '../../config/service-definitions.ts'
 import type { Flag } from '../../flags.ts'
 
@@ -14,11 +14,16 @@ export const ignoredFlags: readonly Flag[] = [datacenterFlag, staleFlag].map((fl
 }))
 
 /** In the spelling of files, which agents accept, too. Undefined after mistakes, which are printed. */
-export function servicesInFiles({ args, err }: Pick<Invocation, 'args' | 'err'>): ServiceRegistration[] | undefined {
+export async function servicesInFiles({
+  args,
+  err,
+  readBytes,
+}: Pick<Invocation, 'args' | 'err' | 'readBytes'>): Promise<ServiceRegistration[] | undefined> {
+  const host = await systemWithInput(args, readBytes)
   const files: ParsedFiles = { values: new Map(), definitions: [], unsupported: new Map(), encodingErrors: [] }
   const mistakes: string[] = []
   const warnings: string[] = []
-  for (const path of args) readPathInto(files, path, { host: hostSystem, format: undefined, mistakes, warnings })
+  for (const path of args) readPathInto(files, path, { host, format: undefined, mistakes, warnings })
   mistakes.unshift(...files.encodingErrors)
   // The agent decides whether checks may run programs.
   const { services, checks } = readDefinitions(files.definitions, { remote: true, files: true }, mistakes, warnings)

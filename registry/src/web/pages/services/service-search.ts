@@ -3,9 +3,9 @@
  * exactly that, or for a beginning with `*` at the end. `a|b` is one or the other, `"a b"` one word with a blank. All words have to
  * be true of the same instance. Case makes no difference.
  */
-import type { Instance } from '../../../model.ts'
+import type { Node, Service } from '../../../model.ts'
 
-type Matches = (instance: Instance) => boolean
+type Matches = (instance: { node: Pick<Node, 'name'>; service: Pick<Service, 'name' | 'tags' | 'meta'> }) => boolean
 
 /** Undefined: nothing is searched for. */
 export function instanceFilter(text: string): Matches | undefined {

@@ -1,0 +1,155 @@
+/**
+ * `wait`: ends once services answer on any host. It reads what the leader knows, through blocking queries: after a restart, the catalog of
+ * an agent without a leader may still list what is gone.
+ */
+import type { ServiceEntryShape } from '../../api/shapes.ts'
+import { type Client, nextIndex, type QueryOptions, UnexpectedAnswer } from '../../client/client.ts'
+import { follow, pollWait } from '../../client/follow.ts'
+import { notAnsweredYetOutput } from '../../container-marks.ts'
+import { thereAre } from '../../diagnosis/missing-names.ts'
+import { checkText, decidingCheck, withoutTag } from '../../dns/instance-reasons.ts'
+import { nameFrom, subjectOf } from '../../dns/name.ts'
+import { timerDelay } from '../../io/timer-delay.ts'
+import type { Index, Millis } from '../../model.ts'
+import { oneLine } from '../../one-line.ts'
+import { datacenterFlag } from '../agent-connection.ts'
+import { type Command, type Invocation, WrongUsage } from '../command.ts'
+import { durationFlag, timing } from '../command-timing.ts'
+import { abandonedHosts, abandonedText, reasonedInstance } from './shared/service-entries.ts'
+
+/** No query blocks until an agent is back, be it the one that is asked or that of an instance. */
+const retryMax: Millis = 2_000
+
+export const wait: Command = {
+  usage: 'wait [options] NAME...',
+  help: `Ends with 0 once each of these services has had an instance that answers, on any host, and with 2 after -timeout. An instance answers
+when no check of it fails; with the default check, its port must have taken a connection. One without a check counts once it is registered.
+The wait goes on while the agent is away or has no leader.
+
+    $ registry wait blog-db
+    $ registry wait -timeout=5m blog-db.service.consul primary.redis.service.consul`,
+  errorPrefix: 'Error waiting',
+  flags: [
+    { name: 'timeout', takes: 'value', value: 'duration', help: 'How long to wait, such as 5m. Default: without end.' },
+    datacenterFlag,
+  ],
+  async run(call: Invocation) {
+    const { flagValues, args, err } = call
+    const timeout = durationFlag(flagValues, 'timeout', '0s')
+    if (typeof timeout === 'string') throw new WrongUsage(timeout)
+    if (args.length === 0) throw new WrongUsage('Missing NAME argument')
+    const targets = [...new Set(args)].map(targetOf)
+    const end = new AbortController()
+    const timer = timeout > 0 ? setTimeout(() => end.abort(), timerDelay(timeout)) : undefined
+    try {
+      const missing = await Promise.all(targets.map((target) => awaitAnswer(call, target, end.signal)))
+      const lines = missing.filter((line) => line !== undefined)
+      for (const line of lines) err(`Gave up after ${flagValues.get('timeout')} on ${line}`)
+      return lines.length === 0 ? 0 : 2
+    } finally {
+      clearTimeout(timer)
+      end.abort()
+    }
+  },
+}
+
+interface Target {
+  typed: string
+  service: string
+  tag: string | undefined
+  datacenter?: string
+}
+
+/** The agent may be away, so its domain is not known: any other than `consul` is all that follows `.service.`. @throws WrongUsage */
+function targetOf(typed: string): Target {
+  const domain = /\.(consul)\.?$/i.exec(typed)?.[1] ?? /\.service\.(.+)/i.exec(typed)?.[1]
+  if (domain === undefined && /^[^-\s/:][^/:]*$/.test(typed)) return { typed, service: typed, tag: undefined }
+  const subject = subjectOf(nameFrom(typed) ?? [], { domains: [nameFrom(domain ?? 'consul') ?? []], datacenter: '' })
+  if (subject.kind === 'service') return { typed, ...subject }
+  throw new WrongUsage(`Expected the name of a service, such as web or web.service.consul, received "${typed}"`)
+}
+
+/** Says each kind of obstacle once. @returns the name with its last obstacle, if the signal came first */
+async function awaitAnswer(
+  { client, out, err }: Invocation,
+  target: Target,
+  signal: AbortSignal,
+): Promise<string | undefined> {
+  const { typed, service, datacenter } = target
+  const options = { signal, ...(datacenter === undefined ? {} : { datacenter }) }
+  const said = new Set<string>()
+  let last = 'the agent has not answered'
+  const tell = ({ kind, text }: Obstacle) => {
+    last = oneLine(text)
+    if (!said.has(kind)) err(`Waiting for ${typed}: ${last}`)
+    said.add(kind)
+  }
+  const states = follow<{ value: ServiceEntryShape | Obstacle; blocking: { index: Index; wait: Millis } }>(
+    async (before) => {
+      const { index, value: entries } = await client.health.service(service, { ...options, ...before?.blocking })
+      const abandoned = await abandonedHosts(client, entries)
+      const value = entries.length === 0 ? await absence(client, service, options) : best(entries, target, abandoned)
+      // An index of 0 would not block.
+      const next = Math.max(1, nextIndex(before?.blocking.index ?? 0, index))
+      return { value, blocking: { index: next, wait: abandoned.size > 0 ? retryMax : pollWait } }
+    },
+    {
+      signal,
+      pause: (delay) => timing.pause(Math.min(delay, retryMax), signal),
+      onError(error) {
+        const status = error instanceof UnexpectedAnswer ? error.status : undefined
+        if (status !== undefined && status < 500 && status !== 429) throw error
+        tell({ kind: `failure ${status}`, text: error instanceof UnexpectedAnswer ? error.text.trim() : error.message })
+      },
+    },
+  )
+  for await (const { value } of states) {
+    if ('kind' in value) tell(value)
+    else {
+      const isChecked = value.Checks.some(({ ServiceID }) => ServiceID !== '')
+      out(`${typed} ${isChecked ? 'answers' : 'runs, not checked,'} on ${oneLine(value.Node.Node)}`)
+      return undefined
+    }
+  }
+  return `${typed}: ${last}`
+}
+
+interface Obstacle {
+  /** The same for texts that differ in details, such as the output of a check. */
+  kind: string
+  text: string
+}
+
+/** An instance that answers, or else the obstacle of one, if possible of one with the tag. */
+function best(
+  entries: readonly ServiceEntryShape[],
+  target: Target,
+  abandoned: ReadonlySet<string>,
+): ServiceEntryShape | Obstacle {
+  const obstacles = entries.map((entry) => obstacleOf(entry, target, abandoned))
+  return entries[obstacles.indexOf(undefined)] ?? obstacles.find((each) => each?.kind !== 'tag') ?? obstacles[0]!
+}
+
+function obstacleOf(entry: ServiceEntryShape, { tag }: Target, abandoned: ReadonlySet<string>): Obstacle | undefined {
+  const instance = reasonedInstance(entry)
+  const host = instance.node.name
+  const lacking = withoutTag(instance, { tag })
+  if (lacking !== undefined) return { kind: 'tag', text: `on ${host}, ${lacking}` }
+  const check = decidingCheck(instance, { onlyPassing: false })
+  if (check !== undefined) return { kind: `check ${check.id}`, text: `on ${host}, ${checkText(check)}` }
+  if (abandoned.has(host)) return { kind: 'host', text: abandonedText(host) }
+  if (!instance.checks.some(({ output }) => output === notAnsweredYetOutput)) return undefined
+  const text = `on ${host}, its port has not answered yet: it is starting, or a firewall keeps the agent from it`
+  return { kind: 'port', text }
+}
+
+async function absence(client: Client, service: string, options: QueryOptions): Promise<Obstacle> {
+  // Consul and older agents do not have the endpoint.
+  const found = await client.operator.instances(service, options).catch(() => options.signal?.throwIfAborted())
+  if (found?.ResultsFilteredByACLs) {
+    const text = `the token may not see it: that takes service:read on "${service}", and node:read on its host`
+    return { kind: 'hidden', text }
+  }
+  const event = found?.LastEvent ? ` Its last event, ${found.LastEvent}` : ''
+  return { kind: 'absent', text: `no service is called so.${thereAre(found?.NearNames ?? [])}${event}` }
+}

@@ -1,0 +1,32 @@
+/** For commands that `docker exec` runs in the container of the agent, where the files of the host are not. */
+
+/** An error of this process about a file, in Node's words or in Go's. */
+export const isFileError = (line: string): boolean =>
+  /\bE(NOENT|ROFS|ACCES): |\bopen .*: no such file or directory/.test(line) && !line.includes('Unexpected response')
+
+/** By the name of a command: how it is typed with standard input or output. */
+const withoutFile: Readonly<Record<string, string>> = {
+  'acl auth-method': '-config=- <FILE',
+  'acl bootstrap': '- <FILE',
+  'acl policy': '-rules=- <FILE',
+  'acl translate-rules': '- <FILE',
+  'config write': '- <FILE',
+  debug: '-output=- >FILE.tar.gz',
+  'intention create': '-file - <FILE',
+  'kv import': '- <FILE',
+  'kv put': 'KEY - <FILE',
+  login: '-bearer-token-file=- -token-sink-file=- <JWT >TOKEN',
+  services: '- <FILE',
+  snapshot: '- <FILE',
+  'snapshot save': '- >FILE',
+  validate: '- <FILE',
+}
+
+/** @param error the line of the error; '' after a file was written */
+export function containerAdvice(program: string, command: string, error = ''): string {
+  const place = 'This command runs in a container, whose files are not those of the host.'
+  if (error.includes('token file')) return `${place} Give the token in CONSUL_HTTP_TOKEN.`
+  const rest = withoutFile[command] ?? withoutFile[command.replace(/ \S+$/, '')]
+  if (rest === undefined || error.startsWith('Error connecting')) return place
+  return `${place} "-" stands for standard input or output: ${program} ${command} ${rest}`
+}

@@ -1,0 +1,163 @@
+/** `wait` beside agents that start, stop and refuse. */
+import assert from 'node:assert/strict'
+import { once } from 'node:events'
+import { createServer } from 'node:net'
+import type { Invocation } from '../../src/cli/command.ts'
+import { runCommandLine } from '../../src/cli/command-line.ts'
+import { wait } from '../../src/cli/commands/wait.ts'
+import { Client } from '../../src/client/client.ts'
+import { defaultCheckId, dockerCheckId, unconfirmedOutput } from '../../src/container-marks.ts'
+import { Cluster, type Host, until } from '../processes/cluster.ts'
+import { typed } from '../processes/typed.ts'
+
+describe('wait', () => {
+  let cluster: Cluster
+  let host: Host
+  beforeEach(() => {
+    cluster = new Cluster(1)
+    host = cluster.host(1)
+  })
+  afterEach(() => cluster.end())
+
+  async function begin(...options: string[]) {
+    const agent = host.start('-server', '-bootstrap', ...options)
+    await until('a leader', async () => (await host.leader()) !== '')
+    return agent
+  }
+  const put = async (path: string, body: object = {}) => {
+    const response = await host.http('PUT', `/v1/${path}`, JSON.stringify(body))
+    assert.equal(response.status, 200, await response.text())
+  }
+  const register = (service: object) => put('agent/service/register', service)
+  const type = (...words: string[]) => typed(['wait', ...words], `${host.address}:8500`, '', { calledAs: 'registry' })
+
+  function waiting(...words: string[]) {
+    const lines: string[] = []
+    const say = (line: string) => void lines.push(line)
+    const ended = runCommandLine(['wait', '-timeout=100s', ...words], {
+      ...{ calledAs: 'registry', environment: { CONSUL_HTTP_ADDR: `${host.address}:8500` }, out: say, err: say },
+      ...{ readBytes: async () => assert.fail('reads no file'), writeBytes: () => assert.fail('writes lines') },
+    })
+    const says = (pattern: RegExp) => until(`${pattern}`, async () => lines.some((line) => pattern.test(line)))
+    return { lines, says, ended }
+  }
+
+  it('outlasts an agent that is not up yet and one that restarts, and says each reason once', async () => {
+    const { lines, says, ended } = waiting('blog-db.service.consul', 'web')
+    await says(/^Waiting for web: .*connection refused/)
+    const agent = await begin()
+    await says(/^Waiting for blog-db\.service\.consul: no service is called so\.$/)
+    await register({ Name: 'web' })
+    await says(/^web runs, not checked, on host1$/)
+    await agent.signal('SIGKILL')
+    await begin()
+    await register({ Name: 'blog-db', Check: { TTL: '1h' } })
+    await says(/^Waiting for blog-db\.service\.consul: on host1, check "service:blog-db" is critical$/)
+    await put('agent/check/pass/service:blog-db')
+    assert.equal(await ended, 0)
+    assert.equal(lines.at(-1), 'blog-db.service.consul answers on host1')
+    assert.equal(new Set(lines).size, lines.length, lines.join('\n'))
+  })
+
+  it('waits for a leader', async () => {
+    host.start('-server', '-bootstrap-expect=2')
+    const { says, ended } = waiting('consul')
+    await says(/^Waiting for consul: No cluster leader/)
+    const other = new Cluster(1)
+    try {
+      other.host(1).start('-server', '-bootstrap-expect=2', '-node=host2', `-retry-join=${host.address}`)
+      assert.equal(await ended, 0)
+    } finally {
+      await other.end()
+    }
+  })
+
+  it('takes no container that is unconfirmed, or whose port has not answered yet', async () => {
+    await begin()
+    const Checks = [
+      { CheckID: defaultCheckId('db'), TCP: `${host.address}:5432`, Interval: '30s' },
+      { CheckID: dockerCheckId('db'), TTL: '1h' },
+    ]
+    await register({ Name: 'db', Checks })
+    await put(`agent/check/update/${dockerCheckId('db')}`, { Status: 'critical', Output: unconfirmedOutput })
+    await until('the mark', async () =>
+      JSON.stringify(await host.json('/v1/health/checks/db')).includes(unconfirmedOutput),
+    )
+    const { says, ended } = waiting('db')
+    await says(/is critical: The registrator has not seen this container/)
+    await put(`agent/check/pass/${dockerCheckId('db')}`)
+    await says(/^Waiting for db: on host1, its port has not answered yet/)
+    const server = createServer((socket) => socket.on('error', () => {}).resume()).listen(5432, host.address)
+    try {
+      await once(server, 'listening')
+      assert.equal(await ended, 0)
+    } finally {
+      server.close()
+    }
+  })
+
+  it('takes no instance without the tag, and no copy of an agent that is not there', async () => {
+    await begin()
+    const Check = { CheckID: 'serfHealth', Name: 'Serf', Status: 'passing' }
+    await put('catalog/register', {
+      Node: 'former',
+      Address: '127.0.0.9',
+      Service: { Service: 'db', Tags: ['main'] },
+      Check,
+    })
+    await register({ Name: 'db' })
+    const { says, ended, lines } = waiting('main.db.service.dc1.consul')
+    await says(/: former has no agent in this cluster now, so nobody checks its instances/)
+    await register({ Name: 'db', Tags: ['main'] })
+    assert.deepEqual([await ended, lines.at(-1)], [0, 'main.db.service.dc1.consul runs, not checked, on host1'])
+  })
+
+  it('says that the token may not see the service, and ends at once for a token that does not exist', async () => {
+    await begin('-hcl=acl { enabled = true default_policy = "deny" tokens { initial_management = "root" } }')
+    await until('the token', async () => (await host.http('GET', '/v1/acl/token/self?token=root')).ok)
+    const { says, ended } = waiting('db')
+    await says(/no service is called so/)
+    await put('agent/service/register?token=root', { Name: 'db' })
+    await says(/^Waiting for db: the token may not see it: that takes service:read on "db"/)
+    await put('acl/policy?token=root', {
+      Name: 'db',
+      Rules: 'service "db" { policy = "read" } node "host1" { policy = "read" }',
+    })
+    await put('acl/token/00000000-0000-0000-0000-000000000002?token=root', { Policies: [{ Name: 'db' }] })
+    await put('agent/service/register?token=root', { Name: 'db', Port: 1 })
+    assert.equal(await ended, 0)
+    const { code, output } = await type('-token=gone', 'db', 'web')
+    assert.deepEqual([code, /There is no token with the secret from -token/.test(output)], [1, true], output)
+  })
+
+  it('blocks at the index of its last answer, and gives up with 2, the reason and the name that was probably meant', async () => {
+    const asked: string[] = []
+    const client = new Client({
+      base: 'http://agent',
+      async fetch(url, { signal }) {
+        asked.push(url)
+        if (url.includes('index=7')) await once(signal as AbortSignal, 'abort').then(() => signal?.throwIfAborted())
+        const body = url.includes('/health/') ? [] : { NearNames: ['blog-db'] }
+        return { status: 200, headers: { get: () => '7' }, text: async () => JSON.stringify(body) }
+      },
+    })
+    const lines: string[] = []
+    const call = { client, args: ['blgo-db'], flagValues: new Map([['timeout', '1ms']]), err: lines.push.bind(lines) }
+    assert.equal(await wait.run(call as unknown as Invocation), 2)
+    const reason = 'blgo-db: no service is called so. There is blog-db.'
+    assert.deepEqual(lines, [`Waiting for ${reason}`, `Gave up after 1ms on ${reason}`])
+    assert.equal(asked.length, 3)
+  })
+
+  it('refuses what is no name of a service, and no duration', async () => {
+    for (const name of ['', 'host1.node.consul', 'db:5432', 'service.consul']) {
+      const { code, output } = await type(name)
+      assert.deepEqual(
+        [code, output.split('\n')[0]],
+        [1, `Expected the name of a service, such as web or web.service.consul, received "${name}"`],
+      )
+    }
+    assert.match((await type()).output, /^Missing NAME argument\n/)
+    assert.match((await type('-timeout=soon', 'db')).output, /^-timeout: expected a duration/)
+  })
+})
