@@ -5,7 +5,8 @@
 #   engine_release         prints the engine's major version
 #   host_network_options   prints options of `docker run` for a container that has the host's network and the registry's files
 #   use_only_env_file      a variable of this shell would override compose/.env, and be lost with the next shell
-#   agrees QUESTION        asks on a terminal, with yes as the default. Succeeds without one, and when `yes` is set
+#   agrees QUESTION [SECONDS]   asks on a terminal, with yes as the default. Succeeds without one, when `yes` is set, and after SECONDS
+#                          of silence: jobs of Ansible and of `ssh -t` have a terminal, too
 #   compose_up WORD...     starts containers, with Compose's output in the file `log`, whose end is shown after a failure
 #   build_images NAME...   loads the images of a released archive, and makes those that are missing or were made from other sources;
 #                          `build_failed` is then empty or "yes"
@@ -72,7 +73,11 @@ agrees() {
   local reply
   is_asked || return 0
   while true; do
-    read -rp "$1 [Y/n] " reply || fail 'got no answer; run this again'
+    if ! read -r ${2:+-t "$2"} -p "$1 [Y/n${2:+; yes in $2 s}] " reply; then
+      [[ -n ${2:-} ]] || fail 'got no answer; run this again'
+      echo >&2
+      return 0
+    fi
     case ${reply,,} in
       '' | y | yes) return 0 ;;
       n | no) return 1 ;;

@@ -40,7 +40,7 @@ preview_protection() {
       say "  Rollcall's other containers on this host are started anew, with tokens; yours go on running"
       say '  requests without a token succeed until "registry secure -require-tokens"'
       say '  there is no way back to an open cluster'
-      agrees 'join: go on?' || fail 'the cluster stays open'
+      agrees 'join: go on?' 30 || fail 'the cluster stays open'
       yes=yes
       ;;
     protected) say "the cluster is protected already: Rollcall's other containers on this host are started anew, with tokens; yours go on running" ;;

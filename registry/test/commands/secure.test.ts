@@ -6,11 +6,11 @@ import type { AddressInfo } from 'node:net'
 import { typed } from '../processes/typed.ts'
 
 /** Runs `secure` at an agent that answers like this. */
-async function secureAt(answer: RequestListener) {
+async function secureAt(answer: RequestListener, ...words: string[]) {
   const server = createServer(answer).listen(0, '127.0.0.1')
   await once(server, 'listening')
   try {
-    return await typed(['secure'], `127.0.0.1:${(server.address() as AddressInfo).port}`)
+    return await typed(['secure', ...words], `127.0.0.1:${(server.address() as AddressInfo).port}`)
   } finally {
     server.close()
     server.closeAllConnections()
@@ -21,6 +21,17 @@ describe('the command secure', () => {
   it('says what to do when an agent is of an older release', async () => {
     const { code, output } = await secureAt((_, response) => response.writeHead(404).end())
     assert.deepEqual([code, /older release: upgrade all agents first/.test(output)], [1, true], output)
+  })
+
+  it('requires no tokens in a cluster that has none, which would lock out this command, too', async () => {
+    const methods: unknown[] = []
+    const open = JSON.stringify({ Stage: 0, Target: 0, Obstacles: [], ClientsWithoutToken: [] })
+    const { code, output } = await secureAt(({ method }, response) => {
+      methods.push(method)
+      response.end(open)
+    }, '-require-tokens')
+    assert.match(output, /nobody has a token yet.*Run "registry secure" first/)
+    assert.deepEqual([code, methods], [1, ['GET']])
   })
 
   it("names the clients without a token that are Rollcall's own, as this command is", async () => {

@@ -35,6 +35,11 @@ before: what no token forbids stays allowed, until you say that tokens are requi
       if (!(error instanceof UnexpectedAnswer) || error.status !== 404) throw error
       throw new Error('this agent, or the server that answers for it, runs an older release: upgrade all agents first')
     })
+    if (target === securityStages.deny && before.Stage < securityStages.tokens) {
+      throw new Error(
+        '-require-tokens: nobody has a token yet, so all would be locked out. Run "registry secure" first; on Docker hosts, scripts/join.sh --secure',
+      )
+    }
     if (before.Target < target) {
       await reachLevel(call)
       await patiently(() => client.security.protect(target))
