@@ -5,7 +5,13 @@
  */
 
 import type { CheckRegistration } from 'registry/client'
-import { dockerCheckHours, dockerCheckId, drainingOutput, unconfirmedOutput } from 'registry/container-marks'
+import {
+  dockerCheckHours,
+  dockerCheckId,
+  drainingOutput,
+  startingOutput,
+  unconfirmedOutput,
+} from 'registry/container-marks'
 import type { Container } from './container.ts'
 
 export interface DockerCheckResult {
@@ -49,7 +55,7 @@ export function dockerCheckResult(
   if (health === undefined || rules.health === 'off') return undefined
   if (rules.health === 'register') return health.status === 'healthy' ? undefined : 'absent'
   const passing = health.status === 'healthy'
-  const words = health.status === 'starting' ? "Docker's HEALTHCHECK has not passed yet" : health.output
+  const words = health.status === 'starting' ? startingOutput : health.output
   return { status: passing ? 'passing' : 'critical', output: words || `Docker says ${health.status}` }
 }
 

@@ -84,7 +84,7 @@ describe('explanation', () => {
     const silent = check('service:web', 'critical', 'connection refused', { Name: 'web answers' })
     assert.equal(
       explanation('web', containers, desired, { [silent.CheckID]: silent })?.[2],
-      '    not in DNS: the check web answers is critical: connection refused',
+      '    not in DNS: the check "web answers" is critical: connection refused',
     )
     const others = linesWith(
       check('_service_maintenance:web', 'critical', '', { Name: 'Service Maintenance Mode', Notes: 'upgrade' }),

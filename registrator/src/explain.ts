@@ -133,7 +133,7 @@ function outage(service: string, checks: Registered['checks'] = {}): string[] {
     ({ ServiceID, Status }) => Status === 'critical' && (ServiceID === service || ServiceID === ''),
   )
   if (failing.length === 0) return []
-  const reasons = failing.map((check) => `the check ${check.Name || check.CheckID} is ${resultOf(check)}`)
+  const reasons = failing.map((check) => `the check "${check.Name || check.CheckID}" is ${resultOf(check)}`)
   return [`not in DNS: ${reasons.join('; ')}`]
 }
 

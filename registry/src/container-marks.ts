@@ -43,6 +43,10 @@ export const notAnsweredYetOutput = 'The port has not answered yet; this check c
 
 /** The output of the check "Docker" between a container's stop signal and its end. Registrators of every build write it. */
 export const drainingOutput = 'The container is being stopped'
+/** Its output until the container's HEALTHCHECK has a first verdict. Registrators of every build write it. */
+export const startingOutput = "Docker's HEALTHCHECK has not passed yet"
+/** The cause of the event with which such a start ends well. */
+export const startedCause = "Docker's HEALTHCHECK has passed for the first time"
 /** Its output while the container may have another address or port than the registration says. */
 export const unconfirmedOutput = 'The registrator has not seen this container since Docker or its host stopped'
 
@@ -59,3 +63,6 @@ export const containerNotices = {
 
 export const isUnconfirmed = ({ status, output }: Pick<CheckResult, 'status' | 'output'>): boolean =>
   status === 'critical' && output === unconfirmedOutput
+
+export const isStarting = ({ status, output }: Pick<CheckResult, 'status' | 'output'>): boolean =>
+  status === 'critical' && output === startingOutput

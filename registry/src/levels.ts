@@ -12,7 +12,8 @@
  *  4  access control: tokens, policies and roles
  *  5  how the cluster names the services of containers
  *  6  notices of hosts, and whether ports of containers get a check by default
- *  7  what programs of newer Consuls store: logins, templated policies, configuration entries, more fields of services and checks
+ *  7  what programs of newer Consuls store: logins, templated policies, configuration entries, more fields of services and checks;
+ *     events that tell the start of a container from a failure
  *
  * A new format gets the next number here, and a line. The code that writes it asks for the cluster's level (`StoreView.level`).
  */

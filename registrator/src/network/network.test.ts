@@ -246,7 +246,7 @@ describe('the ways to other hosts', () => {
     assert.equal(silent.status, 'warning')
     const blocked =
       'host3 (10.210.3.0/24) is silent, though its registry answers. Does a firewall let UDP 51820 through to 10.0.77.17, and back?'
-    assert.equal(lineOf('host3', silent), blocked)
+    assert.equal(silent.output.split('\n')[0], blocked)
     const off = waysToHosts({ ...facts, peers, largest, alive: new Set(['host2']) })
     assert.match(lineOf('host3', off) ?? '', /the host is off, or cut off/)
     assert.deepEqual([silent.notes, off.notes], ['To host2, host3; host3 is silent', 'To host2, host3; host3 is away'])

@@ -54,7 +54,8 @@ export function waysToHosts(goal: WaysGoal): Ways {
   const { others, peers, foreign, alive, largest, mtu, before, now, timeText } = goal
   const hearings = new Map<string, Hearing>()
   const troubles: string[] = []
-  const lines = others.map(({ host, publicKey, address, port, subnet }) => {
+  const reached: string[] = []
+  const lines = others.flatMap(({ host, publicKey, address, port, subnet }) => {
     const name = `${host} (${subnetText(subnet)})`
     const peer = peers.find((each) => each.publicKey === publicKey)
     const size = largest.get(host)
@@ -64,7 +65,10 @@ export function waysToHosts(goal: WaysGoal): Ways {
     const isHeard = hearing !== undefined && !isSilent(hearing, now)
     const isCut = size !== undefined && size < mtu
     if (obstacle === undefined && isHeard && !isCut) {
-      return `${name} at ${peer?.endpoint} since ${timeText(hearing.since)}, ${megabytes(peer?.received)} received, ${megabytes(peer?.sent)} sent`
+      reached.push(
+        `${name} at ${peer?.endpoint} since ${timeText(hearing.since)}, ${megabytes(peer?.received)} received, ${megabytes(peer?.sent)} sent`,
+      )
+      return []
     }
     if (obstacle !== undefined) {
       troubles.push(`${host} is routed elsewhere`)
@@ -81,7 +85,7 @@ export function waysToHosts(goal: WaysGoal): Ways {
       ? `${name} is silent, though its registry answers. Does a firewall let UDP ${port} through to ${address}, and back?`
       : `${name} is silent, and so is its registry: the host is off, or cut off from this one`
   })
-  if (lines.length === 0) lines.push('No other host is in the private network yet.')
+  if (others.length === 0) lines.push('No other host is in the private network yet.')
   if (goal.lacksNames === true) {
     troubles.push('its containers find no names')
     lines.push(
@@ -92,7 +96,8 @@ export function waysToHosts(goal: WaysGoal): Ways {
     troubles.push(trouble.replace(/:.*/, '').replace(/^\d+ /, ''))
     lines.push(`${trouble[0]?.toUpperCase()}${trouble.slice(1)}`)
   }
-  const output = lines.join('\n')
+  // Troubles first: an event or a problem has the beginning only.
+  const output = [...lines, ...reached].join('\n')
   const notes = `To ${others.map(({ host }) => host).join(', ') || 'nobody yet'}${troubles.map((each) => `; ${each}`).join('')}`
   return { status: troubles.length === 0 ? 'passing' : 'warning', output, notes, hearings }
 }

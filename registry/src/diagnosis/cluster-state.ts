@@ -7,7 +7,7 @@ import { isHealthy } from '../agent/datacenters/lookup.ts'
 import { agentLevels } from '../agent/levels/agent-levels.ts'
 import { syncFaultOf } from '../agent/members/sync-faults.ts'
 import type { AclSurface, MembersSurface, NoticesSurface, SelfSurface } from '../agent/surface.ts'
-import { drainingOutput, isUnconfirmed, notAnsweredYetOutput } from '../container-marks.ts'
+import { drainingOutput, isUnconfirmed, notAnsweredYetOutput, startingOutput } from '../container-marks.ts'
 import type { Isolation } from '../gossip/isolation.ts'
 import { addressText } from '../io/address.ts'
 import {
@@ -258,9 +258,9 @@ function hostState(
   }
 }
 
-/** The words of the registrator stay: they say that a container is being stopped, or was not seen yet. */
+/** The words of the registrator stay: they say that a container starts, is being stopped, or was not seen yet. */
 const withoutOutput = (check: Check): Check =>
-  ['', drainingOutput, notAnsweredYetOutput].includes(check.output) || isUnconfirmed(check)
+  ['', drainingOutput, notAnsweredYetOutput, startingOutput].includes(check.output) || isUnconfirmed(check)
     ? check
     : { ...check, output: '' }
 
@@ -348,13 +348,25 @@ export class ChangeTimes {
     return this.#all.get(keyOf(node, id))
   }
 
+  /** Of a check that waits for a container's start, which is no event: when its instance was registered, or it last turned. */
+  startBegan(check: Check): number {
+    const registered = this.#all.get(keyOf(check.node, registration(check.serviceId)))
+    return Math.max(registered ?? Number.NEGATIVE_INFINITY, this.checkTurned(check) ?? Number.NEGATIVE_INFINITY)
+  }
+
   /** Read only when something is wrong. */
   get #all(): ReadonlyMap<string, number> {
     if (this.#times !== undefined) return this.#times
     this.#times = new Map()
     for (const event of this.#events) {
-      const check = event.kind === 'maintenance' ? maintenanceCheck(event.instance) : event.check
-      if (event.kind !== 'member-failed' && check === '') continue
+      const { kind, instance } = event
+      const check =
+        kind === 'maintenance'
+          ? maintenanceCheck(instance)
+          : kind === 'service-registered'
+            ? registration(instance)
+            : event.check
+      if (kind !== 'member-failed' && check === '') continue
       const key = keyOf(event.node, check)
       if (!this.#times.has(key)) this.#times.set(key, event.at)
     }
@@ -364,4 +376,5 @@ export class ChangeTimes {
 
 const maintenanceCheck = (instance: string) =>
   instance === '' ? nodeMaintenanceId : `${serviceMaintenancePrefix}${instance}`
+const registration = (instance: string) => `\0${instance}`
 const keyOf = (node: string, check: string) => JSON.stringify([folded(node), check])

@@ -44,4 +44,4 @@ export function namesInsteadOfPort(
 }
 
 /** Says why a container has no name, on a host of `scripts/join.sh`. */
-export const explainCommand = 'docker exec rollcall-registrator-1 registrator explain CONTAINER'
+export const explainCommand = 'registrator explain CONTAINER'

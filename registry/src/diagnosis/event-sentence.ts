@@ -1,9 +1,10 @@
 /** An event of the cluster as a sentence with its cause. */
 
-import { drainingOutput } from '../container-marks.ts'
-import type { ClusterEvent } from '../model.ts'
+import { drainingOutput, startedCause, startingOutput } from '../container-marks.ts'
+import { type ClusterEvent, privateNetworkService } from '../model.ts'
+import { causeInWords } from '../words/event-causes.ts'
 import { shownCause } from '../words/secrets.ts'
-import { maintenanceReason, type Tone } from './health.ts'
+import { maintenanceReason, quotedCheck, type Tone } from './health.ts'
 import { instanceName } from './instance-names.ts'
 import { hostLink, keyAddress, policyLink, roleLink, serviceLink, tokenAddress } from './links.ts'
 import { link, type Phrase, time } from './phrase.ts'
@@ -112,8 +113,16 @@ export const isCrash = ({ cause }: ClusterEvent) => /exited with code (?!(?:0|13
 /** An agent of a newer build may have written `disk-full`. */
 const unknownWords = (kind: string) => `reported "${kind.replaceAll('-', ' ')}"`
 
-function checkStory({ status, check, checkName, count }: ClusterEvent): Story {
-  const name: Phrase = { span: 'name', text: checkName === '' ? check : checkName }
+/** Of a container with a HEALTHCHECK. Events that say it waits are from below level 7. */
+export const isStart = ({ cause }: ClusterEvent) => cause === startingOutput || cause === startedCause
+
+function checkStory(event: ClusterEvent): Story {
+  const { status, check, checkName, count } = event
+  if (isStart(event)) {
+    if (status === 'passing') return story('good', 'passes its first health check')
+    return story(undefined, 'waits for its first health check')
+  }
+  const name = quotedCheck({ name: checkName, id: check })
   switch (status) {
     case 'passing':
       if (count > 1) return story('warn', 'failed its check ', name, ' and passes it again')
@@ -146,15 +155,17 @@ function detailsOf(event: ClusterEvent, tokenLink: TokenLink): Phrase[] {
 /** For what agents write on their own. */
 const ownWords: ReadonlyMap<string, string> = new Map([
   [drainingOutput, 'its container is being stopped'],
+  [startingOutput, ''],
+  [startedCause, ''],
   ['Agent alive and reachable', ''],
   ['Agent not live or unreachable', 'it answers no other agent'],
 ])
 
 /** With the instance that it is about: a host may have several of a service. */
 function causeOf({ cause, service, instance }: ClusterEvent): string {
-  const words = ownWords.get(cause) ?? maintenanceReason({ notes: shownCause(cause) })
+  const words = ownWords.get(cause) ?? maintenanceReason({ notes: causeInWords(shownCause(cause)) })
   const name = instanceName(instance)
-  if (name === service || words.includes(name)) return words
+  if (name === service || service === privateNetworkService || words.includes(name)) return words
   return words === '' ? name : `${name}: ${words}`
 }
 

@@ -8,7 +8,9 @@ import type { Problem } from './problems/problem.ts'
 export function headline({ services }: ClusterState, { length }: readonly Problem[]): string {
   if (length > 0) return `${spelled(length)} ${length === 1 ? 'thing needs' : 'things need'} attention`
   if (services.size === 0) return 'Ready for the first service'
-  return [...services.values()].some(({ unchecked }) => unchecked > 0) ? 'Everything runs' : 'Everything answers'
+  // Without a problem, an instance that does not answer is one that starts.
+  const isSure = [...services.values()].every((each) => each.unchecked === 0 && each.answering === each.instances)
+  return isSure ? 'Everything answers' : 'Everything runs'
 }
 
 export function summary({ hosts, services, servers: { voters, spare } }: ClusterState): string {

@@ -1,6 +1,6 @@
 /** The health of an instance or a host in one word, with the check that decides it. */
 
-import { drainingOutput, isUnconfirmed, notAnsweredYetOutput } from '../container-marks.ts'
+import { drainingOutput, isStarting, isUnconfirmed, notAnsweredYetOutput } from '../container-marks.ts'
 import { isMaintenance, worstStatus } from '../health/worst-status.ts'
 import { type Check, consulServiceId, type Instance, serfHealthId } from '../model.ts'
 
@@ -13,7 +13,7 @@ export function toneOf(status: string): Tone {
 
 export interface Health {
   tone: Tone
-  /** `passing`, `stopping`, `in maintenance`, `host silent`, or the status of the worst check. */
+  /** `passing`, `starting`, `stopping`, `in maintenance`, `host silent`, or the status of the worst check. */
   word: string
   /** The check that decides; undefined while all pass. */
   cause: Check | undefined
@@ -33,6 +33,10 @@ export function healthOf(checks: readonly Check[]): Health {
   if (maintenance !== undefined) return { tone: 'warn', word: 'in maintenance', cause: maintenance }
   const stopping = checks.find(({ status, output }) => status === 'critical' && output === drainingOutput)
   if (stopping !== undefined) return { tone: 'warn', word: 'stopping', cause: stopping }
+  // Its other checks cannot pass yet. A failure of its host is one all the same.
+  const starting = checks.find(isStarting)
+  const isHostWell = checks.every(({ serviceId, status }) => serviceId !== '' || status !== 'critical')
+  if (starting !== undefined && isHostWell) return { tone: 'warn', word: 'starting', cause: starting }
   const word = worstStatus(checks)
   return {
     tone: toneOf(word),
@@ -40,6 +44,9 @@ export function healthOf(checks: readonly Check[]): Health {
     cause: checks.find(({ status }) => toneOf(status) === toneOf(word) && status !== 'passing'),
   }
 }
+
+/** Within a sentence, where a name of several words would read as a part of it. */
+export const quotedCheck = ({ name, id }: Pick<Check, 'name' | 'id'>): string => `"${name || id}"`
 
 /** In DNS, but nothing shows that its program answers. */
 export const unchecked: Health = { tone: 'good', word: 'runs, not checked', cause: undefined }

@@ -8,7 +8,7 @@ import type { Millis } from '../model.ts'
 /** `undefined` and `false` stand for nothing. */
 export type Phrase = string | Span | undefined | false | readonly Phrase[]
 
-export type Span = Moment | Link | { span: 'code' | 'name' | 'aside'; text: Phrase }
+export type Span = Moment | Link | { span: 'code' | 'aside'; text: Phrase }
 
 export interface Link {
   span: 'link'

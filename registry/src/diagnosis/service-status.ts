@@ -89,7 +89,7 @@ function instanceShape({ node, service, checks }: Instance, times: ChangeTimes) 
 
 /** What the health in one word does not say. */
 function reasonOf(word: string, { id, name, output, notes }: Instance['checks'][number]): string {
-  if (word === 'host silent' || word === 'stopping') return ''
+  if (word === 'host silent' || word === 'stopping' || word === 'starting') return ''
   if (word === 'in maintenance') return outputLine(maintenanceReason({ notes }))
   return [name || id, outputLine(output)].filter((text) => text !== '').join(': ')
 }

@@ -7,7 +7,7 @@ const at = Date.UTC(2026, 10, 22, 10)
 const sender = { node: 'host1', datacenter: 'dc1' }
 const news = (more: Partial<ProblemNews> = {}): ProblemNews => ({
   ...{ id: 'dead/services/redis', state: 'new', status: 'critical', title: 'redis does not answer' },
-  ...{ detail: 'Its only instance, on host1, fails its check docker.', since: at - minute, times: 1 },
+  ...{ detail: 'Its only instance, on host1, fails its check "docker".', since: at - minute, times: 1 },
   ...more,
 })
 const message = (...all: ProblemNews[]): NotificationMessage => ({ id: '7c9e', at, by: 'host1', news: all })
@@ -32,7 +32,7 @@ describe('formats of messages', () => {
           State: 'over',
           Status: 'critical',
           Title: 'redis does not answer',
-          Detail: 'Its only instance, on host1, fails its check docker.',
+          Detail: 'Its only instance, on host1, fails its check "docker".',
           Since: '2026-11-22T09:59:00Z',
           Until: '2026-11-22T10:13:00Z',
           Seconds: 840,
@@ -52,7 +52,7 @@ describe('formats of messages', () => {
       Tags: 'rotating_light',
       'X-Sequence-ID': '7c9e',
     })
-    assert.equal(body, 'Its only instance, on host1, fails its check docker.\ndc1, told by host1')
+    assert.equal(body, 'Its only instance, on host1, fails its check "docker".\ndc1, told by host1')
     const long = webhookPayload('ntfy', message(...Array(40).fill(news({ detail: 'ä'.repeat(900) }))), sender)
     assert.ok(Buffer.byteLength(long.body) <= 4_096)
     assert.match(long.body, /ä…\ndc1, told by host1$/)

@@ -686,6 +686,19 @@ describe('Thesis §3.10: leadership transfer', () => {
     assert.deepEqual(cluster.leaders, ['b'])
   })
 
+  it('is told from an election after silence', () => {
+    const cluster = Cluster.led(['a', 'b', 'c'])
+    cluster.act('a', (raft) => raft.transferLeadership('b', cluster.now))
+    cluster.settle(200)
+    assert.deepEqual(cluster.raft('b').predecessor, { id: 'a', handedOver: true })
+    cluster.isolate('b')
+    cluster.settle(10 * electionTimeoutMin)
+    assert.deepEqual(
+      cluster.leaders.map((id) => cluster.raft(id).predecessor),
+      [{ id: 'b', handedOver: false }],
+    )
+  })
+
   it('is given up after an election timeout', () => {
     const cluster = Cluster.led(['a', 'b', 'c'])
     cluster.isolate('b')

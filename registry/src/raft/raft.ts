@@ -68,6 +68,11 @@ export const raftOptionsDefault: Omit<RaftOptions, 'id' | 'random'> = {
 
 type MessageOf<T extends Message['type']> = Extract<Message, { type: T }>
 
+export interface Predecessor {
+  id: ServerId
+  handedOver: boolean
+}
+
 export class Raft {
   readonly id: ServerId
   readonly #options: RaftOptions
@@ -82,6 +87,8 @@ export class Raft {
   #lastAcknowledgement = { term: 0, round: 0, match: 0 }
   /** Candidate and pre-candidate: the answers so far. */
   #votes = new Map<ServerId, boolean>()
+  /** The last other server that was known to lead, and whether it asked for the latest election. Decides nothing. */
+  #predecessor: Predecessor | undefined
   #leaderHeardAt: Millis | undefined
   /** A vote before this time would break a promise given to a leader. */
   #noVoteBefore: Millis
@@ -142,6 +149,10 @@ export class Raft {
   /** As the leader: the servers whose votes elected it. */
   get electedBy(): ServerId[] {
     return this.#role === 'leader' ? [...this.#votes].flatMap(([id, granted]) => (granted ? [id] : [])) : []
+  }
+  /** As the leader: the one before it. Undefined: that was this server, or none since it started. */
+  get predecessor(): Predecessor | undefined {
+    return this.#predecessor
   }
   get commit(): Index {
     return this.#log.commit
@@ -514,6 +525,8 @@ export class Raft {
     if (before.role === 'leader') this.#electionDeadline = now + this.#electionTimeout()
     this.#role = 'follower'
     this.#leader = leader
+    if (leader !== '') this.#predecessor = { id: leader, handedOver: false }
+    else if (before.role === 'leader') this.#predecessor = undefined
     this.#votes.clear()
     if (before.role !== 'follower' || before.leader !== leader) this.#reportRole()
   }
@@ -594,6 +607,7 @@ export class Raft {
 
   #becomeCandidate(now: Millis, transfer: boolean): void {
     this.#takeover = undefined
+    if (transfer) this.#predecessor &&= { ...this.#predecessor, handedOver: true }
     this.#term++
     this.#vote = this.id
     this.#role = 'candidate'

@@ -1,7 +1,7 @@
 /** The observable state of a replica. */
 import type { Index, Millis, Term } from '../model.ts'
 import type { Configuration, Role, Server, ServerId } from '../raft/message.ts'
-import type { Raft } from '../raft/raft.ts'
+import type { Predecessor, Raft } from '../raft/raft.ts'
 import type { Wal } from './wal.ts'
 
 /** Live: each property returns the current value. */
@@ -12,6 +12,8 @@ export interface ReplicaStatus {
   readonly leader: ServerId
   /** As the leader: the servers whose votes elected it. */
   readonly electedBy: readonly ServerId[]
+  /** As the leader: the one before it, if that was another server. */
+  readonly predecessor: Predecessor | undefined
   /** `host:port`, '' if unknown. */
   readonly leaderAddress: string
   readonly commit: Index
@@ -65,6 +67,9 @@ export function statusOf({ raft, wal, now, ledUntil, applied, waiting, addressOf
     },
     get electedBy() {
       return raft.electedBy
+    },
+    get predecessor() {
+      return raft.predecessor
     },
     get leaderAddress() {
       return raft.leader === '' ? '' : addressOf(raft.leader)

@@ -4,18 +4,19 @@
  */
 
 import { isDeepStrictEqual } from 'node:util'
-import type { Level } from '../levels.ts'
-import type {
-  Check,
-  CheckId,
-  CheckResult,
-  Index,
-  Node,
-  NodeDefinition,
-  NodeName,
-  RaftIndexes,
-  Service,
-  ServiceDefinition,
+import { type Level, newerApiLevel } from '../levels.ts'
+import {
+  type Check,
+  type CheckId,
+  type CheckResult,
+  type Index,
+  type Node,
+  type NodeDefinition,
+  type NodeName,
+  type RaftIndexes,
+  type Service,
+  type ServiceDefinition,
+  serfHealthId,
 } from '../model.ts'
 import { ChangeIndexes, type ChangeIndexesState } from './change-indexes.ts'
 import type { Command, Result } from './command.ts'
@@ -90,7 +91,7 @@ export class Catalog {
       if (service !== undefined) this.#removeService(index, service)
     } else if (command.checkId !== undefined) {
       const check = this.rows.check(node.name, command.checkId)
-      if (check !== undefined) this.#removeCheck(index, check)
+      if (check !== undefined) this.#removeCheckAlone(index, check)
     } else {
       this.#removeNode(index, node)
     }
@@ -167,6 +168,15 @@ export class Catalog {
       this.#healthChanged(index, before)
     }
     this.#healthChanged(index, after)
+  }
+
+  /** Its instance or node stays, so a failure ends here, and the events say so. Registrators end a pause of a container this way. */
+  #removeCheckAlone(index: Index, check: Check): void {
+    if (this.#dependents.level() >= newerApiLevel && check.id !== serfHealthId) {
+      const after = { ...check, status: 'passing', output: 'the check was removed' }
+      this.#dependents.changed({ type: 'check', before: check, after })
+    }
+    this.#removeCheck(index, check)
   }
 
   #removeCheck(index: Index, check: Check): void {

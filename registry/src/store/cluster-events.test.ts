@@ -2,6 +2,8 @@
 import assert from 'node:assert/strict'
 import { pack } from 'msgpackr/pack'
 import { bytesOf, check, EventLog, Log, node, service, session, sessionUuid } from '../../test/store/samples.ts'
+import { startedCause, startingOutput } from '../container-marks.ts'
+import { newerApiLevel } from '../levels.ts'
 import type { CheckResult, ClusterEvent } from '../model.ts'
 import { eventsLevel } from './cluster-events.ts'
 import type { Command } from './command.ts'
@@ -18,6 +20,22 @@ const register = (checks: CheckResult[], more = {}): Command => ({
 })
 
 describe('the log of cluster events', () => {
+  it('has the verdict on the start of a container, good or bad, and not the wait for it', () => {
+    const told = (level: number, verdict: CheckResult) => {
+      const log = new EventLog(level)
+      log.tell(register([webCheck('critical')], { service: web }))
+      for (const each of [webCheck('critical', startingOutput), verdict]) log.tell(register([each]))
+      return log.events.flatMap(({ kind, status, cause }) => (kind === 'check-changed' ? `${status}: ${cause}` : []))
+    }
+    assert.deepEqual(told(newerApiLevel, webCheck('passing', 'PONG')), [`passing: ${startedCause}`])
+    assert.deepEqual(told(newerApiLevel, webCheck('critical', 'refused')), ['critical: refused'])
+    // As older builds, which apply the same log.
+    assert.deepEqual(told(newerApiLevel - 1, webCheck('passing', 'PONG')), [
+      'passing: PONG',
+      `critical: ${startingOutput}`,
+    ])
+  })
+
   it('tells when, where and why an instance came and went', () => {
     const log = new EventLog()
     log.tell(register([serfHealth()]))
@@ -182,6 +200,7 @@ describe('the log of cluster events', () => {
     const bytes = events.reduce((sum, event) => sum + pack(Object.values(event)).length, 0)
     assert.ok(events.length > 5000 && events.length <= 10_000, `${events.length} events`)
     assert.ok(bytes < 2 * 1024 * 1024, `${bytes} bytes`)
+    assert.equal(log.store.clusterEvents().completeSince, events.findLast(({ kind }) => kind === 'check-changed')?.at)
     assert.equal(events.at(-1)?.kind, 'service-registered')
     assert.ok(events.every(({ cause }) => cause.length <= 200))
   })

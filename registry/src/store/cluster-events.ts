@@ -16,7 +16,7 @@ import type { Level } from '../levels.ts'
 import type { ClusterEvent, ClusterEventKind, Index, Millis } from '../model.ts'
 import type { EventDraft } from './state-changes.ts'
 import { folded, separator, Table } from './table.ts'
-import type { Indexed } from './view.ts'
+import type { EventRows } from './view.ts'
 import type { Watchers } from './watchers.ts'
 
 /** From this level on, commands say when and why they were written, and events are derived from them. */
@@ -78,9 +78,12 @@ export class ClusterEvents {
     return { rows, second: this.#second }
   }
 
-  newestFirst(): Indexed<Iterable<ClusterEvent>> {
+  newestFirst(): EventRows {
     const { rows } = this.state()
-    return { index: rows.last()?.index ?? 1, value: { [Symbol.iterator]: () => rows.rowsFromLast() } }
+    // Changes of checks that had half of the log have lost their oldest, and may have less now: repetitions are folded.
+    const wasCrowded = this.#checkChanges.size > rowsMax / 3 || this.#checkBytes > bytesMax / 3
+    const completeSince = (wasCrowded ? this.#checkChanges : rows).first()?.at
+    return { index: rows.last()?.index ?? 1, value: { [Symbol.iterator]: () => rows.rowsFromLast() }, completeSince }
   }
 
   /**

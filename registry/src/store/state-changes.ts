@@ -6,7 +6,8 @@
  * The words made here are part of the replicated state: agents of all builds that share a level must write the same.
  */
 import { isDeepStrictEqual } from 'node:util'
-import { drainingOutput } from '../container-marks.ts'
+import { drainingOutput, isStarting, startedCause } from '../container-marks.ts'
+import { type Level, newerApiLevel } from '../levels.ts'
 import {
   type Check,
   type ClusterEvent,
@@ -51,13 +52,13 @@ export type EventDraft = Pick<ClusterEvent, 'kind'> &
 const keysMax = 5
 
 /** @param cause why the command was written; '' if it does not say */
-export function eventsOf(changes: readonly StateChange[], cause: string): EventDraft[] {
+export function eventsOf(changes: readonly StateChange[], cause: string, level: Level): EventDraft[] {
   const left = new Set<NodeName>()
-  return changes.flatMap((change) => eventOf(change, cause, left))
+  return changes.flatMap((change) => eventOf(change, cause, left, level))
 }
 
 /** @param left members that the command has removed so far: their services and checks went with them */
-function eventOf(change: StateChange, cause: string, left: Set<NodeName>): EventDraft | EventDraft[] {
+function eventOf(change: StateChange, cause: string, left: Set<NodeName>, level: Level): EventDraft | EventDraft[] {
   switch (change.type) {
     case 'service':
       return serviceEvent(change.before, change.after, cause)
@@ -66,7 +67,7 @@ function eventOf(change: StateChange, cause: string, left: Set<NodeName>): Event
       return left.has(before.node) || isConsul(before) ? [] : instanceEvent('service-deregistered', before, cause)
     }
     case 'check':
-      return checkEvent(change.before, change.after, cause)
+      return checkEvent(change.before, change.after, cause, level)
     case 'check-removed': {
       const { before } = change
       return isMaintenance(before) && !left.has(before.node) ? maintenanceEvent('maintenance-ended', before, cause) : []
@@ -132,11 +133,13 @@ function news(before: Service, after: Service): string {
   )
 }
 
-function checkEvent(before: Check | undefined, after: Check, cause: string): EventDraft | [] {
+function checkEvent(before: Check | undefined, after: Check, cause: string, level: Level): EventDraft | [] {
   const { id, status, output } = after
   if (id === serfHealthId) return memberEvent(before, after, cause)
   if (isMaintenance(after)) return before === undefined ? maintenanceEvent('maintenance', after, after.notes) : []
-  if (after.serviceId === consulServiceId || !hasTurned(before, after)) return []
+  // That a container waits for its first health check is no event. The verdict is one, though a failure leaves the status as it is.
+  const starts = (check: Check | undefined) => level >= newerApiLevel && check !== undefined && isStarting(check)
+  if (after.serviceId === consulServiceId || starts(after) || !(starts(before) || hasTurned(before, after))) return []
   const isDraining = status !== 'passing' && output === drainingOutput
   const words = output === '' || (isDraining && cause !== '') ? cause : output
   return {
@@ -145,7 +148,7 @@ function checkEvent(before: Check | undefined, after: Check, cause: string): Eve
     check: id,
     checkName: after.name,
     status,
-    cause: words,
+    cause: starts(before) && status === 'passing' ? startedCause : words,
   }
 }
 

@@ -8,7 +8,6 @@ import { assert, TooNew } from '../errors.ts'
 import { firstLevel, type Level, newestLevel } from '../levels.ts'
 import type {
   Check,
-  ClusterEvent,
   ConfigEntry,
   Index,
   Instance,
@@ -53,7 +52,7 @@ import { missingSession, normalizedId, Sessions } from './sessions.ts'
 import { readSnapshot, SnapshotReader, type StoreState, writeSnapshot } from './snapshot.ts'
 import { eventsOf, type StateChange } from './state-changes.ts'
 import { applyTransaction, readTransaction } from './txn.ts'
-import type { CatalogView, Indexed, KeysSnapshot, Location, StateExport, StoreView, Topic } from './view.ts'
+import type { CatalogView, EventRows, Indexed, KeysSnapshot, Location, StateExport, StoreView, Topic } from './view.ts'
 import { Watchers } from './watchers.ts'
 import { WriteDeduplication } from './write-deduplication.ts'
 
@@ -386,7 +385,7 @@ export class Store implements StoreView {
     return this.#hasDefaultChecks
   }
 
-  clusterEvents(): Indexed<Iterable<ClusterEvent>> {
+  clusterEvents(): EventRows {
     return this.#clusterEvents.newestFirst()
   }
 
@@ -441,7 +440,7 @@ export class Store implements StoreView {
     const changes = this.#changes
     this.#changes = undefined
     if ('value' in result && result.value) {
-      this.#clusterEvents.add(index, at, eventsOf(changes, cause), this.#level < aclLevel ? '' : by)
+      this.#clusterEvents.add(index, at, eventsOf(changes, cause, this.#level), this.#level < aclLevel ? '' : by)
     }
     return result
   }

@@ -219,7 +219,12 @@ export interface EventReads {
    * What happened in the cluster, the newest first; at level 3 and above (`eventsLevel`). The rows are those of this moment, and
    * are looked up as they are taken, so taking the first few costs little. Watch topic `clusterEvents`.
    */
-  clusterEvents(): Indexed<Iterable<ClusterEvent>>
+  clusterEvents(): EventRows
+}
+
+export interface EventRows extends Indexed<Iterable<ClusterEvent>> {
+  /** Wall clock: no later event has been dropped to make room. Undefined while there is none. */
+  completeSince: number | undefined
 }
 
 /** The whole. Code that needs one of the parts above takes that. */

@@ -77,16 +77,17 @@ export function body(page: Page, section: Section | undefined, state: FrameState
 <header><a class="brand" href="./">Rollcall</a>
 <nav aria-label="Pages"><ul>${names.map(link)}</ul></nav>
 <form role="search" action="search" data-live><input type="hidden" name="go" value="1"><input type="search" name="q" value="${shown.search}" placeholder="Search" aria-label="Search services, hosts, tags and keys" aria-keyshortcuts="/" autocomplete="off" spellcheck="false"></form>
-<p class="live" id="live" role="status" data-build="${build}"><span id="connection"></span><span class="wide">${datacenter} · </span>${leaderText(state)}</p>${reader && readerLink(reader, shown)}</header>
-${staleness(state)}${section !== undefined && reader && limits(reader, shown)}
+<p class="live" id="live" role="status" data-build="${build}"><span id="connection"></span>${datacenter}<span class="wide">${leaderText(state)}</span></p>${reader && readerLink(reader, shown)}</header>
+${staleness(state, section)}${section !== undefined && reader && limits(reader, shown)}
 <p class="notice bad" id="lost" data-own hidden>${mark('bad')} <span><strong role="alert">${state.agent} does not answer.</strong> Shown is what it said <span class="age"></span> ago. This page goes on by itself as soon as the agent is back.</span></p>
 <main id="main" tabindex="-1">${page.content}</main>
+<footer id="zone" class="soft" data-own></footer>
 ${keys}`
 }
 
 function leaderText({ leader, reader }: FrameState): string {
-  if (reader?.extent === 'nothing') return 'signed out'
-  return leader === '' ? 'no leader' : `${leader} leads`
+  if (reader?.extent === 'nothing') return ' · signed out'
+  return leader === '' ? '' : ` · ${leader} leads`
 }
 
 /** Leads back to the page that is shown. */
@@ -94,7 +95,7 @@ const signInAddress = (shown: ShownAddress) => address('sign-in', { to: shown.ad
 
 function readerLink({ signIn, name }: Reader, shown: ShownAddress): Html {
   if (signIn === 'present')
-    return html`<a class="reader" href="sign-in" title="What this token may do, and the way out">${name}</a>`
+    return html`<a class="reader" href="sign-in" title="${name}: what this token may do, and the way out">${name}</a>`
   return html`<a class="reader" href="${signInAddress(shown)}">Sign in</a>`
 }
 
@@ -112,9 +113,9 @@ const keys = html`<p class="unseen" id="said" role="status" data-own></p>
 <dl><dt><kbd>/</kbd></dt><dd>search everything</dd><dt><kbd>g</kbd> <kbd>s</kbd></dt><dd>go to Services; the first letter of each page works</dd><dt><kbd>j</kbd> <kbd>k</kbd></dt><dd>next and previous row</dd><dt><kbd>?</kbd></dt><dd>this list</dd></dl>
 <form method="dialog"><label><input type="checkbox" checked> Keys are on</label> <button>Close</button></form></dialog>`
 
-/** A line above everything while this agent may show what is no longer so. */
-function staleness({ agent, leader, isFounding }: FrameState): Html | undefined {
-  if (leader !== '' || isFounding) return undefined
+/** A line above everything while this agent may show what is no longer so. Overview and Cluster say it themselves. */
+function staleness({ agent, leader, isFounding }: FrameState, section: Section | undefined): Html | undefined {
+  if (leader !== '' || isFounding || section === 'Overview' || section === 'Cluster') return undefined
   return html`<p class="notice warn" role="status">${mark('warn')} <span><strong>The cluster has no leader that ${agent} can reach.</strong> Shown is what ${agent} knew last. Names still resolve; nothing can be written. <a href="cluster">See the servers</a></span></p>`
 }
 

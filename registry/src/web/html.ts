@@ -33,8 +33,6 @@ function spanHtml(span: Span): Html {
       return html`<a href="${span.address}">${span.text}</a>`
     case 'code':
       return html`<code>${span.text}</code>`
-    case 'name':
-      return html`<b>${span.text}</b>`
     case 'aside':
       return html`<em>${span.text}</em>`
   }

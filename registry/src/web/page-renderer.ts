@@ -15,6 +15,7 @@ export interface RenderedPage extends Pick<Page, 'topics' | 'title'> {
   /** The content of `<body>`. */
   body: Html
   polled: boolean
+  outdatedAt: number | undefined
   isIncomplete: boolean
   status: 200 | 403 | 404 | 500
 }
@@ -118,6 +119,7 @@ export class PageRenderer {
       body: body(page, definition?.section, frameState(access, this.#services.build), { address, search }),
       topics: page.topics,
       polled: page.polled === true,
+      outdatedAt: page.outdatedAt,
       isIncomplete: page.isIncomplete === true,
       status: page.status ?? 200,
     }

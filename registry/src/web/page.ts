@@ -45,6 +45,8 @@ export interface Page {
   topics: readonly Topic[]
   /** It also depends on something that has no topic, like members of the gossip pools: rendered every second. */
   polled?: boolean
+  /** Wall clock: it has an axis of time, and is rendered again then. */
+  outdatedAt?: number
   /** An answer that it needs did not come in time: a browser that shows more keeps that for some seconds. */
   isIncomplete?: boolean
   /** Default: 200. */

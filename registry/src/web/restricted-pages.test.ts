@@ -1,6 +1,6 @@
 /** Pages for tokens that may see a part: they neither show more, nor take what is hidden for a failure. */
 import assert from 'node:assert/strict'
-import { service } from '../../test/store/samples.ts'
+import { check, service } from '../../test/store/samples.ts'
 import { guardedPage } from '../../test/web/guarded-page.ts'
 import { AclNotFound } from '../errors.ts'
 
@@ -24,6 +24,23 @@ describe('pages for a token that may see a part', () => {
     assert.match(await text('search?q=billing'), /Nothing is called “billing”/)
     assert.match(await text('services'), /web/)
     assert.match(await text('services/billing'), /“reader” may not read the service billing/)
+  })
+
+  it('have nothing of a hidden host in the history of a service', async () => {
+    const historyFor = async (rules: string) => {
+      const { node, text } = await withServices(`${rules} service "web" { policy = "read" }`)
+      Object.assign(node.options.clock, { wall: () => 1000 })
+      const checks = [check('up', { serviceId: 'web', status: 'critical', output: 'refused' })]
+      node.apply({
+        type: 'catalog.register',
+        node: { ...node.node, id: '', name: 'other' },
+        service: service('web'),
+        checks,
+      })
+      return /History ([^.]*)/.exec(await text('services/web'))?.[1]
+    }
+    assert.equal(await historyFor(hosts), 'Failed in part once')
+    assert.equal(await historyFor('node "golden" { policy = "read" }'), 'Answered without a failure')
   })
 
   it('answer DNS questions about what it may read', async () => {

@@ -32,6 +32,12 @@ export class TimeZone {
     return new Intl.DateTimeFormat('en-GB', { timeZone: this.#name, ...style }).format(at).replace(',', '')
   }
 
+  /** `UTC`, `UTC+1`, `UTC-3:30`, as `registry events` has it. */
+  offsetText(at: number): string {
+    const text = new Intl.DateTimeFormat('en', { timeZone: this.#name, timeZoneName: 'shortOffset' }).format(at)
+    return text.replace(/^.*GMT(\+0$)?/, 'UTC')
+  }
+
   /** The moment of a local time, or of one in RFC 3339. Undefined: the text is neither. */
   parse(text: string): number | undefined {
     const moment = parseRfc3339(text.replace(/^(.{16})Z$/, '$1:00Z'))

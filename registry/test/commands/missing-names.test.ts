@@ -171,7 +171,7 @@ describe('a name that is asked for in vain', () => {
     assert.deepEqual(await titles(), ['web does not answer'])
     assert.match(
       (await listed()).join(),
-      /Its only instance is left out of DNS: the check up on host1 is critical: refused/,
+      /Its only instance is left out of DNS: the check "up" on host1 is critical: refused/,
     )
     keepAsking(4 * minute, 'db.service.consul')
     const state = clusterState(node.surface)

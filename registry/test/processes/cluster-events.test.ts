@@ -30,7 +30,10 @@ describe('events of a cluster', () => {
       })
     }
     const [election] = await events(leader, '&kind=leader-elected')
-    assert.match(election?.Cause ?? '', /^elected in term \d+ by host\d(, host\d)? and itself$/)
+    assert.match(
+      election?.Cause ?? '',
+      /^(host\d was no longer heard as the leader; )?elected in term \d+ by host\d(, host\d)? and itself$/,
+    )
   })
 
   it('reach a follower once each, also while its agent restarts and the leader is killed', async () => {

@@ -67,7 +67,7 @@ describe('a cluster that protects itself', () => {
     assert.doesNotMatch(again.output, /Management token/)
     await one.put('k', 'without a token')
     await until('the client is named', async () =>
-      / 127\.0\.0\.1 +at host1 +\d+ requests/.test((await secure()).output),
+      / 127\.0\.0\.1 +at host1 +\d+ requests?/.test((await secure()).output),
     )
 
     const status = async () =>

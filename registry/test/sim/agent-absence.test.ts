@@ -24,7 +24,7 @@ async function cluster(clients = ['c1']) {
       .join(' ')
   await world.runFor(6000)
   assert.equal(inDns(), names.toSorted().join(' '))
-  const problems = (at = 's1') => clusterProblems(clusterState(agent(at)), new ChangeTimes(agent(at).view))
+  const problems = (at = 's1') => clusterProblems(clusterState(agent(at)), new ChangeTimes(agent(at).view), 0)
   const powerCut = async (back: readonly string[]) => {
     for (const name of names) agents.down(name, false)
     for (const name of back) agents.start(name)

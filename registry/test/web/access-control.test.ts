@@ -5,6 +5,8 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
 import { until } from '../../../test/until.ts'
+import { readArchive } from '../../src/http/archive.ts'
+import { compression } from '../../src/io/node-compression.ts'
 import { Cluster } from '../processes/cluster.ts'
 import { launchChromium } from './chromium.ts'
 import { faultsOn } from './page-faults.ts'
@@ -90,6 +92,22 @@ describe('the web page under access control', () => {
       assert.deepEqual(somebody.complaints, [])
       await somebody.leave()
     }
+  })
+
+  it('saves a snapshot for the secret of a token, and says why not for another one', async () => {
+    const page = await visitor.open(agent, 'cluster')
+    await signIn(page, management)
+    const ask = async (secret: string) => {
+      await page.getByLabel('Secret of your token').fill(secret)
+      await page.getByRole('button', { name: 'Download a snapshot' }).click()
+    }
+    await ask('wrong')
+    await page.getByText('There is no snapshot: ACL not found').waitFor()
+    await until('the refusal in the console', () => visitor.complaints.length > 0)
+    assert.match(visitor.complaints.shift() ?? '', /status of 403/)
+    const [download] = await Promise.all([page.waitForEvent('download'), ask(management)])
+    assert.equal(download.suggestedFilename(), 'rollcall-dc1.snap')
+    assert.ok((await readArchive(await download.createReadStream(), compression)).Index > 0)
   })
 
   it('shows all tabs what the last sign-in may read, and never mixes two', async () => {

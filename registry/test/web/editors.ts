@@ -45,6 +45,22 @@ export function editors(site: () => Site): void {
     })
   }
 
+  it('type at once into the present value, and save with Ctrl+Enter', async () => {
+    const { browser, agent } = site()
+    const visitor = await Visitor.arrive(browser)
+    await agent.put('edited/quick', 'one')
+    const page = await visitor.open(agent, 'keys/edit?key=edited/quick')
+    await page.locator('textarea:focus').waitFor()
+    await agent.put('edited/quick', 'two')
+    await until('the form to follow', async () => (await page.getByLabel('Value').inputValue()) === 'two')
+    await page.keyboard.press('End')
+    await page.keyboard.type(' get')
+    await page.keyboard.press('Control+Enter')
+    await heading(page, 'quick is two get')
+    assert.deepEqual(visitor.complaints, [])
+    await visitor.leave()
+  })
+
   it('keep what they typed when they search, or jump to the content', async () => {
     const { browser, agent } = site()
     const visitor = await Visitor.arrive(browser)

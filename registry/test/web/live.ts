@@ -55,7 +55,8 @@ export function live(site: () => Site): void {
     const { agent } = site()
     const page = await visitor.open(agent, 'services')
     await page.getByText('Live ·').waitFor()
-    const row = page.getByRole('row', { name: 'redis' })
+    // Services that fail stay above a new one.
+    const row = page.locator(`tr[id="${await page.locator('tbody tr').last().getAttribute('id')}"]`)
     await row.hover()
     const before = await row.boundingBox()
     const total = page.locator('.sub')

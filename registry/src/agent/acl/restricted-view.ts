@@ -9,7 +9,6 @@ import { PermissionDenied } from '../../errors.ts'
 import type { Level } from '../../levels.ts'
 import type {
   Check,
-  ClusterEvent,
   ConfigEntry,
   Index,
   Instance,
@@ -34,7 +33,16 @@ import type { NoticeList } from '../../store/notices.ts'
 import type { Operation, OperationError, OperationResult, ReadOperation } from '../../store/operation.ts'
 import { hiddenToken } from '../../store/prepared-queries.ts'
 import type { ReplacementProgress } from '../../store/replacement.ts'
-import type { CatalogView, Indexed, KeysSnapshot, Location, StateExport, StoreView, Topic } from '../../store/view.ts'
+import type {
+  CatalogView,
+  EventRows,
+  Indexed,
+  KeysSnapshot,
+  Location,
+  StateExport,
+  StoreView,
+  Topic,
+} from '../../store/view.ts'
 import type { TokenAccess } from '../surface.ts'
 import { isNamed, need, refusedOperations, storedQueryNeed } from './command-permissions.ts'
 import { missingForEntry } from './config-permissions.ts'
@@ -266,9 +274,9 @@ export class RestrictedView implements StoreView {
     throw new PermissionDenied(undefined, query.by === 'id' ? lookedUp(needed, '') : needed)
   }
 
-  clusterEvents(): Indexed<Iterable<ClusterEvent>> {
-    const { index, value } = this.#view.clusterEvents()
-    return { index, value: filtered(value, (event) => this.#rows.event(event)) }
+  clusterEvents(): EventRows {
+    const all = this.#view.clusterEvents()
+    return { ...all, value: filtered(all.value, (event) => this.#rows.event(event)) }
   }
 
   lockDelays(): LockDelay[] {

@@ -31,6 +31,18 @@ describe('the leader tells', () => {
     assert.equal((told[1] as { cause: string }).cause, 'elected in term 6')
   })
 
+  it('why the former leader does not lead any more', async () => {
+    const causes: unknown[] = []
+    for (const handedOver of [true, false]) {
+      const now = { ...leadership, predecessor: { id: 'id-host2', handedOver } }
+      await new LeaderEvents().tell(now, async (command) => causes.push('cause' in command && command.cause))
+    }
+    assert.deepEqual(causes, [
+      'host2 handed over; elected in term 4 by host3 and itself',
+      'host2 was no longer heard as the leader; elected in term 4 by host3 and itself',
+    ])
+  })
+
   it('which servers were added and removed since, and tries again what could not be written', async () => {
     const events = new LeaderEvents()
     await events.tell(leadership, async () => {})

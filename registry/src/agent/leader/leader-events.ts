@@ -5,6 +5,7 @@
  */
 import type { Member, NodeName, Term } from '../../model.ts'
 import type { Configuration, ServerId } from '../../raft/message.ts'
+import type { Predecessor } from '../../raft/raft.ts'
 import { eventsLevel } from '../../store/cluster-events.ts'
 import type { Command } from '../../store/command.ts'
 import type { StoreView } from '../../store/view.ts'
@@ -13,6 +14,7 @@ interface Leadership {
   term: Term
   self: ServerId
   electedBy: readonly ServerId[]
+  predecessor?: Predecessor | undefined
   configuration: Pick<Configuration, 'servers'>
   /** Of the LAN pool. */
   members: readonly Member[]
@@ -45,11 +47,19 @@ export class LeaderEvents {
   }
 }
 
-function election({ term, self, electedBy }: Leadership, names: ReadonlyMap<ServerId, NodeName>): Happening {
+function election(leadership: Leadership, names: ReadonlyMap<ServerId, NodeName>): Happening {
+  const { term, self, electedBy } = leadership
   const nameIn = (id: ServerId) => names.get(id) ?? id
   const voters = electedBy.filter((id) => id !== self).map(nameIn)
   const cause = `elected in term ${term}${voters.length === 0 ? '' : ` by ${voters.sort().join(', ')} and itself`}`
-  return { type: 'event.add', kind: 'leader-elected', node: nameIn(self), cause }
+  return { type: 'event.add', kind: 'leader-elected', node: nameIn(self), cause: reason(leadership) + cause }
+}
+
+/** Why there was an election, as the beginning of its cause. */
+function reason(leadership: Leadership): string {
+  if (leadership.predecessor === undefined) return ''
+  const { id, handedOver } = leadership.predecessor
+  return `${nameOf(id, leadership) ?? 'the former leader'} ${handedOver ? 'handed over' : 'was no longer heard as the leader'}; `
 }
 
 function* differences(

@@ -294,9 +294,9 @@ export class LeaderLoop {
 
   async #tellEvents(): Promise<void> {
     const { forward, pools, replica, self, view } = this.#options
-    const { term, electedBy, configuration } = replica.status
+    const { term, electedBy, predecessor, configuration } = replica.status
     const members = pools.members('lan')
-    await this.#events.tell({ term, self, electedBy, configuration, members, view }, (command) =>
+    await this.#events.tell({ term, self, electedBy, predecessor, configuration, members, view }, (command) =>
       forward.proposeOwn(command),
     )
   }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { SimulatedDisk } from '../../../test/sim/disk.ts'
-import { notAnsweredYetOutput } from '../../container-marks.ts'
+import { notAnsweredYetOutput, startingOutput } from '../../container-marks.ts'
 import { checkRegistration } from '../../http/registration.ts'
 import type { Io, ProbeOutcome } from '../../io/io.ts'
 import { Random } from '../../io/random.ts'
@@ -161,9 +161,9 @@ describe('anti-entropy', () => {
     assert.equal(differences({ ...waiting, checks: [failing] }, there()).length, 1)
   })
 
-  it('does not delay the output with which a default check begins to count, or ceases to', () => {
+  it('does not delay the output with which a default check begins to count or ceases to, nor the end of a start', () => {
     const store = new Store()
-    for (const output of [notAnsweredYetOutput, 'connected', notAnsweredYetOutput]) {
+    for (const output of [notAnsweredYetOutput, 'connected', notAnsweredYetOutput, startingOutput, 'refused']) {
       sync(store, here({ services: [web], checks: [{ ...check, output }], outputMayWait: () => true }))
       assert.equal(store.node('host1').value?.checks[0]?.output, output)
     }

@@ -7,7 +7,7 @@
  * never stands in for a token that exists and is denied.
  */
 
-import { notAnsweredYetOutput } from '../../container-marks.ts'
+import { notAnsweredYetOutput, startingOutput } from '../../container-marks.ts'
 import { AclNotFound, NoLeader, PermissionDenied, Refused, Stopped } from '../../errors.ts'
 import type { Log } from '../../io/io.ts'
 import { type Level, newerApiLevel, newestLevel } from '../../levels.ts'
@@ -141,8 +141,10 @@ function checkDifferences(
     rows.delete(check.id)
     if (belongsToLeader(check) || written.has(check.id)) continue
     if (row !== undefined && same(checkFields(check, local.level), checkFields(row, local.level))) {
-      // The first output says why the check is as it is, and that of a default check whether it counts.
-      const isUrgent = row.output === '' || [row.output, check.output].includes(notAnsweredYetOutput)
+      // The first output says why the check is as it is, that of a default check whether it counts, and Docker's whether a start has failed.
+      const isUrgent =
+        row.output === '' ||
+        [row, check].some(({ output }) => output === notAnsweredYetOutput || output === startingOutput)
       if (row.output === check.output || (!isUrgent && local.outputMayWait(check.id))) continue
     }
     steps.push({

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { Client, type ClusterEventShape } from '../../client/client.ts'
+import { startingOutput } from '../../container-marks.ts'
 import type { Invocation } from '../command.ts'
 import { events } from './events.ts'
 
@@ -46,6 +47,15 @@ describe('events', () => {
       '2026-01-31 03:05:07  host1  lock on leader lost',
       '2026-01-31 03:05:07  host1  of-tomorrow',
     ])
+  })
+
+  it('calls a start no failure, and has calls of the API in words', async () => {
+    const { lines } = await printed([
+      event('check-changed', { CheckName: 'Docker', Status: 'critical', Cause: startingOutput }),
+      event('maintenance-ended', { Cause: 'PUT /v1/agent/maintenance from 10.0.0.7' }),
+    ])
+    assert.match(lines[1] ?? '', / Docker starting /)
+    assert.match(lines[2] ?? '', / requested through the API from 10\.0\.0\.7$/)
   })
 
   it('keeps one line each, whatever names hold', async () => {

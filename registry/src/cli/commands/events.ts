@@ -1,8 +1,10 @@
 /** `events`: what happened in the cluster. With -f it goes on, whatever becomes of the agent meanwhile. [door] */
 import type { ClusterEventShape } from '../../api/shapes.ts'
 import { nextIndex, type QueryOptions, type ReadResult, UnexpectedAnswer } from '../../client/client.ts'
+import { startingOutput } from '../../container-marks.ts'
 import { type ClusterEventKind, clusterEventKinds, type Index, type Millis } from '../../model.ts'
 import { oneLine } from '../../one-line.ts'
+import { causeInWords } from '../../words/event-causes.ts'
 import { datacenterFlag, staleFlag } from '../agent-connection.ts'
 import type { Command, Invocation } from '../command.ts'
 import { interruptSignal, timing } from '../command-timing.ts'
@@ -132,7 +134,7 @@ function happening(event: ClusterEventShape): string {
     'service-registered': `${instance} registered`,
     'service-changed': `${instance} changed`,
     'service-deregistered': `${instance} deregistered`,
-    'check-changed': `${instance === '' ? '' : `${instance}: `}${CheckName || CheckID} ${Status}`,
+    'check-changed': `${instance === '' ? '' : `${instance}: `}${CheckName || CheckID} ${event.Cause === startingOutput && Status === 'critical' ? 'starting' : Status}`,
     draining: `${instance} draining`,
     maintenance: `${instance || 'host'} in maintenance`,
     'maintenance-ended': `${instance || 'host'} out of maintenance`,
@@ -167,7 +169,7 @@ function happening(event: ClusterEventShape): string {
 
 function why({ Kind, Cause, Count, Since, By = '' }: ClusterEventShape): string {
   const repeated = Count === 1 || Kind === 'events-skipped' ? '' : `(${Count} times since ${localTime(Since)})`
-  return [Cause, By && `(by token ${By})`, repeated].filter((part) => part !== '').join(' ')
+  return [causeInWords(Cause), By && `(by token ${By})`, repeated].filter((part) => part !== '').join(' ')
 }
 
 function localTime(time: string): string {

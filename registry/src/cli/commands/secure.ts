@@ -1,9 +1,11 @@
 /** `secure`: follows a running cluster from open to protected, and makes its first management token. */
+
 import type { SecurityShape } from '../../api/shapes.ts'
 import { UnexpectedAnswer } from '../../client/client.ts'
 import type { Millis } from '../../model.ts'
 import { aclLevel } from '../../store/acl-commands.ts'
 import { securityStages } from '../../store/cluster-security.ts'
+import { count } from '../../words/counts.ts'
 import { type Command, columns, type Invocation } from '../command.ts'
 import { timing } from '../command-timing.ts'
 
@@ -146,7 +148,7 @@ function clientsWithoutToken({ Stage: stage, ClientsWithoutToken: clients }: Sec
   const rows = named.map((each) => [
     `  ${each.Address}`,
     `at ${each.Node}`,
-    `${each.Requests} requests`,
+    count(each.Requests, 'request'),
     each.Program || 'unknown program',
   ])
   const own = clients.some(({ Program }) => ownContainer.test(Program))

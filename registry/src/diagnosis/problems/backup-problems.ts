@@ -24,7 +24,12 @@ export function backupProblems(agent: string, { backup, clock }: Pick<OwnFacts, 
       tone: isOverdue ? 'bad' : 'warn',
       title: isOverdue ? `The backup of ${agent} is overdue` : `The backup of ${agent} has failed`,
       detail: phrase`${error !== undefined && `The last attempt failed${outputEnd(error)} `}${former}`,
-      next: { address: 'cluster', label: 'See the cluster', command: 'registry snapshot save backup.snap', on: agent },
+      next: {
+        address: 'cluster',
+        label: 'See the cluster',
+        command: 'registry snapshot save - >backup.snap',
+        on: agent,
+      },
     },
   ]
 }

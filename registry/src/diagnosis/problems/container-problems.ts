@@ -43,7 +43,7 @@ function about({ host, service, since }: HostNotice, command: string) {
 const logsOf = ({ subject }: Notice) => `docker logs --tail 20 ${shellWord(subject)}`
 const containerAddress = ({ host, subject }: HostNotice) => `${hostAddress(host.node.name)}:${subject}`
 
-function endOf({ facts }: Notice): string {
+export function endOf({ facts }: Notice): string {
   if (facts.outOfMemory !== undefined) return 'ran out of memory'
   return facts.exitCode === '137' ? 'was killed' : `exited with ${facts.exitCode ?? 'an error'}`
 }
@@ -77,10 +77,7 @@ function crashLoop(notice: HostNotice, hosts: ClusterState['hosts']): Problem {
 function refusal(notice: HostNotice): Problem {
   const { service, subject, host, reason } = notice
   return {
-    ...about(
-      notice,
-      `docker exec "$(docker ps -qf name=registrator | head -1)" registrator explain ${shellWord(subject)}`,
-    ),
+    ...about(notice, `registrator explain ${shellWord(subject)}`),
     id: `unregistered/${containerAddress(notice)}`,
     title: `${service} on ${host.node.name} is not registered`,
     detail: `The agent refuses its container ${subject}${outputEnd(reason)} The registrator goes on trying.`,

@@ -1,11 +1,11 @@
 /** Hosts that are silent, cannot write, are in maintenance or fail a check of their own, each with what that does to its instances. */
 
 import { cutOffCheckId, type SyncFault } from '../../agent/members/sync-faults.ts'
-import type { NodeName } from '../../model.ts'
+import type { Check, NodeName } from '../../model.ts'
 import { count, shortened } from '../../words/counts.ts'
 import { shellWord } from '../../words/shell-word.ts'
 import type { ChangeTimes, ClusterState, HostState } from '../cluster-state.ts'
-import { maintenanceReason, registratorFault } from '../health.ts'
+import { maintenanceReason, quotedCheck, registratorFault } from '../health.ts'
 import { address, hostAddress } from '../links.ts'
 import { outputEnd } from '../output-line.ts'
 import { phrase, time } from '../phrase.ts'
@@ -139,7 +139,7 @@ function unwellHost(host: HostState): Problem {
     tone: tone === 'bad' ? 'bad' : 'warn',
     title: isMaintained
       ? `${node.name} is in maintenance`
-      : `${node.name} ${cause?.status === 'critical' ? 'fails' : 'has a warning from'} its check ${cause?.name || cause?.id}`,
+      : `${node.name} ${cause?.status === 'critical' ? 'fails' : 'has a warning from'} its check ${quotedCheck(cause as Check)}`,
     detail: [
       text.trim() !== '' && `${isMaintained ? 'The reason' : 'It says'}${outputEnd(text)} `,
       effectOn(instances),

@@ -1,14 +1,15 @@
 /**
  * Instances that do not pass, by service: none answers, some are out of DNS, are being stopped, in maintenance, or have a warning.
- * What is wrong with a whole host or its registrator is one problem there, and its instances do not appear here.
+ * What is wrong with a whole host or its registrator is one problem there, and its instances do not appear here. Neither does a
+ * container that waits for its first health check, unless that takes very long.
  */
 
-import { isUnconfirmed } from '../../container-marks.ts'
-import type { Check } from '../../model.ts'
+import { isStarting, isUnconfirmed } from '../../container-marks.ts'
+import type { Check, Millis } from '../../model.ts'
 import { count, shortened } from '../../words/counts.ts'
 import { shellWord } from '../../words/shell-word.ts'
 import type { ChangeTimes, ClusterState, HostState, InstanceState, ServiceCounts } from '../cluster-state.ts'
-import { type Health, healthOf, isHeartbeat, maintenanceReason, registratorFault } from '../health.ts'
+import { type Health, healthOf, isHeartbeat, maintenanceReason, quotedCheck, registratorFault } from '../health.ts'
 import { address, hostAddress, serviceAddress } from '../links.ts'
 import { outputEnd } from '../output-line.ts'
 import { type Phrase, phrase, time } from '../phrase.ts'
@@ -39,7 +40,11 @@ interface InstanceProblems {
   warnings: Problem[]
 }
 
-export function instanceProblems(state: ClusterState, times: ChangeTimes): InstanceProblems {
+/** Docker ends most starts sooner, but a registrator that is gone does not tell. */
+const startMax: Millis = 10 * 60_000
+
+/** @param now wall clock */
+export function instanceProblems(state: ClusterState, times: ChangeTimes, now: Millis): InstanceProblems {
   const kinds: Record<'failing' | 'planned' | 'warnings', Unwell[]> = { failing: [], planned: [], warnings: [] }
   const registrators = new Map<HostState, InstanceState[]>()
   for (const host of state.hosts) {
@@ -53,7 +58,9 @@ export function instanceProblems(state: ClusterState, times: ChangeTimes): Insta
         registrators.set(host, [...(registrators.get(host) ?? []), instance])
         continue
       }
-      const kind = critical.length === 0 ? 'warnings' : health.tone === 'bad' ? 'failing' : 'planned'
+      const isStart = health.cause !== undefined && isStarting(health.cause)
+      if (isStart && now - times.startBegan(health.cause as Check) < startMax) continue
+      const kind = critical.length === 0 ? 'warnings' : health.tone === 'bad' || isStart ? 'failing' : 'planned'
       kinds[kind].push({ host, instance, health })
     }
   }
@@ -128,11 +135,11 @@ function manyServices(groups: readonly Group[], kind: keyof typeof filters, what
 
 const manyDead = (groups: readonly Group[]) => manyServices(groups, 'dead', 'have no healthy instance')
 
-/** `It has failed its check docker for 4 minutes: connection refused.` */
+/** `It has failed its check "docker" for 4 minutes: connection refused.` */
 function failure(subject: string, { health }: Unwell, times: ChangeTimes): Phrase {
   const check = health.cause as Check
   const at = times.checkTurned(check)
-  const name = check.name || check.id
+  const name = quotedCheck(check)
   const words = at === undefined ? `fails its check ${name}` : phrase`has failed its check ${name} ${time(at, 'since')}`
   return phrase`${subject} ${words}${outputEnd(check.output)}`
 }
@@ -195,7 +202,7 @@ function plannedInstances(group: Group, times: ChangeTimes): Problem {
 function warnedInstances(group: Group, times: ChangeTimes): Problem {
   const { service, unwell } = group
   const [{ host, health, instance }] = unwell as [Unwell]
-  const { name, id, output } = health.cause as Check
+  const check = health.cause as Check
   const isOne = unwell.length === 1
   return {
     ...about('warning', group, times),
@@ -203,7 +210,7 @@ function warnedInstances(group: Group, times: ChangeTimes): Problem {
     title: isOne
       ? `${service} on ${host.node.name} has a warning`
       : `${count(unwell.length, 'instance')} of ${service} have a warning`,
-    detail: `It comes from the check ${name || id}${outputEnd(output)} DNS ${instance.isLeftOut ? 'leaves out' : 'still answers with'} ${isOne ? 'it' : 'them'}.`,
+    detail: `It comes from the check ${quotedCheck(check)}${outputEnd(check.output)} DNS ${instance.isLeftOut ? 'leaves out' : 'still answers with'} ${isOne ? 'it' : 'them'}.`,
   }
 }
 

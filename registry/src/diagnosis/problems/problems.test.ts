@@ -51,7 +51,7 @@ describe('problems', () => {
     reader.register({ name: 'host1', services: [{ name: 'redis', checks: [failing] }] })
     assert.match(
       await attention(reader),
-      /redis does not answer Its only instance, on host1, has failed its check docker since 1970-.* UTC: connection refused\. See the check$/,
+      /redis does not answer Its only instance, on host1, has failed its check "docker" since 1970-.* UTC: connection refused\. See the check$/,
     )
   })
   it('tell of instances that are out of DNS on purpose, with what answers instead', async () => {
@@ -86,7 +86,7 @@ describe('problems', () => {
     reader.register({ name: 'host1', checks: [disk], services: [{ name: 'web' }, { name: 'redis' }] })
     const text = await attention(reader)
     assert.match(text, /^One thing needs attention/)
-    assert.match(text, /host1 fails its check disk It says: full\. DNS leaves out its 2 instances\./)
+    assert.match(text, /host1 fails its check "disk" It says: full\. DNS leaves out its 2 instances\./)
   })
 
   it('are one row for many of a kind', async () => {
@@ -143,7 +143,10 @@ describe('problems', () => {
     const web = (id: string, checks: { id: string; status: string }[] = []) => ({ name: 'web', id, checks })
     const critical = (id: string) => web(id, [{ id: `${id}-up`, status: 'critical' }])
     reader.register({ name: 'host1', services: [critical('a'), critical('b'), web('c')] })
-    assert.match(await attention(reader), /2 of 3 instances of web are out of DNS One on host1 fails its check a-up\./)
+    assert.match(
+      await attention(reader),
+      /2 of 3 instances of web are out of DNS One on host1 fails its check "a-up"\./,
+    )
   })
 
   it('name agents that do not let this one in, ask for the name of another, or get no datagrams', async () => {

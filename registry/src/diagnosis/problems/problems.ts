@@ -19,7 +19,7 @@ import { registrationProblems } from './registration-problems.ts'
 
 /** Those of the cluster, and of this agent alone. */
 export function allProblems(agent: string, state: ClusterState, times: ChangeTimes, facts: OwnFacts): Problem[] {
-  return [...ownProblems(agent, facts), ...clusterProblems(state, times)]
+  return [...ownProblems(agent, facts), ...clusterProblems(state, times, facts.clock.wall())]
 }
 
 /** Those that only this agent knows. */
@@ -32,9 +32,9 @@ export function ownProblems(agent: string, facts: OwnFacts): Problem[] {
   ]
 }
 
-/** The worst first. */
-export function clusterProblems(state: ClusterState, times: ChangeTimes): Problem[] {
-  const { registrators, services, instances, planned, warnings } = instanceProblems(state, times)
+/** The worst first. @param now wall clock */
+export function clusterProblems(state: ClusterState, times: ChangeTimes, now: number): Problem[] {
+  const { registrators, services, instances, planned, warnings } = instanceProblems(state, times, now)
   const problems = [
     // First: on a host that they cut off, the leader and the other hosts only seem to be lost.
     ...dockerHostProblems(state),

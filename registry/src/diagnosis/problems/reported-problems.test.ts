@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { PageReader } from '../../../test/web/page-reader.ts'
+import { startingOutput } from '../../container-marks.ts'
 import { clusterState } from '../cluster-state.ts'
 import { reportedProblems } from './reported-problems.ts'
 
@@ -18,9 +19,19 @@ describe('problems for messages', () => {
       id: 'dead/services/a%26b',
       status: 'critical',
       title: 'a&b does not answer',
-      detail: 'Its only instance, on host1, has failed its check up since 1970-01-01 00:00:00 UTC.',
+      detail: 'Its only instance, on host1, has failed its check "up" since 1970-01-01 00:00:00 UTC.',
     })
     assert.match(read(reader, true).cluster[0]?.detail ?? '', /UTC: row 7 of customers\.$/)
+  })
+
+  it('do not include a container that waits for its first health check, for ten minutes', async () => {
+    const reader = new PageReader()
+    const starting = { id: 'Docker', status: 'critical', output: startingOutput }
+    reader.register({ name: 'host1', services: [{ name: 'db', checks: [failing, starting] }] })
+    assert.deepEqual(read(reader).cluster, [])
+    assert.match(await reader.read(''), /^Everything runs .* ! ?db ?starting /)
+    Object.assign(reader.node.options.clock, { wall: () => 10 * 60_000 })
+    assert.equal(read(reader).cluster[0]?.title, 'db does not answer')
   })
 
   it('are each by itself where the page folds many into one', () => {

@@ -33,7 +33,7 @@ export function reportedProblems(surface: ClusterSurface, state: ClusterState, f
   const faults = surface.poolFaults()
   const times = new ChangeTimes(surface.view)
   const problemsOf = (each: ClusterState) =>
-    clusterProblems(each, times).flatMap((problem) => reported(withRefusalReason(problem, faults)))
+    clusterProblems(each, times, facts.clock.wall()).flatMap((problem) => reported(withRefusalReason(problem, faults)))
   const shared = sharedState(surface, state)
   const all = problemsOf(shared)
   const unshared = shared === state ? [] : problemsOf(state).filter(({ id }) => !all.some((each) => each.id === id))

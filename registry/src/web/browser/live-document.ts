@@ -98,7 +98,8 @@ const isField = (element: Element): element is Field => element.matches('input, 
 
 /** Somebody types in it, or has typed. */
 function isTouched(field: Field): boolean {
-  if (field === document.activeElement) return true
+  // The editor of a key has the focus from the beginning.
+  if (field === document.activeElement && !(field instanceof HTMLTextAreaElement)) return true
   if (field instanceof HTMLSelectElement) {
     const given = [...field.options].findIndex(({ defaultSelected }) => defaultSelected)
     return field.selectedIndex !== Math.max(given, 0)

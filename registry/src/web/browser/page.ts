@@ -6,6 +6,7 @@ import { LiveConnection } from './live-connection.ts'
 import { hasBegunForm, LiveDocument } from './live-document.ts'
 import type { LiveMessage } from './live-source.ts'
 import { listenForShortcuts } from './shortcuts.ts'
+import { listenForSnapshots } from './snapshot-download.ts'
 import { tellTimeZone, writeTimes } from './times.ts'
 
 const stateInterval = 1_000
@@ -78,5 +79,6 @@ const script = document.querySelector<HTMLScriptElement>('script[data-worker]')
 const page = new LivePage(new URL(script?.dataset.worker ?? '', document.baseURI).href)
 listenForFilters((next) => page.show(next))
 listenForCopies()
+listenForSnapshots()
 tellTimeZone()
 listenForShortcuts()

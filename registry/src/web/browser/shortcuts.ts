@@ -1,6 +1,6 @@
 /**
  * Keys: `/` searches, `g` and the first letter of a page goes there, `j` and `k` move through rows, `?` lists them. One switch turns
- * them off, for people whose software types into pages (WCAG 2.1.4).
+ * them off, for people whose software types into pages (WCAG 2.1.4). Ctrl+Enter in a text field sends its form.
  */
 
 const storageKey = 'rollcall-shortcuts'
@@ -9,6 +9,7 @@ export function listenForShortcuts(): void {
   let isGoing = false
   addEventListener('keydown', (event) => {
     const { key, target, ctrlKey, metaKey, altKey } = event
+    if ((ctrlKey || metaKey) && key === 'Enter' && target instanceof HTMLTextAreaElement) target.form?.requestSubmit()
     if (ctrlKey || metaKey || altKey || isTyping(target)) return
     const wasGoing = isGoing
     isGoing = key === 'g' && !wasGoing

@@ -3,7 +3,7 @@
 import { ageText } from '../../words/age.ts'
 import { timeZoneCookie } from '../live/page-update.ts'
 
-const exact = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'medium' })
+const exact = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'long' })
 const clock = new Intl.DateTimeFormat('en-GB', { timeStyle: 'medium' })
 const day = new Intl.DateTimeFormat('en-GB', { weekday: 'short', hour: '2-digit', minute: '2-digit' })
 const date = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short', hour: '2-digit', minute: '2-digit' })
@@ -14,9 +14,10 @@ function clockText(at: Date, now: Date): string {
   return (age < 6 * 86_400_000 ? day : date).format(at).replace(',', '')
 }
 
-/** For the server, which tells events by their day. */
+/** For the server, which tells events by their day, and for the reader. */
 export function tellTimeZone(): void {
   const { timeZone } = exact.resolvedOptions()
+  document.getElementById('zone')?.append(`Times are those of this browser: ${timeZone}.`)
   const path = new URL(document.baseURI).pathname
   // biome-ignore lint/suspicious/noDocumentCookie: the Cookie Store API needs HTTPS
   document.cookie = `${timeZoneCookie}=${encodeURIComponent(timeZone)};path=${path};samesite=strict;max-age=31536000`
@@ -38,6 +39,6 @@ export function writeTimes(offset: number): void {
             ? `${ageText(age)} ago`
             : `for ${ageText(age)}`
     if (element.textContent !== text) element.textContent = text
-    if (element.title === '') element.title = exact.format(at)
+    if (element.title === '') element.title = `${exact.format(at)} · ${element.dateTime}`
   }
 }

@@ -39,7 +39,7 @@ class PageFeed {
   #version: string
   #rows: Rows | undefined
   #topics: readonly Topic[] = []
-  #isPolled = false
+  #outdatedAt = Number.POSITIVE_INFINITY
   #isChanged = true
   #incompletePages = 0
   #unwatch: (() => void)[] | undefined
@@ -55,8 +55,9 @@ class PageFeed {
     return this.#isChanged
   }
 
-  get isPolled(): boolean {
-    return this.#isPolled
+  /** Wall clock: the page changes then, also if none of its topics does. */
+  get outdatedAt(): number {
+    return this.#outdatedAt
   }
 
   get topics(): readonly Topic[] {
@@ -78,7 +79,7 @@ class PageFeed {
     const page = await renderer.render(address, this.#client)
     // A file, or a page that leads to another one: nobody looks at it.
     if (!('body' in page)) return undefined
-    this.#isPolled = page.polled
+    this.#outdatedAt = page.polled ? 0 : (page.outdatedAt ?? Number.POSITIVE_INFINITY)
     // The rights of the browser's token decide what is on the page.
     this.#topics = [...page.topics, { kind: 'acl' }]
     // A change while the page was rendered for the first time may be missing in it; later ones are watched for.
@@ -130,7 +131,7 @@ export async function* liveEvents(
         const present = renderer.frameStateFor(client)
         const isFrameChanged = !isDeepStrictEqual(frame, present)
         frame = present
-        for (const feed of feeds) if (isFrameChanged || feed.isPolled) feed.invalidate()
+        for (const feed of feeds) if (isFrameChanged || feed.outdatedAt <= clock.wall()) feed.invalidate()
       }
       for (const feed of feeds) {
         const update = await feed.update(renderer)

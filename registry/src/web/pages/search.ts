@@ -27,7 +27,7 @@ function searchResults({ view, query, surface }: PageContext): Page | Redirect {
   }
 }
 
-const hints = html`<h1>Search everything</h1><p class="sub">Part of a name is enough: of a service, a tag, a host, a container, a check, a key or a session. Addresses, settings of services and DNS names are found, too.</p>`
+const hints = html`<h1>Search everything</h1><p class="sub">Part of a name is enough: of a service, a tag, a host, a container, a check, a key or a session. Addresses, settings of services and DNS names are found, too. Services can be selected as on their page: <code>tag:v1</code>, <code>host:host1</code>, <code>meta.team:a</code>, <code>web|api</code>.</p>`
 
 function nothing(words: string, nearest: string | undefined): Html {
   return html`<h1>Nothing is called “${words}”</h1>

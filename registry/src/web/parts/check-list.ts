@@ -1,5 +1,6 @@
 /** Checks with their output, those that do not pass first. Those that pass are folded. */
 
+import { isStarting } from '../../container-marks.ts'
 import { toneOf } from '../../diagnosis/health.ts'
 import type { Check } from '../../model.ts'
 import { count } from '../../words/counts.ts'
@@ -14,12 +15,18 @@ interface CheckListOptions {
   placeOf(check: Check): Content
   /** When it turned, if that is known. */
   sinceOf?(check: Check): Content
+  /** The page has told why they fail: several are folded, too. */
+  isExplained?: boolean
 }
 
 export function checkList(checks: readonly Check[], options: CheckListOptions): Html {
   const failing = checks.filter(({ status }) => status !== 'passing')
   const passing = checks.filter(({ status }) => status === 'passing')
-  return html`${failing.length > 0 && list(failing, options)}
+  const folded =
+    options.isExplained &&
+    failing.length > 1 &&
+    html`<details id="failing-checks"><summary>${count(failing.length, 'check')} do not pass</summary>${list(failing, options)}</details>`
+  return html`${folded || (failing.length > 0 && list(failing, options))}
 ${passing.length > 0 && html`<details id="passing-checks"><summary>${count(passing.length, 'check')} ${passing.length === 1 ? 'passes' : 'pass'}</summary>${list(passing, options)}</details>`}`
 }
 
@@ -29,7 +36,8 @@ ${checks.length > checksMax && html`<p class="soft">${checksMax} of ${count(chec
 }
 
 function item(check: Check, { placeOf, sinceOf }: CheckListOptions): Html {
-  const { id, name, status, node, notes, output } = check
+  const { id, name, node, notes, output } = check
+  const status = isStarting(check) ? 'starting' : check.status
   const since = status === 'passing' ? undefined : sinceOf?.(check)
   return html`<li id="check-${node}/${id}">${mark(toneOf(status))}<div><b>${name || id}</b> ${status}${since !== undefined && [' ', since]} <span class="soft">· ${placeOf(check)}</span>
 ${notes !== '' && html`<p>${notes}</p>`}${checkOutput(output)}</div></li>`

@@ -7,6 +7,8 @@ export interface ColumnHead {
   isDescending?: boolean
   /** Left out on a phone. */
   isWide?: boolean
+  /** A click does not sort by it. */
+  isFixed?: boolean
 }
 
 /** @param addressOf the page, sorted by that column */
@@ -15,7 +17,7 @@ export function columnHeads<Name extends string>(
   sorted: Name,
   addressOf: (column: Name) => string,
 ): Html {
-  const cell = ([name, { title, isDescending, isWide }]: [string, ColumnHead]) =>
-    html`<th scope="col" ${isWide && html`class="wide"`} ${name === sorted && html`aria-sort="${isDescending ? 'descending' : 'ascending'}"`}><a href="${addressOf(name as Name)}">${title}</a></th>`
+  const cell = ([name, { title, isDescending, isWide, isFixed }]: [string, ColumnHead]) =>
+    html`<th scope="col" ${isWide && html`class="wide"`} ${name === sorted && html`aria-sort="${isDescending ? 'descending' : 'ascending'}"`}>${isFixed ? title : html`<a href="${addressOf(name as Name)}">${title}</a>`}</th>`
   return html`<thead><tr>${Object.entries<ColumnHead>(columns).map(cell)}</tr></thead>`
 }

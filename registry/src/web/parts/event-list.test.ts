@@ -1,6 +1,6 @@
 /** The sentences in which events are told. */
 import assert from 'node:assert/strict'
-import { drainingOutput } from '../../container-marks.ts'
+import { drainingOutput, startedCause, startingOutput } from '../../container-marks.ts'
 import type { ClusterEvent } from '../../model.ts'
 import { eventList } from './event-list.ts'
 
@@ -21,6 +21,8 @@ function told(one: ClusterEvent, about?: 'service' | 'host'): string {
 
 const web = { service: 'web', instance: 'web', node: 'host2' }
 const check = { ...web, check: 'c1', checkName: 'docker' }
+const ways = { node: 'host2', service: 'rollcall-network', instance: 'rollcall-network-10.210.2.0', checkName: 'Ways' }
+const reached = 'host1 (10.210.1.0/24) at 10.0.77.22:51820 since 2026-12-23T03:46:52Z, 0.0 MB received, 0.0 MB sent'
 
 const noReason = 'Maintenance mode is enabled for this node, but no reason was provided. This is a default message.'
 
@@ -31,18 +33,45 @@ describe('event list', () => {
       [event('service-deregistered', { ...web, cause: 'it exited' }), 'web on host2 ended — it exited'],
       [
         event('check-changed', { ...check, status: 'critical', cause: 'connection refused' }),
-        'web on host2 fails its check docker — connection refused',
+        'web on host2 fails its check "docker" — connection refused',
       ],
-      [event('check-changed', { ...check, status: 'passing' }), 'web on host2 passes its check docker again'],
-      [event('check-changed', { ...check, status: 'warning' }), 'web on host2 has a warning from its check docker'],
-      [event('check-changed', { ...check, status: 'odd' }), 'web on host2 has the status "odd" from its check docker'],
-      [event('check-changed', { node: 'host2', check: 'disk', status: 'critical' }), 'host2 fails its check disk'],
+      [event('check-changed', { ...check, status: 'passing' }), 'web on host2 passes its check "docker" again'],
+      [event('check-changed', { ...check, status: 'warning' }), 'web on host2 has a warning from its check "docker"'],
+      [
+        event('check-changed', { ...check, status: 'odd' }),
+        'web on host2 has the status "odd" from its check "docker"',
+      ],
+      [event('check-changed', { node: 'host2', check: 'disk', status: 'critical' }), 'host2 fails its check "disk"'],
       [
         event('draining', { ...check, cause: drainingOutput }),
         'web on host2 left DNS — its container is being stopped',
       ],
       [event('maintenance', { node: 'host2', cause: 'new disk' }), 'host2 went into maintenance — new disk'],
       [event('maintenance', { node: 'host2', cause: noReason }), 'host2 went into maintenance'],
+      [
+        event('check-changed', { ...check, status: 'critical', cause: startingOutput }),
+        'web on host2 waits for its first health check',
+      ],
+      [
+        event('check-changed', { ...check, status: 'passing', cause: startedCause }),
+        'web on host2 passes its first health check',
+      ],
+      [
+        event('maintenance-ended', { ...web, cause: 'PUT /v1/agent/service/maintenance/host2%3Aweb from 127.0.0.1' }),
+        'web on host2 came back from maintenance — requested through the API from 127.0.0.1',
+      ],
+      [
+        event('service-changed', { ...web, cause: 'PUT /v1/txn; new port 1' }),
+        'web on host2 changed — written into the catalog; new port 1',
+      ],
+      [
+        event('check-changed', { ...ways, status: 'passing', cause: `${reached} ${reached.slice(0, 60)}…` }),
+        'rollcall-network on host2 passes its check "Ways" again',
+      ],
+      [
+        event('check-changed', { ...ways, status: 'warning', cause: `${reached} host3 (10.210.3.0/24) is silent` }),
+        'rollcall-network on host2 has a warning from its check "Ways" — host3 (10.210.3.0/24) is silent',
+      ],
       [event('maintenance-ended', web), 'web on host2 came back from maintenance'],
       [event('member-joined', { node: 'host3' }), 'host3 joined'],
       [
@@ -86,7 +115,7 @@ describe('event list', () => {
     assert.equal(told(began, 'service'), 'Began on host2')
     assert.equal(
       told(event('check-changed', { ...check, status: 'critical' }), 'service'),
-      'Fails its check docker on host2',
+      'Fails its check "docker" on host2',
     )
     assert.equal(told(began, 'host'), 'web began')
     assert.equal(told(event('member-failed', { node: 'host3' }), 'host'), 'Failed')
@@ -96,11 +125,11 @@ describe('event list', () => {
     const turned = { ...check, count: 12, since: at - 60_000, cause: 'connection refused' }
     assert.equal(
       told(event('check-changed', { ...turned, status: 'critical' })),
-      'web on host2 fails its check docker — connection refused; turned 12 times since 2026-11-22 14:01:11 UTC',
+      'web on host2 fails its check "docker" — connection refused; turned 12 times since 2026-11-22 14:01:11 UTC',
     )
     assert.equal(
       told(event('check-changed', { ...turned, status: 'passing' })),
-      'web on host2 failed its check docker and passes it again — connection refused; turned 12 times since 2026-11-22 14:01:11 UTC',
+      'web on host2 failed its check "docker" and passes it again — connection refused; turned 12 times since 2026-11-22 14:01:11 UTC',
     )
   })
 

@@ -56,6 +56,11 @@ describe('the search', () => {
       größe: ['Keys: Größe'],
       'backup nightly': ['Sessions: nightly backup'],
       snapshot: ['Pages: Cluster'],
+      'tag:blue': ['Services: web'],
+      'host:host1 admin': ['Services: web-admin'],
+      'meta.image:nginx*': ['Services: web'],
+      'redis|admin': ['Services: redis, web-admin'],
+      'tag:blu': [],
     }
     for (const [words, groups] of Object.entries(cases)) assert.deepEqual(await found(reader, words), groups, words)
   })

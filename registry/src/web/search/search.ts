@@ -23,6 +23,7 @@ import type { CatalogReads, CatalogView, StoreView } from '../../store/view.ts'
 import { count } from '../../words/counts.ts'
 import { withoutSecrets } from '../../words/secrets.ts'
 import { findKeys } from '../pages/keys/key-search.ts'
+import { instanceFilter } from '../pages/services/service-search.ts'
 import { NameMatcher, type Rank, ranks } from './name-matcher.ts'
 import { ResultCollector, resultsMax, type SearchGroup, type SearchResult } from './search-group.ts'
 
@@ -34,17 +35,20 @@ export function search(surface: AgentSurface, words: string): SearchGroup[] {
   const catalog = view.catalogSnapshot()
   const services = new Map<ServiceName, Set<string>>()
   const instances = new ResultCollector('Instances')
+  const isSelected = instanceFilter(words)
+  const selected = new Set<ServiceName>()
   for (const instance of everyInstance(catalog)) {
     const service = withoutSecrets(instance.service)
     if (service.id === consulServiceId) continue
     const tags = services.get(service.name) ?? new Set()
     services.set(service.name, tags)
     for (const tag of service.tags) tags.add(tag)
+    if (!selected.has(service.name) && isSelected?.({ ...instance, service })) selected.add(service.name)
     const found = matchInstance(matcher, service)
     if (found !== undefined) instances.add(found.rank, () => instanceResult(service, found))
   }
   const groups = [
-    serviceGroup(matcher, services, surface),
+    serviceGroup(matcher, services, selected, surface),
     hostGroup(matcher, view),
     instances,
     keyGroup(view, matcher),
@@ -78,16 +82,17 @@ export function nearestName(view: StoreView, words: string): string | undefined 
   return nearestWord(words.trim().toLowerCase(), names)
 }
 
-/** @param services with their tags */
+/** @param services with their tags @param selected by the filter of the page Services, which knows `tag:v1` and `a|b` */
 function serviceGroup(
   matcher: NameMatcher,
   services: ReadonlyMap<ServiceName, ReadonlySet<string>>,
+  selected: ReadonlySet<ServiceName>,
   surface: SelfSurface & StateSurface,
 ): ResultCollector {
   const group = new ResultCollector('Services', address('services', { q: matcher.text }))
   const onlyPassing = surface.configuration().DNSOnlyPassing === true
   for (const [name, tags] of services) {
-    const rank = matcher.rank(name) ?? ([...tags].some((tag) => matcher.isIn(tag)) ? 'other' : undefined)
+    const rank = matcher.rank(name) ?? (selected.has(name) ? 'other' : undefined)
     if (rank === undefined) continue
     group.add(rank, () => {
       const { tone, words } = answers(surface.view.instances(name).value, onlyPassing)

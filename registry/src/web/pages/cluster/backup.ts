@@ -1,9 +1,11 @@
 /** How a snapshot of everything is taken and put back. */
+
 import type { AgentSurface } from '../../../agent/surface.ts'
 import type { BackupState, OwnFacts } from '../../../diagnosis/own-facts.ts'
 import { time } from '../../../diagnosis/phrase.ts'
+import { shellWord } from '../../../words/shell-word.ts'
 import { type Html, html } from '../../html.ts'
-import type { PageAccess } from '../../page-access.ts'
+import type { PageContext } from '../../page.ts'
 import { copyButton } from '../../parts/copy.ts'
 import { duration } from '../../parts/durations.ts'
 import type { ServersState } from './servers.ts'
@@ -12,20 +14,30 @@ import type { ServersState } from './servers.ts'
 export function backup(
   { hasLeader }: ServersState,
   { identity }: AgentSurface,
-  { token }: PageAccess,
+  { access: { token }, isConfidential }: Pick<PageContext, 'access' | 'isConfidential'>,
   { backup: saved }: Pick<OwnFacts, 'backup'>,
 ): Html | undefined {
   if (token !== undefined && !token.authorizer.allows('acl', 'write', '')) return undefined
   const file = `rollcall-${identity.datacenter}.snap`
+  const address = hasLeader ? '/v1/snapshot' : '/v1/snapshot?stale'
   const what = 'of all keys with their values, services, sessions and prepared queries, as they are at one moment'
-  // The API takes the secret of a token, which the browser does not have.
   const take =
     token === undefined
-      ? html`<a href="${hasLeader ? '/v1/snapshot' : '/v1/snapshot?stale'}" download="${file}">Download a snapshot</a> ${what}.`
-      : html`This takes a snapshot ${what}, and of tokens: ${copyButton(`registry snapshot save ${hasLeader ? '' : '-stale '}${file}`)}`
-  return html`<section><h2>Backup</h2><p>${take} Keep it as safe as the secrets in it.</p>
-${savedByItself(identity.name, saved?.())}
-<p>This puts it back, on all servers at once, and what was written since is gone: ${copyButton(`registry snapshot restore ${file}`)}</p></section>`
+      ? html`<a href="${address}" download="${file}">Download a snapshot</a> ${what}.`
+      : html`This takes a snapshot ${what}, and of tokens: ${copyButton(`registry snapshot save ${hasLeader ? '' : '-stale '}- >${shellWord(file)}`)}`
+  return html`<section><h2>Backup</h2><p>${take}</p>
+${token !== undefined && download(address, file, isConfidential)}
+<p>Keep it as safe as the secrets in it.</p>${savedByItself(identity.name, saved?.())}
+<p>This puts it back, on all servers at once, and what was written since is gone: ${copyButton(`registry snapshot restore - <${shellWord(file)}`)}</p></section>`
+}
+
+/**
+ * For `browser/snapshot-download.ts`. A snapshot has the secrets of all tokens, so the key of a sign-in must not be enough for one.
+ * The field has no name: the form itself sends nothing.
+ */
+function download(address: string, file: string, isConfidential: boolean): Html {
+  return html`<form class="tools scripted" id="snapshot" method="post" data-address="${address}" data-file="${file}"><input type="password" required placeholder="Secret of your token" aria-label="Secret of your token, once more" autocomplete="current-password"><button>Download a snapshot</button></form>
+<p id="snapshot-outcome" role="status" data-own></p>${!isConfidential && html`<p class="scripted">Over plain HTTP, secret and snapshot can be read on their way.</p>`}`
 }
 
 function savedByItself(agent: string, state: BackupState | undefined): Html {

@@ -118,6 +118,12 @@ describe('the page Cluster', () => {
     assert.match(ready, /registry operator levels -raise/)
   })
 
+  it('has commands that leave files to the shell, since `registry` may run in a container', async () => {
+    const text = await servers({ a: 'alive', b: 'failed', c: 'failed' }, { leader: () => '' }).read('cluster')
+    assert.match(text, /registry snapshot save -stale - >backup\.snap .* docker run --rm -it --volumes-from /)
+    assert.match(text, /registry snapshot restore - <rollcall-dc1\.snap /)
+  })
+
   it('says whether this agent saves snapshots by itself, and when it last did', async () => {
     const reader = servers({ a: 'alive' })
     assert.match(await reader.read('cluster'), /servers save snapshots by themselves\. golden does not\./)

@@ -17,7 +17,7 @@ import { versions } from './versions.ts'
 
 export const clusterPage: PageDefinition = { path: 'cluster', section: 'Cluster', render: cluster }
 
-async function cluster({ surface, view, access, services }: PageContext): Promise<Page> {
+async function cluster({ surface, view, access, services, isConfidential }: PageContext): Promise<Page> {
   const [state, levels, datacenters] = await Promise.all([
     serversState(surface),
     soon(surface, surface.levels.status(true)),
@@ -33,7 +33,7 @@ async function cluster({ surface, view, access, services }: PageContext): Promis
     content: html`<h1>${headline(state)}</h1><p class="sub">${summary(state, surface)}</p>
 ${!state.hasLeader && recoverySteps(state, name, surface.identity.server ? String(DataDir) : 'DIR')}
 ${state.servers.length > 0 && [html`<h2>Servers</h2>`, serverTable(state, view, clock.wall())]}
-<div class="two">${state.hasLeader && lossAdvice(state)}${backup(state, surface, access, services)}${mayOperate && versions(levels)}${facts(surface, datacenters, certificates?.().length ?? 0)}</div>`,
+<div class="two">${state.hasLeader && lossAdvice(state)}${backup(state, surface, { access, isConfidential }, services)}${mayOperate && versions(levels)}${facts(surface, datacenters, certificates?.().length ?? 0)}</div>`,
     topics: [{ kind: 'sessions' }],
     polled: true,
     isIncomplete: mayOperate && state.hasLeader && state.servers.some(({ report }) => report === undefined),

@@ -1,9 +1,12 @@
 /** What to do when servers are lost, for the state in which the cluster is: the steps of `docs/upgrade-and-recover.md`. */
 
 import { listed } from '../../../words/counts.ts'
+import { shellWord } from '../../../words/shell-word.ts'
 import { type Html, html } from '../../html.ts'
 import { copyButton } from '../../parts/copy.ts'
 import type { ServersState } from './servers.ts'
+
+const container = 'rollcall-registry-1'
 
 /** @param dataDirectory of this agent */
 export function recoverySteps(state: ServersState, agent: string, dataDirectory: string): Html {
@@ -16,8 +19,8 @@ export function recoverySteps(state: ServersState, agent: string, dataDirectory:
     )
   return steps(
     html`<li><b>Start ${listed(lost)} again.</b> As soon as ${needed} of the ${voters} servers run, everything goes on where it was: nothing that was acknowledged is lost. If they run, and <code>registry status</code> there names a leader, the fault is on ${agent}, and none of the following is needed.</li>
-<li><b>Meanwhile, save what ${agent} knows.</b> ${copyButton('registry snapshot save -stale backup.snap')}</li>
-<li><b>They cannot come back, since their disks are gone.</b> If one server is left, let it go on alone: stop its agent, then run this, which shows what it will do and asks. ${copyButton(`registry recover -data-dir ${dataDirectory}`)} Start the agent, and then others with empty data directories, which join it. What a lost server alone had acknowledged is lost with it.</li>
+<li><b>Meanwhile, save what ${agent} knows.</b> ${copyButton('registry snapshot save -stale - >backup.snap')}</li>
+<li><b>They cannot come back, since their disks are gone.</b> If one server is left, let it go on alone: stop its agent, then run this, which shows what it will do and asks. ${copyButton(`registry recover -data-dir ${shellWord(dataDirectory)}`)} On a host of <code>scripts/join.sh</code>, these two do both: ${copyButton(`docker stop ${container}`)}${copyButton(`docker run --rm -it --volumes-from ${container} --entrypoint registry rollcall/registry recover -data-dir=/data`)} Start the agent, and then others with empty data directories, which join it. What a lost server alone had acknowledged is lost with it.</li>
 <li><b>Several servers are left.</b> Stop all of them and write the same <code>raft/peers.json</code> into their data directories; <code>raft/peers.info</code> beside it says how.</li>`,
   )
 }

@@ -12,6 +12,7 @@ import type { CatalogReads, StoreView } from '../../../store/view.ts'
 import { count, listed } from '../../../words/counts.ts'
 import { shownTag } from '../../../words/secrets.ts'
 import { type Content, type Html, html } from '../../html.ts'
+import { copyButton } from '../../parts/copy.ts'
 import type { DnsAnswer, DnsSubject } from '../../web-dns.ts'
 
 /** Instances that are explained one by one. */
@@ -82,7 +83,7 @@ function serviceNotes(
     return [
       html`<li>No service is called <b>${service}</b>.${meant(near)}</li>`,
       ...underscoreNotes(service, domain),
-      html`<li>If its container runs, this says on that host why it is no service: <code>${explainCommand}</code></li>`,
+      html`<li>If its container runs, this says on that host why it is no service: ${copyButton(explainCommand)}</li>`,
     ]
   }
   const instances = view.instances(service).value

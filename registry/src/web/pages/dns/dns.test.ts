@@ -29,7 +29,7 @@ describe('the page DNS', () => {
     const text = await ask('web.service.consul')
     assert.match(text, /^web\.service\.consul leads to 1 of 2 instances/)
     assert.match(text, /;; NOERROR, authoritative ;; ANSWER SECTION: web\.service\.consul\. 0 IN A 10\.0\.0\.1 Why/)
-    assert.match(text, /10\.0\.0\.2:8080 is left out: the check up on host1 is critical: connection refused/)
+    assert.match(text, /10\.0\.0\.2:8080 is left out: the check "up" on host1 is critical: connection refused/)
   })
 
   it('does not say that a name is missing while its instances are only left out', async () => {

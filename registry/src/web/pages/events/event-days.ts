@@ -10,7 +10,7 @@ import type { TimeZone } from '../../time-zone.ts'
 /** @param moment that somebody asked for, and how many events come before it in the list */
 export function eventDays(
   events: readonly ClusterEvent[],
-  { zone, tokenLink }: { zone: TimeZone; tokenLink: TokenLink },
+  { zone, tokenLink, heading = 'h2' }: { zone: TimeZone; tokenLink: TokenLink; heading?: 'h2' | 'h3' },
   moment?: { at: number; place: number },
 ): Html[] {
   const parts: Html[] = []
@@ -26,7 +26,7 @@ export function eventDays(
     if (next === day) return
     endList()
     day = next
-    parts.push(html`<h2 id="day-${day}">${zone.dayText(at)}</h2>`)
+    parts.push(html`<${heading} id="day-${day}">${zone.dayText(at)}, ${zone.offsetText(at)}</${heading}>`)
   }
   const markMoment = (at: number) => {
     beginDay(at)

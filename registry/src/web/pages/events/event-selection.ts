@@ -1,6 +1,7 @@
 /** Which events the address of the page asks for, and how the API and the command line are asked for the same. */
 
-import { isCrash } from '../../../diagnosis/event-sentence.ts'
+import { startedCause, startingOutput } from '../../../container-marks.ts'
+import { isCrash, isStart } from '../../../diagnosis/event-sentence.ts'
 import { address } from '../../../diagnosis/links.ts'
 import { parseRfc3339, rfc3339Time } from '../../../go-time.ts'
 import type { ClusterEvent, ClusterEventKind } from '../../../model.ts'
@@ -24,7 +25,7 @@ export const eventGroups = {
     filter: [
       'Kind == "member-failed" or Kind == "lock-lost"',
       'Kind == "member-returned" and Count != 1',
-      'Kind == "check-changed" and (Status == "critical" or Count != 1)',
+      `Kind == "check-changed" and (Status == "critical" or Count != 1) and Cause != "${startingOutput}" and Cause != "${startedCause}"`,
       'Cause matches "exited with code [1-9]" and Cause not matches "code (130|143) "',
     ].join(' or '),
   },
@@ -60,7 +61,7 @@ export type EventGroupName = keyof typeof eventGroups
 export function isFailure(event: ClusterEvent): boolean {
   const { kind, status, count } = event
   if (isCrash(event)) return true
-  if (kind === 'check-changed') return status === 'critical' || count > 1
+  if (kind === 'check-changed') return (status === 'critical' || count > 1) && !isStart(event)
   return kind === 'member-failed' || kind === 'lock-lost' || (kind === 'member-returned' && count > 1)
 }
 

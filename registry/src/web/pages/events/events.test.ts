@@ -1,6 +1,7 @@
 /** The page Events: its headline, its filters, days in the reader's time zone, and the way to a moment. */
 import assert from 'node:assert/strict'
 import { PageReader } from '../../../../test/web/page-reader.ts'
+import { startingOutput } from '../../../container-marks.ts'
 import { eventGroups } from './event-selection.ts'
 
 const minute = 60_000
@@ -30,15 +31,24 @@ describe('the page Events', () => {
     const reader = night()
     reader.turn('host2', begin + 30 * minute, 'passing')
     const all = await reader.read('events')
-    assert.match(all, /^The last failure was at 2026-11-22 02:40:00 UTC host1 fails its check disk — no room/)
+    assert.match(all, /^The last failure was at 2026-11-22 02:40:00 UTC host1 fails its check "disk" — no room/)
     assert.match(await reader.read('events?host=host1'), /^host1 last failed at 2026-11-22 02:40:00 UTC/)
     assert.match(await reader.read('events?host=host2'), /^host2 has not failed since 2026-11-22 03:00:00 UTC/)
+  })
+
+  it('counts no start of a container as a failure, however many there are', async () => {
+    const reader = new EventReader()
+    for (const at of [0, 1, 2, 3].map((number) => begin + number * minute)) {
+      reader.turn('host1', at, 'critical', startingOutput)
+      reader.turn('host1', at + 1000, 'passing')
+    }
+    assert.match(await reader.read('events'), /^Nothing has failed [^✕]*$/)
   })
 
   it('shows what was around a moment, the nearest failure first', async () => {
     const text = await night().read('events?at=2026-11-22T02:45:00Z')
     assert.match(text, /^What happened around 2026-11-22 02:45:00 UTC The nearest failure, at 2026-11-22 02:40:00 UTC/)
-    const order = ['passes its check disk again', 'is the time you asked for', 'Sunday', 'fails its check', 'joined']
+    const order = ['passes its check "disk" again', 'is the time you asked for', 'Sunday', 'fails its check', 'joined']
     const list = text.slice(text.indexOf('Locks'))
     const places = order.filter((words) => words !== 'Sunday').map((words) => list.indexOf(words))
     assert.deepEqual(
@@ -50,9 +60,9 @@ describe('the page Events', () => {
 
   it('groups events by the day of the reader, whose times it understands', async () => {
     const reader = night()
-    assert.match(await reader.read('events'), /Sunday 22 November 2026/)
+    assert.match(await reader.read('events'), /Sunday 22 November 2026, UTC 02:50/)
     reader.client.timeZone = 'America/New_York'
-    assert.match(await reader.read('events'), /Saturday 21 November 2026/)
+    assert.match(await reader.read('events'), /Saturday 21 November 2026, UTC-5 /)
     assert.match(await reader.read('events?at=2026-11-21T21:45'), /^What happened around 2026-11-22 02:45:00 UTC/)
   })
 
@@ -62,10 +72,10 @@ describe('the page Events', () => {
       const text = await reader.read(`events?${query}`)
       return text.slice(text.indexOf('Access') + 6)
     }
-    assert.match(await rows('what=failures'), /^ Sunday [^✕]*✕host1 fails its check disk — no room The whole log/)
+    assert.match(await rows('what=failures'), /^ Sunday [^✕]*✕host1 fails its check "disk" — no room The whole log/)
     assert.match(await rows('what=hosts&host=HOST1'), /✓host1 joined The whole log/)
     assert.match(await rows('what=hosts&host=HOST1'), /registry events -node=HOST1 -kind=member-joined,/)
-    assert.match(await rows('since=5m'), /^ Sunday [^✓]*✓host1 passes its check disk again The whole log/)
+    assert.match(await rows('since=5m'), /^ Sunday [^✓]*✓host1 passes its check "disk" again The whole log/)
     assert.match(await rows("service=it's"), /^ Nothing fits\./)
     assert.match(await rows("service=it's"), /registry events '-service=it'\\''s'/)
   })
@@ -76,6 +86,8 @@ describe('the page Events', () => {
       reader.register({ name: 'host1', services: [{ name: id }] })
       reader.node.apply({ type: 'catalog.deregister', node: 'host1', serviceId: id, cause })
     }
+    for (const status of ['critical', 'passing', 'critical', 'passing', 'critical', 'passing'])
+      reader.turn('host2', begin + 30 * minute, status, status === 'critical' ? startingOutput : '')
     end('crashed', 'container a exited with code 1')
     end('killed', 'container b exited with code 137 (SIGKILL)')
     end('stopped', 'container c exited with code 143 (SIGTERM)')

@@ -25,6 +25,7 @@ import { copyButton } from '../../parts/copy.ts'
 import { eventList } from '../../parts/event-list.ts'
 import { healthMark } from '../../parts/marks.ts'
 import { tokenLinks } from '../../parts/token-names.ts'
+import { instanceTitle } from '../service/container-commands.ts'
 import { endpointOf } from '../service/instance-table.ts'
 import { advice } from './advice.ts'
 import { distances, facts, sessions } from './facts.ts'
@@ -81,7 +82,7 @@ function headline(host: HostState, times: ChangeTimes): Content {
   }
   if (health.word === 'in maintenance' || health.word === 'joining') return `${node.name} is ${health.word}`
   if (health.tone !== 'good')
-    return `${node.name} ${health.cause?.status === 'critical' ? 'fails' : 'has a warning from'} its check ${health.cause?.name || health.cause?.id}`
+    return `${node.name} ${health.cause?.status === 'critical' ? 'fails' : 'has a warning from'} its check "${health.cause?.name || health.cause?.id}"`
   const out = instances.filter(({ isLeftOut }) => isLeftOut).length
   if (out === 0) return `${node.name} answers`
   return `${node.name} answers, and ${out === instances.length ? 'none' : `${instances.length - out}`} of its ${count(instances.length, 'instance')} ${instances.length - out === 1 ? 'does' : 'do'}`
@@ -119,13 +120,10 @@ function instanceTable({ node, instances: unsorted }: HostState): Html {
     const cause = health.cause?.serviceId === '' ? undefined : health.cause
     const isAtHost = service.address === '' || service.address === node.address
     return html`<tr id="instance-${service.id}"><td class="health">${healthMark(health)} ${health.word}${cause && html`<small>${cause.name || cause.id}</small>`}</td>
-<td>${serviceLink(service.name)}</td><td><code>${isAtHost ? service.port || 'none' : endpointOf({ node, service })}</code></td>
-<td class="wide">${service.id}${service.tags.length > 0 && html`<small>${service.tags.join(', ')}</small>`}</td></tr>`
+<td>${serviceLink(service.name)}</td><td class="${isAtHost ? 'short' : 'address'}"><code>${isAtHost ? service.port || 'none' : endpointOf({ node, service })}</code></td>
+<td class="wide instance">${instanceTitle(service.id, service, node.name)}${service.tags.length > 0 && html`<small>${service.tags.join(', ')}</small>`}</td></tr>`
   }
-  const unwellFirst = [
-    ...instances.filter(({ health }) => health.tone !== 'good'),
-    ...instances.filter(({ health }) => health.tone === 'good'),
-  ]
+  const unwellFirst = ['bad', 'warn', 'good'].flatMap((tone) => instances.filter(({ health }) => health.tone === tone))
   return html`<table><thead><tr><th scope="col">Health</th><th scope="col">Service</th><th scope="col">Port</th><th scope="col" class="wide">Instance</th></tr></thead>
 <tbody>${unwellFirst.slice(0, rowsMax).map(row)}</tbody></table>
 ${instances.length > rowsMax && html`<p class="soft">${rowsMax} of ${count(instances.length, 'instance')}, those that need attention first.</p>`}`

@@ -32,6 +32,17 @@ describe('page Hosts', () => {
     assert.match(text, /✕ silent since 1970-01-01 00:00:00 UTC host10 10\.0\.0\.9 server 1 all out of DNS/)
   })
 
+  it('tells the health of a host from that of its instances', async () => {
+    const reader = new PageReader()
+    reader.register({ name: 'host1', services: [{ name: 'web', checks: [{ id: 'up', status: 'critical' }] }] })
+    assert.match(
+      await reader.read('hosts'),
+      /^All 2 hosts answer 1 .* 2 hosts ✓ 2 well .* ✓ answers host1 .* 1 ! all out of DNS$/,
+    )
+    reader.register({ name: 'host1', checks: [{ id: 'disk', status: 'warning' }] })
+    assert.match(await reader.read('hosts'), /^All 2 hosts answer, but host1 needs attention .* ! 1 with problems/)
+  })
+
   it('is sorted and searched by its address', async () => {
     const reader = threeHosts()
     assert.deepEqual(order(await reader.read('hosts?sort=health')), ['host10', 'golden', 'host2'])

@@ -6,7 +6,7 @@ import type { Tone } from '../../../diagnosis/health.ts'
 import { address, hostLink } from '../../../diagnosis/links.ts'
 import { time } from '../../../diagnosis/phrase.ts'
 import type { Millis } from '../../../model.ts'
-import { count, listed, spelled } from '../../../words/counts.ts'
+import { count, listed, shortened, spelled } from '../../../words/counts.ts'
 import { hostIn } from '../../../words/typed-values.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
@@ -100,17 +100,23 @@ function selectionOf(query: URLSearchParams): Selection {
   }
 }
 
-function stateOf({ isSilent, health, instances }: HostState): StateName {
+/** Of the host itself: its instances have a column of their own. */
+function stateOf({ isSilent, health }: HostState): StateName {
   if (isSilent) return 'silent'
-  return health.tone === 'good' && instances.every((instance) => instance.health.tone === 'good') ? 'well' : 'unwell'
+  return health.tone === 'good' ? 'well' : 'unwell'
 }
 
 function headline(rows: readonly HostRow[]): string {
   const unheard = rows.filter(({ state }) => state === 'silent').map(({ host }) => host)
   const silent = unheard.filter(({ isOwn }) => !isOwn).map(({ node }) => node.name)
   if (silent.length === 0 && unheard[0] !== undefined) return `Other agents do not hear ${unheard[0].node.name}`
-  if (silent.length === 0)
-    return rows.length === 1 ? 'The one host answers' : `All ${count(rows.length, 'host')} answer`
+  if (silent.length === 0) {
+    const all = rows.length === 1 ? 'The one host answers' : `All ${count(rows.length, 'host')} answer`
+    const unwell = rows.filter(({ state }) => state === 'unwell').map(({ host }) => host.node.name)
+    return unwell.length === 0
+      ? all
+      : `${all}, but ${shortened(unwell)} ${unwell.length === 1 ? 'needs' : 'need'} attention`
+  }
   if (silent.length > 2) return `${spelled(silent.length)} of ${count(rows.length, 'host')} have not been heard from`
   return `${listed(silent)} ${silent.length === 1 ? 'has' : 'have'} not been heard from`
 }
@@ -165,11 +171,11 @@ function tableRow(row: HostRow, times: ChangeTimes, agent: string): Html {
   const distance = node.name === agent ? 'this agent' : roundTrip === undefined ? '' : roundTripText(roundTrip)
   return html`<tr id="host-${node.name}"><td class="health">${mark(states[state].tone)} ${healthWords(row, times)}</td>
 <td>${hostLink(node.name)}<small class="mono">${node.address}</small></td><td class="wide">${role === 'external' ? 'no agent' : role}</td>
-<td class="short">${instances.length}${out > 0 && html`<small>${out === instances.length ? 'all' : out} out of DNS</small>`}</td>
+<td class="short">${instances.length}${out > 0 && html`<small>${state === 'well' && [mark('warn'), ' ']}${out === instances.length ? 'all' : out} out of DNS</small>`}</td>
 <td class="wide">${build}</td><td class="wide">${distance}</td></tr>`
 }
 
-function healthWords({ host, state, out }: HostRow, times: ChangeTimes): Content {
+function healthWords({ host, state }: HostRow, times: ChangeTimes): Content {
   const { node, health, role, checks } = host
   if (state === 'silent') {
     const at = times.hostLost(node)
@@ -177,7 +183,6 @@ function healthWords({ host, state, out }: HostRow, times: ChangeTimes): Content
   }
   if (health.word === 'joining') return 'joining'
   if (role === 'external' && checks.length === 0) return 'not checked'
-  if (health.tone === 'good')
-    return state === 'well' ? 'answers' : out > 0 ? 'answers' : html`answers<small>an instance warns</small>`
+  if (state === 'well') return 'answers'
   return html`${health.word}<small>${health.cause?.name || health.cause?.id}</small>`
 }

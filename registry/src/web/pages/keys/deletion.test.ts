@@ -17,7 +17,7 @@ describe('keys that somebody deletes', () => {
     const page = await client.open(actionAddress('delete', 'test/'))
     assert.match(page.text, /Delete test\/ with 2 keys\?/)
     assert.match(page.text, /test\/a test\/b\/c Delete these 2 keys/)
-    assert.match((await client.submit(page)).text, /1 folder and 2 keys/)
+    assert.match((await client.submit(page)).text, /✓ 2 keys were deleted\. 1 folder and 2 keys/)
     assert.deepEqual(keys(), ['test', 'test2', 'test2/d'])
   })
 

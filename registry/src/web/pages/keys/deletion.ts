@@ -4,7 +4,7 @@
  * their common beginning.
  */
 
-import { hostLink, keyAddress } from '../../../diagnosis/links.ts'
+import { address, hostLink, keyAddress } from '../../../diagnosis/links.ts'
 import { LeadershipLost, NoLeader } from '../../../errors.ts'
 import type { Index } from '../../../model.ts'
 import type { SessionReads } from '../../../store/view.ts'
@@ -89,13 +89,13 @@ export async function submitDeletion(request: FormRequest, key: string): Promise
     return deletionPage(
       request,
       key,
-      `${failure} ${deleted === 0 ? 'Nothing' : count(deleted, 'key')} was deleted. These are there:`,
+      `${failure} ${deleted === 0 ? 'Nothing' : count(deleted, 'key')} ${deleted > 1 ? 'were' : 'was'} deleted. These are there:`,
     )
   const kept = [...found.filter(({ modifyIndex }) => modifyIndex > index), ...changed]
   if (kept.length > 0) return keptPage(key, deleted, kept)
   let folder = folderOf(key)
   while (folder !== '' && countKeys(view, folder, 1).keys === 0) folder = folderOf(folder)
-  return { location: keyAddress(folder) }
+  return { location: address('keys', { key: folder, deleted }) }
 }
 
 /** In one transaction. */

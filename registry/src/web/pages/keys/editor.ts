@@ -27,11 +27,11 @@ export function editorPage(draft: Draft, notes: EditorNotes = {}): Page {
 <p class="sub">${isNew ? 'It is there for all applications as soon as it is saved.' : 'Applications that watch the key get the new value as soon as it is saved.'}</p>
 ${notesBlock(notes)}
 <form method="post" class="editor">${hiddenFields(draft)}${isNew && nameField(folder, key.slice(folder.length))}
-<label for="text">Value</label><textarea id="text" name="value" rows="${Math.min(rows.max, Math.max(rows.min, linesIn(text) + 2))}" spellcheck="false" autocapitalize="off">
+<label for="text">Value</label><textarea id="text" name="value" rows="${Math.min(rows.max, Math.max(rows.min, linesIn(text) + 2))}" spellcheck="false" autocapitalize="off" aria-keyshortcuts="Control+Enter" ${!isNew && html`autofocus`}>
 ${text}</textarea>
 <div class="tools"><button class="main">Save</button>${
       notes.doubts && notes.doubts.length > 0 && html`<button name="insist" value="1">Save it as it is</button>`
-    }<a class="button" href="${isNew ? keyAddress(folder) : valueAddress(key)}">Cancel</a></div></form>`,
+    }<a class="button" href="${isNew ? keyAddress(folder) : valueAddress(key)}">Cancel</a><span class="soft scripted wide"><kbd>Ctrl</kbd> <kbd>Enter</kbd> saves</span></div></form>`,
     // The form follows the key until somebody begins to type.
     topics: isNew ? [] : [{ kind: 'key', key }],
   }

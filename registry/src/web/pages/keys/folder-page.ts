@@ -5,6 +5,7 @@ import { count, listed } from '../../../words/counts.ts'
 import { type Html, html } from '../../html.ts'
 import type { Page, PageContext } from '../../page.ts'
 import { copyButton } from '../../parts/copy.ts'
+import { mark } from '../../parts/marks.ts'
 import { actionAddress } from './addresses.ts'
 import { crumbs } from './crumbs.ts'
 import { countKeys, entriesOf } from './folder-listing.ts'
@@ -18,9 +19,13 @@ const countedMax = 100_000
 export function folderPage(context: PageContext, folder: string): Page {
   const words = (context.query.get('q') ?? '').trim()
   const part = words === '' ? level(context, folder) : matches(context, folder, words)
+  const deleted = Number(/^\d+$/.exec(context.query.get('deleted') ?? ''))
+  const done =
+    deleted > 0 &&
+    html`<p class="done" role="status">${mark('good')} ${count(deleted, 'key was', 'keys were')} deleted.</p>`
   return {
     title: folder === '' ? 'Keys' : folder,
-    content: html`${folder !== '' && crumbs(folder)}${part.content}`,
+    content: html`${done}${folder !== '' && crumbs(folder)}${part.content}`,
     topics: [{ kind: 'prefix', prefix: folder }, { kind: 'sessions' }],
     ...(part.status && { status: part.status }),
   }

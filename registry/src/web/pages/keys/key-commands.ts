@@ -8,7 +8,8 @@ const argumentOf = (key: string) =>
   `${key.startsWith('-') ? '-- ' : ''}${shellWord(key.startsWith('/') ? `/${key}` : key)}`
 
 export const readCommand = (key: string) => `registry kv get ${argumentOf(key)}`
-export const writeCommand = (key: string, file: string) => `registry kv put ${argumentOf(key)} ${shellWord(`@${file}`)}`
+/** The shell reads the file: `registry` may run in a container. */
+export const writeCommand = (key: string, file: string) => `registry kv put ${argumentOf(key)} - <${shellWord(file)}`
 
 /** Undefined: no path can name the key, because `a//b` and `a/../b` become other ones. */
 export function readCall(surface: Pick<AgentSurface, 'configuration' | 'acl'>, key: string): string | undefined {

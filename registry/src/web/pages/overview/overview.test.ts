@@ -16,7 +16,20 @@ describe('page Overview', () => {
     reader.register({ name: 'host1', services: [{ name: 'web', port: 8080 }] })
     const text = await reader.read('')
     assert.match(text, /^Everything runs 1 service, 1 instance, 2 hosts\. 1 instance is not checked\./)
-    assert.match(text, /Where everything runs .* host1 10\.0\.0\.9 ○ ?web ?8080 What happened .*web on host1 began/)
+    assert.match(
+      text,
+      /Where everything runs .* host1 10\.0\.0\.9 ○ ?web ?8080 What happened Thursday 1 January 1970, UTC .*web on host1 began/,
+    )
+  })
+
+  it('says once that there is no leader, as other pages do', async () => {
+    const reader = new PageReader()
+    reader.setServers({ golden: 'alive', host2: 'failed', host3: 'failed' })
+    Object.assign(reader.surface, { leader: () => '' })
+    for (const address of ['', 'cluster', 'keys']) {
+      const body = String((await reader.render(address)).body)
+      assert.equal(body.match(/no leader|No server leads/g)?.length, 1, address)
+    }
   })
 
   it('counts what answers where there is no room for it, and shows what does not', async () => {

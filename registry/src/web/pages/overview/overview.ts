@@ -1,15 +1,18 @@
 /** The first page: whether all is well, what to do if not, where everything runs, and what happened. */
+
 import { ChangeTimes, clusterState } from '../../../diagnosis/cluster-state.ts'
 import { headline, summary } from '../../../diagnosis/headline.ts'
 import { isKeptOut, withPoolProblems } from '../../../diagnosis/problems/pool-problems.ts'
 import { allProblems } from '../../../diagnosis/problems/problems.ts'
+import type { ClusterEvent } from '../../../model.ts'
 import { html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
-import { eventList } from '../../parts/event-list.ts'
 import { nothingToSee } from '../../parts/nothing-to-see.ts'
 import { problemList } from '../../parts/problem-list.ts'
 import { tokenLinks } from '../../parts/token-names.ts'
+import { TimeZone } from '../../time-zone.ts'
 import { unfoundedCluster } from '../../unfounded-cluster.ts'
+import { eventDays } from '../events/event-days.ts'
 import { firstSteps } from './first-steps.ts'
 import { hostMap } from './host-map.ts'
 
@@ -17,7 +20,7 @@ export const overviewPage: PageDefinition = { path: '', section: 'Overview', ren
 
 const eventsMax = 8
 
-function overview({ view, surface, access, services }: PageContext): Page {
+function overview({ view, surface, access, services, timeZone }: PageContext): Page {
   const state = clusterState(surface)
   if (!state.hasLeader && state.servers.voters === 0 && !isKeptOut(surface))
     return unfoundedCluster('Overview', state, surface)
@@ -25,13 +28,15 @@ function overview({ view, surface, access, services }: PageContext): Page {
   const problems = withPoolProblems(surface, allProblems(surface.identity.name, state, times, services))
   const isEmpty = state.services.size === 0
   if (isEmpty && problems.length === 0 && access.extent !== 'everything') return nothingToSee('Overview')
+  const latest: ClusterEvent[] = []
+  for (const event of view.clusterEvents().value) if (latest.push(event) === eventsMax) break
   return {
     title: 'Overview',
     content: html`<h1>${headline(state, problems)}</h1><p class="sub">${summary(state)}</p>
 ${problemList(problems)}
 ${isEmpty && access.extent === 'everything' && firstSteps(state, surface)}
 <h2>Where everything runs</h2>${hostMap(state.hosts, times)}
-<h2>What happened</h2>${eventList(view.clusterEvents().value, { limit: eventsMax, tokenLink: tokenLinks({ access, view }) })}
+<h2>What happened</h2><div class="log">${eventDays(latest, { zone: new TimeZone(timeZone), tokenLink: tokenLinks({ access, view }), heading: 'h3' })}</div>
 <p><a href="events">All events</a></p>`,
     topics: [
       { kind: 'nodes' },

@@ -10,6 +10,7 @@ import { portsText } from '../../../port-names.ts'
 import { count } from '../../../words/counts.ts'
 import { type Html, html } from '../../html.ts'
 import { healthMark } from '../../parts/marks.ts'
+import { instanceTitle } from './container-commands.ts'
 
 const rowsMax = 200
 
@@ -27,7 +28,7 @@ function row({ node, service, checks }: Instance, since: number | undefined): Ht
   const { title, details } = descriptionOf(service)
   return html`<tr id="instance-${node.name}-${service.id}"><td class="health">${healthMark(health)} ${word}${cause && cause.id !== serfHealthId && html`<small>${cause.name || cause.id}</small>`}</td>
 <td class="address"><code>${placeOf({ node, service })}</code>${service.ports && html`<small>${portsText(service.ports)}</small>`}</td><td>${hostLink(node.name)}</td>
-<td class="wide">${title}${details !== '' && html`<small>${details}</small>`}</td><td class="wide short">${since !== undefined && time(since)}</td></tr>`
+<td class="wide instance">${instanceTitle(title, service, node.name)}${details !== '' && html`<small>${details}</small>`}</td><td class="wide short">${since !== undefined && time(since)}</td></tr>`
 }
 
 const placeOf = ({ node, service }: Pick<Instance, 'node' | 'service'>) =>

@@ -9,9 +9,14 @@ import { type Html, html } from '../../html.ts'
 import type { PageContext } from '../../page.ts'
 import { eventList } from '../../parts/event-list.ts'
 import { firstService } from '../services/first-service.ts'
+import { reasons } from './reasons.ts'
 
 /** @param events of the service, the newest first */
-export function missingService({ name, view, surface }: PageContext, events: readonly ClusterEvent[]): Html {
+export function missingService(
+  { name, view, surface }: PageContext,
+  events: readonly ClusterEvent[],
+  history: Html | undefined,
+): Html {
   const near = nearNames(name, [...view.services().value.keys()])
   const others =
     near.length === 0
@@ -19,6 +24,7 @@ export function missingService({ name, view, surface }: PageContext, events: rea
       : html`There ${near.length === 1 ? 'is' : 'are'} ${near.map((each, at) => [at > 0 && ', ', serviceLink(each)])}.`
   return html`<h1>${events.length > 0 ? `${name} has no instance any more` : `No service is called ${name}`}</h1>
 <p class="sub">${end(events, view)}${others}</p>
+${reasons(name, [], view.notices)}${history}
 ${events.length > 0 && html`<h2>What happened</h2>${eventList(events, { limit: events.length, about: 'service' })}`}
 <h2>Register it</h2>
 ${firstService(surface, name)}`

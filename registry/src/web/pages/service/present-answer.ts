@@ -1,4 +1,4 @@
-/** What DNS answers about a service now, and which instances are left out of it. */
+/** What DNS answers about a service now, and which healthy instances are left out of it. */
 import type { DnsFacts } from '../../../agent/dns-facts.ts'
 import { address } from '../../../diagnosis/links.ts'
 import type { Instance } from '../../../model.ts'
@@ -18,10 +18,12 @@ export async function presentAnswer(
   if (answer === undefined) return html``
   const { response, type } = answer
   const { records = [], lines = [] } = response ?? {}
+  // The page begins with the reasons of those that checks keep out.
+  const unexplained = answer.instances.filter(({ leftOutBy }) => leftOutBy !== 'check')
   const shown = records.length > 0 ? records : lines.slice(0, 1)
   return html`<h2>What a container gets when it asks</h2>
 <pre><i>$ dig ${asked}${type !== 'A' && ` ${type}`}</i>${shown.map((line) => `\n${line}`)}</pre>
-<ul class="why prose">${leftOutNotes(answer, instances)}
+<ul class="why prose">${leftOutNotes({ instances: unexplained }, instances)}
 <li>${portsOf(instances)} <a href="${address('dns', { name: asked, type: 'SRV' })}">Ask for ports</a></li>
 ${facts.port < 0 && html`<li>The DNS port of this agent is off, so no container asks it.</li>`}</ul>`
 }

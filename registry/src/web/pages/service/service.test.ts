@@ -1,7 +1,8 @@
 /** The page of a service: how many instances answer, why not all, and what DNS says. */
+
 import assert from 'node:assert/strict'
 import { PageReader } from '../../../../test/web/page-reader.ts'
-import { drainingOutput } from '../../../container-marks.ts'
+import { drainingOutput, startingOutput } from '../../../container-marks.ts'
 
 const stopping = [{ id: 'docker', status: 'critical', output: drainingOutput }]
 const web = (number: number, more = {}) => ({
@@ -21,7 +22,7 @@ describe('the page of a service', () => {
     const text = await reader.read('services/web')
     assert.match(
       text,
-      /^Services \/ web web runs on 1 of 2 instances, not checked One is left out of DNS since 1970-.* UTC: the container on host2 is being stopped\./,
+      /^Services \/ web web runs on 1 of 2 instances, not checked One is left out of DNS since 1970-.* UTC\. ! 1 instance: being stopped On host2\./,
     )
     assert.match(text, /! stopping docker 10\.0\.0\.2:8080 host2 web\.2 tag v1/)
     assert.match(text, /○ runs, not checked 10\.0\.0\.1:8080 host1 web\.1 web:1\.4, tag v1/)
@@ -35,11 +36,98 @@ describe('the page of a service', () => {
       services: [web(2, { checks: [{ id: 'up', status: 'critical', output: 'refused' }] })],
     })
     const text = await reader.read('services/web')
+    assert.match(text, /\$ dig web\.service\.consul web\.service\.consul\. 0 IN A 10\.0\.0\.1 Ports/)
+    assert.match(text, /One is left out of DNS since .* ✕ 1 instance: refused The check "up" is critical on host2\./)
+    assert.match(text, /Ports are in SRV records: 8080 on every instance\./)
+  })
+
+  it('tells equal reasons once, also where they name different addresses', async () => {
+    const reader = new PageReader()
+    const fail = (number: number, output: string) =>
+      reader.register({
+        name: `host${number}`,
+        services: [web(number, { checks: [{ id: 'up', status: 'critical', output }] })],
+      })
+    fail(4, 'HTTP GET http://10.0.0.4:8080/: 503 Service Unavailable Output: ')
+    for (const at of [1, 2, 3])
+      fail(at, `Get "http://10.0.0.${at}:8080/": dial tcp 10.0.0.${at}:8080: connect: connection refused`)
+    const text = await reader.read('services/web')
     assert.match(
       text,
-      /\$ dig web\.service\.consul web\.service\.consul\. 0 IN A 10\.0\.0\.1 10\.0\.0\.2:8080 is left out: the check up on host2 is critical: refused/,
+      /All are left out of DNS\. ✕ 3 instances: connection refused The check "up" is critical on host1, host2, host3\. ✕ 1 instance: 503 Service Unavailable The check/,
     )
-    assert.match(text, /Ports are in SRV records: 8080 on every instance\./)
+    assert.match(text, /4 checks do not pass .*dial tcp 10\.0\.0\.2:8080/)
+    const unfolded = String((await reader.render('services/web')).body).replaceAll(/<details.*?<\/details>/gs, '')
+    assert.equal(unfolded.match(/connection refused/g)?.length, 2, 'at the top, and in the newest event')
+  })
+
+  it('leads from a container to its log and its registrator, on its host', async () => {
+    const reader = new PageReader()
+    const meta = { 'registrator-container': '0123456789abcdef' }
+    const checks = [{ id: 'up', status: 'critical' }]
+    for (const name of ['host1', 'host2']) reader.register({ name, services: [web(1, { meta, checks })] })
+    const ids = ['own-id', "host3:$(it's):80", 'host3:--help:80']
+    reader.register({ name: 'host3', services: [...ids.map((id) => web(3, { id, meta })), web(4)] })
+    const text = await reader.read('services/web')
+    assert.match(text, /On host1 and host2: docker logs --tail 20 web\.1 registrator explain web\.1 /)
+    const commands = (page: string) =>
+      [...page.matchAll(/On host3: docker logs --tail 20 (\S+) registrator explain \1 /g)]
+        .map(([, word]) => word)
+        .sort()
+    for (const page of [text, await reader.read('hosts/host3')])
+      assert.deepEqual(commands(page), ["'$(it'\\''s)'", '0123456789ab'])
+  })
+
+  it('leads to the log of a container that has crashed, and is no instance any more', async () => {
+    const reader = new PageReader()
+    reader.register({ name: 'host1', services: [web(1)] })
+    const crash = {
+      kind: 'container-crash',
+      subject: 'web.0',
+      service: 'web',
+      reason: '',
+      since: 0,
+      facts: { exitCode: '1' },
+    }
+    reader.node.apply({ type: 'notices.set', node: 'host1', source: 'registrator', notices: [crash] })
+    assert.doesNotMatch(await reader.read('services/web'), /exited/)
+    reader.node.apply({ type: 'catalog.deregister', node: 'host1', serviceId: web(1).id })
+    assert.match(
+      await reader.read('services/web'),
+      /✕ The container web\.0 exited with 1 On host1: docker logs --tail 20 web\.0 /,
+    )
+  })
+
+  it('has its history in words, and in a bar in which a short failure of a long time shows', async () => {
+    const reader = new PageReader()
+    const day = 86_400_000
+    const turn = (at: number, host: number, status: string) => {
+      Object.assign(reader.node.options.clock, { wall: () => at })
+      reader.register({
+        name: `host${host}`,
+        services: [web(host, { checks: [{ id: 'up', status, output: status }] })],
+      })
+    }
+    for (const host of [1, 2]) turn(0, host, 'passing')
+    for (const [at, status] of ['critical', 'critical', 'passing', 'passing'].entries())
+      turn(10 * day + at * 1000, 1 + (at % 2), status)
+    turn(30 * day, 1, 'passing')
+    assert.match(
+      await reader.read('services/web'),
+      /History Failed once\. The last failure began at 1970-01-11 00:00:00 UTC and lasted 3 seconds\. .* 5 periods answered 1970-01-11 00:00:03 UTC until now failed in part 1970-01-11 00:00:02 UTC 1 second failed /,
+    )
+    const { body, outdatedAt = 0 } = await reader.render('services')
+    const [, label, lines = ''] = /role="img" aria-label="([^"]*)">(.*?)<\/svg>/.exec(String(body)) ?? []
+    assert.equal(label, 'failed once')
+    assert.deepEqual(lines.match(/\w+" d="[^"]*/g), [
+      'answered" d="M0 1H13',
+      'failed" d="M13 1H14',
+      'answered" d="M14 1H41',
+    ])
+    turn(outdatedAt - 1, 1, 'passing')
+    assert.equal(String((await reader.render('services')).body), String(body))
+    turn(outdatedAt, 1, 'passing')
+    assert.notEqual(String((await reader.render('services')).body), String(body))
   })
 
   it('asks for IPv6 where there is nothing else', async () => {
@@ -123,8 +211,15 @@ describe('the page of a service', () => {
     const text = await reader.read('services/pg')
     assert.match(
       text,
-      /pg answers 1 instance on 1 host\. DNS answers with it, although the check disk on host1 has a warning: 91 %\./,
+      /pg answers 1 instance on 1 host\. A warning does not take an instance out of DNS\. ! 1 instance: 91 % The check "disk" has a warning on host1\./,
     )
+  })
+
+  it('has no cross for a container that waits for its first health check', async () => {
+    const reader = new PageReader()
+    const checks = [{ id: 'Docker', status: 'critical', output: startingOutput }]
+    reader.register({ name: 'host1', services: [{ name: 'db', checks }] })
+    assert.match(await reader.read('services/db'), /^Services \/ db db is starting [^✕]*$/)
   })
 
   it('leads to the dashboard that is configured', async () => {

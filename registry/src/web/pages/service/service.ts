@@ -10,13 +10,13 @@ import { healthOf, uncheckedCount } from '../../../diagnosis/health.ts'
 import { heardInstances, lostSentence } from '../../../diagnosis/heard-instances.ts'
 import { instanceName } from '../../../diagnosis/instance-names.ts'
 import { LastChanges } from '../../../diagnosis/last-changes.ts'
-import { leftOutReason, leftOutSentence } from '../../../diagnosis/left-out.ts'
 import { address } from '../../../diagnosis/links.ts'
-import { time } from '../../../diagnosis/phrase.ts'
-import type { ClusterEvent, Instance, ServiceName } from '../../../model.ts'
+import { type Phrase, phrase, time } from '../../../diagnosis/phrase.ts'
+import { ServiceHistories } from '../../../diagnosis/service-history.ts'
+import { type ClusterEvent, consulServiceId, type Instance, type ServiceName } from '../../../model.ts'
 import { folded } from '../../../store/table.ts'
 import type { EventReads } from '../../../store/view.ts'
-import { count } from '../../../words/counts.ts'
+import { count, spelled } from '../../../words/counts.ts'
 import { withoutSecrets } from '../../../words/secrets.ts'
 import { type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
@@ -24,11 +24,14 @@ import { expectPermission } from '../../page-access.ts'
 import { checkList } from '../../parts/check-list.ts'
 import { copyButton } from '../../parts/copy.ts'
 import { eventList } from '../../parts/event-list.ts'
+import { timeScale } from '../../parts/history-bar.ts'
 import { tokenLinks } from '../../parts/token-names.ts'
 import { unknownServices } from '../services/unknown-services.ts'
+import { history, historyCellsMax } from './history.ts'
 import { instanceTable } from './instance-table.ts'
 import { missingService } from './missing-service.ts'
 import { presentAnswer } from './present-answer.ts'
+import { reasons, withShortCauses } from './reasons.ts'
 import { serviceData } from './service-data.ts'
 
 export const servicePage: PageDefinition = { path: 'services/:name', section: 'Services', render: service }
@@ -41,13 +44,19 @@ async function service(context: PageContext): Promise<Page> {
   expectPermission(access, { resource: 'service', access: 'read', name })
   const { value: stored, leftOut: hasHidden } = view.instances(name)
   const instances = stored.map((instance) => ({ ...instance, service: withoutSecrets(instance.service) }))
-  const events = [...eventsOf(view, name, eventsMax)]
+  const events = withShortCauses([...eventsOf(view, name, eventsMax)])
   const crumb = html`<p class="crumb"><a href="services">Services</a> / ${name}</p>`
-  if (instances.length === 0) {
-    const topics = [{ kind: 'services' }, { kind: 'clusterEvents' }] as const
-    return { title: name, content: html`${crumb}${missingService(context, events)}`, topics, status: 404 }
-  }
   const facts = dnsFacts(surface.configuration())
+  const histories = new ServiceHistories(view, facts.onlyPassing)
+  const scale = timeScale(histories.since, services.clock.wall(), historyCellsMax)
+  // The servers' own service makes no events.
+  const hasPast = histories.since !== undefined && name !== consulServiceId && instances.length + events.length > 0
+  const past = hasPast ? history(histories.of(name, instances), scale) : undefined
+  const live = [{ kind: 'clusterEvents' }, { kind: 'notices' }] as const
+  if (instances.length === 0) {
+    const content = html`${crumb}${missingService(context, events, past)}`
+    return { title: name, content, topics: [{ kind: 'services' }, ...live], outdatedAt: scale.to, status: 404 }
+  }
   const leftOut = instances.filter((instance) => !isHealthy(instance, facts.onlyPassing))
   const resolved = instances.filter((instance) => isHealthy(instance, facts.onlyPassing))
   const heard = heardInstances([...leftOut, ...resolved], surface)
@@ -57,16 +66,19 @@ async function service(context: PageContext): Promise<Page> {
   return {
     title: spelling,
     content: html`${crumb}
-<h1>${serviceHeadline(spelling, { instances: instances.length, answering: resolved.length - lost.length, unchecked: uncheckedCount(heard) })}</h1>
+<h1>${instances.every(({ checks }) => healthOf(checks).word === 'starting') && lost.length === 0 ? `${spelling} is starting` : serviceHeadline(spelling, { instances: instances.length, answering: resolved.length - lost.length, unchecked: uncheckedCount(heard) })}</h1>
 <p class="sub">${leftOut.length > 0 && [leftOutSentence(leftOut, instances.length, changes), ' ']}${lost.length > 0 ? lostSentence(lost) : leftOut.length === 0 && everywhere(instances)}</p>
+${reasons(spelling, heard, view.notices)}
 ${names(spelling, instances, facts.domain)}
 ${services.dashboard !== undefined && dashboardLink(services.dashboard, spelling, surface.identity.datacenter)}
 <h2>Instances</h2>
 ${instanceTable(heard, changes)}
+${past}
 <div class="two"><div>${hasDnsName(spelling) && !hasHidden && (await presentAnswer(spelling, instances, services.dns, facts))}
-<h2>Checks</h2>${checks([...leftOut, ...resolved], new ChangeTimes(view))}</div>
-<div>${events.length > 0 && happened(spelling, events, tokenLinks(context))}${serviceData(spelling, instances, surface)}</div></div>`,
-    topics: [{ kind: 'service', service: name }, { kind: 'clusterEvents' }],
+<h2>Checks</h2>${checks([...leftOut, ...resolved], new ChangeTimes(view))}${serviceData(spelling, instances, surface)}</div>
+<div>${events.length > 0 && happened(spelling, events, tokenLinks(context))}</div></div>`,
+    topics: [{ kind: 'service', service: name }, ...live],
+    outdatedAt: scale.to,
     polled: surface.leader() === '',
   }
 }
@@ -87,14 +99,19 @@ function happened(name: string, events: readonly ClusterEvent[], tokenLink: Toke
 <p><a href="${address('events', { service: name })}">All events of ${name}</a></p>`
 }
 
+/** @param all how many instances there are */
+function leftOutSentence(leftOut: readonly Instance[], all: number, changes: LastChanges): Phrase {
+  const at = leftOut.length === 1 ? changes.of(leftOut[0] as Instance) : undefined
+  const number = leftOut.length < all ? spelled(leftOut.length) : all === 1 ? 'Its only instance' : 'All'
+  return phrase`${number} ${leftOut.length === 1 ? 'is' : 'are'} left out of DNS${at !== undefined && phrase` since ${time(at)}`}.`
+}
+
 /** All are in DNS; some may have a warning. */
 function everywhere(instances: readonly Instance[]): string {
   const hosts = new Set(instances.map(({ node }) => node.name)).size
-  const places = `${count(instances.length, 'instance')} on ${count(hosts, 'host')}`
-  const warned = instances.find(({ checks }) => healthOf(checks).tone !== 'good')
-  return warned === undefined
-    ? `${places}.`
-    : `${places}. DNS answers with ${instances.length === 1 ? 'it' : 'all of them'}, although ${leftOutReason(warned)}.`
+  const places = `${count(instances.length, 'instance')} on ${count(hosts, 'host')}.`
+  const isWarned = instances.some(({ checks }) => checks.some(({ status }) => status !== 'passing'))
+  return isWarned ? `${places} A warning does not take an instance out of DNS.` : places
 }
 
 function checks(instances: readonly Instance[], times: ChangeTimes): Html {
@@ -102,6 +119,7 @@ function checks(instances: readonly Instance[], times: ChangeTimes): Html {
   const all = [...new Set(instances.flatMap((each) => each.checks))]
   if (all.length === 0) return html`<p class="soft">There are none, so the instances always count as healthy.</p>`
   return checkList(all, {
+    isExplained: true,
     placeOf: ({ serviceId, node }) => (serviceId === '' ? `of ${node}` : `${instanceName(serviceId)} on ${node}`),
     sinceOf: (check) => {
       const at = times.checkTurned(check)

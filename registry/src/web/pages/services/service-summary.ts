@@ -1,21 +1,21 @@
 /** A service in one row: how many of its instances answer, where they are, and its tags. */
 
 import { isHealthy } from '../../../agent/datacenters/lookup.ts'
-import { uncheckedCount } from '../../../diagnosis/health.ts'
+import { healthOf, uncheckedCount } from '../../../diagnosis/health.ts'
 import type { LastChanges } from '../../../diagnosis/last-changes.ts'
 import { worstStatus } from '../../../health/worst-status.ts'
 import type { Instance, ServiceName } from '../../../model.ts'
 import { shownTag } from '../../../words/secrets.ts'
 
-/** The worst first. `down`: DNS has no instance. `partly`: it leaves some out. */
-export const states = ['down', 'partly', 'warning', 'unchecked', 'passing'] as const
+/** The worst first. `down`: DNS has no instance, or its last container has crashed. `partly`: it leaves some out. `starting`: only those that start. */
+export const states = ['down', 'partly', 'warning', 'starting', 'unchecked', 'passing'] as const
 
 export type ServiceState = (typeof states)[number]
 
 export interface ServiceSummary {
   name: ServiceName
   state: ServiceState
-  instances: number
+  instances: readonly Instance[]
   /** Instances that DNS returns. */
   answering: number
   hosts: number
@@ -34,6 +34,7 @@ export function serviceSummary(
   const hosts = new Set<string>()
   const tags = new Set<string>()
   let answering = 0
+  let starting = 0
   let isWarning = false
   let since: number | undefined
   for (const instance of instances) {
@@ -41,18 +42,19 @@ export function serviceSummary(
     for (const tag of instance.service.tags) tags.add(tag)
     const at = changes.of(instance)
     if (at !== undefined && !(since !== undefined && since >= at)) since = at
+    if (healthOf(instance.checks).word === 'starting') starting++
     if (!isHealthy(instance, onlyPassing)) continue
     answering++
     isWarning ||= worstStatus(instance.checks) !== 'passing'
   }
   const count = instances.length
-  const well = uncheckedCount(instances) > 0 ? 'unchecked' : 'passing'
-  const state = answering === 0 ? 'down' : answering < count ? 'partly' : isWarning ? 'warning' : well
+  const well = starting > 0 ? 'starting' : uncheckedCount(instances) > 0 ? 'unchecked' : 'passing'
+  const state = answering + starting < count ? (answering === 0 ? 'down' : 'partly') : isWarning ? 'warning' : well
   const name = instances[0]?.service.name ?? ''
   return {
     name,
     state,
-    instances: count,
+    instances,
     answering,
     hosts: hosts.size,
     tags: [...new Set([...tags].map(shownTag))].sort(),

@@ -1,6 +1,7 @@
 /** The page Services: what does not answer, and the search. */
 import assert from 'node:assert/strict'
 import { PageReader } from '../../../../test/web/page-reader.ts'
+import { startingOutput } from '../../../container-marks.ts'
 import { Store } from '../../../store/store.ts'
 
 const failing = [{ id: 'up', status: 'critical' }]
@@ -29,9 +30,45 @@ describe('the page Services', () => {
   it('says first what does not answer, and how many instances DNS leaves out', async () => {
     const text = await cluster().read('services')
     assert.match(text, /^redis does not answer 3 services with 4 instances on 3 hosts, 2 instances left out of DNS\./)
-    assert.match(text, /✕ no answer redis 1 instance on 1 host, all left out/)
-    assert.match(text, /! partly web 2 instances on 2 hosts, 1 left out 1970-01-01 00:00:00 UTC blue, v1, v10/)
-    assert.match(text, /! warning pg 1 instance on 1 host/)
+    assert.match(
+      text,
+      /Tags ✕ no answer redis 0\/1 1 .* ! partly web 1\/2 2 1970-01-01 00:00:00 UTC blue, v1, v10 ! warning pg 1\/1 1 /,
+    )
+  })
+
+  it('has a service whose last container has crashed, among those that do not answer', async () => {
+    const reader = cluster()
+    const crash = (service: string) => ({
+      kind: 'container-crash',
+      subject: `${service}.0`,
+      service,
+      reason: '',
+      since: 0,
+      facts: {},
+    })
+    reader.node.apply({
+      type: 'notices.set',
+      node: 'host1',
+      source: 'registrator',
+      notices: [crash('web'), crash('shop')],
+    })
+    assert.match(await reader.read('services'), /^redis and shop do not answer .* ✕ crashed shop 0\/0 /)
+    assert.deepEqual(await found(reader, ''), ['redis', 'shop', 'web', 'pg'])
+    assert.deepEqual(await found(reader, 'q=red'), ['redis'])
+  })
+
+  it('takes no start of a container for a failure', async () => {
+    const reader = new PageReader()
+    const checks = [{ id: 'docker', status: 'critical', output: startingOutput }]
+    reader.register({ name: 'host1', services: [{ name: 'web', checks }] })
+    assert.match(await reader.read('services'), /^The one service runs .* ○ starting web 0\/1 /)
+    assert.match(await reader.read('services/web'), /1 instance: waiting for the first health check On host1\./)
+  })
+
+  it('keeps services that are well in one alphabet, with checks or without', async () => {
+    const reader = new PageReader()
+    reader.register({ name: 'host1', services: [{ name: 'c' }, { name: 'b', checks: [{ id: 'up' }] }, { name: 'a' }] })
+    assert.deepEqual(await found(reader, ''), ['a', 'b', 'c'])
   })
 
   it('counts services by health, those that the search finds', async () => {
@@ -44,7 +81,7 @@ describe('the page Services', () => {
     const searches = {
       RED: ['redis'],
       blue: ['web'],
-      'redis|pg': ['pg', 'redis'],
+      'redis|pg': ['redis', 'pg'],
       'tag:v1': ['web'],
       'tag:v': [],
       'tag:v*': ['web'],
@@ -61,7 +98,14 @@ describe('the page Services', () => {
   })
 
   it('sorts by any column', async () => {
-    const orders = { '': 'pg redis web', health: 'redis web pg', instances: 'web pg redis', tags: 'pg redis web' }
+    const orders = {
+      '': 'redis web pg',
+      service: 'pg redis web',
+      hosts: 'web pg redis',
+      health: 'redis web pg',
+      instances: 'web pg redis',
+      tags: 'pg redis web',
+    }
     for (const [sort, names] of Object.entries(orders)) {
       assert.deepEqual((await found(cluster(), `sort=${sort}`)).join(' '), names, sort)
     }

@@ -1,18 +1,22 @@
-/** All services: whether they answer, and where they run. */
+/** All services, a line each, those that fail first: whether they answer, and whether they did. */
 
 import { dnsFacts } from '../../../agent/dns-facts.ts'
 import { byName } from '../../../diagnosis/cluster-state.ts'
 import { LastChanges } from '../../../diagnosis/last-changes.ts'
-import { address, serviceLink } from '../../../diagnosis/links.ts'
+import { address, serviceAddress, serviceLink } from '../../../diagnosis/links.ts'
 import { time } from '../../../diagnosis/phrase.ts'
+import { ServiceHistories } from '../../../diagnosis/service-history.ts'
 import { consulServiceId } from '../../../model.ts'
+import { folded } from '../../../store/table.ts'
 import type { CatalogReads, StoreView } from '../../../store/view.ts'
 import { count, listed, spelled } from '../../../words/counts.ts'
 import { type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { type ColumnHead, columnHeads } from '../../parts/column-heads.ts'
+import { historyBar, legend, type TimeScale, timeScale } from '../../parts/history-bar.ts'
 import { mark, uncheckedMark } from '../../parts/marks.ts'
 import { nothingToSee } from '../../parts/nothing-to-see.ts'
+import { isCrashNotice } from '../service/reasons.ts'
 import { firstService } from './first-service.ts'
 import { instanceFilter } from './service-search.ts'
 import { type ServiceState, type ServiceSummary, serviceSummary, states } from './service-summary.ts'
@@ -22,14 +26,21 @@ export const servicesPage: PageDefinition = { path: 'services', section: 'Servic
 
 const rowsMax = 200
 const tagsMax = 8
+const historyCellsMax = 48
 
 interface Column extends ColumnHead {
   order(one: ServiceSummary, other: ServiceSummary): number
 }
 const columns = {
-  health: { title: 'Health', order: (one, other) => states.indexOf(one.state) - states.indexOf(other.state) },
+  health: { title: 'Health', order: (one, other) => urgency(other) - urgency(one) },
   service: { title: 'Service', order: (one, other) => byName(one.name, other.name) },
-  instances: { title: 'Instances', isDescending: true, order: (one, other) => other.instances - one.instances },
+  instances: {
+    title: 'Answering',
+    isDescending: true,
+    order: (one, other) => other.answering - one.answering || other.instances.length - one.instances.length,
+  },
+  hosts: { title: 'Hosts', isDescending: true, isWide: true, order: (one, other) => other.hosts - one.hosts },
+  history: { title: 'History', isWide: true, isFixed: true, order: () => 0 },
   since: {
     title: 'Since',
     isDescending: true,
@@ -40,11 +51,15 @@ const columns = {
 } satisfies Record<string, Column>
 type ColumnName = keyof typeof columns
 
+/** Services that are well stay in one alphabet, with checks or without. */
+const urgency = ({ state }: ServiceSummary) => Math.max(0, states.indexOf('unchecked') - states.indexOf(state))
+
 /** How each state shows: in a row, and after a number of services. */
 const stateTexts = {
   down: { mark: mark('bad'), word: 'no answer', ofServices: 'without an answer' },
   partly: { mark: mark('warn'), word: 'partly', ofServices: 'answering partly' },
   warning: { mark: mark('warn'), word: 'warning', ofServices: 'with a warning' },
+  starting: { mark: uncheckedMark, word: 'starting', ofServices: 'starting' },
   unchecked: { mark: uncheckedMark, word: 'runs, not checked', ofServices: 'not checked' },
   passing: { mark: mark('good'), word: 'passing', ofServices: 'passing' },
 } satisfies Record<ServiceState, { mark: Html; word: string; ofServices: string }>
@@ -64,18 +79,33 @@ interface Catalog {
   found: ServiceSummary[]
 }
 
-function services({ view, query, surface, access }: PageContext): Page {
+interface Past {
+  histories: ServiceHistories
+  scale: TimeScale
+}
+
+function services({ view, query, surface, access, services: { clock } }: PageContext): Page {
   if (view.index === 0) return unknownServices
   const selection = selectionOf(query)
-  const catalog = readCatalog(view, selection.search, dnsFacts(surface.configuration()).onlyPassing)
+  const { onlyPassing } = dnsFacts(surface.configuration())
+  const catalog = readCatalog(view, selection.search, onlyPassing)
+  const histories = new ServiceHistories(view, onlyPassing)
+  const scale = timeScale(histories.since, clock.wall(), historyCellsMax)
   const isEmpty = catalog.services.length === 0
   if (isEmpty && access.extent !== 'everything') return nothingToSee('Services')
   return {
     title: 'Services',
     content: html`<h1>${headline(catalog.services)}</h1>
-${isEmpty ? firstService(surface) : [html`<p class="sub">${totals(catalog.services, view)}</p>`, list(catalog, selection)]}
+${isEmpty ? firstService(surface) : [html`<p class="sub">${totals(catalog.services, view)}</p>`, list(catalog, selection, { histories, scale })]}
 ${catalog.servers && serversLine(catalog.servers)}`,
-    topics: [{ kind: 'nodes' }, { kind: 'services' }, { kind: 'checks' }, { kind: 'clusterEvents' }],
+    topics: [
+      { kind: 'nodes' },
+      { kind: 'services' },
+      { kind: 'checks' },
+      { kind: 'clusterEvents' },
+      { kind: 'notices' },
+    ],
+    outdatedAt: scale.to,
   }
 }
 
@@ -84,7 +114,7 @@ function selectionOf(query: URLSearchParams): Selection {
   return {
     search: query.get('q') ?? '',
     state: states.find((state) => state === health),
-    sort: Object.hasOwn(columns, sort) ? (sort as ColumnName) : 'service',
+    sort: Object.hasOwn(columns, sort) ? (sort as ColumnName) : 'health',
   }
 }
 
@@ -101,7 +131,30 @@ function readCatalog(view: StoreView, search: string, onlyPassing: boolean): Cat
     catalog.services.push(summary)
     if (isFound === undefined || instances.some(isFound)) catalog.found.push(summary)
   }
+  for (const summary of crashedServices(view)) {
+    catalog.services.push(summary)
+    if (summary.name.toLowerCase().includes(search.trim().toLowerCase())) catalog.found.push(summary)
+  }
   return catalog
+}
+
+/** Their last container has crashed, so the catalog does not have them. */
+function crashedServices(view: StoreView): ServiceSummary[] {
+  const crashes = view.notices.flatMap(({ notices }) => notices.filter(isCrashNotice))
+  const last = new Map(
+    crashes.sort((one, other) => one.since - other.since).map((each) => [folded(each.service), each]),
+  )
+  return [...last.values()]
+    .filter(({ service }) => view.instances(service).value.length === 0)
+    .map(({ service, since }) => ({
+      name: service,
+      state: 'down',
+      instances: [],
+      answering: 0,
+      hosts: 0,
+      tags: [],
+      since,
+    }))
 }
 
 /** What is wrong, the worst first. */
@@ -115,32 +168,33 @@ function headline(all: readonly ServiceSummary[]): string {
   }
   if (down.length > 0) return `${spelled(down.length)} services do not answer`
   const [one] = partly
-  const verb = all.some(({ state }) => state === 'unchecked') ? 'run' : 'answer'
+  const verb = all.some(({ state }) => state === 'unchecked' || state === 'starting') ? 'run' : 'answer'
   if (one === undefined)
     return all.length === 1 ? `The one service ${verb}s` : `All ${count(all.length, 'service')} ${verb}`
-  if (partly.length === 1) return `${one.name} answers on ${one.answering} of ${count(one.instances, 'instance')}`
+  if (partly.length === 1)
+    return `${one.name} answers on ${one.answering} of ${count(one.instances.length, 'instance')}`
   return `${spelled(partly.length)} services answer on some of their instances only`
 }
 
 function totals(all: readonly ServiceSummary[], view: CatalogReads): string {
   const sum = (of: (summary: ServiceSummary) => number) => all.reduce((total, each) => total + of(each), 0)
-  const [instances, answering] = [sum((each) => each.instances), sum((each) => each.answering)]
+  const [instances, answering] = [sum((each) => each.instances.length), sum((each) => each.answering)]
   const rest =
     answering === instances ? 'all of them in DNS' : `${count(instances - answering, 'instance')} left out of DNS`
   return `${count(all.length, 'service')} with ${count(instances, 'instance')} on ${count(view.nodes().value.length, 'host')}, ${rest}.`
 }
 
-function list({ found }: Catalog, selection: Selection): Html {
+function list({ found }: Catalog, selection: Selection, past: Past): Html {
   const { search, state, sort } = selection
   const chosen = found.filter((each) => state === undefined || each.state === state)
   const sorted = chosen.toSorted(columns.service.order).toSorted(columns[sort].order)
   const shown = sorted.slice(0, rowsMax)
   return html`<form class="filters" data-live method="get" action="services">
 <input type="text" name="q" value="${search}" placeholder="Name, tag, tag:v1, host:host1" aria-label="Search services" autocomplete="off" spellcheck="false">
-${state && html`<input type="hidden" name="health" value="${state}">`}${sort !== 'service' && html`<input type="hidden" name="sort" value="${sort}">`}
+${state && html`<input type="hidden" name="health" value="${state}">`}${sort !== 'health' && html`<input type="hidden" name="sort" value="${sort}">`}
 </form>
 ${healthFilter(found, selection)}
-${shown.length === 0 ? nothingFound(selection) : table(shown, selection)}
+${shown.length === 0 ? nothingFound(selection) : table(shown, selection, past)}
 ${sorted.length > rowsMax && html`<p class="soft">${rowsMax} of ${count(sorted.length, 'service')}: search for part of a name, a tag or a host to see others.</p>`}`
 }
 
@@ -158,7 +212,7 @@ function healthFilter(found: readonly ServiceSummary[], selection: Selection): H
 }
 
 function addressOf({ search, state, sort }: Selection): string {
-  return address('services', { q: search, health: state, sort: sort === 'service' ? undefined : sort })
+  return address('services', { q: search, health: state, sort: sort === 'health' ? undefined : sort })
 }
 
 function nothingFound({ search, state }: Selection): Html {
@@ -166,22 +220,23 @@ function nothingFound({ search, state }: Selection): Html {
 <p class="soft">Words are looked for in names and tags. <code>tag:v1</code>, <code>host:host1</code> and <code>meta.color:blue</code> match exactly, <code>tag:v*</code> a beginning, <code>a|b</code> either.</p>`
 }
 
-function table(shown: readonly ServiceSummary[], selection: Selection): Html {
+function table(shown: readonly ServiceSummary[], selection: Selection, past: Past): Html {
   const head = columnHeads(columns, selection.sort, (sort) => addressOf({ ...selection, sort }))
-  return html`<table>${head}<tbody>${shown.map(row)}</tbody></table>`
+  return html`<table class="services">${head}<tbody>${shown.map((each) => row(each, past))}</tbody></table>
+<p class="legend wide"><span>History from ${time(past.scale.from)} until now:</span>${legend()}</p>`
 }
 
-function row(summary: ServiceSummary): Html {
+function row(summary: ServiceSummary, { histories, scale }: Past): Html {
   const { name, state, instances, answering, hosts, tags, since } = summary
-  const left = instances - answering
-  return html`<tr id="service-${name}"><td class="health">${stateTexts[state].mark} ${stateTexts[state].word}</td><td>${serviceLink(name)}</td>
-<td class="words">${count(instances, 'instance')} on ${count(hosts, 'host')}${left > 0 && html`, ${left === instances ? 'all' : left} left out`}</td>
-<td class="wide short">${since !== undefined && time(since)}</td><td class="wide soft">${tags.slice(0, tagsMax).join(', ')}${tags.length > tagsMax && ` and ${tags.length - tagsMax} more`}</td></tr>`
+  const tagText = `${tags.slice(0, tagsMax).join(', ')}${tags.length > tagsMax ? ` and ${tags.length - tagsMax} more` : ''}`
+  return html`<tr id="service-${name}"><td class="health">${stateTexts[state].mark} ${instances.length === 0 ? 'crashed' : stateTexts[state].word}</td><td><a href="${serviceAddress(name)}" title="${name}">${name}</a></td>
+<td class="short">${answering}/${instances.length}</td><td class="wide short">${hosts}</td><td class="wide">${historyBar(histories.of(name, instances), scale)}</td>
+<td class="wide short">${since !== undefined && time(since)}</td><td class="wide soft" title="${tagText}">${tagText}</td></tr>`
 }
 
-function serversLine({ instances, answering }: ServiceSummary): Html {
-  const health = answering === instances ? 'all answer' : `${answering} answer`
-  return html`<p class="soft">The servers of this cluster are a service, too: ${serviceLink(consulServiceId)}, ${count(instances, 'instance')}, ${health}.</p>`
+function serversLine({ instances: { length }, answering }: ServiceSummary): Html {
+  const health = answering === length ? 'all answer' : `${answering} answer`
+  return html`<p class="soft">The servers of this cluster are a service, too: ${serviceLink(consulServiceId)}, ${count(length, 'instance')}, ${health}.</p>`
 }
 
 function compareTexts(one: string, other: string): number {

@@ -9,6 +9,6 @@ export function endings({ node, lasts, nodeChecks, serviceChecks, checks }: Sess
   return [
     ...(lasts > 0 ? [`when it is not renewed for ${duration(lasts)}`] : []),
     isHealthNeeded ? `when ${node} fails` : `when ${node} leaves`,
-    ...[...others].map((check) => `when the check ${check} fails`),
+    ...[...others].map((check) => `when the check "${check}" fails`),
   ]
 }

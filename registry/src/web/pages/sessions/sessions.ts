@@ -37,7 +37,7 @@ function headline(sessions: number, locks: number): string {
   return `${count(sessions, 'session')} ${sessions === 1 ? 'holds' : 'hold'} ${locks === 0 ? 'no lock' : count(locks, 'lock')}`
 }
 
-const howToLock = html`<p>This runs a command while it holds a lock, on one host at a time:</p><pre>registry lock jobs/backup ./backup.sh</pre>`
+const howToLock = html`<p>This runs a command while it holds a lock, on one host at a time:</p><pre>registry lock jobs/backup ./backup.sh</pre><p>The command runs where <code>registry</code> does: on a host of <code>scripts/join.sh</code>, that is in the agent's container.</p>`
 
 function isWanted({ session, keys }: Holder, wanted: string): boolean {
   return [session.id, session.name, session.node, ...keys].some((text) => text.toLowerCase().includes(wanted))

@@ -1,0 +1,27 @@
+/** The way on from a container: its log, and what the registrator makes of it. Both are typed on its host. */
+import { markOf } from '../../../container-marks.ts'
+import { instanceName } from '../../../diagnosis/instance-names.ts'
+import type { Service } from '../../../model.ts'
+import { shellWord } from '../../../words/shell-word.ts'
+import { type Content, type Html, html } from '../../html.ts'
+import { copyButton } from '../../parts/copy.ts'
+
+/** Its name, or its id where `SERVICE_ID` hides the name. Undefined: no registrator has registered the instance. */
+export function containerOf(service: Service): string | undefined {
+  const id = markOf(service, 'container')
+  const name = instanceName(service.id)
+  return id && (name === service.id ? id.slice(0, 12) : name)
+}
+
+/** Undefined for a name that Docker does not give, and that the commands would take for an option. */
+export function containerCommands(container: string | undefined, hosts: string): Html | undefined {
+  if (!container || container.startsWith('-')) return undefined
+  const word = shellWord(container)
+  return html`<p class="container"><span>On ${hosts}:</span> ${copyButton(`docker logs --tail 20 ${word}`)} ${copyButton(`registrator explain ${word}`)}</p>`
+}
+
+/** For a table: the name of an instance, which opens the commands if it is a container. */
+export function instanceTitle(title: string, service: Service, host: string): Content {
+  const commands = containerCommands(containerOf(service), host)
+  return commands === undefined ? title : html`<details><summary>${title}</summary>${commands}</details>`
+}
