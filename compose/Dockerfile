@@ -22,9 +22,12 @@ ARG NPM_REGISTRY
 ARG RUNTIME_IMAGE
 WORKDIR /rollcall
 COPY . .
-# One step, so that no layer keeps the packages. Files are readable for the images' user, whatever the umask of the checkout was.
+# One step, so that no layer keeps the packages. Files are readable for the images' user, whatever the umask of the checkout was, and
+# scripts run even if it has lost their modes.
 RUN set -e; \
+    chmod a+x compose/image/init compose/image/healthcheck compose/image/registry compose/image/registrator; \
     if [ ! -e dist/sources ]; then \
+      chmod a+x scripts/source-hash.sh; \
       npm_config_registry=$NPM_REGISTRY npm_config_cache=/tmp/npm npm ci --workspaces; \
       node scripts/bundle.ts; \
       scripts/source-hash.sh >dist/sources; \
@@ -41,6 +44,8 @@ COPY --from=programs /rollcall/base /
 # For the volume that starter and registry share. With userns-remap, they are different users.
 RUN mkdir -m 777 /host-dns
 ENV NODE_ENV=production SERVICE_IGNORE=1
+# Watchtower would pull images of these names, which may belong to another publisher, and run them with Docker's socket.
+LABEL com.centurylinklabs.watchtower.enable="false"
 
 # rollcall/registry: an agent. Arguments after the image's name are flags of the agent:
 #   docker run -p 8500:8500 -p 172.17.0.1:53:53/udp -h node1 rollcall/registry -server -bootstrap
@@ -124,7 +129,7 @@ RUN set -e; \
 ARG VERSION=0.5.0
 LABEL org.opencontainers.image.title="rollcall/network" org.opencontainers.image.version="${VERSION}" \
       org.opencontainers.image.description="Connects the containers of all hosts in one private network" \
-      org.opencontainers.image.licenses="Apache-2.0"
+      org.opencontainers.image.licenses="Apache-2.0" com.centurylinklabs.watchtower.enable="false"
 COPY --from=programs /rollcall/base /
 COPY --from=programs /rollcall/compose/image/registrator /usr/local/bin/registrator
 COPY --from=programs /rollcall/dist/registrator.mjs /usr/local/lib/rollcall/

@@ -15,6 +15,7 @@
 #
 # It checks what it shows: exit 0 means that every step did what it should, anything else comes with the reason.
 set -euo pipefail
+source "$(dirname "${BASH_SOURCE[0]}")/needs-linux.sh"
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 cd "$root"

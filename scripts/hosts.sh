@@ -31,6 +31,7 @@
 #  - nsenter rather than `ip netns exec`: the latter mounts /sys anew, and the engine then finds no cgroups.
 #  - No engine is ever started in the machine's own network namespace.
 set -euo pipefail
+source "$(dirname "${BASH_SOURCE[0]}")/needs-linux.sh"
 # The hosts' files must be readable for all their users, whatever this shell's umask is.
 umask 022
 source "$(dirname "${BASH_SOURCE[0]}")/debian.sh"

@@ -14,6 +14,7 @@
 #
 #   NODE_IMAGE, RUNTIME_IMAGE, NPM_REGISTRY    environment: arguments of the build, see compose/Dockerfile
 set -euo pipefail
+any_system=yes source "$(dirname "${BASH_SOURCE[0]}")/needs-linux.sh"
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 cd "$root"

@@ -10,7 +10,7 @@
 
 handing_out=rollcall-join-files
 # All that a host has of this repository.
-host_files=(compose/{compose,host-network,ipv6,secure,network,on-host-network}.yml compose/.env.example scripts/{host-commands,in-container}.sh
+host_files=(compose/{compose,host-network,ipv6,secure,network,on-host-network}.yml compose/.env.example scripts/{host-commands,in-container,needs-linux}.sh
   scripts/{join,join-files,join-host,env-file,progress,project,host-addresses,protection,private-network,docker-dns,dns-standby,upgrade,host-dns,leave}.sh)
 
 files_setting() { echo "${JOIN_FILES_PORT:-$(was JOIN_FILES_PORT)}"; }

@@ -33,6 +33,7 @@
 #   CONSUL_HTTP_TOKEN         environment: the management token of a protected cluster. The line of --hand-out then has a join token
 #   ROLLCALL_BIN              environment: the folder of the two commands (default: /usr/local/bin, or ~/.local/bin without root)
 set -euo pipefail
+source "$(dirname "${BASH_SOURCE[0]}")/needs-linux.sh"
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 source "$root/scripts/env-file.sh"

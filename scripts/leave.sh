@@ -13,6 +13,7 @@
 #   CONSUL_HTTP_TOKEN    environment: in a protected cluster, the management token. Only HOST needs it
 #   ROLLCALL_BIN         environment: the folder of the commands, if scripts/join.sh was given one
 set -euo pipefail
+source "$(dirname "${BASH_SOURCE[0]}")/needs-linux.sh"
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 source "$root/scripts/env-file.sh"

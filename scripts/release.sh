@@ -11,6 +11,7 @@
 #
 #   --images    only the last two. Needs Docker alone; scripts/images.sh names the variables that choose their base
 set -euo pipefail
+any_system=yes source "$(dirname "${BASH_SOURCE[0]}")/needs-linux.sh"
 
 fail() {
   echo "scripts/release.sh: $*" >&2

@@ -12,6 +12,7 @@
 # Files run side by side, but for FILE..., whose output comes as they run. Where CI is set, a missing part is a failure. Ends with what
 # each folder took, the command that runs each failed test alone, and one line: `N passed, N failed` (`, N skipped`).
 set -uo pipefail
+source "$(dirname "${BASH_SOURCE[0]}")/needs-linux.sh"
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 1
 
 install=yes

@@ -15,6 +15,7 @@
 #
 #   COMPOSE=docker-compose    environment: which of the two commands to use, when both are there
 set -euo pipefail
+source "$(dirname "${BASH_SOURCE[0]}")/needs-linux.sh"
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 source "$root/scripts/env-file.sh"

@@ -9,6 +9,7 @@ import { failureLine, linesOf } from './report.ts'
 import { queryService, type Resolve } from './service-query.ts'
 
 const rcodes = { noError: 0, noSuchName: 3 }
+let lastReport = ''
 
 const parsed = parseOptions(process.argv.slice(2), process.env)
 if ('mistakes' in parsed) {
@@ -50,14 +51,21 @@ function clientOf({ registry }: ReportOptions): Client {
 async function printReport(options: ReportOptions, client: Client, resolve: Resolve): Promise<boolean> {
   try {
     const result = await queryService(client, resolve, options.service)
-    console.log(options.json ? JSON.stringify(result) : linesOf(result).join('\n'))
+    print(options, options.json ? JSON.stringify(result) : linesOf(result).join('\n'))
     return true
   } catch (error) {
     const failure = error as Error
-    if (options.json) console.log(JSON.stringify({ service: options.service, registryFailure: failure.message }))
-    else console.log(failureLine(failure, { again: !options.once }))
+    if (options.json) print(options, JSON.stringify({ service: options.service, registryFailure: failure.message }))
+    else print(options, failureLine(failure, { again: !options.once }))
     return false
   }
+}
+
+function print({ changes, json }: ReportOptions, report: string): void {
+  if (changes && report === lastReport) return
+  lastReport = report
+  if (changes && !json) console.log(`\n${new Date().toISOString().slice(11, 19)} UTC`)
+  console.log(report)
 }
 
 /** Queries the given server, or those of resolv.conf in turn until one answers. A name that does not exist has no addresses. */

@@ -15,6 +15,7 @@ describe('parseOptions of the client', () => {
       service: 'distributed_app',
       interval: 1000,
       once: false,
+      changes: false,
       json: false,
       help: false,
     })

@@ -9,6 +9,7 @@ export interface ReportOptions {
   service: string
   interval: Millis
   once: boolean
+  changes: boolean
   json: boolean
   help: boolean
 }
@@ -22,6 +23,7 @@ Reports which instances of a service are healthy, and what DNS answers for it.
   --service NAME     the service to look for (distributed_app)
   --interval TIME    from report to report: 1, 0.5, 500ms, 2s, 1m (1s)
   --once             one report; exit 1 when the registry could not be reached
+  --changes          only reports that differ from the one before, each under its time
   --json             one JSON object per report instead of sentences
   --help
 
@@ -35,6 +37,7 @@ const known = {
   service: { type: 'string' },
   interval: { type: 'string' },
   once: { type: 'boolean' },
+  changes: { type: 'boolean' },
   json: { type: 'boolean' },
   help: { type: 'boolean' },
 } as const
@@ -79,6 +82,7 @@ export function parseOptions(
       service: texts.service ?? 'distributed_app',
       interval: interval!,
       once: switches.has('once'),
+      changes: switches.has('changes'),
       json: switches.has('json'),
       help: switches.has('help'),
     },

@@ -155,6 +155,21 @@ describe('the client as a process', () => {
     assert.equal(await ended, 0)
   })
 
+  it('--changes prints each report once, under its time', async () => {
+    const ended = start('--changes', '--interval', '10ms')
+    await saysNow(nothing)
+    let queries = 0
+    const count = () => queries++
+    dns.on('message', count)
+    await until('further reports are made', () => queries > 6)
+    dns.off('message', count)
+    assert.match(output, new RegExp(`^\\n\\d\\d:\\d\\d:\\d\\d UTC\\n${nothing}\\n$`))
+    await register()
+    await until('the instance is reported', () => output.includes(found.join('\n')))
+    child.kill('SIGTERM')
+    assert.equal(await ended, 0)
+  })
+
   it('--once ends with 1 when the registry cannot be reached', async () => {
     await goAway()
     try {

@@ -27,7 +27,7 @@ describe('scripts/images.sh', () => {
       'scripts/packages',
     ]
     for (const each of [...sources, 'node_modules/esbuild']) mkdirSync(join(folder, each), { recursive: true })
-    for (const each of ['scripts/images.sh', 'scripts/progress.sh', 'scripts/source-hash.sh'])
+    for (const each of ['scripts/images.sh', 'scripts/progress.sh', 'scripts/needs-linux.sh', 'scripts/source-hash.sh'])
       cpSync(join(root, each), join(folder, each))
     const empty = [
       'compose/Dockerfile',
