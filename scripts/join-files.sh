@@ -12,6 +12,7 @@ handing_out=rollcall-join-files
 # All that a host has of this repository.
 host_files=(compose/{compose,host-network,ipv6,secure,network,on-host-network}.yml compose/.env.example scripts/{host-commands,in-container,needs-linux}.sh
   scripts/{join,join-files,join-host,env-file,progress,project,host-addresses,protection,private-network,docker-dns,dns-standby,upgrade,host-dns,leave}.sh)
+host_files+=(scripts/{join-ssh,join-proof,host-ports,traefik}.sh)
 
 files_setting() { echo "${JOIN_FILES_PORT:-$(was JOIN_FILES_PORT)}"; }
 hands_out_unasked() { [[ $(files_setting) != none ]]; }
@@ -30,6 +31,20 @@ host_images() {
     content=$(docker image inspect --format '{{.RootFS.Layers}} {{json .Config.Labels}}' "rollcall/$name" 2>/dev/null) || continue
     echo "rollcall/$name $(sha256sum <<<"$content" | cut -c1-64)"
   done
+}
+
+# The id of the cluster that this container of the registry belongs to; empty without one.
+cluster_of() { docker cp "$1:/data/node.json" - 2>/dev/null | tar -xO 2>/dev/null | sed -n 's/.*"cluster": "\([^"]*\)".*/\1/p' || true; }
+
+# Prints scripts/join-host.sh with its variables.
+host_program() { # URL IMAGES QUESTION [FILES]
+  declare -f cluster_of
+  cat - "$root/scripts/join-host.sh" <<VARIABLES
+url='$1' member='$public_ip' architecture='$(docker version --format '{{.Server.Arch}}')'
+images='$2'
+question='$3'
+files='${4:-$(cd "$root" && sha256sum "${host_files[@]}")}'
+VARIABLES
 }
 
 # Differs when other files or images than now would be handed out, or elsewhere.
@@ -68,11 +83,7 @@ hand_out() {
     cd "$root"
     cp --parents "${host_files[@]}" "$stage"
     { sha256sum "${host_files[@]}" && echo "${sum%% *}  images.tar.gz"; } >"$stage/SHA256SUMS"
-    cat - scripts/join-host.sh >"$stage/join" <<VARIABLES
-url='$(files_url)' member='$public_ip' architecture='$(docker version --format '{{.Server.Arch}}')'
-images='$images'
-files='$(cat "$stage/SHA256SUMS")'
-VARIABLES
+    host_program "$(files_url)" "$images" '' "$(cat "$stage/SHA256SUMS")" >"$stage/join"
   )
   chmod -R a+rX "$stage"
   output=$(docker cp "$stage/." "$handing_out:/files" 2>&1 && docker start "$handing_out" 2>&1) || sum=''

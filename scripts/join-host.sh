@@ -3,7 +3,9 @@
 # that have only Docker and bash.
 #
 # `scripts/join.sh --hand-out` prints the line that downloads it, checks it and runs it. Before it scripts/join-files.sh puts the variables
-# that say what is handed out: url, member, architecture, images with their keys, and files with the SHA-256 of each.
+# that say what is handed out: url, member, architecture, images with their keys, and files with the SHA-256 of each; and `cluster_of`.
+# scripts/join-ssh.sh runs it without a url. It then takes the files as an archive from standard input, and starts nothing; with a
+# `question`, it runs that command once the host is checked, and changes nothing.
 #
 #   THE LINE [--with app|client] [other options of scripts/join.sh]
 #
@@ -54,14 +56,30 @@ elif [ "${ROLLCALL_FOLDER:-$folder}" != "$folder" ]; then
 fi
 [ ! -d "$folder/registry/src" ] ||
   fail "this host runs from the sources in $folder; to upgrade it: cd $folder && git pull && scripts/join.sh"
-{ mkdir -p "$folder" && [ -w "$folder" ]; } 2>/dev/null ||
+nearest=$folder
+while [ ! -e "$nearest" ]; do nearest=$(dirname "$nearest"); done
+[ -d "$nearest" ] && [ -w "$nearest" ] ||
   fail "cannot write to $folder; run this as root, or with ROLLCALL_FOLDER=FOLDER in its environment"
+
+image_key() { docker image inspect --format '{{.RootFS.Layers}} {{json .Config.Labels}}' "$1" 2>/dev/null | sha256sum | cut -c1-64; }
+has_images() {
+  while read -r image key; do
+    [ "$(image_key "$image")" = "$key" ] || return 1
+  done <<IMAGES
+$images
+IMAGES
+}
+
+if [ -n "$question" ]; then
+  $question
+  exit
+fi
 
 # --- download what differs, and check it
 
 new=$folder/.new
 rm -rf "$new"
-mkdir "$new"
+mkdir -p "$new"
 trap 'rm -rf "$new"' EXIT
 trap 'exit 130' INT TERM HUP
 
@@ -79,23 +97,16 @@ little_space() {
 }
 hash_of() { sha256sum "$1" 2>/dev/null | cut -c1-64; }
 
-image_key() { docker image inspect --format '{{.RootFS.Layers}} {{json .Config.Labels}}' "$1" 2>/dev/null | sha256sum | cut -c1-64; }
-has_images() {
-  while read -r image key; do
-    [ "$(image_key "$image")" = "$key" ] || return 1
-  done <<IMAGES
-$images
-IMAGES
-}
-
+[ -n "$url" ] || tar -xoC "$new"
 while read -r hash name; do
   if [ "$name" = images.tar.gz ]; then
     ! has_images || continue
     say "getting the images from $member"
   elif [ "$(hash_of "$folder/$name")" = "$hash" ]; then
+    rm -f "$new/$name"
     continue
   fi
-  get "$name"
+  [ -z "$url" ] || get "$name"
   [ "$(hash_of "$new/$name")" = "$hash" ] ||
     fail "$name is not what $member has listed: it was changed on its way, or $member hands out other files by now. Nothing was started; $again"
 done <<FILES
@@ -115,6 +126,7 @@ fi
   mv -f "$new/$name" "$folder/$name"
 done
 rm -rf "$new"
+[ -n "$url" ] || exit 0
 
 secure='' token=''
 if [ "${1:-}" = --secure ]; then
@@ -129,8 +141,7 @@ if [ "${1:-}" = --secure ]; then
   esac
 fi
 # A member keeps the address that it has joined, and needs no token.
-if [ -n "$registry" ] && docker run --rm --network none --volumes-from "$registry" --entrypoint grep rollcall/registry \
-  -qs '"cluster": "[^"]' /data/node.json; then
+if [ -n "$registry" ] && [ -n "$(cluster_of "$registry")" ]; then
   exec "$folder/scripts/join.sh" $secure "$@"
 fi
 exec "$folder/scripts/join.sh" $secure "$member" $token "$@"

@@ -3,8 +3,11 @@
 #
 #   scripts/join.sh [JOIN_IP] [--with app|client] [--public-ip ADDRESS] [--name NAME] [--servers N]
 #   scripts/join.sh --secure [JOIN_IP TOKEN] [the same options]
+#   scripts/join.sh [the same options] USER@HOST...
 #   scripts/join.sh --hand-out
 #
+#   USER@HOST      further hosts, which become members or are upgraded over ssh; also ssh://[USER@]HOST[:PORT]. They need Docker alone.
+#                  --secure, --insecure, --network, --no-network, --projects and --docker-dns count for all hosts, other options for this one
 #   --network      also connects the containers of this host with those of all others, in a private network (docs/docker-hosts.md). It needs a
 #                  protected cluster, or --insecure: each host that joins an open one reaches them all. --no-network takes this host out
 #   --projects     names of Compose projects, in quotes, whose containers reach those of the same project on other hosts that name it. It
@@ -20,6 +23,8 @@
 #   TOKEN          from that line; "-" reads it from standard input and @FILE from a file, where other users do not see it
 #   JOIN_IP        address or name of any host that is already a member; none on the first host
 #   --with         also run the demo's application or its client here (may be repeated)
+#                  --with traefik runs the one Traefik for the web sites of all hosts here, until --no-traefik (docs/docker-hosts.md)
+#   --https        your mail address: Traefik gets certificates from Let's Encrypt, whose terms you accept with it. "" is plain HTTP again
 #   --public-ip    the address of this host that others reach it at, when the choice made here is not yours
 #   --name         this host's name in the cluster (default: its host name)
 #   --servers      on the first host: how many servers found the cluster (default 1: it serves at once)
@@ -46,6 +51,10 @@ source "$root/scripts/protection.sh"
 source "$root/scripts/private-network.sh"
 source "$root/scripts/docker-dns.sh"
 source "$root/scripts/join-files.sh"
+source "$root/scripts/join-ssh.sh"
+source "$root/scripts/join-proof.sh"
+source "$root/scripts/host-ports.sh"
+source "$root/scripts/traefik.sh"
 env_file=$root/compose/.env
 # Timeouts in seconds: for this host to become a member; for a refusal to count as final; for a leader to appear although too few
 # servers seem to be present.
@@ -78,8 +87,8 @@ while (($# > 0)); do
       case $1 in
         --with)
           for profile in ${2//,/ }; do
-            [[ $profile == app || $profile == client ]] || fail "--with: expected app or client, received \"$profile\""
-            with+=("$profile")
+            [[ $profile =~ ^(app|client|traefik)$ ]] || fail "--with: expected app, client or traefik, received \"$profile\""
+            if [[ $profile == traefik ]]; then traefik=yes; else with+=("$profile"); fi
           done
           ;;
         --public-ip) public_ip=$2 ;;
@@ -87,6 +96,15 @@ while (($# > 0)); do
         --servers) servers=$2 ;;
       esac
       shift 2
+      ;;
+    --https)
+      (($# > 1)) && [[ $2 != -* ]] || fail '--https needs your mail address; "" is plain HTTP again'
+      acme_email=$2
+      shift 2
+      ;;
+    --no-traefik)
+      traefik=no
+      shift
       ;;
     --secure)
       secure=yes
@@ -115,11 +133,15 @@ while (($# > 0)); do
       shift
       ;;
     --hand-out)
-      (($# == 1 && ${#words[@]} == 0)) || fail '--hand-out: expected nothing else'
+      (($# == 1 && ${#words[@]} + ${#further_hosts[@]} == 0)) || fail '--hand-out: expected nothing else'
       hand_out=yes
       shift
       ;;
     -?*) fail "unknown option \"$1\"; see scripts/join.sh --help" ;;
+    [!@]*@* | ssh://*)
+      add_further_host "$1"
+      shift
+      ;;
     *)
       words+=("$1")
       shift
@@ -225,6 +247,8 @@ fi
 if [[ -z $secure$insecure$join_ip && $compose_file != *secure.yml* ]] && ((${#projects[@]} == 0)); then offer_protection; fi
 
 [[ $network != --no-network || -z ${network_projects:-} ]] || fail '--projects: they reach other hosts through the private network, which --no-network leaves'
+settle_traefik
+check_further_hosts
 if [[ $network == --network ]]; then
   [[ -n $secure$insecure || $compose_file == *secure.yml* ]] ||
     fail '--network: this cluster is open, so that every host can join it and reach all containers of the network. Protect it with --secure, or say --insecure'
@@ -254,6 +278,8 @@ if [[ -z $join_ip ]] && ((${#needed[@]} > 2)) && { has_images "${demo[@]}" || ! 
 build_images "${needed[@]}"
 [[ -z $build_failed ]] || say 'building did not succeed, see above; going on with the images that are here'
 
+test_further_ports
+say_closed_member_ports
 [[ -z $secure ]] || preview_protection
 
 # --- write compose/.env: keeps the lines of other keys, and does not touch the file if nothing has changed
@@ -435,6 +461,9 @@ page_host=$(was HTTP_BIND)
 if [[ -z $page_host || $page_host == 0.0.0.0 ]]; then page_host=$public_ip; fi
 container_name() { docker inspect --format '{{.Name}}' "$(container_of "$1")" | sed 's|^/||'; }
 registry=$(container_name registry)
+set_up_further_hosts
+start_traefik
+end_if_over_ssh
 if [[ -n $found ]]; then
   say "$name is a member:"
 else
@@ -451,11 +480,11 @@ if [[ -z $found ]]; then
   say 'until then no name is found and nothing can be written'
 fi
 # The first host hands out files when it is new or was upgraded. Should that fail, it is a member nevertheless.
-if is_handing_out || { [[ -z $join_ip && $container != "$former_registry" ]] && hands_out_unasked; }; then
+if is_handing_out || { [[ -z $join_ip${further_hosts[*]} && $container != "$former_registry" ]] && hands_out_unasked; }; then
   hand_out &
   wait $! || say 'other hosts cannot get files from this one, see above'
 fi
-say_next_host
+((${#further_hosts[@]} > 0)) || say_next_host
 say "on this one${found:+:}$([[ -n $found ]] || echo ', when it has begun:')"
 echo "  dig @$dns_bind consul.service.consul"
 if [[ $compose_file == *secure.yml* ]]; then
@@ -466,6 +495,7 @@ fi
 echo "  http://$(url_host "$page_host"):8500/ui/            (in a browser: what runs where, what is wrong, what happened)"
 echo "  $(command_for registrator) explain $registry            (or any other container: why is it a service, or none?)"
 if [[ ,$profiles, == *,client,* ]]; then echo "  docker logs -f $(container_name distributed_client)"; fi
+prove_names
 if [[ $compose_file != *secure.yml* ]]; then
   say "open: everybody who reaches $public_ip may read and change everything; scripts/join.sh --secure protects the cluster while it works"
 elif [[ $(ask_agent status -format=json 2>/dev/null || true) == *'"still-open"'* ]]; then

@@ -23,6 +23,7 @@ source "$root/scripts/host-commands.sh"
 source "$root/scripts/dns-standby.sh"
 source "$root/scripts/join-files.sh"
 source "$root/scripts/private-network.sh"
+source "$root/scripts/traefik.sh"
 env_file=$root/compose/.env
 # Timeouts in seconds: for the registry to answer and to end, and for the leader to remove what a dead host had.
 answer_seconds=60 end_seconds=90 removal_seconds=30
@@ -73,7 +74,7 @@ containers() { # SERVICE|SERVICE...
 }
 volumes() {
   docker volume ls --filter "label=com.docker.compose.project=$project" --format '{{.Name}} {{.Label "com.docker.compose.volume"}}' |
-    sed -nE 's/ (registry-data|network-data|host-dns|(registrator|app|client|network)-credentials)$//p'
+    sed -nE 's/ (registry-data|network-data|host-dns|traefik-acme|(registrator|app|client|network)-credentials)$//p'
 }
 images() { docker image ls --format '{{.Repository}}:{{.Tag}}' | grep -E '^rollcall/(registry|registrator|distributed_app|distributed_client|network):' || true; }
 # Former builds, and the stages that the classic builder leaves: that of compose/Dockerfile which makes the programs has no label.
@@ -260,6 +261,7 @@ remove_containers() {
   mapfile -t ids < <(containers "$programs|registry")
   ((${#ids[@]} == 0)) || docker rm -fv "${ids[@]}" >/dev/null
   if standby_exists; then standby_end; fi
+  remove_traefik
   docker rm -fv "$handing_out" >/dev/null 2>&1 || true
   # Fails while a container of somebody else is in it.
   docker network ls -q --filter "label=com.docker.compose.project=$project" --filter label=com.docker.compose.network=default |

@@ -104,7 +104,7 @@ remove_keeper() { docker rm -fv rollcall-network-keeper >/dev/null 2>&1 || true;
 say_network_guests() {
   local guests
   [[ -n $(container_of network) ]] || return 0
-  guests=$(docker ps -a --filter network=rollcall --format '{{.Names}}' | sed '/^rollcall-network-keeper$/d' | paste -sd' ' -)
+  guests=$(docker ps -a --filter network=rollcall --format '{{.Names}}' | sed '/^rollcall-network-keeper$/d; /^rollcall-traefik$/d' | paste -sd' ' -)
   [[ -n $guests ]] || return 0
   say "the private network goes, and these containers are in it: $guests. Stopped, they could not start again, and would have to be made anew"
   say '"docker network disconnect rollcall NAME" takes one out, and keeps it'
@@ -117,12 +117,14 @@ end_network() {
   # With the settings of the container, which would make everything again.
   read -ra options < <(docker inspect --format '{{join .Config.Cmd " "}}' "$container")
   docker stop "$container" >/dev/null
+  docker network disconnect rollcall "$traefik_container" 2>/dev/null || true
   output=$(docker run --rm --network host --userns=host --cap-drop ALL --cap-add NET_ADMIN --cap-add NET_RAW --read-only --tmpfs /run --volumes-from "$container" \
     rollcall/network remove "${options[@]}" 2>&1) || {
     output=${output##*registrator: }
     # The entry is the last that it removes.
     if [[ -z ${1:-} || -n $(docker network ls -q --filter label=rollcall.network=yes) ]]; then
       docker start "$container" >/dev/null
+      docker network connect rollcall "$traefik_container" 2>/dev/null || true
       fail "the private network of this host stays: $output"
     fi
     say "the registry could not be told that this host leaves the private network: $output"

@@ -25,6 +25,7 @@
 #   scripts/soak.sh network [MINUTES]  the private network of three Docker hosts: its speed, then hosts are cut off, killed, moved, removed (default 20; as root)
 #   scripts/soak.sh names [MINUTES]    six projects on three Docker hosts that restart and lose their power: no answer from another one (default 20; as root)
 #   scripts/soak.sh projects [MINUTES]  ten projects split over three Docker hosts while all of it ends at random; then 200 containers (default 20; as root)
+#   scripts/soak.sh five-commands PROGRAM  from three hosts with Docker and ssh to a site with HTTPS, with that program of Traefik 3 (as root)
 #   scripts/soak.sh registrator        the registrator's figures: to DNS, many containers, cycles (as root)
 #   scripts/soak.sh explore            every state of three Raft cores within bounds
 #   scripts/soak.sh seeded             every seeded bug is caught, and after how many seeds
@@ -114,6 +115,10 @@ soak() {
       scripts/hosts.sh install
       node scripts/project-rounds.ts --minutes "${count:-20}"
       ;;
+    five-commands)
+      scripts/hosts.sh install
+      TRAEFIK_PROGRAM=$count mocha test/docker/five-commands.ts
+      ;;
     registrator)
       scripts/hosts.sh install
       for part in dns cluster stop cycles; do node scripts/registrator.ts "$part"; done
@@ -126,7 +131,7 @@ soak() {
       ;;
     all) for each in raft sim agents gossip processes faults properties; do soak "$each"; done ;;
     *)
-      echo "scripts/soak.sh: expected raft, sim, agents, gossip, swarm, fuzz-gossip, fuzz-rpc, fuzz-http, fuzz-dns, dns-saturation, dns-changes, idle, clients, peer, waits, go-library, processes, upgrades, faults, cuts, chaos, network, names, projects, registrator, explore, seeded, properties or all, received \"$name\"" >&2
+      echo "scripts/soak.sh: expected raft, sim, agents, gossip, swarm, fuzz-gossip, fuzz-rpc, fuzz-http, fuzz-dns, dns-saturation, dns-changes, idle, clients, peer, waits, go-library, processes, upgrades, faults, cuts, chaos, network, names, projects, five-commands, registrator, explore, seeded, properties or all, received \"$name\"" >&2
       exit 2
       ;;
   esac

@@ -14,7 +14,8 @@ const root = join(import.meta.dirname, '../..')
 
 /** Scripts that users run on their hosts, with what these read in. */
 export const hostScripts: Readonly<Record<string, readonly string[]>> = {
-  'scripts/join.sh': ['join', 'project', 'host-addresses', 'protection', 'private-network', 'join-files'],
+  'scripts/join.sh': ['join', 'project', 'host-addresses', 'protection', 'private-network', 'join-files', 'traefik'],
+  'scripts/join.sh with further hosts': ['join-ssh'],
   'The line for further hosts': ['join-host'],
   'scripts/upgrade.sh': ['upgrade'],
   'scripts/leave.sh': ['leave'],

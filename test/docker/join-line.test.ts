@@ -1,12 +1,13 @@
 /**
  * The line that scripts/join.sh prints, given on hosts that have Docker and neither npm, Node, git nor this repository: they become
- * members, and with newer images they are upgraded.
+ * members, and with newer images they are upgraded. Then the same over ssh.
  */
 import assert from 'node:assert/strict'
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { assertReport, copyHostFiles, type HostName, Hosts, skipAfterFailure, until } from './hosts.ts'
+import { assertReport, copyHostFiles, type HostName, Hosts, names, skipAfterFailure, until } from './hosts.ts'
+import { startSshServers } from './ssh-servers.ts'
 
 const hosts = new Hosts('line', 'newest')
 
@@ -14,10 +15,12 @@ describe('the line that join.sh prints', () => {
   skipAfterFailure()
   const folder = mkdtempSync(join(tmpdir(), 'rollcall-line-'))
   let line = ''
+  let management = ''
   const onFirst = (words: string) => {
     const { code, output } = hosts.try('host1', `JOIN_FILES_PORT= ${folder}/scripts/join.sh ${words}`)
     assert.equal(code, 0, output)
     line = /^ {2}(sh -c '.* http.*)$/m.exec(output)?.[1] ?? assert.fail(output)
+    return output
   }
   /** host2 has curl and no wget, host3 the reverse. */
   const paste = (host: HostName, pasted: string) => hosts.try(host, `PATH=${folder}/bin-${host}; ${pasted}`)
@@ -82,6 +85,7 @@ describe('the line that join.sh prints', () => {
     joins('host2', '--with app')
     const output = joins('host3', '--with client')
     assert.match(output, /host3 is a member/)
+    assert.match(output, /names work: a container on host3 asked for host1\.node\.consul, and got 10\.0\.77\.22/)
     await until('the report of four instances', () => {
       assertReport(hosts.type('host3', `docker logs --tail 40 ${container('host3', 'distributed_client')}`))
       return true
@@ -110,8 +114,85 @@ describe('the line that join.sh prints', () => {
     hosts.removeContainers()
     removeFolders()
     rmSync(`${folder}/compose/.env`)
-    onFirst('--secure --servers 2')
+    management = /^Management token.*: (\S+)$/m.exec(onFirst('--secure --servers 2'))?.[1] ?? assert.fail()
     assert.match(line, / --secure \S+$/)
     assert.match(joins('host2'), /host2 is a member/)
+  })
+
+  describe('and the same over ssh', () => {
+    let bin = ''
+    const overSsh = (words: string, token = management) =>
+      hosts.try('host1', `PATH=${bin}:$PATH CONSUL_HTTP_TOKEN=${token} ${folder}/scripts/join.sh ${words}`)
+    const fails = (words: string, token?: string) => {
+      const { code, output } = overSsh(words, token)
+      assert.equal(code, 1, output)
+      assert.equal(hosts.type('host3', 'docker ps -aq; find /opt -type f'), '')
+      return output
+    }
+
+    before(() => {
+      bin = startSshServers(hosts, `${folder}/ssh`, (host) => `${folder}/bin-${host}`)
+    })
+
+    it('names all hosts that are not ready, and changes none', () => {
+      const output = fails('root@host3 ssh://host2:23 root@10.0.77.17')
+      assert.match(output, /\n {2}ssh:\/\/host2:23: .*Connection refused/)
+      assert.match(output, /\n {2}root@10\.0\.77\.17: it has the address 10\.0\.77\.17, as root@host3 has/)
+      assert.match(fails('root@host3', ''), /need its management token, in CONSUL_HTTP_TOKEN/)
+      assert.match(fails('root@host3', '00000000-0000-4000-8000-000000000001'), /this token may not let hosts in/)
+    })
+
+    it('lists all closed ports at once', () => {
+      const firewalls = (verb: string) => {
+        hosts.type('host3', `iptables ${verb} DOCKER-USER -p udp --dport 8301 -s 10.0.77.16 -j DROP`)
+        hosts.type('host1', `iptables ${verb} DOCKER-USER -p tcp -m multiport --dports 8300,8501 -s 10.0.77.17 -j DROP`)
+      }
+      firewalls('-I')
+      assert.deepEqual(fails('root@host2 root@host3').match(/^ {2}from .*/gm), [
+        '  from host2 (10.0.77.16) to host3 (10.0.77.17): 8301/udp',
+        '  from host3 (10.0.77.17) to host1 (10.0.77.22): 8300/tcp, 8501/tcp',
+      ])
+      firewalls('-D')
+    })
+
+    it('makes a member with one login, gives Traefik a token that only reads, and run again changes nothing', () => {
+      // In place of Traefik, which Debian lacks: it sends each request to the agent, with its token. five-commands.ts has the real one.
+      writeFileSync(
+        `${folder}/proxy.cjs`,
+        `const agent = process.argv.join(' ').match(/endpoint.address=(\\S+)/)[1]
+        const headers = { 'X-Consul-Token': require('fs').readFileSync(process.env.CONSUL_HTTP_TOKEN_FILE, 'utf8').trim() }
+        require('http').createServer(async ({ method, url }, reply) =>
+          reply.end(await (await fetch('http://' + agent + url, { method, headers })).text())).listen(80)`,
+      )
+      hosts.type(
+        'host1',
+        `cd ${folder}; printf 'FROM rollcall/registrator\\nUSER 0\\nCOPY proxy.cjs /\\nENTRYPOINT ["node", "/proxy.cjs"]\\n' >Dockerfile
+         tar -c Dockerfile proxy.cjs | docker build -q -t traefik:v3 -`,
+      )
+      const logins = () => readFileSync(`${folder}/ssh/host3.log`, 'utf8').split('Accepted publickey').length
+      const former = logins()
+      const { code, output } = overSsh('--with traefik root@host2 root@host3')
+      assert.equal(code, 0, output)
+      assert.equal(logins(), former + 1)
+      assert.match(
+        output,
+        /host3: names work: a container on host3 asked for host1\.node\.consul, and got 10\.0\.77\.22/,
+      )
+      const through = (words: string) => hosts.type('host3', `curl -sS --noproxy '*' ${words}`)
+      assert.match(through('10.0.77.22/v1/catalog/nodes'), /"Node": ?"host3"/)
+      assert.match(through('-X PUT 10.0.77.22/v1/kv/color'), /Permission denied/)
+
+      const state = () =>
+        names.map((host) => hosts.type(host, 'docker ps -q --no-trunc; ls -lRi /opt/rollcall/* 2>&1 || true'))
+      const before = state()
+      const again = overSsh('root@host2 root@host3', '')
+      assert.equal(again.code, 0, again.output)
+      assert.deepEqual(state(), before)
+    })
+
+    it('leave.sh removes Traefik', () => {
+      hosts.type('host1', `${folder}/scripts/leave.sh --yes`)
+      assert.equal(hosts.type('host1', 'docker ps -aq'), '')
+    })
   })
 })

@@ -26,7 +26,7 @@ describe('the compose project, one file on every host', () => {
         /expected the address of a host to join, or a name that has one, received "host2"/,
       ],
       ['its own address', '10.0.77.22', '', /10\.0\.77\.22 is this host itself/],
-      ['an unknown program', '--with database', '', /--with: expected app or client, received "database"/],
+      ['an unknown program', '--with database', '', /--with: expected app, client or traefik, received "database"/],
       ['an unknown option', '--join 10.0.77.22', '', /unknown option "--join"/],
       ['an address of another host', '--public-ip 10.0.77.16', '', /10\.0\.77\.16 .* is no address of this host/],
       ['a name that cannot be a node', '--name host_1', '', /"host_1" cannot be a node's name/],

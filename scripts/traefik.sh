@@ -1,0 +1,118 @@
+# Sourced by scripts/join.sh and scripts/leave.sh: the one Traefik for the containers of all hosts (docs/docker-hosts.md).
+#
+#   settle_traefik    from `traefik` (yes, no, or empty: as it is), `acme_email`, the environment and compose/.env. Fails where it cannot run
+#   start_traefik     writes its settings into compose/.env, and starts, replaces or removes its container
+#   remove_traefik    removes the container. Certificates stay in their volume
+#
+# It is no service of the Compose project: the private network, which it joins, is made by one of those. In a protected cluster it has
+# this host's token for programs that only look for services, so that no management token is needed.
+
+traefik_container=rollcall-traefik traefik=''
+unset acme_email
+
+settle_traefik() {
+  local port who ports=(80)
+  [[ -n $traefik || $(was TRAEFIK) != yes ]] || traefik=yes
+  if [[ $traefik != yes ]]; then
+    [[ -z ${acme_email:-} ]] || fail '--https: the certificates are those of Traefik; add --with traefik'
+    return 0
+  fi
+  acme_email=${acme_email-$(was ACME_EMAIL)}
+  acme_server=${ACME_SERVER:-$(was ACME_SERVER)} acme_ca_file=${ACME_CA_FILE:-$(was ACME_CA_FILE)}
+  [[ -z $acme_email || $acme_email =~ ^[^@[:space:]]+@[^@[:space:]]+$ ]] ||
+    fail "--https: expected your mail address, for the account at Let's Encrypt, received \"$acme_email\""
+  [[ -z $acme_ca_file || ($acme_ca_file == /* && -f $acme_ca_file) ]] ||
+    fail "ACME_CA_FILE: expected the full path of a file with certificates, received \"$acme_ca_file\""
+  [[ $(was HTTP_BIND) != 127.* ]] ||
+    fail "Traefik asks the registry from a container, which HTTP_BIND=$(was HTTP_BIND) in compose/.env keeps out; make that $dns_bind"
+  [[ -z $acme_email ]] || ports+=(443)
+  for port in "${ports[@]}"; do
+    who=$(holder "$port") || true
+    # Docker lists a container for a port that it has inside, too.
+    if [[ $who != *"$traefik_container"* ]] && is_taken tcp "$port" any; then
+      fail "${who:-another program} has the port $port, which Traefik needs; stop it, or run Traefik on another host"
+    fi
+  done
+}
+
+remove_traefik() { docker rm -fv "$traefik_container" >/dev/null 2>&1 || true; }
+
+# Sets `options` for Docker, and `flags` for Traefik.
+describe_traefik() {
+  local agent acme=--certificatesresolvers.letsencrypt.acme
+  agent=$(was HTTP_BIND)
+  [[ -n $agent && $agent != 0.0.0.0 ]] || agent=$dns_bind
+  options=(--restart unless-stopped -p 80:80 -e SERVICE_IGNORE=1 --security-opt no-new-privileges:true --log-driver json-file --log-opt max-size=10m)
+  # Without the last one each service of the cluster would get a route, databases included.
+  flags=(--entrypoints.web.address=:80 --providers.consulcatalog.{"endpoint.address=$(url_host "$agent"):8500",watch=true,exposedbydefault=false})
+  if [[ $compose_file == *secure.yml* ]]; then
+    options+=(-v "${project}_client-credentials:/credentials:ro" -e CONSUL_HTTP_TOKEN_FILE=/credentials/token)
+  fi
+  [[ -n $acme_email ]] || return 0
+  options+=(-p 443:443 -v "${project}_traefik-acme:/acme")
+  flags+=(--entrypoints.web.http.redirections.entrypoint.to=websecure
+    --entrypoints.websecure.{address=:443,asdefault=true,http.tls.certresolver=letsencrypt}
+    "$acme".{"email=$acme_email",storage=/acme/acme.json,httpchallenge.entrypoint=web} ${acme_server:+"$acme.caserver=$acme_server"})
+  [[ -z $acme_ca_file ]] || options+=(-v "$acme_ca_file:/acme-ca.pem:ro" -e LEGO_CA_CERTIFICATES=/acme-ca.pem)
+}
+
+write_traefik_settings() { # KEY VALUE...
+  local changes=()
+  env_read "$env_file" || fail 'cannot read compose/.env, see above'
+  while (($# > 0)); do
+    [[ $(was "$1") == "$2" ]] || changes+=("$1" "$2")
+    shift 2
+  done
+  ((${#changes[@]} == 0)) || env_write "$env_file" "${changes[@]}" || fail 'cannot write compose/.env'
+}
+
+start_traefik() {
+  local options flags more image key output
+  if [[ $traefik == no ]]; then
+    write_traefik_settings TRAEFIK ''
+    remove_traefik
+    say 'Traefik does not run here any more'
+  fi
+  [[ $traefik == yes ]] || return 0
+  write_traefik_settings TRAEFIK yes ACME_EMAIL "$acme_email" ACME_SERVER "$acme_server" ACME_CA_FILE "$acme_ca_file"
+  describe_traefik
+  read -ra more <<<"$(was TRAEFIK_OPTIONS)"
+  image=$(was TRAEFIK_IMAGE)
+  image=${image:-traefik:v3}
+  docker image inspect "$image" >/dev/null 2>&1 || output=$(patiently "getting $image" docker pull -q "$image" 2>&1) ||
+    fail "could not get the image $image: $(tail -n 1 <<<"$output"). TRAEFIK_IMAGE in compose/.env names another"
+  # Traefik reads its token once, and a restored cluster gives a new one.
+  key=$({
+    echo "${options[*]} ${flags[*]} ${more[*]} $(has_network && echo network) $(docker image inspect --format '{{.Id}}' "$image")"
+    docker exec -u 10001 "$(container_of registry)" cat /data/security/tokens/distributed_client 2>/dev/null || true
+  } | sha256sum | cut -c1-64)
+  if [[ $(docker inspect --format '{{.State.Status}} {{index .Config.Labels "rollcall.settings"}}' "$traefik_container" 2>/dev/null) != "running $key" ]]; then
+    ! has_network || await_network || fail 'Traefik needs the private network; run this again when that works'
+    remove_traefik
+    [[ -z $acme_email ]] || docker volume create --label "com.docker.compose.project=$project" --label com.docker.compose.volume=traefik-acme \
+      "${project}_traefik-acme" >/dev/null
+    output=$({
+      docker create --name "$traefik_container" --label "rollcall.settings=$key" "${options[@]}" "$image" "${flags[@]}" "${more[@]}" &&
+        { ! has_network || docker network connect rollcall "$traefik_container"; } && docker start "$traefik_container"
+    } 2>&1 >/dev/null) || fail "Traefik did not start: $output"
+  fi
+  await_traefik
+  if [[ -n $acme_email ]]; then
+    say "Traefik serves the sites of all hosts with HTTPS; their names have to lead to this host, at ports 80 and 443"
+  else
+    say "Traefik serves the sites of all hosts at http://$(url_host "$public_ip"); \"--https you@example.com\" adds certificates"
+  fi
+  [[ ,$(was REGISTRATOR_LABELS), == *,traefik,* ]] ||
+    say 'it gets no sites of this host: put REGISTRATOR_LABELS=traefik,prometheus into compose/.env, and run this again'
+}
+
+# With an option that it does not know, it ends at once.
+await_traefik() {
+  local deadline=$((SECONDS + 60))
+  until docker run --rm --network "container:$traefik_container" --no-healthcheck --entrypoint bash rollcall/registrator -c ': </dev/tcp/127.0.0.1/80' 2>/dev/null; do
+    if ((SECONDS >= deadline)) || [[ $(docker inspect --format '{{.State.Restarting}}' "$traefik_container") == true ]]; then
+      docker logs --tail 3 "$traefik_container" >&2 || true
+      fail 'Traefik does not listen; its last lines are above'
+    fi
+  done
+}

@@ -1,0 +1,29 @@
+/** Debian's sshd inside host2 and host3, with keys that are made here, and an `ssh` for host1 that knows these keys and no others. */
+import { mkdirSync, writeFileSync } from 'node:fs'
+import { addresses, type Hosts } from './hosts.ts'
+
+/**
+ * Each login is a line "Accepted publickey" in FOLDER/HOST.log.
+ * @param path PATH of the commands that a host runs for ssh
+ * @returns the folder that has to be first in PATH on host1
+ */
+export function startSshServers(hosts: Hosts, folder: string, path: (host: string) => string = () => '$PATH'): string {
+  hosts.must(['bash', '-c', 'source scripts/debian.sh && debian_need yes sshd:openssh-server ssh:openssh-client'])
+  mkdirSync(`${folder}/bin`, { recursive: true })
+  for (const key of ['user', 'host'])
+    hosts.must(['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', `${folder}/${key}`])
+  hosts.must(['bash', '-c', 'echo "* $(cat "$0/host.pub")" >"$0/known"', folder])
+  writeFileSync(
+    `${folder}/config`,
+    `Host host2\n  HostName ${addresses.host2}\nHost host3\n  HostName ${addresses.host3}\nHost *
+  IdentityFile ${folder}/user\n  IdentitiesOnly yes\n  IdentityAgent none\n  UserKnownHostsFile ${folder}/known\n  BatchMode yes\n`,
+  )
+  writeFileSync(`${folder}/bin/ssh`, `#!/bin/sh\nexec /usr/bin/ssh -F ${folder}/config "$@"\n`, { mode: 0o755 })
+  for (const host of ['host2', 'host3'] as const) {
+    const options = `-h ${folder}/host -o AuthorizedKeysFile=${folder}/user.pub -o StrictModes=no -o PasswordAuthentication=no -o PidFile=none`
+    // With PAM, a root without a password is not taken for locked.
+    const session = `-o UsePAM=yes -o "SetEnv PATH=${path(host)} DOCKER_CONFIG=$DOCKER_CONFIG"`
+    hosts.type(host, `mkdir -p /run/sshd; /usr/sbin/sshd -f /dev/null -E ${folder}/${host}.log ${options} ${session}`)
+  }
+  return `${folder}/bin`
+}
