@@ -58,6 +58,10 @@ if [[ -z $reads ]] && (($# > 2)); then
       ;;
   esac
 fi
+# The program cannot ask: its input is the file.
+if [[ -n $input && "$1 $2" == 'snapshot restore' && -t 0 && -t 2 && ! " $* " =~ \ --?yes(=true)?\  ]]; then
+  read -rt 60 -p "All that the cluster has now is replaced by $input. Type \"yes\" to do it: " reply && [[ $reply == yes ]] || fail 'nothing was done'
+fi
 if [[ -n $input ]]; then exec <"$input" || exit 1; fi
 
 # A terminal would mix standard error into a pipe, and change the ends of lines there.

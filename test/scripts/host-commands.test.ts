@@ -100,6 +100,15 @@ describe('the commands of a Docker host', () => {
     })
   }
 
+  it('ask a terminal before a snapshot is restored, unless -yes is given', () => {
+    install()
+    const restore = (reply: string, flag = '') =>
+      type(`echo ${reply} | script -qec "registry snapshot restore ${flag} 'a file'" /dev/null`).output
+    assert.match(restore('no'), /replaced by a file\. Type "yes" to do it: .*nothing was done$/s)
+    assert.match(restore('yes'), /\[restore\]\[-\]text$/)
+    assert.match(restore('no', '-yes'), /\[restore\]\[-yes\]\[-\]text$/)
+  })
+
   it('save a snapshot for its owner alone, and keep the former one when that fails', () => {
     install()
     assert.equal(type(`CODE=1 registry snapshot save 'a file'`).code, 1)
