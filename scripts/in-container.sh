@@ -5,6 +5,7 @@
 # that is named as @FILE, or to `snapshot`, `services register|deregister` or `config write`, goes through standard input or output.
 set -uo pipefail
 project=rollcall
+agent=127.0.0.1:8400
 program=${0##*/}
 
 fail() {
@@ -27,7 +28,7 @@ for each in "${variables[@]}"; do [[ -z ${!each:-} ]] || options+=(-e "$each"); 
 
 # The wait has to outlast the registry's container, so it gets one of its own.
 if [[ "$program ${1:-}" == 'registry wait' ]]; then
-  export CONSUL_HTTP_ADDR=${CONSUL_HTTP_ADDR:-127.0.0.1:8400}
+  export CONSUL_HTTP_ADDR=${CONSUL_HTTP_ADDR:-$agent}
   exec docker run --rm --pull never --network host --userns host --cap-drop ALL --no-healthcheck -e CONSUL_HTTP_ADDR "${options[@]}" \
     --entrypoint registry rollcall/registry "$@"
 fi

@@ -40,6 +40,14 @@ describe('the commands of a Docker host', () => {
     assert.equal(install(), '')
   })
 
+  it('wait at the port that the agent has on this host', () => {
+    writeFileSync(join(folder, 'bin/docker'), '#!/bin/sh\necho "$CONSUL_HTTP_ADDR"')
+    install('compose_file=compose.yml:network.yml')
+    assert.equal(type('registry wait web').output, '127.0.0.1:8400')
+    install('compose_file=host-network.yml:secure.yml')
+    assert.equal(type('registry wait web').output, '127.0.0.1:8500')
+  })
+
   it('neither replace nor hide a program of somebody else', () => {
     mkdirSync(join(folder, 'own'))
     writeFileSync(join(folder, 'own/registrator'), 'theirs')
