@@ -158,7 +158,8 @@ test_further_ports() {
   ((${#further_hosts[@]} > 0)) || return 0
   for to in "${hosts[@]}"; do
     published=(8300/tcp 8301/tcp) own=()
-    ((to > 0)) || [[ -z $secure ]] || published+=(8501/tcp)
+    # A registry that runs open does not listen there yet.
+    ((to > 0)) || [[ -z $secure || (-n ${facts[0 runs]} && $compose_file != *secure.yml*) ]] || published+=(8501/tcp)
     if [[ -n ${facts[$to runs]} ]]; then used[to]=${published[*]} published=(); else published+=(8301/udp); fi
     if [[ -z ${facts[$to network]} ]] && gets_network "$to"; then own=("${facts[$to network_port]}/udp"); fi
     if [[ $family == 6 ]]; then own+=("${published[@]}") published=(); fi
