@@ -46,10 +46,10 @@ describe_traefik() {
   # Without the last one each service of the cluster would get a route, databases included.
   flags=(--entrypoints.web.address=:80 --providers.consulcatalog.{"endpoint.address=$(url_host "$agent"):8500",watch=true,exposedbydefault=false})
   if [[ $compose_file == *secure.yml* ]]; then
-    options+=(-v "${project}_client-credentials:/credentials:ro" -e CONSUL_HTTP_TOKEN_FILE=/credentials/token)
+    options+=(-v "${project:-compose}_client-credentials:/credentials:ro" -e CONSUL_HTTP_TOKEN_FILE=/credentials/token)
   fi
   [[ -n $acme_email ]] || return 0
-  options+=(-p 443:443 -v "${project}_traefik-acme:/acme")
+  options+=(-p 443:443 -v "${project:-compose}_traefik-acme:/acme")
   flags+=(--entrypoints.web.http.redirections.entrypoint.to=websecure
     --entrypoints.websecure.{address=:443,asdefault=true,http.tls.certresolver=letsencrypt}
     "$acme".{"email=$acme_email",storage=/acme/acme.json,httpchallenge.entrypoint=web} ${acme_server:+"$acme.caserver=$acme_server"})
@@ -89,8 +89,8 @@ start_traefik() {
   if [[ $(docker inspect --format '{{.State.Status}} {{index .Config.Labels "rollcall.settings"}}' "$traefik_container" 2>/dev/null) != "running $key" ]]; then
     ! has_network || await_network || fail 'Traefik needs the private network; run this again when that works'
     remove_traefik
-    [[ -z $acme_email ]] || docker volume create --label "com.docker.compose.project=$project" --label com.docker.compose.volume=traefik-acme \
-      "${project}_traefik-acme" >/dev/null
+    [[ -z $acme_email ]] || docker volume create --label "com.docker.compose.project=${project:-compose}" --label com.docker.compose.volume=traefik-acme \
+      "${project:-compose}_traefik-acme" >/dev/null
     output=$({
       docker create --name "$traefik_container" --label "rollcall.settings=$key" "${options[@]}" "$image" "${flags[@]}" "${more[@]}" &&
         { ! has_network || docker network connect rollcall "$traefik_container"; } && docker start "$traefik_container"
