@@ -293,6 +293,7 @@ say_removed() { # KIND
 say_what_goes() {
   say 'this is removed from this host:'
   containers "$programs|registry" | xargs -r docker inspect --format '{{.Name}}' | sed 's|^/||' | say_removed containers
+  docker ps -a --filter "name=^/?$traefik_container\$" --format '{{.Names}}' | say_removed 'Traefik, which serves the web sites of all hosts'
   installed_commands | say_removed commands
   [[ -n $purge ]] || return 0
   volumes | say_removed 'volumes, with all data'
@@ -349,6 +350,7 @@ leave_here() {
     remove_keeper
     [[ -z $purge ]] || say_what_goes
     [[ -z $purge ]] || confirm 'Remove its data, images and settings?' 'its data would be lost'
+    remove_traefik
   else
     [[ -z $registry ]] || ! has_ended || ! has_left || left=yes
     if [[ -n $registry && -z $left ]]; then

@@ -138,6 +138,14 @@ describe('scripts/leave.sh', () => {
     assert.deepEqual(commands(), ['registry'])
   })
 
+  it('says beforehand that Traefik goes, and removes it where the other containers are gone', () => {
+    const answers = `"ps -a "*name=*traefik*) echo rollcall-traefik ;; "rm "*traefik) touch ${folder}/told ;; "ps -aq"*) ;;`
+    assert.match(leave('--purge', answers).output, /web sites of all hosts: rollcall-traefik\n/)
+    assert.equal(existsSync(join(folder, 'told')), false)
+    assert.equal(leave('--purge --yes', answers).code, 0)
+    assert.equal(existsSync(join(folder, 'told')), true)
+  })
+
   it('removes the untagged images of its builds, and no others', () => {
     const images = [
       'i1 {"WorkingDir":"/rollcall"}',
