@@ -94,8 +94,9 @@ compare_further_host() { # NUMBER
   done
   [[ $its_name =~ ^[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?$ ]] ||
     obstacle="\"$its_name\" cannot be a node's name (letters, digits, dashes); give it another: hostnamectl set-hostname NAME"
-  # A host that is about to join does not know its cluster yet.
-  if [[ -n ${facts[$1 cluster]} && ${facts[$1 cluster]} != "${facts[0 cluster]}" && (-n ${facts[0 cluster]} || -z $join_ip) ]]; then
+  if [[ -n ${facts[$1 cluster]} && -z ${facts[0 cluster]} && -n $join_ip ]]; then
+    obstacle='it is a member of a cluster, which may be another than the one that this host is about to join. Run this without it first'
+  elif [[ -n ${facts[$1 cluster]} && ${facts[$1 cluster]} != "${facts[0 cluster]}" ]]; then
     obstacle='it is a member of another cluster. Run scripts/join.sh there with this host, or take it out: scripts/leave.sh --purge there'
   fi
 }

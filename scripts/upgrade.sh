@@ -262,7 +262,8 @@ if is_outdated registry || standby_exists; then
   say_other_changes
   say 'data and your own containers stay, and names are answered; the HTTP API of this host pauses for seconds'
   say_what_if "$name" 'services writes locks' "should the registry of $name stay away for more than seconds:" || true
-  agrees 'upgrade: go on?' 30 || fail 'the containers of this host stay as they are; run this again to replace them'
+  # The names of the images are those of the former ones by now.
+  [[ -n $back ]] || agrees 'upgrade: go on?' 30 || fail 'the containers of this host stay as they are; run this again to replace them'
   trap end_run EXIT
   trap 'exit 130' INT TERM HUP
   [[ -n $now ]] || wait_for_turn
