@@ -6,7 +6,7 @@ import type { Invocation } from '../../src/cli/command.ts'
 import { runCommandLine } from '../../src/cli/command-line.ts'
 import { wait } from '../../src/cli/commands/wait.ts'
 import { Client } from '../../src/client/client.ts'
-import { defaultCheckId, dockerCheckId, unconfirmedOutput } from '../../src/container-marks.ts'
+import { containerMarks, defaultCheckId, dockerCheckId, unconfirmedOutput } from '../../src/container-marks.ts'
 import { Cluster, type Host, until } from '../processes/cluster.ts'
 import { typed } from '../processes/typed.ts'
 
@@ -147,6 +147,35 @@ describe('wait', () => {
     const reason = 'blgo-db: no service is called so. There is blog-db.'
     assert.deepEqual(lines, [`Waiting for ${reason}`, `Gave up after 1ms on ${reason}`])
     assert.equal(asked.length, 3)
+  })
+
+  it('takes no container of a host that has restarted, while the catalog may have it from before', async () => {
+    const entry = {
+      Node: { Node: 'host2', Datacenter: 'dc1' },
+      Service: { ID: 'db', Meta: { [containerMarks.container]: '0123' } },
+      Checks: [{ CheckID: 'serfHealth', Status: 'passing', ServiceID: '' }],
+    }
+    const asked: string[] = []
+    const client = new Client({
+      base: 'http://agent',
+      async fetch(url) {
+        const isHealth = url.includes('/health/')
+        if (isHealth) asked.push(url)
+        const Tags = { dc: 'dc1', ...(asked.length === 1 && { unconfirmed: '1' }) }
+        const body = [isHealth ? entry : { Name: 'host2', Status: 1, Tags }]
+        return { status: 200, headers: { get: () => '7' }, text: async () => JSON.stringify(body) }
+      },
+    })
+    const lines: string[] = []
+    const say = lines.push.bind(lines)
+    const call = { client, args: ['db'], flagValues: new Map(), out: say, err: say }
+    assert.equal(await wait.run(call as unknown as Invocation), 0)
+    assert.deepEqual(lines, [
+      'Waiting for db: the agent on host2 has restarted, and has not confirmed its containers yet',
+      'db runs, not checked, on host2',
+    ])
+    // The end of the tag changes no index.
+    assert.match(asked[1] ?? '', /wait=2(000m)?s/)
   })
 
   it('refuses what is no name of a service, and no duration', async () => {

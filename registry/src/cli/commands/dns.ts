@@ -17,7 +17,7 @@ import { type Command, columns, type Invocation } from '../command.ts'
 import { askDns, dnsServerOf } from '../dns-exchange.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { missingServiceLines } from './shared/missing-service.ts'
-import { abandonedHosts, abandonedText, reasonedInstance } from './shared/service-entries.ts'
+import { abandonedText, doubtfulHosts, reasonedInstance } from './shared/service-entries.ts'
 import { upgradeAdvice } from './shared/upgrade-advice.ts'
 
 export const dns: Command = {
@@ -125,7 +125,7 @@ async function explanation(
       if (other !== undefined && (await client.health.service(other, options)).value.length > 0) {
         notes.push(`A further port of a container is a service of its own: ${other}.service.${domain}`)
       }
-      for (const host of await abandonedHosts(client, entries)) notes.push(abandonedText(host))
+      for (const host of (await doubtfulHosts(client, entries)).abandoned) notes.push(abandonedText(host))
       return { notes, instances }
     }
     case 'node': {

@@ -5,7 +5,7 @@
 import type { ServiceEntryShape } from '../../api/shapes.ts'
 import { type Client, nextIndex, type QueryOptions, UnexpectedAnswer } from '../../client/client.ts'
 import { follow, pollWait } from '../../client/follow.ts'
-import { notAnsweredYetOutput } from '../../container-marks.ts'
+import { markOf, notAnsweredYetOutput } from '../../container-marks.ts'
 import { thereAre } from '../../diagnosis/missing-names.ts'
 import { checkText, decidingCheck, withoutTag } from '../../dns/instance-reasons.ts'
 import { nameFrom, subjectOf } from '../../dns/name.ts'
@@ -15,7 +15,7 @@ import { oneLine } from '../../one-line.ts'
 import { datacenterFlag } from '../agent-connection.ts'
 import { type Command, type Invocation, WrongUsage } from '../command.ts'
 import { durationFlag, timing } from '../command-timing.ts'
-import { abandonedHosts, abandonedText, reasonedInstance } from './shared/service-entries.ts'
+import { abandonedText, type DoubtfulHosts, doubtfulHosts, reasonedInstance } from './shared/service-entries.ts'
 
 /** No query blocks until an agent is back, be it the one that is asked or that of an instance. */
 const retryMax: Millis = 2_000
@@ -87,11 +87,12 @@ async function awaitAnswer(
   const states = follow<{ value: ServiceEntryShape | Obstacle; blocking: { index: Index; wait: Millis } }>(
     async (before) => {
       const { index, value: entries } = await client.health.service(service, { ...options, ...before?.blocking })
-      const abandoned = await abandonedHosts(client, entries)
-      const value = entries.length === 0 ? await absence(client, service, options) : best(entries, target, abandoned)
+      const hosts = await doubtfulHosts(client, entries)
+      const value = entries.length === 0 ? await absence(client, service, options) : best(entries, target, hosts)
       // An index of 0 would not block.
       const next = Math.max(1, nextIndex(before?.blocking.index ?? 0, index))
-      return { value, blocking: { index: next, wait: abandoned.size > 0 ? retryMax : pollWait } }
+      const hasDoubts = hosts.abandoned.size + hosts.unconfirmed.size > 0
+      return { value, blocking: { index: next, wait: hasDoubts ? retryMax : pollWait } }
     },
     {
       signal,
@@ -124,20 +125,23 @@ interface Obstacle {
 function best(
   entries: readonly ServiceEntryShape[],
   target: Target,
-  abandoned: ReadonlySet<string>,
+  hosts: DoubtfulHosts,
 ): ServiceEntryShape | Obstacle {
-  const obstacles = entries.map((entry) => obstacleOf(entry, target, abandoned))
+  const obstacles = entries.map((entry) => obstacleOf(entry, target, hosts))
   return entries[obstacles.indexOf(undefined)] ?? obstacles.find((each) => each?.kind !== 'tag') ?? obstacles[0]!
 }
 
-function obstacleOf(entry: ServiceEntryShape, { tag }: Target, abandoned: ReadonlySet<string>): Obstacle | undefined {
+function obstacleOf(entry: ServiceEntryShape, { tag }: Target, hosts: DoubtfulHosts): Obstacle | undefined {
   const instance = reasonedInstance(entry)
   const host = instance.node.name
   const lacking = withoutTag(instance, { tag })
   if (lacking !== undefined) return { kind: 'tag', text: `on ${host}, ${lacking}` }
   const check = decidingCheck(instance, { onlyPassing: false })
   if (check !== undefined) return { kind: `check ${check.id}`, text: `on ${host}, ${checkText(check)}` }
-  if (abandoned.has(host)) return { kind: 'host', text: abandonedText(host) }
+  if (hosts.abandoned.has(host)) return { kind: 'host', text: abandonedText(host) }
+  if (hosts.unconfirmed.has(host) && markOf({ meta: entry.Service.Meta }, 'container') !== undefined) {
+    return { kind: 'restart', text: `the agent on ${host} has restarted, and has not confirmed its containers yet` }
+  }
   if (!instance.checks.some(({ output }) => output === notAnsweredYetOutput)) return undefined
   const text = `on ${host}, its port has not answered yet: it is starting, or a firewall keeps the agent from it`
   return { kind: 'port', text }

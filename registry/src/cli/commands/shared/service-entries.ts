@@ -1,4 +1,5 @@
 /** Instances as `/v1/health/service` has them. */
+import { unconfirmedTag } from '../../../agent/local/container-guard.ts'
 import type { ServiceEntryShape } from '../../../api/shapes.ts'
 import type { Client } from '../../../client/client.ts'
 import type { ReasonedInstance } from '../../../dns/instance-reasons.ts'
@@ -29,21 +30,30 @@ export function reasonedInstance({ Node, Service, Checks }: ServiceEntryShape): 
 
 const alive = 1
 
-/**
- * Hosts whose agent is well in the catalog, and is no live member: those of a restored snapshot, and those that stay off after a power cut.
- * None for another datacenter, whose members the agent does not know.
- */
-export async function abandonedHosts(client: Client, entries: readonly ServiceEntryShape[]): Promise<Set<string>> {
+/** Hosts that are well in the catalog, and of which gossip knows better. */
+export interface DoubtfulHosts {
+  /** Their agent is no live member: those of a restored snapshot, and those that stay off after a power cut. */
+  abandoned: ReadonlySet<string>
+  /** Their agent has restarted, and the catalog may have their containers as they were before (`agent/local/container-guard.ts`). */
+  unconfirmed: ReadonlySet<string>
+}
+
+/** None for another datacenter, whose members the agent does not know. */
+export async function doubtfulHosts(client: Client, entries: readonly ServiceEntryShape[]): Promise<DoubtfulHosts> {
   const nodes = entries
     .filter(({ Checks }) => Checks.some(({ CheckID, Status }) => CheckID === serfHealthId && Status === 'passing'))
     .map(({ Node }) => Node)
-  if (nodes.length === 0) return new Set()
+  const hosts = { abandoned: new Set<string>(), unconfirmed: new Set<string>() }
+  if (nodes.length === 0) return hosts
   const members = (await client.agent.members().catch(() => undefined))?.value ?? []
-  const live = new Set(members.filter(({ Status }) => Status === alive).map(({ Name }) => Name.toLowerCase()))
-  const abandoned = nodes.filter(
-    ({ Node, Datacenter }) => Datacenter === members[0]?.Tags.dc && !live.has(Node.toLowerCase()),
-  )
-  return new Set(abandoned.map(({ Node }) => Node))
+  const live = new Map(members.filter(({ Status }) => Status === alive).map((each) => [each.Name.toLowerCase(), each]))
+  for (const { Node, Datacenter } of nodes) {
+    if (Datacenter !== members[0]?.Tags.dc) continue
+    const member = live.get(Node.toLowerCase())
+    if (member === undefined) hosts.abandoned.add(Node)
+    else if (unconfirmedTag in member.Tags) hosts.unconfirmed.add(Node)
+  }
+  return hosts
 }
 
 export const abandonedText = (host: string): string =>
