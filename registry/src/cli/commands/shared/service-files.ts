@@ -37,6 +37,8 @@ export async function servicesInFiles({
   }
   if (checks.length > 0) err('Checks that stand beside services are left out; write them into a service.')
   if (services.length === 0) err('No service is defined there: expected {"service": {"name": …}} or {"services": […]}.')
+  // A file without services is no mistake, as in Consul. Nothing on standard input is: the program before the pipe has failed.
+  if (services.length === 0 && args.includes('-')) return undefined
   return written.map(asRegistration) as ServiceRegistration[]
 }
 
