@@ -29,7 +29,9 @@ export function summary({ hosts, services, servers: { voters, spare } }: Cluster
     .join(' ')
 }
 
-export function serviceHeadline(name: string, { instances, answering, unchecked }: ServiceCounts): string {
+export function serviceHeadline(name: string, counts: ServiceCounts & { starting: number }): string {
+  const { instances, answering, unchecked, starting } = counts
+  if (starting === instances) return `${name} is starting`
   if (answering === 0) return `${name} does not answer`
   const all = count(instances, 'instance')
   const place = answering < instances ? ` on ${answering} of ${all}` : instances === 1 ? '' : ` on all ${all}`

@@ -61,6 +61,9 @@ export function instanceHealth({ service, checks }: Pick<Instance, 'service' | '
 export const uncheckedCount = (instances: readonly Instance[]): number =>
   instances.filter((instance) => instanceHealth(instance) === unchecked).length
 
+export const startingCount = (instances: readonly Instance[]): number =>
+  instances.filter(({ checks }) => healthOf(checks).word === 'starting').length
+
 /** Checks of the host and the registrator's heartbeat say nothing about the program of an instance. */
 const vouches = (check: Check) => check.serviceId !== '' && !isHeartbeat(check) && check.output !== notAnsweredYetOutput
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { PageReader } from '../../test/web/page-reader.ts'
+import { startingOutput } from '../container-marks.ts'
 import { serviceStatus } from './service-status.ts'
 
 describe('the instances of a service', () => {
@@ -40,6 +41,15 @@ describe('the instances of a service', () => {
         ['host1', 'runs, not checked'],
       ],
     )
+  })
+
+  it('are starting while all wait for their first health check', () => {
+    const reader = new PageReader()
+    const db = (output: string) => [{ name: 'db', checks: [{ id: 'Docker', status: 'critical', output }] }]
+    reader.register({ name: 'host1', services: db(startingOutput) })
+    assert.equal(serviceStatus(reader.surface, 'db', 0).Headline, 'db is starting')
+    reader.register({ name: 'host2', services: db('refused') })
+    assert.equal(serviceStatus(reader.surface, 'db', 0).Headline, 'db does not answer')
   })
 
   it('are none of an unknown service, and others may have been meant', () => {

@@ -18,7 +18,7 @@ import { ChangeTimes } from './cluster-state.ts'
 import { dnsNames } from './dns-names.ts'
 import { eventSentence } from './event-sentence.ts'
 import { serviceHeadline } from './headline.ts'
-import { instanceHealth, maintenanceReason, uncheckedCount } from './health.ts'
+import { instanceHealth, maintenanceReason, startingCount, uncheckedCount } from './health.ts'
 import { heardInstances } from './heard-instances.ts'
 import { knownServers } from './known-servers.ts'
 import { nearNames } from './near-names.ts'
@@ -41,7 +41,12 @@ export function serviceStatus(surface: ClusterSurface, asked: string, now: numbe
     Name: name,
     Headline: headlineOf(
       name,
-      { instances: instances.length, answering: answering.size, unchecked: uncheckedCount(instances) },
+      {
+        instances: instances.length,
+        answering: answering.size,
+        unchecked: uncheckedCount(instances),
+        starting: startingCount(instances),
+      },
       leftOut,
     ),
     DNSNames: dnsNames(name, instances, domain),
@@ -63,7 +68,7 @@ function lastEvent(view: EventReads, name: string, now: number): string {
   return ''
 }
 
-function headlineOf(name: string, counts: ServiceCounts, isHidden: boolean): string {
+function headlineOf(name: string, counts: ServiceCounts & { starting: number }, isHidden: boolean): string {
   if (counts.instances > 0) return serviceHeadline(name, counts)
   return isHidden ? `You may see no instance of ${name}` : `No service is called ${name}`
 }

@@ -6,7 +6,7 @@ import { ChangeTimes } from '../../../diagnosis/cluster-state.ts'
 import { dnsNames, hasDnsName } from '../../../diagnosis/dns-names.ts'
 import type { TokenLink } from '../../../diagnosis/event-sentence.ts'
 import { serviceHeadline } from '../../../diagnosis/headline.ts'
-import { healthOf, uncheckedCount } from '../../../diagnosis/health.ts'
+import { startingCount, uncheckedCount } from '../../../diagnosis/health.ts'
 import { heardInstances, lostSentence } from '../../../diagnosis/heard-instances.ts'
 import { instanceName } from '../../../diagnosis/instance-names.ts'
 import { LastChanges } from '../../../diagnosis/last-changes.ts'
@@ -66,7 +66,7 @@ async function service(context: PageContext): Promise<Page> {
   return {
     title: spelling,
     content: html`${crumb}
-<h1>${instances.every(({ checks }) => healthOf(checks).word === 'starting') && lost.length === 0 ? `${spelling} is starting` : serviceHeadline(spelling, { instances: instances.length, answering: resolved.length - lost.length, unchecked: uncheckedCount(heard) })}</h1>
+<h1>${serviceHeadline(spelling, { instances: instances.length, answering: resolved.length - lost.length, unchecked: uncheckedCount(heard), starting: startingCount(heard) })}</h1>
 <p class="sub">${leftOut.length > 0 && [leftOutSentence(leftOut, instances.length, changes), ' ']}${lost.length > 0 ? lostSentence(lost) : leftOut.length === 0 && everywhere(instances)}</p>
 ${reasons(spelling, heard, view.notices)}
 ${names(spelling, instances, facts.domain)}
