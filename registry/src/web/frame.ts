@@ -79,7 +79,7 @@ export function body(page: Page, section: Section | undefined, state: FrameState
 <form role="search" action="search" data-live><input type="hidden" name="go" value="1"><input type="search" name="q" value="${shown.search}" placeholder="Search" aria-label="Search services, hosts, tags and keys" aria-keyshortcuts="/" autocomplete="off" spellcheck="false"></form>
 <p class="live" id="live" role="status" data-build="${build}"><span id="connection"></span>${datacenter}<span class="wide">${leaderText(state)}</span></p>${reader && readerLink(reader, shown)}</header>
 ${staleness(state, section)}${section !== undefined && reader && limits(reader, shown)}
-<p class="notice bad" id="lost" data-own hidden>${mark('bad')} <span><strong role="alert">${state.agent} does not answer.</strong> Shown is what it said <span class="age"></span> ago. This page goes on by itself as soon as the agent is back.</span></p>
+<aside class="notice bad" id="lost" aria-label="Connection" data-own hidden>${mark('bad')} <span><strong role="alert">${state.agent} does not answer.</strong> Shown is what it said <span class="age"></span> ago. This page goes on by itself as soon as the agent is back.</span></aside>
 <main id="main" tabindex="-1">${page.content}</main>
 <footer id="zone" class="soft" data-own></footer>
 ${keys}`

@@ -34,6 +34,11 @@ const register = (node: SingleNode, id: string) =>
   node.apply({ type: 'catalog.register', node: node.node, service: service(id), checks: [] })
 
 describe('the web page', () => {
+  it('has the notice of a lost agent in a landmark, where screen readers find it', async () => {
+    const text = await (await page().request('')).text()
+    assert.match(text, /<aside [^>]*id="lost" aria-label="Connection".* does not answer\..*<\/aside>/)
+  })
+
   it('answers to addresses, localhost and its own names, and tells others how to allow theirs', async () => {
     const { request } = page()
     for (const host of ['10.0.77.22:8500', '[::1]:8500', 'localhost:8500', 'HOST1', 'host1.', undefined]) {
