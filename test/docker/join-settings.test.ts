@@ -334,7 +334,10 @@ describe('scripts/join.sh reads compose/.env as Compose does', () => {
 
     it('--secure says what it will change in a cluster that runs, and no changes nothing', () => {
       const { code, output, text } = run(three, '--secure', data('open'), 'n\n')
-      assert.match(output, /no way back to an open cluster\s+join: go on\? \[Y\/n; yes in 30 s\] [\s\S]*the cluster stays open/)
+      assert.match(
+        output,
+        /no way back to an open cluster\s+join: go on\? \[Y\/n; yes in 30 s\] [\s\S]*the cluster stays open/,
+      )
       assert.deepEqual([code, text], [1, three])
     })
 

@@ -45,7 +45,10 @@ describe('a line of the command line', () => {
     for (const words of [['services'], ['services', 'web'], ['services', '--', 'register']]) {
       assert.match((await type(words[0] as string, nowhere, ...words.slice(1))).output, /Unknown protocol scheme: ftp/)
     }
-    assert.match((await type('services', 'help')).output, /^Usage: registry services \[options\] \[NAME \| SEARCH\.\.\.\]/)
+    assert.match(
+      (await type('services', 'help')).output,
+      /^Usage: registry services \[options\] \[NAME \| SEARCH\.\.\.\]/,
+    )
     assert.match((await type('services', 'register', '-help')).output, /^Usage: registry services register /)
     const group = await typeAs('consul', 'services')
     assert.equal(group.code, 1)
