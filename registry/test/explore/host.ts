@@ -314,6 +314,7 @@ interface Open {
   _votes: Map<ServerId, boolean>
   _lastAcknowledgement: { term: number; round: number; match: number }
   _leaderHeardAt: number | undefined
+  _predecessor: unknown
   _log: { saves: { _ready: number } }
   _outbox: { _afterSave: Envelope[] }
   _leadership: { _followers: Map<ServerId, Window> } | undefined
@@ -322,11 +323,13 @@ interface Open {
 /**
  * Removes data that a core will not read again, so that it does not multiply the states:
  * - a leader's votes: it ignores further answers, and the next candidacy starts counting anew;
+ * - the former leader, which only the words of an event have;
  * - acknowledgements of an older term: they are only compared with the present term;
  * - the time of the last contact with a leader: it only affects times;
  * - unacknowledged messages to followers: the window is larger than all entries together, and nothing else reads them.
  */
 function forget(raft: Open): void {
+  raft._predecessor = undefined
   if (raft._role === 'leader') raft._votes.clear()
   if (raft._lastAcknowledgement.term < raft._term) raft._lastAcknowledgement = { term: 0, round: 0, match: 0 }
   raft._leaderHeardAt = undefined
