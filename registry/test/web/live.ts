@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import type { Page } from 'playwright-core'
 import { until } from '../../../test/until.ts'
+import { lookFaults } from './look-faults.ts'
 import { register } from './sample-cluster.ts'
 import type { Site } from './site.ts'
 import { StreamCounter } from './stream-counter.ts'
@@ -82,6 +83,7 @@ export function live(site: () => Site): void {
     print(`said ${Math.round(performance.now() - killedAt)} ms after the agent was killed`)
     await until('the data to be grey', async () => (await greyness()) === 'grayscale(1)')
     await page.getByText(/Shown is what it said [3-9] seconds ago/).waitFor()
+    assert.deepEqual(await lookFaults(page, true), [])
     host.start('-server')
     await page
       .getByRole('alert')
