@@ -117,9 +117,12 @@ END`,
   it('find all other names while the program is killed, and their own when it is back', async () => {
     hosts.type('host1', 'docker kill rollcall-network-1')
     await until('the registry is asked', () => found('server.example').length === 1 && found('db').length === 0)
-    assert.notEqual(hosts.type('host1', 'iptables-save | grep -c ROLLCALL-P-LISTENER'), '0')
+    const ports = () => hosts.type('host1', 'iptables-save | grep "^-A ROLLCALL-P-LISTENER"')
+    const former = ports()
     hosts.type('host1', 'docker start rollcall-network-1')
     await until('db is found', () => found('db').length === 1)
+    // Conntrack leads some questions to the former ports.
+    assert.equal(ports(), former)
     await projects.untilAllAnswer('afterwards')
     assert.deepEqual(
       (await projects.answers('ever')).answers.filter(({ isForeign }) => isForeign),

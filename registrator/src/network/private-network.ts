@@ -207,7 +207,9 @@ export class PrivateNetwork {
       now: now() / 1000,
     }
     try {
-      await this.#execute(networkPlan({ ...goal, projects: await projects?.goal(own, others, state.routes) }, state))
+      await this.#execute(
+        networkPlan({ ...goal, projects: await projects?.goal(own, others, state.routes, state.rules.nat) }, state),
+      )
       projects?.applied()
       this.#projectFailure = undefined
     } catch (error) {

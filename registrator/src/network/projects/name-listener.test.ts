@@ -67,3 +67,18 @@ describe('the listener for names of projects', () => {
     assert.equal((await overTcp('example.org')).answers[0]?.address, '10.0.0.7')
   })
 })
+
+describe('the ports of the listener', () => {
+  it('are those of the last run, unless they are taken', async () => {
+    const source = { addresses: async () => undefined, upstreams: () => [] }
+    const [first, second] = [new NameListener(source), new NameListener(source)]
+    try {
+      const former = await first.listen('127.0.53.9')
+      assert.notDeepEqual(await second.listen('127.0.53.9', former), former)
+      second.close()
+      assert.deepEqual(await second.listen('127.0.53.10', former), former)
+    } finally {
+      for (const each of [first, second]) each.close()
+    }
+  })
+})

@@ -41,8 +41,12 @@ export class NameListener {
     this.#source = source
   }
 
-  /** At ports that the system chooses. Does nothing while it listens. */
-  async listen(address: string): Promise<Record<Transport, number>> {
+  /**
+   * Does nothing while it listens.
+   * @param former the ports of the last run, to which conntrack leads some questions for half a minute more. Without these, or where they
+   * are taken, the system chooses
+   */
+  async listen(address: string, former?: Record<Transport, number>): Promise<Record<Transport, number>> {
     if (this.#sockets === undefined) {
       const udp = createSocket('udp4').on('message', async (packet, { address: asker, port }) => {
         const reply = await this.#reply(packet, asker, 'udp')
@@ -52,9 +56,11 @@ export class NameListener {
       tcp.maxConnections = pendingMax
       this.#sockets = { udp, tcp }
       try {
-        await Promise.all([once(udp.bind(0, address), 'listening'), once(tcp.listen(0, address), 'listening')])
+        await once(udp.bind(former?.udp ?? 0, address), 'listening')
+        await once(tcp.listen(former?.tcp ?? 0, address), 'listening')
       } catch (error) {
         this.close()
+        if (former !== undefined) return this.listen(address)
         throw error
       }
       for (const each of [udp, tcp]) each.on('error', () => {})

@@ -102,6 +102,15 @@ export function projectRules(
   }
 }
 
+/** The ports to which these rules of the table `nat` lead questions. */
+export function listenerPorts(nat: readonly string[]): Pick<ListenerPlace, 'udp' | 'tcp'> | undefined {
+  const [udp, tcp] = ['udp', 'tcp'].map((protocol) => {
+    const rule = nat.find((line) => line.startsWith(`-A ${projectChainPrefix}LISTENER -p ${protocol} `))
+    return Number(rule?.split(':').at(-1))
+  })
+  return udp && tcp ? { udp, tcp } : undefined
+}
+
 function nameChains(local: readonly Placed[], bridges: readonly string[], place: ListenerPlace): Chain[] {
   const protocols = ['udp', 'tcp'] as const
   const listener = chain(

@@ -20,7 +20,7 @@ import {
 import type { NameListener, NameSource } from './name-listener.ts'
 import { Neighbourhood, remoteContainers } from './neighbourhood.ts'
 import type { ProjectDocker } from './project-docker.ts'
-import { type ProjectRules, projectRules } from './project-rules.ts'
+import { listenerPorts, type ProjectRules, projectRules } from './project-rules.ts'
 import { addressCount, addressesOf, type Places, placesFor } from './tunnel-addresses.ts'
 
 interface ProjectsOptions {
@@ -87,7 +87,12 @@ export class Projects implements NameSource {
   }
 
   /** Call `applied` when the kernel has it. @throws Error when Docker has never answered, or the listener gets no port */
-  async goal(own: HostEntry, others: readonly HostEntry[], routes: readonly Route[]): Promise<ProjectGoal> {
+  async goal(
+    own: HostEntry,
+    others: readonly HostEntry[],
+    routes: readonly Route[],
+    nat: readonly string[] = [],
+  ): Promise<ProjectGoal> {
     const resolver = await this.#resolverSettings()
     const failure = await this.#readDocker(resolver).catch((error: Error) => error)
     // An engine that does not answer starts no containers, and those that run go on.
@@ -97,7 +102,7 @@ export class Projects implements NameSource {
       this.#last = {
         docker: this.#docker,
         facts,
-        goal: await this.#newGoal(this.#docker, resolver, own, others, routes),
+        goal: await this.#newGoal(this.#docker, resolver, own, others, routes, nat),
       }
     }
     return this.#last.goal
@@ -109,6 +114,7 @@ export class Projects implements NameSource {
     own: HostEntry,
     others: readonly HostEntry[],
     routes: readonly Route[],
+    nat: readonly string[],
   ): Promise<ProjectGoal> {
     const { names, dns } = this.#options
     const wanting = containers.filter(({ endpoints }) => endpoints.some(({ isOwn }) => isOwn)).map(({ name }) => name)
@@ -142,7 +148,7 @@ export class Projects implements NameSource {
         : []),
     ]
     this.#planned = new Neighbourhood(local, remote)
-    const ports = await this.#listener.listen(dns.address)
+    const ports = await this.#listener.listen(dns.address, listenerPorts(nat))
     return {
       ...projectRules(local, remote, bridges, { address: dns.address, ...ports, servers: resolver.servers }),
       blocks,
