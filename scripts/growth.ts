@@ -3,10 +3,10 @@
  * 1.8.7, in turns; and with members of the gossip pool, which are simulated. Prints one table. Each figure is for one service, key,
  * watcher or member, so a row that stays the same from left to right grows only with what is stored.
  *
- *   node scripts/growth.ts [--plot FILE] [--peers no] [--only services|keys|watchers|members] [--seconds 2]
+ *   node scripts/growth.ts [--peers no] [--only services|keys|watchers|members] [--seconds 2]
  *   node scripts/growth.ts --quick         small counts, in a few seconds
  *
- * `--plot`: writes the rows as lines to an SVG file. Memory is resident memory after a garbage collection, above that of a server that has
+ * Memory is resident memory after a garbage collection, above that of a server that has
  * answered the same requests with a hundred of each. Time is processor time of the server, which other work on the machine hardly
  * changes; only the time until a watcher is woken is measured from outside. A first read is one that nobody has asked for before.
  */
@@ -35,7 +35,15 @@ import {
   startServer,
   textOf,
 } from './bench-server.ts'
-import { growthPlot, type Row } from './growth-plot.ts'
+
+interface Row {
+  /** The thing whose cost is measured: a service, a key … */
+  kind: string
+  measure: string
+  program: string
+  values: readonly (readonly [size: number, value: number])[]
+  decimals: number
+}
 
 const { values: options } = parseArgs({
   options: {
@@ -43,7 +51,6 @@ const { values: options } = parseArgs({
     peers: { type: 'string', default: 'yes' },
     only: { type: 'string', default: '' },
     seconds: { type: 'string', default: '2' },
-    plot: { type: 'string' },
   },
 })
 const { quick } = options
@@ -365,7 +372,6 @@ try {
   }
   if ('members'.startsWith(options.only)) rows.push(...measureMembers())
   sayTable(rows)
-  if (options.plot !== undefined) writeFileSync(options.plot, growthPlot(rows))
 } finally {
   agent.destroy()
   rmSync(folder, { recursive: true, force: true })

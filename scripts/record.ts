@@ -4,13 +4,13 @@
  *   scripts/demo.sh --loopback
  *   npm run record [URL]           of the demo without one
  *
- * They are in docs/images/.
+ * They are in docs/images/, reduced to 256 colours by `pngquant` (Debian's package of that name).
  */
+import { execFileSync } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { launchChromium } from '../registry/test/web/chromium.ts'
-import { palettedPng } from './paletted-png.ts'
 
 const folder = fileURLToPath(new URL('../docs/images/', import.meta.url))
 const [root = 'http://127.0.77.17:8500/ui/'] = process.argv.slice(2)
@@ -44,7 +44,7 @@ for (const colorScheme of ['light', 'dark'] as const) {
     await page.goto(new URL(address, root).href)
     await page.getByText('Live ·').waitFor()
     const path = join(folder, `${name}-${colorScheme}.png`)
-    const picture = palettedPng(await page.screenshot())
+    const picture = execFileSync('pngquant', ['--nofs', '--strip', '-'], { input: await page.screenshot() })
     writeFileSync(path, picture)
     console.log(`${path} ${Math.ceil(picture.length / 1024)} KB`)
   }

@@ -1,21 +1,14 @@
 /** scripts/growth.ts with small counts and without Consul: it has a row for everything that it measures. */
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 
 const script = fileURLToPath(new URL('../../scripts/growth.ts', import.meta.url))
 
 describe('scripts/growth.ts', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'rollcall-growth-test-'))
-  after(() => rmSync(folder, { recursive: true }))
-
-  it('measures services, keys, watchers and members at each size, and draws them', async () => {
-    const plot = join(folder, 'growth.svg')
-    const { stdout } = await promisify(execFile)(process.execPath, [script, '--quick', '--peers', 'no', '--plot', plot])
+  it('measures services, keys, watchers and members at each size', async () => {
+    const { stdout } = await promisify(execFile)(process.execPath, [script, '--quick', '--peers', 'no'])
     const [head, , ...rows] = stdout.trim().split('\n')
     assert.equal(head, '| for each | | 10 | 30 | 200 | 400 |')
     const cells = rows.map((row) => row.split('|').map((cell) => cell.trim()))
@@ -29,7 +22,5 @@ describe('scripts/growth.ts', () => {
       // A collection of garbage may free more than so few take.
       assert.ok(name.endsWith('memory, bytes') || measured.every((value) => value > 0), `${name}: ${measured}`)
     }
-    const svg = readFileSync(plot, 'utf8')
-    for (const name of names) assert.ok(svg.includes(name.replace(/^\w+: /, '')), name)
   })
 })

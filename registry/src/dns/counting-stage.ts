@@ -7,8 +7,8 @@ import type { MissingNames } from './missing-names.ts'
 import type { Stage, StageReply } from './responder.ts'
 
 /**
- * One of so many immediate replies is timed, and its duration counts for those after it: reading the clock twice costs a fifth of
- * what a cached answer does (`scripts/counting.ts`).
+ * One in this many immediate replies is timed, and its duration counts for those after it: reading the clock twice costs a fifth of
+ * what a cached answer does.
  */
 const timedOf = 8
 

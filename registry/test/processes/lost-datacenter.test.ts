@@ -1,4 +1,4 @@
-/** Two datacenters of three servers: one is lost, in two ways, and the other goes on. What it costs: scripts/datacenters.ts. */
+/** Two datacenters of three servers: one is lost, in two ways, and the other goes on. */
 import assert from 'node:assert/strict'
 import { Cluster, type Host } from './cluster.ts'
 import { beginDatacenter, connected, led, Questions } from './datacenters.ts'
