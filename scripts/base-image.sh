@@ -13,7 +13,7 @@ set -euo pipefail
 umask 022
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-source "$root/scripts/debian.sh"
+source "$root/scripts/tools/debian.sh"
 cache=${ROLLCALL_CACHE:-$root/.cache}/base
 image=${NODE_IMAGE:-node:24-bookworm-slim}
 

@@ -15,7 +15,7 @@
 #
 # It checks what it shows: exit 0 means that every step did what it should, anything else comes with the reason.
 set -euo pipefail
-source "$(dirname "${BASH_SOURCE[0]}")/needs-linux.sh"
+source "$(dirname "${BASH_SOURCE[0]}")/host/needs-linux.sh"
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 cd "$root"
@@ -133,7 +133,7 @@ last_step() {
   title 'It goes on running. Try:'
 }
 
-source "$root/scripts/debian.sh"
+source "$root/scripts/tools/debian.sh"
 source "$root/scripts/demo/loopback.sh"
 source "$root/scripts/demo/docker.sh"
 source "$root/scripts/demo/docker-$story.sh"

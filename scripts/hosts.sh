@@ -18,7 +18,7 @@
 #   ROLLCALL_HOSTS       name of this set of hosts (default: rollcall); two sets live side by side
 #   ROLLCALL_HOSTS_DIR   where the disks of the hosts are kept (default: /var/tmp/rollcall-hosts)
 #   ROLLCALL_HOSTS_FAMILY  6 with `up`: hosts with IPv6 addresses alone, fd77::22, fd77::16 and fd77::17 (default: 4)
-#   ROLLCALL_ENGINE      with `up`: system (default); newest, which scripts/peer-docker.sh brings; or newest-containerd, the same with
+#   ROLLCALL_ENGINE      with `up`: system (default); newest, which scripts/tools/peer-docker.sh brings; or newest-containerd, the same with
 #                        the image store of containerd, as new installations of Docker 29 have it
 #
 # How it works. A host is a network namespace with a cable (veth) into a switch, plus one process tree in its own
@@ -31,10 +31,10 @@
 #  - nsenter rather than `ip netns exec`: the latter mounts /sys anew, and the engine then finds no cgroups.
 #  - No engine is ever started in the machine's own network namespace.
 set -euo pipefail
-source "$(dirname "${BASH_SOURCE[0]}")/needs-linux.sh"
+source "$(dirname "${BASH_SOURCE[0]}")/host/needs-linux.sh"
 # The hosts' files must be readable for all their users, whatever this shell's umask is.
 umask 022
-source "$(dirname "${BASH_SOURCE[0]}")/debian.sh"
+source "$(dirname "${BASH_SOURCE[0]}")/tools/debian.sh"
 
 set_name=${ROLLCALL_HOSTS:-rollcall}
 folder=${ROLLCALL_HOSTS_DIR:-/var/tmp/rollcall-hosts}/$set_name
@@ -265,7 +265,7 @@ kill -HUP 1
 until [[ -n $(engine) && $(engine) != "$former" ]] && docker version >/dev/null 2>&1; do sleep 0.2; done
 END
   [[ $engine != system ]] || return 0
-  newest=$("$(dirname "${BASH_SOURCE[0]}")/peer-docker.sh") || fail 'there is no newer engine, see above'
+  newest=$("$(dirname "${BASH_SOURCE[0]}")/tools/peer-docker.sh") || fail 'there is no newer engine, see above'
   ln -sf "$newest"/* "$folder/programs"
 }
 

@@ -14,11 +14,11 @@
 #
 #   NODE_IMAGE, RUNTIME_IMAGE, NPM_REGISTRY    environment: arguments of the build, see compose/Dockerfile
 set -euo pipefail
-any_system=yes source "$(dirname "${BASH_SOURCE[0]}")/needs-linux.sh"
+any_system=yes source "$(dirname "${BASH_SOURCE[0]}")/host/needs-linux.sh"
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 cd "$root"
-source scripts/progress.sh
+source scripts/host/progress.sh
 image=${NODE_IMAGE:-node:24-bookworm-slim}
 all=(registry registrator distributed_app distributed_client)
 names=()

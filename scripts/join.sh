@@ -38,23 +38,23 @@
 #   CONSUL_HTTP_TOKEN         environment: the management token of a protected cluster. The line of --hand-out then has a join token
 #   ROLLCALL_BIN              environment: the folder of the two commands (default: /usr/local/bin, or ~/.local/bin without root)
 set -euo pipefail
-source "$(dirname "${BASH_SOURCE[0]}")/needs-linux.sh"
+source "$(dirname "${BASH_SOURCE[0]}")/host/needs-linux.sh"
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-source "$root/scripts/env-file.sh"
-source "$root/scripts/progress.sh"
-source "$root/scripts/project.sh"
-source "$root/scripts/host-addresses.sh"
-source "$root/scripts/host-commands.sh"
-source "$root/scripts/dns-standby.sh"
-source "$root/scripts/protection.sh"
-source "$root/scripts/private-network.sh"
-source "$root/scripts/docker-dns.sh"
-source "$root/scripts/join-files.sh"
-source "$root/scripts/join-ssh.sh"
-source "$root/scripts/join-proof.sh"
-source "$root/scripts/host-ports.sh"
-source "$root/scripts/traefik.sh"
+source "$root/scripts/host/env-file.sh"
+source "$root/scripts/host/progress.sh"
+source "$root/scripts/host/project.sh"
+source "$root/scripts/host/host-addresses.sh"
+source "$root/scripts/host/host-commands.sh"
+source "$root/scripts/host/dns-standby.sh"
+source "$root/scripts/host/protection.sh"
+source "$root/scripts/host/private-network.sh"
+source "$root/scripts/host/docker-dns.sh"
+source "$root/scripts/host/join-files.sh"
+source "$root/scripts/host/join-ssh.sh"
+source "$root/scripts/host/join-proof.sh"
+source "$root/scripts/host/host-ports.sh"
+source "$root/scripts/host/traefik.sh"
 env_file=$root/compose/.env
 # Timeouts in seconds: for this host to become a member; for a refusal to count as final; for a leader to appear although too few
 # servers seem to be present.

@@ -13,17 +13,17 @@
 #   CONSUL_HTTP_TOKEN    environment: in a protected cluster, the management token. Only HOST needs it
 #   ROLLCALL_BIN         environment: the folder of the commands, if scripts/join.sh was given one
 set -euo pipefail
-source "$(dirname "${BASH_SOURCE[0]}")/needs-linux.sh"
+source "$(dirname "${BASH_SOURCE[0]}")/host/needs-linux.sh"
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-source "$root/scripts/env-file.sh"
-source "$root/scripts/progress.sh"
-source "$root/scripts/project.sh"
-source "$root/scripts/host-commands.sh"
-source "$root/scripts/dns-standby.sh"
-source "$root/scripts/join-files.sh"
-source "$root/scripts/private-network.sh"
-source "$root/scripts/traefik.sh"
+source "$root/scripts/host/env-file.sh"
+source "$root/scripts/host/progress.sh"
+source "$root/scripts/host/project.sh"
+source "$root/scripts/host/host-commands.sh"
+source "$root/scripts/host/dns-standby.sh"
+source "$root/scripts/host/join-files.sh"
+source "$root/scripts/host/private-network.sh"
+source "$root/scripts/host/traefik.sh"
 env_file=$root/compose/.env
 # Timeouts in seconds: for the registry to answer and to end, and for the leader to remove what a dead host had.
 answer_seconds=60 end_seconds=90 removal_seconds=30

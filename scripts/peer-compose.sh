@@ -9,7 +9,7 @@
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-source "$root/scripts/debian.sh"
+source "$root/scripts/tools/debian.sh"
 peers=${ROLLCALL_PEERS:-$root/.peers}
 
 unpack_one() { # FOLDER

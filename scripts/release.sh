@@ -11,7 +11,7 @@
 #
 #   --images    only the last two. Needs Docker alone; scripts/images.sh names the variables that choose their base
 set -euo pipefail
-any_system=yes source "$(dirname "${BASH_SOURCE[0]}")/needs-linux.sh"
+any_system=yes source "$(dirname "${BASH_SOURCE[0]}")/host/needs-linux.sh"
 
 fail() {
   echo "scripts/release.sh: $*" >&2
@@ -38,7 +38,7 @@ folder=${folder:-$root/dist/release}
 mkdir -p "$folder" || fail "cannot make the folder \"$folder\""
 folder=$(cd "$folder" && pwd)
 cd "$root"
-source scripts/progress.sh
+source scripts/host/progress.sh
 version=$(sed -n 's/^  "version": "\(.*\)",$/\1/p' package.json)
 
 make() { # SCRIPT ARGUMENTS...
@@ -63,7 +63,7 @@ patiently 'saving the images' save || fail 'could not save the images, see above
 mv "$folder/$archive.part" "$folder/$archive"
 echo "$folder/$archive"
 
-source scripts/join-files.sh
+source scripts/host/join-files.sh
 host_archive=rollcall-docker-$version.tar
 tar -cf "$folder/$host_archive" --owner=0 --group=0 --mode=a+rX,go-w --transform 's|^rollcall-images-.*|images.tar.gz|;s|^|rollcall/|' \
   "${host_files[@]}" -C "$folder" "$archive" || fail "could not make $host_archive, see above"

@@ -44,13 +44,13 @@ soak() {
   echo "== $name at $(git rev-parse --short HEAD 2>/dev/null || echo unknown), $(nproc) cores, Node $(node --version)"
   case $name in
     raft) SEEDS=${count:-20000} mocha registry/src/raft/random.test.ts ;;
-    sim) node scripts/sim.ts --seeds "${count:-5000}" ;;
-    agents) node scripts/sim.ts --profile agents --seeds "${count:-500}" ;;
+    sim) node scripts/tools/sim.ts --seeds "${count:-5000}" ;;
+    agents) node scripts/tools/sim.ts --profile agents --seeds "${count:-500}" ;;
     gossip) SEEDS=${count:-2000} mocha registry/src/gossip/random.test.ts ;;
     swarm)
-      node scripts/swarm.ts --crashes 20
-      node scripts/swarm.ts --curve 10,30,100,300,1000 --minutes 3
-      node scripts/swarm.ts --minutes "${count:-60}" --loss 0,0.05,0.1,0.2 --pause 2000
+      node scripts/bench/swarm.ts --crashes 20
+      node scripts/bench/swarm.ts --curve 10,30,100,300,1000 --minutes 3
+      node scripts/bench/swarm.ts --minutes "${count:-60}" --loss 0,0.05,0.1,0.2 --pause 2000
       ;;
     fuzz-gossip) FUZZ=${count:-10000000} mocha registry/src/gossip/fuzz.test.ts ;;
     fuzz-rpc) FUZZ=${count:-10000000} mocha registry/src/replica/frames.test.ts registry/src/agent/rpc/rpc-channel-fuzz.test.ts ;;
@@ -59,7 +59,7 @@ soak() {
       FUZZ=${count:-10000000} mocha registry/src/dns/fuzz.test.ts
       AGREE=$((${count:-10000000} / 10)) mocha registry/src/dns/codec.test.ts --grep dns-packet
       ;;
-    dns-saturation) node scripts/dns-saturation.ts "${count:-600}" ;;
+    dns-saturation) node scripts/soak/dns-saturation.ts "${count:-600}" ;;
     dns-changes) CHANGES=${count:-1000} mocha --require ./test/setup.ts registry/test/processes/dns-changes.test.ts ;;
     idle)
       # Both ends are in one process.
@@ -76,7 +76,7 @@ soak() {
       echo "PROPERTIES=$PROPERTIES"
       mocha --require ./test/setup.ts registry/test/peer/calls.test.ts
       ;;
-    go-library) scripts/go-library.sh "$count" ;;
+    go-library) scripts/soak/go-library.sh "$count" ;;
     waits)
       [[ -n ${CONSUL:-} ]] || scripts/peer-consul.sh
       export WRITES=${count:-5000} PROPERTIES=${PROPERTIES:-$RANDOM}
@@ -90,10 +90,10 @@ soak() {
       done
       ;;
     explore) EXPLORE=whole mocha registry/test/explore/explore.test.ts ;;
-    seeded) node scripts/seeded.ts ;;
+    seeded) node scripts/soak/seeded.ts ;;
     upgrades)
-      node scripts/upgrades.ts --from 4f57c02 --rounds "${count:-100}"
-      node scripts/upgrades.ts --from today --rounds "${count:-100}"
+      node scripts/bench/upgrades.ts --from 4f57c02 --rounds "${count:-100}"
+      node scripts/bench/upgrades.ts --from today --rounds "${count:-100}"
       ;;
     faults) DURATION=${count:-600} mocha registry/test/processes/faults.test.ts ;;
     cuts)
@@ -105,15 +105,15 @@ soak() {
       ;;
     network)
       scripts/hosts.sh install
-      node scripts/network-rounds.ts --speed --minutes "${count:-20}"
+      node scripts/soak/network-rounds.ts --speed --minutes "${count:-20}"
       ;;
     names)
       scripts/hosts.sh install
-      node scripts/names-rounds.ts --minutes "${count:-20}"
+      node scripts/soak/names-rounds.ts --minutes "${count:-20}"
       ;;
     projects)
       scripts/hosts.sh install
-      node scripts/project-rounds.ts --minutes "${count:-20}"
+      node scripts/soak/project-rounds.ts --minutes "${count:-20}"
       ;;
     five-commands)
       scripts/hosts.sh install
@@ -121,8 +121,8 @@ soak() {
       ;;
     registrator)
       scripts/hosts.sh install
-      for part in dns cluster stop cycles; do node scripts/registrator.ts "$part"; done
-      node scripts/registrator-many.ts
+      for part in dns cluster stop cycles; do node scripts/bench/registrator.ts "$part"; done
+      node scripts/bench/registrator-many.ts
       ;;
     properties)
       for ((run = 1; run <= ${count:-20}; run++)); do

@@ -12,7 +12,7 @@
 # Files run side by side, but for FILE..., whose output comes as they run. Where CI is set, a missing part is a failure. Ends with what
 # each folder took, the command that runs each failed test alone, and one line: `N passed, N failed` (`, N skipped`).
 set -uo pipefail
-source "$(dirname "${BASH_SOURCE[0]}")/needs-linux.sh"
+source "$(dirname "${BASH_SOURCE[0]}")/host/needs-linux.sh"
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 1
 
 install=yes
@@ -106,7 +106,7 @@ mocha() {
   local own open code=0
   own=$(mktemp) || return 1
   ROLLCALL_COUNTS=$own timeout --foreground -k 10 "$limit" node_modules/.bin/mocha --no-config --require ./test/setup.ts \
-    --require ./test/file-hooks.ts --timeout 1800000 --reporter scripts/counting-reporter.cjs "$@" || code=$?
+    --require ./test/file-hooks.ts --timeout 1800000 --reporter scripts/test/counting-reporter.cjs "$@" || code=$?
   # An error may also come after the last test.
   if ! grep -q complete "$own" || { ((code > 0)) && grep -q '^[0-9]* 0 ' "$own"; }; then
     open=$(unfinished)
@@ -168,7 +168,7 @@ if [[ ${files[*]} == *test/docker/* ]]; then
   elif ! command -v dockerd >/dev/null; then
     lacking='no dockerd, and --no-install was given'
   fi
-  if [[ -z $lacking && ${ROLLCALL_ENGINE:-} != system ]] && ! scripts/peer-docker.sh >/dev/null; then
+  if [[ -z $lacking && ${ROLLCALL_ENGINE:-} != system ]] && ! scripts/tools/peer-docker.sh >/dev/null; then
     if [[ -n ${ROLLCALL_ENGINE:-} ]]; then
       lacking="there is no engine $ROLLCALL_ENGINE"
     else

@@ -15,15 +15,15 @@
 #
 #   COMPOSE=docker-compose    environment: which of the two commands to use, when both are there
 set -euo pipefail
-source "$(dirname "${BASH_SOURCE[0]}")/needs-linux.sh"
+source "$(dirname "${BASH_SOURCE[0]}")/host/needs-linux.sh"
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-source "$root/scripts/env-file.sh"
-source "$root/scripts/progress.sh"
-source "$root/scripts/project.sh"
-source "$root/scripts/dns-standby.sh"
-source "$root/scripts/private-network.sh"
-source "$root/scripts/docker-dns.sh"
+source "$root/scripts/host/env-file.sh"
+source "$root/scripts/host/progress.sh"
+source "$root/scripts/host/project.sh"
+source "$root/scripts/host/dns-standby.sh"
+source "$root/scripts/host/private-network.sh"
+source "$root/scripts/host/docker-dns.sh"
 # Timeouts in seconds: for the cluster to spare this server, and for the new registry to be healthy.
 turn_seconds=600 healthy_seconds=180
 

@@ -1,5 +1,5 @@
 // Hands out to joining hosts the files that FOLDER/SHA256SUMS names, and the program `join`, which has the same list; nothing else.
-// Ends after MINUTES, which begin anew with SIGHUP. scripts/join-files.sh starts it.
+// Ends after MINUTES, which begin anew with SIGHUP. scripts/host/join-files.sh starts it.
 //
 //   join-files.mjs FOLDER PORT MINUTES
 import { createReadStream, readFileSync, statSync } from 'node:fs'

@@ -12,7 +12,7 @@ const introduction = `# Commands
 when all is done, 1 after a failure and 2 when nothing matched, unless the command says otherwise. \`registry COMMAND -help\` shows the same as this page. The
 flags of \`registry agent\` are among its [options](options.md).
 
-Made by \`node scripts/reference.ts\` from the help of the commands.`
+Made by \`npm run reference\` from the help of the commands.`
 
 const others = 'Other commands'
 

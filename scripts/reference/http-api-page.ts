@@ -11,7 +11,7 @@ Every agent answers these requests at port 8500, with the paths and the JSON of 
 [Rollcall's own](#rollcalls-own). [Compatibility](../development/compatibility.md) has the differences from Consul, and
 [limits](../development/limits.md) how much a client may send.
 
-Made by \`node scripts/reference.ts\` from the rows of the endpoints, which \`registry/src/http/endpoints.ts\` lists.
+Made by \`npm run reference\` from the rows of the endpoints, which \`registry/src/http/endpoints.ts\` lists.
 
 **Path.** \`:name\` is the rest of the path, which may have slashes in it where it is a key.
 

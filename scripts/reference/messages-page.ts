@@ -7,7 +7,7 @@ const introduction = `# Messages
 Errors and warnings that say what to do, by the place where they are seen. \`…\` is a name, a number or a reason. [Troubleshooting](../troubleshooting.md)
 explains the frequent ones, and has problems without a message.
 
-Made by \`node scripts/reference.ts\` from the sources.`
+Made by \`npm run reference\` from the sources.`
 
 const commands = 'Commands'
 const agent = 'The log of the agent'

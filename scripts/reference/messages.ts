@@ -14,9 +14,17 @@ const root = join(import.meta.dirname, '../..')
 
 /** Scripts that users run on their hosts, with what these read in. */
 export const hostScripts: Readonly<Record<string, readonly string[]>> = {
-  'scripts/join.sh': ['join', 'project', 'host-addresses', 'protection', 'private-network', 'join-files', 'traefik'],
-  'scripts/join.sh with further hosts': ['join-ssh'],
-  'The line for further hosts': ['join-host'],
+  'scripts/join.sh': [
+    'join',
+    'host/project',
+    'host/host-addresses',
+    'host/protection',
+    'host/private-network',
+    'host/join-files',
+    'host/traefik',
+  ],
+  'scripts/join.sh with further hosts': ['host/join-ssh'],
+  'The line for further hosts': ['host/join-host'],
   'scripts/upgrade.sh': ['upgrade'],
   'scripts/leave.sh': ['leave'],
 }

@@ -59,7 +59,7 @@ const introduction = `# Options of the agent
 Options are flags of \`registry agent\`, or keys in files that \`-config-dir\` and \`-config-file\` name. \`registry validate FILE\` finds mistakes in
 files. Names are Consul's.
 
-Made by \`node scripts/reference.ts\` from \`registry/src/cli/config/option-table.ts\`.
+Made by \`npm run reference\` from \`registry/src/cli/config/option-table.ts\`.
 
 - Flags take one dash or two, and their value after \`=\` or a space.
 - A dot in a key stands for a block: \`ports.dns\` is \`dns\` in the block \`ports\`.

@@ -6,7 +6,7 @@
 # as root with "yes"; otherwise it names what is missing, and the tests that need it are skipped. Fails where no test can run, for
 # mocha is not on PATH then, and where CI is set and something is missing. The engines of test/docker come with scripts/hosts.sh install.
 
-source scripts/debian.sh
+source scripts/tools/debian.sh
 
 test_requirements() {
   local install=$1 files=${*:2} code=0

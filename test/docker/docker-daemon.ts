@@ -65,7 +65,7 @@ export class DockerDaemon {
   async up(...flags: string[]): Promise<void> {
     mkdirSync(join(this.folder, 'run'))
     if (this.#kind !== 'system')
-      this.#path = `${`${execFileSync(join(root, 'scripts/peer-docker.sh'))}`.trim()}:${this.#path}`
+      this.#path = `${`${execFileSync(join(root, 'scripts/tools/peer-docker.sh'))}`.trim()}:${this.#path}`
     const words = ['--net', '--mount', '--uts', '--pid', '--fork', '--kill-child', 'bash', '-c', init, 'init']
     const child = spawn('unshare', [...words, this.folder, this.#name, this.address], {
       stdio: ['pipe', 'pipe', 'inherit'],
@@ -252,7 +252,7 @@ export class Switch {
 
 /** Arguments: the repository, a folder to make it in, the engine. Its only program is Debian's busybox-static. */
 const image = `
-  source "$1/scripts/debian.sh"
+  source "$1/scripts/tools/debian.sh"
   cache=\${ROLLCALL_CACHE:-$1/.cache}
   [ -x "$cache/busybox/bin/busybox" ] || debian_unpack busybox-static bookworm "$cache/busybox"
   mkdir -p "$2/image/bin" "$2/image/tmp" && cp "$cache/busybox/bin/busybox" "$2/image/bin"

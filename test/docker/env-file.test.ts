@@ -1,5 +1,5 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: they are the file's variables
-/** Compares scripts/env-file.sh with both versions of Docker Compose, which define the format of .env files. Uses no engine. */
+/** Compares scripts/host/env-file.sh with both versions of Docker Compose, which define the format of .env files. Uses no engine. */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -40,7 +40,7 @@ const unlike: [text: string, key: string, value: string][] = [
   ["LITERAL='${PLAIN}'", 'LITERAL', '${PLAIN}'],
 ]
 
-describe('scripts/env-file.sh', () => {
+describe('scripts/host/env-file.sh', () => {
   let folder = ''
   let composes: string[] = []
   before(() => {
@@ -63,7 +63,7 @@ describe('scripts/env-file.sh', () => {
     return Object.fromEntries(Object.entries(labelled).map(([key, value]) => [key, value.replaceAll('$$', '$')]))
   }
   const byUs = (keys: string[], before = '') => {
-    const program = `set -euo pipefail; source ${root}/scripts/env-file.sh; env_read .env; ${before}
+    const program = `set -euo pipefail; source ${root}/scripts/host/env-file.sh; env_read .env; ${before}
       for key in ${keys.join(' ')}; do printf '%s\\0%s\\0%s\\0' "$key" "\${env_values[$key]-unset}" "\${env_unlike[$key]:-no}"; done`
     const parts = run(['bash', '-c', program]).split('\0')
     return keys.map((key, index) => {
@@ -133,7 +133,7 @@ describe('scripts/env-file.sh', () => {
 
   it('says of a file in UTF-16 that Compose cannot read it', () => {
     writeFileSync(file(), Buffer.from('\ufeffA=1\n', 'utf16le'))
-    const { status, stderr } = spawnSync('bash', ['-c', `source ${root}/scripts/env-file.sh; env_read .env`], {
+    const { status, stderr } = spawnSync('bash', ['-c', `source ${root}/scripts/host/env-file.sh; env_read .env`], {
       cwd: folder,
       encoding: 'utf8',
     })

@@ -42,7 +42,7 @@ describe('three hosts with Docker and ssh', () => {
 
   before(() => {
     const traefik = process.env.TRAEFIK_PROGRAM || assert.fail('expected the program traefik in TRAEFIK_PROGRAM')
-    hosts.must(['bash', '-c', 'source scripts/debian.sh && debian_need yes pebble:pebble openssl:openssl'])
+    hosts.must(['bash', '-c', 'source scripts/tools/debian.sh && debian_need yes pebble:pebble openssl:openssl'])
     hosts.up()
     hosts.images(['host1'])
     for (const host of ['host2', 'host3'] as const) hosts.type(host, 'mount -t tmpfs none /opt')

@@ -77,7 +77,7 @@ describe('scripts/join.sh reads compose/.env as Compose does', () => {
         ETC_DOCKER: join(folder, 'etc-docker'),
       },
     })
-    const read = `source ${root}/scripts/env-file.sh; env_read ${file()}
+    const read = `source ${root}/scripts/host/env-file.sh; env_read ${file()}
       for key in "\${!env_values[@]}"; do printf '%s\\0%s\\0' "$key" "\${env_values[$key]}"; done`
     const parts = spawnSync('bash', ['-c', read], { encoding: 'utf8' }).stdout.split('\0')
     const values: Record<string, string> = {}
@@ -412,7 +412,7 @@ say() { :; }
 fail() { echo "refused: $*"; exit 0; }
 was() { sed -n "s/^$1=//p" <<<"$settings"; }
 says() { grep -q "^$1=" <<<"$settings"; }
-source scripts/host-addresses.sh
+source scripts/host/host-addresses.sh
 choose_addresses
 compose_file=compose.yml:network.yml:secure.yml profiles=app
 docker() { echo false; }

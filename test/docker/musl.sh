@@ -4,7 +4,7 @@
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
-source "$root/scripts/debian.sh"
+source "$root/scripts/tools/debian.sh"
 cache=${ROLLCALL_CACHE:-$root/.cache}/musl
 source=$root/test/docker/lookup.c
 

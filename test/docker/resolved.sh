@@ -8,7 +8,7 @@
 set -euo pipefail
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/../.." && pwd)
-source "$root/scripts/debian.sh"
+source "$root/scripts/tools/debian.sh"
 cache=${ROLLCALL_CACHE:-$root/.cache}/resolved
 # Below lib on Debian 12, below usr/lib on Debian 13.
 program=$(find "$cache" -path '*/lib/systemd/systemd-resolved' 2>/dev/null || true)

@@ -59,7 +59,7 @@ describe('hosts that differ', () => {
 
   before(() => {
     folder = mkdtempSync(join(tmpdir(), 'rollcall-restarts-'))
-    hosts.must(['bash', '-c', 'source scripts/debian.sh && debian_need yes dnsmasq:dnsmasq-base'])
+    hosts.must(['bash', '-c', 'source scripts/tools/debian.sh && debian_need yes dnsmasq:dnsmasq-base'])
     for (const host of names) {
       hosts.configure(host, settings[host])
       cpSync(join(root, 'compose'), join(home(host), 'compose'), {

@@ -8,7 +8,7 @@ import { addresses, type Hosts } from './hosts.ts'
  * @returns the folder that has to be first in PATH on host1
  */
 export function startSshServers(hosts: Hosts, folder: string, path: (host: string) => string = () => '$PATH'): string {
-  hosts.must(['bash', '-c', 'source scripts/debian.sh && debian_need yes sshd:openssh-server ssh:openssh-client'])
+  hosts.must(['bash', '-c', 'source scripts/tools/debian.sh && debian_need yes sshd:openssh-server ssh:openssh-client'])
   mkdirSync(`${folder}/bin`, { recursive: true })
   for (const key of ['user', 'host'])
     hosts.must(['ssh-keygen', '-q', '-t', 'ed25519', '-N', '', '-f', `${folder}/${key}`])

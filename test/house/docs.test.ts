@@ -5,7 +5,7 @@ import { configure } from '../../registry/src/cli/config/configure.ts'
 import { dnsTable } from '../../registry/test/conformance/dns-table.ts'
 import { httpTables, pageWith } from '../../registry/test/conformance/http-tables.ts'
 import { fakeHost } from '../../registry/test/fake-host.ts'
-import { referencePages } from '../../scripts/reference.ts'
+import { referencePages } from '../../scripts/reference/write-pages.ts'
 import { allFiles, root } from './source.ts'
 
 /** The page of the npm package, whose links lead from the root of the package. */
@@ -13,7 +13,7 @@ const packagePage = 'scripts/packages/npm-readme.md'
 
 describe('documents', () => {
   for (const [name, make] of Object.entries(referencePages)) {
-    it(`docs/reference/${name} says what the code says: node scripts/reference.ts`, async () => {
+    it(`docs/reference/${name} says what the code says: npm run reference`, async () => {
       assert.equal(readFileSync(join(root, 'docs/reference', name), 'utf8'), await make())
     })
   }

@@ -1,4 +1,4 @@
-/** A cluster of a released build gets today's, host by host, while clients use it. `scripts/upgrades.ts` measures the same. */
+/** A cluster of a released build gets today's, host by host, while clients use it. `scripts/bench/upgrades.ts` measures the same. */
 import assert from 'node:assert/strict'
 import { rmSync } from 'node:fs'
 import { dirname } from 'node:path'

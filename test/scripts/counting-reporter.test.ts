@@ -24,7 +24,7 @@ function run(folder: string, name: string, ...files: string[]) {
     join(root, 'node_modules/mocha/bin/mocha.js'),
     '--no-config',
     '--reporter',
-    join(root, 'scripts/counting-reporter.cjs'),
+    join(root, 'scripts/test/counting-reporter.cjs'),
     ...files,
   ]
   const env = { ...process.env, ROLLCALL_COUNTS: counts, ROLLCALL_TEST_FILES: journal }

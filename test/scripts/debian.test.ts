@@ -1,4 +1,4 @@
-/** How scripts/debian.sh installs packages, with a stand-in for apt-get. */
+/** How scripts/tools/debian.sh installs packages, with a stand-in for apt-get. */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -18,7 +18,7 @@ describe('debian_install', () => {
     writeFileSync(join(folder, 'apt-cache'), '#!/bin/bash\n[[ $2 == docker.io ]]\n', { mode: 0o755 })
     const { status, stderr } = spawnSync(
       'bash',
-      ['-c', `source ${root}/scripts/debian.sh; debian_install "$@"`, 'bash', ...packages],
+      ['-c', `source ${root}/scripts/tools/debian.sh; debian_install "$@"`, 'bash', ...packages],
       {
         encoding: 'utf8',
         env: { ...process.env, TMPDIR: folder, PATH: `${folder}:${process.env.PATH}` },

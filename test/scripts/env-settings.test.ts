@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url'
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
 const run = (program: string, ...words: string[]) =>
-  execFileSync('bash', ['-euo', 'pipefail', '-c', `source scripts/env-file.sh; ${program}`, '_', ...words], {
+  execFileSync('bash', ['-euo', 'pipefail', '-c', `source scripts/host/env-file.sh; ${program}`, '_', ...words], {
     cwd: root,
     encoding: 'utf8',
   })

@@ -22,7 +22,7 @@ describe('the commands of a Docker host', () => {
     return { code: status, output: `${stdout}${stderr}`.trim() }
   }
   const install = (before = '') =>
-    type(`set -euo pipefail; say() { echo "$*"; }; project=mine; source "$root/scripts/host-commands.sh"; ${before}
+    type(`set -euo pipefail; say() { echo "$*"; }; project=mine; source "$root/scripts/host/host-commands.sh"; ${before}
       install_commands`).output
 
   beforeEach(() => {

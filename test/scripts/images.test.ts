@@ -25,9 +25,15 @@ describe('scripts/images.sh', () => {
       'dist',
       'bin',
       'scripts/packages',
+      'scripts/host',
     ]
     for (const each of [...sources, 'node_modules/esbuild']) mkdirSync(join(folder, each), { recursive: true })
-    for (const each of ['scripts/images.sh', 'scripts/progress.sh', 'scripts/needs-linux.sh', 'scripts/source-hash.sh'])
+    for (const each of [
+      'scripts/images.sh',
+      'scripts/host/progress.sh',
+      'scripts/host/needs-linux.sh',
+      'scripts/source-hash.sh',
+    ])
       cpSync(join(root, each), join(folder, each))
     const empty = [
       'compose/Dockerfile',
@@ -75,7 +81,7 @@ describe('scripts/images.sh', () => {
   it('says after a minute where it waits for npm, without the password', () => {
     rmSync(join(folder, 'node_modules'), { recursive: true })
     // Minutes pass faster.
-    appendFileSync(join(folder, 'scripts/progress.sh'), 'progress_seconds=0.01\n')
+    appendFileSync(join(folder, 'scripts/host/progress.sh'), 'progress_seconds=0.01\n')
     program('bin/docker', '')
     program('bin/npm', '')
     program(

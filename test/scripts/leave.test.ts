@@ -124,7 +124,7 @@ describe('scripts/leave.sh', () => {
   })
 
   it('lists what it will remove before it does, and removes its own commands alone', () => {
-    cpSync(join(root, 'scripts/in-container.sh'), join(folder, 'bin/registrator'))
+    cpSync(join(root, 'scripts/host/in-container.sh'), join(folder, 'bin/registrator'))
     writeFileSync(join(folder, 'bin/registry'), 'of somebody else')
     const names = `*"{{.Name}} c1 c2") printf '/rollcall-%s-1\\n' registry registrator ;;`
     const refused = leave('--purge', `${names} *autopilot/health*) echo '1 0 true' ;;`)

@@ -43,7 +43,7 @@ interface NetworkGoal {
 const forwardChain = 'ROLLCALL'
 const sourceChain = 'ROLLCALL-SOURCE'
 const dnsChain = 'ROLLCALL-NAMES'
-/** Of scripts/dns-standby.sh, which answers while the agent is replaced: its rules come before ours. */
+/** Of scripts/host/dns-standby.sh, which answers while the agent is replaced: its rules come before ours. */
 const standbyChain = 'ROLLCALL-DNS'
 /** Packets that come from a host behind address translation keep the way back open. */
 const keepaliveSeconds = 25

@@ -72,7 +72,7 @@ describe('what-if', () => {
   })
 
   it('is said by the scripts of Docker hosts, which go on without it at an older agent', async () => {
-    const project = fileURLToPath(new URL('../../../scripts/project.sh', import.meta.url))
+    const project = fileURLToPath(new URL('../../../scripts/host/project.sh', import.meta.url))
     // In place of `docker exec OPTIONS CONTAINER node -e PROGRAM WORDS`: the same program, for the agent of this test.
     const said = async (path: string) => {
       const script = `source "$0"; name=host1 registry=c1; say() { echo "$*"; }

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 
-const script = fileURLToPath(new URL('../../../scripts/sim.ts', import.meta.url))
+const script = fileURLToPath(new URL('../../../scripts/tools/sim.ts', import.meta.url))
 
 function sim(...words: string[]): { status: number | null; lines: string[]; errors: string } {
   const { status, stdout, stderr } = spawnSync(process.execPath, [script, ...words], { encoding: 'utf8' })

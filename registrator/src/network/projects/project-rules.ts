@@ -132,6 +132,6 @@ function nameChains(local: readonly Placed[], bridges: readonly string[], place:
   const questions = place.servers.flatMap((server) =>
     protocols.map((each) => `-d ${server}/32 -p ${each} -m ${each} --dport 53 ${isAlive} ${jump(askers)}`),
   )
-  // scripts/dns-standby.sh knows this name.
+  // scripts/host/dns-standby.sh knows this name.
   return [listener, askers, chain('nat', 'NAMES', questions)]
 }

@@ -1,6 +1,6 @@
 /**
  * All options of the agent: flag, key in a configuration file, kind, default, help. Parsing uses this table, and
- * `scripts/reference.ts` makes `docs/reference/options.md` from it. Each help text is complete without those around it: readers
+ * `scripts/reference/write-pages.ts` makes `docs/reference/options.md` from it. Each help text is complete without those around it: readers
  * find one by a search.
  */
 import type { Flag } from '../flags.ts'

@@ -44,7 +44,7 @@ const faults: Readonly<Record<string, FaultWords>> = {
     title: (where) => `A firewall keeps containers from the registry on ${where}`,
     detail: ({ subject }) =>
       phrase`They get no answer from ${subject}:53 and find no names there, and checks of published ports may fail. Let in what comes from Docker's networks. A rule of iptables lasts until the next boot; with ufw, type ${code('ufw allow in on $each')} in its place.`,
-    // The interfaces of Docker's networks, and of the private one. `scripts/docker-dns.sh` prints the same.
+    // The interfaces of Docker's networks, and of the private one. `scripts/host/docker-dns.sh` prints the same.
     command: 'for each in docker0 br-+ rollcall+; do iptables -I INPUT -i $each -j ACCEPT; done',
   },
   'engine-unusable': {

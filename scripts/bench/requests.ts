@@ -1,0 +1,368 @@
+/**
+ * `npm run bench`: this agent beside the real Consul 1.8.7, durable, on loopback: one server of each, and three. Every case
+ * runs on both in turn, several rounds; what is printed is the median of each and the ratio of the rates (above 1: we are
+ * faster). Absolute figures move with the machine, and the load shares its cores; ratios of one run are what to read.
+ * "µs each" is the processor time of the servers for one answer, which the load hardly touches.
+ *
+ *   node scripts/bench/requests.ts [--rounds 5] [--seconds 3] [--servers 1,3] [--only WORD] [--parked 10000] [--services 5000]
+ *
+ * `--only`: cases whose name holds the word. Parked queries need `ulimit -n` above twice their number in one shell. `--peers no`:
+ * without Consul, for comparing two commits. `--peers access`: beside this agent with access control, asked with a token that may
+ * do everything; run it with BENCH_TOKEN=$(uuidgen).
+ */
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { Agent } from 'node:http'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { parseArgs } from 'node:util'
+import {
+  createCertificateAuthority,
+  issueCertificate,
+  newPrivateKey,
+} from '../../registry/src/certificates/certificate-authority.ts'
+import { type DnsType, dnsGenerator, manyName, questions, registerMany, startEcho } from './dns-load.ts'
+import { largeCatalog } from './large-catalog.ts'
+import { gets, httpGenerator, isInstalled, type Measured, puts, secureGets, securePuts, send } from './load.ts'
+import { parkedOnMany, parkedOnOne } from './parked-queries.ts'
+import type { Stall } from './stalls.ts'
+
+const { values: options } = parseArgs({
+  options: {
+    rounds: { type: 'string', default: '5' },
+    seconds: { type: 'string', default: '3' },
+    servers: { type: 'string', default: '1,3' },
+    only: { type: 'string', default: '' },
+    peers: { type: 'string', default: 'yes' },
+    parked: { type: 'string', default: '10000' },
+    services: { type: 'string', default: '5000' },
+  },
+})
+const rounds = Number(options.rounds)
+const seconds = Number(options.seconds)
+/** Different addresses for each run, so that parallel runs do not collide. */
+const network = 1 + (process.pid % 250)
+const root = join(import.meta.dirname, '../..')
+const folder = mkdtempSync(join(tmpdir(), 'rollcall-bench-'))
+const agent = new Agent({ keepAlive: true })
+const unlimited = join(folder, 'unlimited.json')
+writeFileSync(unlimited, '{"limits":{"http_max_conns_per_client":0}}')
+const tls = join(folder, 'tls.json')
+const access = join(folder, 'access.json')
+const tokens = { initial_management: process.env.BENCH_TOKEN, agent: process.env.BENCH_TOKEN }
+writeFileSync(access, JSON.stringify({ acl: { enabled: true, default_policy: 'deny', tokens } }))
+await writeCertificate()
+
+/** Makes our servers report how long their event loops are blocked. */
+const stalls = join(folder, 'stalls')
+const watched = 'large catalog'.includes(options.only) && {
+  STALLS: stalls,
+  NODE_OPTIONS: `${process.env.NODE_OPTIONS ?? ''} --import ${join(root, 'scripts/bench/stalls.ts')}`,
+}
+
+/** A cluster of one program's servers; with a single server, `follower` is the leader. */
+interface Cluster {
+  name: string
+  hosts: string[]
+  processes: ChildProcess[]
+  leader: string
+  follower: string
+}
+
+interface Case {
+  name: string
+  /** Done once, before the first round. */
+  prepare?(cluster: Cluster): Promise<void>
+  run(cluster: Cluster): Promise<Measured>
+}
+
+const put = (name: string, host: (cluster: Cluster) => string): Case => ({
+  name,
+  run: (cluster) => puts(host(cluster), seconds),
+})
+const get = (name: string, path: string, host = ({ leader }: Cluster) => leader): Case => ({
+  name,
+  run: (cluster) => gets(host(cluster), path, seconds),
+})
+const ask = (name: string, question: string, type: DnsType): Case => ({
+  name,
+  run: ({ leader }) => questions(leader, [question], type, seconds),
+})
+const services = Number(options.services)
+const many = Array.from({ length: services }, (_, at) => manyName(at))
+const unknown = Array.from({ length: 50_000 }, (_, at) => `nothing-${at}.service.consul`)
+
+const secureGet = (name: string, path: string): Case => ({
+  name: `${name} over TLS`,
+  run: ({ leader }) => secureGets(leader, path, seconds),
+})
+const overTls: Case[] = [
+  { name: 'PUT /v1/kv over TLS', run: ({ leader }) => securePuts(leader, seconds) },
+  secureGet('GET /v1/kv', '/v1/kv/bench/1'),
+  secureGet('GET /v1/health/service?passing, 10 instances', '/v1/health/service/web?passing'),
+]
+
+const cases: Record<number, Case[]> = {
+  1: [
+    put('PUT /v1/kv, 100 bytes, 1,000 keys', ({ leader }) => leader),
+    get('GET /v1/kv', '/v1/kv/bench/1'),
+    get('GET /v1/kv?stale', '/v1/kv/bench/1?stale'),
+    get('GET /v1/health/service?passing, 10 instances', '/v1/health/service/web?passing'),
+    get('GET /v1/health/service?passing, 100 instances', '/v1/health/service/wide?passing'),
+    get('GET /v1/catalog/service, 10 instances', '/v1/catalog/service/web'),
+    ...(isInstalled('wrk') ? overTls : []),
+    ask('DNS A, 10 instances', 'web.service.consul', 'A'),
+    ask('DNS SRV, 10 instances', 'web.service.consul', 'SRV'),
+    {
+      name: 'DNS A, unknown names at random',
+      run: ({ leader }) => questions(leader, unknown, 'A', seconds),
+    },
+    {
+      name: `DNS A, 10 instances of any of ${services} services`,
+      prepare: async ({ leader }) => {
+        await registerMany(leader, services)
+        // What comes later is the usual: each of them was asked before.
+        await questions(leader, many, 'A', 3)
+      },
+      run: ({ leader }) => questions(leader, many, 'A', seconds),
+    },
+  ],
+  3: [
+    put('PUT /v1/kv to the leader', ({ leader }) => leader),
+    put('PUT /v1/kv to a follower', ({ follower }) => follower),
+    get('GET /v1/kv from the leader', '/v1/kv/bench/1'),
+    get('GET /v1/kv from a follower', '/v1/kv/bench/1', ({ follower }) => follower),
+    get('GET /v1/kv?stale from a follower', '/v1/kv/bench/1?stale', ({ follower }) => follower),
+  ],
+}
+
+const echo = ask('DNS: a bare echo in Node instead of Rollcall', 'web.service.consul', 'A')
+
+async function start(name: string, command: string, hosts: string[]): Promise<Cluster> {
+  const processes = hosts.map((host) => {
+    const words = ['agent', '-server', `-node=${name}-${host}`, `-data-dir=${join(folder, `${name}-${host}`)}`]
+    const addresses = [`-bind=${host}`, `-client=${host}`, `-advertise=${host}`]
+    const company =
+      hosts.length === 1
+        ? ['-bootstrap']
+        : [`-bootstrap-expect=${hosts.length}`, ...hosts.map((other) => `-retry-join=${other}`)]
+    const env = { ...process.env, ...(name === 'ours' && watched) }
+    const files = [unlimited, tls, ...(name === 'guarded' ? [access] : [])].map((file) => `-config-file=${file}`)
+    return spawn(command, [...words, ...addresses, ...company, ...files], { stdio: 'ignore', env })
+  })
+  const cluster = { name, hosts, processes, leader: '', follower: '' }
+  running.push(cluster)
+  await prepare(cluster)
+  return cluster
+}
+
+/** Waits until all servers know the leader, and registers ten instances of a service. */
+async function prepare(cluster: Cluster): Promise<void> {
+  const { hosts, name } = cluster
+  for (let attempt = 0; ; attempt++) {
+    const told = await Promise.all(
+      hosts.map((host) => send(agent, host, 'GET', '/v1/status/leader').catch(() => ({ text: '""' }))),
+    )
+    const leaders = new Set(told.map(({ text }) => text.replace(/^"(.*):\d+"$/, '$1')))
+    const [leader = ''] = leaders
+    // The leader makes the token of `--peers access` after its election.
+    const answers = async () => (await send(agent, leader, 'GET', '/v1/catalog/nodes')).status === 200
+    if (leaders.size === 1 && hosts.includes(leader) && (await answers())) {
+      cluster.leader = leader
+      cluster.follower = hosts.find((host) => host !== leader) ?? leader
+      break
+    }
+    if (attempt > 600) throw new Error(`${name} elected no leader`)
+    await new Promise((again) => setTimeout(again, 100))
+  }
+  await register(cluster, 'node', 'web', 10)
+  if (hosts.length === 1) await register(cluster, 'wide', 'wide', 100)
+  await puts(cluster.leader, 1)
+  // On a busy machine `puts` may not have reached the key that the cases read.
+  const { status, text } = await send(agent, cluster.leader, 'PUT', '/v1/kv/bench/1', 'x'.repeat(100))
+  if (status !== 200) throw new Error(`${name}: ${text}`)
+}
+
+async function register({ name, leader }: Cluster, node: string, service: string, instances: number): Promise<void> {
+  for (let at = 0; at < instances; at++) {
+    const body = JSON.stringify({
+      Node: `${node}${at}`,
+      Address: `10.1.0.${at + 1}`,
+      Service: { Service: service, ID: `${service}${at}`, Port: 8000 + at },
+      Check: { CheckID: 'up', Name: 'up', Status: 'passing', ServiceID: `${service}${at}` },
+    })
+    const { status, text } = await send(agent, leader, 'PUT', '/v1/catalog/register', body)
+    if (status !== 200) throw new Error(`${name}: ${text}`)
+  }
+}
+
+/** For HTTPS, which both programs serve at port 8501. */
+async function writeCertificate(): Promise<void> {
+  const now = Date.now()
+  const authority = await createCertificateAuthority({ days: 1, now })
+  const key = newPrivateKey()
+  const names = { commonName: 'server.dc1.consul', dnsNames: ['server.dc1.consul'], addresses: [] }
+  const certificate = await issueCertificate(authority, { key, ...names, usages: ['server'], days: 1, now })
+  writeFileSync(join(folder, 'cert.pem'), certificate)
+  writeFileSync(join(folder, 'key.pem'), key)
+  const files = { cert_file: join(folder, 'cert.pem'), key_file: join(folder, 'key.pem') }
+  writeFileSync(tls, JSON.stringify({ ...files, ports: { https: 8501 } }))
+}
+
+/** A row for results that are no rates: ours, theirs, and the ratio. */
+function sayRow(what: string, values: readonly number[], decimals: number): void {
+  const [ours = Number.NaN, theirs] = values
+  const share = theirs === undefined ? [] : [(ours / theirs).toFixed(2)]
+  console.log(`| ${[what, ...values.map((value) => value.toFixed(decimals)), ...share].join(' | ')} |`)
+}
+
+function sayHead(what: string, { length }: readonly Cluster[]): void {
+  const columns = length > 1 ? ['Rollcall', peer, 'part of it'] : ['Rollcall']
+  console.log(`\n| ${[what, ...columns].join(' | ')} |\n|${'---|'.repeat(columns.length + 1)}`)
+}
+
+const pidOf = ({ processes }: Cluster) => processes[0]?.pid ?? 0
+
+async function compareParked(clusters: readonly Cluster[], count: number): Promise<void> {
+  sayHead(`${count} parked queries`, clusters)
+  const measured = clusters.map((): Awaited<ReturnType<typeof parkedOnOne>>[] => [])
+  for (let round = 0; round < rounds; round++) {
+    for (const [at, each] of clusters.entries())
+      measured[at]?.push(await parkedOnOne(each.leader, pidOf(each), count, round))
+  }
+  const row = (what: string, value: (one: Awaited<ReturnType<typeof parkedOnOne>>) => number) =>
+    sayRow(
+      what,
+      measured.map((all) => median(all.map(value))),
+      0,
+    )
+  row('on one service: all answered after a change, ms', ({ answered }) => answered)
+  row('another request meanwhile, longest, ms', ({ meanwhile }) => meanwhile)
+  row('resident with all parked, MB', ({ resident }) => resident)
+  row('resident at most, MB', ({ residentMost }) => residentMost)
+  const many = []
+  for (const each of clusters) many.push(await parkedOnMany(each.leader, pidOf(each), count))
+  sayRow(
+    'on as many keys: woken by a change of one',
+    many.map(({ woken }) => woken),
+    0,
+  )
+}
+
+async function compareCatalogs(clusters: readonly Cluster[], services: number): Promise<void> {
+  sayHead(`${services} services with 20 instances each`, clusters)
+  const measured: Awaited<ReturnType<typeof largeCatalog>>[] = []
+  for (const each of clusters) measured.push(await largeCatalog(each.leader, pidOf(each), services, 10))
+  const row = (what: string, value: (one: (typeof measured)[number]) => number, decimals = 1) =>
+    sayRow(what, measured.map(value), decimals)
+  row('registered in transactions of 32, s', ({ registered }) => registered)
+  row('the last of them one by one, a second', ({ registeredPerSecond }) => registeredPerSecond, 0)
+  row('resident before, MB', ({ empty }) => empty, 0)
+  row('resident with all, MB', ({ resident }) => resident, 0)
+  for (const name of measured[0]?.quiet.keys() ?? []) row(`${name}, ms`, ({ quiet }) => quiet.get(name) ?? Number.NaN)
+  row('a key when nobody else asks, longest, ms', ({ alone }) => alone)
+  for (const name of measured[0]?.long.keys() ?? []) {
+    row(`${decodeURIComponent(name)}, ms`, ({ long }) => long.get(name)?.took ?? Number.NaN)
+    row('its processor time, ms', ({ long }) => long.get(name)?.used ?? Number.NaN)
+    row('another read meanwhile, longest, ms', ({ long }) => long.get(name)?.meanwhile ?? Number.NaN)
+  }
+  row('longest read while one changes a second, ms', ({ longest }) => longest)
+  const [begun, ended] = measured[0]?.between ?? [0, 0]
+  const held = readFileSync(stalls, 'utf8').split('\n').filter(Boolean)
+  const used = held.flatMap((line): number[] => {
+    const stall = JSON.parse(line) as Stall
+    return stall.at >= begun && stall.at <= ended ? [stall.used] : []
+  })
+  console.log(`\nLongest turn of our loop from there on: ${Math.max(0, ...used).toFixed(0)} ms of processor time`)
+  console.log(`The longest was ${measured.map(({ which }) => which).join('; Consul: ')}`)
+}
+
+function median(values: number[]): number {
+  return values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN
+}
+
+/** Processor time of all threads of all servers, in seconds. */
+function processorTime({ processes }: Cluster): number {
+  const ticks = processes.map(({ pid }) => {
+    const [user, system] = readFileSync(`/proc/${pid}/stat`, 'utf8').replace(/.*\) /, '').split(' ').slice(11, 13)
+    return Number(user) + Number(system)
+  })
+  // Of a hundredth of a second, whatever the kernel's own are.
+  return ticks.reduce((all, each) => all + each, 0) / 100
+}
+
+async function compare({ name, prepare, run }: Case, clusters: readonly Cluster[]): Promise<string> {
+  const measured: (Measured & { micros: number })[][] = clusters.map(() => [])
+  for (const cluster of clusters) await prepare?.(cluster)
+  for (let round = 0; round < rounds; round++) {
+    for (const [at, cluster] of clusters.entries()) {
+      const before = processorTime(cluster)
+      const each = await run(cluster)
+      measured[at]?.push({ ...each, micros: ((processorTime(cluster) - before) * 1e6) / each.answers })
+    }
+  }
+  const [ours, theirs] = measured.map((each) => {
+    const middle = (value: (one: (typeof each)[number]) => number) => median(each.map(value))
+    return { rate: middle(({ rate }) => rate), p99: middle(({ p99 }) => p99), micros: middle(({ micros }) => micros) }
+  })
+  const shown = (value = Number.NaN, decimals = 0) => (Number.isNaN(value) ? '' : value.toFixed(decimals))
+  const both = (value: (one: typeof ours) => string) => (beside ? [value(ours), value(theirs)] : [value(ours)])
+  const cells = [
+    ...both((each) => shown(each?.rate)),
+    ...(beside ? [shown((ours?.rate ?? 0) / (theirs?.rate ?? Number.NaN), 2)] : []),
+    ...both((each) => shown(each?.p99, 1)),
+    ...both((each) => shown(each?.micros, 1)),
+  ]
+  return `| ${name} | ${cells.join(' | ')} |`
+}
+
+/** Upper limit for the DNS rows with one thread of Node. */
+async function measureEcho(): Promise<string> {
+  const host = '127.0.79.31'
+  const cluster = { name: 'echo', hosts: [host], processes: [await startEcho(host)], leader: host, follower: host }
+  running.push(cluster)
+  return compare(echo, [cluster])
+}
+
+const running: Cluster[] = []
+function end(): void {
+  for (const { processes } of running.splice(0)) for (const process of processes) process.kill('SIGKILL')
+}
+
+const beside = options.peers !== 'no'
+const isGuarded = options.peers === 'access'
+if (isGuarded && process.env.BENCH_TOKEN === undefined) throw new Error('expected a UUID in BENCH_TOKEN')
+const peer = isGuarded ? 'with access control' : 'Consul 1.8.7'
+const ours = join(root, 'registry/bin/registry')
+const consul =
+  beside && !isGuarded
+    ? (execFileSync(join(root, 'scripts/peer-consul.sh'), { encoding: 'utf8' }).trim().split('\n').at(-1) ?? '')
+    : ''
+console.log(`${rounds} rounds of ${seconds} s, 64 connections; HTTP by ${httpGenerator}, DNS by ${dnsGenerator}`)
+try {
+  for (const count of options.servers.split(',').map(Number)) {
+    const chosen = (cases[count] ?? []).filter(({ name }) => name.includes(options.only))
+    const special = (word: string) => count === 1 && word.includes(options.only)
+    const [parked, catalog] = [special('parked queries'), special('large catalog')]
+    if (chosen.length === 0 && !parked && !catalog) continue
+    const hosts = (first: number) => Array.from({ length: count }, (_, at) => `127.${network}.79.${first + at}`)
+    const clusters = [await start('ours', ours, hosts(1))]
+    if (beside)
+      clusters.push(await (isGuarded ? start('guarded', ours, hosts(11)) : start('consul', consul, hosts(11))))
+    const columns = beside
+      ? ['Rollcall /s', `${peer} /s`, 'ratio', 'p99 ms', `${peer} p99 ms`, 'µs each', `${peer} µs each`]
+      : ['/s', 'p99 ms', 'µs each']
+    const servers = count === 1 ? 'one server' : `${count} servers`
+    if (chosen.length > 0)
+      console.log(`\n| ${servers} | ${columns.join(' | ')} |\n|${'---|'.repeat(columns.length + 1)}`)
+    for (const each of chosen) console.log(await compare(each, clusters))
+    if (count === 1 && echo.name.includes(options.only)) console.log(await measureEcho())
+    if (parked) await compareParked(clusters, Number(options.parked))
+    if (catalog) await compareCatalogs(clusters, Number(options.services))
+    end()
+  }
+} finally {
+  end()
+  agent.destroy()
+  rmSync(folder, { recursive: true, force: true })
+}

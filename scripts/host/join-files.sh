@@ -1,0 +1,135 @@
+# Sourced by scripts/join.sh, which defines `root`, `say`, `fail`, `was`, `public_ip` and `compose_file`: hands out the files and images that another host
+# needs to join, and prints the line to paste there.
+#
+#   hand_out             has a container hand out the files and images of now, for an hour
+#   is_handing_out       succeeds while it does
+#   hands_out_unasked    succeeds unless compose/.env has JOIN_FILES_PORT=none
+#   say_next_host        how another host joins
+#
+# compose/image/join-files.mjs serves them, in a container with nothing else. They are in a volume that goes with the container.
+
+handing_out=rollcall-join-files
+# All that a host has of this repository.
+host_files=(compose/{compose,host-network,ipv6,secure,network,on-host-network}.yml compose/.env.example scripts/{join,upgrade,leave,host-dns}.sh
+  scripts/host/{dns-standby,docker-dns,env-file,host-addresses,host-commands,host-ports,in-container,join-files,join-host,join-proof}.sh
+  scripts/host/{join-ssh,needs-linux,private-network,progress,project,protection,traefik}.sh)
+
+files_setting() { echo "${JOIN_FILES_PORT:-$(was JOIN_FILES_PORT)}"; }
+hands_out_unasked() { [[ $(files_setting) != none ]]; }
+files_port() {
+  local port
+  port=$(files_setting)
+  [[ -n $port && $port != none ]] || port=8510
+  echo "$port"
+}
+files_url() { echo "http://$(url_host "$public_ip"):$(files_port)"; }
+
+# As `image_key` of scripts/host/join-host.sh. Not the id, which depends on the engine's image store.
+host_images() {
+  local name content
+  for name in registry registrator distributed_app distributed_client network; do
+    content=$(docker image inspect --format '{{.RootFS.Layers}} {{json .Config.Labels}}' "rollcall/$name" 2>/dev/null) || continue
+    echo "rollcall/$name $(sha256sum <<<"$content" | cut -c1-64)"
+  done
+}
+
+# The id of the cluster that this container of the registry belongs to; empty without one.
+cluster_of() { docker cp "$1:/data/node.json" - 2>/dev/null | tar -xO 2>/dev/null | sed -n 's/.*"cluster": "\([^"]*\)".*/\1/p' || true; }
+
+# Prints scripts/host/join-host.sh with its variables.
+host_program() { # URL IMAGES QUESTION [FILES]
+  declare -f cluster_of
+  cat - "$root/scripts/host/join-host.sh" <<VARIABLES
+url='$1' member='$public_ip' architecture='$(docker version --format '{{.Server.Arch}}')'
+images='$2'
+question='$3'
+files='${4:-$(cd "$root" && sha256sum "${host_files[@]}")}'
+VARIABLES
+}
+
+# Differs when other files or images than now would be handed out, or elsewhere.
+files_key() { (cd "$root" && sha256sum "${host_files[@]}" && host_images && files_url) | sha256sum | cut -c1-64; }
+
+is_handing_out() {
+  [[ $(docker inspect --format '{{.State.Running}} {{index .Config.Labels "rollcall.files"}}' "$handing_out" 2>/dev/null) == "true $(files_key)" ]]
+}
+
+# With the volume of the container that is to hand them out.
+in_files() { docker run --rm -i --network none --user 0 --volumes-from "$handing_out" --entrypoint sh rollcall/registry -c "$1"; }
+
+# What is packed already may fill the disk.
+not_handed_out() { # REASON
+  docker rm -fv "$handing_out" >/dev/null 2>&1 || true
+  fail "$1"
+}
+
+hand_out() {
+  local images stage sum output port holder
+  port=$(files_port)
+  [[ $port =~ ^[1-9][0-9]{0,4}$ && $port -le 65535 ]] || fail "JOIN_FILES_PORT: expected a port, received \"$port\""
+  if is_handing_out; then
+    docker kill --signal HUP "$handing_out" >/dev/null
+    return
+  fi
+  docker rm -fv "$handing_out" >/dev/null 2>&1 || true
+  images=$(host_images)
+  output=$(docker create --rm --name "$handing_out" --label "rollcall.files=$(files_key)" -v /files -p "$(url_host "$public_ip"):$port:$port" \
+    --read-only --cap-drop ALL --security-opt no-new-privileges:true --memory 128m --no-healthcheck --log-driver json-file --log-opt max-size=1m \
+    --entrypoint node rollcall/registry /usr/local/lib/rollcall/join-files.mjs /files "$port" 60 2>&1) || fail "$output"
+  sum=$(awk '{ print $1 }' <<<"$images" | xargs docker save | gzip -1 | in_files 'cat >/files/images.tar.gz && sha256sum /files/images.tar.gz') ||
+    not_handed_out 'could not pack the images, see above; this takes twice their size in the folder of Docker for a moment'
+  stage=$(mktemp -d)
+  (
+    cd "$root"
+    cp --parents "${host_files[@]}" "$stage"
+    { sha256sum "${host_files[@]}" && echo "${sum%% *}  images.tar.gz"; } >"$stage/SHA256SUMS"
+    host_program "$(files_url)" "$images" '' "$(cat "$stage/SHA256SUMS")" >"$stage/join"
+  )
+  chmod -R a+rX "$stage"
+  output=$(docker cp "$stage/." "$handing_out:/files" 2>&1 && docker start "$handing_out" 2>&1) || sum=''
+  rm -rf "$stage"
+  [[ -z $sum ]] || return 0
+  if [[ $output == *'already '* ]]; then
+    holder=$(holder "$port") || true
+    output="${holder:-another program} has the port $port, at which new hosts get their files; put JOIN_FILES_PORT=ANOTHER into compose/.env and run scripts/join.sh --hand-out"
+  fi
+  not_handed_out "could not hand out files: $output"
+}
+
+# The words of the other host's join.sh end both lines.
+say_next_host() {
+  local words='' network='' note='--with app or --with client runs the demo programs there'
+  ! has_network || network=' --network'
+  if [[ $compose_file == *secure.yml* ]]; then
+    make_host_token
+    words="--secure $host_token$network"
+    note='for 2 hosts, within a day'
+    [[ $host_token != - ]] || note='it asks for a join token: "registry secure join-token -token-only", with the management token, makes one'
+  fi
+  [[ -n $words || -z $network ]] || network+=' --insecure'
+  words=${words:-$network}
+  if is_handing_out; then
+    say 'on another host, where Docker is enough, within an hour:'
+    print_join_line $words
+    say 'or there, from a copy of this repository:'
+  else
+    say 'on another host, from its own copy of this repository ("scripts/join.sh --hand-out" prints a line for hosts without one):'
+  fi
+  if [[ $words == --secure* ]]; then words="--secure $public_ip${words#--secure}"; else words="$public_ip$words"; fi
+  echo "  scripts/join.sh $words            ($note)"
+  # Not in the line, which also upgrades hosts that have named others.
+  [[ -z ${network_projects:-} ]] || say "add --projects $network_projects where a host is to have parts of these"
+}
+
+# The same in each shell. Its program gets the file `join`, compares its hash, and runs it.
+print_join_line() {
+  local sum program url
+  sum=$(docker exec "$handing_out" sha256sum /files/join | cut -c1-64) || fail "the container $handing_out ended; docker logs $handing_out"
+  program='f=$(mktemp); if command -v curl >/dev/null; then curl -fsSm9 $0; else wget -t1 -T9 -qO- $0; fi >$f; '
+  program+='if echo "$1  $f" | sha256sum -c >/dev/null 2>&1; then shift; exec sh $f "$@"; fi; '
+  program+="echo \"Got no such file. Is port $(files_port) of $public_ip open to this host? After an hour, scripts/join.sh --hand-out there prints a new line\"; exit 1"
+  url=$(files_url)/join
+  # Zsh takes the brackets of an IPv6 address for a pattern of file names.
+  [[ $url != *\[* ]] || url="'$url'"
+  echo "  sh -c '$program' $url $sum${*:+ $*}"
+}

@@ -1,0 +1,149 @@
+#!/bin/sh
+# Makes this host a member of the cluster with files and images that another host hands out, or upgrades it to them. Runs on hosts
+# that have only Docker and bash.
+#
+# `scripts/join.sh --hand-out` prints the line that downloads it, checks it and runs it. Before it scripts/host/join-files.sh puts the variables
+# that say what is handed out: url, member, architecture, images with their keys, and files with the SHA-256 of each; and `cluster_of`.
+# scripts/host/join-ssh.sh runs it without a url. It then takes the files as an archive from standard input, and starts nothing; with a
+# `question`, it runs that command once the host is checked, and changes nothing.
+#
+#   THE LINE [--with app|client] [other options of scripts/join.sh]
+#
+#   ROLLCALL_FOLDER    environment: where the files belong (default: /opt/rollcall, or ~/rollcall without root)
+#
+# Everything is downloaded and checked before anything is loaded, replaced or started. Run again, it gets only what has changed.
+set -eu
+umask 022
+
+say() { echo "join: $*"; }
+fail() {
+  echo "join: $*" >&2
+  exit 1
+}
+
+# --- requirements
+
+command -v bash >/dev/null || fail 'found no bash; on Alpine: apk add bash'
+command -v docker >/dev/null || fail 'found no docker command; on Debian: apt-get install -y docker.io docker-compose, and docker-cli from Debian 13 on; on Alpine: apk add docker docker-cli-compose'
+engine=$(docker version --format '{{.Server.Arch}}' 2>&1) ||
+  fail "cannot use Docker, which has to run, and takes root or members of the group docker: $(echo "$engine" | tail -n 1)"
+[ "$engine" = "$architecture" ] ||
+  fail "the images are for $architecture, and Docker is for $engine here: they cannot run. Build them from a clone of the repository on this host"
+${COMPOSE:-docker compose} version >/dev/null 2>&1 || docker-compose version >/dev/null 2>&1 ||
+  fail 'found neither "docker compose" nor docker-compose; on Debian: apt-get install -y docker-compose, or docker-compose-plugin where Docker comes from its own repository; on Alpine: apk add docker-cli-compose'
+
+# --- the folder: that of the registry which this host has
+
+registry='' folder=''
+for each in $(docker ps -aq --filter label=com.docker.compose.service=registry --filter label=com.docker.compose.oneoff=False); do
+  # Another project may have a service of this name, such as a Docker registry.
+  case $(docker inspect --format '{{.Config.Image}}' "$each") in
+    *rollcall/registry*)
+      registry=$each
+      break
+      ;;
+  esac
+done
+if [ -n "$registry" ]; then
+  folder=$(docker inspect --format '{{index .Config.Labels "com.docker.compose.project.working_dir"}}' "$registry")
+  folder=${folder%/compose}
+fi
+if [ -z "$folder" ]; then
+  if [ "$(id -u)" = 0 ]; then folder=/opt/rollcall; else folder=$HOME/rollcall; fi
+  folder=${ROLLCALL_FOLDER:-$folder}
+elif [ "${ROLLCALL_FOLDER:-$folder}" != "$folder" ]; then
+  fail "this host was set up in $folder, not in ROLLCALL_FOLDER=$ROLLCALL_FOLDER; leave that out"
+fi
+[ ! -d "$folder/registry/src" ] ||
+  fail "this host runs from the sources in $folder; to upgrade it: cd $folder && git pull && scripts/join.sh"
+nearest=$folder
+while [ ! -e "$nearest" ]; do nearest=$(dirname "$nearest"); done
+[ -d "$nearest" ] && [ -w "$nearest" ] ||
+  fail "cannot write to $folder; run this as root, or with ROLLCALL_FOLDER=FOLDER in its environment"
+
+image_key() { docker image inspect --format '{{.RootFS.Layers}} {{json .Config.Labels}}' "$1" 2>/dev/null | sha256sum | cut -c1-64; }
+has_images() {
+  while read -r image key; do
+    [ "$(image_key "$image")" = "$key" ] || return 1
+  done <<IMAGES
+$images
+IMAGES
+}
+
+if [ -n "$question" ]; then
+  $question
+  exit
+fi
+
+# --- download what differs, and check it
+
+new=$folder/.new
+rm -rf "$new"
+mkdir -p "$new"
+trap 'rm -rf "$new"' EXIT
+trap 'exit 130' INT TERM HUP
+
+again="scripts/join.sh --hand-out on $member prints a new line"
+get() { # NAME
+  mkdir -p "$new/$(dirname "$1")"
+  if command -v curl >/dev/null; then
+    curl -fsS --connect-timeout 9 -o "$new/$1" "$url/$1"
+  else
+    wget -T 9 -q -O "$new/$1" "$url/$1"
+  fi || fail "could not get $1 from $url.$(little_space) The files are handed out for an hour; $again"
+}
+little_space() {
+  df -Pk "$folder" | awk 'NR == 2 && $4 < 512000 { printf " Only %d MB are free in %s.", $4 / 1024, $6 }'
+}
+hash_of() { sha256sum "$1" 2>/dev/null | cut -c1-64; }
+
+[ -n "$url" ] || tar -xoC "$new"
+while read -r hash name; do
+  if [ "$name" = images.tar.gz ]; then
+    ! has_images || continue
+    say "getting the images from $member"
+  elif [ "$(hash_of "$folder/$name")" = "$hash" ]; then
+    rm -f "$new/$name"
+    continue
+  fi
+  [ -z "$url" ] || get "$name"
+  [ "$(hash_of "$new/$name")" = "$hash" ] ||
+    fail "$name is not what $member has listed: it was changed on its way, or $member hands out other files by now. Nothing was started; $again"
+done <<FILES
+$files
+FILES
+
+# --- put it to use
+
+if [ -e "$new/images.tar.gz" ]; then
+  say 'loading the images'
+  output=$(docker load -q -i "$new/images.tar.gz" 2>&1) || fail "Docker could not load the images: $output"
+  rm "$new/images.tar.gz"
+fi
+(cd "$new" && find . -type f) | while read -r name; do
+  mkdir -p "$folder/$(dirname "$name")"
+  case $name in *.sh) chmod 755 "$new/$name" ;; esac
+  mv -f "$new/$name" "$folder/$name"
+  # Older builds have these files one folder higher.
+  case $name in ./scripts/host/*) rm -f "$folder/scripts/${name##*/}" ;; esac
+done
+rm -rf "$new"
+[ -n "$url" ] || exit 0
+
+secure='' token=''
+if [ "${1:-}" = --secure ]; then
+  secure=$1
+  shift
+  case ${1:-} in
+    '' | --*) ;;
+    *)
+      token=$1
+      shift
+      ;;
+  esac
+fi
+# A member keeps the address that it has joined, and needs no token.
+if [ -n "$registry" ] && [ -n "$(cluster_of "$registry")" ]; then
+  exec "$folder/scripts/join.sh" $secure "$@"
+fi
+exec "$folder/scripts/join.sh" $secure "$member" $token "$@"

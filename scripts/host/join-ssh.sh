@@ -1,0 +1,243 @@
+# Sourced by scripts/join.sh, whose settings it reads: makes further hosts members over ssh, or upgrades them. They get what the line to
+# paste would get (scripts/host/join-host.sh), through the connection.
+#
+#   add_further_host USER@HOST    or ssh://[USER@]HOST[:PORT]
+#   check_further_hosts           connects, once to each, and fails with all that stands in the way. Changes nothing
+#   test_further_ports            brings the images to new hosts, and fails with all ports that are closed between the hosts
+#   set_up_further_hosts          runs scripts/join.sh on each, one after the other
+#   end_if_over_ssh               ends that scripts/join.sh with its proof: the next steps are told once, where the user types
+#
+# Keys, passwords and host keys are left to ssh and its configuration. Programs and tokens go over standard input, so that no list of
+# processes shows them, and the user's login shell does not matter.
+
+# By the number of a host; 0 is this one. `facts` has "NUMBER KEY", with the keys that `host_facts` prints.
+further_hosts=() sudo_on=() further_options=() connections='' listening=''
+declare -A facts=()
+
+add_further_host() {
+  [[ $1 =~ ^(ssh://)?[A-Za-z0-9_][][A-Za-z0-9_.@:%-]*$ && $1 != *@ ]] ||
+    fail "expected a host as USER@HOST or ssh://[USER@]HOST[:PORT], received \"$1\""
+  [[ " ${further_hosts[*]} " == *" $1 "* ]] || further_hosts[${#further_hosts[@]} + 1]=$1
+}
+
+# Runs a program of bash there. Its standard input is ours.
+on_host() { # NUMBER PROGRAM
+  local reader='IFS= read -rd "" program; eval "$program"'
+  { printf '%s\0' "PATH=\$PATH:/usr/sbin:/sbin; $2" && { cat || true; }; } | if (($1 == 0)); then
+    bash -c "$reader"
+  else
+    ssh -T -S "$connections/$1" -o ControlMaster=no -o BatchMode=yes -o RemoteCommand=none -- "${further_hosts[$1]}" "${sudo_on[$1]:-}bash -c '$reader'"
+  fi
+}
+
+call_on_host() { on_host "$1" "$(declare -f "$2"); $(printf '%q ' "${@:2}")" </dev/null; } # NUMBER FUNCTION WORD...
+
+disconnect() {
+  local number
+  for number in $listening; do call_on_host "$number" end_listening 2>/dev/null || true; done
+  for number in "${!further_hosts[@]}"; do ssh -S "$connections/$number" -O exit -- "${further_hosts[number]}" 2>/dev/null || true; done
+  rm -rf "$connections"
+}
+
+# Follows scripts/host/join-host.sh, which has found `folder` and `registry`.
+host_facts() {
+  local address
+  env_read "$folder/compose/.env" || exit 1
+  command -v ip >/dev/null || fail 'found no ip command; on Debian: apt-get install -y iproute2'
+  address=${env_values[PUBLIC_IP]:-$(ip -o route get "$member" | sed -n 's/.* src \([0-9a-f.:]*\).*/\1/p')}
+  [[ -n $address ]] || fail "it has no route to $member; --public-ip chooses another address of the host where you type"
+  printf 'fact %s\n' "folder $folder" "cluster $([[ -z $registry ]] || cluster_of "$registry")" "address ${address//[][]/}" \
+    "name ${env_values[NODE_NAME]:-$(hostname -s 2>/dev/null || hostname)}" "network_port ${env_values[NETWORK_PORT]:-51820}" \
+    "runs $([[ -z $registry ]] || docker ps -q --filter "id=$registry")" "network $(ip link show dev rollcall >/dev/null 2>&1 && echo yes)"
+}
+
+# Sets `sudo_on` and `facts`, or else `obstacle`.
+check_further_host() { # NUMBER
+  local target=${further_hosts[$1]} output word key value
+  obstacle=''
+  if ! ssh -nT -S "$connections/$1" -o ControlMaster=yes -o ControlPersist=1h -o ServerAliveInterval=30 -o RemoteCommand=none \
+    -- "$target" true >/dev/null 2>"$connections/errors"; then
+    obstacle="$(tail -n 1 "$connections/errors" | tr -d '\r') (\"ssh $target\" has to work for $(id -un) on this host)"
+    return 0
+  fi
+  # /opt/rollcall belongs to root where an earlier run has used sudo.
+  output=$(on_host "$1" "docker_dns=$docker_dns"'
+    is_enough() { [[ -z $docker_dns ]] && docker version >/dev/null 2>&1; }
+    if ((EUID == 0)) || ! command -v docker >/dev/null || { is_enough && [[ ! -e /opt/rollcall || -w /opt/rollcall ]]; }; then echo fit
+    elif sudo -n true 2>/dev/null; then echo sudo
+    elif is_enough; then echo fit
+    elif [[ -n $docker_dns ]]; then echo "--docker-dns needs root, and sudo is missing or asks $(id -un) for a password; log in as root"
+    else echo "$(id -un) may not use Docker, and sudo is missing or asks for a password; log in as root, or there: sudo usermod -aG docker $(id -un)"
+    fi' </dev/null 2>&1) || output="cannot run bash there (on Alpine: apk add bash): ${output##*$'\n'}"
+  case ${output##*$'\n'} in
+    fit) ;;
+    sudo) sudo_on[$1]='sudo -n ' ;;
+    *) obstacle=${output##*$'\n'} && return 0 ;;
+  esac
+  if ! output=$(on_host "$1" "$(cat "$root/scripts/host/env-file.sh" && declare -f host_facts && host_program '' '' host_facts)" </dev/null 2>&1); then
+    obstacle=${output##*$'\n'} obstacle=${obstacle#join: }
+    obstacle=${obstacle:-its check ended without a reason}
+    return 0
+  fi
+  while read -r word key value; do [[ $word != fact ]] || facts[$1 $key]=$value; done <<<"$output"
+}
+
+# Sets `obstacle` if that host does not go with those before it.
+compare_further_host() { # NUMBER
+  local other its_name=${facts[$1 name]}
+  for ((other = 0; other < $1; other++)); do
+    if [[ ${facts[$1 address]} == "${facts[$other address]:-}" ]]; then
+      obstacle="it has the address ${facts[$1 address]}, as ${further_hosts[other]:-this host} has; name each further host once"
+    elif [[ ${its_name,,} == "$(tr A-Z a-z <<<"${facts[$other name]:-}")" ]]; then
+      obstacle="it is called $its_name, as ${further_hosts[other]:-this host} is; give it another name: hostnamectl set-hostname NAME"
+    fi
+  done
+  [[ $its_name =~ ^[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?$ ]] ||
+    obstacle="\"$its_name\" cannot be a node's name (letters, digits, dashes); give it another: hostnamectl set-hostname NAME"
+  if [[ -n ${facts[$1 cluster]} && -z ${facts[0 cluster]} && -n $join_ip ]]; then
+    obstacle='it is a member of a cluster, which may be another than the one that this host is about to join. Run this without it first'
+  elif [[ -n ${facts[$1 cluster]} && ${facts[$1 cluster]} != "${facts[0 cluster]}" ]]; then
+    obstacle='it is a member of another cluster. Run scripts/join.sh there with this host, or take it out: scripts/leave.sh --purge there'
+  fi
+}
+
+check_further_hosts() {
+  local number obstacle obstacles='' has_new='' registry
+  ((${#further_hosts[@]} > 0)) || return 0
+  command -v ssh >/dev/null || fail 'found no ssh command; on Debian: apt-get install -y openssh-client'
+  # Not in TMPDIR: the path of a socket has to be short.
+  connections=$(mktemp -d /tmp/rollcall-ssh.XXXXXX)
+  eval "set -- $(trap -p EXIT)"
+  trap "${3:-:}"$'\ndisconnect' EXIT
+  registry=$(container_of registry)
+  facts=(['0 name']=$name ['0 address']=$public_ip ['0 cluster']='' ['0 runs']='' ['0 network_port']=${env_values[NETWORK_PORT]:-51820}
+    ['0 network']=$(! ip link show dev rollcall >/dev/null 2>&1 || echo yes))
+  if [[ -n $registry ]]; then
+    facts[0 runs]=$(docker ps -q --filter "id=$registry")
+    facts[0 cluster]=$(cluster_of "$registry")
+  fi
+  for number in "${!further_hosts[@]}"; do
+    check_further_host "$number"
+    [[ -n $obstacle ]] || compare_further_host "$number"
+    [[ -z $obstacle ]] || obstacles+=$'\n'"  ${further_hosts[number]}: $obstacle"
+    [[ -n ${facts[$number cluster]:-} ]] || has_new=yes
+  done
+  [[ -z $obstacles ]] || fail "no host was changed, since not all are ready:$obstacles"
+  # A cluster that becomes protected in this run makes its management token.
+  if [[ -n $has_new && (($compose_file == *secure.yml* && -n ${facts[0 cluster]}) || -n $join_token) ]]; then expect_management; fi
+  # Now: a yes to the question about Docker's DNS counts for this host alone.
+  further_options=(${docker_dns:+--docker-dns} ${insecure:+--insecure})
+  [[ -z ${projects_named:-} ]] || further_options+=(--projects "$network_projects")
+  say "ready over ssh: $(for number in "${!further_hosts[@]}"; do echo "${facts[$number name]} (${facts[$number address]})"; done | paste -sd, - | sed 's/,/, /g')"
+}
+
+expect_management() {
+  local operator_token
+  management=${CONSUL_HTTP_TOKEN:-}
+  if [[ -z $management && -t 0 ]]; then
+    read -rsp 'join: new hosts of a protected cluster need its management token: ' management || true
+    echo >&2
+  fi
+  [[ -n $management ]] || fail 'no host was changed: new hosts of a protected cluster need its management token, in CONSUL_HTTP_TOKEN'
+  operator_token=$management
+  [[ $(ask GET '/v1/rollcall/acl/why?request=PUT%20/v1/rollcall/security/join-token' '' 'status === 403 || body.Allowed === false' || true) != true ]] ||
+    fail 'no host was changed: this token may not let hosts in; expected the management token'
+}
+
+send_images() { # NUMBER
+  local images
+  images=$(host_images)
+  ! on_host "$1" "$(host_program '' "$images" has_images)" </dev/null || return 0
+  say "${facts[$1 name]}: copying the images"
+  awk '{ print $1 }' <<<"$images" | xargs docker save | gzip -1 | patiently 'copying them' on_host "$1" 'docker load -q >/dev/null' ||
+    fail "could not copy the images to ${further_hosts[$1]}, see above"
+}
+
+# A port that a program of ours has already is tested only over TCP, and only from new hosts: it would not answer our UDP.
+test_further_ports() {
+  local from to port published own output targets closed='' is_tested='' hosts=(0 "${!further_hosts[@]}") free=() used=()
+  ((${#further_hosts[@]} > 0)) || return 0
+  for to in "${hosts[@]}"; do
+    published=(8300/tcp 8301/tcp) own=()
+    # A registry that runs open does not listen there yet.
+    ((to > 0)) || [[ -z $secure || (-n ${facts[0 runs]} && $compose_file != *secure.yml*) ]] || published+=(8501/tcp)
+    if [[ -n ${facts[$to runs]} ]]; then used[to]=${published[*]} published=(); else published+=(8301/udp); fi
+    if [[ -z ${facts[$to network]} ]] && gets_network "$to"; then own=("${facts[$to network_port]}/udp"); fi
+    if [[ $family == 6 ]]; then own+=("${published[@]}") published=(); fi
+    free[to]="${published[*]} ${own[*]}"
+    ((to == 0)) || [[ -n ${facts[$to runs]} ]] || send_images "$to"
+    ((${#published[@]} + ${#own[@]} > 0)) || continue
+    listening+=" $to"
+    output=$({
+      { ((${#published[@]} == 0)) || call_on_host "$to" listen_at "${facts[$to address]}" published "${published[@]}"; } &&
+        { ((${#own[@]} == 0)) || call_on_host "$to" listen_at "${facts[$to address]}" host "${own[@]}"; }
+    } 2>&1) || fail "nothing was started: ${facts[$to name]} cannot listen at $(echo ${free[to]}). \"ss -lntup\" there, as root, names programs that do. $output"
+  done
+  for from in "${hosts[@]}"; do
+    targets=()
+    for to in "${hosts[@]}"; do
+      ((to != from)) || continue
+      for port in ${free[to]} $([[ -n ${facts[$from runs]} ]] || echo "${used[to]:-}"); do targets+=("${facts[$to address]}/$port"); done
+    done
+    ((${#targets[@]} > 0)) || continue
+    is_tested=yes
+    output=$(call_on_host "$from" closed_ports "${targets[@]}") || fail "could not test the ports from ${facts[$from name]}, see above"
+    for to in "${hosts[@]}"; do
+      port=$(awk -F/ -v address="${facts[$to address]}" '$1 == address { printf "%s%s/%s", separator, $2, $3; separator = ", " }' <<<"$output")
+      [[ -z $port ]] || closed+=$'\n'"  from ${facts[$from name]} (${facts[$from address]}) to ${facts[$to name]} (${facts[$to address]}): $port"
+    done
+  done
+  for to in $listening; do call_on_host "$to" end_listening; done
+  listening=''
+  [[ -z $closed ]] || fail "nothing was started, since ports between the hosts are closed:$closed
+Let them in, in the firewall of your provider and in those of the hosts (ufw allow from ADDRESS to any port PORT), and run this again"
+  [[ -z $is_tested ]] || say 'the ports between the hosts are open'
+}
+
+# New hosts are like this one; members stay in or out unless an option says otherwise.
+gets_network() { [[ $network == --network ]] || { [[ -z ${facts[$1 cluster]} ]] && has_network; }; } # NUMBER
+
+# Without the settings, which this host has told of.
+relay() { # NAME
+  local line
+  while IFS= read -r line; do
+    [[ $line =~ ^join:\ (containers\ (ask\ for|of\ .*\ reach\ (each|those))|wrote\ compose/) ]] || say "$1: ${line#join: }"
+  done
+}
+
+set_up_further_hosts() {
+  local number words token its_name program
+  ((${#further_hosts[@]} > 0)) || return 0
+  for number in "${!further_hosts[@]}"; do
+    its_name=${facts[$number name]} words=(${secure:+--secure}) token=''
+    if [[ -z ${facts[$number cluster]} ]]; then
+      words+=("$public_ip" ${secure:+-})
+      [[ -z $secure ]] || token=$(CONSUL_HTTP_TOKEN=${management:-${CONSUL_HTTP_TOKEN:-}} docker exec -u 10001 -e CONSUL_HTTP_TOKEN \
+        "$(container_of registry)" registry secure join-token -token-only) ||
+        fail "got no join token for $its_name, see above; run this again with the management token in CONSUL_HTTP_TOKEN"
+    fi
+    if gets_network "$number"; then
+      words+=(--network)
+      [[ -n $secure ]] || words+=(--insecure)
+    elif [[ $network == --no-network ]]; then
+      words+=(--no-network)
+    fi
+    send_images "$number"
+    program="JOIN_OVER_SSH=yes exec $(printf '%q ' "${facts[$number folder]}/scripts/join.sh" "${words[@]}" "${further_options[@]}")"
+    {
+      tar -cC "$root" "${host_files[@]}" | on_host "$number" "$(host_program '' '' '')" && printf '%s\n' "$token" | on_host "$number" "$program"
+    } 2>&1 | relay "$its_name" ||
+      fail "$its_name did not succeed, see above; the hosts after it were left alone. Run again, this goes on there"
+  done
+  await_membership
+}
+
+end_if_over_ssh() {
+  [[ -n ${JOIN_OVER_SSH:-} ]] || return 0
+  prove_names
+  if [[ -n $firewalled ]]; then
+    say "a firewall keeps its containers from $dns_bind:53, so that they find no names"
+    say_firewall_rule
+  fi
+  exit 0
+}
