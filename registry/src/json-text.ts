@@ -3,6 +3,7 @@
  * are worded like Go's.
  */
 import { BadRequest } from './errors.ts'
+import { endOf, isScalar, type JsonToken, jsonTokens } from './json-tokens.ts'
 import { lineAt } from './text-file.ts'
 
 /** @throws BadRequest `line 3: “ is a typographic quotation mark; write " instead` */
@@ -19,29 +20,20 @@ export function parseJsonText(text: string): unknown {
   }
 }
 
-/**
- * A text is runs of plain characters with escapes between them. Written so that only one way leads through it: otherwise an
- * unterminated text would take time that doubles with each character.
- */
-const token =
-  /[ \t\r\n]+|[{}[\]:,]|"[ !#-[\]-\u{10ffff}]*(?:\\(?:["\\/bfnrt]|u[\da-fA-F]{4})[ !#-[\]-\u{10ffff}]*)*"|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?(?![\w.])|(?:true|false|null)\b/uy
-
 /** Errors are logged: they do not repeat the values of these names. */
 const ofSecret = /token|secret|master|password|encrypt|authorization/i
 
 /** The first invalid token, or the first that cannot follow the one before it. */
 function firstMistake(text: string): { at: number; words: string } | undefined {
   let before = ''
-  /** Of the present value and those around it. */
+  /** The names of the present value and of the objects around it. */
   const names = ['']
-  token.lastIndex = 0
-  for (let at = 0; at < text.length; at = token.lastIndex) {
-    const found = token.exec(text)?.[0]
-    if (found === undefined) {
+  for (const token of jsonTokens(text)) {
+    const { text: found, at } = token
+    if (!isSound(token, text.charAt(endOf(token)))) {
       const words = describeMistake(text.slice(at))
       return { at, words: names.some((name) => ofSecret.test(name)) ? words.replace(/, received .*/s, '') : words }
     }
-    if (/^\s/.test(found)) continue
     if (found === '{') names.push('')
     else if (found === '}') names.pop()
     else if (found === ':') names[names.length - 1] = before
@@ -50,6 +42,13 @@ function firstMistake(text: string): { at: number; words: string } | undefined {
     before = found
   }
   return undefined
+}
+
+/** `12px` and `nullable` are one mistake, not a value and a mistake. */
+function isSound(token: JsonToken, following: string): boolean {
+  if (!isScalar(token)) return '{}[]:,'.includes(token.text)
+  if (token.unfinished !== undefined) return false
+  return token.text.startsWith('"') || !(/\d$/.test(token.text) ? /[\w.]/ : /\w/).test(following)
 }
 
 /**
@@ -61,13 +60,12 @@ export function duplicateNames(text: string): string[] {
   const repeated: string[] = []
   const open: Set<string>[] = []
   let before = ''
-  for (const { 0: found, index } of text.matchAll(new RegExp(token, 'gyu'))) {
-    if (/^\s/.test(found)) continue
+  for (const { text: found, at } of jsonTokens(text)) {
     if (found === '{') open.push(new Set())
     else if (found === '}') open.pop()
     else if (found === ':') {
       const names = open.at(-1)
-      if (names?.has(before)) repeated.push(`${before} in line ${lineAt(text, index)}`)
+      if (names?.has(before)) repeated.push(`${before} in line ${lineAt(text, at)}`)
       names?.add(before)
     }
     before = found

@@ -3,6 +3,7 @@
  * missing brackets at the end, and ignores everything after a mistake; we say so. The result has the form of `parseHcl`'s.
  */
 import { type HclObject, type HclValue, hclDepthMax, putHclMember } from '../hcl.ts'
+import { endOf, type JsonToken, jsonToken } from '../json-tokens.ts'
 import { lineAt } from '../text-file.ts'
 
 interface PolicyJson {
@@ -11,23 +12,17 @@ interface PolicyJson {
   fault: string | undefined
 }
 
-const tokens = /\s*(?:(?<string>"(?:[^"\\\n]|\\.)*")|(?<word>[\w.+-]+)|(?<mark>\S|$))/y
-
 /** @throws Error for what that parser refuses */
 export function parsePolicyJson(text: string): PolicyJson {
   return new Reader(text).document()
 }
 
-interface Token {
-  kind: 'string' | 'word' | 'mark'
-  /** '' at the end. */
-  text: string
-  at: number
-}
+const isString = ({ text }: JsonToken) => text.length > 1 && text.startsWith('"')
+const isWord = ({ text }: JsonToken) => /^[\w.+-]/.test(text)
 
 class Reader {
   readonly #text: string
-  #token: Token = { kind: 'mark', text: '', at: 0 }
+  #token: JsonToken = { text: '', at: 0, unfinished: undefined }
   #fault: string | undefined
   #depth = 0
 
@@ -36,7 +31,7 @@ class Reader {
   }
 
   document(): PolicyJson {
-    this.#next(0)
+    this.#advance()
     const value = this.#object()
     if (!this.#is('')) this.#report('the end')
     return { value, fault: this.#fault }
@@ -67,15 +62,15 @@ class Reader {
   }
 
   #hasKey(): boolean {
-    const { kind, text } = this.#token
-    if (kind !== 'string' && text !== '}' && text !== '') throw this.#error('a key in quotes')
-    return kind === 'string'
+    if (isString(this.#token)) return true
+    if (this.#is('}') || this.#is('')) return false
+    throw this.#error('a key in quotes')
   }
 
   /** Undefined: there is none. */
   #value(): HclValue | null | undefined {
-    const { kind, text } = this.#token
-    if (kind === 'string') return this.#string()
+    const { text } = this.#token
+    if (isString(this.#token)) return this.#string()
     if (text === '{' || text === '[') {
       if (this.#depth === hclDepthMax) throw this.#error(`at most ${hclDepthMax} levels of brackets`)
       this.#depth++
@@ -83,7 +78,7 @@ class Reader {
       this.#depth--
       return inside
     }
-    if (kind === 'word') return this.#word()
+    if (isWord(this.#token)) return this.#word()
     this.#report('a value')
     return undefined
   }
@@ -124,21 +119,13 @@ class Reader {
   }
 
   #is(mark: string): boolean {
-    return this.#token.kind === 'mark' && this.#token.text === mark
+    return this.#token.text === mark
   }
 
   #advance(): void {
-    const { at, text } = this.#token
-    this.#next(at + text.length)
-  }
-
-  #next(from: number): void {
-    tokens.lastIndex = from
-    const { string, word, mark = '' } = tokens.exec(this.#text)?.groups ?? {}
-    const text = string ?? word ?? mark
-    const kind = string !== undefined ? 'string' : word !== undefined ? 'word' : 'mark'
-    this.#token = { kind, text, at: tokens.lastIndex - text.length }
-    if (text !== '' && kind === 'mark' && !'{}[],:'.includes(text)) throw this.#error('JSON')
+    const token = jsonToken(this.#text, endOf(this.#token), 'lenient')
+    this.#token = token
+    if (!isString(token) && !isWord(token) && !'{}[],:'.includes(token.text)) throw this.#error('JSON')
   }
 
   /** The first mistake counts: those after it follow from it. */

@@ -4,6 +4,7 @@
  * fields are skipped: newer clients send many.
  */
 import { BadRequest } from '../errors.ts'
+import { endOf, isScalar, jsonToken } from '../json-tokens.ts'
 import type { Millis } from '../model.ts'
 import { decodeTextFile } from '../text-file.ts'
 import { parseDuration } from '../words/duration.ts'
@@ -74,10 +75,8 @@ function parse(text: string, reviver: Reviver): unknown {
   try {
     return JSON.parse(text, reviver)
   } catch {
-    const scanned = scanValue(text)
-    if ('complaint' in scanned) throw decodeError(scanned.complaint)
     // As in Go, text after the first value is ignored.
-    return JSON.parse(text.slice(0, scanned.end), reviver)
+    return JSON.parse(text.slice(0, endOfValue(text)), reviver)
   }
 }
 
@@ -266,116 +265,42 @@ function kindOf(value: unknown): string {
   return typeof value === 'boolean' ? 'bool' : typeof value
 }
 
-type Scanned = { end: number } | { complaint: string }
-
 /**
- * The end of the first JSON value in the text, or Go's message about the first illegal character. Uses a stack of its
- * own, because a body may nest as deeply as it is long.
+ * The end of the first JSON value in the text. Uses a stack of its own, because a body may nest as deeply as it is long.
+ * @throws BadRequest with Go's message about the first illegal character
  */
-function scanValue(text: string): Scanned {
-  const open: ('{' | '[')[] = []
-  let at = 0
-  const space = () => {
-    while (at < text.length && ' \t\r\n'.includes(text[at]!)) at++
+function endOfValue(text: string): number {
+  let token = jsonToken(text, 0)
+  if (token.text === '') throw decodeError('EOF')
+  let end = 0
+  const illegal = (at: number, context: string) =>
+    decodeError(at >= text.length ? 'unexpected EOF' : `invalid character ${quoted(text[at]!)} ${context}`)
+  /** Passes the token if it fits; otherwise throws, if there is a context for the message. */
+  const take = (fits: boolean, context?: string): boolean => {
+    if (!fits && context !== undefined) throw illegal(token.at, context)
+    if (!fits) return false
+    end = endOf(token)
+    if (token.unfinished !== undefined) throw illegal(end, token.unfinished)
+    token = jsonToken(text, end)
+    return true
   }
-  const bad = (context: string): Scanned =>
-    at >= text.length
-      ? { complaint: 'unexpected EOF' }
-      : { complaint: `invalid character ${quoted(text[at]!)} ${context}` }
-  space()
-  if (at >= text.length) return { complaint: 'EOF' }
-  // What is expected at `at`: a value, a key, or neither.
-  let due: 'value' | 'key' | 'none' = 'value'
-  for (;;) {
-    space()
-    if (due === 'key') {
-      if (text[at] !== '"') return bad('looking for beginning of object key string')
-      const complaint = string()
-      if (complaint !== undefined) return complaint
-      space()
-      if (text[at] !== ':') return bad('after object key')
-      at++
-      due = 'value'
-      continue
+  const closers: ('}' | ']')[] = []
+  do {
+    if (closers.at(-1) === '}') {
+      take(token.text.startsWith('"'), 'looking for beginning of object key string')
+      take(token.text === ':', 'after object key')
     }
-    if (due === 'value') {
-      const character = text[at]
-      if (character === '{' || character === '[') {
-        at++
-        space()
-        if (text[at] === (character === '{' ? '}' : ']')) at++
-        else {
-          open.push(character)
-          due = character === '{' ? 'key' : 'value'
-          continue
-        }
-      } else {
-        const complaint = scalar()
-        if (complaint !== undefined) return complaint
+    const closer = token.text === '{' ? '}' : token.text === '[' ? ']' : undefined
+    take(closer !== undefined || isScalar(token), 'looking for beginning of value')
+    if (closer !== undefined && !take(token.text === closer)) closers.push(closer)
+    else {
+      while (closers.length > 0 && !take(token.text === ',')) {
+        const due = closers.pop()
+        take(token.text === due, due === '}' ? 'after object key:value pair' : 'after array element')
       }
-      due = 'none'
-      continue
     }
-    const inside = open.at(-1)
-    if (inside === undefined) return { end: at }
-    if (text[at] === ',') {
-      at++
-      due = inside === '{' ? 'key' : 'value'
-    } else if (text[at] === (inside === '{' ? '}' : ']')) {
-      at++
-      open.pop()
-    } else return bad(inside === '{' ? 'after object key:value pair' : 'after array element')
-  }
-
-  function string(): Scanned | undefined {
-    at++
-    for (; text[at] !== '"'; at++) {
-      if (at >= text.length || text[at]! < ' ') return bad('in string literal')
-      if (text[at] !== '\\') continue
-      at++
-      if (text[at] === 'u') {
-        for (let digit = 0; digit < 4; digit++) {
-          at++
-          if (!/^[0-9a-fA-F]$/.test(text[at] ?? '')) return bad('in \\u hexadecimal character escape')
-        }
-      } else if (at >= text.length || !'"\\/bfnrt'.includes(text[at]!)) return bad('in string escape code')
-    }
-    at++
-    return undefined
-  }
-
-  function scalar(): Scanned | undefined {
-    const character = text[at] ?? ''
-    if (character === '"') return string()
-    const word = { t: 'true', f: 'false', n: 'null' }[character]
-    if (word !== undefined) {
-      for (const expected of word) {
-        if (text[at] !== expected) return bad(`in literal ${word} (expecting ${quoted(expected)})`)
-        at++
-      }
-      return undefined
-    }
-    if (!/^[-\d]$/.test(character)) return bad('looking for beginning of value')
-    if (character === '-') at++
-    if (text[at] === '0') at++
-    else if (!digits()) return bad('in numeric literal')
-    if (text[at] === '.') {
-      at++
-      if (!digits()) return bad('after decimal point in numeric literal')
-    }
-    if (text[at] === 'e' || text[at] === 'E') {
-      at++
-      if (text[at] === '+' || text[at] === '-') at++
-      if (!digits()) return bad('in exponent of numeric literal')
-    }
-    return undefined
-  }
-
-  function digits(): boolean {
-    const from = at
-    while (text[at] !== undefined && text[at]! >= '0' && text[at]! <= '9') at++
-    return at > from
-  }
+  } while (closers.length > 0)
+  return end
 }
 
 /** A character in the quotes of Go's messages. */

@@ -2,6 +2,7 @@
  * JSON indented for reading. Its words stay as they were typed: a parser would round long numbers, put keys that are numbers first
  * and drop all but the last of equal keys.
  */
+import { jsonTokens } from '../../../json-tokens.ts'
 
 /** Undefined: the text is not an object or a list in JSON. */
 export function formattedJson(text: string): string | undefined {
@@ -14,7 +15,7 @@ export function formattedJson(text: string): string | undefined {
   let result = ''
   let depth = 0
   const line = () => `\n${'  '.repeat(depth)}`
-  const tokens = text.match(/"(?:[^"\\]|\\.)*"|[[\]{},:]|[^\s[\]{},:"]+/g) ?? []
+  const tokens = Array.from(jsonTokens(text), (token) => token.text)
   for (const [at, token] of tokens.entries()) {
     const isOpened = '[{'.includes(tokens[at - 1] ?? ' ')
     if (token === '}' || token === ']') {
