@@ -4,10 +4,11 @@
  */
 
 import { isDeepStrictEqual } from 'node:util'
-import type { CheckRegistration, ServiceRegistration } from '../api/shapes.ts'
+import type { ServiceRegistration } from '../api/shapes.ts'
+import { checkFields, type GivenCheck, isPeriodic, kindOf, runsProgram } from '../check-types.ts'
 import { BadRequest, Refused } from '../errors.ts'
-import { type CheckDefinition, type CheckKind, runsProgram } from '../health/check-definition.ts'
-import type { CheckStatus, Millis, ServiceAddress, ServiceDefinition } from '../model.ts'
+import type { CheckDefinition } from '../health/check-definition.ts'
+import type { CheckStatus, ServiceAddress, ServiceDefinition } from '../model.ts'
 import { hostMistake, isHost } from '../words/typed-values.ts'
 import { JsonFields } from './decode-json.ts'
 import { expectUsable, type OnDoubt, refuse, servicePlace } from './service-fields.ts'
@@ -46,13 +47,13 @@ export function serviceRegistration(
   const wrongMeta = metadataError(service.meta)
   if (wrongMeta !== undefined) throw new BadRequest(`Invalid Service Meta: ${wrongMeta}`)
   for (const check of given) validateCheck(check, onDoubt)
-  for (const { status } of given) {
-    if (!isStatus(status)) throw new BadRequest("Status for checks must 'passing', 'warning', 'critical'")
+  for (const { Status } of given) {
+    if (!isStatus(Status)) throw new BadRequest("Status for checks must 'passing', 'warning', 'critical'")
   }
   const checks = given.map((check, nth) => {
     // As in Consul, `service:ID` for a single check, `service:ID:1` and so on for several.
-    const id = check.id || `service:${service.id}${given.length > 1 ? `:${nth + 1}` : ''}`
-    return checkDefinition(check, id, check.name || `Service '${service.name}' check`, service.id)
+    const id = check.CheckID || `service:${service.id}${given.length > 1 ? `:${nth + 1}` : ''}`
+    return checkDefinition(check, id, check.Name || `Service '${service.name}' check`, service.id)
   })
   for (const check of checks) rejectScripts(check, scripts)
   return { service: withTaggedAddresses(service), checks }
@@ -66,10 +67,10 @@ export function checkRegistration(
 ): CheckDefinition {
   const fields = new JsonFields(body, '')
   const check = readCheck(fields)
-  if (check.name === '') throw new BadRequest('Missing check name')
-  if (!isStatus(check.status)) throw new BadRequest('Bad check status')
+  if (check.Name === '') throw new BadRequest('Missing check name')
+  if (!isStatus(check.Status)) throw new BadRequest('Bad check status')
   validateCheck(check, onDoubt)
-  const definition = checkDefinition(check, check.id || check.name, check.name, fields.text('ServiceID'))
+  const definition = checkDefinition(check, check.CheckID || check.Name, check.Name, fields.text('ServiceID'))
   rejectScripts(definition, scripts)
   return definition
 }
@@ -177,77 +178,20 @@ function withTaggedAddresses(service: ServiceDefinition): ServiceDefinition {
   return { ...service, taggedAddresses }
 }
 
-/** A check as the client wrote it, before its type is determined. */
-interface GivenCheck {
-  id: string
-  name: string
-  notes: string
-  status: string
-  /** The command line of a script check; empty for other checks. */
-  args: string[]
-  http: string
-  tcp: string
-  udp: string
-  grpc: string
-  grpcUseTls: boolean
-  docker: string
-  osService: string
-  h2ping: string
-  h2pingUseTls: boolean
-  tcpUseTls: boolean
-  aliasNode: string
-  aliasService: string
-  disableRedirects: boolean
-  method: string
-  header: Record<string, string[]>
-  body: string
-  ttl: Millis
-  interval: Millis
-  timeout: Millis
-  tlsSkipVerify: boolean
-  tlsServerName: string
-  outputMaxSize: number
-  successBeforePassing: number
-  failuresBeforeWarning: number
-  failuresBeforeCritical: number
-  deregisterAfter: Millis
+function readCheck(fields: JsonFields): GivenCheck {
+  const check: Record<string, unknown> = {}
+  for (const name of Object.keys(checkFields) as (keyof GivenCheck)[]) check[name] = readCheckField(fields, name)
+  return check as GivenCheck
 }
 
-function readCheck(fields: JsonFields<keyof CheckRegistration | 'ID'>): GivenCheck {
-  return {
-    id: fields.text('CheckID') || fields.text('ID'),
-    name: fields.text('Name'),
-    notes: fields.text('Notes'),
-    status: fields.text('Status'),
-    args: argsOf(fields),
-    http: fields.text('HTTP'),
-    tcp: fields.text('TCP'),
-    udp: fields.text('UDP'),
-    grpc: fields.text('GRPC'),
-    grpcUseTls: fields.boolean('GRPCUseTLS'),
-    docker: fields.text('DockerContainerID'),
-    osService: fields.text('OSService'),
-    h2ping: fields.text('H2PING'),
-    // Unlike the others, this check uses TLS by default.
-    h2pingUseTls: fields.text('H2PING') !== '' && (!fields.has('H2PingUseTLS') || fields.boolean('H2PingUseTLS')),
-    tcpUseTls: fields.boolean('TCPUseTLS'),
-    aliasNode: fields.text('AliasNode'),
-    aliasService: fields.text('AliasService'),
-    disableRedirects: fields.boolean('DisableRedirects'),
-    method: fields.text('Method'),
-    header: fields.map('Header', (value, key) => new JsonFields({ [key]: value }, 'Header').texts(key)) ?? {},
-    body: fields.text('Body'),
-    ttl: fields.duration('TTL'),
-    interval: fields.duration('Interval'),
-    timeout: fields.duration('Timeout'),
-    tlsSkipVerify: fields.boolean('TLSSkipVerify'),
-    tlsServerName: fields.text('TLSServerName'),
-    outputMaxSize: fields.integer('OutputMaxSize'),
-    successBeforePassing: fields.integer('SuccessBeforePassing'),
-    failuresBeforeWarning: fields.integer('FailuresBeforeWarning'),
-    failuresBeforeCritical: fields.integer('FailuresBeforeCritical'),
-    deregisterAfter: fields.duration('DeregisterCriticalServiceAfter'),
-  }
+function readCheckField(fields: JsonFields, name: keyof GivenCheck): GivenCheck[keyof GivenCheck] {
+  if (name === 'CheckID') return fields.text(name) || fields.text('ID')
+  if (name === 'Args') return argsOf(fields)
+  // Unlike the others, this check uses TLS by default.
+  if (name === 'H2PingUseTLS') return fields.text('H2PING') !== '' && (!fields.has(name) || fields.boolean(name))
+  const shape = checkFields[name]
+  if (shape !== 'headers') return shape === 'number' ? fields.integer(name) : fields[shape](name)
+  return fields.map(name, (value, key) => new JsonFields({ [key]: value }, name).texts(key)) ?? {}
 }
 
 /** `Script`, from Consul up to 0.9, is a shell command: run by `Shell` if given, else by `/bin/sh`. */
@@ -261,17 +205,16 @@ function argsOf(fields: JsonFields): string[] {
 /** Applies Consul's rules in Consul's order. */
 function validateCheck(check: GivenCheck, onDoubt: OnDoubt): void {
   const invalid = (reason: string) => new BadRequest(`Invalid check: ${reason}`)
-  const { args, http, tcp, udp, grpc, osService, h2ping } = check
-  const periodic = args.length > 0 || [http, tcp, udp, grpc, osService, h2ping].some((target) => target !== '')
-  const alias = check.aliasNode !== '' || check.aliasService !== ''
-  if (check.interval > 0 && check.ttl > 0) throw invalid('Interval and TTL cannot both be specified')
-  if (periodic && check.interval <= 0)
+  const periodic = isPeriodic(check)
+  const alias = check.AliasNode !== '' || check.AliasService !== ''
+  if (check.Interval > 0 && check.TTL > 0) throw invalid('Interval and TTL cannot both be specified')
+  if (periodic && check.Interval <= 0)
     throw invalid('Interval must be > 0 for Script, HTTP, H2PING, TCP, UDP or OSService checks')
   if (periodic && alias) throw invalid('Interval cannot be set for Alias checks')
-  if (alias && check.ttl > 0) throw invalid('TTL must be not be set for Alias checks')
-  if (!periodic && !alias && check.ttl <= 0) throw invalid('TTL must be > 0 for TTL checks')
-  if (check.outputMaxSize < 0) throw invalid('MaxOutputMaxSize must be positive')
-  if (check.failuresBeforeWarning > Math.max(0, check.failuresBeforeCritical)) {
+  if (alias && check.TTL > 0) throw invalid('TTL must be not be set for Alias checks')
+  if (!periodic && !alias && check.TTL <= 0) throw invalid('TTL must be > 0 for TTL checks')
+  if (check.OutputMaxSize < 0) throw invalid('MaxOutputMaxSize must be positive')
+  if (check.FailuresBeforeWarning > Math.max(0, check.FailuresBeforeCritical)) {
     onDoubt("Invalid check: FailuresBeforeWarning can't be higher than FailuresBeforeCritical")
   }
 }
@@ -284,63 +227,17 @@ function checkDefinition(check: GivenCheck, id: string, name: string, serviceId:
   return {
     id,
     name,
-    notes: check.notes,
+    notes: check.Notes,
     serviceId,
-    initialStatus: check.status === '' ? 'critical' : (check.status as CheckStatus),
-    ...(check.status === 'critical' && check.successBeforePassing > 1 ? { isCriticalGiven: true } : {}),
+    initialStatus: check.Status === '' ? 'critical' : (check.Status as CheckStatus),
+    ...(check.Status === 'critical' && check.SuccessBeforePassing > 1 ? { isCriticalGiven: true } : {}),
     initialOutput: '',
-    successesBeforePassing: Math.max(0, check.successBeforePassing),
-    failuresBeforeCritical: Math.max(0, check.failuresBeforeCritical),
-    ...(check.failuresBeforeWarning > 0 ? { failuresBeforeWarning: check.failuresBeforeWarning } : {}),
-    deregisterServiceAfter: Math.max(0, check.deregisterAfter),
+    successesBeforePassing: Math.max(0, check.SuccessBeforePassing),
+    failuresBeforeCritical: Math.max(0, check.FailuresBeforeCritical),
+    ...(check.FailuresBeforeWarning > 0 ? { failuresBeforeWarning: check.FailuresBeforeWarning } : {}),
+    deregisterServiceAfter: Math.max(0, check.DeregisterCriticalServiceAfter),
     how: kindOf(check),
   }
-}
-
-/** If a check names several types, the first one in Consul's order wins. */
-function kindOf(check: GivenCheck): CheckKind {
-  const { interval, tlsSkipVerify, tlsServerName } = check
-  const named = tlsServerName === '' ? {} : { tlsServerName }
-  const timeout = Math.max(0, check.timeout)
-  const limit = check.outputMaxSize > 0 ? { outputMax: check.outputMaxSize } : {}
-  if (check.grpc !== '') {
-    return { type: 'grpc', target: check.grpc, tls: check.grpcUseTls, tlsSkipVerify, ...named, interval, timeout }
-  }
-  if (check.http !== '') {
-    return {
-      type: 'http',
-      url: check.http,
-      method: check.method || 'GET',
-      headers: check.header,
-      body: check.body,
-      tlsSkipVerify,
-      ...named,
-      interval,
-      timeout,
-      ...limit,
-      ...(check.disableRedirects ? { disableRedirects: true } : {}),
-    }
-  }
-  if (check.ttl > 0) return { type: 'ttl', ttl: check.ttl, ...limit }
-  if (check.tcp !== '' || check.h2ping !== '') {
-    const tls = check.tcp !== '' ? check.tcpUseTls : check.h2pingUseTls
-    return {
-      type: 'tcp',
-      target: check.tcp || check.h2ping,
-      ...(tls ? { tls, tlsSkipVerify, ...named } : {}),
-      ...(check.tcp === '' ? { http2: true } : {}),
-      interval,
-      timeout,
-    }
-  }
-  if (check.aliasNode !== '' || check.aliasService !== '') {
-    return { type: 'alias', node: check.aliasNode, service: check.aliasService }
-  }
-  const { args, docker: container } = check
-  if (args.length > 0 && container !== '') return { type: 'docker', container, args, interval, timeout, ...limit }
-  if (args.length > 0) return { type: 'script', args, interval, timeout, ...limit }
-  if (check.udp !== '') return { type: 'udp', target: check.udp, interval, timeout }
-  return { type: 'os_service', service: check.osService, interval, timeout }
 }
 
 /** '' means: not given. */

@@ -2,6 +2,7 @@
  * Interfaces to everything outside of the program: clock, randomness, disk, network, checks, log. `io/node.ts` implements them
  * with Node, and the simulator's `world.ts` with simulated ones.
  */
+import type { CheckKind } from '../check-types.ts'
 import type { Address, Millis } from '../model.ts'
 import type { Random } from './random.ts'
 
@@ -159,39 +160,19 @@ export interface Compression {
   turn(): Promise<void>
 }
 
-export type ProbeRequest =
-  | {
-      kind: 'http'
-      url: string
-      method: string
-      headers: Record<string, string[]>
-      body: string
-      tlsSkipVerify: boolean
-      tlsServerName?: string
-      timeout: Millis
-      outputMax: number
-      disableRedirects?: boolean
-    }
-  | {
-      kind: 'tcp'
-      target: string
-      timeout: Millis
-      tls?: boolean
-      tlsSkipVerify?: boolean
-      tlsServerName?: string
-      http2?: boolean
-      /**
-       * Docker's proxy accepts a connection before it tries the container, and closes it if nothing listens there. So with this, the
-       * connection has to bring data, or stay open for this time. A refusal is critical, and a failure that says nothing about the
-       * program, such as a timeout, is a warning.
-       */
-      staysOpenFor?: Millis
-    }
-  | { kind: 'udp'; target: string; timeout: Millis }
-  | { kind: 'grpc'; target: string; tls: boolean; tlsSkipVerify: boolean; tlsServerName?: string; timeout: Millis }
-  | { kind: 'script'; args: string[]; timeout: Millis; outputMax: number }
-  | { kind: 'docker'; container: string; args: string[]; timeout: Millis; outputMax: number }
-  | { kind: 'os_service'; service: string; timeout: Millis }
+/** One run of a check that has an interval: its fields, with the timeout and the limit of the output settled. */
+export type ProbeRequest = RequestOf<CheckKind> & {
+  /**
+   * For TCP. Docker's proxy accepts a connection before it tries the container, and closes it if nothing listens there. So with this, the
+   * connection has to bring data, or stay open for this time. A refusal is critical, and a failure that says nothing about the
+   * program, such as a timeout, is a warning.
+   */
+  staysOpenFor?: Millis
+}
+
+type RequestOf<How> = How extends { type: infer Kind; interval: Millis }
+  ? { kind: Kind } & Omit<How, 'type' | 'interval'> & Required<Pick<How, keyof How & 'outputMax'>>
+  : never
 
 export interface ProbeOutcome {
   status: 'passing' | 'warning' | 'critical'

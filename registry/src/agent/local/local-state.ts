@@ -3,8 +3,9 @@
  * Runs the checks when they are due. Does not write the catalog; `anti-entropy.ts` does so when `revision` has grown.
  */
 import { signInKey } from '../../acl/secret-hash.ts'
+import { type CheckKind, runsProgram, typeName } from '../../check-types.ts'
 import { BadRequest, NotFound } from '../../errors.ts'
-import { type CheckDefinition, type CheckKind, runsProgram, typeName } from '../../health/check-definition.ts'
+import type { CheckDefinition } from '../../health/check-definition.ts'
 import { type CheckState, Checks, type OutputLimits } from '../../health/checks.ts'
 import type { Io, ProbeOutcome, ProbeRequest } from '../../io/io.ts'
 import { LogThrottle } from '../../io/log-throttle.ts'

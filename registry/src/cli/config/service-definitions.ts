@@ -4,6 +4,7 @@
  * key, the value and the expected type.
  */
 import type { Definitions, ScriptRules } from '../../agent/local/definitions.ts'
+import { checkFields } from '../../check-types.ts'
 import type { CheckDefinition } from '../../health/check-definition.ts'
 import {
   addressWarnings,
@@ -41,45 +42,17 @@ const expected = {
   headers: 'an object of lists of texts',
 } as const
 
+export const normalizedName = (name: string) => name.toLowerCase().replaceAll('_', '')
+
 /** By normalized name: lower case, without underscores. */
-const checkFields: FieldShapes = {
+const checkShapes: FieldShapes = {
+  ...Object.fromEntries(Object.entries(checkFields).map(([name, shape]) => [normalizedName(name), shape])),
   id: 'text',
-  checkid: 'text',
-  name: 'text',
-  notes: 'text',
   serviceid: 'text',
-  status: 'text',
   token: 'text',
   script: 'text',
-  args: 'texts',
   scriptargs: 'texts',
-  http: 'text',
-  header: 'headers',
-  method: 'text',
-  body: 'text',
-  disableredirects: 'boolean',
-  tcp: 'text',
-  tcpusetls: 'boolean',
-  udp: 'text',
-  h2ping: 'text',
-  h2pingusetls: 'boolean',
-  grpc: 'text',
-  grpcusetls: 'boolean',
-  osservice: 'text',
-  dockercontainerid: 'text',
   shell: 'text',
-  aliasnode: 'text',
-  aliasservice: 'text',
-  ttl: 'duration',
-  interval: 'duration',
-  timeout: 'duration',
-  tlsskipverify: 'boolean',
-  tlsservername: 'text',
-  outputmaxsize: 'number',
-  successbeforepassing: 'number',
-  failuresbeforewarning: 'number',
-  failuresbeforecritical: 'number',
-  deregistercriticalserviceafter: 'duration',
 }
 
 const serviceFields: FieldShapes = {
@@ -96,8 +69,8 @@ const serviceFields: FieldShapes = {
   token: 'text',
   enabletagoverride: 'boolean',
   weights: { passing: 'number', warning: 'number' },
-  check: checkFields,
-  checks: [checkFields],
+  check: checkShapes,
+  checks: [checkShapes],
 }
 
 export function isDefinitionKey(key: string): boolean {
@@ -137,7 +110,7 @@ export function readDefinitions(
       const say = (what: string) => mistakes.push(`failed to parse ${path}: ${what}`)
       const isService = key.startsWith('service')
       const each = isService ? asRegistration(written) : written
-      if (!validateFields(each, isService ? serviceFields : checkFields, where, say)) continue
+      if (!validateFields(each, isService ? serviceFields : checkShapes, where, say)) continue
       const warn = (mistake: string) => void warnings.push(`${path}: ${where}${nameOf(each)}: ${mistake}`)
       try {
         const token = tokenOf(each)
@@ -259,7 +232,6 @@ function shapeOf(fields: FieldShapes, name: string, member: unknown): FieldShape
 }
 
 const addressFields: FieldShapes = { address: 'text', port: 'number' }
-export const normalizedName = (name: string) => name.toLowerCase().replaceAll('_', '')
 
 function isOf(shape: keyof typeof expected, value: unknown): boolean {
   switch (shape) {
