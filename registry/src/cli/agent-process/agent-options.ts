@@ -6,6 +6,7 @@ import type { AgentOptions } from '../../agent/agent.ts'
 import type { NodeIo } from '../../io/node.ts'
 import type { AgentConfig } from '../config/agent-config.ts'
 import { debugConfig } from '../config/debug-config.ts'
+import { tableSettings } from '../config/table-settings.ts'
 import { consulVersion, rollcallVersion } from '../versions.ts'
 import { runtimeFacts } from './process-metrics.ts'
 
@@ -13,6 +14,7 @@ export function agentOptions(config: AgentConfig, io: NodeIo): AgentOptions {
   const { ports } = io
   const multiplier = config.raftMultiplier
   return {
+    ...tableSettings(config),
     name: config.nodeName,
     datacenter: config.datacenter,
     domain: config.domain,
@@ -39,12 +41,8 @@ export function agentOptions(config: AgentConfig, io: NodeIo): AgentOptions {
     encrypt: config.encrypt,
     acl: { ...config.acl, primaryDatacenter: config.primaryDatacenter },
     tokens: config.tokens,
-    rejoinAfterLeave: config.rejoinAfterLeave,
     resolve: async (host) => (await io.resolver.addresses(host)).map(({ address }) => address),
-    rpcHold: config.rpcHold,
-    leaveDrain: config.leaveDrain,
     autopilot: config.autopilot,
-    checkUpdateInterval: config.checkUpdateInterval,
     version: consulVersion,
     build: rollcallVersion,
     runtime: runtimeFacts(),

@@ -20,6 +20,7 @@ import type { Notice } from '../../notices.ts'
 import { unixSocketPath } from '../config/addresses/agent-addresses.ts'
 import type { AgentConfig } from '../config/agent-config.ts'
 import { agentDnsOptions } from '../config/agent-dns-options.ts'
+import { tableSettings } from '../config/table-settings.ts'
 import { writeAccessFilter } from '../config/write-access.ts'
 import { webPage } from '../web-page/web-page.ts'
 import type { AgentTls } from './agent-tls.ts'
@@ -115,13 +116,12 @@ async function openHttpsOfCluster(
 function httpSettings(config: AgentConfig): HttpSettings {
   const { responseHeaders, blockEndpoints, useCache, bodies, rates, writers } = config.http
   return {
+    ...tableSettings(config),
     remoteScripts: config.scripts.remote,
     pretty: config.dev,
-    sessionTtlMin: config.sessionTtlMin,
     defaultIntentionPolicy: config.defaultIntentionPolicy,
     waitDefault: config.waits.default,
     waitMax: config.waits.max,
-    translateWanAddresses: config.translateWanAddresses,
     mayWrite: writeAccessFilter(writers),
     responseHeaders,
     blockEndpoints,

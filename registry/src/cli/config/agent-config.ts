@@ -7,6 +7,7 @@ import type { RpcTlsSettings, TlsFiles, TlsSettings } from '../../io/tls-setting
 import type { AutopilotConfiguration, Millis } from '../../model.ts'
 import type { WebhookFormat } from '../../notifications/webhook-formats.ts'
 import type { TelemetryConfig } from '../agent-process/telemetry-sinks.ts'
+import type { TableSettings } from './table-settings.ts'
 import type { PoolSettings } from './validation/validate-gossip.ts'
 import type { WatchDefinition } from './watch-definitions.ts'
 
@@ -39,7 +40,7 @@ export interface BackupConfig {
   folder: string
 }
 
-export interface AgentConfig {
+export interface AgentConfig extends TableSettings {
   server: boolean
   bootstrap: boolean
   bootstrapExpect: number
@@ -96,12 +97,7 @@ export interface AgentConfig {
   join: string[]
   joinWan: string[]
   retryJoin: string[]
-  retryInterval: Millis
-  retryMax: number
   retryJoinWan: string[]
-  retryIntervalWan: Millis
-  retryMaxWan: number
-  rejoinAfterLeave: boolean
   /** Undefined: no web page. */
   web: WebConfig | undefined
   recursors: string[]
@@ -127,10 +123,8 @@ export interface AgentConfig {
   pidFile: string | undefined
   leaveOnTerminate: boolean
   skipLeaveOnInterrupt: boolean
-  checkUpdateInterval: Millis
   /** The output of checks. */
   outputs: { max: number; discard: boolean }
-  sessionTtlMin: Millis
   defaultIntentionPolicy?: 'allow' | 'deny'
   /** Of blocking queries. */
   waits: { default: Millis; max: Millis }
@@ -149,10 +143,7 @@ export interface AgentConfig {
     /** Bytes of a value and of a transaction. */
     bodies: { value: number; transaction: number }
   }
-  translateWanAddresses: boolean
-  leaveDrain: Millis
   raftMultiplier: number
-  rpcHold: Millis
   gossip: PoolSettings
   /** Undefined: the other agents decide. */
   advertiseReconnectTimeout: Millis | undefined

@@ -6,6 +6,7 @@ import type { GossipConfig } from '../../gossip/gossip.ts'
 import { sorted } from '../../http/encode-json.ts'
 import { formatDuration } from '../../words/duration.ts'
 import type { AgentConfig } from './agent-config.ts'
+import { debugSettings } from './table-settings.ts'
 
 /** Leaves out the gossip key and the definitions of checks: any client may read this. */
 export function debugConfig(config: AgentConfig, version: string): Record<string, unknown> {
@@ -14,6 +15,7 @@ export function debugConfig(config: AgentConfig, version: string): Record<string
   const heard = 1_000 * config.raftMultiplier
   return sorted({
     ...unsupportedFeatures,
+    ...debugSettings(config),
     ...pool('LAN', gossip.lan),
     ...pool('WAN', gossip.wan),
     ...autopilotSettings(config),
@@ -26,7 +28,6 @@ export function debugConfig(config: AgentConfig, version: string): Record<string
     BindAddr: bind,
     Bootstrap: config.bootstrap || config.bootstrapExpect === 1,
     BootstrapExpect: config.bootstrapExpect === 1 ? 0 : config.bootstrapExpect,
-    CheckUpdateInterval: formatDuration(config.checkUpdateInterval),
     ClientAddrs: config.clients,
     ConsulRaftElectionTimeout: formatDuration(heard),
     ConsulRaftHeartbeatTimeout: formatDuration(heard),
@@ -50,7 +51,6 @@ export function debugConfig(config: AgentConfig, version: string): Record<string
     HTTPResponseHeaders: sorted(http.responseHeaders),
     HTTPUseCache: http.useCache,
     KVMaxValueSize: http.bodies.value,
-    LeaveDrainTime: formatDuration(config.leaveDrain),
     LeaveOnTerm: config.leaveOnTerminate,
     Logging: sorted({ ...logging, LogJSON: config.logJson, LogLevel: config.logLevel }),
     // The agent replaces it with the id from its data directory.
@@ -60,13 +60,7 @@ export function debugConfig(config: AgentConfig, version: string): Record<string
     PidFile: config.pidFile ?? '',
     RPCAdvertiseAddr: tcp(advertise, ports.server),
     RPCBindAddr: tcp(bind, ports.server),
-    RPCHoldTimeout: formatDuration(config.rpcHold),
-    RejoinAfterLeave: config.rejoinAfterLeave,
-    RetryJoinIntervalLAN: formatDuration(config.retryInterval),
-    RetryJoinIntervalWAN: formatDuration(config.retryIntervalWan),
     RetryJoinLAN: config.retryJoin,
-    RetryJoinMaxAttemptsLAN: config.retryMax,
-    RetryJoinMaxAttemptsWAN: config.retryMaxWan,
     RetryJoinWAN: config.retryJoinWan,
     SerfAdvertiseAddrLAN: tcp(advertise, ports.serfLan),
     SerfAdvertiseAddrWAN: tcp(advertiseWan, ports.serfWan),
@@ -83,7 +77,6 @@ export function debugConfig(config: AgentConfig, version: string): Record<string
     StartJoinAddrsWAN: config.joinWan,
     TaggedAddresses: taggedAddresses(advertise, advertiseWan),
     Telemetry: telemetry(config.telemetry),
-    TranslateWANAddrs: config.translateWanAddresses,
     TxnMaxReqLen: http.bodies.transaction,
     Version: version,
   })
@@ -332,9 +325,7 @@ const unsupportedFeatures = {
   GRPCPort: -1,
   // Nomad expects it of Consul from 1.14 on, when it asks over HTTPS.
   GRPCTLSPort: -1,
-  KVMaxValueSize: 524288,
   KeyFile: 'hidden',
-  LeaveDrainTime: '5s',
   MaxQueryTime: '10m0s',
   NonVotingServer: false,
   PrimaryGateways: [],
@@ -360,8 +351,6 @@ const unsupportedFeatures = {
   SyncCoordinateIntervalMin: '15s',
   SyncCoordinateRateTarget: 64,
   TLSPreferServerCipherSuites: false,
-  TranslateWANAddrs: false,
-  TxnMaxReqLen: 524288,
   UnixSocketGroup: '',
   UnixSocketMode: '',
   UnixSocketUser: '',

@@ -22,6 +22,12 @@ export function optionReader(values: OptionValues, mistakes: string[]) {
       return 0
     }
   }
+  const optionalCount = (key: OptionKey, least: number) => {
+    const count = values.get(key) as number | undefined
+    const valid = least === 0 ? 'greater than or equal to zero' : `at least ${least}`
+    if (count !== undefined && count < least) mistakes.push(`${key} cannot be ${count}. Must be ${valid}`)
+    return count
+  }
   return {
     has: (key: OptionKey) => text(key) !== '',
     text,
@@ -32,19 +38,12 @@ export function optionReader(values: OptionValues, mistakes: string[]) {
     list: (key: OptionKey) => (values.get(key) as string[] | undefined) ?? [],
     map: (key: OptionKey) => (values.get(key) as Record<string, string> | undefined) ?? {},
     requireNonNegative: (...keys: OptionKey[]) => {
-      for (const key of keys) {
-        const value = values.get(key) as number
-        if (value < 0) mistakes.push(`${key} cannot be ${value}. Must be greater than or equal to zero`)
-      }
+      for (const key of keys) optionalCount(key, 0)
     },
     parsedDuration,
     duration: (key: OptionKey, least?: Millis) => parsedDuration(key, text(key), least),
     optionalDuration: (key: OptionKey, least: Millis) =>
       text(key) === '' ? undefined : parsedDuration(key, text(key), least),
-    optionalCount: (key: OptionKey, least: number) => {
-      const count = values.get(key) as number | undefined
-      if (count !== undefined && count < least) mistakes.push(`${key} cannot be ${count}. Must be at least ${least}`)
-      return count
-    },
+    optionalCount,
   }
 }

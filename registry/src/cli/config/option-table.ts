@@ -22,6 +22,15 @@ export interface AgentOption {
   value?: string
   /** Never shown in messages. */
   isSecret?: boolean
+  /**
+   * The name of the value in the configuration, and in the options of the agent, of HTTP and of DNS (`table-settings.ts`). Not for
+   * ports and maps, and a duration needs a default. Absent: a file of `validation/` reads the option.
+   */
+  setting?: string
+  /** With `setting`: the lowest valid number, or duration in milliseconds. */
+  least?: number
+  /** With `setting`: the name in `DebugConfig` of `GET /v1/agent/self`. Absent: not shown there. */
+  debug?: string
 }
 
 /** Options for one task. */
@@ -133,6 +142,8 @@ export const optionGroups = [
         kind: 'boolean',
         default: false,
         help: 'Nodes and services of other datacenters are shown with their addresses tagged `wan`, over HTTP and DNS.',
+        setting: 'translateWanAddresses',
+        debug: 'TranslateWANAddrs',
       },
       { key: 'ports.http', flag: 'http-port', kind: 'port', default: 8500, help: 'Port of the HTTP API; -1 is off.' },
       {
@@ -207,6 +218,9 @@ export const optionGroups = [
         kind: 'duration',
         default: '30s',
         help: 'Time between attempts of -retry-join; the first ones come sooner.',
+        setting: 'retryInterval',
+        least: 1,
+        debug: 'RetryJoinIntervalLAN',
       },
       {
         key: 'retry_max',
@@ -214,6 +228,9 @@ export const optionGroups = [
         kind: 'number',
         default: 0,
         help: 'Attempts of -retry-join before giving up; 0 is for ever.',
+        setting: 'retryMax',
+        least: 0,
+        debug: 'RetryJoinMaxAttemptsLAN',
       },
       {
         key: 'rejoin_after_leave',
@@ -221,6 +238,8 @@ export const optionGroups = [
         kind: 'boolean',
         default: false,
         help: 'Look for the members known before also after an explicit leave. An agent that did not leave always does.',
+        setting: 'rejoinAfterLeave',
+        debug: 'RejoinAfterLeave',
       },
       {
         key: 'start_join_wan',
@@ -242,6 +261,9 @@ export const optionGroups = [
         kind: 'duration',
         default: '30s',
         help: 'Time between attempts of -retry-join-wan; the first ones come sooner.',
+        setting: 'retryIntervalWan',
+        least: 1,
+        debug: 'RetryJoinIntervalWAN',
       },
       {
         key: 'retry_max_wan',
@@ -249,6 +271,9 @@ export const optionGroups = [
         kind: 'number',
         default: 0,
         help: 'Attempts of -retry-join-wan before giving up; 0 is for ever.',
+        setting: 'retryMaxWan',
+        least: 0,
+        debug: 'RetryJoinMaxAttemptsWAN',
       },
       {
         key: 'leave_on_terminate',
@@ -291,6 +316,8 @@ export const optionGroups = [
         kind: 'duration',
         default: '0s',
         help: 'Time for which a server that has left the cluster still answers requests.',
+        setting: 'leaveDrain',
+        debug: 'LeaveDrainTime',
       },
       {
         key: 'performance.raft_multiplier',
@@ -303,6 +330,9 @@ export const optionGroups = [
         kind: 'duration',
         default: '7s',
         help: 'Longest time that a request waits for a leader.',
+        setting: 'rpcHold',
+        least: 1,
+        debug: 'RPCHoldTimeout',
       },
       {
         key: 'autopilot.cleanup_dead_servers',
@@ -460,6 +490,8 @@ export const optionGroups = [
         kind: 'duration',
         default: '5m',
         help: "Longest time after which a change of a check's output alone gets into the catalog.",
+        setting: 'checkUpdateInterval',
+        debug: 'CheckUpdateInterval',
       },
       {
         key: 'check_output_max_size',
@@ -498,6 +530,8 @@ export const optionGroups = [
         kind: 'duration',
         default: '10s',
         help: 'Shortest TTL of a session that is created at this agent.',
+        setting: 'sessionTtlMin',
+        least: 1,
       },
       {
         key: 'default_intention_policy',

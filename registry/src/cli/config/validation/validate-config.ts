@@ -5,6 +5,7 @@
 import type { AgentConfig } from '../agent-config.ts'
 import { optionReader } from '../option-reader.ts'
 import type { OptionValues } from '../option-values.ts'
+import { validateTableSettings } from '../table-settings.ts'
 import { validateAcl } from './validate-acl.ts'
 import { validateAddresses, validatePorts } from './validate-addresses.ts'
 import { validateAutopilot } from './validate-autopilot.ts'
@@ -56,6 +57,7 @@ export function validateConfig(values: OptionValues, context: ValidationContext)
     ports: validatePorts(reader, context),
     explicitPorts: context.explicitPorts,
     ...validateJoining(reader, context, server),
+    ...validateTableSettings(reader),
     encrypt: validateEncryption(reader, mistakes),
     ...validateAcl(reader, context),
     tls,
@@ -64,16 +66,11 @@ export function validateConfig(values: OptionValues, context: ValidationContext)
     pidFile: text('pid_file') || undefined,
     leaveOnTerminate: optionalBoolean('leave_on_terminate') ?? !server,
     skipLeaveOnInterrupt: optionalBoolean('skip_leave_on_interrupt') ?? server,
-    checkUpdateInterval: duration('check_update_interval'),
     outputs: { max: number('check_output_max_size'), discard: isTrue('discard_check_output') },
     waits: { default: duration('default_query_time', 1), max: duration('max_query_time', 1) },
-    sessionTtlMin: duration('session_ttl_min', 1),
     ...validateIntentions(reader, context),
     http: validateHttp(reader, context),
-    translateWanAddresses: isTrue('translate_wan_addrs'),
-    leaveDrain: duration('performance.leave_drain_time'),
     raftMultiplier: multiplier,
-    rpcHold: duration('performance.rpc_hold_timeout', 1),
     gossip: validateGossip(reader, dev, warnings),
     advertiseReconnectTimeout: validateAdvertisedTimeout(reader, server, mistakes),
     autopilot: validateAutopilot(reader),

@@ -7,11 +7,7 @@ import { peerAddresses } from '../addresses/agent-addresses.ts'
 import type { OptionReader } from '../option-reader.ts'
 import type { ValidationContext } from './validation-context.ts'
 
-export function validateJoining(
-  { isTrue, number, list, duration, requireNonNegative }: OptionReader,
-  checking: ValidationContext,
-  server: boolean,
-) {
+export function validateJoining({ list }: OptionReader, checking: ValidationContext, server: boolean) {
   const { mistakes } = checking
   const hosts = (key: 'start_join' | 'start_join_wan' | 'retry_join' | 'retry_join_wan' | 'recursors') => {
     const addresses = peerAddresses(key, list(key), checking)
@@ -21,17 +17,11 @@ export function validateJoining(
   for (const key of ['start_join_wan', 'retry_join_wan'] as const) {
     if (!server && list(key).length > 0) mistakes.push(`'${key}' requires 'server = true'`)
   }
-  requireNonNegative('retry_max', 'retry_max_wan')
   return {
     join: hosts('start_join'),
     joinWan: hosts('start_join_wan'),
     retryJoin: hosts('retry_join'),
-    retryInterval: duration('retry_interval', 1),
-    retryMax: number('retry_max'),
     retryJoinWan: hosts('retry_join_wan'),
-    retryIntervalWan: duration('retry_interval_wan', 1),
-    retryMaxWan: number('retry_max_wan'),
-    rejoinAfterLeave: isTrue('rejoin_after_leave'),
     recursors: hosts('recursors'),
   }
 }
