@@ -36,7 +36,7 @@ export function serviceRegistration(
   const single = readCheck(fields.object('Check', ''))
   const given = [
     // Clients that know the field also send it empty.
-    ...(isDeepStrictEqual(single, readCheck(new JsonFields({}, ''))) ? [] : [single]),
+    ...(isDeepStrictEqual(single, emptyCheck) ? [] : [single]),
     ...fields.list('Checks').map((check) => readCheck(new JsonFields(check, ''))),
   ]
   expectUsable(fields, service, 'agent', onDoubt)
@@ -178,8 +178,11 @@ function withTaggedAddresses(service: ServiceDefinition): ServiceDefinition {
   return { ...service, taggedAddresses }
 }
 
+const emptyCheck = readCheck(new JsonFields({}, ''))
+
 function readCheck(fields: JsonFields): GivenCheck {
-  const check: Record<string, unknown> = {}
+  // A copy of the table has its keys from the start, which keeps the object fast.
+  const check: Record<string, unknown> = { ...checkFields }
   for (const name of Object.keys(checkFields) as (keyof GivenCheck)[]) check[name] = readCheckField(fields, name)
   return check as GivenCheck
 }
