@@ -26,51 +26,11 @@ type Field =
   | 'former'
   | 'build'
   | 'abandoned'
+type Loaded = Partial<Record<Field, unknown>>
 
 export type KnownHost = Pick<Member, 'name' | 'address' | 'tags'>
 
-export interface NodeFile {
-  readonly id: NodeId
-  /** `host:port` of LAN members, and last of this agent itself. */
-  readonly members: string[]
-  /** On a server: the other LAN members, also failed ones. An older build drops them. */
-  readonly hosts: readonly KnownHost[]
-  /** Servers of other datacenters. */
-  readonly wan: WanAddress[]
-  /** The id was created at this start. */
-  readonly isNew: boolean
-  /** The id was set by the operator (`-node-id`) and cannot be replaced. */
-  readonly isIdGiven: boolean
-  /** The id in the file when this agent started; '' without a file. */
-  readonly previousId: NodeId | ''
-  /** UUID of the cluster whose log this server has, or had before the log was damaged; '' for none. */
-  readonly cluster: string
-  /** How many voters the cluster had when last seen; 0 when unknown. */
-  readonly voters: number
-  /** The id that this server gave up because its log was damaged; '' once it has a log again. */
-  readonly damagedId: NodeId | ''
-  /** This server has abandoned its cluster: the log is to be set aside before it is read. */
-  readonly isLogAbandoned: boolean
-  /** The version of Rollcall that used this data directory last; undefined while the cluster is at level 1. */
-  readonly build: string | undefined
-  /** Makes the id durable. To be called after `expectMatchingLog`, and before any other agent learns the id. */
-  saveId(): Promise<void>
-  /** Resolves when this list, or a newer one, is durable. A disk error is only logged, since agents can be joined again. */
-  saveMembers(members: string[], hosts?: readonly KnownHost[]): Promise<void>
-  /** As `saveMembers`, for servers of other datacenters. */
-  saveWan(wan: WanAddress[]): Promise<void>
-  /** Records that this agent has left: the next start does not rejoin the saved members, unless `rejoin_after_leave` is set. */
-  saveLeft(): Promise<void>
-  /** As `saveMembers`, for the cluster. Clears `damagedId`, since there is a log again. Without a build, it stays as it is. */
-  saveCluster(cluster: string, voters: number, build?: string): Promise<void>
-  /** Gives this server a new id, because it has lost its log and votes. Durable when this resolves. */
-  replaceId(): Promise<void>
-  /** From the next start on this server is a new one. Durable when this resolves. */
-  abandonLog(): Promise<void>
-  /** Gives this server, whose log was set aside, a new id, and forgets its cluster. Durable when this resolves. */
-  beginAnew(): Promise<void>
-  flush(): Promise<void>
-}
+export type NodeFile = Readonly<OpenNodeFile>
 
 /**
  * Creates an id at the first start.
@@ -79,139 +39,155 @@ export interface NodeFile {
  * @throws Corrupt, TooNew
  */
 export async function openNodeFile(io: Io, given: NodeId | undefined, rejoin = false): Promise<NodeFile> {
-  const loaded = (await loadJson(io.disk, file)) as Partial<Record<Field, unknown>> | undefined
-  let build = typeof loaded?.build === 'string' ? loaded.build : undefined
+  const loaded = (await loadJson(io.disk, file)) as Loaded | undefined
   if (typeof loaded?.format === 'number' && loaded.format > formatVersion) {
-    throw new TooNew(`${file} in the data directory`, loaded.format, formatVersion, build)
+    throw new TooNew(`${file} in the data directory`, loaded.format, formatVersion, textOf(loaded.build))
   }
   if (loaded !== undefined && (typeof loaded?.id !== 'string' || !uuid.test(loaded.id))) {
     throw new Corrupt(`${file} in the data directory holds no node id; restore it, or remove it to be a new node`)
   }
-  let id = given ?? (loaded?.id as NodeId | undefined) ?? io.random.uuid()
-  // As in Serf, the members are dropped at the next start without `rejoin`, not at the leave.
-  const forgotten = loaded?.left === true && !rejoin
-  let left = false
-  let { members, hosts, wan } = knownAgents(forgotten ? undefined : loaded)
-  let cluster = typeof loaded?.cluster === 'string' ? loaded.cluster : ''
-  let voters = typeof loaded?.voters === 'number' ? loaded.voters : 0
-  let former = typeof loaded?.former === 'string' ? (loaded.former as NodeId | '') : ''
-  let isLogAbandoned = loaded?.abandoned === true
-  const isNew = loaded === undefined && given === undefined
-  const write = () =>
-    saveJson(io.disk, file, {
-      format: formatVersion,
-      id,
-      members,
-      hosts: hosts.length > 0 ? hosts : undefined,
-      wan,
-      left,
-      cluster,
-      voters,
-      former,
-      build,
-      // An older build drops it, and so goes on with the log.
-      abandoned: isLogAbandoned || undefined,
-    })
-  let saving: Promise<void> = Promise.resolve()
-  let stale = false
-  const save = () => {
-    if (stale) return saving
-    stale = true
-    saving = saving
-      .then(async () => {
-        stale = false
-        await write()
-      })
-      .catch((error: Error) => io.log('warn', 'agent', `${file} could not be written: ${error.message}`))
-    return saving
+  return new OpenNodeFile(io, loaded, given, rejoin)
+}
+
+class OpenNodeFile {
+  id: NodeId
+  /** `host:port` of LAN members, and last of this agent itself. */
+  members: string[]
+  /** On a server: the other LAN members, also failed ones. An older build drops them. */
+  hosts: readonly KnownHost[]
+  /** Servers of other datacenters. */
+  wan: WanAddress[]
+  /** The id was created at this start. */
+  isNew: boolean
+  /** The id was set by the operator (`-node-id`) and cannot be replaced. */
+  isIdGiven: boolean
+  /** The id in the file when this agent started; '' without a file. */
+  previousId: NodeId | ''
+  /** UUID of the cluster whose log this server has, or had before the log was damaged; '' for none. */
+  cluster: string
+  /** How many voters the cluster had when last seen; 0 when unknown. */
+  voters: number
+  /** The id that this server gave up because its log was damaged; '' once it has a log again. */
+  damagedId: NodeId | ''
+  /** This server has abandoned its cluster: the log is to be set aside before it is read. */
+  isLogAbandoned: boolean
+  /** The version of Rollcall that used this data directory last; undefined while the cluster is at level 1. */
+  build: string | undefined
+  readonly #io: Io
+  readonly #hadLeft: boolean
+  #hasLeft = false
+  #saving = Promise.resolve()
+  #isSaveQueued = false
+
+  constructor(io: Io, loaded: Loaded | undefined, given: NodeId | undefined, rejoin: boolean) {
+    this.#io = io
+    this.previousId = textOf(loaded?.id) ?? ''
+    this.id = given ?? (this.previousId || io.random.uuid())
+    this.isNew = loaded === undefined && given === undefined
+    this.isIdGiven = given !== undefined
+    this.#hadLeft = loaded?.left === true
+    // As in Serf, the members are dropped at the next start without `rejoin`, not at the leave.
+    const { members, hosts, wan } = (this.#hadLeft && !rejoin ? undefined : loaded) ?? {}
+    // Invalid entries are skipped.
+    this.members = Array.isArray(members) ? members.filter((each) => typeof each === 'string') : []
+    this.hosts = Array.isArray(hosts) ? hosts.filter(isKnownHost) : []
+    this.wan = wanAddresses(wan)
+    this.cluster = textOf(loaded?.cluster) ?? ''
+    this.voters = typeof loaded?.voters === 'number' ? loaded.voters : 0
+    this.damagedId = textOf(loaded?.former) ?? ''
+    this.isLogAbandoned = loaded?.abandoned === true
+    this.build = textOf(loaded?.build)
   }
-  return {
-    get id() {
-      return id
-    },
-    isNew,
-    isIdGiven: given !== undefined,
-    previousId: (loaded?.id as NodeId | undefined) ?? '',
-    saveId: async () => {
-      if (loaded?.id !== id || loaded.left === true) await write()
-    },
-    get members() {
-      return members
-    },
-    get hosts() {
-      return hosts
-    },
-    get wan() {
-      return wan
-    },
-    get cluster() {
-      return cluster
-    },
-    get voters() {
-      return voters
-    },
-    get damagedId() {
-      return former
-    },
-    get isLogAbandoned() {
-      return isLogAbandoned
-    },
-    get build() {
-      return build
-    },
-    saveMembers(wanted, hostsNow = []) {
-      if (JSON.stringify([wanted, hostsNow]) === JSON.stringify([members, hosts])) return saving
-      members = wanted
-      hosts = hostsNow
-      return save()
-    },
-    saveWan(wanted) {
-      if (JSON.stringify(wanted) === JSON.stringify(wan)) return saving
-      wan = wanted
-      return save()
-    },
-    saveLeft() {
-      left = true
-      return save()
-    },
-    saveCluster(wanted, votersNow, buildNow = build) {
-      if (wanted === cluster && votersNow === voters && former === '' && buildNow === build) return saving
-      cluster = wanted
-      voters = votersNow
-      build = buildNow
-      former = ''
-      return save()
-    },
-    replaceId() {
-      former = id
-      id = io.random.uuid()
-      return write()
-    },
-    abandonLog() {
-      isLogAbandoned = true
-      return saving.then(write)
-    },
-    beginAnew() {
-      isLogAbandoned = false
-      id = io.random.uuid()
-      cluster = ''
-      voters = 0
-      former = ''
-      build = undefined
-      return write()
-    },
-    flush: () => saving,
+
+  /** Makes the id durable. To be called after `expectMatchingLog`, and before any other agent learns the id. */
+  async saveId(): Promise<void> {
+    if (this.previousId !== this.id || this.#hadLeft) await this.#write()
+  }
+
+  /** Resolves when this list, or a newer one, is durable. A disk error is only logged, since agents can be joined again. */
+  saveMembers(members: string[], hosts: readonly KnownHost[] = []): Promise<void> {
+    return this.#update({ members, hosts })
+  }
+
+  /** As `saveMembers`, for servers of other datacenters. */
+  saveWan(wan: WanAddress[]): Promise<void> {
+    return this.#update({ wan })
+  }
+
+  /** Records that this agent has left: the next start does not rejoin the saved members, unless `rejoin_after_leave` is set. */
+  saveLeft(): Promise<void> {
+    this.#hasLeft = true
+    return this.#save()
+  }
+
+  /** As `saveMembers`, for the cluster. Clears `damagedId`, since there is a log again. Without a build, it stays as it is. */
+  saveCluster(cluster: string, voters: number, build = this.build): Promise<void> {
+    return this.#update({ cluster, voters, build, damagedId: '' })
+  }
+
+  /** Gives this server a new id, because it has lost its log and votes. Durable when this resolves. */
+  replaceId(): Promise<void> {
+    this.damagedId = this.id
+    this.id = this.#io.random.uuid()
+    return this.#write()
+  }
+
+  /** From the next start on this server is a new one. Durable when this resolves. */
+  abandonLog(): Promise<void> {
+    this.isLogAbandoned = true
+    return this.#saving.then(() => this.#write())
+  }
+
+  /** Gives this server, whose log was set aside, a new id, and forgets its cluster. Durable when this resolves. */
+  beginAnew(): Promise<void> {
+    const forgotten: Partial<NodeFile> = { isLogAbandoned: false, cluster: '', voters: 0, damagedId: '', build: undefined }
+    Object.assign(this, forgotten, { id: this.#io.random.uuid() })
+    return this.#write()
+  }
+
+  flush(): Promise<void> {
+    return this.#saving
+  }
+
+  /** Saves if something differs. */
+  #update(changes: Partial<NodeFile>): Promise<void> {
+    const before = Object.keys(changes).map((name) => this[name as keyof NodeFile])
+    if (JSON.stringify(before) === JSON.stringify(Object.values(changes))) return this.#saving
+    Object.assign(this, changes)
+    return this.#save()
+  }
+
+  #save(): Promise<void> {
+    if (this.#isSaveQueued) return this.#saving
+    this.#isSaveQueued = true
+    this.#saving = this.#saving
+      .then(async () => {
+        this.#isSaveQueued = false
+        await this.#write()
+      })
+      .catch((error: Error) => this.#io.log('warn', 'agent', `${file} could not be written: ${error.message}`))
+    return this.#saving
+  }
+
+  #write(): Promise<void> {
+    return saveJson(this.#io.disk, file, {
+      format: formatVersion,
+      id: this.id,
+      members: this.members,
+      hosts: this.hosts.length > 0 ? this.hosts : undefined,
+      wan: this.wan,
+      left: this.#hasLeft,
+      cluster: this.cluster,
+      voters: this.voters,
+      former: this.damagedId,
+      build: this.build,
+      // An older build drops it, and so goes on with the log.
+      abandoned: this.isLogAbandoned || undefined,
+    })
   }
 }
 
-/** Skips invalid entries. */
-function knownAgents(loaded: Partial<Record<Field, unknown>> = {}): Pick<NodeFile, 'members' | 'hosts' | 'wan'> {
-  return {
-    members: Array.isArray(loaded.members) ? loaded.members.filter((each) => typeof each === 'string') : [],
-    hosts: Array.isArray(loaded.hosts) ? loaded.hosts.filter(isKnownHost) : [],
-    wan: wanAddresses(loaded.wan),
-  }
-}
+const textOf = (value: unknown) => (typeof value === 'string' ? value : undefined)
 
 function isKnownHost(loaded: Partial<KnownHost> | null): loaded is KnownHost {
   const { name, address, tags } = loaded ?? {}
