@@ -127,7 +127,6 @@ export function bundle(options: BuildOptions): Promise<BuildResult<{ metafile: t
     target,
     // Builds as ES modules, of which only the used parts are bundled.
     mainFields: ['module', 'main'],
-    alias: { yaml: './node_modules/yaml/browser/index.js' },
     legalComments: 'eof',
     banner: isModule ? { js: banner } : {},
     define: { ROLLCALL_SOURCE_HASH: JSON.stringify(sourceHash()) },

@@ -2,8 +2,8 @@
 import type { Draft } from './draft.ts'
 import { isPath } from './key-commands.ts'
 
-export async function doubtsAbout({ key, before, text }: Draft): Promise<string[]> {
-  return [...(before === undefined ? doubtsAboutName(key) : []), ...(await syntaxErrors(key, text, before))]
+export function doubtsAbout({ key, before, text }: Draft): string[] {
+  return [...(before === undefined ? doubtsAboutName(key) : []), ...syntaxErrors(key, text, before)]
 }
 
 function doubtsAboutName(key: string): string[] {
@@ -19,13 +19,9 @@ function doubtsAboutName(key: string): string[] {
 }
 
 /** By the key's ending, or because the value was JSON so far. */
-async function syntaxErrors(key: string, text: string, before: Uint8Array | undefined): Promise<string[]> {
-  if (text.trim() === '') return []
-  if (/\.ya?ml$/i.test(key)) {
-    // The parser is large, and seldom needed.
-    const { yamlErrors } = await import('./yaml-errors.ts')
-    return yamlErrors(text)
-  }
+function syntaxErrors(key: string, text: string, before: Uint8Array | undefined): string[] {
+  // YAML in flow style looks like JSON.
+  if (text.trim() === '' || /\.ya?ml$/i.test(key)) return []
   const wasJson = before !== undefined && isJsonObject(Buffer.from(before).toString())
   // A new value that begins like an object.
   const isLikeJson = before === undefined && /^\s*\{\s*"/.test(text)

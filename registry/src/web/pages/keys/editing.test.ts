@@ -209,16 +209,13 @@ describe('a value that cannot be saved', () => {
     assert.match((await client.submit(unled)).text, /key is typed/)
   })
 
-  it('has a mistake in JSON or YAML: its place is named, and it can be saved nevertheless', async () => {
+  it('has a mistake in JSON: its place is named, and it can be saved nevertheless', async () => {
     const json = await create('a.json', '{"a": 1,\n}')
     assert.match(json.text, /This is not valid JSON: .* in line 2, column 1\./)
-    const yaml = await create('a.yaml', 'a: 1\n b: [2')
-    assert.match(yaml.text, /This is not valid YAML: .* at line \d+, column \d+\./)
     assert.deepEqual(client.node.store.kvKeys('a').value, [])
     await client.submit(json, {}, 'Save it as it is')
-    await client.submit(yaml, {}, 'Save it as it is')
+    await create('a.yaml', '{"a": b}')
     assert.deepEqual(client.node.store.kvKeys('a').value, ['a.json', 'a.yaml'])
-    assert.match((await create('b.yml', '---\na: 1\n---\nb: {{ template }}')).text, /b\.yml holds|not valid YAML/)
     client.node.apply({ type: 'kv.set', key: 'was-json', value: Buffer.from('[1]'), flags: '0' })
     const broken = await client.submit(await client.open('keys/edit?key=was-json'), { value: '[1' })
     assert.match(broken.text, /This is not valid JSON/)

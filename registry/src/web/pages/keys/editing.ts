@@ -36,7 +36,7 @@ export async function submitEdit(request: FormRequest, address: string): Promise
   const resolution = form.get('do') as Resolution | null
   if (resolution !== null) return resolve(request, draft, resolution)
   if (draft.key === draft.folder) return editorPage(draft, { problem: 'The key needs a name.' })
-  const doubts = form.has('insist') ? [] : await doubtsAbout(draft)
+  const doubts = form.has('insist') ? [] : doubtsAbout(draft)
   if (doubts.length > 0) return editorPage(draft, { doubts })
   return save(request, draft, editedValue(draft.text, draft.before))
 }
