@@ -65,13 +65,13 @@ export class Applier {
       start,
       measured,
     }: { machine: StateMachine; snapshots: SnapshotStore; start: SnapshotMark | undefined; measured: Tally },
-    doors: ApplierCallbacks,
+    callbacks: ApplierCallbacks,
   ) {
     this.#io = io
     this.#machine = machine
     this.#snapshots = snapshots
     this.#measured = measured
-    this.#callbacks = doors
+    this.#callbacks = callbacks
     this.index = start?.index ?? 0
     this.term = start?.term ?? 0
   }

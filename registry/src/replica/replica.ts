@@ -48,6 +48,7 @@ import { ReplicaMetrics } from './replica-metrics.ts'
 import { type ReplicaOptions, replicaOptionsDefault } from './replica-options.ts'
 import { type ReplicaStatus, type ServerState, statusOf } from './replica-status.ts'
 import { restoreFromDisk } from './restore.ts'
+import type { SnapshotFile } from './snapshot-store.ts'
 import { SnapshotReceiver, SnapshotSender } from './snapshot-transfer.ts'
 import { Snapshotter } from './snapshotter.ts'
 import type { StateMachine } from './state-machine.ts'
@@ -152,34 +153,14 @@ export class Replica {
         applied: ({ index, term }, result) =>
           this.#pendingProposals.settle(index, term, result, () => this.#notLeader()),
         reached: (from, index) => this.#applyWaiters.release(from, index),
-        restored: (mark) => {
-          this.#pendingProposals.rejectCovered(
-            mark.index,
-            () => new LeadershipLost('the outcome of this write is unknown'),
-          )
-          this.#io.log('info', 'raft', 'restored a snapshot of the leader', { index: mark.index })
-          this.#scheduleTurn()
-        },
+        restored: ({ index }) => this.#onRestored(index),
       },
     )
     this.#sender = new SnapshotSender({
       snapshots,
       failed,
       send: (to, frame) => this.#send(to, frame),
-      ended: (to, ok, snapshot, damaged) => {
-        const { mark } = snapshot
-        if (damaged) this.#snapshotter.suspect(snapshot)
-        this.#io.log(
-          ok ? 'info' : 'warn',
-          'raft',
-          `snapshot ${ok ? 'sent' : 'not sent'} to ${this.#addresses.text(to)}`,
-          {
-            index: mark.index,
-          },
-        )
-        this.#raft.snapshotSent(to, ok, mark)
-        this.#scheduleTurn()
-      },
+      ended: (to, ok, snapshot, damaged) => this.#onSnapshotSent(to, ok, snapshot, damaged),
     })
     this.#snapshotter = new Snapshotter({
       io,
@@ -705,6 +686,20 @@ export class Replica {
   #expectRunning(): void {
     if (this.#ended !== undefined) throw this.#ended
     if (this.#stopping !== undefined) throw new Stopped('this server is stopping')
+  }
+
+  #onRestored(index: Index): void {
+    this.#pendingProposals.rejectCovered(index, () => new LeadershipLost('the outcome of this write is unknown'))
+    this.#io.log('info', 'raft', 'restored a snapshot of the leader', { index })
+    this.#scheduleTurn()
+  }
+
+  #onSnapshotSent(to: ServerId, ok: boolean, snapshot: SnapshotFile, damaged: boolean): void {
+    if (damaged) this.#snapshotter.suspect(snapshot)
+    const message = `snapshot ${ok ? 'sent' : 'not sent'} to ${this.#addresses.text(to)}`
+    this.#io.log(ok ? 'info' : 'warn', 'raft', message, { index: snapshot.mark.index })
+    this.#raft.snapshotSent(to, ok, snapshot.mark)
+    this.#scheduleTurn()
   }
 
   #notLeader(): NotLeader {

@@ -46,8 +46,8 @@ export class SnapshotSender {
   readonly #options: SnapshotSenderOptions
   readonly #sending = new Map<ServerId, OutgoingTransfer>()
 
-  constructor(doors: SnapshotSenderOptions) {
-    this.#options = doors
+  constructor(options: SnapshotSenderOptions) {
+    this.#options = options
   }
 
   /** The files that are being sent. */
@@ -189,8 +189,8 @@ export class SnapshotReceiver {
   #receiving: IncomingTransfer | undefined
   #writes: Promise<void> = Promise.resolve()
 
-  constructor(doors: SnapshotReceiverOptions) {
-    this.#options = doors
+  constructor(options: SnapshotReceiverOptions) {
+    this.#options = options
   }
 
   receive(from: ServerId, chunk: Chunk): void {

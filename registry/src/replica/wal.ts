@@ -516,48 +516,31 @@ async function recoverFrom(disk: Disk, folder: string, random: Random, numbers: 
       throw new Corrupt(`${file}: expected segment ${number} to begin with batch ${nextBatch ?? 'of this log'}`)
     }
     logId = header.logId
-    nextBatch = header.firstBatch
-    let offset = segmentHeaderLength
-    let lastBatchAt = 0
-    for (;;) {
-      const batch = decodeBatch(bytes, offset, logId, nextBatch)
-      if (batch === undefined) break
-      for (const record of batch.records) state.log.add(record, `${file} before offset ${batch.end}`)
-      state.batches.push({ segment: number, records: batch.records })
-      lastBatchAt = offset
-      offset = batch.end
-      nextBatch++
-    }
-    const rest = bytes.subarray(offset)
-    const later = findLaterCommit(bytes, offset, logId, nextBatch)
-    if (later !== undefined) {
-      throw new Corrupt(
-        `${file}: batch ${nextBatch} at offset ${offset} fails its checksum, and ${later} holds a later one`,
-      )
-    }
-    const torn = !isZero(rest)
+    const { batches, end, lastBatchAt } = readBatches(file, bytes, header, state.log)
+    for (const records of batches) state.batches.push({ segment: number, records })
+    nextBatch = header.firstBatch + batches.length
+    const torn = !isZero(bytes.subarray(end))
     // The next segment was created only after everything in this one was durable, and its header has the next batch
     // number.
     if (torn && !last) {
       const successor = decodeSegmentHeader((await disk.read(segmentFile(folder, number + 1))) ?? new Uint8Array(0))
       if (successor === undefined || successor.firstBatch !== nextBatch) {
         throw new Corrupt(
-          `${file}: batch ${nextBatch} at offset ${offset} fails its checksum, and a later segment follows`,
+          `${file}: batch ${nextBatch} at offset ${end} fails its checksum, and a later segment follows`,
         )
       }
     }
     state.segments.push({ number, file, level: header.level })
-    state.end = offset
+    state.end = end
     state.zeroEnd = bytes.length
-    if (torn) state.tornBytes += rest.length
+    if (torn) state.tornBytes += bytes.length - end
     if (last) {
       // These bytes may exist only in the page cache: the process died but the machine did not, or a failed sync marked
       // its pages as clean. So write the last batch again and sync it, because new batches will rely on it. And
       // overwrite a torn batch with zeros, so that its remains never follow a later batch.
-      const again = [bytes.subarray(lastBatchAt, offset), new Uint8Array(torn ? rest.length : 0)]
-      const from = lastBatchAt
+      const again = [bytes.subarray(lastBatchAt, end), new Uint8Array(torn ? bytes.length - end : 0)]
       repairs.push(async () => {
-        await disk.write(file, from, again)
+        await disk.write(file, lastBatchAt, again)
         await disk.sync(file)
       })
     }
@@ -570,4 +553,28 @@ async function recoverFrom(disk: Disk, folder: string, random: Random, numbers: 
     logId = words
   }
   return { ...state, logId, nextBatch: nextBatch ?? 1 }
+}
+
+/**
+ * Reads a segment's batches into `log`, up to the first that is missing or torn.
+ * @throws Corrupt if a later batch follows that one
+ */
+function readBatches(file: string, bytes: Buffer, header: { logId: Uint8Array; firstBatch: number }, log: RecordedLog) {
+  const batches: WalRecord[][] = []
+  let end = segmentHeaderLength
+  let lastBatchAt = 0
+  let next = header.firstBatch
+  for (; ; next++) {
+    const batch = decodeBatch(bytes, end, header.logId, next)
+    if (batch === undefined) break
+    for (const record of batch.records) log.add(record, `${file} before offset ${batch.end}`)
+    batches.push(batch.records)
+    lastBatchAt = end
+    end = batch.end
+  }
+  const later = findLaterCommit(bytes, end, header.logId, next)
+  if (later !== undefined) {
+    throw new Corrupt(`${file}: batch ${next} at offset ${end} fails its checksum, and ${later} holds a later one`)
+  }
+  return { batches, end, lastBatchAt }
 }
