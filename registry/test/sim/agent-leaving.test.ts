@@ -77,7 +77,7 @@ describe('the tokens of a host', () => {
     assert.match(await ask('s1', 'PUT', '/v1/acl/token', management, own), /^200 /)
     const others = [...tokensOf('s1'), ...tokensOf('s2')]
     const before = tokensOf('s3')
-    const secret = agent('s3').acl.tokens.given
+    const secret = agent('s3').acl.tokens.hostToken
     assert.match(await ask('s1', 'PUT', '/v1/agent/leave', secret), /^403 /, 'with its token it takes out itself alone')
     assert.equal(await ask('s3', 'PUT', '/v1/agent/leave', secret), '200 ')
     await until('its end', () => !agents.isUp('s3'))
@@ -85,8 +85,8 @@ describe('the tokens of a host', () => {
     agents.start('s3')
     await until('its new tokens', () => tokensOf('s3').length === 4)
     assert.ok(tokensOf('s3').every((accessor) => !before.includes(accessor)))
-    await until('it uses them', () => agent('s3').acl.tokens.given !== '')
-    assert.match(await ask('s3', 'GET', '/v1/agent/self', agent('s3').acl.tokens.given), /^200 /)
+    await until('it uses them', () => agent('s3').acl.tokens.hostToken !== '')
+    assert.match(await ask('s3', 'GET', '/v1/agent/self', agent('s3').acl.tokens.hostToken), /^200 /)
     assert.deepEqual([...tokensOf('s1'), ...tokensOf('s2')], others)
     const isOfUser = ({ description, policies }: { description: string; policies: string[] }) =>
       description === 'agent of s3' && policies[0] === agent('s1').view.acl.policyByName('global-management')?.id

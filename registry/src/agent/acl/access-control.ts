@@ -222,7 +222,7 @@ export class AccessControl implements AclSurface {
 
   /** The key of one of the agent's own tokens, `work` for what it writes of its own node; '' when there is none. */
   ownKey(kind: AgentTokenKind | 'work'): string {
-    const secret = kind === 'work' ? this.tokens.forOwnWork : this.tokens.get(kind)
+    const secret = kind === 'work' ? this.tokens.forCatalogWrites : this.tokens.get(kind)
     return secret === '' ? '' : this.signInKey(secret)
   }
 
@@ -321,8 +321,8 @@ export class AccessControl implements AclSurface {
     const known = authorizers.get(accessor)
     if (known !== undefined) return known
     const { datacenter, defaultPolicy } = this.#settings
-    const { given } = this.tokens
-    const own = given !== '' && token.hash === this.digest(given) ? [this.#ownAgent] : []
+    const { hostToken } = this.tokens
+    const own = hostToken !== '' && token.hash === this.digest(hostToken) ? [this.#ownAgent] : []
     const authorizer = new RuleAuthorizer([...tokenRules(token, now, datacenter), ...own], defaultPolicy === 'allow')
     authorizers.set(accessor, authorizer, 1)
     return authorizer

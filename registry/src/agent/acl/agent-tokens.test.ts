@@ -37,9 +37,9 @@ describe("the agent's own tokens", () => {
 
   it('programs of `exec` never run with the management token, which the agent may use for itself', () => {
     const tokens = AgentTokens.inMemory(log, { management: 'm' })
-    assert.deepEqual([tokens.forOwnWork, tokens.forRemoteExecution], ['m', ''])
+    assert.deepEqual([tokens.forCatalogWrites, tokens.forRemoteExecution], ['m', ''])
     tokens.configure({ agent: 'a', default: 'd' })
-    assert.deepEqual([tokens.forOwnWork, tokens.forRemoteExecution], ['a', 'a'])
+    assert.deepEqual([tokens.forCatalogWrites, tokens.forRemoteExecution], ['a', 'a'])
     tokens.configure({ default: 'd' })
     assert.equal(tokens.forRemoteExecution, 'd')
   })
@@ -55,8 +55,8 @@ describe("the agent's own tokens", () => {
 
   it('uses the token that the cluster gives where nothing is configured, also for DNS', () => {
     const tokens = AgentTokens.inMemory(() => {}, { configured: { default: '', agent: '', dns: 'own' } })
-    tokens.useGiven('given')
+    tokens.useHostToken('given')
     assert.deepEqual([tokens.get('agent'), tokens.get('dns'), tokens.get('default')], ['given', 'own', ''])
-    assert.equal(tokens.forOwnWork, 'given')
+    assert.equal(tokens.forCatalogWrites, 'given')
   })
 })

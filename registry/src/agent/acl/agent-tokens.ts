@@ -40,8 +40,8 @@ export class AgentTokens {
   /** Undefined: tokens set over HTTP are not kept. */
   readonly #disk: Disk | undefined
   #configured: AgentTokenSecrets
-  #set: AgentTokenSecrets
-  #given = ''
+  #setOverHttp: AgentTokenSecrets
+  #hostToken = ''
   /** On a server with `acl.tokens.initial_management`, that; else ''. */
   readonly management: string
   readonly #listeners = new Set<() => void>()
@@ -51,7 +51,7 @@ export class AgentTokens {
     this.#disk = disk
     this.#configured = options.configured ?? {}
     this.management = options.management ?? ''
-    this.#set = set
+    this.#setOverHttp = set
     if (disk !== undefined) this.#warnOfBoth()
   }
 
@@ -71,23 +71,23 @@ export class AgentTokens {
   /** The secret; '' when there is none. */
   get(kind: AgentTokenKind): string {
     // An option that is not given is an empty text.
-    return this.#set[kind] ?? (this.#configured[kind] || (isOfAgent(kind) ? this.#given : ''))
+    return this.#setOverHttp[kind] ?? (this.#configured[kind] || (isOfAgent(kind) ? this.#hostToken : ''))
   }
 
   /** The token that a protected cluster gives to each of its agents, for where nothing else is configured. */
-  useGiven(secret: string): void {
-    if (secret === this.#given) return
-    this.#given = secret
+  useHostToken(secret: string): void {
+    if (secret === this.#hostToken) return
+    this.#hostToken = secret
     this.#changed()
   }
 
   /** '' in a cluster that does not protect itself. */
-  get given(): string {
-    return this.#given
+  get hostToken(): string {
+    return this.#hostToken
   }
 
   /** The secret with which the agent writes its own node to the catalog. */
-  get forOwnWork(): string {
+  get forCatalogWrites(): string {
     return this.get('agent') || this.management || this.get('default')
   }
 
@@ -101,9 +101,9 @@ export class AgentTokens {
 
   /** Sets a token over HTTP; '' removes it. Resolves when it is on the disk, if such tokens are kept. */
   async set(kind: AgentTokenKind, secret: string): Promise<void> {
-    const next = { ...this.#set, [kind]: secret }
+    const next = { ...this.#setOverHttp, [kind]: secret }
     if (this.#disk !== undefined) await saveJson(this.#disk, file, next)
-    this.#set = next
+    this.#setOverHttp = next
     this.#changed()
   }
 
@@ -111,8 +111,8 @@ export class AgentTokens {
   configure(configured: AgentTokenSecrets): void {
     if (this.#disk === undefined) {
       const unchanged = agentTokenKinds.filter((kind) => (configured[kind] ?? '') === (this.#configured[kind] ?? ''))
-      this.#set = Object.fromEntries(
-        unchanged.flatMap((kind) => (this.#set[kind] === undefined ? [] : [[kind, this.#set[kind]]])),
+      this.#setOverHttp = Object.fromEntries(
+        unchanged.flatMap((kind) => (this.#setOverHttp[kind] === undefined ? [] : [[kind, this.#setOverHttp[kind]]])),
       )
     }
     this.#configured = configured
@@ -131,7 +131,7 @@ export class AgentTokens {
 
   #warnOfBoth(): void {
     for (const kind of agentTokenKinds) {
-      if ((this.#set[kind] ?? '') === '' || (this.#configured[kind] ?? '') === '') continue
+      if ((this.#setOverHttp[kind] ?? '') === '' || (this.#configured[kind] ?? '') === '') continue
       const both = 'token present in both the configuration and persisted token store, using the persisted token'
       this.#log('warn', 'agent', `"${kind}" ${both}`)
     }

@@ -9,13 +9,31 @@ export class DryRun extends Error {
   override name = 'DryRun'
 }
 
-const readable = new Set([
-  ...['identity', 'view', 'read', 'members', 'ownMember', 'leader', 'peers', 'wholeCatalog', 'statistics'],
-  ...['configuration', 'local.services', 'local.checks', 'local.healthChecks', 'events.list', 'coordinates.own'],
-  ...['queries.resolve', 'queries.executeLocally', 'queries.hasFailover', 'queries.restrictedTo', 'datacenters.knows'],
-  ...['acl.access', 'acl.signInKey', 'acl.signedInAccess', 'acl.forwardedAccess', 'acl.digest', 'acl.newSecret'],
-  ...['acl.agentAccess', 'notices.own', 'notices.toldBy'],
-])
+type MembersByPath = { '': (keyof AgentSurface)[] } & {
+  [Part in keyof AgentSurface as `${Part}.`]?: (keyof AgentSurface[Part])[]
+}
+
+const readable: Partial<Record<string, string[]>> = {
+  '': [
+    'identity',
+    'view',
+    'read',
+    'members',
+    'ownMember',
+    'leader',
+    'peers',
+    'wholeCatalog',
+    'statistics',
+    'configuration',
+  ],
+  'local.': ['services', 'checks', 'healthChecks'],
+  'events.': ['list'],
+  'coordinates.': ['own'],
+  'queries.': ['resolve', 'executeLocally', 'hasFailover', 'restrictedTo'],
+  'datacenters.': ['knows'],
+  'acl.': ['access', 'signInKey', 'signedInAccess', 'forwardedAccess', 'digest', 'newSecret', 'agentAccess'],
+  'notices.': ['own', 'toldBy'],
+} satisfies MembersByPath
 
 export function dryRunSurface(agent: AgentSurface): AgentSurface {
   return guarded(agent, '')
@@ -27,7 +45,7 @@ function guarded<T extends object>(target: T, path: string): T {
       const member = `${path}${String(name)}`
       // Not of the proxy, which has none of the private fields.
       const value: unknown = Reflect.get(target, name)
-      if (readable.has(member)) return typeof value === 'function' ? value.bind(target) : value
+      if (readable[path]?.includes(String(name))) return typeof value === 'function' ? value.bind(target) : value
       if (typeof value === 'object' && value !== null) return guarded(value, `${member}.`)
       if (typeof value !== 'function') return value
       return () => {

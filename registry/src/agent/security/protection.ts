@@ -103,7 +103,7 @@ export class Protection implements SecuritySurface {
     const { io, rpc, store, identity, acl } = options
     // This agent is as strict as it was, before it has heard of the cluster.
     if (identity !== undefined) {
-      acl.tokens.useGiven(identity.agentToken)
+      acl.tokens.useHostToken(identity.agentToken)
       acl.useStage(identity.stage)
     }
     this.#reconciler = new Reconciler({
@@ -394,7 +394,7 @@ export class Protection implements SecuritySurface {
     const { io, acl } = this.#options
     await saveIdentity(io.disk, identity)
     this.#identity = identity
-    acl.tokens.useGiven(identity.agentToken)
+    acl.tokens.useHostToken(identity.agentToken)
     this.#options.useTls(clusterTls(identity))
     io.log('info', 'security', 'this host has a new certificate of the cluster')
   }
