@@ -11,19 +11,19 @@ export interface GossipConfig {
   probeTimeout: Millis
   /** The number of members that are asked to ping a member that did not answer (SWIM's k). */
   indirectProbes: number
-  /** Queued broadcasts are sent this often, besides riding on pings and acks … */
+  /** The interval at which queued broadcasts are sent, besides riding on pings and acks. */
   gossipInterval: Millis
-  /** … to this many random members, */
+  /** The number of random members that get each batch of broadcasts. */
   gossipNodes: number
-  /** which include members that failed less than this long ago, so that they hear of it and refute. */
+  /** How long a failed member still gets broadcasts, so that it hears of its failure and refutes. */
   gossipToFailed: Millis
   /** The full state is exchanged with one random member this often (in pools of up to 32; see `pushPullScaled`). */
   pushPullInterval: Millis
   /** The timeout of a join or a state exchange. */
   exchangeTimeout: Millis
-  /** The shortest suspicion lasts suspicionMult * log10(size) probe intervals, */
+  /** The shortest suspicion lasts suspicionMult * log10(size) probe intervals. */
   suspicionMult: number
-  /** the longest this many times as long (Lifeguard). */
+  /** The longest suspicion, as a multiple of the shortest (Lifeguard). */
   suspicionMaxTimeoutMult: number
   /** Each broadcast is sent retransmitMult * log10(size + 1) times. */
   retransmitMult: number
@@ -31,9 +31,9 @@ export interface GossipConfig {
   awarenessMax: number
   /** A failed member may be tried again this often. */
   reconnectInterval: Millis
-  /** Failed members are forgotten after this long, */
+  /** Failed members are forgotten after this long. */
   failedReapTimeout: Millis
-  /** and members that left after this long. */
+  /** Members that left are forgotten after this long. */
   leftReapTimeout: Millis
   /** Further members are not taken in: a misconfigured or hostile one could fill the memory. */
   membersMax: number

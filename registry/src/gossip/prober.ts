@@ -66,9 +66,12 @@ interface Relay {
   until: Millis
 }
 
-/** Datagrams count as lost after this many probes in a row that were answered over the connection only … */
+/** Datagrams count as lost after this many probes in a row that were answered over the connection only. */
 const framesOnlyMin = 3
-/** … or this many that only other members' datagrams answered. With a random loss of 20 % that happens to one probe in three. */
+/**
+ * Datagrams also count as lost after this many probes in a row that only other members' datagrams answered.
+ * With a random loss of 20 % that happens to one probe in three.
+ */
 const detoursMin = 10
 /** Further ping requests are refused: a misconfigured or hostile member would make us flood others. */
 const relaysMax = 1_000

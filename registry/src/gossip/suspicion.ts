@@ -12,11 +12,11 @@ import type { Millis } from '../model.ts'
  * along. This is Lifeguard's buddy system at the moment when it matters most. It costs one ping per member and failure.
  */
 interface FinalPings {
-  /** The pings begin this long before the deadline, */
+  /** The pings begin this long before the deadline. */
   before: Millis
-  /** are repeated at this interval, */
+  /** The interval between two pings. */
   every: Millis
-  /** and go on for at least this long. */
+  /** The pings go on for at least this long. */
   atLeast: Millis
 }
 
