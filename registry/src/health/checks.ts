@@ -141,9 +141,9 @@ export class Checks {
    * Consul, where it begins as critical, so that a restart takes services away from their clients.
    */
   resume({ id, serviceId, status, output }: LastStatus): void {
-    const life = this.#checks.get(id)
-    if (life?.isRestarted !== true || life.definition.serviceId !== serviceId) return
-    Object.assign(life, { isRestarted: false, status, output, successes: 0, failures: 0 })
+    const check = this.#checks.get(id)
+    if (check?.isRestarted !== true || check.definition.serviceId !== serviceId) return
+    Object.assign(check, { isRestarted: false, status, output, successes: 0, failures: 0 })
     this.#changed.add(id)
   }
 
@@ -156,33 +156,33 @@ export class Checks {
 
   /** Handles a report of a TTL check. It is valid for the TTL. Long outputs are truncated. */
   reportTtl(id: CheckId, status: CheckStatus, output: string, now: Millis): 'ok' | 'unknown' | 'notTtl' {
-    const life = this.#checks.get(id)
-    if (life === undefined) return 'unknown'
-    const { how } = life.definition
+    const check = this.#checks.get(id)
+    if (check === undefined) return 'unknown'
+    const { how } = check.definition
     if (how.type !== 'ttl') return 'notTtl'
-    life.lastOutput = truncateOutput(output, this.#outputMax(how))
-    life.expiresAt = now + how.ttl
-    this.#update(life, status, life.lastOutput, now)
+    check.lastOutput = truncateOutput(output, this.#outputMax(how))
+    check.expiresAt = now + how.ttl
+    this.#update(check, status, check.lastOutput, now)
     return 'ok'
   }
 
   /** Sets the result of an alias check. Other checks are not affected. */
   reportAlias(id: CheckId, { status, output }: { status: CheckStatus; output: string }, now: Millis): void {
-    const life = this.#checks.get(id)
-    if (life?.definition.how.type === 'alias') this.#update(life, status, output, now)
+    const check = this.#checks.get(id)
+    if (check?.definition.how.type === 'alias') this.#update(check, status, output, now)
   }
 
   /** Returns the probes to start now. Their checks are not due again before `reportProbe`. */
   startDueProbes(now: Millis): DueProbe[] {
     const due: DueProbe[] = []
-    for (const [id, life] of this.#checks) {
-      const { how } = life.definition
-      if (!isProbed(how) || life.probe !== undefined || now < life.dueAt) continue
+    for (const [id, check] of this.#checks) {
+      const { how } = check.definition
+      if (!isProbed(how) || check.probe !== undefined || now < check.dueAt) continue
       this.#runs++
-      life.probe = { run: this.#runs, outdated: false }
+      check.probe = { run: this.#runs, outdated: false }
       const request = this.#requestOf(how)
-      if (request.kind === 'tcp' && isDefaultCheck(life.definition)) {
-        const isAnswering = life.status === 'passing' && life.failures === 0 && !awaitsAnswer(life)
+      if (request.kind === 'tcp' && isDefaultCheck(check.definition)) {
+        const isAnswering = check.status === 'passing' && check.failures === 0 && !awaitsAnswer(check)
         request.staysOpenFor = isAnswering ? staysOpenFor.answering : staysOpenFor.otherwise
       }
       due.push({ id, request, run: this.#runs })
@@ -192,47 +192,47 @@ export class Checks {
 
   /** Handles the outcome of a probe. Ignored if the check was removed or replaced meanwhile. */
   reportProbe(id: CheckId, run: number, outcome: ProbeOutcome, now: Millis): void {
-    const life = this.#checks.get(id)
-    if (life?.probe?.run !== run || !isProbed(life.definition.how)) return
-    const { outdated } = life.probe
-    life.probe = undefined
+    const check = this.#checks.get(id)
+    if (check?.probe?.run !== run || !isProbed(check.definition.how)) return
+    const { outdated } = check.probe
+    check.probe = undefined
     if (outdated) {
-      life.dueAt = now
+      check.dueAt = now
       return
     }
     // A warning counts as a success here: only critical results are failures.
     const failed = outcome.status === 'critical'
-    const interval = intervalOf(life.definition.how)
-    const isDefault = isDefaultCheck(life.definition)
-    if (isDefault && (outcome.status === 'warning' || (failed && awaitsAnswer(life)))) {
+    const interval = intervalOf(check.definition.how)
+    const isDefault = isDefaultCheck(check.definition)
+    if (isDefault && (outcome.status === 'warning' || (failed && awaitsAnswer(check)))) {
       // No result: `resume` may still tell that the port has answered before the agent restarted.
       // Soon while the program may be starting, since `registry wait` waits for it; seldom for a port at which nothing ever listens.
-      life.dueAt = now + Math.min(interval, Math.max(intervalMin, (now - life.definedAt) / 4))
-      this.#update(life, 'passing', notAnsweredYetOutput, now)
+      check.dueAt = now + Math.min(interval, Math.max(intervalMin, (now - check.definedAt) / 4))
+      this.#update(check, 'passing', notAnsweredYetOutput, now)
       return
     }
-    life.isRestarted = false
+    check.isRestarted = false
     // A check that is about to turn critical gets whole intervals: its program may still be starting.
-    const shift = failed && life.status !== 'critical' ? 0 : Math.max(0, life.secondDueAt - now)
-    life.dueAt = now + (shift >= intervalMin ? shift : interval + shift)
-    if (isDefault && failed) life.dueAt = now + Math.min(interval, defaultCheckRetry)
-    life.successes = failed ? 0 : life.successes + 1
-    life.failures = failed ? life.failures + 1 : 0
-    const { successesBeforePassing, failuresBeforeCritical, failuresBeforeWarning } = life.definition
-    if (failed ? life.failures >= failuresBeforeCritical : life.successes >= successesBeforePassing) {
-      this.#update(life, outcome.status, outcome.output, now)
-    } else if (life.status !== 'critical' && life.failures >= (failuresBeforeWarning ?? Number.POSITIVE_INFINITY)) {
-      this.#update(life, 'warning', outcome.output, now)
+    const shift = failed && check.status !== 'critical' ? 0 : Math.max(0, check.secondDueAt - now)
+    check.dueAt = now + (shift >= intervalMin ? shift : interval + shift)
+    if (isDefault && failed) check.dueAt = now + Math.min(interval, defaultCheckRetry)
+    check.successes = failed ? 0 : check.successes + 1
+    check.failures = failed ? check.failures + 1 : 0
+    const { successesBeforePassing, failuresBeforeCritical, failuresBeforeWarning } = check.definition
+    if (failed ? check.failures >= failuresBeforeCritical : check.successes >= successesBeforePassing) {
+      this.#update(check, outcome.status, outcome.output, now)
+    } else if (check.status !== 'critical' && check.failures >= (failuresBeforeWarning ?? Number.POSITIVE_INFINITY)) {
+      this.#update(check, 'warning', outcome.output, now)
     }
   }
 
   /** TTL checks that were not refreshed in time become critical. Their last output is kept in the new one. */
   tick(now: Millis): void {
-    for (const life of this.#checks.values()) {
-      if (now < life.expiresAt) continue
-      life.expiresAt = Number.POSITIVE_INFINITY
-      const said = life.lastOutput === '' ? '' : ` (last output before timeout follows): ${life.lastOutput}`
-      this.#update(life, 'critical', `TTL expired${said}`, now)
+    for (const check of this.#checks.values()) {
+      if (now < check.expiresAt) continue
+      check.expiresAt = Number.POSITIVE_INFINITY
+      const said = check.lastOutput === '' ? '' : ` (last output before timeout follows): ${check.lastOutput}`
+      this.#update(check, 'critical', `TTL expired${said}`, now)
     }
   }
 
@@ -241,11 +241,11 @@ export class Checks {
    * failed for that reason alone. So deadlines move by the gap, and running probes are repeated.
    */
   stall(gap: Millis): void {
-    for (const life of this.#checks.values()) {
-      life.dueAt += gap
-      life.expiresAt += gap
-      if (life.criticalSince !== undefined) life.criticalSince += gap
-      if (life.probe !== undefined) life.probe.outdated = true
+    for (const check of this.#checks.values()) {
+      check.dueAt += gap
+      check.expiresAt += gap
+      if (check.criticalSince !== undefined) check.criticalSince += gap
+      if (check.probe !== undefined) check.probe.outdated = true
     }
   }
 
@@ -278,8 +278,8 @@ export class Checks {
   }
 
   get(id: CheckId): CheckState | undefined {
-    const life = this.#checks.get(id)
-    return life === undefined ? undefined : stateOf(life)
+    const check = this.#checks.get(id)
+    return check === undefined ? undefined : stateOf(check)
   }
 
   /** In the order of registration. */
@@ -299,17 +299,17 @@ export class Checks {
     return { kind, ...rest, ...limit, timeout: how.timeout > 0 ? how.timeout : otherwise } as ProbeRequest
   }
 
-  #update(life: TrackedCheck, status: CheckStatus, said: string, now: Millis): void {
+  #update(check: TrackedCheck, status: CheckStatus, said: string, now: Millis): void {
     const output = this.#outputs.discard && said !== notAnsweredYetOutput ? '' : said
-    if (status !== 'critical') life.criticalSince = undefined
-    else if (life.criticalSince === undefined) {
-      life.criticalSince = now
-      this.#failed.add(life.definition.id)
+    if (status !== 'critical') check.criticalSince = undefined
+    else if (check.criticalSince === undefined) {
+      check.criticalSince = now
+      this.#failed.add(check.definition.id)
     }
-    if (life.status === status && life.output === output) return
-    life.status = status
-    life.output = output
-    this.#changed.add(life.definition.id)
+    if (check.status === status && check.output === output) return
+    check.status = status
+    check.output = output
+    this.#changed.add(check.definition.id)
   }
 }
 
