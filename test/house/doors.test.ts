@@ -6,7 +6,7 @@ const doors = [
   /^registry\/src\/io\/node(-\w+)*\.ts$/,
   // Keys are random by nature, and Node parses certificates. No files, no clock.
   /^registry\/src\/certificates\/certificate-(authority|facts)\.ts$/,
-  /^registry\/src\/http\/(server\/|server\.ts|short\.ts)/,
+  /^registry\/src\/http\/server\//,
   /^registry\/src\/dns\/(server|recursor-client|resolv-files)\.ts$/,
   /^registry\/src\/cli\//,
   // Runs in browsers, which are a world of their own.
