@@ -3,12 +3,12 @@
  * answer. Made from this agent's copy of the catalog and from gossip, without asking anybody.
  */
 
-import { isHealthy } from '../agent/datacenters/lookup.ts'
 import { agentLevels } from '../agent/levels/agent-levels.ts'
 import { syncFaultOf } from '../agent/members/sync-faults.ts'
 import type { AclSurface, MembersSurface, NoticesSurface, SelfSurface } from '../agent/surface.ts'
 import { drainingOutput, isUnconfirmed, notAnsweredYetOutput, startingOutput } from '../container-marks.ts'
 import type { Isolation } from '../gossip/isolation.ts'
+import { isHealthy } from '../health/worst-status.ts'
 import { addressText } from '../io/address.ts'
 import {
   type Check,

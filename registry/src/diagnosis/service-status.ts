@@ -3,11 +3,10 @@
  * agent knows.
  */
 
-import { isHealthy } from '../agent/datacenters/lookup.ts'
 import { dnsFacts } from '../agent/dns-facts.ts'
 import type { ServiceInstancesShape } from '../api/shapes.ts'
 import { rfc3339Time } from '../go-time.ts'
-import { worstStatus } from '../health/worst-status.ts'
+import { isHealthy, worstStatus } from '../health/worst-status.ts'
 import type { Instance } from '../model.ts'
 import { consulPort } from '../port-names.ts'
 import { folded } from '../store/table.ts'

@@ -4,10 +4,10 @@
  * `resolver.ts` looks them up and `withResolved` adds what it found. Times to live come from `ttl.ts`.
  */
 
-import { isHealthy } from '../agent/datacenters/lookup.ts'
 import { wanAddresses } from '../agent/datacenters/wan-addresses.ts'
 import type { LookupQuery, LookupResult, QueryResult } from '../agent/surface.ts'
 import { isUnconfirmed } from '../container-marks.ts'
+import { isHealthy } from '../health/worst-status.ts'
 import type { Random } from '../io/random.ts'
 import { formatIp, parseIp } from '../ip.ts'
 import { type Instance, type Node, privateNetworkTag, versionMetaKey } from '../model.ts'

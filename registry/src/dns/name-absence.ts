@@ -1,7 +1,7 @@
 /** Whether a name that was answered with NXDOMAIN is one of the cluster that a program misses, and which part of it nobody has. */
-import { isHealthy } from '../agent/datacenters/lookup.ts'
 import type { AgentSurface } from '../agent/surface.ts'
 import { Refused } from '../errors.ts'
+import { isHealthy } from '../health/worst-status.ts'
 import { consulServiceId } from '../model.ts'
 import { nearestWord } from '../nearest-word.ts'
 import { askedInstances, portNameIn } from '../port-names.ts'

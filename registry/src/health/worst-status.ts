@@ -1,5 +1,5 @@
 /** The combined status of several checks, for an instance or a node. */
-import { type CheckId, type CheckStatus, nodeMaintenanceId, serviceMaintenancePrefix } from '../model.ts'
+import { type CheckId, type CheckStatus, type Instance, nodeMaintenanceId, serviceMaintenancePrefix } from '../model.ts'
 
 /**
  * The worst status; `passing` without checks. The catalog accepts any text as a status. An unknown one counts as a
@@ -12,6 +12,11 @@ export function worstStatus(checks: Iterable<{ readonly status: string }>): Chec
     if (status !== 'passing') worst = 'warning'
   }
   return worst
+}
+
+/** Whether DNS may return the instance: no critical check, of its node either; with `onlyPassing` no warning. */
+export function isHealthy({ checks }: Pick<Instance, 'checks'>, onlyPassing: boolean): boolean {
+  return checks.every(({ status }) => status !== 'critical' && (!onlyPassing || status === 'passing'))
 }
 
 export function isMaintenance(id: CheckId): boolean {

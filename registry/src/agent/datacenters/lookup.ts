@@ -1,5 +1,6 @@
 /** Answers the catalog lookups of other datacenters' DNS servers. */
 import { BadRequest } from '../../errors.ts'
+import { isHealthy } from '../../health/worst-status.ts'
 import type { Random } from '../../io/random.ts'
 import type { Instance } from '../../model.ts'
 import { askedInstances } from '../../port-names.ts'
@@ -22,11 +23,6 @@ export function lookUp(view: StoreView, query: LookupQuery, random: Random): Loo
   const healthy = named.filter((instance) => isHealthy(instance, onlyPassing === true))
   const chosen = healthy.length > instancesMax ? random.shuffle(healthy).slice(0, instancesMax) : healthy
   return { index, instances: chosen.map(withoutOutput), node: undefined }
-}
-
-/** Whether DNS may return the instance: no critical check, of its node either; with `onlyPassing` no warning. */
-export function isHealthy({ checks }: Pick<Instance, 'checks'>, onlyPassing: boolean): boolean {
-  return checks.every(({ status }) => status !== 'critical' && (!onlyPassing || status === 'passing'))
 }
 
 /** Check outputs and notes can be long, and DNS does not need them. */

@@ -3,12 +3,12 @@
  * reads the rows anew: that takes milliseconds, and an index would cost every agent memory for a page that nobody looks at.
  */
 
-import { isHealthy } from '../../agent/datacenters/lookup.ts'
 import type { AgentSurface, SelfSurface, StateSurface } from '../../agent/surface.ts'
 import type { Tone } from '../../diagnosis/health.ts'
 import { healthOf } from '../../diagnosis/health.ts'
 import { instanceName } from '../../diagnosis/instance-names.ts'
 import { address, hostAddress, keyAddress, serviceAddress, sessionAddress } from '../../diagnosis/links.ts'
+import { isHealthy } from '../../health/worst-status.ts'
 import {
   type Check,
   consulServiceId,

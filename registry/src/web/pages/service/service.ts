@@ -1,6 +1,5 @@
 /** One service: whether it answers, why not on all instances, and under which names it is found. */
 
-import { isHealthy } from '../../../agent/datacenters/lookup.ts'
 import { dnsFacts } from '../../../agent/dns-facts.ts'
 import { ChangeTimes } from '../../../diagnosis/cluster-state.ts'
 import { dnsNames, hasDnsName } from '../../../diagnosis/dns-names.ts'
@@ -13,6 +12,7 @@ import { LastChanges } from '../../../diagnosis/last-changes.ts'
 import { address } from '../../../diagnosis/links.ts'
 import { type Phrase, phrase, time } from '../../../diagnosis/phrase.ts'
 import { ServiceHistories } from '../../../diagnosis/service-history.ts'
+import { isHealthy } from '../../../health/worst-status.ts'
 import { type ClusterEvent, consulServiceId, type Instance, type ServiceName } from '../../../model.ts'
 import { folded } from '../../../store/table.ts'
 import type { EventReads } from '../../../store/view.ts'

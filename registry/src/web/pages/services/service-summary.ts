@@ -1,9 +1,8 @@
 /** A service in one row: how many of its instances answer, where they are, and its tags. */
 
-import { isHealthy } from '../../../agent/datacenters/lookup.ts'
 import { healthOf, uncheckedCount } from '../../../diagnosis/health.ts'
 import type { LastChanges } from '../../../diagnosis/last-changes.ts'
-import { worstStatus } from '../../../health/worst-status.ts'
+import { isHealthy, worstStatus } from '../../../health/worst-status.ts'
 import type { Instance, ServiceName } from '../../../model.ts'
 import { shownTag } from '../../../words/secrets.ts'
 
