@@ -27,11 +27,6 @@ export class FrameDecoder {
   /** How many of the last chunks are short. */
   #small = 0
   #length = 0
-  readonly #lengthMax: number
-
-  constructor(lengthMax = frameLengthMax) {
-    this.#lengthMax = lengthMax
-  }
 
   /** The number of bytes that wait for the rest of their frame. */
   get pending(): number {
@@ -69,8 +64,8 @@ export class FrameDecoder {
     }
     const first = this.#chunks[0]!
     const length = ((first[0]! << 24) | (first[1]! << 16) | (first[2]! << 8) | first[3]!) >>> 0
-    if (length > this.#lengthMax) {
-      throw new RangeError(`expected a frame of at most ${this.#lengthMax} bytes, received a length of ${length}`)
+    if (length > frameLengthMax) {
+      throw new RangeError(`expected a frame of at most ${frameLengthMax} bytes, received a length of ${length}`)
     }
     return length
   }

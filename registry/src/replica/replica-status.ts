@@ -29,7 +29,6 @@ export interface ReplicaStatus {
   /** The time since this server last heard from a leader or was one; 0 on a leader; infinite if neither since the start. */
   readonly lastContact: Millis
   readonly walSyncs: number
-  readonly walBytes: number
   readonly proposalsWaiting: number
 }
 
@@ -105,9 +104,6 @@ export function statusOf({ raft, wal, now, ledUntil, applied, waiting, addressOf
     },
     get walSyncs() {
       return wal.syncs
-    },
-    get walBytes() {
-      return wal.bytesWritten
     },
     get proposalsWaiting() {
       return waiting()

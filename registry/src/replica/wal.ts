@@ -107,7 +107,6 @@ interface SegmentRange {
 export class Wal {
   /** The number of batches saved. */
   syncs = 0
-  bytesWritten = 0
   /** The disk has no space left beyond what is reserved. */
   full = false
 
@@ -258,7 +257,6 @@ export class Wal {
     await this.#disk.sync(segment.file)
     this.#isPartlyWritten = false
     this.syncs++
-    this.bytesWritten += bytes.length
     this.#end = end
     this.#batch++
     for (const record of records) this.#trackRecord(record, segment.number)

@@ -2,6 +2,12 @@ import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { byBytes, folded, sortKey, Table } from './table.ts'
 
+function tableOf(keys: string[], rows: number[]): Table<number> {
+  const table = new Table<number>()
+  table.append(keys, rows)
+  return table
+}
+
 describe('order keys', () => {
   const text = fc.string({ unit: 'binary' })
 
@@ -35,8 +41,8 @@ describe('tables', () => {
   })
 
   it('of sorted rows refuse rows that are not', () => {
-    assert.throws(() => Table.ofSorted(['b', 'a'], [1, 2]))
-    assert.throws(() => Table.ofSorted(['a', 'a'], [1, 2]))
+    assert.throws(() => tableOf(['b', 'a'], [1, 2]))
+    assert.throws(() => tableOf(['a', 'a'], [1, 2]))
   })
 
   it('grown in slices are as tables built at once, and take no slice that does not come after what is there', () => {
@@ -75,7 +81,7 @@ describe('tables', () => {
         const model = new Map<string, number>()
         if (filled) for (let place = 0; place < many; place++) model.set(key(place), 0)
         const sorted = () => [...model].sort(([a], [b]) => byBytes(a, b))
-        let table = Table.ofSorted(
+        let table = tableOf(
           sorted().map(([each]) => each),
           sorted().map(([, row]) => row),
         )
@@ -104,7 +110,7 @@ describe('tables', () => {
               clones.push([table.clone(), sorted().map(([, row]) => row)])
               break
             case 'rebuild':
-              table = Table.ofSorted(
+              table = tableOf(
                 sorted().map(([one]) => one),
                 sorted().map(([, row]) => row),
               )

@@ -79,14 +79,6 @@ export class Table<Row> {
   }
 
   /**
-   * Builds a table from rows in key order; `keys[n]` belongs to `rows[n]`.
-   * @throws Error when a key does not sort after the one before it
-   */
-  static ofSorted<Row>(keys: string[], rows: Row[]): Table<Row> {
-    return keys.length === 0 ? new Table<Row>() : new Table(bulkLoad(keys, rows, nodeSize, compare))
-  }
-
-  /**
    * Appends rows in key order. The cost depends on the new rows alone, because the library joins trees whose ranges do not
    * overlap. A large table can so be built in slices, and is as compact as one built at once.
    * @throws Error when a key does not sort after the one before it

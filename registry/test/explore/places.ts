@@ -84,10 +84,6 @@ export class Places {
     return this.#host[place] as Host
   }
 
-  lettersAt(place: number): readonly number[] {
-    return this.#sets.at(this.#letters.at(place))
-  }
-
   /** The place of this server without messages. */
   empty(host: Host): number {
     return this.#number(host, this.#sets.number([]))

@@ -27,13 +27,12 @@ export interface Proof {
 }
 
 export interface ProofOptions extends ModelOptions {
-  turnsMax?: number
   /** Called now and then with the number of sets, and of those that must be visited (again). */
   onProgress?: (turns: number, sets: number, open: number) => void
 }
 
 export function prove(bounds: Partial<Bounds>, options: ProofOptions = {}): Proof {
-  const { turnsMax = Number.POSITIVE_INFINITY, onProgress = () => {} } = options
+  const { onProgress = () => {} } = options
   const model = new Model(bounds, options)
   const { places } = model
   /** The numbers of three servers, and for each such triple their places. */
@@ -104,7 +103,7 @@ export function prove(bounds: Partial<Bounds>, options: ProofOptions = {}): Proo
     for (const number of open) {
       waiting[number] = false
       if (turns % 10_000 === 0) onProgress(turns, sets.length, nextOpen.length)
-      if (turns++ >= turnsMax) return told(false)
+      turns++
       const failure = turn(number)
       if (failure !== undefined) return told(false, failure)
     }

@@ -16,10 +16,8 @@ export interface PeaceOptions extends SwarmOptions {
   span: Millis
   /** The longest random pause of a member. Default 0: none. */
   pauseMax?: Millis
-  /** The loss changes from one of these to the next … */
+  /** The loss changes from one of these to the next every five minutes. */
   losses?: readonly number[]
-  /** … at this interval. */
-  lossLasts?: Millis
   onMinute?: (minute: number, soFar: Peace) => void
 }
 
@@ -41,7 +39,7 @@ export interface Peace {
 
 /** Runs a pool in which no member crashes. */
 export function peace(options: PeaceOptions): Peace {
-  const { nodes, seed, span, pauseMax = 0, losses = [options.loss ?? 0], lossLasts = 300_000 } = options
+  const { nodes, seed, span, pauseMax = 0, losses = [options.loss ?? 0] } = options
   const random = new Random(seed + 1)
   const swarm = new Swarm(options)
   const began = swarm.now
@@ -72,7 +70,7 @@ export function peace(options: PeaceOptions): Peace {
     }
   }
   for (let second = 0; second * 1_000 < span; second++) {
-    swarm.loss = losses[Math.floor((second * 1_000) / lossLasts) % losses.length] as number
+    swarm.loss = losses[Math.floor(second / 300) % losses.length] as number
     if (pauseMax > 0) {
       const expected = nodes / pausedEach
       const count = Math.floor(expected) + (random.chance(expected % 1) ? 1 : 0)

@@ -9,7 +9,6 @@
  */
 import { Gossip, type GossipConfig, type GossipEvent, lanConfig } from '../../src/gossip/gossip.ts'
 import { type MemberEntry, Members } from '../../src/gossip/members.ts'
-import { datagramLengthMax } from '../../src/gossip/message.ts'
 import { StringPool } from '../../src/gossip/string-pool.ts'
 import { Random } from '../../src/io/random.ts'
 import type { Address, Millis, UserEvent } from '../../src/model.ts'
@@ -228,9 +227,4 @@ const agentTags = {
   vsn_max: '3',
   role: 'node',
   segment: '',
-}
-
-/** @throws RangeError for a datagram that would not fit once it is encrypted */
-export function expectFits(swarm: Swarm): void {
-  if (swarm.largestDatagram > datagramLengthMax) throw new RangeError(`a datagram of ${swarm.largestDatagram} bytes`)
 }

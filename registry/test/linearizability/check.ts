@@ -10,7 +10,7 @@ export type Verdict =
   /** The budget is used up. That is as good as a failure, because nothing was proved. Use fewer operations per key. */
   | { kind: 'unknown'; partition: string; operations: number; open: number; steps: number }
 
-export interface CheckOptions {
+interface CheckOptions {
   /** The budget for one partition. */
   stepsMax?: number
 }

@@ -1,9 +1,9 @@
 /** Judges what clients saw of the keys. */
-import { type CheckOptions, check, type Verdict } from './check.ts'
+import { check, type Verdict } from './check.ts'
 import { indexOrder } from './indexes.ts'
 import { type KvOperation, kvModel } from './kv.ts'
 
 /** @returns the verdict on a history of all keys: first the order of indexes, then the operations on each key */
-export function checkHistory(operations: readonly KvOperation[], options: CheckOptions = {}): Verdict {
-  return indexOrder(operations) ?? check(kvModel, operations, options)
+export function checkHistory(operations: readonly KvOperation[]): Verdict {
+  return indexOrder(operations) ?? check(kvModel, operations)
 }

@@ -6,7 +6,7 @@
  * The end of a lock-delay is not visible to clients. So after a session was lost, its locks may be refused until a
  * client gets them.
  */
-import { type CheckOptions, check, type Verdict } from './check.ts'
+import { check, type Verdict } from './check.ts'
 import { type Operation, Recorder } from './history.ts'
 import { type Found, type KvInput, type KvOutput, type KvState, kvModel } from './kv.ts'
 import type { Model } from './model.ts'
@@ -78,8 +78,8 @@ export interface LockState {
 
 const open: Lock = { session: '', lockIndex: 0, delayed: false }
 
-export function checkLocks(operations: readonly LockOperation[], options: CheckOptions = {}): Verdict {
-  return check(lockModel, operations, options)
+export function checkLocks(operations: readonly LockOperation[]): Verdict {
+  return check(lockModel, operations)
 }
 
 export const lockModel: Model<LockState, LockInput, LockOutput> = {

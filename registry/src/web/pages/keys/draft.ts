@@ -23,8 +23,8 @@ export function draftOf({ key, value, modifyIndex, flags }: KvPair, text = edita
   return { key, before: value, index: modifyIndex, flags, text }
 }
 
-export function newDraft(folder: string, name = '', text = ''): Draft {
-  return { key: folder + name, folder, before: undefined, index: 0, flags: '0', text }
+export function newDraft(folder: string, name = ''): Draft {
+  return { key: folder + name, folder, before: undefined, index: 0, flags: '0', text: '' }
 }
 
 /** What is not in the fields that people see. */
