@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import Consul from 'consul'
 import { serve } from '../../src/http/server/listener.ts'
+import { service } from '../store/samples.ts'
 import { requestFor, SingleNode, settle } from './single-node.ts'
 
 /** A coordinate at this many seconds on the first axis. */
@@ -12,17 +13,7 @@ function register(single: SingleNode, name: string): void {
   single.apply({
     type: 'catalog.register',
     node: { id: '', name, address: '10.0.0.1', datacenter: 'dc1', taggedAddresses: null, meta: null },
-    service: {
-      id: 'web',
-      name: 'web',
-      tags: [],
-      address: '',
-      port: 80,
-      taggedAddresses: null,
-      meta: null,
-      weights: { passing: 1, warning: 1 },
-      enableTagOverride: false,
-    },
+    service: service('web'),
     checks: [
       { id: 'c', name: 'c', status: 'passing', notes: '', output: '', serviceId: 'web', type: '', definition: {} },
     ],

@@ -362,17 +362,7 @@ describe('another datacenter', () => {
   it('returns what DNS needs of a service or a node, without the output of checks', async () => {
     const { router, stores } = world()
     const node = { id: '', name: 'n1', address: '10.9.9.1', datacenter: 'dc2', taggedAddresses: null, meta: { a: 'b' } }
-    const service = {
-      id: 'web',
-      name: 'web',
-      tags: ['v1'],
-      address: '',
-      port: 80,
-      taggedAddresses: null,
-      meta: null,
-      weights: { passing: 1, warning: 1 },
-      enableTagOverride: false,
-    }
+    const web = service('web', { tags: ['v1'] })
     const check = (id: string, serviceId: string, status: string) => ({
       id,
       name: id,
@@ -385,7 +375,7 @@ describe('another datacenter', () => {
     })
     const store = stores.get('s21')!
     const checks = [check('a', 'web', 'warning')]
-    store.apply(1, encodeCommand({ type: 'catalog.register', node, service, checks }))
+    store.apply(1, encodeCommand({ type: 'catalog.register', node, service: web, checks }))
     for (const name of ['s11', 'c1']) {
       const found = await router(name).lookUp('dc2', { service: 'web', tag: undefined, onlyPassing: false }, 2_000)
       assert.equal(found.index, 1)

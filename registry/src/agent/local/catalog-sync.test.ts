@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict'
 import { SimulatedDisk } from '../../../test/sim/disk.ts'
+import { service } from '../../../test/store/samples.ts'
 import { notAnsweredYetOutput, startingOutput } from '../../container-marks.ts'
 import { checkRegistration } from '../../http/registration.ts'
 import type { Io, ProbeOutcome } from '../../io/io.ts'
 import { Random } from '../../io/random.ts'
 import { firstLevel, newerApiLevel } from '../../levels.ts'
-import type { CheckResult, Millis, NodeDefinition, ServiceDefinition } from '../../model.ts'
+import type { CheckResult, Millis, NodeDefinition } from '../../model.ts'
 import { type Command, dated, encodeCommand } from '../../store/command.ts'
 import { Store } from '../../store/store.ts'
 import { AcceptedRegistrations } from './accepted-registrations.ts'
@@ -20,17 +21,7 @@ const node: NodeDefinition = {
   taggedAddresses: { lan: '10.0.0.1' },
   meta: { rack: 'r1' },
 }
-const web: ServiceDefinition = {
-  id: 'web1',
-  name: 'web',
-  tags: ['a'],
-  address: '',
-  port: 80,
-  taggedAddresses: null,
-  meta: null,
-  weights: { passing: 1, warning: 1 },
-  enableTagOverride: false,
-}
+const web = service('web', { id: 'web1', tags: ['a'] })
 const check: CheckResult = {
   id: 'service:web1',
   name: 'web up',

@@ -1,23 +1,14 @@
 import assert from 'node:assert/strict'
+import { mapDisk } from '../../../test/agent/map-disk.ts'
+import { service as sampleService } from '../../../test/store/samples.ts'
 import { BadRequest } from '../../errors.ts'
 import type { CheckDefinition } from '../../health/check-definition.ts'
-import type { Disk, Io, ProbeRequest } from '../../io/io.ts'
+import type { Io, ProbeRequest } from '../../io/io.ts'
 import { Random } from '../../io/random.ts'
-import type { ServiceDefinition } from '../../model.ts'
 import { type Definitions, noDefinitions } from './definitions.ts'
 import { LocalState, type LocalStateOptions } from './local-state.ts'
 
-const service = (id: string, port = 80): ServiceDefinition => ({
-  id,
-  name: 'web',
-  tags: [],
-  address: '',
-  port,
-  taggedAddresses: null,
-  meta: null,
-  weights: { passing: 1, warning: 1 },
-  enableTagOverride: false,
-})
+const service = (id: string, port = 80) => sampleService('web', { id, port })
 const check = (
   id: string,
   serviceId = '',
@@ -39,22 +30,7 @@ const script: CheckDefinition['how'] = { type: 'script', args: ['true'], interva
 /** One node and its disk; `open` is a start of its agent. */
 function node() {
   const files = new Map<string, string>()
-  const disk: Partial<Disk> = {
-    list: async (folder) =>
-      [...files.keys()].flatMap((file) => (file.startsWith(`${folder}/`) ? [file.slice(folder.length + 1)] : [])),
-    read: async (file) => {
-      const text = files.get(file)
-      return text === undefined ? undefined : new TextEncoder().encode(text)
-    },
-    write: async (file, _at, chunks) => void files.set(file, new TextDecoder().decode(chunks[0])),
-    sync: async () => {},
-    syncFolder: async () => {},
-    rename: async (from, to) => {
-      files.set(to, files.get(from) as string)
-      files.delete(from)
-    },
-    remove: async (file) => void files.delete(file),
-  }
+  const disk = mapDisk(files)
   const clock = { now: 0 }
   const probed: ProbeRequest[] = []
   const io = {

@@ -1,24 +1,15 @@
 import assert from 'node:assert/strict'
 import { crc32 } from 'node:zlib'
+import { mapDisk } from '../../../test/agent/map-disk.ts'
+import { service } from '../../../test/store/samples.ts'
 import { BadRequest, Corrupt, NotFound, TooNew } from '../../errors.ts'
 import type { CheckDefinition } from '../../health/check-definition.ts'
 import type { Disk, Io } from '../../io/io.ts'
 import { Random } from '../../io/random.ts'
-import type { ServiceDefinition } from '../../model.ts'
 import { noDefinitions } from './definitions.ts'
 import { LocalState } from './local-state.ts'
 
-const web: ServiceDefinition = {
-  id: 'web1',
-  name: 'web',
-  tags: ['a'],
-  address: '',
-  port: 80,
-  taggedAddresses: null,
-  meta: null,
-  weights: { passing: 1, warning: 1 },
-  enableTagOverride: false,
-}
+const web = service('web', { id: 'web1', tags: ['a'] })
 const ttl: CheckDefinition = {
   id: 'service:web1',
   name: 'web up',
@@ -49,24 +40,14 @@ function node(files = new Map<string, string>(), fails = (_file: string) => fals
     late = ''
     throw Object.assign(new Error(`i/o error, ${operation}`), { code: 'EIO' })
   }
-  const disk: Partial<Disk> = {
-    list: async (folder) =>
-      [...files.keys()].flatMap((file) => (file.startsWith(`${folder}/`) ? [file.slice(folder.length + 1)] : [])),
-    read: async (file) => {
-      const text = files.get(file)
-      return text === undefined ? undefined : new TextEncoder().encode(text)
-    },
-    write: async (file, _at, chunks) => {
+  const sound = mapDisk(files)
+  const disk: Disk = {
+    ...sound,
+    write: async (file, at, chunks) => {
       refuse(file)
-      files.set(file, new TextDecoder().decode(chunks[0]))
+      return sound.write(file, at, chunks)
     },
-    sync: async () => {},
-    syncFolder: async () => {},
-    rename: async (from, to) => {
-      files.set(to, files.get(from) as string)
-      files.delete(from)
-      failLate('rename', to)
-    },
+    rename: (from, to) => sound.rename(from, to).then(() => failLate('rename', to)),
     remove: async (file) => {
       refuse(file)
       files.delete(file)

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict'
 import { SimulatedDisk } from '../../../test/sim/disk.ts'
+import { service } from '../../../test/store/samples.ts'
 import { AclNotFound, PermissionDenied } from '../../errors.ts'
 import type { CheckDefinition } from '../../health/check-definition.ts'
 import type { Io } from '../../io/io.ts'
 import { Random } from '../../io/random.ts'
-import type { NodeDefinition, ServiceDefinition } from '../../model.ts'
+import type { NodeDefinition } from '../../model.ts'
 import { type Command, encodeCommand } from '../../store/command.ts'
 import { Store } from '../../store/store.ts'
 import type { AgentTokenSecrets } from '../acl/agent-tokens.ts'
@@ -22,17 +23,6 @@ const node: NodeDefinition = {
   taggedAddresses: null,
   meta: null,
 }
-const service = (name: string): ServiceDefinition => ({
-  id: name,
-  name,
-  tags: [],
-  address: '',
-  port: 80,
-  taggedAddresses: null,
-  meta: null,
-  weights: { passing: 1, warning: 1 },
-  enableTagOverride: false,
-})
 const disk: CheckDefinition = {
   ...{ id: 'disk', name: 'disk', notes: '', serviceId: '', initialStatus: 'passing', initialOutput: '' },
   ...{ how: { type: 'ttl', ttl: 1e9 }, deregisterServiceAfter: 0, outputMax: 100 },

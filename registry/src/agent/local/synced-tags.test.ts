@@ -1,6 +1,8 @@
 /** Tags of a service with `enableTagOverride`, which this agent and other clients of the catalog may change. */
 import assert from 'node:assert/strict'
-import type { Disk, Io } from '../../io/io.ts'
+import { mapDisk } from '../../../test/agent/map-disk.ts'
+import { service } from '../../../test/store/samples.ts'
+import type { Io } from '../../io/io.ts'
 import { Random } from '../../io/random.ts'
 import type { NodeDefinition, ServiceDefinition } from '../../model.ts'
 import { type Command, encodeCommand } from '../../store/command.ts'
@@ -18,18 +20,8 @@ const node: NodeDefinition = {
   taggedAddresses: null,
   meta: null,
 }
-const pg = (tags: string[], changes: Partial<ServiceDefinition> = {}): ServiceDefinition => ({
-  id: 'pg',
-  name: 'pg',
-  tags,
-  address: '',
-  port: 5432,
-  taggedAddresses: null,
-  meta: null,
-  weights: { passing: 1, warning: 1 },
-  enableTagOverride: true,
-  ...changes,
-})
+const pg = (tags: string[], changes: Partial<ServiceDefinition> = {}) =>
+  service('pg', { tags, port: 5432, enableTagOverride: true, ...changes })
 const defined = (tags: string[]) => ({ ...noDefinitions, services: [{ service: pg(tags), checks: [] }] })
 
 /** An agent with its disk, and the catalog. */
@@ -42,19 +34,7 @@ class Host {
 
   constructor() {
     const { files } = this
-    const disk: Partial<Disk> = {
-      list: async (folder) =>
-        [...files.keys()].flatMap((file) => (file.startsWith(`${folder}/`) ? [file.slice(folder.length + 1)] : [])),
-      read: async (file) => (files.has(file) ? new TextEncoder().encode(files.get(file)) : undefined),
-      write: async (file, _at, chunks) => void files.set(file, new TextDecoder().decode(chunks[0])),
-      sync: async () => {},
-      syncFolder: async () => {},
-      rename: async (from, to) => {
-        files.set(to, files.get(from) as string)
-        files.delete(from)
-      },
-      remove: async (file) => void files.delete(file),
-    }
+    const disk = mapDisk(files)
     const clock = { now: () => 0, wall: () => 0 }
     this.#io = { disk, clock, random: new Random(1), log: () => {} } as unknown as Io
   }

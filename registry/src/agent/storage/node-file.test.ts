@@ -1,28 +1,12 @@
 import assert from 'node:assert/strict'
+import { mapDisk } from '../../../test/agent/map-disk.ts'
 import { Corrupt } from '../../errors.ts'
-import type { Disk, Io } from '../../io/io.ts'
+import type { Io } from '../../io/io.ts'
 import { Random } from '../../io/random.ts'
 import { expectMatchingLog, openNodeFile } from './node-file.ts'
 
 function world(files = new Map<string, string>()) {
-  const disk: Partial<Disk> = {
-    read: async (file) => {
-      const text = files.get(file)
-      return text === undefined ? undefined : new TextEncoder().encode(text)
-    },
-    write: async (file, _at, chunks) => {
-      files.set(file, new TextDecoder().decode(chunks[0]))
-    },
-    sync: async () => {},
-    syncFolder: async () => {},
-    remove: async (file) => {
-      files.delete(file)
-    },
-    rename: async (from, to) => {
-      files.set(to, files.get(from) as string)
-      files.delete(from)
-    },
-  }
+  const disk = mapDisk(files)
   return { files, io: { disk, random: new Random(1), log: () => {} } as unknown as Io }
 }
 const none = { hasState: false, configuration: { cluster: '', servers: [] } }
