@@ -10,13 +10,13 @@ import type { Log } from '../log.ts'
 import type { DockerNetwork } from './docker-network.ts'
 import { foreignRoutes, noSubnetText, obstacleTo } from './foreign-routes.ts'
 import { type HostEntry, isSameEntry, readHostEntries, registrationOf } from './host-entries.ts'
+import { type Hearing, waysToHosts } from './host-reachability.ts'
 import type { HostTools } from './host-tools.ts'
 import { KeeperWatch } from './keeper-watch.ts'
 import type { KernelState, Route } from './kernel-state.ts'
 import { type Command, networkPlan, removalPlan, withoutDnsPlan } from './network-plan.ts'
 import type { Projects } from './projects/projects.ts'
 import { addressIn, freeSubnet, overlaps, type Subnet, subnetText } from './subnet.ts'
-import { type Hearing, waysToHosts } from './ways.ts'
 
 interface PrivateNetworkOptions {
   client: Client

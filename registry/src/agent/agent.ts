@@ -16,6 +16,7 @@
  */
 
 import type { AclTokenDefinition } from '../acl/model.ts'
+import type { Metric } from '../counters.ts'
 import { Refused, Stopped } from '../errors.ts'
 import type { GossipEvent } from '../gossip/gossip.ts'
 import { addressText } from '../io/address.ts'
@@ -38,7 +39,6 @@ import { aclLevel } from '../store/acl-commands.ts'
 import type { Command } from '../store/command.ts'
 import { Store } from '../store/store.ts'
 import type { CatalogView, StoreView, Topic } from '../store/view.ts'
-import type { Metric } from '../tally.ts'
 import { AccessControl, type AccessControlOptions, type AclSettings } from './acl/access-control.ts'
 import type { AclBootstrapRequest } from './acl/acl-bootstrap.ts'
 import { type AgentTokenSecrets, AgentTokens } from './acl/agent-tokens.ts'

@@ -2,11 +2,12 @@
  * The notices of an agent about itself: tokens of its own that do not exist, what the catalog refuses, and a slow disk. Their words are
  * in `diagnosis/problems/registration-problems.ts` and `disk-problems.ts`.
  */
+
+import type { Tally } from '../counters.ts'
 import { AclNotFound, NoTokensYet } from '../errors.ts'
 import type { Clock } from '../io/io.ts'
 import type { Millis } from '../model.ts'
 import type { Notice } from '../notices.ts'
-import type { Tally } from '../tally.ts'
 import type { AccessControl } from './acl/access-control.ts'
 import type { AgentTokenKind } from './acl/agent-tokens.ts'
 import type { RefusedWrite } from './local/registration-tokens.ts'

@@ -9,7 +9,7 @@ import { count, shortened } from '../words/counts.ts'
 import { shownTag } from '../words/secrets.ts'
 import { byName, type ClusterState, type HostState, type InstanceState } from './cluster-state.ts'
 import { hasDnsName, namesInsteadOfPort } from './dns-names.ts'
-import { leftOutReason } from './left-out.ts'
+import { leftOutReason } from './left-out-reason.ts'
 import { nearNames } from './near-names.ts'
 import { type Phrase, phrase, time } from './phrase.ts'
 

@@ -1,6 +1,7 @@
 /** Metrics of DNS: replies about our domain and about reverse names, their durations and rcodes. Names as in Consul. */
+
+import { type Metric, Tally } from '../counters.ts'
 import type { Millis } from '../model.ts'
-import { type Metric, Tally } from '../tally.ts'
 import { rcodes } from './message.ts'
 
 /** As in Consul, a reply is stale when the leader was last heard longer ago than this. */

@@ -12,7 +12,7 @@ import { agentSources } from './agent-sources.ts'
 import { decode, encode } from './codec.ts'
 import type { DnsSettings } from './dns-options.ts'
 import { type InstanceReason, instanceReasons } from './instance-reasons.ts'
-import { type CompleteAgent, LoneAgent } from './lone-agent.ts'
+import { type CompleteAgent, LocalOnlyAgent } from './local-only-agent.ts'
 import { type Message, type Question, queryMessage, type Transport } from './message.ts'
 import { type Subject, subjectOf, textOf } from './name.ts'
 import { messageLines, rcodeText, recordText, typeText } from './presentation.ts'
@@ -78,7 +78,7 @@ export class Inquiries {
     const { agent, leader, settings, recursors } = this.#options
     const question = questionFrom(inquiry.name, inquiry.type || undefined, settings.domain.replace(/\.$/, ''))
     if (typeof question === 'string') return question
-    const alone = new LoneAgent(agent, leader)
+    const alone = new LocalOnlyAgent(agent, leader)
     const sources = agentSources(alone, settings, recursors && alone.recursors, { random: unshuffled, log: () => {} })
     const own = await respond(sources, question, inquiry.transport)
     const needsOthers = alone.isHelpless || alone.isIncomplete

@@ -4,12 +4,13 @@
  * time slices, so that heartbeats and requests are handled in between. Entries that are committed meanwhile wait for
  * their turn.
  */
+
+import type { Tally } from '../counters.ts'
 import { assert, Corrupt } from '../errors.ts'
 import type { Io } from '../io/io.ts'
 import { TimeSlice } from '../io/time-slice.ts'
 import type { Index, Millis, Term } from '../model.ts'
 import type { Entry, SnapshotMark } from '../raft/message.ts'
-import type { Tally } from '../tally.ts'
 import type { SnapshotStore } from './snapshot-store.ts'
 import type { StateMachine } from './state-machine.ts'
 

@@ -1,7 +1,8 @@
 /** The measurements of a replica; `agent/metrics/agent-metrics.ts` reads them. */
+
+import { Tally } from '../counters.ts'
 import type { Index, Millis } from '../model.ts'
 import type { RaftEvent, Role } from '../raft/message.ts'
-import { Tally } from '../tally.ts'
 
 export class ReplicaMetrics {
   /** From the proposal of an entry by this leader to its commit. */

@@ -12,9 +12,9 @@ import {
   type TelemetryConfig,
   telemetryDump,
 } from '../../src/cli/agent-process/telemetry-sinks.ts'
+import { type Metric, Tally } from '../../src/counters.ts'
 import { RequestTimes } from '../../src/http/request-times.ts'
 import { NameResolver } from '../../src/io/node-name-resolver.ts'
-import { type Metric, Tally } from '../../src/tally.ts'
 import { Page } from '../prometheus.ts'
 import { requestFor, SingleNode, settle } from './single-node.ts'
 

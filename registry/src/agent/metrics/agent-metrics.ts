@@ -2,11 +2,12 @@
  * The metrics of an agent under Consul's names, which dashboards and alerts use. The values are counted where things happen, and
  * only read here.
  */
+
+import type { Metric, Tally } from '../../counters.ts'
 import { isLive } from '../../model.ts'
 import type { Replica } from '../../replica/replica.ts'
 import type { Store } from '../../store/store.ts'
 import { trackedStates } from '../../store/watchers.ts'
-import type { Metric, Tally } from '../../tally.ts'
 import type { LeaderLoop } from '../leader/leader-loop.ts'
 import type { Sessions } from '../leader/sessions.ts'
 import type { Pools } from '../members/pools.ts'

@@ -1,7 +1,8 @@
 /** How long commands take on the leader, from the request until they are applied, under the names of Consul's metrics. */
+
+import { Tally } from '../../counters.ts'
 import type { Millis } from '../../model.ts'
 import type { Command } from '../../store/command.ts'
-import { Tally } from '../../tally.ts'
 
 /** Other commands are internal to the leader. */
 const names: Partial<Record<Command['type'], string>> = {

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { Tally } from '../../tally.ts'
+import { Tally } from '../../counters.ts'
 import { SlowDisk } from './slow-disk.ts'
 
 describe('the judgement of a disk', () => {

@@ -2,8 +2,9 @@
  * Judges whether the disk of a server is slow, from the times that its writes to the log took. A stall, or a burst of other work on the
  * host, is no slow disk: the mean has to be high in several periods in a row. The disk is not probed, so without writes nothing is known.
  */
+
+import type { Tally } from '../../counters.ts'
 import type { Millis } from '../../model.ts'
-import type { Tally } from '../../tally.ts'
 
 const slowAbove: Millis = 500
 /** Lower, so that a disk near the limit does not come and go. */

@@ -2,9 +2,10 @@
  * Aggregates metrics in intervals of ten seconds and keeps the last six, as Consul does. `GET /v1/agent/metrics` shows them, and
  * each finished interval is sent to the configured sinks. Reads the values from sources; does not count itself.
  */
+
+import { Histogram, type Metric, type Tally } from '../../counters.ts'
 import type { Clock } from '../../io/io.ts'
 import type { Millis } from '../../model.ts'
-import { Histogram, type Metric, type Tally } from '../../tally.ts'
 
 interface TelemetryOptions {
   clock: Clock

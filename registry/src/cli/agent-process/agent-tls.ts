@@ -3,12 +3,12 @@
  * ones. What cannot be used leaves everything as it was.
  */
 import { type CertificateFacts, certificateFacts } from '../../certificates/certificate-facts.ts'
+import type { Metric } from '../../counters.ts'
 import { BadRequest } from '../../errors.ts'
 import type { CheckTls } from '../../io/node-dialer.ts'
 import { credentialsOf, readIdentity, type TlsCredentials } from '../../io/node-tls-credentials.ts'
 import type { RpcTlsSettings, TlsFiles, TlsIdentity, TlsSettings } from '../../io/tls-settings.ts'
 import type { Millis } from '../../model.ts'
-import type { Metric } from '../../tally.ts'
 import type { AgentConfig } from '../config/agent-config.ts'
 
 /** What the cluster gives to an agent that has no certificate files. Verification that is configured stays on in any case. */

@@ -3,13 +3,13 @@
  * takes no other's backups along, and no server depends on another one for them. [door]
  */
 import type { Agent } from '../../agent/agent.ts'
+import type { Metric } from '../../counters.ts'
 import type { BackupState } from '../../diagnosis/own-facts.ts'
 import { NoLeader } from '../../errors.ts'
 import { checkArchive, stateArchive } from '../../http/snapshot.ts'
 import type { Io } from '../../io/io.ts'
 import { compression } from '../../io/node-compression.ts'
 import type { Millis } from '../../model.ts'
-import type { Metric } from '../../tally.ts'
 import type { BackupConfig } from '../config/agent-config.ts'
 import { BackupFiles } from './backup-files.ts'
 

@@ -2,8 +2,8 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { availableParallelism, cpus } from 'node:os'
 import { PerformanceObserver } from 'node:perf_hooks'
+import { type Metric, Tally } from '../../counters.ts'
 import type { Millis } from '../../model.ts'
-import { type Metric, Tally } from '../../tally.ts'
 
 export class ProcessMetrics {
   /** How late each tick was: the delay of the event loop. */

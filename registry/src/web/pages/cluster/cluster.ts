@@ -4,10 +4,10 @@ import type { AgentSurface, SelfSurface } from '../../../agent/surface.ts'
 import { clusterState } from '../../../diagnosis/cluster-state.ts'
 import { isStillOpen } from '../../../diagnosis/problems/access-problems.ts'
 import { count, listed, spelled } from '../../../words/counts.ts'
+import { answerOrUndefined } from '../../answer-or-undefined.ts'
 import { type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { isReachedFromOutside } from '../../parts/commands.ts'
-import { soon } from '../../soon.ts'
 import { unfoundedCluster } from '../../unfounded-cluster.ts'
 import { backup } from './backup.ts'
 import { lossAdvice, recoverySteps } from './recovery.ts'
@@ -20,8 +20,8 @@ export const clusterPage: PageDefinition = { path: 'cluster', section: 'Cluster'
 async function cluster({ surface, view, access, services, isConfidential }: PageContext): Promise<Page> {
   const [state, levels, datacenters] = await Promise.all([
     serversState(surface),
-    soon(surface, surface.levels.status(true)),
-    soon(surface, surface.datacenters.names()),
+    answerOrUndefined(surface, surface.levels.status(true)),
+    answerOrUndefined(surface, surface.datacenters.names()),
   ])
   if (!state.hasLeader && state.voters === 0) return unfoundedCluster('Cluster', clusterState(surface), surface)
   const { clock, certificates } = services

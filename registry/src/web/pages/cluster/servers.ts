@@ -3,7 +3,7 @@ import type { AgentSurface, HealthReport, RaftServer } from '../../../agent/surf
 import { byName, hidesHosts, membersByRpcAddress, serverNameAt } from '../../../diagnosis/cluster-state.ts'
 import { isLive } from '../../../model.ts'
 import { majority } from '../../../raft/quorum.ts'
-import { soon } from '../../soon.ts'
+import { answerOrUndefined } from '../../answer-or-undefined.ts'
 
 export interface ServerState {
   /** Its address where gossip does not know it. */
@@ -30,9 +30,9 @@ export interface ServersState {
 export async function serversState(surface: AgentSurface): Promise<ServersState> {
   const leader = surface.leader()
   const [known, health] = await Promise.all([
-    soon(surface, surface.operator.servers(true)),
+    answerOrUndefined(surface, surface.operator.servers(true)),
     // Without a leader this would wait for one.
-    leader === '' ? undefined : soon(surface, surface.operator.health()),
+    leader === '' ? undefined : answerOrUndefined(surface, surface.operator.health()),
   ])
   const members = membersByRpcAddress(surface.members('lan'))
   const reports = new Map(health?.servers.map((report) => [report.id, report]))

@@ -3,7 +3,7 @@
 import type { DnsFacts } from '../../../agent/dns-facts.ts'
 import { isUnconfirmed } from '../../../container-marks.ts'
 import { explainCommand, namesInsteadOfPort } from '../../../diagnosis/dns-names.ts'
-import { leftOutReason } from '../../../diagnosis/left-out.ts'
+import { leftOutReason } from '../../../diagnosis/left-out-reason.ts'
 import { address } from '../../../diagnosis/links.ts'
 import { nearNames } from '../../../diagnosis/near-names.ts'
 import type { Instance } from '../../../model.ts'

@@ -10,9 +10,9 @@ import { type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition, Redirect } from '../../page.ts'
 import type { DnsAnswer, DnsInquiry, DnsSubject } from '../../web-dns.ts'
 import { answerNotes } from './answer-notes.ts'
-import { askedInVain } from './asked-in-vain.ts'
 import { digCommand } from './dig-command.ts'
 import { expectReader } from './dns-readers.ts'
+import { askedInVain } from './missing-names.ts'
 import { unresolvedNames } from './unresolved-names.ts'
 
 export const dnsPage: PageDefinition = { path: 'dns', section: 'DNS', render: dns }

@@ -13,7 +13,7 @@ import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { type ColumnHead, columnHeads } from '../../parts/column-heads.ts'
 import { roundTripText } from '../../parts/durations.ts'
 import { mark } from '../../parts/marks.ts'
-import { networkWays } from './network-ways.ts'
+import { networkWays } from './host-reachability.ts'
 
 export const hostsPage: PageDefinition = { path: 'hosts', section: 'Hosts', render: hosts }
 

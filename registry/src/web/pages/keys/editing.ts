@@ -5,13 +5,13 @@ import { copyButton } from '../../parts/copy.ts'
 import { actionAddress, folderOf, nameOf } from './addresses.ts'
 import { conflictPage, partsOf, type Resolution } from './conflict-page.ts'
 import { crumbs } from './crumbs.ts'
-import { doubtsAbout } from './doubts.ts'
 import { type Draft, draftOf, newDraft, sentDraft } from './draft.ts'
+import { doubtsAbout } from './draft-warnings.ts'
 import { editableText, editedValue } from './editable-text.ts'
 import { editorPage } from './editor.ts'
 import { writeCommand } from './key-commands.ts'
 import { chosenText } from './line-merge.ts'
-import { save } from './saving.ts'
+import { save } from './save-draft.ts'
 
 export const newKeyPage = (folder: string): Page => editorPage(newDraft(folder))
 

@@ -9,7 +9,7 @@ import { type Html, html } from '../../html.ts'
 import type { PageContext } from '../../page.ts'
 import { eventList } from '../../parts/event-list.ts'
 import { firstService } from '../services/first-service.ts'
-import { reasons } from './reasons.ts'
+import { reasons } from './failure-reasons.ts'
 
 /** @param events of the service, the newest first */
 export function missingService(

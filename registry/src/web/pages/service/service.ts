@@ -27,11 +27,11 @@ import { eventList } from '../../parts/event-list.ts'
 import { timeScale } from '../../parts/history-bar.ts'
 import { tokenLinks } from '../../parts/token-names.ts'
 import { unknownServices } from '../services/unknown-services.ts'
+import { reasons, withShortCauses } from './failure-reasons.ts'
 import { history, historyCellsMax } from './history.ts'
 import { instanceTable } from './instance-table.ts'
 import { missingService } from './missing-service.ts'
 import { presentAnswer } from './present-answer.ts'
-import { reasons, withShortCauses } from './reasons.ts'
 import { serviceData } from './service-data.ts'
 
 export const servicePage: PageDefinition = { path: 'services/:name', section: 'Services', render: service }

@@ -8,7 +8,7 @@ import type { FormRequest, FormResult, Page, PageContext, PageDefinition } from 
 import { agentUrl, curl } from '../../parts/commands.ts'
 import { copyButton } from '../../parts/copy.ts'
 import { hindrance } from '../../parts/refusal.ts'
-import { endings } from './endings.ts'
+import { endings } from './end-conditions.ts'
 
 export const sessionPage: PageDefinition = { path: 'sessions/:name', section: 'Cluster', render: session, submit: end }
 

@@ -5,7 +5,7 @@ import type { Session } from '../../../model.ts'
 import { count } from '../../../words/counts.ts'
 import { type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
-import { endings } from './endings.ts'
+import { endings } from './end-conditions.ts'
 
 export const sessionsPage: PageDefinition = { path: 'sessions', section: 'Cluster', render: sessions }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { Histogram, Tally } from './tally.ts'
+import { Histogram, Tally } from './counters.ts'
 
 const spreadOf = (values: readonly number[]) => {
   const spread = new Histogram()

@@ -13,7 +13,7 @@ export type CompleteAgent = Pick<AgentSurface, 'view' | 'identity'> &
   Required<Pick<AnsweringAgent, 'datacenters' | 'queries'>> &
   Partial<LeaderContact>
 
-export class LoneAgent implements AnsweringAgent {
+export class LocalOnlyAgent implements AnsweringAgent {
   readonly #agent: CompleteAgent
   readonly #leader: AgentSurface['leader']
   /** Without others there is no answer. */

@@ -6,6 +6,6 @@ import type { Millis } from '../model.ts'
 const wait: Millis = 200
 
 /** Undefined when there is none yet, or none to be had: a page that is polled asks again. */
-export function soon<T>(surface: StateSurface, answer: Promise<T>): Promise<T | undefined> {
+export function answerOrUndefined<T>(surface: StateSurface, answer: Promise<T>): Promise<T | undefined> {
   return Promise.race([answer.catch(() => undefined), surface.waitForChange([], wait).then(() => undefined)])
 }
