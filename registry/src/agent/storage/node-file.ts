@@ -140,8 +140,12 @@ class OpenNodeFile {
 
   /** Gives this server, whose log was set aside, a new id, and forgets its cluster. Durable when this resolves. */
   beginAnew(): Promise<void> {
-    const forgotten: Partial<NodeFile> = { isLogAbandoned: false, cluster: '', voters: 0, damagedId: '', build: undefined }
-    Object.assign(this, forgotten, { id: this.#io.random.uuid() })
+    this.isLogAbandoned = false
+    this.id = this.#io.random.uuid()
+    this.cluster = ''
+    this.voters = 0
+    this.damagedId = ''
+    this.build = undefined
     return this.#write()
   }
 
