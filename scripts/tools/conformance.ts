@@ -9,7 +9,7 @@
  * and keys that `registry/test/conformance/agents.ts` has for it. `--consul` starts a real Consul instead
  * (`--consul $(scripts/peer-consul.sh)`). Both must answer everything as recorded. What ours answers
  * otherwise on purpose is printed as `differs: ID reason`. `--write` takes out what no longer differs, and makes
- * the tables of docs/development/compatibility.md anew. The last line is
+ * the tables of docs/compatibility/ anew. The last line is
  *
  *   N passed, N failed
  *
@@ -26,8 +26,14 @@ import { type Profile, profiles } from '../../registry/test/conformance/recordin
 import { differences, differencesFile, type Result, replay } from '../../registry/test/conformance/replay.ts'
 
 const kinds = {
-  http: { profiles, differences, file: differencesFile, tables: httpTables },
-  dns: { profiles: dnsProfiles, differences: dnsDifferences, file: dnsDifferencesFile, tables: dnsTable },
+  http: { profiles, differences, file: differencesFile, tables: httpTables, page: 'endpoints.md' },
+  dns: {
+    profiles: dnsProfiles,
+    differences: dnsDifferences,
+    file: dnsDifferencesFile,
+    tables: dnsTable,
+    page: 'dns.md',
+  },
 }
 
 const usage = `usage: npm run conformance -- http [--profile ${profiles.join('|')}]… [--http ADDRESS | --consul BINARY] [--write]
@@ -63,7 +69,7 @@ function arguments_() {
 }
 
 const { kind, http, consul, write, chosen } = arguments_()
-const { differences: known, file, tables } = kinds[kind]
+const { differences: known, file, tables, page: name } = kinds[kind]
 const counts = { passed: 0, differ: 0, failed: 0 }
 
 function tell({ id, asked, difference, reason, mended }: Result): void {
@@ -98,7 +104,7 @@ for (const profile of chosen) {
 }
 if (write) {
   writeFileSync(file, `${JSON.stringify(known, null, 2)}\n`)
-  const page = new URL('../../docs/development/compatibility.md', import.meta.url)
+  const page = new URL(`../../docs/compatibility/${name}`, import.meta.url)
   writeFileSync(page, pageWith(readFileSync(page, 'utf8'), kind, tables()))
 }
 if (counts.differ > 0) console.log(`${counts.differ} differ on purpose`)

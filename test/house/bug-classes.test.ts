@@ -6,20 +6,20 @@ import { root } from './source.ts'
 const page = readFileSync(join(root, 'docs/development/bug-classes.md'), 'utf8')
 const promises = readFileSync(join(root, 'docs/development/membership.md'), 'utf8')
 
-/** Of files and tests that a page names, those that are not there. */
+/** The folders at which the paths of these pages start. */
+const folders = ['', 'registry/src', 'registry/test', 'registry/src/gossip']
+
+/** The files and tests that a page names, and that do not exist. */
 function lostIn(text: string): string[] {
-  const lost: string[] = []
-  for (const [, file = ''] of text.matchAll(/`((?:registry|test)\/[\w./-]+\.(?:ts|txt))`/g)) {
-    if (!existsSync(join(root, file))) lost.push(file)
-  }
-  for (const [, file = '', titles = ''] of text.matchAll(/`([\w./-]+\.test\.ts)` (“[^”]+”(?:, “[^”]+”)*)/g)) {
-    const code = existsSync(join(root, file)) ? readFileSync(join(root, file), 'utf8') : ''
-    for (const [, title = ''] of titles.matchAll(/“([^”]+)”/g)) {
-      // Some titles are made of parts: the text before the first part is enough.
-      if (!code.includes(`('${title}'`) && !code.includes(`(\`${title}`)) lost.push(`${file}: ${title}`)
-    }
-  }
-  return lost
+  return [...text.matchAll(/`([\w./-]+\.(?:ts|txt))`((?:,? “[^”]+”)*)/g)].flatMap(([, file = '', titles = '']) => {
+    const path = folders.map((folder) => join(root, folder, file)).find(existsSync)
+    if (path === undefined) return [file]
+    const code = readFileSync(path, 'utf8')
+    // Some titles are made of parts: the text before the first part is enough.
+    return [...titles.matchAll(/“([^”]+)”/g)]
+      .filter(([, title]) => !code.includes(`('${title}'`) && !code.includes(`(\`${title}`))
+      .map(([, title]) => `${file}: ${title}`)
+  })
 }
 
 describe('the page of membership', () => {
@@ -34,11 +34,11 @@ describe('the page of bug classes', () => {
   })
 
   it('has each of the eighteen, with a test', () => {
-    const rows = [...page.matchAll(/^\| (\d+) \|.*$/gm)]
+    const items = [...page.matchAll(/^(\d+)\. .*(?:\n .*)*/gm)]
     assert.deepEqual(
-      rows.map(([, number]) => Number(number)),
+      items.map(([, number]) => Number(number)),
       Array.from({ length: 18 }, (_, at) => at + 1),
     )
-    for (const [row, number] of rows) assert.match(row, /\.test\.ts` “|\/scenarios\//, `class ${number}`)
+    for (const [item, number] of items) assert.match(item, /\.test\.ts` “|`scenarios\//, `class ${number}`)
   })
 })

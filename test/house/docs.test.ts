@@ -34,9 +34,23 @@ describe('documents', () => {
   })
 
   it('the tables of endpoints and DNS say what is recorded and what differs: npm run conformance -- KIND --write', () => {
-    const page = readFileSync(join(root, 'docs/development/compatibility.md'), 'utf8')
-    assert.equal(page, pageWith(page, 'http', httpTables()))
-    assert.equal(page, pageWith(page, 'dns', dnsTable()))
+    const endpoints = readFileSync(join(root, 'docs/compatibility/endpoints.md'), 'utf8')
+    assert.equal(endpoints, pageWith(endpoints, 'http', httpTables()))
+    const dns = readFileSync(join(root, 'docs/compatibility/dns.md'), 'utf8')
+    assert.equal(dns, pageWith(dns, 'dns', dnsTable()))
+  })
+
+  it('tests that the tables of compatibility name exist', () => {
+    const known = new Set(allFiles().flatMap(endings))
+    const named = allFiles('docs/compatibility')
+      .flatMap((page) => [...proseOf(page).matchAll(/^\| (?:Consul|registrator).* tests \|\n.*\n((?:\|.*\n)+)/gm)])
+      .flatMap(([, rows = '']) => [...rows.matchAll(/\| ([^|–]+) \|$/gm)])
+      .flatMap(([, names = '']) => names.split(', '))
+    assert.ok(named.includes('api/agent'))
+    assert.deepEqual(
+      named.filter((name) => !known.has(`${name}.test.ts`)),
+      [],
+    )
   })
 
   it('links lead somewhere', () => {
