@@ -8,8 +8,8 @@ import { anchor, plain, table } from './markdown.ts'
 const introduction = `# HTTP API
 
 Every agent answers these requests at port 8500, with the paths and the JSON of Consul's API. Those under \`/v1/rollcall/\` are
-[Rollcall's own](#rollcalls-own). [Compatibility](../development/compatibility.md) has the differences from Consul, and
-[limits](../development/limits.md) how much a client may send.
+[Rollcall's own](#rollcalls-own). [Compatibility](../compatibility/README.md) has the differences from Consul, and
+[limits](limits.md) how much a client may send.
 
 Made by \`npm run reference\` from the rows of the endpoints, which \`registry/src/http/endpoints.ts\` lists.
 

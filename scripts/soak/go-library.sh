@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the tests of Consul's Go library against our bundled program, or against another Consul, and compares the outcome with the table
-# "Tests of the Go library" in docs/development/compatibility.md. Ends with 1 if another test fails or a listed one passes.
+# "Tests of the Go library" in docs/compatibility/README.md. Ends with 1 if another test fails or a listed one passes.
 #
 #   [TESTS=REGEX] [JOBS=4] scripts/soak.sh go-library [CONSUL]
 #
@@ -29,8 +29,8 @@ edit() {
 
 command -v go >/dev/null || fail 'expected "go" on the PATH; install Go 1.21 or later, which fetches the version that the library needs'
 isolated true || fail 'expected that "unshare" may make namespaces, and that "ip" is there; run this as root'
-listed=$(sed -n '/^## Tests of the Go library/,/^## /p' docs/development/compatibility.md | grep '^|' | grep -oP '`\KTest\w+(?=`)') ||
-  fail 'expected a table of tests in docs/development/compatibility.md'
+listed=$(sed -n '/^## Tests of the Go library/,/^## /p' docs/compatibility/README.md | grep '^|' | grep -oP '`\KTest\w+(?=`)') ||
+  fail 'expected a table of tests in docs/compatibility/README.md'
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 rm -rf "$logs"

@@ -156,7 +156,7 @@ function isWhole(answer: string): boolean {
   }
 }
 
-/** Answers that differ from Consul's on purpose, in place of the recorded fields. docs/development/compatibility.md has the reasons. */
+/** Answers that differ from Consul's on purpose, in place of the recorded fields. docs/compatibility/http.md has the reasons. */
 const differences: Record<string, Partial<Row>> = {
   'PUT /v1/agent/service/deregister/unknown': { anonymous: '200', narrow: '200', management: '200' },
   'PUT /v1/agent/check/pass/unknown': sameForAll('500 CheckID "unknown" does not have associated TTL'),

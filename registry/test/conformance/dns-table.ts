@@ -1,4 +1,4 @@
-/** The table of DNS questions in docs/development/compatibility.md, made from the recordings and the known differences. */
+/** The table of DNS questions in docs/compatibility/dns.md, made from the recordings and the known differences. */
 import { types } from '../../src/dns/message.ts'
 import { digQuery } from '../api/dig.ts'
 import { dnsProfiles, dnsRecorded } from './dns-recordings.ts'

@@ -1,5 +1,5 @@
 /**
- * The tables of HTTP endpoints in docs/development/compatibility.md, made from the recordings and the known differences. `conformance.test.ts`
+ * The tables of HTTP endpoints in docs/compatibility/endpoints.md, made from the recordings and the known differences. `conformance.test.ts`
  * checks both.
  */
 import { profiles, type Recording, recordings } from './recordings.ts'

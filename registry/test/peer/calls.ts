@@ -4,7 +4,7 @@
  * words for either side, so that a sequence can lose some of its calls and still means something.
  *
  * Left out is what depends on time (a lock-delay or TTL that ends meanwhile), and what differs on purpose
- * (docs/development/compatibility.md).
+ * (docs/compatibility/http.md).
  */
 import fc from 'fast-check'
 import { agentCalls } from './agent-calls.ts'

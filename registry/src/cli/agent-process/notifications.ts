@@ -200,9 +200,7 @@ export class Notifications {
       await act()
     } catch (error) {
       const isFirst = error instanceof PermissionDenied && !this.#wasRefused
-      const remedy = isFirst
-        ? '; docs/development/events-and-notifications.md says what the token of this agent needs'
-        : ''
+      const remedy = isFirst ? '; docs/reference/notifications.md says what the token of this agent needs' : ''
       this.#wasRefused ||= isFirst
       const reason = (error as Error).message
       this.#options.io.log(isFirst ? 'warn' : 'debug', 'agent', `messages about problems wait: ${reason}${remedy}`)
