@@ -109,7 +109,7 @@ describe('hosts that differ', () => {
   it('come back by themselves when their address comes later than Docker', async () => {
     for (const host of ['host2', 'host3'] as const) {
       hosts.hosts('kill', host)
-      // These hosts can be back before the others have missed them; docs/development/registrator.md has that limit.
+      // These hosts can be back before the others have missed them; docs/reference/registrator.md has that limit.
       await until(`the catalog has ${host} as failed`, () => {
         const checks = hosts.get<{ CheckID: string; Status: string }[]>('host1', `/v1/health/node/${host}`)
         return checks.some(({ CheckID, Status }) => CheckID === 'serfHealth' && Status === 'critical')

@@ -33,7 +33,7 @@ export function validateAcl(
   const isSecondary = primaryDatacenter !== '' && primaryDatacenter !== text('datacenter').toLowerCase()
   if (enabled && isSecondary && !tokenReplication) {
     warnings.push(
-      `tokens of datacenter "${primaryDatacenter}" do not count here without acl.enable_token_replication = true (docs/development/access-control.md)`,
+      `tokens of datacenter "${primaryDatacenter}" do not count here without acl.enable_token_replication = true (docs/reference/access-control.md)`,
     )
   }
   const ttl = first('acl.token_ttl', 'acl_ttl') || '30s'
