@@ -4,22 +4,11 @@ import type { MembersSurface } from '../agent/surface.ts'
 import { membersByRpcAddress } from '../diagnosis/cluster-state.ts'
 import { address } from '../diagnosis/links.ts'
 import { type Html, html } from './html.ts'
-import type { Page, Section } from './page.ts'
+import { type Page, type Section, sections } from './page.ts'
 import type { PageAccess } from './page-access.ts'
 import { mark } from './parts/marks.ts'
 import { tokenName } from './parts/refusal.ts'
 import type { WebAssets } from './web-options.ts'
-
-const sections: Readonly<Record<Section, string>> = {
-  Overview: '',
-  Services: 'services',
-  Hosts: 'hosts',
-  Keys: 'keys',
-  DNS: 'dns',
-  Events: 'events',
-  Cluster: 'cluster',
-  Access: 'access',
-}
 
 export interface FrameState {
   datacenter: string

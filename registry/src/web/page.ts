@@ -10,7 +10,19 @@ import type { Html } from './html.ts'
 import type { PageAccess } from './page-access.ts'
 import type { WebServices } from './web-options.ts'
 
-export type Section = 'Overview' | 'Services' | 'Hosts' | 'Keys' | 'DNS' | 'Events' | 'Cluster' | 'Access'
+/** The links of the navigation, in their order: name and path. */
+export const sections = {
+  Overview: '',
+  Services: 'services',
+  Hosts: 'hosts',
+  Keys: 'keys',
+  DNS: 'dns',
+  Events: 'events',
+  Cluster: 'cluster',
+  Access: 'access',
+} as const
+
+export type Section = keyof typeof sections
 
 interface PageRequest {
   /** What the address has in place of `:name`, decoded; '' without. */
