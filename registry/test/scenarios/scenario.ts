@@ -23,6 +23,7 @@
  *   add a d learner | add a d voter | promote a d | remove a c     sent to the first server
  *   snapshot a [keep]        of a's applied entries; keeps that many entries besides
  *   status [a …]
+ *   break                    stops a debugger that is attached; no effect without one
  */
 import assert from 'node:assert/strict'
 import { Refused } from '../../src/errors.ts'
@@ -153,6 +154,10 @@ function run(cluster: Cluster, words: string[]): string[] {
     }
     case 'status':
       return (rest.length === 0 ? [...cluster.hosts.keys()] : rest).map((each) => cluster.describe(each))
+    case 'break':
+      // biome-ignore lint/suspicious/noDebugger: this is the command's purpose
+      debugger
+      return []
     default:
       assert.fail(`there is no command "${command}"`)
   }
