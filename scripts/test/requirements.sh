@@ -16,7 +16,7 @@ test_requirements() {
   if [[ $install == no && ! -d node_modules ]]; then
     echo 'node_modules is missing and nothing is to be installed; run: scripts/node.sh npm ci' >&2
     return 1
-  elif [[ ! -d node_modules || package-lock.json -nt node_modules/.package-lock.json ]]; then
+  elif [[ $install == yes && (! -d node_modules || package-lock.json -nt node_modules/.package-lock.json) ]]; then
     echo '== npm ci'
     patiently 'installing them' scripts/node.sh npm ci --silent || {
       echo 'npm ci failed; scripts/node.sh npm ci says why' >&2
