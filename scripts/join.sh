@@ -220,16 +220,16 @@ elif [[ " ${projects[*]} " != *" ${project:-compose} "* ]]; then
   project=${projects[0]}
 fi
 
-# Without Docker's userland proxy, a registry in a container network cannot reach ports published from another network, before Docker 29.
-no_userland_proxy() {
+is_userland_proxy_off() {
   local each
-  (($(engine_release) + 0 < 29)) || return 1
   if grep -qsE '"userland-proxy"[[:space:]]*:[[:space:]]*false' /etc/docker/daemon.json; then return 0; fi
   for each in $(grep -lsx dockerd /proc/[0-9]*/comm); do
     if tr '\0' '\n' <"${each%comm}cmdline" | grep -qx -e '--userland-proxy=false'; then return 0; fi
   done 2>/dev/null
   return 1
 }
+# Without Docker's userland proxy, a registry in a container network cannot reach ports published from another network, before Docker 29.
+no_userland_proxy() { is_userland_proxy_off && (($(engine_release) + 0 < 29)); }
 compose_file=$(was COMPOSE_FILE)
 if [[ $family == 6 ]]; then use_ipv6; fi
 if [[ -z $compose_file ]] && no_userland_proxy; then
@@ -331,7 +331,7 @@ cd "$root/compose"
 former_registry=$(container_of registry)
 is_running() { [[ $(docker inspect --format '{{.State.Running}}' "$(container_of "$1")" 2>/dev/null) == true ]]; }
 # A registry that does not run shall not be started before it is protected.
-if [[ -n $(container_of registry) && (-z $secure || $(is_running registry && echo yes)) ]] &&
+if [[ -n $former_registry && (-z $secure || $(is_running registry && echo yes)) ]] &&
   { is_outdated registry || standby_exists; }; then
   if ! "$root/scripts/upgrade.sh" --no-build ${yes:+--yes}; then
     said=yes

@@ -29,8 +29,9 @@ answers_dns() { # ADDRESS [NAME NETWORK]
 # Their images use FORMER_RECURSOR, should an upgrade go back.
 forget_former_recursor() {
   local recursor=${env_values[RECURSOR]:-} volumes first
+  [[ -n $recursor ]] || return 0
   volumes=$(docker volume ls -q --filter "label=com.docker.compose.project=${project:-${env_values[COMPOSE_PROJECT_NAME]:-compose}}")
-  [[ -n $recursor && $volumes == *registry-data* && $volumes != *host-dns* ]] || return 0
+  [[ $volumes == *registry-data* && $volumes != *host-dns* ]] || return 0
   first=$(host_nameservers | awk -v any="${recursor//[^:]/}" '(any != "" || !/:/) && !found { print; found = 1 }')
   if [[ $recursor == "$first" || $recursor == 2001:4860:4860::8888 ]] || ! answers_dns "$recursor"; then
     { env_read "$root/compose/.env" && env_write "$root/compose/.env" RECURSOR '' FORMER_RECURSOR "$recursor"; } || fail 'cannot write compose/.env'

@@ -51,7 +51,9 @@ VARIABLES
 files_key() { (cd "$root" && sha256sum "${host_files[@]}" && host_images && files_url) | sha256sum | cut -c1-64; }
 
 is_handing_out() {
-  [[ $(docker inspect --format '{{.State.Running}} {{index .Config.Labels "rollcall.files"}}' "$handing_out" 2>/dev/null) == "true $(files_key)" ]]
+  local state
+  state=$(docker inspect --format '{{.State.Running}} {{index .Config.Labels "rollcall.files"}}' "$handing_out" 2>/dev/null) &&
+    [[ $state == "true $(files_key)" ]]
 }
 
 # With the volume of the container that is to hand them out.
