@@ -34,13 +34,12 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/host/needs-linux.sh"
 # The hosts' files must be readable for all their users, whatever this shell's umask is.
 umask 022
-source "$(dirname "${BASH_SOURCE[0]}")/tools/debian.sh"
 
 set_name=${ROLLCALL_HOSTS:-rollcall}
 folder=${ROLLCALL_HOSTS_DIR:-/var/tmp/rollcall-hosts}/$set_name
 switch=$set_name-switch
 hosts=(host1 host2 host3)
-family=$(cat "$folder/family" 2>/dev/null) || family=${ROLLCALL_HOSTS_FAMILY:-4}
+read -r family 2>/dev/null <"$folder/family" || family=${ROLLCALL_HOSTS_FAMILY:-4}
 if [[ $family == 6 ]]; then
   declare -A addresses=([host1]=fd77::22 [host2]=fd77::16 [host3]=fd77::17)
   # An address is otherwise not usable for the second in which duplicates are looked for.
@@ -49,7 +48,7 @@ else
   declare -A addresses=([host1]=10.0.77.22 [host2]=10.0.77.16 [host3]=10.0.77.17)
   gateway=10.0.77.1 prefix=24 address_flags=''
 fi
-engine=$(cat "$folder/engine" 2>/dev/null) || engine=${ROLLCALL_ENGINE:-system}
+read -r engine 2>/dev/null <"$folder/engine" || engine=${ROLLCALL_ENGINE:-system}
 interface=ens160
 ready_seconds=60
 
@@ -75,7 +74,7 @@ docker_host() { printf 'unix://%s/%s/run/docker.sock' "$folder" "$1"; }
 # the process must also be in the host's network namespace.
 init_of() {
   local pid
-  pid=$(cat "$folder/$1/init" 2>/dev/null) || return 1
+  read -r pid 2>/dev/null <"$folder/$1/init" || return 1
   [[ -n $pid && /proc/$pid/ns/net -ef /run/netns/$(namespace "$1") ]] || return 1
   printf '%s\n' "$pid"
 }
@@ -91,6 +90,7 @@ wait_until() { # SECONDS WHAT COMMAND...
 
 # Installs missing packages, except with --no-install.
 need() { # INSTALL(yes|no)
+  source "$(dirname "${BASH_SOURCE[0]}")/tools/debian.sh"
   debian_need "$1" dockerd:docker.io 'docker:docker-cli|docker.io' containerd:containerd runc:runc iptables:iptables ip:iproute2 \
     nsenter:util-linux unshare:util-linux setpriv:util-linux ifconfig:net-tools dig:bind9-dnsutils awk:mawk ||
     fail 'hosts need the programs of the packages above'
@@ -227,11 +227,17 @@ came_back() { # HOST
   done <"$folder/$1/restartable"
 }
 
+# Of all processes of a host, and of those that they have waited for. scripts/test.sh adds them up.
+processor_seconds() { # INIT
+  { cat /proc/"$1"/root/proc/[0-9]*/stat 2>/dev/null || true; } | awk '{ sub(/.*\) /, ""); ticks += $12 + $13 + $14 + $15 } END { print ticks / 100 }'
+}
+
 power_off() { # HOST
   local pid net
   net=$(namespace "$1")
   if pid=$(init_of "$1"); then
     restartable "$1" >"$folder/$1/restartable" || true
+    [[ -z ${ROLLCALL_TEST_FILES:-} ]] || echo "host $set_name $(processor_seconds "$pid")" >>"$ROLLCALL_TEST_FILES"
     # Cut the cable first: a machine without power sends nothing, not even connection resets.
     ip -n "$switch" link set "$1" down 2>/dev/null || true
     kill -KILL "$pid"
@@ -249,7 +255,7 @@ power_off() { # HOST
 no_process_left() { [[ ! -e /proc/$2 ]]; }
 
 remove_cgroups() { # NAME
-  find /sys/fs/cgroup -mindepth 1 -depth -type d \( -path "*/$1" -o -path "*/$1/*" \) -exec rmdir {} + 2>/dev/null || true
+  find /sys/fs/cgroup/{,*/}"$1" -depth -type d -exec rmdir {} + 2>/dev/null || true
 }
 
 # First on the PATH of the hosts.
@@ -350,17 +356,18 @@ has_new_engine() { # HOST SOCKET
 }
 
 run() {
-  local host=$1 pid path
+  local host=$1 pid path='' each folders
   shift
   [[ ${1:-} == -- ]] && shift
   (($# > 0)) || fail 'expected a command after --'
   pid=$(init_of "$host") || fail "$host is not running"
   # Hosts have no `registry` of this repository.
-  path=$(tr : '\n' <<<"$PATH" | sed '\|/node_modules/\.bin$|d' | paste -sd: -)
+  IFS=: read -ra folders <<<"$PATH"
+  for each in "${folders[@]}"; do [[ $each == */node_modules/.bin ]] || path+=$each:; done
   # A command outlives neither its caller (pdeathsig) nor its host (it is in the host's process namespace).
   exec nsenter --target "$pid" --net --uts --mount --pid -- setpriv --pdeathsig TERM \
     env -C "$PWD" -u SSH_CONNECTION -u ROLLCALL_BIN "HOSTNAME=$host" DOCKER_HOST=unix:///run/docker.sock \
-    "PATH=$folder/programs:$path:/usr/local/bin:/usr/sbin:/sbin" "$@"
+    "PATH=$folder/programs:$path/usr/local/bin:/usr/sbin:/sbin" "$@"
 }
 
 status() {

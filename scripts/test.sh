@@ -124,6 +124,9 @@ folder_costs() {
       clock[folder] += $3; processor[folder] += $4; files[folder]++
     }
     END { for (each in clock) printf "%6d s %6d s  %3d files  %s\n", clock[each], processor[each], files[each], each }' "$journal" | sort -rn
+  [[ ${files[*]} == *test/docker/* ]] || return 0
+  echo '== seconds of processor time of the engines and containers of each set of hosts'
+  awk '$1 == "host" { used[$2] += $3 } END { for (each in used) printf "%6d s  %s\n", used[each], each }' "$journal" | sort -rn
 }
 unfinished() { awk '$1 == "began" { open[$2] } $1 == "took" { delete open[$2] } END { for (file in open) printf "%s ", file }' "$journal"; }
 

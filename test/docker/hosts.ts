@@ -54,8 +54,16 @@ export class Hosts {
   constructor(purpose: string, engine: 'system' | 'newest' = 'system') {
     this.set = `${purpose}-${createHash('sha256').update(root).digest('hex').slice(0, 6)}`
     const { DOCKER_HOST: _, ...rest } = process.env
-    // Handing out files takes seconds; join-line.test.ts tests it.
-    this.environment = { ROLLCALL_ENGINE: engine, ...rest, ROLLCALL_HOSTS: this.set, JOIN_FILES_PORT: 'none' }
+    this.environment = {
+      ROLLCALL_ENGINE: engine,
+      // Docker's programs need a tenth less processor time with one thread and fewer garbage collections.
+      GOMAXPROCS: '1',
+      GOGC: '400',
+      ...rest,
+      ROLLCALL_HOSTS: this.set,
+      // Handing out files takes seconds; join-line.test.ts tests it.
+      JOIN_FILES_PORT: 'none',
+    }
   }
 
   /** Runs a script of this repository. Does not throw when it fails. */
@@ -185,11 +193,11 @@ export class Hosts {
 export const patience = 300
 
 /**
- * Like `../until.ts`, for a probe that starts processes: it has a pause after each, and more patience. `what` names the state in the failure. A
+ * Like `../until.ts`, for a probe that starts processes: it has a longer pause after each, and more patience. `what` names the state in the failure. A
  * throw counts as not yet.
  */
 export async function until<T>(what: string, probe: () => Promise<T> | T): Promise<NonNullable<T>> {
-  const deadline = performance.now() + patience * 1000
+  const began = performance.now()
   let last: unknown
   for (;;) {
     try {
@@ -199,8 +207,9 @@ export async function until<T>(what: string, probe: () => Promise<T> | T): Promi
     } catch (error) {
       last = error
     }
-    if (performance.now() >= deadline) assert.fail(`not so within ${patience} s: ${what}${last ? `\n${last}` : ''}`)
-    await new Promise((resolve) => setTimeout(resolve, 500))
+    const waited = performance.now() - began
+    if (waited >= patience * 1000) assert.fail(`not so within ${patience} s: ${what}${last ? `\n${last}` : ''}`)
+    await new Promise((resolve) => setTimeout(resolve, Math.min(500 + waited / 5, 2000)))
   }
 }
 
