@@ -118,7 +118,7 @@ standby_start() { # ADDRESS-OF-REGISTRY DNS_BIND IMAGE...
     fi
     while standby_running && ((SECONDS < deadline)); do
       if docker logs "$standby_name" 2>/dev/null | grep -q '^answers DNS'; then return 0; fi
-      sleep 0.1
+      sleep 0.3
     done
     standby_failure=$(docker logs "$standby_name" 2>&1 | head -n 1)
   done

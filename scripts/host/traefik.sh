@@ -114,5 +114,6 @@ await_traefik() {
       docker logs --tail 3 "$traefik_container" >&2 || true
       fail 'Traefik does not listen; its last lines are above'
     fi
+    sleep 0.3
   done
 }
