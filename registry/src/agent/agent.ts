@@ -98,6 +98,7 @@ import type {
   SecuritySurface,
   WriteResult,
 } from './surface.ts'
+import { nextTick, TickSchedule } from './tick-schedule.ts'
 
 export type { AgentOptions } from './agent-options.ts'
 
@@ -110,7 +111,7 @@ export class Agent implements AgentSurface {
   readonly #nodeFile: NodeFile
   readonly #store: Store
   readonly #deadlines = new Deadlines()
-  /** Of clients that wait for a change. They end first, when the others are still needed for what the clients get then. */
+  /** The deadlines of blocking queries. They end first at a stop, while the others are still needed for their answers. */
   readonly #clientDeadlines = new Deadlines()
   readonly #rpc: RpcChannel
   /** Follows the log of the servers; on every agent that is not a server. */
@@ -135,7 +136,7 @@ export class Agent implements AgentSurface {
   readonly logins: Logins
   readonly #protection: Protection | undefined
   readonly security: SecuritySurface
-  /** What DNS answers from. */
+  /** The agent as DNS sees it. */
   readonly dns: DnsAccess
   readonly datacenters: DatacenterRouter
   readonly coordinates: Coordinates
@@ -147,6 +148,8 @@ export class Agent implements AgentSurface {
   readonly #restart = Promise.withResolvers<void>()
   /** Resolves when this agent has to be stopped and started again, if `canRestart` is set. */
   readonly restartDue: Promise<void> = this.#restart.promise
+  /** Says when `tick` has to be called next. */
+  readonly schedule = new TickSchedule()
   readonly #memberCounts = new MemberCounts()
   #readCount = 0
   #parkedQueries = 0
@@ -300,20 +303,36 @@ export class Agent implements AgentSurface {
         if (leader !== '') this.#antiEntropy.onLeader()
       },
     })
+    const seen = { applied: 0, leader: '' }
     this.#replication.subscribe(() => {
       this.#server?.saveCluster()
       leaderChanges.update(this.#replication)
+      // An observer also reports each poll that brought nothing.
+      const { applied, leader } = this.#replication
+      if (applied !== seen.applied || leader !== seen.leader) this.schedule.noteChange()
+      seen.applied = applied
+      seen.leader = leader
     })
+    for (const each of [this.#deadlines, this.#clientDeadlines]) each.onAdded = (when) => this.schedule.request(when)
+    this.#localState.onActivity = () => this.schedule.request(nextTick)
+    for (const pool of [this.#pools.lan, this.#pools.wan]) pool?.reportDeadlinesTo(this.schedule)
     this.#antiEntropy.begin()
     this.#server?.leaderLoop.watchCatalog()
     this.#pools.start()
     if (this.#observer !== undefined) void this.#observer.run()
   }
 
-  /** Advances everything to the current time. Called about every 100 ms. */
+  /** Advances everything to the current time. May be called every 100 ms, and has to be once `schedule.dueAt` is reached. */
   tick(): void {
     if (this.#stopped) return
     const now = this.#io.clock.now()
+    this.schedule.tick(now, () => {
+      this.#advance(now)
+      return this.#nextDeadline()
+    })
+  }
+
+  #advance(now: Millis): void {
     this.#server?.replica.tick()
     this.#pools.tick()
     this.#rpc.tick(now)
@@ -329,6 +348,19 @@ export class Agent implements AgentSurface {
     this.dns.tick(now)
     this.#protection?.tick(now)
     this.lastContactAtTick = this.lastContact
+  }
+
+  /** Parts that are not asked here do periodic work, for which any tick will do. */
+  #nextDeadline(): Millis {
+    if (this.#replication.leader === '' || this.#server?.isCalm === false) return nextTick
+    return Math.min(
+      this.#deadlines.dueAt,
+      this.#clientDeadlines.dueAt,
+      this.#pools.lan.gossip.dueAt,
+      this.#pools.wan?.gossip.dueAt ?? Number.POSITIVE_INFINITY,
+      this.#localState.dueAt,
+      this.#antiEntropy.dueAt,
+    )
   }
 
   get identity(): Identity {
@@ -586,6 +618,7 @@ export class Agent implements AgentSurface {
   }
 
   #onGossip(pool: Pool, event: GossipEvent): void {
+    this.schedule.noteChange()
     this.#memberCounts.record(pool, event, this.#io.clock.now())
     if (pool === 'lan' && event.type === 'userEvent') this.events.receive(event.event)
     if (event.type === 'stays') this.#forcedLeaves.stays(event.name)
@@ -598,14 +631,14 @@ export class Agent implements AgentSurface {
   }
 }
 
-/** What was on the disk when the agent started. */
+/** The state on the disk when the agent started. */
 interface OpenedState {
   nodeFile: NodeFile
   store: Store
   localState: LocalState
   keyrings: Keyrings
   tokens: AgentTokens
-  /** Servers only. */
+  /** The replica; on servers only. */
   replica: Replica | undefined
 }
 
@@ -676,7 +709,7 @@ function nodeMeta({ nodeMeta, version }: AgentOptions): Record<string, string> {
   return { 'consul-network-segment': '', [versionMetaKey]: version, ...nodeMeta }
 }
 
-/** Undefined: the process cannot make certificates. */
+/** Returns undefined if the process cannot make certificates. */
 function openProtection(agent: AgentOptions, parts: AgentParts): Protection | undefined {
   const { protection, name, datacenter, server, domain, advertise } = agent
   const addresses = [...new Set(Object.values(advertise).map(({ host }) => host))]

@@ -12,6 +12,13 @@ export class Deadlines {
   readonly #waiting = new BTree.default<Moment, () => void>(undefined, (a, b) => a[0] - b[0] || a[1] - b[1])
   #order = 0
   #stopped = false
+  /** Called with each new deadline. */
+  onAdded: (when: Millis) => void = () => {}
+
+  /** The earliest deadline; infinite if nothing waits. */
+  get dueAt(): Millis {
+    return this.#waiting.minKey()?.[0] ?? Number.POSITIVE_INFINITY
+  }
 
   get size(): number {
     return this.#waiting.size
@@ -33,6 +40,7 @@ export class Deadlines {
     }
     const moment: Moment = [when, this.#order++]
     this.#waiting.set(moment, act)
+    this.onAdded(when)
     return () => {
       this.#waiting.delete(moment)
     }

@@ -53,6 +53,13 @@ export class Reconciler {
     return this.#failures
   }
 
+  /** A tick before this time starts no run, unless the reconciler is woken. */
+  get dueAt(): Millis {
+    if (this.#stopped) return Infinity
+    if (this.#backOff !== undefined || this.#retryWithin !== undefined) return -Infinity
+    return this.#woken ? this.#notBefore : this.#dueAt
+  }
+
   /** Something changed: a run that starts after this call follows. */
   wake(): void {
     this.#woken = true

@@ -126,6 +126,11 @@ export class ServerRole {
     this.aclReplication.tick(now)
   }
 
+  /** Neither Raft nor a session needs every tick. */
+  get isCalm(): boolean {
+    return this.replica.isCalm && !this.sessions.hasTimers
+  }
+
   /** From now on this server may begin a cluster, if its configuration says so. */
   allowBootstrap(): void {
     const { io, agent, deadlines } = this.#options

@@ -8,7 +8,7 @@
  * by name and reached at the address that they advertise. The source address of a packet means nothing (published
  * ports, NAT).
  *
- * Time: `tick` should be called every 100 ms. A gap as long as a probe interval is a stall of this process. The
+ * Time: `tick` should be called every 100 ms from `dueAt` on. A gap as long as a probe interval is a stall of this process. The
  * internal clock (`#now`) does not count it, so that no timeout expires before the answers that wait in the sockets are
  * handled; and the stall counts against our local health.
  */
@@ -79,6 +79,8 @@ interface GossipReady {
 const reapInterval: Millis = 60_000
 /** A tick may be late by this much without counting as a stall, however short the probe interval. */
 const stallMin: Millis = 250
+/** A tick is due this long before the gap since the last one would stop the internal clock: it comes within 100 ms, or late. */
+const stallMargin: Millis = 175
 
 export class Gossip {
   readonly #config: GossipConfig
@@ -286,6 +288,16 @@ export class Gossip {
   /** The Lamport time of the next user event. */
   get eventClock(): number {
     return this.#userEvents.clock
+  }
+
+  /** Ticks before this time may be left out: they would only begin, or give up, an exchange of states a little earlier. */
+  get dueAt(): Millis {
+    const { members } = this.#membership
+    const hasListeners = members.live + members.count('failed') > 1
+    const isSpreading = hasListeners && this.queuedBroadcasts > 0
+    if (isSpreading || members.count('suspect') > 0 || this.#departure !== undefined) return Number.NEGATIVE_INFINITY
+    const pauseEnd = (this.#lastTick ?? this.#externalNow) + Math.max(this.#config.probeTimeout, stallMin) - stallMargin
+    return hasListeners ? Math.min(pauseEnd, this.#prober.dueAt + this.#externalNow - this.#now) : pauseEnd
   }
 
   /** Handles everything that is due: timeouts, probes, gossip, state exchanges. */

@@ -112,6 +112,12 @@ export class Prober {
     this.#nextRound = now + options.random.between(0, options.config.probeInterval)
   }
 
+  /** A tick before this time does nothing. */
+  get dueAt(): Millis {
+    const isBusy = this.#probe?.indirect === true || this.#relays.size > 0 || this.#reachableAgain.length > 0
+    return isBusy ? Number.NEGATIVE_INFINITY : (this.#probe?.indirectAt ?? this.#nextRound)
+  }
+
   nextSequence(): number {
     this.#sequence = (this.#sequence + 1) >>> 0
     return this.#sequence

@@ -226,6 +226,15 @@ export class Checks {
     }
   }
 
+  /** When the next probe begins or the next TTL ends; infinite if neither will. */
+  get dueAt(): Millis {
+    let first = Number.POSITIVE_INFINITY
+    for (const { probe, dueAt, expiresAt } of this.#checks.values()) {
+      if (probe === undefined) first = Math.min(first, dueAt, expiresAt)
+    }
+    return first
+  }
+
   /** TTL checks that were not refreshed in time become critical. Their last output is kept in the new one. */
   tick(now: Millis): void {
     for (const check of this.#checks.values()) {

@@ -425,6 +425,17 @@ export class Replica {
     })
   }
 
+  /**
+   * No timeout can end within 500 ms, so ticks may be left out for that long: this server leads alone, or has heard from its leader
+   * within half an election timeout.
+   */
+  get isCalm(): boolean {
+    const raft = this.#raft
+    if (this.#pendingProposals.size > 0 || this.#outcomesUntil !== undefined) return false
+    if (raft.role === 'leader') return raft.configuration.servers.length === 1 && !raft.hasRemovedFollowers
+    return raft.leader !== '' && raft.quorumContact(this.#io.clock.now()) < this.#options.electionTimeoutMin / 2
+  }
+
   /** Call it about every 100 ms. */
   tick(): void {
     if (this.#ended !== undefined || this.#stopping !== undefined) return

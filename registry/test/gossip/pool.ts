@@ -2,6 +2,7 @@
  * A pool of gossiping processes on a simulated network, for tests: deterministic by seed, in virtual time. The network
  * loses, delays and repeats datagrams; frames arrive or fail; hosts can be cut off, stopped or paused.
  */
+import assert from 'node:assert/strict'
 import { Gossip, type GossipConfig, type GossipEvent, lanConfig } from '../../src/gossip/gossip.ts'
 import { decodePacket } from '../../src/gossip/message.ts'
 import type { SourcePort } from '../../src/io/io.ts'
@@ -258,7 +259,15 @@ export class Pool {
 
   #tick(process: Process): void {
     if (process.state === 'stopped') return
-    if (process.state === 'running') this.act(process, (gossip) => gossip.tick(this.now))
+    if (process.state === 'running') {
+      const mayBeLeftOut = this.now < process.gossip.dueAt
+      const [datagrams, events] = [this.datagramsSent, process.events.length]
+      this.act(process, (gossip) => gossip.tick(this.now))
+      if (mayBeLeftOut) {
+        const hasNews = process.events.slice(events).some(({ event }) => 'member' in event && event.type !== 'reap')
+        assert.ok(this.datagramsSent === datagrams && !hasNews, `a tick before dueAt had work, at ${this.now}`)
+      }
+    }
     this.#later(tickInterval, () => this.#tick(process))
   }
 

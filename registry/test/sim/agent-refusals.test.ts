@@ -131,6 +131,8 @@ describe('a host with another datacenter', () => {
     }
     await restart('home')
     await scene.world.runFor(2_000)
+    // The first join may miss s1; the next one follows after five seconds.
+    await scene.until('a refusal by s1', () => scene.said(/s1 .*refused s4/).length > 0, 5_000)
     const reason = 'it is of datacenter "home" and this pool of "dc1": start it with -datacenter=dc1'
     assert.match(problems(other, 's4'), new RegExp(`^s4 is not let in by .* It says: ${reason}.*> registry members$`))
     assert.match(problems(scene.agents, 's1'), new RegExp(`^s4 runs, but is not let in \\| The reason: ${reason}.*$`))

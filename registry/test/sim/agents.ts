@@ -72,6 +72,8 @@ export interface AgentsOptions {
   access?: (name: string) => Pick<AgentOptions, 'acl' | 'tokens' | 'protection'>
   /** Default: agents do not look whether their hosts have rebooted. */
   bootId?: (name: string) => string
+  /** Agents get every tick. Default: only those that their schedule asks for, as in the product. */
+  everyTick?: boolean
   fail: (error: Error) => void
   /** Default: a single datacenter. */
   place?: Place
@@ -194,7 +196,7 @@ export class Agents {
         station.life = life
         this.#try(() => this.onStart(station))
         world.every(name, tickInterval, () => {
-          agent.tick()
+          if (this.#options.everyTick === true || io.clock.now() >= agent.schedule.dueAt) agent.tick()
           // Before there is a leader, the configuration may not be on any disk.
           if (agent.leader() !== '') this.#try(() => this.#options.ledger.belongs(name, agent.identity.cluster))
         })

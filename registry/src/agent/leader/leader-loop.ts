@@ -155,7 +155,8 @@ export class LeaderLoop {
   }
 
   tick(now: Millis): void {
-    const stalled = now - this.#tickedAt >= stallMin
+    // A leader without followers leaves ticks out, and waits for no replies.
+    const stalled = now - this.#tickedAt >= stallMin && !this.#options.replica.isCalm
     this.#tickedAt = now
     if (this.#isLeader) {
       if (!stalled && now - this.#healthCheckedAt >= healthInterval) {

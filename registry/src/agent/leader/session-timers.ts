@@ -13,14 +13,14 @@ import type { LockDelay } from '../../store/locks.ts'
 const ttlMultiplier = 2
 /** The most that a gap between two ticks counts. */
 const stepMax: Millis = 500
-/** After an expiry could not be written. */
+/** The pause before an expiry is retried after a failed write. */
 const retryPause: Millis = 1_000
-/** Expiries that are being written at the same time. */
+/** The most expiries that are written at the same time. */
 const expiringMax = 256
 
 interface Timer {
   lasts: Millis
-  /** In awake time. */
+  /** The deadline, on the `#awake` clock. */
   end: Millis
 }
 
@@ -48,7 +48,7 @@ export class SessionTimers {
   /** When the rows changed last since the last tick. */
   #changedAt: Millis | undefined
   #timers = new Map<SessionId, Timer>()
-  /** By key. */
+  /** The lock-delays by key. */
   #delays = new Map<string, Delay>()
   /** Sessions whose expiry is being written. */
   readonly #expiring = new Set<SessionId>()
@@ -56,6 +56,11 @@ export class SessionTimers {
   /** How many sessions have a TTL. */
   get size(): number {
     return this.#timers.size
+  }
+
+  /** No TTL and no lock-delay is running. */
+  get isEmpty(): boolean {
+    return this.#timers.size === 0 && this.#delays.size === 0
   }
 
   /** Sessions or lock-delays were added or removed. @param now when; undefined: new lock-delays begin with the next tick */

@@ -47,6 +47,11 @@ export class Sessions {
     return this.#timers.size
   }
 
+  /** As the leader: a TTL or a lock-delay is running. */
+  get hasTimers(): boolean {
+    return !this.#timers.isEmpty
+  }
+
   tick(now: Millis): void {
     const { replica, store } = this.#options
     const { role, term } = replica.status

@@ -59,9 +59,9 @@ export class AntiEntropy {
   /** When the catalog first had what is registered here, since this agent started. */
   firstSyncAt: Millis | undefined
   #runs = 0
-  /** Of the local state, when it was last looked at. */
+  /** The revision of the local state at the last check. */
   #revision = 0
-  /** Of the cluster, at the same time: rows of a higher one have more fields. */
+  /** The cluster's level at the last check: rows of a higher level have more fields. */
   #level: Level | undefined
   #rowsLost = false
   #stopped = false
@@ -138,6 +138,11 @@ export class AntiEntropy {
     this.#reconciler.tick(now)
     this.#accepted.tick(now)
     this.#report.tick(now)
+  }
+
+  /** When the next comparison begins, unless something changes before. */
+  get dueAt(): Millis {
+    return this.#reconciler.dueAt
   }
 
   /** Begins a comparison now, or as soon as the one under way has ended. */

@@ -63,6 +63,8 @@ export class LocalState implements LocalSurface {
   readonly #logThrottle: LogThrottle
   /** Grows with every change that the catalog may not have. */
   revision = 0
+  /** Called after a change of the definitions, a probe or a report of a TTL check: `revision` and `dueAt` may be new. */
+  onActivity = () => {}
   /** Services or checks were added or removed since alias checks were updated. */
   #definitionsChanged = true
   /** Everything that was registered before this start has been read, and then, what the catalog has of it. */
@@ -323,6 +325,11 @@ export class LocalState implements LocalSurface {
     this.#report()
   }
 
+  /** When the next probe begins or the next TTL ends. */
+  get dueAt(): Millis {
+    return this.#checks.dueAt
+  }
+
   tick(now: Millis): void {
     this.#noticeStall(now)
     this.#checks.tick(now)
@@ -411,6 +418,7 @@ export class LocalState implements LocalSurface {
       this.#logThrottle.warn(`check ${definition.id}`, this.#io.clock.now(), 'agent', 'Check is now critical', fields)
     }
     if (changed || aliased) this.revision++
+    this.onActivity()
   }
 
   /** Runs a change of the definitions after all earlier ones, and before all later ones. */
@@ -452,6 +460,7 @@ export class LocalState implements LocalSurface {
     } finally {
       this.#definitionsChanged = true
       this.revision++
+      this.onActivity()
     }
   }
 

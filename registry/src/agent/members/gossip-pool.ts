@@ -9,12 +9,13 @@ import { addressText } from '../../io/address.ts'
 import type { Io, Reply } from '../../io/io.ts'
 import type { Address, Member, Millis, UserEvent } from '../../model.ts'
 import { isLive } from '../../model.ts'
+import type { TickSchedule } from '../tick-schedule.ts'
 import { Refusals } from './refusals.ts'
 
 /** The agent at that address refuses to let this one join its pool. */
 export class JoinRefused extends Refused {
   override name = 'JoinRefused'
-  /** As that agent gave it. */
+  /** The reason as the refusing agent gave it. */
   readonly reason: string
   constructor(address: Address, reason: string) {
     super(`Failed to join ${addressText(address)}: ${reason}`)
@@ -24,7 +25,7 @@ export class JoinRefused extends Refused {
 
 export class GossipPool {
   readonly gossip: Gossip
-  /** Bytes since the start, without encryption. */
+  /** Bytes sent and received since the start, without encryption. */
   readonly traffic = { datagramsSent: 0, datagramsReceived: 0, framesSent: 0 }
   readonly refusals: Refusals
   readonly #io: Io
@@ -32,6 +33,7 @@ export class GossipPool {
   readonly #onEvent: (event: GossipEvent) => void
   readonly #pendingJoins = new Map<number, { resolve(members: number): void; reject(reason: Error): void }>()
   #lastJoinId = 0
+  #schedule: TickSchedule | undefined
   #onLeft: (() => void) | undefined
 
   constructor(io: Io, channel: 'lan' | 'wan', gossip: Gossip, onEvent: (event: GossipEvent) => void) {
@@ -54,6 +56,11 @@ export class GossipPool {
   /** Reports the events of this agent's own join. */
   start(): void {
     this.#flush()
+  }
+
+  /** From now on, each input that gives the pool an earlier deadline asks `schedule` for a tick. */
+  reportDeadlinesTo(schedule: TickSchedule): void {
+    this.#schedule = schedule
   }
 
   tick(): void {
@@ -123,6 +130,7 @@ export class GossipPool {
 
   #flush(): void {
     const { datagrams, frames, events } = this.gossip.ready()
+    this.#schedule?.request(this.gossip.dueAt)
     for (const { to, bytes, from, ping } of datagrams) {
       this.traffic.datagramsSent += bytes.length
       this.#io.network.datagram(this.#channel, to, bytes, from)

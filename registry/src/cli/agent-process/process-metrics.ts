@@ -8,10 +8,9 @@ import type { Millis } from '../../model.ts'
 export class ProcessMetrics {
   /** How late each tick was: the delay of the event loop. */
   readonly #delay = new Tally()
-  /** In nanoseconds, as in Go. */
+  /** Pauses of the garbage collector, in nanoseconds as in Go. */
   readonly #pauses = new Tally()
   readonly #observer: PerformanceObserver
-  #tickedAt: Millis | undefined
 
   constructor() {
     this.#observer = new PerformanceObserver((list) => {
@@ -20,10 +19,9 @@ export class ProcessMetrics {
     this.#observer.observe({ entryTypes: ['gc'] })
   }
 
-  /** @param every the interval between ticks */
-  tick(now: Millis, every: Millis): void {
-    if (this.#tickedAt !== undefined) this.#delay.add(Math.max(0, now - this.#tickedAt - every))
-    this.#tickedAt = now
+  /** @param delay how late a tick was */
+  recordDelay(delay: Millis): void {
+    this.#delay.add(delay)
   }
 
   close(): void {
@@ -48,7 +46,7 @@ export class ProcessMetrics {
   }
 }
 
-/** From /proc, so on Linux only. Omits the maximum of open files if there is none. */
+/** The metrics that come from /proc, so on Linux only. Omits the maximum of open files if there is none. */
 function procMetrics(): [name: string, value: number][] {
   try {
     const number = (file: string, line: RegExp) => Number(line.exec(readFileSync(file, 'utf8'))?.[1])
@@ -63,7 +61,7 @@ function procMetrics(): [name: string, value: number][] {
   }
 }
 
-/** For `info`, with Go's names: one event loop counts as one goroutine. */
+/** Facts about the runtime for `info`, with Go's names: one event loop counts as one goroutine. */
 export function runtimeFacts(): Record<string, string> {
   return {
     arch: process.arch === 'x64' ? 'amd64' : process.arch,

@@ -12,7 +12,6 @@ import type { OwnFacts } from '../../diagnosis/own-facts.ts'
 import type { Log, LogLevel } from '../../io/io.ts'
 import { type NodeIo, openIo } from '../../io/node.ts'
 import { ProcessRunner } from '../../io/node-process-runner.ts'
-import type { Millis } from '../../model.ts'
 import { agentOptions } from '../agent-process/agent-options.ts'
 import { AgentSignals } from '../agent-process/agent-signals.ts'
 import { AgentTls } from '../agent-process/agent-tls.ts'
@@ -34,6 +33,7 @@ import { ProcessMetrics } from '../agent-process/process-metrics.ts'
 import { executeRemotely } from '../agent-process/remote-execution.ts'
 import { openNotifySocket, ServiceManager, startAgain } from '../agent-process/service-manager.ts'
 import { startTelemetry } from '../agent-process/telemetry-sinks.ts'
+import { startTickTimer } from '../agent-process/tick-timer.ts'
 import { untilOnline } from '../agent-process/until-online.ts'
 import { withTimeout } from '../agent-process/with-timeout.ts'
 import type { AgentConfig } from '../config/agent-config.ts'
@@ -41,8 +41,6 @@ import { type ConfigureResult, configure } from '../config/configure.ts'
 import { hostSystem } from '../config/host-system.ts'
 import { inProcessClients } from '../in-process-clients.ts'
 import { presentedCertificates } from '../web-page/web-page.ts'
-
-const tickInterval: Millis = 100
 
 interface OwnServices {
   facts: OwnFacts
@@ -220,14 +218,14 @@ async function run(config: AgentConfig, context: ProcessContext): Promise<Outcom
 }
 
 /**
- * A cluster that is protected from the beginning begins with one server: the others get their certificates from it. That access control
- * denies has it use the newest formats at once.
+ * A cluster that is protected from the beginning begins with one server: the others get their certificates from it. Because
+ * access control denies by default, that server uses the newest formats at once.
  */
 function foundingOptions({ acl }: AgentConfig): Pick<AgentOptions, 'bootstrapExpect' | 'acl'> {
   return { bootstrapExpect: 1, acl: { ...acl, enabled: true, defaultPolicy: 'deny' } }
 }
 
-/** Where other agents reach this one. */
+/** The addresses at which this agent listens for other agents. */
 function clusterAddresses({ server, bind, ports, listen }: AgentConfig) {
   return {
     rpc: server ? { host: bind, port: ports.server } : undefined,
@@ -247,21 +245,20 @@ function startTicking(config: AgentConfig, agent: Agent, io: NodeIo, { logger, c
   const metrics = new ProcessMetrics()
   telemetry.add(() => agent.readings())
   telemetry.add(() => metrics.readings())
-  const timer = setInterval(() => {
-    const now = io.clock.now()
-    metrics.tick(now, tickInterval)
+  const stopTimer = startTickTimer(agent.schedule, io.clock, (now, delay) => {
+    metrics.recordDelay(delay)
     agent.tick()
     telemetry.tick(now)
-  }, tickInterval)
+  })
   closers.push(async () => {
-    clearInterval(timer)
+    stopTimer()
     metrics.close()
     close()
   })
   return telemetry
 }
 
-/** What this agent knows of itself, for the page and for messages, and who sends these. */
+/** Starts backups and notifications, and collects the facts about this agent that the web page and messages show. */
 function openOwnServices(
   config: AgentConfig,
   agent: Agent,
@@ -335,7 +332,7 @@ function writePidFile(path: string, closers: ProcessContext['closers']): void {
   closers.push(async () => rmSync(path, { force: true }))
 }
 
-/** Resolved by `PUT /v1/agent/leave`. */
+/** Resolves to the exit code after `PUT /v1/agent/leave`. */
 async function agentLeft(agent: Agent): Promise<number> {
   await agent.departed
   return 0
@@ -358,7 +355,7 @@ function logOpenPorts(config: AgentConfig, ports: ListeningPorts, { acl, encrypt
   if (warning !== undefined) log('warn', 'agent', warning)
 }
 
-/** In Consul's format, which wrappers parse. */
+/** The start-up summary, in Consul's format, which wrappers parse. */
 function summary(config: AgentConfig, ports: ListeningPorts, { encrypted }: Agent): string[] {
   const { server, bootstrap, clients, advertise } = config
   const { serfLan, serfWan } = config.ports

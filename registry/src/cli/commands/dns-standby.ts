@@ -3,6 +3,7 @@ import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DnsStandby } from '../../agent/dns-standby.ts'
 import { loadIdentity } from '../../agent/security/host-identity.ts'
+import { tickInterval } from '../../agent/tick-schedule.ts'
 import { type DnsServer, dnsServer } from '../../dns/server.ts'
 import { addressText, parseAddress } from '../../io/address.ts'
 import type { Log } from '../../io/io.ts'
@@ -10,12 +11,10 @@ import { openIo } from '../../io/node.ts'
 import type { PeerTls } from '../../io/node-peer-tls.ts'
 import { credentialsOf, readIdentity } from '../../io/node-tls-credentials.ts'
 import type { RpcTlsSettings, TlsIdentity } from '../../io/tls-settings.ts'
-import type { Index, Millis } from '../../model.ts'
+import type { Index } from '../../model.ts'
 import type { Command, Invocation } from '../command.ts'
 import { durationFlag, interruptSignal, timing } from '../command-timing.ts'
 import { dnsOptionsOf } from '../config/debug-dns-options.ts'
-
-const tickInterval: Millis = 100
 
 export const dnsStandby: Command = {
   usage: 'dns-standby -listen=<address> [options]',
