@@ -50,7 +50,6 @@ import { ContainerNames } from './container-names.ts'
 import { Coordinates } from './coordinates.ts'
 import { DatacenterRouter } from './datacenters/datacenter-router.ts'
 import { Deadlines } from './deadlines.ts'
-import type { EncryptionRules } from './encryption/encrypted-channel.ts'
 import { type KeyRotation, openKeyRotation } from './encryption/key-rotation.ts'
 import { type Keyrings, openKeyrings } from './encryption/keyring-file.ts'
 import { Events } from './events/events.ts'
@@ -563,11 +562,6 @@ export class Agent implements AgentSurface {
   /** Gossip is encrypted, with a configured or a stored key. */
   get encrypted(): boolean {
     return this.#pools.channels.lan.keyring !== undefined
-  }
-
-  /** Turns on encryption of gossip, in steps (`gossip-protection.ts`). */
-  protectGossip(key: string, rules: EncryptionRules): Promise<void> {
-    return this.#pools.protection.change(key, rules)
   }
 
   /** How many members this agent knew before it was stopped; 0 for a fresh one. */
