@@ -1,4 +1,4 @@
-# The four images, one target each. Every image carries one bundled program and the Node that runs it.
+# The four images, one target each. Every image carries one bundled program (scripts/packages/parts.ts) and the Node that runs it.
 #
 #   docker compose up -d       in this folder: builds images that are missing. Docker alone is enough
 #   scripts/images.sh          builds them anew; faster where npm is installed
@@ -33,6 +33,10 @@ RUN set -e; \
       scripts/source-hash.sh >dist/sources; \
       rm -rf node_modules /tmp/npm; \
     fi; \
+    # Here and not in bundle.ts: a cache fits one version of Node. The registrator has none, since it would cost memory.
+    node --max-semi-space-size=32 compose/image/code-cache.mjs dist/registry-parts; \
+    node compose/image/code-cache.mjs dist/distributed_app-parts dist/distributed_client-parts; \
+    node --test-udp-no-try-send --version >/dev/null 2>&1 || sed -i 's/ --test-udp-no-try-send//' compose/image/registry; \
     chmod -R a+rX,go-w dist compose/image; \
     mkdir -p base/usr/local/bin base/usr/local/lib/rollcall; \
     cp compose/image/init base/usr/local/bin; \

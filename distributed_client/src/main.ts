@@ -23,7 +23,7 @@ if (parsed.options.help) {
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => process.exit(0))
 // The reader of a pipe may close it (`| head -4`); that is no error.
 process.stdout.on('error', () => process.exit(0))
-await run(parsed.options)
+void run(parsed.options)
 
 async function run(options: ReportOptions): Promise<void> {
   const client = clientOf(options)

@@ -23,15 +23,6 @@ export const programs: Record<string, string> = {
 
 const target = 'node22'
 
-// CommonJS packages use these three globals, which ES modules lack.
-const banner = [
-  "import { createRequire as __createRequire } from 'node:module'",
-  "import { fileURLToPath as __fileURLToPath } from 'node:url'",
-  'const require = __createRequire(import.meta.url)',
-  'const __filename = __fileURLToPath(import.meta.url)',
-  "const __dirname = __fileURLToPath(new URL('.', import.meta.url))",
-].join('\n')
-
 /** Replaces modules that these programs never use with empty ones. */
 const lean: Plugin = {
   name: 'lean',
@@ -84,7 +75,7 @@ const webPage: Plugin = {
 /** esbuild renames nothing in a scope that has a direct `eval`. */
 const topLevelPin = 'eval(rollcallPin)'
 
-/** A part that is all other packages', but for a few lines that import them. */
+/** Whether a part consists of third-party packages, but for a few lines that import them. */
 function isLibrary({ inputs }: Metafile['outputs'][string]): boolean {
   const bytes = { own: 0, others: 0 }
   for (const [path, { bytesInOutput }] of Object.entries(inputs)) {
@@ -93,7 +84,7 @@ function isLibrary({ inputs }: Metafile['outputs'][string]): boolean {
   return bytes.own < bytes.others / 100
 }
 
-/** Shortens names inside of functions. Those of functions, classes and methods, which stack traces have, stay as they are, except in libraries. */
+/** Shortens local names. Stack traces show the names of functions, classes and methods, so those stay, except in libraries. */
 const shortLocals: Plugin = {
   name: 'short locals',
   setup({ onEnd, initialOptions: { lineLimit = 0 } }) {
@@ -118,7 +109,6 @@ export const sourceHash = (): string => execFileSync(join(root, 'scripts/source-
 
 /** @param options entry points, output and format; by default an ES module for Node 22 */
 export function bundle(options: BuildOptions): Promise<BuildResult<{ metafile: true }>> {
-  const isModule = (options.format ?? 'esm') === 'esm'
   return build({
     absWorkingDir: root,
     bundle: true,
@@ -128,7 +118,6 @@ export function bundle(options: BuildOptions): Promise<BuildResult<{ metafile: t
     // Builds as ES modules, of which only the used parts are bundled.
     mainFields: ['module', 'main'],
     legalComments: 'eof',
-    banner: isModule ? { js: banner } : {},
     define: { ROLLCALL_SOURCE_HASH: JSON.stringify(sourceHash()) },
     // Optional native modules: not installed, and the packages work without them.
     external: ['*.node', 'cpu-features', 'supports-color'],

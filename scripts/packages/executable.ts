@@ -2,19 +2,20 @@
  * Makes a single file that needs no Node: the registry with all its commands and the registrator, inside the program `node` (a "single
  * executable application"). The same sources give the same bytes, on hosts of the same architecture.
  *
- *   node scripts/packages/executable.ts [--architecture x64|arm64] [FOLDER]     FOLDER is dist/release without a word
+ *   node scripts/packages/executable.ts [--architecture x64|arm64] [FOLDER]     FOLDER is dist/release by default
  *
  * Writes FOLDER/registry-linux-x64 and its checksum, FOLDER/registry-linux-x64.sha256 for `sha256sum -c`, and prints both paths.
  */
 import { execFile } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { parseArgs, promisify } from 'node:util'
 import { bundle, root } from './bundling.ts'
 import { withNote } from './elf-note.ts'
 import { type Architecture, nodeBinary } from './node-binary.ts'
+import { bundleParts } from './parts.ts'
 import { thirdPartyLicenses } from './third-party-licenses.ts'
 
 const architectures: readonly string[] = ['x64', 'arm64'] satisfies Architecture[]
@@ -48,35 +49,35 @@ export async function buildExecutable({
   }
 }
 
-/** The program in the form that Node looks for in itself. */
+/** registry/bin/registry explains both options. */
+const heapOption = '--max-semi-space-size=32'
+const execArgv = [heapOption, '--test-udp-no-try-send']
+
+/** The program in the form that Node looks for in itself: the loader as its script, and the parts as assets. */
 async function blob(architecture: Architecture, stage: string): Promise<Buffer> {
-  const { metafile } = await bundle({
-    entryPoints: ['scripts/packages/executable-entry.ts'],
-    outfile: join(stage, 'registry.js'),
-    format: 'cjs',
-    target: 'node24',
-    // Everything is in this one file, so `import()` becomes a call.
-    supported: { 'dynamic-import': false },
-    // Sources look for files beside them only where they are not bundled.
-    logOverride: { 'empty-import-meta': 'silent' },
-  })
+  const metafile = await bundleParts({ executable: 'scripts/packages/executable-entry.ts' }, join(stage, 'parts'))
   const node = await nodeBinary(process.arch as Architecture)
+  // With a random seed each run would order the code cache differently.
+  const run = (...words: string[]) => promisify(execFile)(node, ['--random-seed=1', ...words], { cwd: stage, env: {} })
+  // Only a Node of the same architecture can compile in advance.
+  const isCompiled = architecture === process.arch
+  if (isCompiled) await run(heapOption, join(root, 'compose/image/code-cache.mjs'), 'parts')
+  const contents = `import { getRawAsset } from 'node:sea'
+    import { runParts } from './scripts/packages/part-loader.ts'
+    runParts('executable.js', { folder: 'parts', read: (name) => Buffer.from(getRawAsset(name)), has: () => ${isCompiled} })`
+  await bundle({ stdin: { contents, resolveDir: root }, outfile: join(stage, 'registry.js'), format: 'cjs' })
+  const parts = readdirSync(join(stage, 'parts')).map((name) => [name, `parts/${name}`])
   const licenses = [join(root, 'LICENSE'), join(dirname(node), '../LICENSE')].map((path) => readFileSync(path, 'utf8'))
   writeFileSync(join(stage, 'licenses'), [...licenses, thirdPartyLicenses(metafile)].join(`\n${'-'.repeat(80)}\n\n`))
   const config = {
     main: 'registry.js',
     output: 'blob',
     disableExperimentalSEAWarning: true,
-    // Compiled in advance a command starts in half the processor time. Only a Node of the same architecture can do that.
-    useCodeCache: architecture === process.arch,
-    assets: { licenses: 'licenses' },
-    // registry/bin/registry explains them.
-    execArgv: ['--max-semi-space-size=32', '--test-udp-no-try-send'],
+    assets: { licenses: 'licenses', ...Object.fromEntries(parts) },
+    execArgv,
   }
   writeFileSync(join(stage, 'config.json'), JSON.stringify(config))
-  // By a seed of its own each run would order the code cache differently.
-  const words = ['--random-seed=1', '--experimental-sea-config', 'config.json']
-  await promisify(execFile)(node, words, { cwd: stage, env: {} })
+  await run('--experimental-sea-config', 'config.json')
   return readFileSync(join(stage, 'blob'))
 }
 

@@ -1,20 +1,20 @@
 /**
- * Starts a program of the npm package, whose commands are in `bin/`. Has to run in every Node since 12, so that one which is too old
- * for the programs is named.
+ * Starts a program of the npm package, whose commands are in `bin/`. Has to run in every Node since 12, so that it can say
+ * when Node is too old for the programs.
  */
-const { spawnSync } = require('child_process')
 const { existsSync } = require('fs')
 const { basename, join } = require('path')
 const { pathToFileURL } = require('url')
 
-/** Options of Node that the programs run with elsewhere, too: `registry/bin/registry` and `compose/image/registrator` explain them. */
-function optionsFor(name, words) {
+/** The options of Node for a program, as in a clone and in the images: `registry/bin/registry` and `compose/image/registrator` explain them. */
+function optionsFor(name, words, major) {
   if (name === 'registrator') {
     return ['--disable-sigusr1', '--max-semi-space-size=1', '--heap-growing-percent=10', '--optimize-for-size']
   }
   if (name !== 'registry' || words[0] !== 'agent') return []
   const batched = '--test-udp-no-try-send'
-  const isKnown = spawnSync(process.execPath, [batched, '--version']).status === 0
+  // Node has the option up to version 24 at least; a newer one is asked.
+  const isKnown = major <= 24 || require('child_process').spawnSync(process.execPath, [batched, '--version']).status === 0
   return ['--max-semi-space-size=32'].concat(isKnown ? [batched] : [])
 }
 
@@ -43,7 +43,7 @@ module.exports = function launch(name) {
   // A link with the name `consul` gives Consul's output.
   process.env.ROLLCALL_CALLED_AS = basename(process.argv[1])
   const words = process.argv.slice(2)
-  const options = optionsFor(name, words)
+  const options = optionsFor(name, words, major)
   if (options.length > 0 && process.execve !== undefined) {
     if (name === 'registrator') process.env.MALLOC_ARENA_MAX = '1'
     process.execve(process.execPath, [process.execPath].concat(process.execArgv, options, program, words), process.env)

@@ -8,10 +8,11 @@
 import { execFileSync } from 'node:child_process'
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { basename, dirname, join, resolve } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import zopfli from '@gfx/zopfli'
 import { bundle, programs, root } from './bundling.ts'
+import { bundleParts, writeProgram } from './parts.ts'
 import { thirdPartyLicenses } from './third-party-licenses.ts'
 
 const library = 'registry/src/cli/client-library.ts'
@@ -42,17 +43,9 @@ async function build(folder: string): Promise<void> {
   rmSync(folder, { recursive: true, force: true })
   mkdirSync(folder, { recursive: true })
   const commands = Object.keys(programs)
-  const { metafile } = await bundle({
-    entryPoints: Object.fromEntries(commands.map((name) => [`programs/${name}`, programs[name] as string])),
-    outdir: folder,
-    chunkNames: 'parts/[name]-[hash]',
-    splitting: true,
-    minifyWhitespace: true,
-    minifySyntax: true,
-    // Node prints the line that threw.
-    lineLimit: 1000,
-  })
-  numberParts(Object.keys(metafile.outputs).map((path) => resolve(root, path)))
+  const parts = join(folder, 'parts')
+  const metafile = await bundleParts(programs, parts)
+  for (const name of commands) await writeProgram(join(folder, 'programs', `${name}.js`), name, parts)
   // Readable, since people debug their programs with it. It contains no other package.
   await bundle({ entryPoints: { client: library }, outdir: folder })
   writeTypes(folder)
@@ -68,18 +61,6 @@ async function build(folder: string): Promise<void> {
     bin: 'scripts/packages/bin',
   }
   for (const [name, from] of Object.entries(copies)) cpSync(join(root, from), join(folder, name), { recursive: true })
-}
-
-/** Numbers in place of the hashes in the names of parts, which thousands of imports repeat and which do not compress. */
-function numberParts(files: readonly string[]): void {
-  const hashed = /-[A-Z0-9]{8}\.js\b/g
-  const numbers = new Map(files.flatMap((file) => file.match(hashed) ?? []).map((hash, at) => [hash, `-${at}.js`]))
-  const numbered = (text: string) => text.replace(hashed, (hash) => numbers.get(hash) ?? hash)
-  for (const file of files) {
-    const text = numbered(readFileSync(file, 'utf8'))
-    rmSync(file)
-    writeFileSync(join(dirname(file), numbered(basename(file))), text)
-  }
 }
 
 function manifest(commands: readonly string[]): object {

@@ -182,8 +182,6 @@ describe('the first process of an agent in a container', () => {
     try {
       // In place of the agent: leaves a process behind, waits until nothing is left of it, and has signals sent to process 1.
       const node = `#!${process.execPath}
-        // Asked first whether it knows an option.
-        if (process.argv.includes('--version')) process.exit()
         const { existsSync } = require('node:fs')
         const orphan = require('node:child_process').execFileSync('sh', ['-c', 'sleep 0.05 >&- & echo $!']).toString().trim()
         process.on('SIGUSR1', () => { console.log('got USR1'); process.kill(1, 'SIGTERM') })

@@ -41,6 +41,8 @@ describe('scripts/images.sh', () => {
       'package-lock.json',
       'scripts/bundle.ts',
       'scripts/packages/bundling.ts',
+      'scripts/packages/parts.ts',
+      'scripts/packages/part-loader.ts',
     ]
     for (const each of empty) writeFileSync(join(folder, each), '')
     program('scripts/node.sh', 'echo bundled')

@@ -48,7 +48,7 @@ describe('a Node that runs TypeScript without a flag', () => {
     it(`starts an agent ${knows ? 'with' : 'without'} the option for datagrams where it ${knows ? 'has' : 'lacks'} it`, () => {
       const node = join(folder, 'bin/node')
       const refusal = knows ? '' : 'case $1 in --test*) echo "bad option" >&2; exit 9 ;; esac\n'
-      writeFileSync(node, `#!/bin/sh\n${refusal}case $* in *--version) echo v24.0.0 ;; *) echo "$@" ;; esac\n`)
+      writeFileSync(node, `#!/bin/sh\n${refusal}case $* in *--version) echo v26.0.0 ;; *) echo "$@" ;; esac\n`)
       chmodSync(node, 0o755)
       const { stdout, stderr } = spawnSync(join(folder, 'registry/bin/registry'), ['agent'], {
         env: { ...process.env, PATH: `${folder}/bin:/usr/bin:/bin` },

@@ -19,16 +19,16 @@ import { HostNameservers } from './host-nameservers.ts'
 import { connectionWay, PacketForwarding } from './packet-forwarding.ts'
 import { tellAgent } from './tell-agent.ts'
 
-/** In the volume that the registry has, too. */
+/** The copy of resolv.conf, in the volume that the registry has, too. */
 const resolvFile = '/host-dns/resolv.conf'
 const { STARTER_INTERVAL = '5', HOST_ROOT, DNS_BIND = '', AGENT_URL = '' } = process.env
 const every = Number(STARTER_INTERVAL) * 1000
 const say = (words: string): void => console.log(`starter: ${words}`)
 for (const signal of ['SIGTERM', 'SIGINT']) process.on(signal, () => process.exit(0))
 
-if (HOST_ROOT !== undefined) {
-  const nameservers = new HostNameservers({ root: HOST_ROOT, copy: resolvFile, own: DNS_BIND, say })
-  // First, so that the registry never finds servers without the way to them.
+async function relayNameservers(root: string): Promise<void> {
+  const nameservers = new HostNameservers({ root, copy: resolvFile, own: DNS_BIND, say })
+  // The relay starts first, so that the registry never finds servers without the way to them.
   await dnsRelay(relayOf(resolvFile), (address) => nameservers.has(address)).catch((error: Error) =>
     say(`the registry has to ask name servers itself: ${error.message}`),
   )
@@ -36,7 +36,7 @@ if (HOST_ROOT !== undefined) {
   setInterval(() => nameservers.update(), every)
 }
 
-if (AGENT_URL !== '') {
+function watchForwarding(): void {
   const forwarding = new PacketForwarding({
     setting: () => readFile('/proc/sys/net/ipv4/ip_forward', 'utf8'),
     way: () => connectionWay(DNS_BIND, 53),
@@ -50,11 +50,7 @@ if (AGENT_URL !== '') {
   setTimeout(look, every)
 }
 
-const socketPath = process.argv.slice(2).find((path) => statSync(path, { throwIfNoEntry: false })?.isSocket())
-if (socketPath === undefined) {
-  say(`none of ${process.argv.slice(2).join(', ')} is a socket; containers that Docker gives up stay off`)
-  setInterval(() => {}, 2 ** 31 - 1)
-} else {
+async function startFailedContainers(socketPath: string): Promise<never> {
   const containers = new FailedContainers(socketPath, say)
   for (let said = ''; ; await pause(every)) {
     const failure = await containers.start().then(
@@ -69,3 +65,14 @@ if (socketPath === undefined) {
     if (failure?.code === 'ECONNREFUSED') process.exit(1)
   }
 }
+
+async function main(): Promise<void> {
+  if (HOST_ROOT !== undefined) await relayNameservers(HOST_ROOT)
+  if (AGENT_URL !== '') watchForwarding()
+  const socketPath = process.argv.slice(2).find((path) => statSync(path, { throwIfNoEntry: false })?.isSocket())
+  if (socketPath !== undefined) return startFailedContainers(socketPath)
+  say(`none of ${process.argv.slice(2).join(', ')} is a socket; containers that Docker gives up stay off`)
+  setInterval(() => {}, 2 ** 31 - 1)
+}
+
+void main()

@@ -2,7 +2,6 @@
 /** The command line, called `registry` or `consul`, as a process. [door] */
 import { once } from 'node:events'
 import { fstatSync } from 'node:fs'
-import { readFile } from 'node:fs/promises'
 import { buffer } from 'node:stream/consumers'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { isatty } from 'node:tty'
@@ -15,6 +14,7 @@ import type { Terminal } from './progress.ts'
 process.on('SIGUSR1', () => {})
 
 async function read(path: string): Promise<Uint8Array> {
+  const { readFile } = await import('node:fs/promises')
   try {
     return path === '-' ? await buffer(process.stdin) : await readFile(path)
   } catch (error) {
@@ -37,19 +37,19 @@ async function ask(question: string): Promise<string> {
 }
 
 /**
- * Timers that run `docker exec -t` or `ssh -tt` have a terminal too, but one without a width. Does not touch `process.stdin`:
- * that would make a pipe non-blocking, also for the other programs that read it.
+ * Whether a person can answer a question. Timers that run `docker exec -t` or `ssh -tt` have a terminal too, but without a width.
+ * Does not touch `process.stdin`: that would make a pipe non-blocking, also for the other programs that read it.
  */
 const isInteractive = (): boolean => isatty(0) && process.stderr.columns > 0
 
-/** Undefined for what cannot write a line again: a file, a pipe, a terminal without a width or without control characters. */
+/** Undefined where a line cannot be overwritten: a file, a pipe, a terminal without width or control characters. */
 function errorTerminal(): Terminal | undefined {
   const { stderr } = process
   if (!(stderr.columns > 0) || process.env.TERM === 'dumb') return undefined
   return { columns: () => stderr.columns, write: (text) => stderr.write(text) }
 }
 
-/** Does not read: the input may be for others, as in `while read key; do registry kv put "$key"; done <keys`. */
+/** Whether standard input has data. Reads none, since it may be for others, as in `while read key; do registry kv put "$key"; done <keys`. */
 function hasInput(): boolean {
   try {
     const input = fstatSync(0)
@@ -59,7 +59,7 @@ function hasInput(): boolean {
   }
 }
 
-/** A function, since a program in one file is a CommonJS module, which has no `await` at its top level. */
+/** A function, since a bundled program has no `await` at its top level. */
 async function main(): Promise<void> {
   const words = process.argv.slice(2)
   const isAgent = words[0] === 'agent'

@@ -2,7 +2,9 @@
 
 /** `1 instance`, `3 instances`. */
 export function count(number: number, one: string, many = `${one}s`): string {
-  return `${number.toLocaleString('en-US')} ${number === 1 ? one : many}`
+  // The first `toLocaleString` of a process takes 10 ms and 8 MB.
+  const digits = Number.isInteger(number) && Math.abs(number) < 1000 ? number : number.toLocaleString('en-US')
+  return `${digits} ${number === 1 ? one : many}`
 }
 
 /** `the only server answers`, `both servers answer`, `all 3 servers answer`. */

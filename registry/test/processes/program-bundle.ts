@@ -1,8 +1,9 @@
 /** `node program-bundle.ts FOLDER` makes the program for `program.ts`. Only one such process may run at a time. */
-import { spawnSync } from 'node:child_process'
+import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { bundle } from '../../../scripts/packages/bundling.ts'
+import { programs, root } from '../../../scripts/packages/bundling.ts'
+import { bundleParts, writeProgram } from '../../../scripts/packages/parts.ts'
 
 const folder = process.argv[2]!
 const unfinished = `${folder}.unfinished`
@@ -15,18 +16,16 @@ if (!existsSync(folder)) {
     if (name !== 'lock' && Date.now() - statSync(other).mtimeMs > day) rmSync(other, { recursive: true })
   }
   rmSync(unfinished, { recursive: true, force: true })
-  await bundle({
-    entryPoints: { registry: 'registry/src/cli/main.ts' },
-    outdir: unfinished,
-    outExtension: { '.js': '.mjs' },
-    splitting: true,
-  })
+  const parts = join(unfinished, 'parts')
+  await bundleParts({ registry: programs.registry! }, parts, {})
+  await writeProgram(join(unfinished, 'registry.mjs'), 'registry', parts)
+  execFileSync(process.execPath, ['--max-semi-space-size=32', join(root, 'compose/image/code-cache.mjs'), parts])
   // As registry/bin/registry, which explains the options, but without a search for Node.
   const batched = '--test-udp-no-try-send'
   const knowsBatched = spawnSync(process.execPath, [batched, '--version']).status === 0
   const launcher = `#!/bin/sh
 self=$(readlink -f "$0")
-export ROLLCALL_CALLED_AS="\${0##*/}" NODE_COMPILE_CACHE="\${self%/*}/compiled"
+export ROLLCALL_CALLED_AS="\${0##*/}"
 exec node --max-semi-space-size=32 ${knowsBatched ? batched : ''} "$self.mjs" "$@"
 `
   writeFileSync(join(unfinished, 'registry'), launcher, { mode: 0o755 })

@@ -1,5 +1,5 @@
 /**
- * The program that tests start: these sources in one bundle, as packages and images have them, since that starts in 0.6 of
+ * The program that tests start: these sources bundled as the images have them, since that starts in a fraction of
  * the processor time. The first process that needs it makes it, for each state of the sources anew.
  */
 import { execFileSync } from 'node:child_process'

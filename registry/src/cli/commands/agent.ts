@@ -207,6 +207,7 @@ async function run(config: AgentConfig, context: ProcessContext): Promise<Outcom
   for (const warning of config.warnings) log('warn', 'agent', warning)
   for (const note of config.notes) log('info', 'agent', note)
   logOpenPorts(effective, ports, agent, log)
+  hastenElection(config, agent)
   const outcomes = [
     stopped,
     ...retryJoins(config, agent, log),
@@ -321,6 +322,13 @@ function openWatches(
     agent.events.onExecution((event) => void executeRemotely(event, options))
   }
   return watches
+}
+
+/** Saves a server that knows of no other the wait for two ticks: one begins its cluster, and at the next it elects itself. */
+function hastenElection({ bootstrap, retryJoin, retryJoinWan }: AgentConfig, agent: Agent): void {
+  if (!bootstrap || retryJoin.length + retryJoinWan.length + agent.formerMemberCount > 0) return
+  agent.tick()
+  setImmediate(() => agent.tick())
 }
 
 function writePidFile(path: string, closers: ProcessContext['closers']): void {

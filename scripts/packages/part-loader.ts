@@ -1,0 +1,47 @@
+/**
+ * Runs a program that `parts.ts` has bundled, and is itself the first file of that program. Node's loader of ES modules takes longer for
+ * the thirty parts of a command than the command takes for its work, and its compile cache belongs to one user.
+ */
+const { Script } = process.getBuiltinModule('node:vm')
+
+/** The files of a program. */
+interface PartFiles {
+  /** Stack traces show this path. */
+  folder: string
+  read(name: string): Buffer
+  has(name: string): boolean
+}
+
+/** Uses the code cache `PART.cache` where there is one. V8 ignores the cache of another version, or of other options. */
+export function runParts(first: string, { folder, read, has }: PartFiles): void {
+  const loaded = new Map<string, unknown>()
+  function load(path: string): unknown {
+    if (!path.startsWith('./')) return builtIn(path)
+    const name = path.slice(2)
+    if (!loaded.has(name)) {
+      const cachedData = has(`${name}.cache`) ? read(`${name}.cache`) : undefined
+      const script = new Script(read(name).toString(), { filename: `${folder}/${name}`, cachedData })
+      const module = { exports: Object.defineProperty({}, '__esModule', { value: true }) }
+      // Getters, since an export is a variable that may change.
+      script.runInThisContext()(load, module, folder, (getters: Record<string, () => unknown>) => {
+        for (const key in getters) Object.defineProperty(module.exports, key, { get: getters[key]!, enumerable: true })
+      })
+      loaded.set(name, module.exports)
+    }
+    return loaded.get(name)
+  }
+  load(`./${first}`)
+}
+
+export function runFolder(first: string, folder: string): void {
+  const { existsSync, readFileSync } = process.getBuiltinModule('node:fs')
+  const read = (name: string) => readFileSync(`${folder}/${name}`)
+  runParts(first, { folder, read, has: (name) => existsSync(`${folder}/${name}`) })
+}
+
+/** Packages try optional modules, and catch the error. */
+function builtIn(name: string): unknown {
+  const module = process.getBuiltinModule(name)
+  if (module === undefined) throw new Error(`Cannot find module '${name}'`)
+  return module
+}

@@ -1,0 +1,73 @@
+/**
+ * Bundles programs in parts that start fast. esbuild splits them where they load modules on demand; each part then becomes a script
+ * with one function, which `part-loader.ts` calls. `compose/image/code-cache.mjs` compiles such scripts in advance.
+ *
+ * So a bundled source has no `await` at its top level, and no use for `import.meta`.
+ */
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { basename, dirname, join, relative, resolve } from 'node:path'
+import { type BuildOptions, type Metafile, transform } from 'esbuild'
+import { bundle, root } from './bundling.ts'
+
+/** Minified, but with lines, since Node prints the line that threw. */
+export const compact = { minifySyntax: true, minifyWhitespace: true, lineLimit: 1000 } as const
+
+type PartOptions = Pick<BuildOptions, 'minifySyntax' | 'minifyWhitespace' | 'lineLimit'>
+
+/**
+ * Replaces the content of the folder. The first part of each program is `NAME.js`.
+ * @param entryPoints source file by the name of the program
+ */
+export async function bundleParts(
+  entryPoints: Record<string, string>,
+  folder: string,
+  options: PartOptions = compact,
+): Promise<Metafile> {
+  rmSync(folder, { recursive: true, force: true })
+  const { metafile } = await bundle({ entryPoints, outdir: folder, splitting: true, ...options })
+  const files = Object.keys(metafile.outputs).map((path) => resolve(root, path))
+  const numbered = partNumbers(files)
+  const convert = async (file: string) => {
+    const script = await asScript(numbered(readFileSync(file, 'utf8')), file, options)
+    rmSync(file)
+    writeFileSync(join(folder, numbered(basename(file))), script)
+  }
+  await Promise.all(files.map(convert))
+  return metafile
+}
+
+/** Writes the ES module that Node is given, which runs the program of this name from the folder of its parts. */
+export async function writeProgram(file: string, name: string, folder: string): Promise<void> {
+  mkdirSync(dirname(file), { recursive: true })
+  const contents = `import { runFolder } from './scripts/packages/part-loader.ts'
+    const { join } = process.getBuiltinModule('node:path')
+    runFolder('${name}.js', join(import.meta.dirname, '${relative(dirname(file), folder)}'))`
+  await bundle({ stdin: { contents, resolveDir: root }, outfile: file })
+}
+
+/** Puts numbers in place of the hashes in the names of parts, which thousands of imports repeat and which do not compress. */
+function partNumbers(files: readonly string[]): (text: string) => string {
+  const hashed = /(?:\bchunk)?-[A-Z0-9]{8}\.js\b/g
+  const hashes = files.flatMap((file) => basename(file).match(hashed) ?? [])
+  const numbers = new Map(hashes.map((hash, at) => [hash, `${hash.startsWith('-') ? '-' : ''}${at}.js`]))
+  return (text) => text.replace(hashed, (hash) => numbers.get(hash) ?? hash)
+}
+
+/** The statement with which esbuild ends a module: `export { a, b as c }`. */
+const exportList = /\bexport\s*\{([\w$,\s]+)\}(?![\s\S]*\bexport\s*\{)/
+
+async function asScript(module: string, sourcefile: string, options: PartOptions): Promise<string> {
+  // esbuild's own conversion of exports has a getter that V8 cannot inline, and repeats its helpers in each part.
+  const source = module.replace(/^#!.*/, '').replace(exportList, (_, list: string) => {
+    const names = list.split(',').map((each) => each.trim().split(/\s+as\s+/))
+    return `$export({${names.map(([local, name = local]) => `${name}:()=>${local}`)}})`
+  })
+  const { code } = await transform(source, {
+    ...options,
+    sourcefile,
+    format: 'cjs',
+    legalComments: 'inline',
+    supported: { 'dynamic-import': false },
+  })
+  return `(function(require,module,__dirname,$export){"use strict";${code}\n})\n`
+}
