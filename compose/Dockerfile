@@ -86,7 +86,7 @@ COPY --from=programs /rollcall/dist/starter.mjs /rollcall/dist/registrator.mjs /
 COPY --from=programs /rollcall/dist/registrator-parts /usr/local/lib/rollcall/registrator-parts
 USER 10001:10001
 STOPSIGNAL SIGTERM
-HEALTHCHECK --interval=30s --timeout=25s --start-period=60s --retries=2 CMD ["/usr/local/bin/registrator", "ready"]
+HEALTHCHECK --interval=30s --timeout=25s --start-period=60s --retries=2 CMD ["/usr/local/bin/registrator", "healthcheck"]
 ENTRYPOINT ["/usr/local/bin/registrator"]
 
 # rollcall/distributed_app: the demo's application, one master and two workers on 2001 and 2002.

@@ -2,6 +2,9 @@
  * The last known state of an engine's containers, and of the swarm services they are tasks of. An event or a difference in the
  * container list only marks a container as dirty; `refresh` inspects the dirty ones, and all of them after a lost event stream.
  * Losing the engine forgets nothing.
+ *
+ * The list costs the engine more with each container. An engine loses events when there are many, and in the moment of subscribing, so a
+ * quiet one is asked less often.
  */
 
 import type { Millis } from 'registry/model'
@@ -24,6 +27,7 @@ interface WatchOptions {
   engine: Engine
   log: Log
   metrics: Metrics
+  clock: () => Millis
   /** Keep the whole inspect response of each container, which takes ten times the memory of the rest. */
   keepInspected: boolean
   /** Called when a `refresh` may find something new; undefined: does not subscribe to events. */
@@ -34,6 +38,11 @@ interface WatchOptions {
 /** Undefined: this engine is no manager of the swarm and cannot inspect its services. */
 type Service = SwarmService | undefined | InspectError
 
+/** An engine is quiet after this time without an event. */
+const quietAfter: Millis = 10_000
+/** Pauses between two requests to a quiet engine. The ping finds a dead connection, which may never report its end. */
+const quietPauses = { ping: 8_000, list: 60_000 }
+
 export class ContainerWatch {
   readonly #options: WatchOptions
   readonly #inspections: Inspections
@@ -43,7 +52,7 @@ export class ContainerWatch {
   readonly #ends = new Map<string, 'stopped' | 'alone'>()
   #subscription: Subscription | undefined
   #identity: { id: string; name: string } | undefined
-  /** As of the last connection. */
+  /** The engine's settings at the last connection. */
   setUp = usualSetUp
   /** The event stream has ended or a connection failed, and the engine has not answered since. A slow engine does not count. */
   isDisconnected = false
@@ -55,7 +64,10 @@ export class ContainerWatch {
   #services = new Map<string, Service>()
   #needsFullScan = true
   #dirty = new Set<string>()
-  #now: Millis = 0
+  #listedAt: Millis = 0
+  #askedAt: Millis = 0
+  /** Time of the last event, connection or late inspection. */
+  #activeAt: Millis = 0
 
   constructor(options: WatchOptions) {
     this.#options = options
@@ -65,7 +77,13 @@ export class ContainerWatch {
       const { inspected: _, ...rest } = container
       return rest
     }
-    this.#inspections = new Inspections(inspect, () => options.onChange?.())
+    this.#inspections = new Inspections(inspect, () => this.#noteActivity())
+  }
+
+  /** The event stream is open and has been silent for a while, and nothing is left to inspect. */
+  get isQuiet(): boolean {
+    const isCurrent = this.#subscription !== undefined && !this.#needsFullScan && this.#dirty.size === 0
+    return isCurrent && this.#options.clock() - this.#activeAt >= quietAfter
   }
 
   /** Undefined until the first `refresh`. */
@@ -132,7 +150,6 @@ export class ContainerWatch {
   }
 
   tick(now: Millis): void {
-    this.#now = now
     this.#inspections.tick(now)
     if (this.#stopping.expire(now)) this.#options.onChange?.()
   }
@@ -144,7 +161,14 @@ export class ContainerWatch {
 
   /** @throws Error when the engine does not answer; the next call subscribes and inspects everything again */
   async refresh(): Promise<void> {
+    const now = this.#options.clock()
+    // An engine that never sent an event may be unable to, like Podman without a log of events.
+    const isKnown = this.isQuiet && this.#options.metrics.events > 0 && now - this.#listedAt < quietPauses.list
+    if (isKnown && now - this.#askedAt < quietPauses.ping) return
+    this.#askedAt = now
     try {
+      if (isKnown) return await this.#options.engine.ping()
+      this.#listedAt = now
       // Subscribe before listing, so that no change is missed in between.
       if (this.#subscription === undefined) await this.#connect()
       const all = this.#needsFullScan || this.#containers === undefined
@@ -163,9 +187,15 @@ export class ContainerWatch {
     }
   }
 
+  #noteActivity(): void {
+    this.#activeAt = this.#options.clock()
+    this.#options.onChange?.()
+  }
+
   async #connect(): Promise<void> {
-    const { engine, log, onChange } = this.#options
-    if (onChange !== undefined) await this.#subscribe(onChange)
+    const { engine, log, clock, onChange } = this.#options
+    if (onChange !== undefined) await this.#subscribe()
+    this.#activeAt = clock()
     this.#needsFullScan = true
     const identity = await engine.identity()
     if (this.#identity?.id !== identity.id) log('info', `watching engine ${identity.id} of ${identity.name}`)
@@ -174,8 +204,8 @@ export class ContainerWatch {
     this.#identity = identity
   }
 
-  async #subscribe(onChange: () => void): Promise<void> {
-    const { engine, log, metrics } = this.#options
+  async #subscribe(): Promise<void> {
+    const { engine, log, metrics, clock } = this.#options
     this.#ends.clear()
     this.#subscription = await engine.subscribe(
       (id, signal, exitCode, isStop) => {
@@ -184,11 +214,11 @@ export class ContainerWatch {
         if (known === undefined || this.#dirty.has(id) || this.#inspections.isPending(id)) this.#dirty.add(id)
         // After a signal or an exit the engine delays its inspect response until the container has ended or is cleaned up.
         else if (signal === undefined && exitCode === undefined) this.#dirty.add(id)
-        if (known !== undefined && signal !== undefined) this.#stopping.recordSignal(known, signal, this.#now)
+        if (known !== undefined && signal !== undefined) this.#stopping.recordSignal(known, signal, clock())
         if (known !== undefined && exitCode !== undefined) this.#ended.add(known, exitCode)
         if (isStop === true) this.#ends.set(id, 'stopped')
         else if (exitCode !== undefined) this.#ends.set(id, known && this.#stopping.has(known) ? 'stopped' : 'alone')
-        onChange()
+        this.#noteActivity()
       },
       (reason) => {
         metrics.streamEnds++
@@ -196,7 +226,7 @@ export class ContainerWatch {
         this.#subscription = undefined
         this.isDisconnected = true
         this.#options.onStreamEnd?.()
-        onChange()
+        this.#noteActivity()
       },
     )
   }

@@ -72,6 +72,14 @@ export function dockerEngine(host: string | undefined, deadline: Millis = callDe
         ...(info?.ServerVersion !== undefined && { release: Number.parseInt(info.ServerVersion, 10) }),
       }
     },
+    async ping() {
+      await inTime((abortSignal) => docker.ping({ abortSignal } as never) as unknown as Promise<unknown>).catch(
+        (error) => {
+          // A proxy may refuse this path.
+          if (statusOf(error) !== 403 && statusOf(error) !== 404) throw error
+        },
+      )
+    },
     async list() {
       const containers = await inTime((abortSignal) => docker.listContainers({ all: true, abortSignal }))
       return new Map(containers.map((container) => [container.Id, summaryOf(container)]))

@@ -10,6 +10,8 @@ export interface Engine {
   identity(): Promise<{ id: string; name: string }>
   /** How the engine is set up. Never rejects: an engine that does not tell has Docker's defaults. */
   setUp(): Promise<EngineSetUp>
+  /** The cheapest request: it shows only that the engine answers. */
+  ping(): Promise<void>
   /** All containers by id, including stopped ones. */
   list(): Promise<Map<string, ContainerSummary>>
   /** Undefined: the container does not exist any more. @throws InspectError */

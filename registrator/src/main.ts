@@ -1,9 +1,9 @@
 #!/usr/bin/env node
 /** The process: reads options, connects engines, clock and registry, runs the chosen command, and ends on signals. */
-import { readFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { hostname } from 'node:os'
+import { hostname, uptime } from 'node:os'
 import { basename } from 'node:path'
 import type { Client } from 'registry/client'
 import { asProgram, connect } from 'registry/connection'
@@ -31,6 +31,10 @@ import { StaleSocketTimer } from './stale-socket.ts'
 
 /** `/readyz` fails when engine or registry has not answered for this long. */
 const readyWithin: Millis = 30_000
+/** The image's health check trusts an answer of engine and registry for this long. */
+const healthyWithin: Millis = 15_000
+/** Pauses between two ticks. An idle one is a little more than a second, so that three of them never fall short of 3 s. */
+const tickPauses = { busy: 50, idle: 1_005 }
 const pageWithin: Millis = 10_000
 const answerWithin: Millis = 5_000
 /** A Docker that stops signals all its containers within this time. The agent waits longer. */
@@ -122,9 +126,33 @@ function runSocketProxy({ host, port }: { host: string; port: number }): void {
     log('error', `cannot listen at ${host}:${port}: ${error.message}`)
     process.exit(1)
   })
+  let answeredAt = Number.NEGATIVE_INFINITY
+  server.on('request', (_, response) =>
+    response.on('finish', () => {
+      if (response.statusCode === 200) answeredAt = performance.now()
+    }),
+  )
+  keepHealthFile(() => answeredAt)
   server.listen(port, host, () => log('info', `shows the containers of ${socket} at ${host}:${port}`))
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => process.exit(0))
   exitWhenSocketIsStale([socket], log)
+}
+
+/**
+ * For the health check in compose/image/registrator: writes until which uptime of the host, in seconds, this process is healthy. Without a
+ * valid file that check runs `registrator ready`.
+ */
+function keepHealthFile(answeredAt: () => Millis): void {
+  const file = process.env.REGISTRATOR_HEALTH_FILE
+  if (!file) return
+  setInterval(() => {
+    const left = answeredAt() + healthyWithin - performance.now()
+    try {
+      if (left > 0) writeFileSync(file, `${Math.floor(uptime() + left / 1000)}\n`)
+    } catch {
+      // The check does without.
+    }
+  }, 4_000)
 }
 
 /** Leaves all services registered, for the next start of the container. */
@@ -138,7 +166,7 @@ function exitWhenSocketIsStale(sockets: readonly string[], log: Log): void {
         `Docker has another socket than the one that is mounted at ${socket}: ending, to be started again with it`,
       )
       process.exit(1)
-    }, 1000)
+    }, 3_000)
   }
 }
 
@@ -168,12 +196,25 @@ function syncOptionsOf(options: CommandLineOptions, client: Client, log: Log): {
   }))
 }
 
-function registratorsOf(
+/** One for each engine. They run from now on. */
+function startRegistrators(
   options: CommandLineOptions,
   client: Client,
   log: Log,
 ): { name: string; registrator: Registrator }[] {
-  return syncOptionsOf(options, client, log).map(({ name, sync }) => ({
+  let pause = tickPauses.busy
+  let timer = setInterval(tick, pause)
+  function tickEvery(wanted: Millis): void {
+    if (wanted === pause) return
+    pause = wanted
+    clearInterval(timer)
+    timer = setInterval(tick, pause)
+  }
+  function tick(): void {
+    for (const { registrator } of registrators) registrator.tick(performance.now())
+    tickEvery(tickPauses[registrators.every(({ registrator }) => registrator.isIdle) ? 'idle' : 'busy'])
+  }
+  const registrators = syncOptionsOf(options, client, log).map(({ name, sync }) => ({
     name,
     registrator: new Registrator({
       ...sync,
@@ -181,9 +222,13 @@ function registratorsOf(
       resync: options.resync,
       ttlRefresh: options.ttlRefresh,
       random: { fraction: Math.random },
+      onActivity: () => tickEvery(tickPauses.busy),
     }),
   }))
+  return registrators
 }
+
+const answeredAt = ({ metrics }: Registrator): Millis => metrics.answeredAt ?? Number.NEGATIVE_INFINITY
 
 /** @param host like DOCKER_HOST */
 function isSocket(host: string | undefined): boolean {
@@ -255,7 +300,7 @@ async function run(options: CommandLineOptions): Promise<void> {
   const log = logOf(options)
   const client = clientOf(options)
   let stopping = false
-  let registrators: ReturnType<typeof registratorsOf> = []
+  let registrators: ReturnType<typeof startRegistrators> = []
   const stop = async () => {
     if (stopping) return
     stopping = true
@@ -289,16 +334,14 @@ async function run(options: CommandLineOptions): Promise<void> {
   if (!isThere) process.exit(1)
   if (stopping) return
   if (options.once) process.exit(await runOnce(options, client, log))
-  registrators = registratorsOf(options, client, log)
+  registrators = startRegistrators(options, client, log)
   const hosts = options.engines.map(({ host }) => host ?? process.env.DOCKER_HOST)
   exitWhenSocketIsStale(hosts.filter(isSocket).map(socketOf), log)
-  setInterval(() => {
-    for (const { registrator } of registrators) registrator.tick(performance.now())
-  }, 50)
-  const engines = registrators.map(({ name, registrator: { metrics } }, at) => ({
+  keepHealthFile(() => Math.min(...registrators.map(({ registrator }) => answeredAt(registrator))))
+  const engines = registrators.map(({ name, registrator }, at) => ({
     name,
     engine: dockerEngine(hosts[at]),
-    isInSync: () => performance.now() - (metrics.answeredAt ?? Number.NEGATIVE_INFINITY) < answerWithin,
+    isInSync: () => performance.now() - answeredAt(registrator) < answerWithin,
   }))
   if (!options.dryRun) void watchHost(client, engines, process.env.REGISTRATOR_DNS ?? '')
 }
@@ -320,16 +363,15 @@ async function runOnce(options: CommandLineOptions, client: Client, log: Log): P
 /** Serves `/healthz` (the process runs), `/readyz` (engines and registry answered within 30 s) and `/metrics`. */
 function serveStatus(
   place: { host: string; port: number },
-  registrators: () => ReturnType<typeof registratorsOf>,
+  registrators: () => ReturnType<typeof startRegistrators>,
   log: Log,
 ): void {
-  const isReady = ({ registrator }: { registrator: Registrator }) =>
-    performance.now() - (registrator.metrics.answeredAt ?? Number.NEGATIVE_INFINITY) < readyWithin
   const pages: Record<string, () => { status: number; type?: string; text: string }> = {
     '/healthz': () => ({ status: 200, text: 'ok\n' }),
     '/readyz': () => {
       const all = registrators()
-      const ready = all.length > 0 && all.every(isReady)
+      const ready =
+        all.length > 0 && all.every(({ registrator }) => performance.now() - answeredAt(registrator) < readyWithin)
       const text = ready ? 'ok\n' : 'Docker or the registry does not answer; see the log\n'
       return { status: ready ? 200 : 503, text }
     },

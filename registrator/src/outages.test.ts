@@ -155,6 +155,34 @@ describe('Registrator when others do not answer', () => {
     assert.deepEqual(bench.registered, ['host1:redis.0:6379 cache 10.0.77.22:10000'])
   })
 
+  it('lists the containers of a quiet engine less often, and is idle until the next event', async () => {
+    let activities = 0
+    const bench = new Bench({ onActivity: () => activities++ })
+    await bench.pass(18_000)
+    assert.equal(bench.engine.lists >= 6, true, 'an engine that never sent an event is not trusted')
+    bench.engine.run('redis.0', 10_000)
+    await bench.pass(9_000)
+    assert.equal(bench.registrator.isIdle, false)
+    await bench.pass(3_000)
+    const { lists } = bench.engine
+    await bench.pass(120_000)
+    assert.deepEqual([bench.registrator.isIdle, bench.engine.lists - lists], [true, 2])
+    bench.agent.loseState()
+    await bench.pass(3_100)
+    assert.deepEqual(bench.registered, [redis0])
+    activities = 0
+    bench.engine.run('redis.1', 10_001)
+    assert.deepEqual([bench.registrator.isIdle, activities], [false, 1])
+    await bench.pass(12_000)
+    bench.engine.goSilent()
+    bench.engine.end('redis.1')
+    await bench.pass(60_100)
+    assert.deepEqual(bench.registered, [redis0])
+    bench.engine.down = true
+    await bench.pass(9_100)
+    assert.match(bench.lines.at(-1) ?? '', /^error: trying again: Docker/)
+  })
+
   it('a container of which Docker does not tell keeps what it has, and holds up nobody; it is said, with its name', async () => {
     const agent = new AgentDouble()
     const first = new Bench({ agent })

@@ -28,6 +28,8 @@ export interface RegistratorOptions extends SyncOptions {
   resync: Millis
   ttlRefresh: Millis
   random: ReconcilerOptions['random']
+  /** Called when `isIdle` may have ended. */
+  onActivity?: () => void
 }
 
 /** Permissions in Consul's notation. */
@@ -79,6 +81,12 @@ export class Registrator {
     })
   }
 
+  /** Nothing is under way, so one `tick` in a second is enough. */
+  get isIdle(): boolean {
+    const isWaiting = this.#failure !== undefined || this.#sync.awaitsNaming
+    return this.#sync.isQuiet && !isWaiting && this.#options.rules.ttl === 0
+  }
+
   tick(now: Millis): void {
     const { resync, rules } = this.#options
     this.#now = now
@@ -118,13 +126,14 @@ export class Registrator {
     if (deregister) await this.#sync.deregisterAll()
   }
 
-  /** Of the last reconciliation; undefined before the first. */
+  /** Result of the last reconciliation; undefined before the first. */
   get lastResult(): SyncResult | undefined {
     return this.#sync.lastResult
   }
 
   /** Does not wait for the next tick: DNS clients notice each millisecond after a container has started or ended. */
   #reconcileNow(): void {
+    this.#options.onActivity?.()
     this.#reconciler.wake()
     // Events that arrive together share one reconciliation.
     queueMicrotask(() => this.#reconciler.tick(this.#options.clock()))

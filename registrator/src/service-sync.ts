@@ -114,14 +114,14 @@ export class ServiceSync {
 
   /** @param onChange called when another `run` is due; undefined: there is one `run` only, without events, which waits for pages */
   constructor(options: SyncOptions, metrics: Metrics, onChange?: () => void) {
-    const { engine, rules, fetchPage, log } = options
+    const { engine, rules, fetchPage, log, clock } = options
     this.#options = options
     this.#metrics = metrics
     this.#onChange = onChange
     // At once: where systemd holds Docker's socket, the next request waits until Docker is back, and its containers with it.
     const onStreamEnd = () => void (this.#hasEngineStopped && this.#withdraw().catch(() => {}))
     const keepInspected = hasTemplates(rules.tags)
-    this.#watch = new ContainerWatch({ engine, log, metrics, keepInspected, onChange, onStreamEnd })
+    this.#watch = new ContainerWatch({ engine, log, metrics, clock, keepInspected, onChange, onStreamEnd })
     this.#names = new NameLookup(options.client)
     this.#notices = new ContainerNotices(options.client, options)
     this.#pages = new PageCache(fetchPage, (url, error) => log('warn', `no page at ${url} for -tags: ${error.message}`))
@@ -129,6 +129,11 @@ export class ServiceSync {
 
   tick(now: number): void {
     this.#watch.tick(now)
+  }
+
+  /** The engine has had no events for a while. */
+  get isQuiet(): boolean {
+    return this.#watch.isQuiet
   }
 
   /** The next run inspects every container, and fetches again the pages that failed. */

@@ -24,6 +24,7 @@ class EngineDouble implements Engine {
   held = new Map<string, Promise<void>>()
   inspected: string[] = []
   subscriptions = 0
+  lists = 0
   id = 'ENGINE'
   #listener: { onChange: OnEngineEvent; onEnd: (reason: Error) => void } | undefined
 
@@ -38,8 +39,13 @@ class EngineDouble implements Engine {
     return { ...usualSetUp, keepsContainers: this.keepsContainers }
   }
 
+  async ping() {
+    this.#answer()
+  }
+
   async list() {
     this.#answer()
+    this.lists++
     const listed = [...this.containers].map(
       ([id, { name, state }]) => [id, { name, fingerprint: JSON.stringify(state) }] as const,
     )

@@ -1,10 +1,10 @@
 /** The program as its user starts it, between a Docker daemon and an agent that are doubles of the real ones. */
 import assert from 'node:assert/strict'
-import { spawn } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { execFileSync, spawn } from 'node:child_process'
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer as createSecureServer } from 'node:https'
 import { createServer } from 'node:net'
-import { tmpdir } from 'node:os'
+import { tmpdir, uptime } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { type ServerType, serve } from '@hono/node-server'
@@ -138,6 +138,29 @@ describe('the registrator as a process', () => {
     registrator.child.kill('SIGTERM')
     await registrator.ended
     await later.stop()
+  })
+
+  it("spares the image's health check the start of Node while engine and registry answer", async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'rollcall-health-'))
+    const env = { REGISTRATOR_HEALTH_FILE: join(folder, 'until'), DOCKER_HOST: daemon.host }
+    // In place of the image's init, which would start Node.
+    writeFileSync(join(folder, 'init'), '#!/bin/sh\nshift $(($# - 1)); echo "$1"', { mode: 0o755 })
+    copyFileSync(new URL('../../compose/image/registrator', import.meta.url), join(folder, 'registrator'))
+    const check = () =>
+      execFileSync('sh', [join(folder, 'registrator'), 'healthcheck'], {
+        env: { ...process.env, ...env },
+        encoding: 'utf8',
+      })
+    assert.equal(check(), 'ready\n')
+    const registrator = start(['-hostname=host3', '-ip=10.0.77.17', '-deregister-on-exit', registry], env)
+    await until('the file is enough', () => check() === '')
+    registrator.child.kill('SIGTERM')
+    await registrator.ended
+    for (const text of [`${Math.floor(uptime())}\n`, '', 'damaged\n']) {
+      writeFileSync(env.REGISTRATOR_HEALTH_FILE, text)
+      assert.equal(check(), 'ready\n')
+    }
+    rmSync(folder, { recursive: true })
   })
 
   it('waits for a registry that is away; with -retry-attempts not for ever', async () => {

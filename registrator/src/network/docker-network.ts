@@ -6,7 +6,7 @@ import { keeperName, NetworkKeeper } from './network-keeper.ts'
 import { networkName } from './private-address.ts'
 import { parseSubnet, type Subnet, subnetText } from './subnet.ts'
 
-/** A label. */
+/** The label that marks the network as ours, and containers as its guests. */
 const mark = 'rollcall.network'
 const masquerade = 'com.docker.network.bridge.enable_ip_masquerade'
 

@@ -1,7 +1,8 @@
 /**
  * Notices, mostly within half a second, that an interface or an address of this host is gone, back or new: after a cut cable, with another address, or without
- * the tunnel. This file is a door.
+ * the tunnel. It looks only after `ip monitor` has printed something, and all the time if that program does not run. This file is a door.
  */
+import { spawn } from 'node:child_process'
 import { networkInterfaces } from 'node:os'
 import type { Millis } from 'registry/model'
 
@@ -13,19 +14,38 @@ const lookEveryMax: Millis = 15_000
 export class HostChange {
   #before = addressesText()
   #change = new AbortController()
+  #pause = lookEvery
+  #nextLook: NodeJS.Timeout | undefined
+  #isMonitored = true
 
-  /** Looks until the process ends. */
+  /** Watches until the process ends. */
   constructor() {
-    setTimeout(() => this.#look(), lookEvery)
+    const monitor = spawn('ip', ['monitor', 'link', 'address'], { stdio: ['ignore', 'pipe', 'ignore'] })
+    process.on('exit', () => monitor.kill())
+    monitor.stdout.on('data', () => this.#lookSoon())
+    monitor
+      .on('error', () => {})
+      .on('close', () => {
+        this.#isMonitored = false
+        this.#lookSoon()
+      })
+    // For changes before the monitor listens.
+    this.#lookSoon()
+  }
+
+  #lookSoon(): void {
+    this.#nextLook ??= setTimeout(() => this.#look(), this.#pause)
   }
 
   #look(): void {
+    this.#nextLook = undefined
     const before = process.cpuUsage()
     const now = addressesText()
     const { user, system } = process.cpuUsage(before)
     if (now !== this.#before) this.#change.abort()
     this.#before = now
-    setTimeout(() => this.#look(), Math.min(lookEveryMax, Math.max(lookEvery, (user + system) / 1000 / coreShareMax)))
+    this.#pause = Math.min(lookEveryMax, Math.max(lookEvery, (user + system) / 1000 / coreShareMax))
+    if (!this.#isMonitored) this.#lookSoon()
   }
 
   /** Fires at the next change. */
@@ -33,12 +53,12 @@ export class HostChange {
     return this.#change.signal
   }
 
-  /** For a change that somebody else has noticed. */
+  /** Fires the signal for a change that was noticed elsewhere. */
   tell(): void {
     this.#change.abort()
   }
 
-  /** Whether there was one since the last call. */
+  /** Whether there was a change since the last call. */
   isDue(): boolean {
     const isDue = this.#change.signal.aborted
     if (isDue) this.#change = new AbortController()
@@ -46,7 +66,7 @@ export class HostChange {
   }
 }
 
-/** Of interfaces that are up and have a carrier. Those of single containers come and go. */
+/** Addresses of the interfaces that are up and have a carrier, except those of single containers, which come and go. */
 function addressesText(): string {
   return Object.entries(networkInterfaces())
     .filter(([name]) => !name.startsWith('veth'))

@@ -12,7 +12,7 @@ import { privateNetworkService } from 'registry/model'
 import { addressIn, isHostSubnet, parseSubnet, type Subnet } from './subnet.ts'
 
 interface Peer {
-  /** Of WireGuard, as Base64. */
+  /** The host's WireGuard key, as Base64. */
   publicKey: string
   address: string
   port: number
@@ -21,7 +21,7 @@ interface Peer {
 export interface HostEntry extends Peer {
   host: string
   subnet: Subnet
-  /** Of its projects (`registry/src/projects.ts`). */
+  /** The host's projects and their containers (`registry/src/projects.ts`). */
   meta?: Readonly<Record<string, string>>
 }
 

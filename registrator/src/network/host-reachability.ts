@@ -33,7 +33,7 @@ interface WaysGoal {
   lacksNames?: boolean
   /** Sentences about the projects of this host. */
   projectTroubles?: readonly string[]
-  /** Of the tunnel. */
+  /** The tunnel's MTU. */
   mtu: number
   /** What the last call returned as `hearings`. */
   before: ReadonlyMap<string, Hearing>
@@ -45,7 +45,7 @@ interface WaysGoal {
 interface Ways {
   status: 'passing' | 'warning'
   output: string
-  /** The same in short, without figures: differs only when something has happened. */
+  /** The output in short, without figures: differs only when something has happened. */
   notes: string
   hearings: Map<string, Hearing>
 }

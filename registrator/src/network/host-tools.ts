@@ -25,18 +25,48 @@ export class HostTools {
   #iptables: (typeof iptablesKinds)[number] | undefined
   #userspace: ChildProcess | undefined
   #publicKey: string | undefined
+  /** The rules that were read last. */
+  #rules: KernelState['rules'] | undefined
+  /** Runs until a rule of this host changes. */
+  #ruleMonitor: ChildProcess | undefined
 
   constructor(log: Log) {
     this.#log = log
   }
 
-  async state(): Promise<KernelState> {
-    const [routes, rules, tunnel] = await Promise.all([
-      run('ip', ['-j', '-4', 'route', 'show', 'table', 'all']),
-      this.#iptablesProgram('iptables-save').then((program) => run(program, [])),
-      this.#tunnel(),
-    ])
-    return { tunnel, routes: readRoutes(routes), rules: readRules(rules) }
+  /**
+   * One shell runs all programs: a fork of Node costs more than most of them.
+   * @param knownRules are not read again
+   */
+  async state(knownRules?: KernelState['rules']): Promise<KernelState> {
+    const script = [
+      'ip -j -4 route show table all',
+      knownRules === undefined ? await this.#iptablesProgram('iptables-save') : 'true',
+      `if ip -j address show dev ${tunnel} 2>/dev/null; then printf '\\0'; wg show ${tunnel} dump; fi`,
+    ].join(" && printf '\\0' && ")
+    const [routes = '', rules = '', shown = '', dump] = (await run('sh', ['-c', script])).split('\0')
+    this.#rules = knownRules ?? readRules(rules)
+    return {
+      tunnel: dump === undefined ? undefined : readTunnel(shown, dump),
+      routes: readRoutes(routes),
+      rules: this.#rules,
+    }
+  }
+
+  /** Like `state`, but reads the rules, which may be thousands, only if nftables has told of a change or cannot tell. It may miss one of the last moment. */
+  recentState(): Promise<KernelState> {
+    if (this.#ruleMonitor?.killed === false) return this.state(this.#rules)
+    if (this.#iptables === 'nft') {
+      const monitor = spawn('stdbuf', ['-oL', 'xtables-monitor', '--event'], { stdio: ['ignore', 'pipe', 'ignore'] })
+      this.#ruleMonitor = monitor
+      monitor.stdout.on('data', () => monitor.kill())
+      monitor
+        .on('error', () => {})
+        .on('close', () => {
+          if (this.#ruleMonitor === monitor) this.#ruleMonitor = undefined
+        })
+    }
+    return this.state()
   }
 
   async execute({ program, words, input = [] }: Command): Promise<void> {
@@ -50,7 +80,7 @@ export class HostTools {
       () => undefined,
       (error: Error) => error.message,
     )
-    if (failure === undefined) return (await this.#tunnel()) as Tunnel
+    if (failure === undefined) return (await this.state()).tunnel as Tunnel
     this.#log(
       'warn',
       `this kernel has no WireGuard (${failure}): wireguard-go does its work, at a fraction of the speed`,
@@ -68,18 +98,19 @@ export class HostTools {
       const outcome = await Promise.race([ended, new Promise((next) => setTimeout(next, 50, 'waiting'))])
       if (outcome !== 'waiting')
         throw new Error(`wireguard-go does not run: ${outcome}, see above. It needs /dev/net/tun`)
-      // Each look takes two processes, which the new one would have to share the processor with.
-      const made = existsSync(userspaceSocket) ? await this.#tunnel().catch(() => undefined) : undefined
-      if (made !== undefined) return made
+      // Each look takes processes, which the new one would have to share the processor with.
+      const made = existsSync(userspaceSocket) ? await this.state().catch(() => undefined) : undefined
+      if (made?.tunnel !== undefined) return made.tunnel
     }
   }
 
-  /** Ends what keeps the interface alive without the kernel's help. */
+  /** Ends the programs that run beside this one. Without the kernel's WireGuard, the interface goes with them. */
   stop(): void {
+    this.#ruleMonitor?.kill()
     this.#userspace?.kill()
   }
 
-  /** Of the tunnel; made the first time. It never leaves this host. */
+  /** The tunnel's public key. The first call makes the private one, which never leaves this host. */
   async publicKey(privateKeyFile: string): Promise<string> {
     if (this.#publicKey !== undefined) return this.#publicKey
     let key = await this.read(privateKeyFile).catch(() => '')
@@ -95,7 +126,7 @@ export class HostTools {
     return readFile(file, 'utf8')
   }
 
-  /** For this user alone, and all or nothing. */
+  /** Replaces the file atomically. Only this user may read it. */
   async write(file: string, content: string): Promise<void> {
     await mkdir(dirname(file), { recursive: true, mode: 0o700 })
     await writeFile(`${file}.new`, content, { mode: 0o600 })
@@ -120,11 +151,6 @@ export class HostTools {
       () => 'found',
       ({ code }) => (silent.has(code) ? 'silent' : 'answered'),
     )
-  }
-
-  async #tunnel(): Promise<Tunnel | undefined> {
-    const shown = await run('ip', ['-j', 'address', 'show', 'dev', tunnel]).catch(() => undefined)
-    return shown === undefined ? undefined : readTunnel(shown, await run('wg', ['show', tunnel, 'dump']))
   }
 
   async #iptablesProgram(name: string): Promise<string> {

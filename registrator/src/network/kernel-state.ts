@@ -1,9 +1,9 @@
 /** What the kernel of this host has of the private network, read from the output of `ip`, `wg` and `iptables-save`. Pure. */
 import { parseSubnet, type Subnet } from './subnet.ts'
 
-/** Of the way to the other hosts. */
+/** Name of the WireGuard interface that leads to the other hosts. */
 export const tunnel = 'rollcall'
-/** Of the Docker network on this host. */
+/** Name of the bridge of the Docker network `rollcall`. */
 export const bridge = 'rollcall0'
 
 export interface TunnelPeer {
@@ -42,6 +42,12 @@ export type Table = (typeof tables)[number]
 export interface Route {
   subnet: Subnet
   device: string
+}
+
+/** The state without the counters and times that traffic changes. */
+export function settingsOf({ tunnel, ...rest }: KernelState): unknown {
+  const peers = tunnel?.peers.map((peer) => ({ ...peer, handshakeAt: 0, received: 0, sent: 0 }))
+  return { ...rest, ...tunnel, peers }
 }
 
 interface InterfaceFacts {

@@ -31,7 +31,7 @@ capability NET_ADMIN and the engine's socket. remove takes away all that it made
 
 const retryMin: Millis = 500
 const retryMax: Millis = 1_000
-/** Of a question for news of Docker. Docker itself waits 4 s for the answer. */
+/** A DNS query waits this long for news of Docker. Docker itself waits 4 s for the answer. */
 const questionWait: Millis = 2_000
 const openClusterText =
   'its projects stay on this host: in an open cluster any host could pose as their database. "scripts/join.sh --secure" protects the cluster'
@@ -180,7 +180,7 @@ function projectsOf(
   })
 }
 
-/** Calls that come while it works make one more run. */
+/** Calls during a run of `work` cause one more run. */
 function coalesced(work: () => Promise<void>): () => void {
   let state: 'idle' | 'busy' | 'again' = 'idle'
   const run = async () => {

@@ -12,14 +12,14 @@ const image = 'rollcall/network'
 
 export class NetworkKeeper {
   readonly #docker: Docker
-  /** By this process: one of an earlier process may have an earlier image. */
+  /** This process has started the keeper. That of an earlier process may have an earlier image. */
   #isStarted = false
 
   constructor(docker: Docker) {
     this.#docker = docker
   }
 
-  /** Starts one, unless it runs. @throws Error when the engine refuses */
+  /** Starts the keeper, unless it runs. @throws Error when the engine refuses */
   async expect(subnet: Subnet): Promise<void> {
     if (this.#isStarted && (await this.#docker.listContainers({ filters: { name: [`^/?${keeperName}$`] } })).length > 0)
       return
@@ -29,7 +29,7 @@ export class NetworkKeeper {
       Image: image,
       Entrypoint: ['sleep', 'infinity'],
       User: '10001:10001',
-      // As process 1 it would ignore all others.
+      // As process 1 it would ignore all other signals.
       StopSignal: 'SIGKILL',
       HostConfig: {
         NetworkMode: networkName,

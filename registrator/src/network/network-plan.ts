@@ -32,9 +32,9 @@ interface NetworkGoal {
   needsMasquerade: boolean
   /** The other hosts. */
   others: readonly HostEntry[]
-  /** Undefined: this host has named none. */
+  /** Undefined: this host has named no projects. */
   projects?: ProjectGoal | undefined
-  /** Those that gave another address since the last plan. */
+  /** Hosts that gave another address since the last plan. */
   moved: ReadonlySet<string>
   /** In seconds since 1970. */
   now: number
@@ -43,7 +43,7 @@ interface NetworkGoal {
 const forwardChain = 'ROLLCALL'
 const sourceChain = 'ROLLCALL-SOURCE'
 const dnsChain = 'ROLLCALL-NAMES'
-/** Of scripts/host/dns-standby.sh, which answers while the agent is replaced: its rules come before ours. */
+/** The chain of scripts/host/dns-standby.sh, which answers while the agent is replaced: its rules come before ours. */
 const standbyChain = 'ROLLCALL-DNS'
 /** Packets that come from a host behind address translation keep the way back open. */
 const keepaliveSeconds = 25
@@ -109,7 +109,7 @@ function peerCommands(goal: NetworkGoal, actual: Tunnel): Command[] {
   return settings.length === 0 ? [] : [{ program: 'wg', words: ['set', tunnel, ...settings] }]
 }
 
-/** For `ip -batch`, like all that are called so. */
+/** Lines for `ip -batch`, like those of `routeLines`. */
 function tunnelLines(goal: NetworkGoal, actual: Tunnel): string[] {
   const own = addressIn(goal.subnet, 1)
   const others = actual.addresses.filter((address) => !address.includes(':') && address !== own)
@@ -134,7 +134,7 @@ function routeLines(goal: NetworkGoal, { routes }: KernelState): string[] {
 
 /** A chain of our own, and the rule that leads there from a chain that others use, too. */
 interface OwnChain extends Chain {
-  /** The first of these that exists. */
+  /** The rule is in the first of these chains that exists. */
   from: readonly string[]
   condition: string
 }
@@ -191,7 +191,7 @@ function chainsOf({ subnet, dns, guests, needsMasquerade, projects }: NetworkGoa
   ]
 }
 
-/** For `iptables-restore`, like all that are called so. */
+/** Lines for `iptables-restore`. */
 function ruleLines(goal: NetworkGoal, { rules }: KernelState, table: Table): string[] {
   const there = rules[table]
   const contents = Map.groupBy(there, (line) => line.split(' ', 2)[1])

@@ -10,11 +10,11 @@ import type { Millis } from 'registry/model'
 /** Where traceroute begins: programs avoid it. */
 const unusedPort = 33434
 const answersWithin: Millis = 1_000
-/** The answer to one of them may get lost, and kernels limit how many they send. */
+/** The answer to a datagram may get lost, and kernels limit how many they send. */
 const attempts = 3
 const headers = 28
 const small = 64
-/** Of usual ways, less what the tunnel adds: PPPoE, other tunnels, IPv6's least, IPv4's least. */
+/** Packet sizes of usual links, less what the tunnel adds: PPPoE, other tunnels, IPv6's least, IPv4's least. */
 const sizes = [1412, 1400, 1380, 1340, 1300, 1280, 1200, 1000, 576]
 
 /** Length of the largest packet that gets an answer, `most` at most. Undefined: not even a small one does. */

@@ -2,7 +2,7 @@
 import type { Network } from '../container.ts'
 import { overlaps, parseSubnet, pool } from './subnet.ts'
 
-/** Of the Docker network on each host. */
+/** Name of the Docker network on each host. */
 export const networkName = 'rollcall'
 
 /** People may have a network of this name: its addresses are others. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import type { CatalogServiceShape, Client } from 'registry/client'
 import type { DockerNetwork } from './docker-network.ts'
 import type { HostTools } from './host-tools.ts'
-import { type KernelState, readTunnel } from './kernel-state.ts'
+import { type KernelState, readRules, readTunnel } from './kernel-state.ts'
 import type { Command } from './network-plan.ts'
 import { PrivateNetwork } from './private-network.ts'
 
@@ -39,6 +39,66 @@ function lonelyHost(files: Record<string, string>, answersDns: boolean, projects
   })
   return { network, commands, clock }
 }
+
+describe('a host of the private network for which all is well', () => {
+  /** A host alone in its cluster. Its kernel takes on the rules of the first plan; `calls` has what each round asks for. */
+  async function calmHost() {
+    const calls: string[] = []
+    const noted = (name: string, value?: unknown) => async () => calls.push(name) && value
+    const facts = '[{"mtu":1420,"flags":["UP"],"addr_info":[{"local":"10.210.1.1"}]}]'
+    const world = { now: 0, index: 7, rules: { filter: [], nat: [] } as KernelState['rules'] }
+    const state = async () => ({
+      tunnel: readTunnel(facts, `-\t${key('a')}\t51820\toff`),
+      routes: [],
+      rules: world.rules,
+    })
+    async function execute({ input = [] }: Command) {
+      calls.push('execute')
+      world.rules = readRules(input.join('\n').replace(/^-I/gm, '-A'))
+    }
+    const catalog = { service: async () => ({ index: world.index, value: [instance('host1', '10.210.1.0', 'a', 22)] }) }
+    const agent = {
+      self: noted('full', { value: { Config: { NodeName: 'host1' }, Member: { Addr: '10.0.77.22' } } }),
+      ...{ services: async () => ({ value: {} }), members: async () => ({ value: [] }) },
+      ...{ registerService: async () => {}, updateCheck: noted('report') },
+    }
+    const nothing = async () => {}
+    const network = new PrivateNetwork({
+      client: { catalog, agent } as unknown as Client,
+      docker: {
+        expect: nothing,
+        guests: async () => [],
+        needsMasquerade: nothing,
+        keeper: { expect: nothing },
+      } as never,
+      tools: { state, recentState: state, execute, publicKey: async () => key('a'), write: nothing } as never,
+      ...{ log: () => {}, port: 51820, mtu: 1420, privateKeyFile: '/key', dns: undefined },
+      ...{ now: () => world.now, timeText: String },
+    })
+    async function round(): Promise<string> {
+      await network.round(new AbortController().signal)
+      return calls.splice(0).join(' ')
+    }
+    assert.deepEqual([await round(), await round(), await round()], ['full execute report', 'full report', 'report'])
+    return { network, world, round }
+  }
+
+  it('puts flushed rules back in the next round, also when they are flushed again at once', async () => {
+    const { world, round } = await calmHost()
+    for (const _ of [1, 2]) {
+      world.rules = { filter: [], nat: [] }
+      assert.equal(await round(), 'full execute report')
+    }
+  })
+
+  it('looks at everything after news of the cluster or the host, and once a minute', async () => {
+    const { network, world, round } = await calmHost()
+    for (const cause of [() => world.index++, () => network.hurry(), () => Object.assign(world, { now: 60_000 })]) {
+      cause()
+      assert.deepEqual([await round(), await round()], ['full report', 'report'])
+    }
+  })
+})
 
 describe('a host of the private network whose registry is away', () => {
   const instances = [instance('host1', '10.210.1.0', 'a', 22), instance('host2', '10.210.2.0', 'b', 16)]

@@ -2,8 +2,11 @@
  * The private network of all hosts, as this host sees it. Reads what the hosts of the cluster say of themselves, takes a subnet for this one,
  * and keeps the Docker network, the tunnel, routes and rules as they have to be. Each round looks at the whole state, so it may be
  * killed at any moment, and what it left is right in the end.
+ *
+ * A round is short while all is well and neither the cluster, Docker nor the kernel has news: it reads the kernel, and reports.
  */
 
+import { isDeepStrictEqual } from 'node:util'
 import { type CatalogServiceShape, type Client, nextIndex } from 'registry/client'
 import { type Millis, privateNetworkService } from 'registry/model'
 import type { Log } from '../log.ts'
@@ -13,7 +16,7 @@ import { type HostEntry, isSameEntry, readHostEntries, registrationOf } from './
 import { type Hearing, waysToHosts } from './host-reachability.ts'
 import type { HostTools } from './host-tools.ts'
 import { KeeperWatch } from './keeper-watch.ts'
-import type { KernelState, Route } from './kernel-state.ts'
+import { type KernelState, type Route, settingsOf } from './kernel-state.ts'
 import { type Command, networkPlan, removalPlan, withoutDnsPlan } from './network-plan.ts'
 import type { Projects } from './projects/projects.ts'
 import { addressIn, freeSubnet, overlaps, type Subnet, subnetText } from './subnet.ts'
@@ -27,9 +30,9 @@ interface PrivateNetworkOptions {
   mtu: number
   privateKeyFile: string
   dns: string | undefined
-  /** Undefined: this host has named none. */
+  /** Undefined: this host has named no projects. */
   projects?: Projects | undefined
-  /** Why the projects that it has named stay on this host. */
+  /** Why the named projects stay on this host. */
   projectRefusal?: string | undefined
   /** Time of day. */
   now: () => Millis
@@ -38,15 +41,17 @@ interface PrivateNetworkOptions {
 
 /** Between two looks at the kernel when the cluster has no news; `calm` while all hosts answer. */
 const roundWaits = { usual: 5_000, calm: 10_000 }
-/** Of an agent. Names are not led elsewhere for it, which would say that services do not exist. */
+/** Short rounds follow each other for at most this long. */
+const fullRoundEvery: Millis = 60_000
+/** A restarting agent is back within this time. Until then DNS stays directed at it: another server would answer that its services do not exist. */
 const restartLasts: Millis = 10_000
 
-/** Of one command. The rules of projects may be thousands. */
+/** A command with more lines of input is logged without them: projects may have thousands of rules. */
 const loggedLinesMax = 40
 
 /** What the cluster said last of its hosts. */
 interface Hosts {
-  /** The name of this one. */
+  /** Name of this host. */
   host: string
   instances: CatalogServiceShape[]
 }
@@ -63,7 +68,9 @@ export class PrivateNetwork {
   #largest = new Map<string, number>()
   #probe: Promise<void> | undefined
   #isCalm = false
-  /** As it was registered last. */
+  /** The last full round, unless a command has changed the kernel since it was read. */
+  #settled: { at: Millis; settings: unknown; entry: () => Omit<HostEntry, 'host'> } | undefined
+  /** Status and notes with which the health check was registered last. */
   #check: Parameters<typeof registrationOf>[1]
   readonly #keeper: KeeperWatch
   /** When the agent stopped answering DNS. */
@@ -85,13 +92,34 @@ export class PrivateNetwork {
 
   /** Waits for news of other hosts, some seconds at most. @throws Error when something has to be tried again */
   async round(signal: AbortSignal): Promise<void> {
-    const { client, docker, tools, mtu, port, privateKeyFile, dns } = this.#options
+    const { client } = this.#options
     const wait = this.#index === 0 ? {} : { index: this.#index, wait: roundWaits[this.#isCalm ? 'calm' : 'usual'] }
     // After a failure the next answer is news, whatever its index.
     const before = this.#index
     this.#index = 0
     const { index, value } = await client.catalog.service(privateNetworkService, { ...wait, signal })
-    const entries = readHostEntries(value)
+    const isQuiet = this.#isCalm && before !== 0 && index === before
+    if (!(isQuiet && (await this.#shortRound()))) await this.#fullRound(value)
+    this.#silentSince = undefined
+    this.#index = nextIndex(before, index)
+  }
+
+  /** @returns false when a full round is needed */
+  async #shortRound(): Promise<boolean> {
+    const { tools, now } = this.#options
+    const settled = this.#settled
+    // The time of day may be set back.
+    if (settled === undefined || Math.abs(now() - settled.at) >= fullRoundEvery) return false
+    const state = await tools.recentState()
+    if (!isDeepStrictEqual(settingsOf(state), settled.settings)) return false
+    await this.#report(settled.entry, state)
+    return true
+  }
+
+  async #fullRound(instances: CatalogServiceShape[]): Promise<void> {
+    const { docker, tools, mtu, port, privateKeyFile, dns, now } = this.#options
+    this.#settled = undefined
+    const entries = readHostEntries(instances)
     const { host, address } = await this.#self()
     const state = await this.#look()
     const known = entries.find((entry) => entry.host === host)?.subnet
@@ -107,16 +135,13 @@ export class PrivateNetwork {
     const entry = () => ({ subnet, publicKey, address, port, meta: this.#options.projects?.meta ?? {} })
     await this.#announce(entry())
     // Another host may have claimed it at the same moment: the catalog decides.
-    if (isHeld) {
-      await docker.expect(subnet, mtu)
-      await this.#remember({ host, instances: value })
-      const connected = await this.#connect(dns)
-      if (this.#options.projects !== undefined) await this.#announce(entry())
-      await this.#keeper.tend(subnet)
-      await this.#report(entry, connected)
-    }
-    this.#silentSince = undefined
-    this.#index = nextIndex(before, index)
+    if (!isHeld) return
+    await docker.expect(subnet, mtu)
+    await this.#remember({ host, instances })
+    this.#settled = { at: now(), settings: settingsOf(state), entry }
+    const connected = await this.#connect(dns)
+    if (this.#options.projects !== undefined) await this.#announce(entry())
+    await this.#report(entry, connected)
   }
 
   /** The next round does not wait for news. */
@@ -225,10 +250,11 @@ export class PrivateNetwork {
     return state
   }
 
-  /** Tells the cluster which hosts this one reaches. */
+  /** Looks after the keeper, and tells the cluster which hosts this one reaches. */
   async #report(entry: () => Omit<HostEntry, 'host'>, state: KernelState): Promise<void> {
     const { client, mtu, now, timeText, projects, projectRefusal } = this.#options
     const { others } = this.#entries()
+    await this.#keeper.tend(entry().subnet)
     if (state.tunnel === undefined) return
     const foreign = foreignRoutes(state)
     const members = (await client.agent.members()).value
@@ -295,6 +321,7 @@ export class PrivateNetwork {
 
   async #execute(commands: readonly Command[]): Promise<void> {
     for (const command of commands) {
+      this.#settled = undefined
       const { program, words, input = [] } = command
       const shown = input.length > loggedLinesMax ? [`${input.length} lines`] : input
       this.#options.log('info', [`${program} ${words.join(' ')}`, ...shown].join('\n  '))

@@ -13,7 +13,7 @@ export type ConnectionWay = 'translated' | 'direct' | 'unknown'
 interface ForwardingProbes {
   /** The text of net.ipv4.ip_forward. */
   setting(): Promise<string>
-  /** Of a connection to a port that the registry has published. */
+  /** The way of a connection to a port that the registry has published. */
   way(): Promise<ConnectionWay>
 }
 

@@ -43,10 +43,11 @@ export interface LocalContainer extends Omit<ProjectContainer, 'host' | 'address
 }
 
 export interface ResolverSettings {
-  /** Those whose questions the listener gets. */
+  /** Name servers whose queries go to the listener. */
   servers: readonly string[]
-  /** For containers that have none of their own, like the next. */
+  /** Resolver options for containers that have none of their own. */
   options: readonly string[]
+  /** The search list for containers that have none of their own. */
   searchDomains: readonly string[]
 }
 
@@ -58,12 +59,12 @@ function bridgeOf({ Id, Driver, Internal, Options }: ListedNetwork): string | un
   return Driver === 'bridge' && !Internal && /^\w[\w.-]*$/.test(bridge) ? bridge : undefined
 }
 
-/** Of the networks that Compose has made for these projects. */
+/** Bridges of the networks that Compose has made for these projects. */
 export function projectBridges(projects: readonly string[], networks: readonly ListedNetwork[]): string[] {
   return networks.flatMap((each) => (projects.includes(projectOf(each) ?? '') && bridgeOf(each)) || []).sort()
 }
 
-/** By name. */
+/** The containers of these projects, sorted by name. */
 export function localContainers(
   projects: readonly string[],
   containers: readonly InspectedContainer[],

@@ -50,7 +50,7 @@ export class Neighbourhood {
 
 interface RemoteContainers {
   remote: ProjectContainer[]
-  /** Of the hosts with which this one shares a project. */
+  /** Address blocks of the hosts with which this one shares a project. */
   blocks: Map<string, Subnet>
   troubles: string[]
 }

@@ -18,7 +18,7 @@ const events = {
 
 export class ProjectDocker {
   readonly #docker: Docker
-  /** By id, with the facts of the list at that time. */
+  /** Inspected containers by id, each with what the list said of it at that time. */
   #inspected = new Map<string, { facts: string; container: InspectedContainer }>()
   #isSubscribed = false
 

@@ -21,7 +21,7 @@ export interface Chain {
 export interface ProjectRules {
   /** A chain comes after those that it leads to. */
   chains: Chain[]
-  /** For the beginnings of the private network's own chains. */
+  /** Rules for the beginning of the private network's chain of this kind, like `source` and `destination`. */
   forward: string[]
   source: string[]
   destination: string[]
@@ -59,7 +59,7 @@ export function projectRules(
   listener: ListenerPlace | undefined,
 ): ProjectRules {
   const byProject = Map.groupBy(remote, ({ project }) => project)
-  /** By the addresses of the neighbours. */
+  /** Chains that accept neighbours, by the addresses of the neighbours. */
   const lists = new Map<string, Chain>()
   const rules = { out: [] as string[], in: [] as string[], source: [] as string[], target: [] as string[] }
   for (const container of local) {

@@ -40,7 +40,7 @@ interface ProjectsOptions {
 }
 
 export interface ProjectGoal extends ProjectRules {
-  /** Of the hosts with which this one shares a project. */
+  /** Address blocks of the hosts with which this one shares a project. */
   blocks: ReadonlyMap<string, Subnet>
 }
 
@@ -49,8 +49,8 @@ interface LocalState {
   bridges: string[]
 }
 
-/** An event may get lost in the moment of subscribing. */
-const rereadEvery: Millis = 60_000
+/** Pauses after which Docker is read without an event. One may get lost among many, or in the moment of subscribing. */
+const rereadPauses = { afterNews: 60_000, quiet: 600_000 }
 
 export class Projects implements NameSource {
   readonly #options: ProjectsOptions
@@ -60,16 +60,16 @@ export class Projects implements NameSource {
   #docker: LocalState | undefined
   /** The goal, and what it was made of. */
   #last: { docker: LocalState; facts: string; goal: ProjectGoal } | undefined
-  #readAt: Millis = Number.NEGATIVE_INFINITY
+  #rereadAt: Millis = Number.NEGATIVE_INFINITY
   #hasNews = true
   /** News of Docker was read, and the kernel does not have it yet. */
   #isApplying = false
-  /** As the kernel has it. */
+  /** The neighbourhood for which the kernel has rules. */
   #applied = new Neighbourhood([], [])
   #planned = this.#applied
   #nextApplied = Promise.withResolvers<void>()
   #troubles: string[] = []
-  /** For the entry of this host. */
+  /** The projects and their containers, as Meta of this host's entry. */
   meta: Readonly<Record<string, string>> = {}
   /** Hosts that gossip takes for alive; undefined while that is not known. */
   alive: ReadonlySet<string> | undefined
@@ -214,16 +214,17 @@ export class Projects implements NameSource {
       this.#hasNews = true
       onChange()
     })
-    if (!isNew && !this.#hasNews && now() - this.#readAt < rereadEvery) return
+    const isQuiet = !isNew && !this.#hasNews
+    if (isQuiet && now() < this.#rereadAt) return
     this.#isApplying ||= this.#hasNews
     this.#hasNews = false
-    this.#readAt = Number.NEGATIVE_INFINITY
+    this.#rereadAt = Number.NEGATIVE_INFINITY
     const { containers, networks } = await docker.state(names)
     this.#docker = {
       containers: localContainers(names, containers, networks, resolver),
       bridges: projectBridges(names, networks),
     }
-    this.#readAt = now()
+    this.#rereadAt = now() + rereadPauses[isQuiet ? 'quiet' : 'afterNews']
   }
 
   async #placesFor(running: readonly string[]): Promise<Places> {

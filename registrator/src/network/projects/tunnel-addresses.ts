@@ -10,7 +10,7 @@ import { addressIn, pool, type Subnet } from '../subnet.ts'
 /** Behind `pool`, and twice its size. */
 export const projectPool: Subnet = { first: 0x0ad4_0000, bits: 14 }
 
-/** Of one host. */
+/** The number of addresses in the block of one host. */
 export const addressCount = 510
 
 export function blockOf(subnet: Subnet): Subnet {
