@@ -45,7 +45,7 @@ RUN set -e; \
 
 FROM ${RUNTIME_IMAGE:-${NODE_IMAGE}} AS base
 COPY --from=programs /rollcall/base /
-# For the volume that starter and registry share. With userns-remap, they are different users.
+# Mount point of the volume that starter and registry share. With userns-remap, they are different users.
 RUN mkdir -m 777 /host-dns
 ENV NODE_ENV=production SERVICE_IGNORE=1
 # Watchtower would pull images of these names, which may belong to another publisher, and run them with Docker's socket.
@@ -128,7 +128,7 @@ RUN set -e; \
     fi; \
     # wireguard-go has its socket there.
     [ -L /var/run ] || { rmdir /var/run && ln -s /run /var/run; }; \
-    # For its volume. With userns-remap, this container's root does not own the files of its image.
+    # Mount point of its volume. With userns-remap, this container's root does not own the files of its image.
     mkdir -m 777 /data
 ARG VERSION=0.5.0
 LABEL org.opencontainers.image.title="rollcall/network" org.opencontainers.image.version="${VERSION}" \

@@ -62,7 +62,7 @@ if [[ -z $resolver ]]; then
   declare -A folders=([systemd-resolved]=/lib/systemd/systemd-resolved [dnsmasq]=/etc/dnsmasq.d [unbound]=/etc/unbound [bind]=/etc/bind)
   order=(unbound bind dnsmasq systemd-resolved)
   asked=$(awk '$1 == "nameserver" { print $2; exit }' "$root/etc/resolv.conf" 2>/dev/null) || true
-  # With the sockets of this host alone, not those of containers. Only root sees their programs.
+  # Lists the sockets of this host alone, not those of containers. Only root sees their programs.
   sockets=$(ss -Hlnup 'sport = :53' 2>/dev/null) || true
   [[ $asked != 127.0.0.53 ]] || resolver=systemd-resolved
   # libvirt's dnsmasq listens at its own bridge, and is nobody's resolver here.

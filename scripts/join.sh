@@ -31,8 +31,8 @@
 #
 # It finds the host's public address, docker0's address and the Docker socket's group,
 # writes them to compose/.env, builds images that are missing or older than the sources, starts the project in
-# compose/ with `docker compose` or docker-compose, and waits until this host is a member. What compose/.env already says
-# stays, unless an argument says otherwise. `registry` and `registrator` are commands of this host afterwards.
+# compose/ with `docker compose` or docker-compose, and waits until this host is a member. A setting in compose/.env
+# stays unless an argument changes it. `registry` and `registrator` are commands of this host afterwards.
 #
 #   COMPOSE=docker-compose    environment: which of the two commands to use, when both are there
 #   CONSUL_HTTP_TOKEN         environment: the management token of a protected cluster. The line of --hand-out then has a join token
@@ -366,7 +366,7 @@ done
 
 # --- wait until the cluster has accepted this host; its own agent lists itself as a member in any case
 
-# With the agent's own token, where there is one.
+# Runs `registry` with the agent's own token, if it has one.
 ask_agent() {
   docker exec -u 10001 "$container" sh -c \
     'file=/data/security/tokens/agent; [ ! -e $file ] || export CONSUL_HTTP_TOKEN_FILE=$file; exec "$@"' _ registry "$@"
@@ -376,7 +376,7 @@ members() { ask_agent members 2>/dev/null; }
 leader() { ask_agent info 2>/dev/null | sed -n 's/^[[:space:]]*leader_addr = //p'; }
 # The last reason that the agent got for being refused by the hosts to join.
 refusal() { docker logs --tail 50 "$container" 2>&1 | sed -n 's/.*Join failed: .*\* \(Failed to join .*\), retrying in .*/\1/p' | tail -n 1; }
-# Returns when something may have changed: it knows a leader, or has met the others and too few servers are there. After 5 s in any case.
+# Returns when something may have changed: the agent knows a leader, or has met the others and too few servers are there. Times out after 5 s.
 await_cluster() {
   local reached
   reached=$(registry=$container await_agent 5 '
@@ -439,10 +439,10 @@ await_membership
 
 # --- names for containers
 
-# A missing userland proxy looks like a firewall, and was told of above.
+# A missing userland proxy looks like a firewall, and was reported above.
 firewalled=''
 if is_firewalled && { [[ $compose_file == *host-network.yml* ]] || ! no_userland_proxy; }; then firewalled=yes; fi
-# Behind a firewall, no setting of Docker would give them names.
+# Behind a firewall, no setting of Docker would let containers resolve names.
 lacks_names() { [[ -n $found && -z $firewalled ]] && has_network && await_network && ! network_finds_names; }
 if [[ -z $docker_dns ]] && lacks_names; then
   if docker_asks_registry; then say_names_blocked; elif agrees_to_docker_dns; then docker_dns=yes; fi

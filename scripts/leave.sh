@@ -59,13 +59,13 @@ done
 expect_docker
 use_only_env_file
 env_read "$env_file" || fail 'cannot read compose/.env, see above'
-# As scripts/join.sh finds it: the data decides.
+# The project is the one that has our data, as in scripts/join.sh.
 project=${env_values[COMPOSE_PROJECT_NAME]:-compose}
 mapfile -t projects < <(projects_with_data)
 if ((${#projects[@]} > 0)) && [[ " ${projects[*]} " != *" $project "* ]]; then project=${projects[0]}; fi
 
 programs='network|registrator|distributed_app|distributed_client|socket-proxy|starter'
-# Of our images: another project may have the same name, and a service called "registry".
+# Lists only containers of our images: another project may have the same name, and a service called "registry".
 containers() { # SERVICE|SERVICE...
   local ids
   mapfile -t ids < <(docker ps -aq --filter "label=com.docker.compose.project=$project")
@@ -89,7 +89,7 @@ if [[ -n $registry ]]; then
   name=$(docker inspect --format '{{range .Config.Env}}{{println .}}{{end}}' "$registry" | sed -n 's/^NODE_NAME=//p')
 fi
 state() { docker inspect --format '{{.State.Status}}' "$registry" 2>/dev/null; }
-# Another server may answer for it; any status is an answer.
+# Succeeds if the registry answers, with a leader or without.
 answers() { [[ $(ask GET /v1/status/leader '' status) == 200 ]]; }
 
 until_it() { # SECONDS COMMAND
@@ -126,7 +126,7 @@ voters() { # HOST
 }
 
 # Says what the cluster can do without the vote of that host: the majority gets smaller, unlike when a host is only down.
-# Sets `risk` if that is less than to go on.
+# Sets `risk` if the remaining servers could not go on.
 weigh() { # HOST
   local count healthy votes others needed
   risk=''
@@ -163,7 +163,7 @@ say_join_ip() {
   say 'that loses its disk does not come in: "scripts/join.sh ADDRESS" there, with the address of a member, changes it'
 }
 
-# Everything that the cluster has of it, as "STATUS ID NODE TOKENS": status of the member, id of the server, whether the catalog has it,
+# Prints all that the cluster has of that host, as "STATUS ID NODE TOKENS": status of the member, id of the server, whether the catalog has it,
 # number of its tokens. Fails without a leader.
 traces() {
   local status id node tokens
@@ -219,7 +219,7 @@ remove_other() {
 
 # --- this host
 
-# Fails when its token does not allow it; `operator_token` is then one that does.
+# Fails when the host's token lacks the right; `operator_token` is then set to one that has it.
 expect_permission() {
   local allowed
   for operator_token in '' "${CONSUL_HTTP_TOKEN:-}"; do
@@ -231,7 +231,7 @@ expect_permission() {
 
 has_left() { docker cp "$registry:/data/node.json" - 2>/dev/null | tar -xO 2>/dev/null | grep -q '"left": *true'; }
 has_ended() { [[ $(state) != running && $(state) != restarting ]]; }
-# Not with timeout, which would keep Ctrl-C from this script.
+# Does not use `timeout`, which would keep Ctrl-C from this script.
 ends_within() { read -rt "$1" _ < <(docker wait "$registry"); } # SECONDS
 
 stop_programs() {
@@ -240,11 +240,11 @@ stop_programs() {
   ((${#ids[@]} == 0)) || docker stop "${ids[@]}" >/dev/null
 }
 
-# Its vote goes first, then it is no member.
+# The host gives up its vote first, then its membership.
 leave_cluster() {
   local since status
   since=$(date +%s)
-  # Docker would start it again.
+  # Docker would otherwise start the registry again.
   docker update --restart=no "$registry" >/dev/null
   status=$(ask PUT /v1/agent/leave '' status) || status=''
   if [[ -n $status && $status != 200 ]]; then
@@ -263,20 +263,20 @@ remove_containers() {
   if standby_exists; then standby_end; fi
   remove_traefik
   docker rm -fv "$handing_out" >/dev/null 2>&1 || true
-  # Fails while a container of somebody else is in it.
+  # Fails while another project's container is in the network.
   docker network ls -q --filter "label=com.docker.compose.project=$project" --filter label=com.docker.compose.network=default |
     xargs -r docker network rm >/dev/null 2>&1 || true
 }
 
 purge_all() {
   volumes | xargs -r docker volume rm >/dev/null || fail 'a volume is still in use, see above; run this again when its container is gone'
-  # Docker keeps those that containers use, and `say_what_stays` names them.
+  # Docker keeps images that containers use, and `say_what_stays` names them.
   images | xargs -r docker image rm 2>&1 >/dev/null | sed '/conflict: /d' >&2 || true
   untagged_images | xargs -r docker image rm >/dev/null 2>&1 || true
   rm -f "$env_file"
 }
 
-# Where scripts/host-dns.sh has written.
+# The files that scripts/host-dns.sh has written.
 resolver_files() {
   local file
   for file in /etc/systemd/resolved.conf.d/consul.conf /etc/dnsmasq.d/consul.conf /etc/unbound/unbound.conf.d/consul.conf /etc/bind/consul.conf; do
@@ -323,14 +323,14 @@ say_what_stays() {
   done
 }
 
-# With the address of a member that stays.
+# Prints how to join again, at the address of a member that stays.
 say_way_back() { # ADDRESS
   local words="$1"
   [[ -z $purge || ${env_values[COMPOSE_FILE]:-} != *secure.yml* ]] || words="--secure $1 TOKEN"
   say "\"scripts/join.sh $words\" makes this host a member again"
 }
 
-# For a registry of an older release.
+# Lists this host's services where the registry is of an older release.
 say_own_services() {
   local services
   services=$(ask GET /v1/agent/services '' '[...new Set(Object.values(body).map((each) => each.Service))].sort().join(", ")') || return 0

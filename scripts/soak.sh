@@ -5,15 +5,15 @@
 #   scripts/soak.sh sim [SEEDS]       whole replicas on simulated disks and networks (default 5,000)
 #   scripts/soak.sh agents [SEEDS]    whole agents under faults, with their clients (default 500)
 #   scripts/soak.sh gossip [SEEDS]    random trouble among members (default 2,000)
-#   scripts/soak.sh swarm [MINUTES]    a thousand members: crashes, what each sends, and so many minutes of loss and pauses (default 60)
-#   scripts/soak.sh fuzz-gossip [N]    so many malformed packets (default 10,000,000)
-#   scripts/soak.sh fuzz-rpc [N]       so many frames to replicas, and as many requests between agents (default 10,000,000)
-#   scripts/soak.sh fuzz-http [N]      so many connections with malformed requests, 2.5 on each (default 400,000)
-#   scripts/soak.sh fuzz-dns [N]       so many DNS packets, and a tenth as many messages read by another codec, too (default 10,000,000)
+#   scripts/soak.sh swarm [MINUTES]    a thousand members: crashes, what each sends, and MINUTES of loss and pauses (default 60)
+#   scripts/soak.sh fuzz-gossip [N]    N malformed packets (default 10,000,000)
+#   scripts/soak.sh fuzz-rpc [N]       N frames to replicas, and as many requests between agents (default 10,000,000)
+#   scripts/soak.sh fuzz-http [N]      N connections with malformed requests, 2.5 on each (default 400,000)
+#   scripts/soak.sh fuzz-dns [N]       N DNS packets, and a tenth as many messages read by another codec, too (default 10,000,000)
 #   scripts/soak.sh dns-saturation [SECONDS]  three servers asked by dnsperf for as much as they can answer: no vote, no suspicion (default 600)
-#   scripts/soak.sh dns-changes [N]    so many changes of health under load, and no answer older than what HTTP showed (default 1,000)
-#   scripts/soak.sh idle [N]           so many idle connections to one agent, both ends in one process (default 9,900)
-#   scripts/soak.sh clients [N]        so many idle clients, a tenth as many that send a byte a second, and as many that never read (default 10,000)
+#   scripts/soak.sh dns-changes [N]    N changes of health under load, and no answer older than what HTTP showed (default 1,000)
+#   scripts/soak.sh idle [N]           N idle connections to one agent, both ends in one process (default 9,900)
+#   scripts/soak.sh clients [N]        N idle clients, a tenth as many that send a byte a second, and as many that never read (default 10,000)
 #   scripts/soak.sh peer [CALLS]       random calls to a real Consul and to ours, every answer compared (default 10,000)
 #   scripts/soak.sh go-library [CONSUL]  the tests of Consul's Go library against ours, or against that program (needs Go; TESTS=REGEX picks some)
 #   scripts/soak.sh waits [WRITES]     random writes beside blocking queries at a real Consul (or CONSUL=binary) and at ours (default 5,000)
@@ -32,7 +32,7 @@
 #   scripts/soak.sh properties [N]     every property on N other sets of inputs (default 20)
 #   scripts/soak.sh all               one after the other
 #
-# What they found, and on which machine, goes into docs/development/measurements.md.
+# Their results, and the machine, go into docs/development/measurements.md.
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 source scripts/node.sh

@@ -159,7 +159,7 @@ esac
 source scripts/test/requirements.sh
 test_requirements "$install" "${files[@]}" || failed=$((failed + 1))
 type -P mocha >/dev/null || finish
-# What TypeScript became is kept, so that no worker makes it anew.
+# Compiled TypeScript is cached, so that no worker compiles it again.
 export NODE_COMPILE_CACHE=$PWD/.cache/compiled
 
 if [[ ${files[*]} == *test/docker/* ]]; then

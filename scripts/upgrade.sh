@@ -65,7 +65,7 @@ if [[ -n $back ]]; then
     docker image inspect "rollcall/$service:former" >/dev/null 2>&1 || fail "there is no image rollcall/$service:former: no upgrade was made on this host"
   done
   for service in "${services[@]}"; do
-    # That of the private network is missing where the host came into it later.
+    # The former image of the private network is missing where the host came into it later.
     ! docker image inspect "rollcall/$service:former" >/dev/null 2>&1 || docker tag "rollcall/$service:former" "rollcall/$service"
   done
 fi
@@ -75,7 +75,7 @@ if [[ -n $build ]]; then
 fi
 new_image=$(docker image inspect --format '{{.Id}}' rollcall/registry)
 
-# Like "0.2.0 (1a2b3c4)", with the commit where the image knows it.
+# Prints a version like "0.2.0 (1a2b3c4)", with the commit where the image knows it.
 build_of() {
   local labels='{{index .Config.Labels "org.opencontainers.image.version"}}{{with index .Config.Labels "org.opencontainers.image.revision"}} ({{.}}){{end}}'
   docker image inspect --format "$labels" "$1" 2>/dev/null || echo unknown
@@ -171,7 +171,7 @@ does() { # EXPECTED [SECONDS]
 
 until_it() { # EXPECTED
   local began=$SECONDS
-  # It ends early with the container, which Docker then starts again.
+  # The command ends early if the container does, which Docker then starts again.
   until does "$1" 10; do
     if ((SECONDS - began >= healthy_seconds)) || (($(docker inspect --format '{{.RestartCount}}' "$registry" 2>/dev/null || echo 0) >= 3)); then
       return 1
@@ -180,14 +180,14 @@ until_it() { # EXPECTED
   done
 }
 
-# Prints the image that its container has, unless that is the one which would be started.
+# Prints the image of the service's container, unless that is the one which would be started.
 other_image() { # SERVICE
   local running
   running=$(docker inspect --format '{{.Image}}' "$(container_of "$1")" 2>/dev/null) || return 1
   [[ $running != "$(docker image inspect --format '{{.Id}}' "rollcall/$1")" ]] && echo "$running"
 }
 
-# For --back.
+# Keeps the running image of the service, for --back.
 keep_former() { # SERVICE
   local running
   ! running=$(other_image "$1") || docker tag "$running" "rollcall/$1:former"
@@ -221,7 +221,7 @@ start_former_registry() { # EXPECTED
 
 replace_registry() {
   local expected=votes obstacle=''
-  # A cluster without a leader does not get one by this.
+  # An upgrade gives no leader to a cluster that has none.
   [[ $(ask GET /v1/operator/autopilot/health '' 'Array.isArray(body.Servers)') == true ]] || expected=answers
   if ! does answers && standby_running; then
     say 'names are answered from the copy that an interrupted run has left'
@@ -235,7 +235,7 @@ replace_registry() {
   fail 'the new registry did not work, see above; this host has the former one again. Run this again when the reason is gone'
 }
 
-# Names are left to the copy when there is no registry to answer them.
+# The standby goes on answering DNS if no registry does.
 end_run() {
   local code=$?
   trap - EXIT

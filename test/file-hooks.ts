@@ -52,7 +52,7 @@ function pathOf({ test }: Mocha.Context): string {
   return relative(process.cwd(), (root?.suites[0] ?? root?.tests[0])?.file ?? '')
 }
 
-/** Of this process and of all that it has waited for. */
+/** Processor seconds of this process and of all that it has waited for. */
 function processorSecondsUsed(): number {
   const text = readFileSync('/proc/self/stat', 'utf8')
   const fields = text.slice(text.lastIndexOf(')') + 2).split(' ')
@@ -60,7 +60,7 @@ function processorSecondsUsed(): number {
   return fields.slice(11, 15).reduce((sum, ticks) => sum + Number(ticks) / 100, 0)
 }
 
-/** Those that have not ended. */
+/** The child processes that have not ended. */
 function childProcesses(): ChildProcess[] {
   const { _getActiveHandles } = process as unknown as { _getActiveHandles(): unknown[] }
   const children = _getActiveHandles().filter((handle) => handle instanceof ChildProcess)

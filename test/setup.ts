@@ -8,5 +8,5 @@ const given = process.env.PROPERTIES
 if (given !== 'random') fc.configureGlobal({ seed: given === undefined ? 20261125 : Number(given) })
 
 // With nothing left to do, Node frees its environment, and has been seen to spin there for good (`Environment::CleanupHandles`)
-// after sockets were closed with writes under way. What a test leaves open still keeps the process from getting here.
+// after sockets were closed with writes under way. Handles that a test leaves open still keep the process from getting here.
 process.once('beforeExit', () => process.exit())

@@ -15,7 +15,7 @@ export async function until<T>(what: string, probe: () => Promise<T> | T, within
     }
     const waited = performance.now() - began
     if (waited >= within) throw new Error(`waited ${within} ms for ${what}; last seen: ${String(last)}`)
-    // Each look takes processor time from what it waits for.
+    // Polls back off: each takes processor time from the work that is awaited.
     await new Promise((again) => setTimeout(again, Math.min(10 + waited / 10, 100)))
   }
 }

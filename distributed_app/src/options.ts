@@ -7,7 +7,7 @@ export interface AppOptions {
   address: string
   /** Address the workers listen at. */
   bind: string
-  /** One per worker. */
+  /** The ports, one per worker. */
   ports: [number, number]
   /** `host:port` of a DNS server; undefined: the system's servers. */
   dns: string | undefined

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { EventEmitter } from 'node:events'
 import { redisCounter } from './redis.ts'
 
-/** As ioredis without an offline queue: what is asked while there is no connection is refused at once. */
+/** Like ioredis without an offline queue: commands without a connection are refused at once. */
 class Connection extends EventEmitter {
   answer: number | Error = new Error("Stream isn't writeable and enableOfflineQueue options is false")
   async incr(): Promise<number> {

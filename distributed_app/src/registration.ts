@@ -6,7 +6,7 @@ import { type Client, type ServiceRegistration, UnexpectedAnswer } from 'registr
 
 interface RegistrationOptions {
   client: Client
-  /** With one TTL check, whose id is then `service:ID`. */
+  /** The service, with one TTL check, whose id is then `service:ID`. */
   service: ServiceRegistration & { ID: string }
   log: (line: string) => void
 }

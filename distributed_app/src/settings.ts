@@ -7,7 +7,7 @@ import type { Index, Millis } from 'registry/model'
 
 interface SettingsOptions {
   client: Client
-  /** With its last slash: `distributed_app/config/`. */
+  /** The prefix of the keys, with its last slash: `distributed_app/config/`. */
   prefix: string
   wait: Millis
   onChange: (values: ReadonlyMap<string, string>) => void
@@ -31,7 +31,7 @@ export class Settings {
   async poll(signal: AbortSignal): Promise<void> {
     const { client, prefix, wait } = this.#options
     const asked = this.#index
-    // A registry that fails may come back afresh, and would let an index from before wait in vain.
+    // A registry that fails may come back empty, and a query with the old index would then wait in vain.
     this.#index = 0
     const { index, value } = await client.kv.list(prefix, asked === 0 ? { signal } : { index: asked, wait, signal })
     this.#index = nextIndex(asked, index)

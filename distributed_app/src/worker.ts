@@ -19,9 +19,9 @@ interface WorkerOptions {
   /** 1 or 2: the service's id is `server1` or `server2`. */
   number: number
   port: number
-  /** '' is the address of the node. */
+  /** The address to register; '' is the address of the node. */
   address: string
-  /** In the private network of all hosts, whose containers get this one in place of `address`; undefined: it is not in it. */
+  /** The address in the private network, which its containers get in place of `address`; undefined outside of it. */
   privateAddress: string | undefined
   /** The name of the service Redis is registered as. */
   redis: string

@@ -84,7 +84,7 @@ function resolverOf(server: string | undefined): Resolve {
       }
       try {
         const found = await addresses('A')
-        // Hosts with IPv6 alone.
+        // Some hosts have only IPv6 addresses.
         return found.length > 0 ? found : await addresses('AAAA')
       } catch (error) {
         failure = new Error(`DNS server ${host}:${port}: ${(error as Error).message}`, { cause: error })

@@ -14,9 +14,9 @@ interface Instance {
 
 export interface Report {
   service: string
-  /** Those without a critical check, as in DNS. By node, then id. */
+  /** The instances without a critical check, as in DNS; sorted by node, then id. */
   instances: Instance[]
-  /** The others, if there are any. The instances of a dead host stay registered. */
+  /** The other instances, if there are any. Those of a dead host stay registered. */
   unhealthy?: Instance[]
   /** Addresses that DNS returns for the service: those of the instances in their order, then any others. */
   addresses: string[]

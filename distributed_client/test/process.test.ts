@@ -58,7 +58,7 @@ describe('the client as a process', () => {
     }
     return new Promise<number | null>((resolve) => child.on('close', resolve))
   }
-  /** What is printed from now on. */
+  /** Waits for this line in the output from now on. */
   const saysNow = async (line: string) => {
     const from = output.length
     await until(line, () =>

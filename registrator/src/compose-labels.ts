@@ -8,16 +8,16 @@ interface ComposeService {
   place: string
   /** Tells two projects of one name on a host apart: their files. */
   origin: string | undefined
-  /** `docker compose run` made it. */
+  /** `docker compose run` made the container. */
   isOneOff: boolean
-  /** The words that people know it by, in order. */
+  /** The words by which people know the service, in order. */
   words: string[]
 }
 
-/** Asked many times in each reconciliation. Labels are never modified. */
+/** Cache by labels, which are never modified: each reconciliation asks many times. */
 const cache = new WeakMap<Container['labels'], ComposeService | undefined>()
 
-/** Undefined: Compose did not make this container. */
+/** Undefined if Compose did not make this container. */
 export function composeServiceOf({ labels }: Pick<Container, 'labels'>): ComposeService | undefined {
   if (!cache.has(labels)) cache.set(labels, fromLabels(labels))
   return cache.get(labels)

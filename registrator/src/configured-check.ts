@@ -20,7 +20,7 @@ type OnMistake = (key: string, mistake: string) => void
 
 const statuses = ['passing', 'warning', 'critical'] as const
 
-/** Undefined: no check is configured. */
+/** Undefined if no check is configured. */
 export function configuredCheck(
   values: Metadata['values'],
   target: CheckTarget,
@@ -85,7 +85,7 @@ export function authorityOf({ address, port }: Pick<CheckTarget, 'address' | 'po
   return `${address.includes(':') ? `[${address}]` : address}:${port}`
 }
 
-/** `true`, as for TCP, is the root. Of a whole URL the path counts: its host is the container's own view. */
+/** The path to check: `true`, as for TCP, is the root. A URL's host is dropped: it is the container's own view. */
 function pathOf(text: string): string {
   const path = typedTruth(text).value === true ? '' : text.replace(/^https?:\/\/[^/?]*/i, '')
   return path.startsWith('/') ? path : `/${path}`

@@ -46,7 +46,7 @@ export class ExitedContainers {
     this.#lives.set(id, { startedAt, exitCode })
   }
 
-  /** Undefined: no exit event since this start of the container. */
+  /** Undefined without an exit event since this start of the container. */
   exitCodeOf({ id, startedAt }: Container): number | undefined {
     const life = this.#lives.get(id)
     return life?.startedAt === startedAt ? life.exitCode : undefined

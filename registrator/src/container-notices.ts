@@ -1,6 +1,6 @@
 /**
- * Tells the agent which containers should be instances and are none: those that crashed (`crashes.ts`), and those whose registration it
- * refuses. The agent makes problems of them. Writes nothing while there is nothing to tell.
+ * Tells the agent which containers should be instances but are not: those that crashed (`crashes.ts`), and those whose
+ * registration it refuses. The agent makes problems of them. Writes nothing while there is nothing to tell.
  */
 import { isDeepStrictEqual } from 'node:util'
 import { crc32 } from 'node:zlib'
@@ -11,13 +11,13 @@ import type { Notice } from 'registry/notices'
 import { type Clocks, Crashes } from './crashes.ts'
 import type { Owner } from './owner.ts'
 
-/** Well within the lease, and soon enough for an agent that has lost the list. */
+/** Notices are sent again at this interval: well within their lease, and soon enough for an agent that lost them. */
 const repeatInterval: Millis = 30_000
-/** An agent that starts or stops may refuse a registration once. */
+/** A refusal must last this long for a notice: an agent that starts or stops may refuse a registration once. */
 const refusalMin: Millis = 5_000
 
 export interface Refusal {
-  /** Its name. */
+  /** The container's name. */
   container: string
   service: string
   reason: string
@@ -27,9 +27,9 @@ export class ContainerNotices {
   readonly crashes: Crashes
   readonly #client: Client
   readonly #clocks: Clocks
-  /** By the name of the container. */
+  /** The refusals by the name of the container. */
   #refusals = new Map<string, Refusal & { since: Millis; firstAt: Millis; lastAt: Millis }>()
-  /** Undefined: the agent was not asked for the list of the former registrator yet. */
+  /** The notices that were sent last; undefined until the former registrator's list was fetched from the agent. */
   #told: readonly unknown[] | undefined
   #toldAt: Millis = Number.NEGATIVE_INFINITY
 
@@ -43,7 +43,7 @@ export class ContainerNotices {
   setRefusals(refusals: readonly Refusal[]): void {
     const lastAt = this.#clocks.clock()
     const start = { since: this.#clocks.wallClock(), firstAt: lastAt }
-    // Of the ports of a container, the main one has the shortest name.
+    // A container's main port has the shortest service name.
     const sorted = refusals.toSorted(
       (one, other) => other.service.length - one.service.length || (one.service < other.service ? 1 : -1),
     )

@@ -35,7 +35,7 @@ interface WatchOptions {
   onStreamEnd?: () => void
 }
 
-/** Undefined: this engine is no manager of the swarm and cannot inspect its services. */
+/** Undefined if this engine is no manager of the swarm and cannot inspect its services. */
 type Service = SwarmService | undefined | InspectError
 
 /** An engine is quiet after this time without an event. */
@@ -48,7 +48,7 @@ export class ContainerWatch {
   readonly #inspections: Inspections
   readonly #stopping = new StoppingContainers()
   readonly #ended = new ExitedContainers()
-  /** How containers have ended last, as far as the present event stream has told. */
+  /** How each container ended last, as far as the current event stream has told. */
   readonly #ends = new Map<string, 'stopped' | 'alone'>()
   #subscription: Subscription | undefined
   #identity: { id: string; name: string } | undefined
@@ -122,7 +122,7 @@ export class ContainerWatch {
     ]
   }
 
-  /** For the log: containers and services that could not be inspected. */
+  /** Log messages about containers and services that could not be inspected. */
   get warnings(): string[] {
     const services = [...this.#services.values()]
     const stays = 'its services stay as they are'

@@ -15,12 +15,12 @@ export interface ExposedPort {
   protocol: Protocol
 }
 export interface Binding {
-  /** '' for every address of the host. */
+  /** The host's address; '' for all of them. */
   address: string
   port: number
 }
 export interface PublishedPort extends ExposedPort {
-  /** Never empty; IPv4 before IPv6, then by port. */
+  /** The port's bindings, never empty; IPv4 before IPv6, then by port. */
   bindings: Binding[]
 }
 
@@ -30,29 +30,29 @@ export interface Network {
   id: string
   address: string
   address6: string
-  /** The host's address in it, or a router's. */
+  /** The host's address in this network, or a router's. */
   gateway?: string
 }
 
-/** Of a container that does not run. */
+/** The state of a container that does not run. */
 interface EndState {
   /** Known only from events: `stopped` by `docker stop` or a signal to stop, or `alone`, which includes `docker kill`. */
   end?: 'stopped' | 'alone'
   finishedAt?: string
-  /** Its restart policy will start it again. */
+  /** The container's restart policy will start it again. */
   restarting?: boolean
   outOfMemory?: boolean
 }
 
 export interface Container {
   id: string
-  /** Without Docker's leading slash. */
+  /** The name without Docker's leading slash. */
   name: string
   /** The host name inside the container; '' if it shares the host's. */
   hostname: string
   /** The image as given to `docker run`: name, tag, digest or id. */
   image: string
-  /** The arguments of its entry point. */
+  /** The arguments of the container's entry point. */
   command?: string[]
   env: string[]
   labels: Record<string, string>
@@ -70,7 +70,7 @@ export interface Container {
   /** TCP ports that Compose has passed on from `expose:` as they were written, without a protocol. */
   bareExposed?: number[]
   published: PublishedPort[]
-  /** While it does not run: the ports that a start would publish, with the container's numbers for the host's. */
+  /** The ports that starting a stopped container would publish, with the container's numbers for the host's. */
   requested?: PublishedPort[]
   /** bridge, host, none, container:ID, or a network's name or id. */
   networkMode: string
@@ -108,7 +108,7 @@ export interface InspectResponse {
     Labels?: Record<string, string> | null
     ExposedPorts?: Record<string, object> | null
     StopSignal?: string
-    /** Seconds; negative: no timeout. */
+    /** The stop timeout in seconds; negative: no timeout. */
     StopTimeout?: number | null
   }
   HostConfig: {

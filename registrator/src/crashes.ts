@@ -12,21 +12,21 @@ import { composeServiceOf } from './compose-labels.ts'
 import type { Container } from './container.ts'
 import { desiredServices, type ServiceRules } from './desired-services.ts'
 
-/** `docker rm -f` kills a container before it removes it, and a host that shuts down may kill containers before the registrator. */
+/** Delay before a crash is reported: `docker rm -f`, or a host that shuts down, kills containers on purpose. */
 const reportAfter: Millis = 5_000
-/** Shorter loops are usual in a deployment: an application exits until its database is there. */
+/** Least crashes and duration of a crash loop. Shorter ones are usual while an application awaits its database. */
 const loopMin = { crashes: 3, time: 30_000 }
 /** A container that has run for this time has recovered. */
 const settledAfter: Millis = 60_000
-/** By then the catalog lacks the crashed instance, and a restart policy has had its longest pause. */
+/** A crash can count as replaced after this time: its instance is gone, and the longest restart pause is over. */
 const replacedAfter: Millis = 120_000
-/** Success, Ctrl-C and TERM. */
+/** Exit codes of an orderly end: success, Ctrl-C and TERM. */
 const orderlyCodes = [0, 130, 143]
-/** Also those of `docker stop` after its timeout, and of a power cut. */
+/** Exit codes of crashes, but also of `docker stop` after its timeout, and of a power cut. */
 const unclearCodes = [137, 255]
 
 export interface Clocks {
-  /** Monotonic: the one whose time `tick` gets. */
+  /** The monotonic clock whose time `tick` gets. */
   clock: () => Millis
   wallClock: () => Millis
 }
@@ -38,12 +38,12 @@ interface EngineView {
 }
 
 interface Crash {
-  /** Undefined: nothing is missing, for the container is no service, or another one has taken its place. */
+  /** The service that is missing; undefined if the container is no service, or another one has taken its place. */
   service: string | undefined
-  /** Of the run that crashed last. */
+  /** The start of the run that crashed last. */
   startedAt: string
   facts: Notice['facts']
-  /** Wall clock: of the last crash, in a loop of the one that made it a loop. */
+  /** Wall-clock time of the last crash; in a loop, of the one that made it a loop. */
   since: Millis
   count: number
   firstAt: Millis
@@ -54,10 +54,10 @@ interface Crash {
 
 export class Crashes {
   readonly #clocks: Clocks
-  /** By the id of the container. */
+  /** The crashes by the id of the container. */
   readonly #crashes = new Map<string, Crash>()
   #engine: EngineView = { containers: [], unknown: [] }
-  /** Times count up to this one: a container may have been removed or started since. */
+  /** When the containers were last seen. Durations count up to then: one may have been removed or started since. */
   #lookedAt: Millis = 0
 
   constructor(clocks: Clocks) {
@@ -160,7 +160,7 @@ function noticeOf(crash: Crash, container: Container, now: Millis): Notice[] {
   return [{ kind, subject: container.name, service, reason: '', since, facts }]
 }
 
-/** The name of its main port, if it ran. It may have exited too soon for a registration. */
+/** The service name of the container's main port, as if it ran. It may have exited too soon for a registration. */
 function serviceOf(container: Container, containers: readonly Container[], rules: ServiceRules): string | undefined {
   const { id, networks, requested = container.published } = container
   if (isJob({ ...container, published: requested }, containers)) return undefined
@@ -179,7 +179,7 @@ function serviceOf(container: Container, containers: readonly Container[], rules
   return names.sort((one, other) => one.length - other.length)[0]
 }
 
-/** Meant to end, although its image may expose a port. */
+/** Whether the container is meant to end, although its image may expose a port. */
 function isJob(container: Container, containers: readonly Container[]): boolean {
   const compose = composeServiceOf(container)
   if (compose === undefined) return container.published.length === 0 && container.hasRestartPolicy !== true

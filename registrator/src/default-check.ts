@@ -12,7 +12,7 @@ import type { Endpoint } from './endpoints.ts'
 const touchyPorts = new Set([3306, 33060, 22, 2222, 5900])
 const touchyImage = /(^|[/-])(mysql|mariadb|percona)(-(server|galera|cluster|xtradb-cluster))?(:[^/]*|@.*)?$/
 
-/** Undefined: this port gets none. */
+/** Undefined if this port gets no check. */
 export function defaultCheck(
   { health, image, startedAt }: Container,
   { port, protocol, metadata }: Endpoint,

@@ -37,7 +37,7 @@ export interface ServiceRules extends AddressRules, DockerCheckRules, NamingRule
   pageOf: PageOf
   /** on-success: a container that exited with a failure stays registered until it is removed. */
   deregister: 'always' | 'on-success'
-  /** 0: no heartbeat. */
+  /** The TTL of the heartbeat check; 0: no heartbeat. */
   ttl: Millis
   /** The cluster's setting; see `default-check.ts`. */
   hasDefaultChecks?: boolean
@@ -52,14 +52,13 @@ interface Decision {
   container: string
   /** `80/tcp` */
   port: string
-  /** The rule that chose the address. */
   addressRule: string
   /** `withheld`: variables that are not in its Meta. */
   outcome: { service: DesiredService; nameRule: string; withheld: string[] } | { ignored: string }
 }
 
 export interface Desired {
-  /** By container name, then port. Ids are unique. */
+  /** The services, sorted by container name, then port. Ids are unique. */
   services: DesiredService[]
   /** Result of the Docker check, by service id. */
   dockerChecks: Map<string, DockerCheckResult>
@@ -166,7 +165,7 @@ interface ServicesContext {
   desired: Desired
   rules: ServiceRules
   neighbours: Neighbours
-  /** Of the services so far. */
+  /** The ids of the services so far. */
   ids: Set<string>
   commonTagsOf: ReturnType<typeof createCommonTags>
 }
@@ -252,10 +251,10 @@ function unhideSharedNames({ services }: Desired, { claims }: ServiceRules): voi
 
 interface ServiceParts {
   id: string
-  /** Of the port's first name. */
+  /** The id of the service with the port's first name. */
   firstId: string
   name: ServiceName
-  /** From `-tags`. */
+  /** The tags from `-tags`. */
   common: readonly string[]
   additions: LabelAdditions
   /** All ports of the container that are services. */
@@ -325,7 +324,7 @@ function isFailure(exitCode: number): boolean {
 }
 
 /**
- * Undefined: another container's `SERVICE_ID` has taken even this port's generated id.
+ * Undefined if another container's `SERVICE_ID` has taken even this port's generated id.
  * @param furtherName undefined for the first name of the port
  */
 function idOf(
@@ -343,7 +342,7 @@ function idOf(
   return [metadata.values.get('id') || own, own].find((id) => !taken.has(id))
 }
 
-/** Of tags for Traefik with the same key, the setting's counts, then the label's, then that of the option `-tags`. */
+/** Among tags for Traefik with the same key, the setting's wins, then the label's, then that of the option `-tags`. */
 function tagsOf(
   { protocol, metadata: { values } }: Endpoint,
   common: readonly string[],

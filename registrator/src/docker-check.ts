@@ -22,9 +22,9 @@ export interface DockerCheckResult {
 export interface DockerCheckRules {
   /** check: HEALTHCHECK becomes a check of the service; register: the service is registered only while healthy; off: ignored. */
   health: 'check' | 'register' | 'off'
-  /** What a pause does to the services: a paused container answers no request. */
+  /** The effect of a pause on the services: a paused container answers no request. */
   paused: 'critical' | 'deregister' | 'keep'
-  /** What a stop signal does to the services: they leave DNS while the container finishes its work. */
+  /** The effect of a stop signal on the services: they leave DNS while the container finishes its work. */
   drain: 'critical' | 'deregister' | 'off'
 }
 

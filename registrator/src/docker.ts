@@ -294,7 +294,7 @@ function statusOf(error: unknown): number | undefined {
   return (error as { statusCode?: number }).statusCode
 }
 
-/** For inspections: an HTTP error or a timeout concerns one container only; other errors mean that the engine is unreachable. */
+/** In an inspection, an HTTP error or a timeout concerns one container only; other errors mean that the engine is unreachable. */
 function inspectErrorIfReachable(error: unknown): unknown {
   if (statusOf(error) === undefined && !(error instanceof EngineTimeout)) return error
   return new InspectError((error as Error).message.trim(), { cause: error })

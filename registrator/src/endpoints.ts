@@ -14,7 +14,7 @@ import type { LabelProgram } from './program-labels.ts'
 import { traefikPorts } from './traefik-labels.ts'
 
 export interface AddressRules {
-  /** For ports that are published on all of the host's addresses. '' registers the node's address. */
+  /** The address of ports that are published on all of the host's addresses. '' registers the node's address. */
   hostAddress: string
   /** The option `-ip`, which overrides `hostAddress`. */
   ip: string | undefined
@@ -22,9 +22,9 @@ export interface AddressRules {
   bridgeAddress: string
   /** Register exposed ports at the container's address. */
   internal: boolean
-  /** With `internal`: the network's name or id; undefined: the network the container was started in. */
+  /** The network for `internal`, by name or id; undefined: the network the container was started in. */
   network: string | undefined
-  /** IPv6 before IPv4, where a container has both. */
+  /** Prefer IPv6 to IPv4, where a container has both. */
   ipv6: boolean
   /** A label whose value is the address to register. */
   ipLabel: string | undefined
@@ -44,13 +44,12 @@ export interface Endpoint extends ExposedPort {
   dualStack: { ipv4: string; ipv6: string } | undefined
   /** Where containers of the private network reach a port that is published, too. */
   privateAddress: string | undefined
-  /** The rule that chose the address. */
   addressRule: string
   /** Index among the bindings of a port that is published several times. */
   binding: number
-  /** Somebody has published it, and so says that a program listens there. Other ports are known from the image. */
+  /** The port was published, which implies that a program listens there. Other ports are known from the image. */
   isPublished: boolean
-  /** Known from `bareExposed` alone. Names by image do not count it, or an upgrade would change them. */
+  /** The port is known from `bareExposed` alone. Names by image do not count it, or an upgrade would change them. */
   isBare?: boolean
   /** Why clients on other hosts would not reach this container there. */
   unreachable: string | undefined
@@ -63,7 +62,7 @@ interface ContainerEndpoints {
   warnings: string[]
 }
 
-/** So many neighbouring ports would keep the agent busy for minutes, and are no services under any scheme of naming. */
+/** Ranges of this many ports or more would keep the agent busy for minutes, and are no services under any scheme. */
 const hugeRangeMin = 1000
 
 export function endpointsOf(container: Container, neighbours: Neighbours, rules: AddressRules): ContainerEndpoints {
@@ -93,7 +92,7 @@ export function endpointsOf(container: Container, neighbours: Neighbours, rules:
   return { endpoints, warnings: [...warnings] }
 }
 
-/** The first port stands for each such range, with the reason why it is no service. Ports with names of their own stay. */
+/** Replaces each huge range by its first port, with the reason why it is no service. Ports with own names stay. */
 function withoutHugeRanges(
   ports: ExposedPort[],
   { container, rules }: EndpointContext,
@@ -175,7 +174,7 @@ function bridgeEndpoints(
   const address = (rules.ipv6 && ipv6) || ipv4 || ipv6
   const whose = holder === container ? 'its address' : `the address of ${holder.name}, whose network it shares,`
   const dualStack = ipv4 !== '' && ipv6 !== '' ? { ipv4, ipv6 } : undefined
-  // It stays in the list, since the names of images depend on the number of ports.
+  // The port stays in the list, since the names of images depend on the number of ports.
   const unreachable = inside ? undefined : `${holder.name}, whose network it shares, does not publish it`
   const addressRule = `${whose} in the network ${name}`
   return [

@@ -14,9 +14,9 @@ export interface Engine {
   ping(): Promise<void>
   /** All containers by id, including stopped ones. */
   list(): Promise<Map<string, ContainerSummary>>
-  /** Undefined: the container does not exist any more. @throws InspectError */
+  /** Undefined if the container does not exist any more. @throws InspectError */
   inspect(id: string): Promise<Container | undefined>
-  /** Undefined: this engine is no swarm manager. Gone: the service was removed, but its tasks may still run. @throws InspectError */
+  /** Undefined if this engine is no swarm manager. Gone: the service was removed, but its tasks may still run. @throws InspectError */
   service(id: string): Promise<SwarmService | 'gone' | undefined>
   /**
    * Resolves when the engine has begun to answer. The engine subscribes a moment later, so an event in between may be missing;
@@ -31,7 +31,7 @@ interface EngineSetUp {
   bridgeAddress: string
   /** Containers go on running while the engine restarts: Docker with live-restore, and Podman. */
   keepsContainers: boolean
-  /** It is reached by a socket of this host, so that a lost connection is no fault of the network or of a proxy. */
+  /** The engine is reached by a local socket, so a lost connection is no fault of the network or of a proxy. */
   isLocal: boolean
   /** The major version, if the engine tells it. */
   release?: number

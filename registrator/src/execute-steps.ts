@@ -5,7 +5,7 @@ import { defaultCheckId, dockerCheckId, unconfirmedOutput } from 'registry/conta
 import { dockerCheckRegistration } from './docker-check.ts'
 import type { Step } from './plan.ts'
 
-/** An agent answers a registration when the cluster has committed it, and commits concurrent ones together. */
+/** Limit of concurrent steps. The agent answers after the commit, and commits concurrent registrations together. */
 const concurrencyMax = 16
 
 /**

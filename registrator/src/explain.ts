@@ -9,9 +9,9 @@ import type { DesiredService } from './desired-services.ts'
 import { Neighbours } from './neighbours.ts'
 import type { GivenRules, Registered, SyncResult } from './service-sync.ts'
 
-/** Limit for a check's output, which may be a whole web page. */
+/** Length limit of a check's output, which may be a whole web page. */
 const outputLengthMax = 200
-/** More ports with one reason are one line. */
+/** Up to this many ports with the same reason are listed; more become one line. */
 const portsListedMax = 8
 
 /**
@@ -64,7 +64,7 @@ export function explanation(
   ])
   const bare = (container.bareExposed ?? []).map((port) => ({ port, protocol: 'tcp' }))
   const unreachable = unreachableReason(container, containers)
-  // In the host's network every port has an address: those without a decision are of a range.
+  // In the host's network every port has an address: those without a decision belong to a range.
   for (const { port, protocol } of state.running && networkMode !== 'host' ? [...exposed, ...bare] : []) {
     const text = `${port}/${protocol}`
     if (!mentioned.has(text)) ignore(text, unreachable)
@@ -106,7 +106,7 @@ export async function projectExplanation(container: string, client: Client): Pro
   return asker === undefined ? [] : destinationLines(asker, all).map((line) => `  ${line}`)
 }
 
-/** Nothing while the agent has the service under this name. */
+/** Why the service is not registered; nothing while the agent has it under this name. */
 function absence({ ID, Name }: DesiredService, registered: Registered | undefined, refusal = ''): string[] {
   if (registered === undefined) return []
   if (refusal !== '') return [`not registered: the agent refuses it: ${refusal}`]

@@ -7,14 +7,14 @@ import { type Engine, EngineTimeout } from './engine.ts'
 import type { HostFault } from './lasting-faults.ts'
 
 export interface WatchedEngine {
-  /** '' for the only one. */
+  /** The engine's name; '' if it is the only one. */
   name: string
   engine: Pick<Engine, 'list' | 'setUp'>
   /** A reconciliation has just succeeded, so the engine need not be asked. */
   isInSync(): boolean
 }
 
-/** An upgrade of Docker may take this long. */
+/** Docker may be unreachable this long without a notice, as during its upgrade. */
 const engineGrace: Millis = 120_000
 
 export async function engineFaults({ name, engine, isInSync }: WatchedEngine): Promise<HostFault[]> {
@@ -33,7 +33,7 @@ interface FirewallProbes {
   address: string
   engine: Pick<Engine, 'setUp'>
   reachesDns(): Promise<boolean>
-  /** By HTTP, within the network of both. */
+  /** Whether the agent answers HTTP, within the network of both. */
   reachesAgent(): Promise<boolean>
 }
 

@@ -1,4 +1,4 @@
-/** Looks for the faults of `host-faults.ts` for as long as the registrator runs, and tells the agent of those that last. This file is a door. */
+/** Looks for the faults of `host-faults.ts` for as long as the registrator runs, and tells the agent of those that last. */
 import { Resolver } from 'node:dns/promises'
 import { once } from 'node:events'
 import { connect } from 'node:net'

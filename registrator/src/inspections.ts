@@ -6,15 +6,15 @@
 import type { Millis } from 'registry/model'
 import type { Container } from './container.ts'
 
-/** An engine answers each within milliseconds; hundreds of parallel requests would slow it down for other clients. */
+/** Limit of concurrent inspections: each takes milliseconds, and hundreds would slow the engine for other clients. */
 const concurrencyMax = 8
-/** Including the slow ones, so that a generally slow engine does not get one request for each container. */
+/** Limit of inspections in flight, slow ones included, so that a slow engine does not get one for each container. */
 const inFlightMax = 40
 
 const slowAfter: Millis = 250
 
 export interface InspectResults {
-  /** Undefined: the container does not exist any more. */
+  /** The results by id; undefined if the container does not exist any more. */
   containers: Map<string, Container | undefined>
   /** Why an inspection failed, by container id. */
   failures: Map<string, Error>

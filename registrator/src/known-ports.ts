@@ -2,7 +2,7 @@
 import type { Container, ExposedPort } from './container.ts'
 import { traefikPorts } from './traefik-labels.ts'
 
-/** Ports that an application has beside the one that people mean. Those below 80, such as SSH and DNS, are among them. */
+/** Secondary ports of applications, besides the one that people mean. All below 80, such as SSH and DNS, count too. */
 const sidePorts = new Set([
   ...[110, 143, 465, 587, 993, 995, 1025, 1110, 4190], // mail
   ...[500, 853, 1194, 1514, 1935, 2022, 2222, 3389, 5900], // VPN, DNS over TLS, syslog, streaming, SSH, remote desktops
@@ -28,7 +28,7 @@ export function mainPort<Port extends ExposedPort>(
   hasOtherName: (port: Port) => boolean,
 ): number | undefined {
   const proxied = new Set(traefikPorts(labels).flatMap(({ port, protocol }) => (protocol === 'tcp' ? port : [])))
-  // That of nginx-proxy.
+  // The variable of nginx-proxy.
   proxied.add(Number(env.find((line) => line.startsWith('VIRTUAL_PORT='))?.split('=')[1]))
   const scraped = Number(labels['prometheus.io/port'])
   const rank = (each: Port) => {

@@ -6,7 +6,7 @@ import type { Millis } from 'registry/model'
 import type { Notice } from 'registry/notices'
 
 export interface HostFault extends Pick<Notice, 'kind'>, Partial<Pick<Notice, 'subject' | 'reason'>> {
-  /** How long it may last without a notice. */
+  /** How long the fault may last without a notice. */
   grace?: Millis
 }
 
@@ -23,7 +23,7 @@ const usualGrace: Millis = 20_000
 export class LastingFaults {
   readonly #options: LastingFaultsOptions
   #seen = new Map<string, { notice: Notice; graceLeft: Millis }>()
-  /** At first the agent may have the list of a former run. */
+  /** Whether the agent may hold notices; at first it may have those of a former run. */
   #agentHasSome = true
 
   constructor(options: LastingFaultsOptions) {

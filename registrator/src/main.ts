@@ -37,9 +37,9 @@ const healthyWithin: Millis = 15_000
 const tickPauses = { busy: 50, idle: 1_005 }
 const pageWithin: Millis = 10_000
 const answerWithin: Millis = 5_000
-/** A Docker that stops signals all its containers within this time. The agent waits longer. */
+/** Wait for last events: a stopping Docker signals all its containers within this time. The agent waits longer. */
 const lastEventsWithin: Millis = 300
-/** An interrupted `docker exec` leaves its process running, so `explain` needs an end of its own. */
+/** Timeout of `explain`: an interrupted `docker exec` leaves its process running. */
 const explainWithin: Millis = 60_000
 
 type CommandLine = ReturnType<typeof parseOptions>
@@ -170,7 +170,7 @@ function exitWhenSocketIsStale(sockets: readonly string[], log: Log): void {
   }
 }
 
-/** One for each engine; all share one agent. */
+/** The options for each engine; all share one agent. */
 function syncOptionsOf(options: CommandLineOptions, client: Client, log: Log): { name: string; sync: SyncOptions }[] {
   return options.engines.map(({ name, host }) => ({
     name: name ?? '',
@@ -398,7 +398,7 @@ function serveStatus(
   })
 }
 
-/** Undefined: the host name is a container id, which changes with each new container. The engine's host name is used then. */
+/** Undefined if the host name is a container id, which changes with each container. The engine's name is used then. */
 function configuredHostname(): string | undefined {
   const name = hostname()
   return /^[0-9a-f]{12}$/.test(name) ? undefined : name

@@ -24,7 +24,7 @@ interface Setting {
   key: string
   value: string
   isVariable: boolean
-  /** As they were written; undefined: the setting is for all ports, for no range, for all protocols. */
+  /** The port, or first of a range, as written; undefined for all ports. `to` and `protocol` are likewise optional. */
   from: string | undefined
   to: string | undefined
   protocol: string | undefined

@@ -4,16 +4,16 @@ import { containerMarks, type NamingScheme } from 'registry/container-marks'
 import { containerIdOf, isOwned, type Owner } from './owner.ts'
 import type { Holder, NameClaims } from './service-names.ts'
 
-/** Of one request, which has them in its URL. */
+/** Limit of names in one request, which has them in its URL. */
 const namesMax = 100
 
 export class NameLookup {
   readonly #agent: Client['agent']
-  /** Undefined until the agent has the state of a cluster. The last known one counts while it starts again. */
+  /** The naming scheme; undefined until the agent has a cluster's state. The last one counts while it restarts. */
   scheme: NamingScheme | undefined
   hasDefaultChecks = false
   #claims = new Map<string, NameClaimShape | undefined>()
-  /** Since the last call of `claims`. */
+  /** The names that were wanted since the last call of `claims`. */
   #wanted = new Set<string>()
 
   constructor({ agent }: Client) {

@@ -44,8 +44,8 @@ export class Neighbours {
   }
 
   /**
-   * For a worker: the container of its project that serves with the same image. The image exposes that one's ports for both, and
-   * Docker does not tell who listens, so the name of the service or its command decides.
+   * The container of a worker's project that serves with the same image. The image exposes the ports for both, and
+   * Docker does not tell which one listens, so the name of the service or its command decides.
    */
   serverOf(container: Container): Container | undefined {
     if (!isWorker(container)) return undefined
@@ -75,7 +75,7 @@ export class Neighbours {
 const isInPrivateNetwork = ({ networks }: Container) => networks.some(isPrivateNetwork)
 
 function isWorker(container: Container): boolean {
-  // Of a line for a shell, the last command is the one that stays.
+  // In a shell line, the last command is the one that keeps running.
   const last =
     (container.command ?? [])
       .join(' ')

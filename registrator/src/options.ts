@@ -20,7 +20,7 @@ export interface CommandLineOptions {
   adopt: boolean
   resync: Millis
   ttlRefresh: Millis
-  /** Retries to reach the registry at the start; -1: unlimited. */
+  /** Limit of retries to reach the registry at the start; -1: unlimited. */
   retryAttempts: number
   retryInterval: Millis
   deregisterOnExit: boolean

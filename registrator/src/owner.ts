@@ -25,19 +25,19 @@ export function isOwned(meta: Meta, owner: Owner): boolean {
   return meta?.[idKey] === owner.id && meta[engineKey] === owner.engine
 }
 
-/** Registered by this registrator for an engine with another id: a second engine, or this one before it was reinstalled. */
+/** Whether this registrator registered it for another engine id: a second engine, or this one before a reinstall. */
 export function isOfOtherEngine(meta: Meta, owner: Owner): boolean {
   return meta?.[idKey] === owner.id && meta[engineKey] !== owner.engine
 }
 
-/** For the log: why a service with another owner is not changed, and how to take it over. */
+/** A log text: why a service with another owner is not changed, and how to take it over. */
 export function foreignOwnerText(meta: Meta, owner: Owner): string {
   return isOfOtherEngine(meta, owner)
     ? `registered for another engine, ${meta?.[engineKey]}, and left alone; -adopt takes over what a Docker that was replaced left`
     : 'registered by somebody else and left alone; -adopt takes over what the original registrator left'
 }
 
-/** Registered by hand, by the service itself, or by another program. */
+/** Whether the service was registered by hand, by itself, or by another program. */
 export function hasNoOwner(meta: Meta): boolean {
   return meta?.[idKey] === undefined
 }

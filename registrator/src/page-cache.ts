@@ -11,7 +11,7 @@ export type FetchPage = (url: string) => Promise<string>
 export class PageCache {
   readonly #fetch: FetchPage
   readonly #onFailure: (url: string, error: Error) => void
-  /** By URL; '' for a page that could not be fetched. */
+  /** The pages by URL; '' for a page that could not be fetched. */
   readonly #pages = new Map<string, string>()
   readonly #failed = new Set<string>()
   readonly #inFlight = new Map<string, Promise<void>>()

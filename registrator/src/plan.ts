@@ -21,7 +21,7 @@ export type Step =
   | { kind: 'check'; id: string; check: CheckRegistration | undefined }
 
 interface Plan {
-  /** Registrations first, so that a renamed container is never without an instance. */
+  /** The steps, registrations first, so that a renamed container is never without an instance. */
   steps: Step[]
   /** Services whose ids are registered by another owner. */
   conflicts: DesiredService[]
@@ -79,7 +79,7 @@ export function plan(
 /** The agent, or a registrator that saw Docker stop, has marked the service as unconfirmed. */
 export const isMarked = (check: CheckShape | undefined): boolean => check?.Output === unconfirmedOutput
 
-/** For when Docker stops its containers: they come back at other ports and addresses, before a registrator can tell. */
+/** Steps for when Docker stops its containers: they return at other ports and addresses before a registrator knows. */
 export function withdrawal(
   services: Readonly<Record<string, AgentServiceShape>>,
   checks: Readonly<Record<string, CheckShape>>,

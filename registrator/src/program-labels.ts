@@ -1,4 +1,4 @@
-/** What labels that were written for other programs add to the services of a container. */
+/** The tags and attributes that labels for other programs add to the services of a container. */
 import type { NamingScheme } from 'registry/container-marks'
 import type { Container, ExposedPort } from './container.ts'
 import { prometheusAttributes } from './prometheus-labels.ts'

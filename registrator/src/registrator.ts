@@ -22,9 +22,9 @@ import { Metrics } from './metrics.ts'
 import { RegistryRefusal, ServiceSync, type SyncOptions, type SyncResult } from './service-sync.ts'
 
 export interface RegistratorOptions extends SyncOptions {
-  /** Between two reconciliations when no event arrives. */
+  /** The interval between two reconciliations when no event arrives. */
   reconcileInterval: Millis
-  /** Between two inspections of all containers; 0: only after a lost connection. */
+  /** The interval between two inspections of all containers; 0: only after a lost connection. */
   resync: Millis
   ttlRefresh: Millis
   random: ReconcilerOptions['random']
@@ -117,7 +117,7 @@ export class Registrator {
   async stop({ deregister, lastEvents }: { deregister: boolean; lastEvents?: Promise<unknown> }): Promise<void> {
     const stopped = Promise.all([this.#reconciler.stop(), this.#heartbeat.stop(), this.#notices.stop()])
     try {
-      // Before the end of a reconciliation, which may be waiting for the engine.
+      // Withdraw before the reconciliation ends: it may be waiting for the engine.
       if (!deregister) await Promise.resolve(lastEvents).then(() => this.#sync.withdrawIfEngineStops())
     } finally {
       this.#sync.close()

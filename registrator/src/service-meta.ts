@@ -11,9 +11,9 @@ type Marks = Partial<Record<keyof typeof containerMarks, string | undefined>>
 
 interface MetaSources {
   metadata: Metadata
-  /** From labels for other programs; settings win. */
+  /** Attributes from labels for other programs; settings win. */
   attributes: ReadonlyMap<string, string>
-  /** Written where there is room: what the container says itself comes first. */
+  /** Marks are written where there is room: the container's own metadata comes first. */
   marks: Marks
 }
 

@@ -26,7 +26,7 @@ export type Holder = { application: string } | { container: string }
 
 /** The use of names in the cluster, as the agent knows it. */
 export interface NameClaims {
-  /** The one with the best right first. */
+  /** The holders of a name, the strongest claim first. */
   holdersOf(name: string): readonly Holder[]
   /** Whether the container's services are registered apart from a name that was taken. */
   isApart(container: string): boolean
@@ -38,11 +38,11 @@ export interface NameClaims {
 
 export interface ServiceName {
   text: string
-  /** Why the port is called so. */
+  /** Why the port has this name. */
   rule: string
   /** Under `both`: the name that was added to the former one. */
   isAdded: boolean
-  /** For the marks of the same names in `registry/container-marks`. */
+  /** Values for the marks of the same names in `registry/container-marks`. */
   marks: { application?: string; takenName?: string; newName?: string }
 }
 
@@ -50,7 +50,7 @@ export interface ServiceName {
 export interface Candidate {
   container: Container
   ports: readonly Endpoint[]
-  /** It has more than one port, counting those that are no services: `image` then adds the port to each name. */
+  /** The container has several ports, counting those that are no services: `image` then adds the port to each name. */
   severalPorts: boolean
   /** Ports at which another container listens, in the network of this one; with that one's name. */
   lentPorts: ReadonlyMap<Endpoint, string>
@@ -59,7 +59,7 @@ export interface Candidate {
 /** The names of a port, or why it has none. */
 export type PortNames = (port: Endpoint) => ServiceName[] | string
 
-/** So many neighbouring ports are a range for data, such as the passive ports of FTP, and no services. */
+/** At least this many neighbouring ports are a range for data, such as the passive ports of FTP, and no services. */
 const rangeLengthMin = 10
 const labelLengthMax = 63
 
@@ -209,7 +209,7 @@ function namesByImage(
   return chosenNames(port, suffix, why, rules) ?? [{ ...byImage, marks: { application } }]
 }
 
-/** Undefined: no setting gives the port a name. */
+/** Undefined if no setting gives the port a name. */
 function chosenNames(port: Endpoint, suffix: string, why: string, rules: NamingRules): ServiceName[] | undefined {
   const given = port.metadata.values.get('name')
   if (!given) return undefined

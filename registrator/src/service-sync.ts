@@ -37,7 +37,7 @@ export type GivenRules = Omit<
   ServiceRules,
   'owner' | 'hostname' | 'hostAddress' | 'bridgeAddress' | 'pageOf' | 'naming' | 'claims' | 'hasDefaultChecks'
 > & {
-  /** Undefined: the cluster's. */
+  /** The naming scheme; undefined: the cluster's. */
   naming: NamingScheme | undefined
 }
 
@@ -45,9 +45,9 @@ export interface SyncOptions extends Clocks {
   engine: Engine
   client: Client
   rules: GivenRules
-  /** For `httpGet` in templates of tags. */
+  /** Fetches pages for `httpGet` in templates of tags. */
   fetchPage: FetchPage
-  /** Undefined: the engine's host name. */
+  /** The host name in service ids; undefined: the engine's host name. */
   hostname: string | undefined
   /** Engine and agent are both reached through local addresses, so the agent's address is the host's, whatever the node's name. */
   isAgentLocal: boolean
@@ -59,9 +59,9 @@ export interface SyncOptions extends Clocks {
   dryRun: boolean
 }
 
-/** A template may compute the address of a page from another page, and so on. */
+/** Limit of rounds of page fetches: a template may compute the address of a page from another page, and so on. */
 const pageRoundsMax = 3
-/** A container that is set apart has another name, about which there is another question. */
+/** Limit of rounds of name lookups: a container that is set apart gets another name, which needs another lookup. */
 const claimRoundsMax = 2
 
 interface Identity {
@@ -69,17 +69,17 @@ interface Identity {
   hostname: string
 }
 
-/** By id. */
+/** The agent's services and checks, by id. */
 export interface Registered {
   services: Record<string, AgentServiceShape>
   checks: Record<string, CheckShape>
 }
 
-/** What the last reconciliation found. */
+/** The findings of the last reconciliation. */
 export interface SyncResult {
   containers: Container[]
   desired: Desired
-  /** Read before anything was changed; undefined: the agent did not answer. */
+  /** The agent's state before anything was changed; undefined if the agent did not answer. */
   registered: Registered | undefined
   /** Ids of the services that the agent did not have as desired. */
   unregistered: string[]
@@ -118,7 +118,7 @@ export class ServiceSync {
     this.#options = options
     this.#metrics = metrics
     this.#onChange = onChange
-    // At once: where systemd holds Docker's socket, the next request waits until Docker is back, and its containers with it.
+    // Act at once: with systemd's socket, the next request waits until Docker is back, and its containers with it.
     const onStreamEnd = () => void (this.#hasEngineStopped && this.#withdraw().catch(() => {}))
     const keepInspected = hasTemplates(rules.tags)
     this.#watch = new ContainerWatch({ engine, log, metrics, clock, keepInspected, onChange, onStreamEnd })
@@ -186,7 +186,7 @@ export class ServiceSync {
     if (own !== undefined && identity !== undefined) {
       this.#containers = withSwarmServices(own, services, this.#options.rules.internal)
       const [registered, agent] = await answers.catch(async (error) => {
-        // For `explain`.
+        // `explain` needs the desired services even then.
         if (this.#onChange === undefined) this.#desired = await this.#findDesired(identity, {})
         throw error
       })
@@ -210,8 +210,8 @@ export class ServiceSync {
   }
 
   /**
-   * For the end of this process: if Docker is what stops it, the other containers get their stop signals, too, and their services are
-   * marked as unconfirmed. Does not ask the engine: with systemd a new connection would start it again.
+   * Call at the end of this process. If Docker stops it, the other containers get their stop signals, too, and their
+   * services are marked as unconfirmed. Does not ask the engine: with systemd a new connection would start it again.
    */
   async withdrawIfEngineStops(): Promise<void> {
     const { setUp, isDisconnected, containers = [] } = this.#watch
@@ -426,7 +426,6 @@ export class ServiceSync {
     return steps.length
   }
 
-  /** Name of the container that a service belongs to. */
   #containerNameOf({ Meta }: DesiredService): string | undefined {
     return this.#containers.find(({ id }) => id === containerIdOf(Meta))?.name
   }
@@ -439,7 +438,7 @@ export class ServiceSync {
     this.#loggedWarnings = warnings
   }
 
-  /** Once, since the number changes with each deployment. */
+  /** Logged only once, since the number changes with each deployment. */
   #logLocalSites(count: number): void {
     if (count === 0 || this.#hasLoggedLocalSites) return
     this.#hasLoggedLocalSites = true

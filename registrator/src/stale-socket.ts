@@ -5,7 +5,7 @@
  */
 import type { Millis } from 'registry/model'
 
-/** A container that exits while its engine starts may not be restarted; and heartbeats should outlast a short restart. */
+/** Delay of the exit: a starting engine may not restart the container, and heartbeats should outlast a restart. */
 const patience: Millis = 30_000
 
 export class StaleSocketTimer {

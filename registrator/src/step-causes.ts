@@ -10,22 +10,22 @@ import type { Step } from './plan.ts'
 import { signalName } from './signals.ts'
 
 export class StepCauses {
-  /** As they were when the registry last had everything, by id. */
+  /** The containers by id, as they were when the registry last had everything. */
   #before: ReadonlyMap<string, Container> | undefined
   #now: ReadonlyMap<string, Container> = new Map()
 
-  /** Before the steps of a reconciliation. */
+  /** Call before the steps of a reconciliation. */
   begin(containers: readonly Container[]): void {
     this.#now = new Map(containers.map((container) => [container.id, container]))
   }
 
-  /** All steps were done. */
+  /** Call when all steps were done. */
   end(): void {
     this.#before = this.#now
   }
 
   /**
-   * Undefined: the step says it all.
+   * The cause of a step; undefined if the step says it all.
    * @param services registered at the agent, by id
    */
   of(step: Step, services: Readonly<Record<string, AgentServiceShape>>): string | undefined {

@@ -12,7 +12,7 @@ import type { TemplateFunction, Value } from './template-values.ts'
 /** Content of a web page; '' if it cannot be fetched, undefined: not fetched yet. */
 export type PageOf = (url: string) => string | undefined
 
-/** Undefined: a page is not fetched yet. @throws Error for a mistake in the template */
+/** Undefined while a page is not fetched yet. @throws Error for a mistake in the template */
 type CommonTags = (container: Container) => string[] | undefined
 
 /** Whether the tags need the container's `inspected` response. */

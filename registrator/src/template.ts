@@ -19,7 +19,7 @@ type Expression =
   | { kind: 'pipe'; from: Expression; into: Expression }
 
 interface Pipeline {
-  /** None, one, or for `range` the key and the element. */
+  /** The declared variables: none, one, or for `range` the key and the element. */
   variables: string[]
   declares: boolean
   value: Expression
@@ -241,7 +241,7 @@ interface Scope {
   /** Number of enclosing templates. */
   depth: number
   dot: Value
-  /** By reference, so that an assignment inside a block is visible after it. */
+  /** Variables are held by reference, so that an assignment inside a block is visible after it. */
   variables: Map<string, { value: Value }>
 }
 

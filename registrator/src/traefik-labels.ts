@@ -31,7 +31,7 @@ interface TraefikTags {
   tagsOf: (port: ExposedPort) => string[]
   /** Labels that have no effect, with the reason. */
   warnings: string[]
-  /** It is a site, and has no port that other hosts reach. That is usual behind a Traefik of its own host. */
+  /** The container is a site without a port that other hosts reach, as is usual behind its own host's Traefik. */
   isLocalSite: boolean
 }
 
@@ -44,7 +44,7 @@ interface ElementLabel {
   element: string
   protocol: Protocol
   kind: string
-  /** In lower case, as Traefik compares names without regard to case. */
+  /** The name in lower case, as Traefik compares names without regard to case. */
   name: string
   property: string
   value: string
@@ -105,7 +105,7 @@ export function traefikTags(
   return result
 }
 
-/** With a service that is called like the first router that needs one: containers of one site may be in projects of any name. */
+/** Adds a service named after the first router that needs one: a site's containers may be in any projects. */
 function withService(section: readonly ElementLabel[]): readonly ElementLabel[] {
   const routers = Map.groupBy(ofKind(section, 'routers'), ({ name }) => name)
   const [router] = [...routers.values()].find((labels) => !settingOf(labels, 'service')) ?? []
@@ -163,7 +163,7 @@ function claimsOf(
       warnings.push(`traefik.${protocol}.routers.${labels[0]?.name} ${unreached(protocol)}`)
     }
   }
-  // What a router may name, such as a middleware, goes with each of them: Traefik leaves out all of an instance that fails.
+  // Middlewares and other elements that routers name go with each port: Traefik drops everything of a failing instance.
   const others = elements.filter(({ kind }) => !['services', 'routers'].includes(kind)).map(tagOf)
   const claimed = new Set(claims.length > 0 ? claims.map(({ port }) => port) : home && [home])
   return others.length === 0 ? claims : [...claims, ...[...claimed].map((port) => ({ port, tags: others }))]

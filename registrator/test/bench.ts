@@ -131,7 +131,7 @@ class EngineDouble implements Engine {
     })
   }
 
-  /** `docker stop`, or what Docker does to each container when it shuts down. */
+  /** `docker stop`, or Docker's stop of each container when it shuts down. */
   stop(id: string, exitCode: number, signal = 'TERM'): void {
     this.signal(id, signal)
     this.exit(id, exitCode)
@@ -167,7 +167,7 @@ export class Bench {
   readonly agent: AgentDouble
   readonly lines: string[] = []
   readonly registrator: Registrator
-  /** For tests of `-once` and `explain`. */
+  /** A sync without events, for tests of `-once` and `explain`. */
   readonly oneShot: ServiceSync
   now = 0
 

@@ -11,7 +11,7 @@ import { openScene, type Scene } from '../../registry/test/sim/agent-scene.ts'
 import { Bench } from './bench.ts'
 
 const minute: Millis = 60_000
-/** From the start of a container until its program listens. */
+/** The time from the start of a container until its program listens. */
 const startUp: Millis = 20_000
 /** An agent that has restarted has found the others and their leader by then. */
 const settling: Millis = 15_000
@@ -45,7 +45,7 @@ class Host {
     tick()
   }
 
-  /** After each start of the agent. */
+  /** Call after each start of the agent. */
   askForDb(): void {
     const { world, agents } = this.#scene
     const { agent } = agents.station(this.name).life!

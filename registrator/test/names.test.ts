@@ -19,7 +19,7 @@ describe('the names of a Compose project', () => {
   let registrator: ChildProcess
 
   const registry = async (...words: string[]) => (await typed(words, agent(), '', { calledAs: 'registry' })).output
-  /** Until exactly these have a passing instance. */
+  /** Waits until exactly these names have a passing instance. */
   const untilAnswering = (...names: string[]) =>
     until(`the names ${names}`, async () => {
       const passing = []

@@ -21,7 +21,7 @@ export const usualRules: RegistratorOptions['rules'] = {
   ttl: 0,
 }
 
-/** The same with what engine and agent add, beside Consul. */
+/** The default rules plus the facts that engine and agent add, as with Consul. */
 export const imageRules: ServiceRules = {
   ...usualRules,
   owner: { id: 'host1', engine: 'ENGINE' },

@@ -1,7 +1,7 @@
 /**
- * What Traefik 3 makes of a catalog, by the rules of its Consul catalog provider (`pkg/provider/consulcatalog`): it reads the names of all
- * services with their tags, then the instances of each, and merges what the tags of the instances say. Middlewares, certificates and
- * entry points have no part in this.
+ * Traefik 3's configuration for a catalog, by the rules of its Consul catalog provider (`pkg/provider/consulcatalog`):
+ * it reads the names of all services with their tags, then the instances of each, and merges what the tags of the
+ * instances say. Middlewares, certificates and entry points have no part in this.
  */
 
 interface Router {
@@ -9,7 +9,7 @@ interface Router {
   service: string
 }
 
-/** By protocol. */
+/** Routers and services by protocol. */
 export interface TraefikConfiguration {
   http: { routers: Record<string, Router>; servers: Record<string, string[]> }
   tcp: { routers: Record<string, Router>; servers: Record<string, string[]> }

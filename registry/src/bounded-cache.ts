@@ -1,7 +1,7 @@
 /** A cache of recent values with a limit on their total size; the oldest entry is evicted first. */
 export class BoundedCache<Key, Value> {
   readonly #sizeMax: number
-  /** Oldest first. */
+  /** The entries, oldest first. */
   readonly #entries = new Map<Key, { value: Value; size: number; onEvicted: ((value: Value) => void) | undefined }>()
   #size = 0
 

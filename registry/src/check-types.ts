@@ -172,7 +172,7 @@ const hasInterval = (how: Fields) => typeof how.interval === 'number'
 const hasArguments = (how: Fields) =>
   hasInterval(how) && Array.isArray(how.args) && how.args.every((argument) => typeof argument === 'string')
 
-/** What the fields of each type must be. A type that is missing here could be registered, and not be read at the next start. */
+/** The field validators by check type. A type missing here could be registered, but not read at the next start. */
 const hasFieldsOf: Record<CheckKind['type'], (how: Fields) => boolean> = {
   maintenance: () => true,
   ttl: (how) => typeof how.ttl === 'number',

@@ -2,8 +2,8 @@
 import type { CheckId, CheckResult, ServiceId } from './model.ts'
 
 /**
- * How a cluster names the services of containers. `image`: as gliderlabs/registrator does. `project`: after project and service of
- * Compose. `both`: the way from one to the other, on which both names answer.
+ * How a cluster names the services of containers. `image`: as gliderlabs/registrator does. `project`: after project and
+ * service of Compose. `both`: the transition, during which both names answer.
  */
 export const namingSchemes = ['image', 'both', 'project'] as const
 export type NamingScheme = (typeof namingSchemes)[number]
@@ -13,11 +13,11 @@ export const isNamingScheme = (value: unknown): value is NamingScheme => namingS
 export const containerMarks = {
   container: 'registrator-container',
   image: 'registrator-image',
-  /** With a name that nobody chose: tells applications apart. `nginx port 80 of blog/web`, without Compose `nginx port 80`. */
+  /** Tells apart applications with a default name: `nginx port 80 of blog/web`, without Compose `nginx port 80`. */
   application: 'registrator-application',
   /** The name that this instance would have, if another application did not have it. */
   takenName: 'registrator-taken-name',
-  /** With a name that ends with the scheme `project`: the name that replaces it; '' for none. */
+  /** The replacement of a name that ends with the scheme `project`; '' for none. */
   newName: 'registrator-new-name',
   /** Keys of Meta that come from variables of the container, separated by commas. */
   variables: 'registrator-variables',
@@ -33,21 +33,21 @@ export const markOf = (
 
 /** The TTL check named "Docker". Registrators of every build set it to what Docker says, or remove it. */
 export const dockerCheckId = (service: ServiceId): CheckId => `service:${service}:docker`
-/** Ten years: the status has to hold while the registrator is away, without heartbeats. */
+/** The TTL of the check "Docker", ten years: its status has to hold without heartbeats while the registrator is away. */
 export const dockerCheckHours = 87_600
 
 /** The check that a TCP port gets where the cluster has default checks, and the container has none. */
 export const defaultCheckId = (service: ServiceId): CheckId => `service:${service}:port`
-/** Its output until the port has answered once. It passes meanwhile, and vouches for nothing. */
+/** The default check's output until the port has answered once. It passes meanwhile, and vouches for nothing. */
 export const notAnsweredYetOutput = 'The port has not answered yet; this check counts once it has'
 
 /** The output of the check "Docker" between a container's stop signal and its end. Registrators of every build write it. */
 export const drainingOutput = 'The container is being stopped'
-/** Its output until the container's HEALTHCHECK has a first verdict. Registrators of every build write it. */
+/** The output of "Docker" until the container's HEALTHCHECK has a first result. Registrators of every build write it. */
 export const startingOutput = "Docker's HEALTHCHECK has not passed yet"
-/** The cause of the event with which such a start ends well. */
+/** The cause of the event when a container's HEALTHCHECK passes for the first time. */
 export const startedCause = "Docker's HEALTHCHECK has passed for the first time"
-/** Its output while the container may have another address or port than the registration says. */
+/** The output of "Docker" while the container may have another address or port than the registration says. */
 export const unconfirmedOutput = 'The registrator has not seen this container since Docker or its host stopped'
 
 /**

@@ -98,7 +98,7 @@ export class Tally {
     this.#running.add(value, times)
   }
 
-  /** Since the start. */
+  /** The number of values since the start. */
   get count(): number {
     return this.#count
   }
@@ -119,14 +119,14 @@ export class Tally {
 
 /** A metric and its current value. */
 export type Metric = {
-  /** Without the prefix: `raft.commitTime`. */
+  /** The name without the prefix: `raft.commitTime`. */
   name: string
   /** The name is complete, without our prefix: a standard process metric of Prometheus, reported to Prometheus only. */
   ofProcess?: true
   labels?: Readonly<Record<string, string>>
 } & (
   | { type: 'gauge'; value: number }
-  /** Since the start. */
+  /** `total` counts since the start. */
   | { type: 'counter'; total: number }
   | { type: 'sample'; tally: Tally }
 )

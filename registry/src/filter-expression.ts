@@ -15,7 +15,7 @@ import {
   type RowFilter,
 } from './filter-comparison.ts'
 
-/** Consul limits only the head of a request; an expression of this length is parsed in some milliseconds. */
+/** The longest expression, parsed in some milliseconds. Consul limits only the head of a request. */
 const lengthMax = 64 * 1024
 const depthMax = 64
 /** The rest of a quoted string, with its closing quotation mark. */
@@ -251,7 +251,7 @@ class Parser {
     })
   }
 
-  /** What `rule` returns; restores the position when that is undefined. */
+  /** Returns the result of `rule`; restores the position when that is undefined. */
   #attempt<T>(rule: () => T | undefined): T | undefined {
     const from = this.#at
     const found = rule()

@@ -40,7 +40,7 @@ describe('HCL', () => {
     })
   })
 
-  // What Consul 1.8.7 made of them, as values of node_meta.
+  // The values that Consul 1.8.7 made of them, in node_meta.
   it('texts know escapes, leave templates alone, and go over lines between markers', () => {
     const text = String.raw`
 a = "x\ty\\ \"q\" \u00e9 \x41 \101"

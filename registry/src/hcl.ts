@@ -29,7 +29,7 @@ const word = /[^\s,{}[\]=]+/y
 const escapes: Record<string, string> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' }
 const numericEscape = /x([\da-f]{2})|u([\da-f]{4})|U([\da-f]{8})|([0-7]{3})/iy
 
-/** Of blocks and lists in each other: configurations and policies have five. */
+/** The deepest nesting of blocks and lists; configurations and policies need five levels. */
 export const hclDepthMax = 64
 
 class Reader {

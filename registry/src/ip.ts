@@ -11,7 +11,7 @@ export function parseIp(text: string): number[] | undefined {
   return mapped ? octets?.slice(12) : octets
 }
 
-/** The same for IPv4 only. */
+/** As `parseIp`, for IPv4 only. */
 export function parseIpv4(text: string): number[] | undefined {
   const parts = text.split('.')
   if (parts.length !== 4) return undefined

@@ -26,7 +26,7 @@ const ofSecret = /token|secret|master|password|encrypt|authorization/i
 /** The first invalid token, or the first that cannot follow the one before it. */
 function firstMistake(text: string): { at: number; words: string } | undefined {
   let before = ''
-  /** The names of the present value and of the objects around it. */
+  /** The names of the current value and of those that enclose it. */
   const names = ['']
   for (const token of jsonTokens(text)) {
     const { text: found, at } = token

@@ -24,12 +24,12 @@ export interface RaftIndexes {
   createIndex: Index
   modifyIndex: Index
 }
-/** Its name in release 0.1.0. */
+/** The name of this type in release 0.1.0. */
 export type { RaftIndexes as Stamps }
 
 /** Names the address and port of a service in the private network of all hosts, among its tagged addresses. */
 export const privateNetworkTag = 'rollcall'
-/** Its instances are the hosts of that network. Only a host itself may register its own. */
+/** The service whose instances are the hosts of the private network. A host may register only its own. */
 export const privateNetworkService = 'rollcall-network'
 
 export interface KvPair extends RaftIndexes {
@@ -53,12 +53,12 @@ export type SessionBehavior = 'release' | 'delete'
 export interface SessionDefinition {
   id: SessionId
   name: string
-  /** In the client's spelling; node names compare case-insensitively. */
+  /** The session's node, in the client's spelling; node names compare case-insensitively. */
   node: NodeName
-  /** Whole nanoseconds, as in Consul's answers. Values above one minute count as a minute, negative ones as 0. */
+  /** The lock-delay in whole nanoseconds, as in Consul. Values above one minute count as a minute, negative ones as 0. */
   lockDelay: number
   behavior: SessionBehavior
-  /** As the client wrote it; '' for no TTL. */
+  /** The TTL as the client wrote it; '' for none. */
   ttl: string
   /** The TTL in milliseconds; 0 for no TTL. */
   lasts: Millis
@@ -75,11 +75,10 @@ export interface PreparedQueryService {
   /** Where to look when no local instance matches: in this many of the nearest datacenters, then in the named ones. */
   failover: { nearest: number; datacenters: string[] | null }
   onlyPassing: boolean
-  /** Checks to ignore. */
   ignoreCheckIds: CheckId[] | null
   /** Sort by distance from this node, `_agent` or `_ip`; '' for any order. */
   near: string
-  /** All are required; a tag that begins with `!` must be absent. */
+  /** The required tags; a tag that begins with `!` must be absent. */
   tags: string[] | null
   nodeMeta: Record<string, string> | null
   serviceMeta: Record<string, string> | null
@@ -88,18 +87,18 @@ export interface PreparedQueryService {
 export interface PreparedQueryDefinition {
   /** UUID, chosen by the agent that received the request. */
   id: string
-  /** '' for a query that is found by its id only. */
+  /** The query's name; '' for a query that is found by its id only. */
   name: string
   /** The query is deleted when this session ends; '' for none. As the client wrote it. */
   session: string
-  /** Secret of the token that decides for everyone who executes the query; '' for none, and on agents that are no servers. */
+  /** The secret of the token with which the query is executed; '' for none, and on agents that are not servers. */
   token: string
-  /** `secretHash` of it: agents that are no servers have this instead. */
+  /** The `secretHash` of `token`; agents that are not servers have only this. */
   tokenHash?: string
   /** Not a template when `type` is ''. */
   template: { type: string; regexp: string; removeEmptyTags: boolean }
   service: PreparedQueryService
-  /** A duration in Go's format; '' for the TTL of the service. */
+  /** The TTL of DNS answers as a Go duration; '' for the TTL of the service. */
   dns: { ttl: string }
 }
 export interface PreparedQuery extends PreparedQueryDefinition, RaftIndexes {}
@@ -150,9 +149,9 @@ export interface ServiceDefinition {
   meta: Record<string, string> | null
   weights: Weights
   enableTagOverride: boolean
-  /** A Unix socket in place of address and port. Absent without a value, like the next two (`store/level-fields.ts`). */
+  /** A Unix socket in place of address and port. Absent when empty (`store/level-fields.ts`). */
   socketPath?: string
-  /** `port` is that of the default one. */
+  /** The named ports; `port` is that of the default one. Absent when empty. */
   ports?: NamedPort[]
   locality?: { region: string; zone: string }
 }
@@ -175,7 +174,7 @@ export interface CheckResult {
   type: string
   /** The `Definition` of `PUT /v1/catalog/register`, in Consul's spelling; {} for an agent's checks. */
   definition: Record<string, unknown>
-  /** Of an agent's check that runs by itself, in Go's format. Absent without a value, like the next (`store/level-fields.ts`). */
+  /** The interval of a check that an agent runs, as a Go duration. Absent when empty (`store/level-fields.ts`). */
   interval?: string
   timeout?: string
 }
@@ -198,7 +197,7 @@ export interface Instance {
 export interface Address {
   host: string
   port: number
-  /** Of a server of another datacenter, whose certificate has to name it. */
+  /** The datacenter of a remote server, which its certificate has to name. */
   datacenter?: string
 }
 
@@ -220,7 +219,7 @@ export interface Member {
  * values are in seconds except `error`.
  */
 export interface Coordinate {
-  /** Eight dimensions. */
+  /** The position, in eight dimensions. */
   vector: readonly number[]
   /** The relative error of the estimates; 1.5 before anything was measured. */
   error: number
@@ -242,7 +241,7 @@ export interface AutopilotConfiguration {
   minQuorum: number
   /** How long a new server must be healthy before it votes. */
   serverStabilizationTime: Millis
-  /** These three are stored for clients that send them and have no effect: they configure features of Consul Enterprise. */
+  /** This and the next two fields configure Consul Enterprise. They are stored for clients, and have no effect. */
   redundancyZoneTag: string
   disableUpgradeMigration: boolean
   upgradeVersionTag: string
@@ -270,7 +269,7 @@ export interface NodeCoordinate {
 
 /** A user event, sent to all agents of a datacenter by gossip. Filters are regular expressions; '' matches everything. */
 export interface UserEvent {
-  /** UUID. */
+  /** The event's UUID. */
   id: string
   name: string
   payload: Uint8Array
@@ -283,32 +282,31 @@ export interface UserEvent {
 
 /** Something that happened in the cluster, as the replicated log of events keeps it (`store/cluster-events.ts`). */
 export interface ClusterEvent {
-  /** Unique, rising. A repetition gives its row a new one. */
+  /** A unique, rising id. A repetition gives its row a new one. */
   id: number
-  /** Of the log entry that brought it, or its latest repetition. */
+  /** The index of the log entry that caused the event, or its latest repetition. */
   index: Index
-  /** Wall clock, milliseconds since 1970, of the agent that wrote it. */
+  /** The time in milliseconds since 1970, by the clock of the agent that wrote the command. */
   at: number
   kind: ClusterEventKind
-  /** '' where there is none, as in all texts here. */
+  /** The node concerned. All texts of an event are '' where they do not apply. */
   node: NodeName
   service: ServiceName
   instance: ServiceId
-  /** The id and the name of the check. */
   check: CheckId
   checkName: string
   key: string
-  /** Of a check after the change. */
+  /** The check's status after the change. */
   status: string
-  /** In words: the Docker event, the output of the check, the API call, the probe. At most 200 characters. */
+  /** The cause in words: the Docker event, the output of the check, the API call, the probe. At most 200 characters. */
   cause: string
   /** How many repetitions this row stands for; 1 unless it flaps. */
   count: number
-  /** When the first of them was. */
+  /** The time of the first repetition. */
   since: number
-  /** Accessor of the token with which a client asked for the change. */
+  /** The accessor of the token that requested the change. */
   by: string
-  /** Accessor of a token, id of a policy or a role; and the description of the token, the name of the others. */
+  /** The accessor of the changed token, or the id of the policy or role. The next field has its description or name. */
   acl: string
   aclName: string
 }
@@ -330,12 +328,12 @@ export const clusterEventKinds = [
   'leader-elected',
   'server-added',
   'server-removed',
-  /** Its session ended while it held the key. */
+  /** A session ended while it held the key. */
   'lock-lost',
   'token-created',
   'token-changed',
   'token-deleted',
-  /** `count` tokens, whose time was over. */
+  /** `count` tokens expired. */
   'token-expired',
   'policy-created',
   'policy-changed',
@@ -343,7 +341,7 @@ export const clusterEventKinds = [
   'role-created',
   'role-changed',
   'role-deleted',
-  /** Of an auth method. A change of its binding rules is one of the method. */
+  /** Events of an auth method. A change of its binding rules counts as a change of the method. */
   'method-created',
   'method-changed',
   'method-deleted',
@@ -359,12 +357,12 @@ export const serfHealthId = 'serfHealth'
 
 /** The id of the check that puts a node into maintenance; always critical. */
 export const nodeMaintenanceId = '_node_maintenance'
-/** With the service's id after it, the id of the check that puts a service into maintenance; always critical. */
+/** The id prefix of the check that puts a service into maintenance (always critical); the service's id follows. */
 export const serviceMaintenancePrefix = '_service_maintenance:'
 
 export const isLive = ({ status }: Pick<Member, 'status'>) => status === 'alive' || status === 'suspect'
 
-/** In the meta of each agent's node: the version of Consul that it names, as Consul does from 1.16 on. */
+/** The key of node meta with the Consul version that an agent reports, as in Consul from 1.16 on. */
 export const versionMetaKey = 'consul-version'
 
 /** Consul's `BuildDate` for a program that was built without one. */

@@ -1,6 +1,6 @@
 /** The known word that a mistyped one is closest to. */
 
-/** At most two edits away, and fewer than half the length of either word. */
+/** The nearest word that is at most two edits away, and fewer than half the length of either word. */
 export function nearestWord(word: string, among: readonly string[]): string | undefined {
   let best: { word: string; distance: number } | undefined
   for (const each of among) {

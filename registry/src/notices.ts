@@ -1,7 +1,7 @@
 /**
- * A notice is a fact that one part of a host knows, and that every agent should show: a container crashed, a registration is refused, a
- * disk is slow. The part tells its whole list each time, so a notice lasts for as long as its cause. Notices are data; their words are in
- * `diagnosis/problems/`, and a build shows nothing of a kind that it does not know.
+ * A notice is a fact that one part of a host knows, and that every agent should show: a container crashed, a registration
+ * is refused, a disk is slow. The part reports its whole list each time, so a notice lasts for as long as its cause.
+ * Notices are data; their words are in `diagnosis/problems/`, and a build shows nothing of a kind that it does not know.
  */
 import type { Millis, ServiceName } from './model.ts'
 
@@ -12,9 +12,9 @@ export interface Notice {
   subject: string
   /** Only readers who may read this service see the notice. */
   service: ServiceName
-  /** As it was given, by Docker, the leader or the kernel. */
+  /** The reason, verbatim from Docker, the leader or the kernel. */
   reason: string
-  /** Wall clock. */
+  /** When the cause began, by the wall clock. */
   since: Millis
   facts: Readonly<Record<string, string>>
 }
@@ -22,12 +22,12 @@ export interface Notice {
 export const noticesMax = 50
 export const noticeFactsMax = 10
 export const noticeTextMax = 400
-/** The list of another program ends after this time, unless the program has told it again. */
+/** The notices of another program expire after this time, unless it reports them again. */
 export const noticeLease: Millis = 300_000
 
 const cut = (text: string) => text.slice(0, noticeTextMax).toWellFormed()
 
-/** Within the limits of the replicated state. */
+/** The notices, cut to the limits of the replicated state. */
 export function boundedNotices(notices: readonly Notice[]): Notice[] {
   return notices.slice(0, noticesMax).map(({ kind, subject, service, reason, since, facts }) => ({
     kind: cut(kind),

@@ -18,7 +18,7 @@ export class PatternTooCostly extends Error {
 export interface Pattern {
   /**
    * Whether any part of the text matches.
-   * @param effort default: of its own
+   * @param effort default: a budget of its own
    * @throws PatternTooCostly
    */
   matches(text: string, effort?: Effort): boolean
@@ -41,10 +41,10 @@ export interface Effort {
   left: number
 }
 
-/** A quarter of a second at worst. */
+/** The default budget of steps: a quarter of a second at worst. */
 export const effortMax = 1e7
 
-/** In parts of an expression; each takes about 1 KiB when compiled. */
+/** The most parts in an expression; each takes about 1 KiB when compiled. */
 const sizeMax = 10_000
 /** Go's limit for nested repetitions multiplied together. */
 const repeatMax = 1_000

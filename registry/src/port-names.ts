@@ -8,13 +8,13 @@ const ending = '.port'
 /** The labels before the name of the service. */
 export const portLabels = ({ name }: NamedPort): string => name + ending
 
-/** `http` of `http.port`. */
+/** The port's name in a tag: `http` for `http.port`. */
 export const portNameIn = (tag: string | undefined): string | undefined =>
   tag?.endsWith(ending) ? tag.slice(0, -ending.length) : undefined
 
 const hasTag = ({ tags }: Named, tag: string) => tags.some((each) => each.toLowerCase() === tag)
 
-/** Undefined also for an instance with that very tag, which answers as for any tag. @param tag in small letters */
+/** The port that a lower-case tag names. Undefined if the instance has that very tag, which then counts as any tag. */
 export function askedPort(service: Named, tag: string | undefined): NamedPort | undefined {
   if (tag === undefined || service.ports === undefined || hasTag(service, tag)) return undefined
   return service.ports.find((port) => portLabels(port).toLowerCase() === tag)
@@ -40,7 +40,7 @@ export function containerPortService(service: string, tag: string | undefined): 
   return name !== undefined && /^\d+$/.test(name) ? `${service}-${name}` : undefined
 }
 
-/** Between our spelling and that of the API. */
+/** Converts a port to the API's spelling. */
 export const consulPort = ({ name, port, isDefault }: NamedPort) => ({ Name: name, Port: port, Default: isDefault })
 export const namedPort = ({
   Name,
@@ -52,6 +52,6 @@ export const namedPort = ({
   Default?: boolean
 }): NamedPort => ({ name: Name, port: Port, isDefault: Default })
 
-/** `http 8080, metrics 9090` */
+/** Ports in words: `http 8080, metrics 9090`. */
 export const portsText = (ports: readonly NamedPort[]): string =>
   ports.map(({ name, port }) => `${name} ${port}`).join(', ')

@@ -10,7 +10,7 @@ import type { NodeName } from './model.ts'
 
 export interface ProjectNetwork {
   name: string
-  /** Of the container in it, in lower case, besides its own. */
+  /** The container's aliases in this network, in lower case, besides its own name. */
   aliases: readonly string[]
   /** An internal network reaches no other host. */
   isInternal: boolean
@@ -28,24 +28,24 @@ export interface ProjectContainer {
   project: string
   name: string
   isRunning: boolean
-  /** At the tunnel; '' while it does not run, and without a network that reaches other hosts. */
+  /** The container's address in the tunnel; '' while it does not run, or has no network that reaches other hosts. */
   address: string
   nameFault: NameFault | undefined
-  /** Only those of its project. */
+  /** The container's networks that belong to its project. */
   networks: readonly ProjectNetwork[]
 }
 
 type Meta = Readonly<Record<string, string>>
 
-/** Compose allows no others. */
+/** Whether Compose allows this project name. */
 export const isProjectName = (text: string): boolean => /^[a-z0-9][a-z0-9_-]*$/.test(text)
 
-/** The limits of Meta: 64 pairs, of which the entry has one of its own. */
+/** The longest value of Meta. Meta also holds at most 64 pairs, and the entry itself uses one. */
 const valueLength = 512
 const valuesMax = 63
 const metaKey = (at: number): string => `projects-${at + 1}`
 
-/** The containers that do not fit are the last ones. Names have to be of letters, digits, `_`, `.` and `-`. */
+/** Encodes projects as Meta; the last containers may not fit. Names may have letters, digits, `_`, `.` and `-`. */
 export function projectMeta(
   projects: readonly string[],
   containers: readonly ProjectContainer[],
@@ -74,7 +74,7 @@ export interface HostProjects {
   containers: ProjectContainer[]
 }
 
-/** Lines that no host writes are left out. */
+/** Decodes the projects in a host's Meta. Invalid lines are skipped. */
 export function readProjects(host: NodeName, meta: Meta | null | undefined): HostProjects {
   const text = Array.from({ length: valuesMax }, (_, at) => meta?.[metaKey(at)] ?? '').join('')
   const [named = '', ...lines] = text.split(';')

@@ -4,13 +4,13 @@ import type { Clock } from './io/io.ts'
 import type { Millis } from './model.ts'
 
 const interval: Millis = 10_000
-/** Wrong secrets before a client has to wait. */
+/** The number of wrong secrets before a client has to wait. */
 const burst = 5
 const clientsMax = 10_000
 
 export class SecretAttempts {
   readonly #clock: Pick<Clock, 'now'>
-  /** By address: when all wrong secrets are forgotten. */
+  /** The time at which a client's wrong secrets are all forgotten, by address. */
   readonly #forgottenAt = new BoundedCache<string, Millis>(clientsMax)
 
   constructor(clock: Pick<Clock, 'now'>) {

@@ -5,7 +5,7 @@ const sizes = [
   [1e3, 'kB'],
 ] as const
 
-/** `1.2 GB`, `350 MB`, `0 kB`: as disks are sold. */
+/** A size in decimal units, as disks are sold: `1.2 GB`, `350 MB`, `0 kB`. */
 export function sizeText(bytes: number): string {
   const [unit, name] = sizes.find(([unit]) => bytes >= unit) ?? sizes[3]
   const number = bytes / unit

@@ -36,7 +36,7 @@ export function lineAt(text: string, at: number): number {
 
 type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be'
 
-/** By the byte-order mark. Without one, zero bytes among the first two characters indicate UTF-16 (RFC 4627, section 3). */
+/** The encoding, by byte-order mark. Without one, zero bytes in the first two characters mean UTF-16 (RFC 4627 §3). */
 function encodingOf(bytes: Uint8Array): Encoding {
   const [first, second, third, fourth] = bytes
   if (first === 0xff && second === 0xfe) return 'utf-16le'

@@ -1,4 +1,4 @@
-/** Real bytes as accidents and attackers leave them: bits, single octets and whole pieces in places where they do not belong. */
+/** Damages real bytes as accidents and attackers do: bits, octets and whole pieces land where they do not belong. */
 import type { Random } from '../src/io/random.ts'
 
 /** Numbers at which lengths and counts begin to mean something else. */
@@ -22,7 +22,7 @@ export function damaged(message: Uint8Array, random: Random): Uint8Array {
         bytes[place] = random.word() & 255
         break
       default:
-        // What stands there comes a second time, over what follows it.
+        // A piece is copied over the bytes that follow it.
         bytes.copyWithin(Math.min(place + length, bytes.length - 1), place, place + length)
     }
   }

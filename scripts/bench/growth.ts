@@ -57,11 +57,11 @@ const { quick } = options
 const seconds = quick ? 0.2 : Number(options.seconds)
 /** Time for a server to park the queries that it has received, in milliseconds. */
 const settle = quick ? 200 : 1500
-/** Of each kind, before anything is measured: code is compiled by then, and buffers have their size. */
+/** Number of each kind that is made before measuring: code is compiled by then, and buffers have their size. */
 const warm = 100
 const changes = quick ? 5 : 21
 const clients = 32
-/** So many different ones are read at each size. */
+/** Limit of different services or keys that are read at each size. */
 const readMax = 1000
 /** Different addresses for each run, so that parallel runs do not collide. */
 const network = `127.94.${1 + (process.pid % 250)}`

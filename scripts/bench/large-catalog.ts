@@ -10,7 +10,7 @@ import { memory } from './parked-queries.ts'
 export interface Catalog {
   /** Seconds to register all but the last thousands, in transactions. */
   registered: number
-  /** For the last thousands, registered one by one. */
+  /** Rate of the last thousands, which are registered one by one. */
   registeredPerSecond: number
   /** The server's memory in MB, before and after the registrations. */
   empty: number
@@ -24,7 +24,7 @@ export interface Catalog {
   long: Map<string, { took: number; meanwhile: number; used: number }>
   /** Baseline: the longest read of one key within three seconds without other requests. */
   alone: number
-  /** From the first long answer to the last change, in milliseconds since 1970. */
+  /** Time span from the first long answer to the last change, in milliseconds since 1970. */
   between: [begun: number, ended: number]
   /** The longest of any read while instances change, in milliseconds, and which one that was. */
   longest: number
@@ -87,7 +87,7 @@ export function registration(at: number, services: number, output: string) {
   }
 }
 
-/** @param from of the first of so many */
+/** @param from number of the first instance in the transaction */
 export function transaction(from: number, services: number): string {
   const all = Array.from({ length: perTransaction }, (_, at) => registration(from + at, services, ''))
   const operations = all.flatMap(({ Node, Service, Check }) => [
@@ -105,7 +105,7 @@ export async function largeCatalog(host: string, pid: number, services: number, 
   }
   const put = (at: number, output: string) =>
     change('/v1/catalog/register', JSON.stringify(registration(at, services, output)))
-  /** From `next` to `end`, on all connections. */
+  /** Acts on the numbers from `next` to `end`, on all connections. */
   const each = async (end: number, step: number, act: (at: number) => Promise<void>) => {
     const begun = performance.now()
     const run = async () => {

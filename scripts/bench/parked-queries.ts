@@ -9,7 +9,7 @@ import { Worker } from 'node:worker_threads'
 import { send } from './load.ts'
 
 export interface Parked {
-  /** From the change to the last byte of the last response, in milliseconds. */
+  /** Time from the change to the last byte of the last response, in milliseconds. */
   answered: number
   /** The longest that the other client waited meanwhile, in milliseconds. */
   meanwhile: number

@@ -11,7 +11,7 @@ import { streamDecode, streamEncode } from 'dns-packet'
 
 export interface BurstTimes {
   returned: number
-  /** In the order of the servers. */
+  /** Time until each server gave all containers, in the order of the servers. */
   answered: number[]
 }
 

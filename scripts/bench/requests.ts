@@ -121,7 +121,7 @@ const cases: Record<number, Case[]> = {
       name: `DNS A, 10 instances of any of ${services} services`,
       prepare: async ({ leader }) => {
         await registerMany(leader, services)
-        // What comes later is the usual: each of them was asked before.
+        // Warms the cache, so that the measured questions are all repeated ones.
         await questions(leader, many, 'A', 3)
       },
       run: ({ leader }) => questions(leader, many, 'A', seconds),
@@ -196,7 +196,7 @@ async function register({ name, leader }: Cluster, node: string, service: string
   }
 }
 
-/** For HTTPS, which both programs serve at port 8501. */
+/** Writes a certificate for HTTPS, which both programs serve at port 8501. */
 async function writeCertificate(): Promise<void> {
   const now = Date.now()
   const authority = await createCertificateAuthority({ days: 1, now })
@@ -287,7 +287,7 @@ function processorTime({ processes }: Cluster): number {
     const [user, system] = readFileSync(`/proc/${pid}/stat`, 'utf8').replace(/.*\) /, '').split(' ').slice(11, 13)
     return Number(user) + Number(system)
   })
-  // Of a hundredth of a second, whatever the kernel's own are.
+  // Ticks in /proc are hundredths of a second, whatever the kernel's own are.
   return ticks.reduce((all, each) => all + each, 0) / 100
 }
 

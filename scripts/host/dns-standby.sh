@@ -16,7 +16,7 @@ standby_name=rollcall-dns-standby standby_port=8653 standby_network_port=8655 st
 standby_bridge=''
 # Timeout in seconds: for the chain of the private network to lead to the new registry.
 standby_chain_seconds=20
-# Of the chains with our rules, in the tables `nat` and `raw`.
+# Name of the chains with our rules, in the tables `nat` and `raw`.
 standby_chain=ROLLCALL-DNS
 
 # Runs a shell script that calls iptables: as root, or in a container that has the network and the files of this host.
@@ -37,7 +37,7 @@ with_netfilter() { # SCRIPT
 standby_rules() { # DNS_BIND
   local until each port packets protocol nat='' raw='' ways=("$standby_port -d $1")
   until=$(TZ=UTC printf '%(%Y-%m-%dT%H:%M:%S)T' $(($(date +%s) + standby_minutes * 60)))
-  # Of the private network, whatever server they are for. The first rule that fits counts.
+  # Queries from the private network are redirected whatever server they are for. The first matching rule counts.
   [[ -z $standby_bridge ]] || ways=("$standby_network_port -i $standby_bridge" "${ways[@]}")
   for each in "${ways[@]}"; do
     port=${each%% *} packets="${each#* } --dport 53 -m time --datestop $until"
@@ -95,11 +95,11 @@ standby_answers() { # ADDRESS:PORT [NETWORK]
     resolver.resolve4("consul.service.consul").catch(({ code }) => process.exit(none.includes(code) ? 1 : 0))' "$1" >/dev/null 2>&1
 }
 
-# Also one that has ended: its rules may be there still.
+# A standby that has ended counts, too: its rules may still be there.
 standby_exists() { docker inspect "$standby_name" >/dev/null 2>&1; }
 standby_running() { [[ $(docker inspect --format '{{.State.Running}}' "$standby_name" 2>/dev/null) == true ]]; }
 
-# Starts the first of the images that can do it: release 0.1.0 cannot. Resolves when it has the whole catalog.
+# Starts the first of the images that can do it: release 0.1.0 cannot. Returns when the standby has the whole catalog.
 standby_start() { # ADDRESS-OF-REGISTRY DNS_BIND IMAGE...
   local agent=$1 bind=$2 image output deadline=$((SECONDS + 120)) identity=() network
   network=$(host_network_options)

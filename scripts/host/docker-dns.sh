@@ -11,7 +11,7 @@
 
 daemon_file=/etc/docker/daemon.json
 
-# Those that containers reach: not on loopback, and not the registry.
+# Prints the host's name servers that containers reach: not on loopback, and not the registry.
 host_nameservers() {
   cat /etc/resolv.conf /run/systemd/resolve/resolv.conf 2>/dev/null | tr -d '\r' |
     awk -v mine="$dns_bind" '$1 == "nameserver" && $2 !~ /^(127\.|::1$|fe80:)/ && $2 != mine && !seen[$2]++ { print $2 }' || true

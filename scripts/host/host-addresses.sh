@@ -23,11 +23,11 @@ choose_addresses() {
 
 family_of() { if [[ $1 == *:* ]]; then echo 6; else echo 4; fi; }
 
-# Fails for a word that is no address; without brackets.
+# Fails unless the word is an IP address without brackets.
 is_address() {
   local part
   if [[ $1 == *:* ]]; then
-    # Every spelling that `ip` reads.
+    # Accepts every spelling that `ip` reads.
     [[ $1 =~ ^[0-9A-Fa-f:.]+$ ]] && ip -6 address show to "$1/128" >/dev/null 2>&1
     return
   fi

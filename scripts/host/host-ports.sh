@@ -46,7 +46,7 @@ closed_ports() {
     round(7)' "$@"
 }
 
-# It does not end the script: hosts may be started in any order, and the registry goes on trying.
+# A closed port does not end the script: hosts may be started in any order, and the registry goes on trying.
 say_closed_member_ports() {
   local address port targets=() closed
   # A member with a port of its own has others, too.

@@ -9,7 +9,7 @@
 # compose/image/join-files.mjs serves them, in a container with nothing else. They are in a volume that goes with the container.
 
 handing_out=rollcall-join-files
-# All that a host has of this repository.
+# The files of this repository that a host needs.
 host_files=(compose/{compose,host-network,ipv6,secure,network,on-host-network}.yml compose/.env.example scripts/{join,upgrade,leave,host-dns}.sh
   scripts/host/{dns-standby,docker-dns,env-file,host-addresses,host-commands,host-ports,in-container,join-files,join-host,join-proof}.sh
   scripts/host/{join-ssh,needs-linux,private-network,progress,project,protection,traefik}.sh)
@@ -24,7 +24,7 @@ files_port() {
 }
 files_url() { echo "http://$(url_host "$public_ip"):$(files_port)"; }
 
-# As `image_key` of scripts/host/join-host.sh. Not the id, which depends on the engine's image store.
+# Prints each image with its key (`image_key` in join-host.sh). Its id would depend on the engine's image store.
 host_images() {
   local name content
   for name in registry registrator distributed_app distributed_client network; do
@@ -47,7 +47,7 @@ files='${4:-$(cd "$root" && sha256sum "${host_files[@]}")}'
 VARIABLES
 }
 
-# Differs when other files or images than now would be handed out, or elsewhere.
+# Prints a hash that changes when other files or images than now would be handed out, or elsewhere.
 files_key() { (cd "$root" && sha256sum "${host_files[@]}" && host_images && files_url) | sha256sum | cut -c1-64; }
 
 is_handing_out() {
@@ -56,10 +56,10 @@ is_handing_out() {
     [[ $state == "true $(files_key)" ]]
 }
 
-# With the volume of the container that is to hand them out.
+# Runs a shell command with the volume of the files to hand out.
 in_files() { docker run --rm -i --network none --user 0 --volumes-from "$handing_out" --entrypoint sh rollcall/registry -c "$1"; }
 
-# What is packed already may fill the disk.
+# Removes the container before failing: files that are packed already may fill the disk.
 not_handed_out() { # REASON
   docker rm -fv "$handing_out" >/dev/null 2>&1 || true
   fail "$1"
@@ -119,11 +119,11 @@ say_next_host() {
   fi
   if [[ $words == --secure* ]]; then words="--secure $public_ip${words#--secure}"; else words="$public_ip$words"; fi
   echo "  scripts/join.sh $words            ($note)"
-  # Not in the line, which also upgrades hosts that have named others.
+  # Projects are not in the line, which also upgrades hosts that have named others.
   [[ -z ${network_projects:-} ]] || say "add --projects $network_projects where a host is to have parts of these"
 }
 
-# The same in each shell. Its program gets the file `join`, compares its hash, and runs it.
+# The line works in each shell. Its program gets the file `join`, compares its hash, and runs it.
 print_join_line() {
   local sum program url
   sum=$(docker exec "$handing_out" sha256sum /files/join | cut -c1-64) || fail "the container $handing_out ended; docker logs $handing_out"

@@ -6,7 +6,7 @@ prove_names() {
   local other address
   other=$(awk -v name="$name" '$3 == "alive" && $1 != name && !found { print $1; found = 1 }' <<<"$table")
   [[ -n $other && -n $found && -z $firewalled ]] || return 0
-  # For some seconds: the leader enters a host a moment after it has joined.
+  # Retries for some seconds: the leader registers a host a moment after it has joined.
   address=$(docker run --rm --no-healthcheck --entrypoint node rollcall/registrator -e '
     const [server, name, family] = process.argv.slice(1)
     const resolver = new (require("dns").promises.Resolver)({ timeout: 1000, tries: 1 })

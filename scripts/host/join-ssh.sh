@@ -10,7 +10,7 @@
 # Keys, passwords and host keys are left to ssh and its configuration. Programs and tokens go over standard input, so that no list of
 # processes shows them, and the user's login shell does not matter.
 
-# By the number of a host; 0 is this one. `facts` has "NUMBER KEY", with the keys that `host_facts` prints.
+# These arrays are indexed by the number of a host; 0 is this one. `facts` has "NUMBER KEY", with the keys that `host_facts` prints.
 further_hosts=() sudo_on=() further_options=() connections='' listening=''
 declare -A facts=()
 
@@ -20,7 +20,7 @@ add_further_host() {
   [[ " ${further_hosts[*]} " == *" $1 "* ]] || further_hosts[${#further_hosts[@]} + 1]=$1
 }
 
-# Runs a program of bash there. Its standard input is ours.
+# Runs a bash program on that host, with this shell's standard input.
 on_host() { # NUMBER PROGRAM
   local reader='IFS= read -rd "" program; eval "$program"'
   { printf '%s\0' "PATH=\$PATH:/usr/sbin:/sbin; $2" && { cat || true; }; } | if (($1 == 0)); then
@@ -105,7 +105,7 @@ check_further_hosts() {
   local number obstacle obstacles='' has_new='' registry
   ((${#further_hosts[@]} > 0)) || return 0
   command -v ssh >/dev/null || fail 'found no ssh command; on Debian: apt-get install -y openssh-client'
-  # Not in TMPDIR: the path of a socket has to be short.
+  # The folder is not in TMPDIR: the path of a socket has to be short.
   connections=$(mktemp -d /tmp/rollcall-ssh.XXXXXX)
   eval "set -- $(trap -p EXIT)"
   trap "${3:-:}"$'\ndisconnect' EXIT
@@ -125,7 +125,7 @@ check_further_hosts() {
   [[ -z $obstacles ]] || fail "no host was changed, since not all are ready:$obstacles"
   # A cluster that becomes protected in this run makes its management token.
   if [[ -n $has_new && (($compose_file == *secure.yml* && -n ${facts[0 cluster]}) || -n $join_token) ]]; then expect_management; fi
-  # Now: a yes to the question about Docker's DNS counts for this host alone.
+  # The options are fixed here: a later yes to the question about Docker's DNS counts for this host alone.
   further_options=(${docker_dns:+--docker-dns} ${insecure:+--insecure})
   [[ -z ${projects_named:-} ]] || further_options+=(--projects "$network_projects")
   say "ready over ssh: $(for number in "${!further_hosts[@]}"; do echo "${facts[$number name]} (${facts[$number address]})"; done | paste -sd, - | sed 's/,/, /g')"
@@ -197,7 +197,7 @@ Let them in, in the firewall of your provider and in those of the hosts (ufw all
 # New hosts are like this one; members stay in or out unless an option says otherwise.
 gets_network() { [[ $network == --network ]] || { [[ -z ${facts[$1 cluster]} ]] && has_network; }; } # NUMBER
 
-# Without the settings, which this host has told of.
+# Passes on another host's output, without the settings that this host has printed.
 relay() { # NAME
   local line
   while IFS= read -r line; do

@@ -47,7 +47,7 @@ settle_projects() {
   say "containers of ${network_projects//,/, } reach those of their project on all hosts that name it"
 }
 
-# By a program that has it at this address or at all of them.
+# Succeeds if a program listens at the port, at this address or at all of them.
 is_taken() { # tcp|udp PORT ADDRESS
   ss -Hlntu "sport = :$2" 2>/dev/null | awk -v protocols="^($1)$" -v address="$3" '
     { sub(/:[0-9]+$/, "", $5) }
@@ -55,7 +55,7 @@ is_taken() { # tcp|udp PORT ADDRESS
     END { exit !taken }'
 }
 
-# Before anything is changed: a registry that cannot be started again would leave this host without names.
+# Runs before anything is changed: a registry that cannot be started again would leave this host without names.
 expect_network_ports() {
   local names_port registry who each
   names_port=$(was NETWORK_DNS_PORT) hosts_port=$(was NETWORK_PORT)
@@ -87,7 +87,7 @@ await_network() {
   done
 }
 
-# For some seconds: the rules come a moment after the network, and the name a moment after an election.
+# Retries for some seconds: the rules come a moment after the network, and the name a moment after an election.
 network_finds_names() {
   docker run --rm --network rollcall --dns-opt timeout:2 --entrypoint bash rollcall/network -c \
     'until getent hosts consul.service.consul.; do ((SECONDS < 8)) || exit 1; sleep 0.5; done' >/dev/null 2>&1
@@ -98,7 +98,7 @@ say_names_blocked() {
   say_firewall_rule
 }
 
-# Also where the container that has made it is gone.
+# Removes the keeper even if the container that made it is gone.
 remove_keeper() { docker rm -fv rollcall-network-keeper >/dev/null 2>&1 || true; }
 
 say_network_guests() {
@@ -114,14 +114,14 @@ end_network() {
   local container output options
   container=$(container_of network)
   [[ -n $container ]] || { remove_keeper && return; }
-  # With the settings of the container, which would make everything again.
+  # Takes the options of the running container, which would otherwise make everything again.
   read -ra options < <(docker inspect --format '{{join .Config.Cmd " "}}' "$container")
   docker stop "$container" >/dev/null
   docker network disconnect rollcall "$traefik_container" 2>/dev/null || true
   output=$(docker run --rm --network host --userns=host --cap-drop ALL --cap-add NET_ADMIN --cap-add NET_RAW --read-only --tmpfs /run --volumes-from "$container" \
     rollcall/network remove "${options[@]}" 2>&1) || {
     output=${output##*registrator: }
-    # The entry is the last that it removes.
+    # The program removes the host's catalog entry last.
     if [[ -z ${1:-} || -n $(docker network ls -q --filter label=rollcall.network=yes) ]]; then
       docker start "$container" >/dev/null
       docker network connect rollcall "$traefik_container" 2>/dev/null || true

@@ -10,7 +10,7 @@ progress_seconds=10 log=''
 patiently() {
   local words=$1 began=$SECONDS code=0 running start='' end='\n'
   shift
-  # On a terminal it is one line, which goes with its command.
+  # On a terminal, progress is one line that disappears when its command ends.
   [[ -z ${is_logged:-} || ! -t 2 || ${TERM:-dumb} == dumb ]] || start='\033[K' end='\r'
   # The background printer reads from a pipe without data. It exits when the pipe closes: below, or when this shell is killed.
   exec {running}> >(
@@ -37,7 +37,7 @@ logged() {
 
 show_log() {
   [[ -n $log ]] || return 0
-  # Without Compose's lines about steps that went well.
+  # Leaves out Compose's lines about steps that went well.
   sed -E '/^ *(Container|Network|Volume) .* (Creat|Recreat|Start|Stopp|Runn|Wait)(ing|ed) *$/d' "$log" | tail -n 20 >&2
   echo "  (all output is in $log)" >&2
 }

@@ -25,7 +25,7 @@
 
 # The settings that scripts/join.sh writes.
 keys=(NODE_NAME PUBLIC_IP JOIN_IP SERVERS DNS_BIND RECURSOR HTTP_BIND DOCKER_GID DOCKER_SOCKET COMPOSE_PROFILES COMPOSE_PROJECT_NAME COMPOSE_FILE NETWORK_PROJECTS)
-# Not that of the caller's environment.
+# The project's name is not inherited from the caller's environment.
 project=''
 
 expect_docker() {
@@ -47,7 +47,7 @@ expect_docker() {
 
 engine_release() { docker version --format '{{.Server.Version}}' | sed -n 's/^\([0-9][0-9]*\).*/\1/p'; }
 
-# It would fail in the middle, with "KeyError: 'ContainerConfig'" and a renamed container.
+# docker-compose 1.29 with a newer Docker would fail in the middle, with "KeyError: 'ContainerConfig'" and a renamed container.
 expect_fitting_compose() {
   local release
   release=$(engine_release)
@@ -120,7 +120,7 @@ build_images() {
   fi
 }
 
-# The newest, which is the first one of the list: Compose keeps the former one until the new one runs. docker-compose 1.29 would answer
+# Prints the newest container, the first of the list: Compose keeps the former one until the new one runs. docker-compose 1.29 would answer
 # the same after a second.
 container_of() {
   docker ps -aq --no-trunc --filter "label=com.docker.compose.project=${project:-${env_values[COMPOSE_PROJECT_NAME]:-compose}}" \

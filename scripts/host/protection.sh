@@ -59,7 +59,7 @@ prepare_protection() {
     new)
       [[ $secure != stays || -n $join_ip ]] ||
         fail "compose/.env says that this host belongs to a protected cluster, and its data is gone. To come back: scripts/join.sh --secure ADDRESS TOKEN, with the address of a member, where \"registry secure join-token\" makes the token. To begin a new cluster: scripts/join.sh --secure"
-      # It may run, and wait for a cluster that does not take it.
+      # The registry may be running, and waiting for a cluster that does not take it.
       docker stop "$registry_container" >/dev/null
       if [[ -n $join_ip ]]; then join_protected; else begin_protected; fi
       use_credentials
@@ -69,7 +69,7 @@ prepare_protection() {
         fail "this host runs in a cluster that is open: scripts/join.sh --secure, without an address, protects that. To join another cluster, remove the volume of the registry first"
       ;;
     protected)
-      # With a new token it comes back after its certificate has expired.
+      # With a new token a host comes back after its certificate has expired.
       if [[ -n $join_token && $(docker inspect --format '{{.State.Running}}' "$registry_container") == false ]]; then
         join_protected
       elif [[ -n $join_token ]]; then
@@ -129,7 +129,7 @@ protect_cluster() {
 
 give_tokens() {
   local service volume owner users project_name deadline=$((SECONDS + token_seconds))
-  # It ends early with the container, which Docker then starts again.
+  # The command ends early if the container does, which Docker then starts again.
   until docker exec -u 10001 "$registry_container" timeout 10 \
     sh -c 'until [ -e /data/security/tokens/distributed_client ]; do sleep 0.3; done' 2>/dev/null; do
     ((SECONDS < deadline)) || {
@@ -158,7 +158,7 @@ give_tokens() {
   use_credentials
 }
 
-# Once the tokens are there: a program does not start without its own.
+# Runs once the tokens are there: a program does not start without its own.
 use_credentials() {
   [[ $compose_file != *secure.yml* ]] || return 0
   compose_file=${compose_file:-compose.yml}:secure.yml
@@ -166,11 +166,11 @@ use_credentials() {
   say "wrote compose/.env: COMPOSE_FILE=$compose_file"
 }
 
-# Two hosts may use it within a day. `host_token` is then "-", with which join.sh asks for one, where the management token is not known.
+# Makes a join token for two hosts, valid for a day. Without the management token `host_token` is "-", with which join.sh asks for one.
 make_host_token() {
   host_token=-
   [[ -n $management ]] || return 0
-  # Compose may have replaced it.
+  # Compose may have replaced the registry's container.
   registry_container=$(container_of registry)
   host_token=$(CONSUL_HTTP_TOKEN=$management docker exec -u 10001 -e CONSUL_HTTP_TOKEN "$registry_container" \
     registry secure join-token -token-only -uses=2 -ttl=24h) || host_token=-

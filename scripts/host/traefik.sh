@@ -43,7 +43,7 @@ describe_traefik() {
   agent=$(was HTTP_BIND)
   [[ -n $agent && $agent != 0.0.0.0 ]] || agent=$dns_bind
   options=(--restart unless-stopped -p 80:80 -e SERVICE_IGNORE=1 --security-opt no-new-privileges:true --log-driver json-file --log-opt max-size=10m)
-  # Without the last one each service of the cluster would get a route, databases included.
+  # Without the last flag each service of the cluster would get a route, databases included.
   flags=(--entrypoints.web.address=:80 --providers.consulcatalog.{"endpoint.address=$(url_host "$agent"):8500",watch=true,exposedbydefault=false})
   if [[ $compose_file == *secure.yml* ]]; then
     options+=(-v "${project:-compose}_client-credentials:/credentials:ro" -e CONSUL_HTTP_TOKEN_FILE=/credentials/token)
@@ -106,7 +106,7 @@ start_traefik() {
     say 'it gets no sites of this host: put REGISTRATOR_LABELS=traefik,prometheus into compose/.env, and run this again'
 }
 
-# With an option that it does not know, it ends at once.
+# Traefik ends at once when it gets an option that it does not know.
 await_traefik() {
   local deadline=$((SECONDS + 60))
   until docker run --rm --network "container:$traefik_container" --no-healthcheck --entrypoint bash rollcall/registrator -c ': </dev/tcp/127.0.0.1/80' 2>/dev/null; do

@@ -115,7 +115,7 @@ function debianVersion(): string {
   return JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).version.replaceAll('-', '~')
 }
 
-/** Of the packages in the program, and of Node. */
+/** The licences of the packages in the program, and of Node. */
 async function licensesOf(architecture: 'x64' | 'arm64'): Promise<string> {
   const { metafile } = await bundle({
     entryPoints: ['scripts/packages/executable-entry.ts'],

@@ -26,7 +26,7 @@ interface Paragraph {
   lines: string[]
 }
 
-/** Of a help text. */
+/** Splits a help text into paragraphs. */
 export function paragraphs(text: string): Paragraph[] {
   return text.split(/\n\n+/).map((paragraph) => {
     const lines = paragraph.split('\n')

@@ -13,7 +13,7 @@ interface EndpointFacts {
   waitsWith?: 'index' | 'hash'
 }
 
-/** For requests whose needs depend on their bodies. */
+/** Sample bodies of requests whose permissions depend on them. */
 const bodies: Record<string, unknown> = {
   'PUT /v1/catalog/register': { Node: 'n', Address: '192.0.2.1', Service: { Service: 'web' } },
   'PUT /v1/catalog/deregister': { Node: 'golden', ServiceID: 'web-1' },
@@ -48,12 +48,12 @@ const rules = [
 /** An agent that has one of everything, and all endpoints. */
 export class ReferenceAgent {
   readonly #node: SingleNode
-  /** Of a token that may do everything. */
+  /** Secret of a token that may do everything. */
   readonly #secret = 'ffffffff-aaaa-bbbb-cccc-000000000001'
-  /** Of a token with `rules`. */
+  /** Accessor of a token with `rules`. */
   #accessor = ''
   #eventWaits = 0
-  /** What `:name` in a path stands for; any other name is that of nothing. */
+  /** Values for `:name` in a path; other names refer to nothing that exists. */
   readonly #names = new Map([
     ['service', 'web'],
     ['service_id', 'web-1'],

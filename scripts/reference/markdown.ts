@@ -1,6 +1,6 @@
 /** Markdown from plain texts, in which only words between backticks are marked. */
 
-/** As it is read, whatever Markdown makes of its signs. */
+/** Escapes the signs that Markdown would interpret. */
 export const plain = (text: string) =>
   text
     .split(/(`[^`]*`)/)

@@ -3,7 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 export interface Message {
-  /** From the root of the repository. */
+  /** Path from the root of the repository. */
   file: string
   /** Values that differ are `…`. */
   text: string

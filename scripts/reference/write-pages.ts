@@ -10,7 +10,7 @@ import { httpApiPage } from './http-api-page.ts'
 import { messagesPage } from './messages-page.ts'
 import { optionsPage } from './options-page.ts'
 
-/** By their names in docs/reference/. */
+/** The generated pages, by their names in docs/reference/. */
 export const referencePages: Readonly<Record<string, () => string | Promise<string>>> = {
   'options.md': optionsPage,
   'commands.md': commandsPage,

@@ -43,7 +43,7 @@ async function kill(host: HostName, service: string, command?: string): Promise<
   await network.type(host, `kill -9 $(${command === undefined ? first : other})`)
 }
 
-/** As an administrator does it: the new address first, then join.sh, which tells the cluster. */
+/** Moves a host as an administrator does: the new address first, then join.sh, which tells the cluster. */
 async function move(host: HostName, from: string, to: string): Promise<void> {
   // A second address of a network goes with the first.
   const change = `ip address delete ${from}/24 dev ens160; ip address add ${to}/24 dev ens160; ip route replace default via 10.0.77.1`

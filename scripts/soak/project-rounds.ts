@@ -84,7 +84,7 @@ async function rounds(): Promise<void> {
   if (foreign > 0) process.exitCode = 1
 }
 
-/** From host1 to host2, beside the same at a published port of host2. Then the program's share of a core on host1, with all that it starts. */
+/** Measures a connection from host1 to host2, beside the same at a published port of host2. Then the program's share of a core on host1, with all that it starts. */
 async function costs(when: string): Promise<void> {
   const published = hosts.type('host2', 'docker port published 5432').replace(/.*:/s, '')
   const connections = `

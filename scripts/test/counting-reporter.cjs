@@ -31,7 +31,7 @@ module.exports = class Counting extends reporters.Spec {
       failed.add(command)
       // mocha tells it at the end, which is long after, and never comes in a run that is cut off.
       if (options?.parallel) console.log(`${error?.message}`.split('\n', 40).join('\n').replace(/^/gm, '        '))
-      // Of several files that could not be run, mocha reports the first before the end, and the others after it.
+      // If several files could not be run, mocha reports the first before the end, and the others after it.
       if (end !== '') write()
     })
     runner.on('suite end', () => write())

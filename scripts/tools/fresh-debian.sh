@@ -19,7 +19,7 @@ fail() {
   echo "scripts/tools/fresh-debian.sh: $*" >&2
   exit 2
 }
-# Whoever has a clone has git.
+# A machine with a clone has git.
 user=root packages=(git)
 while [[ ${1:-} == --* ]]; do
   case $1 in

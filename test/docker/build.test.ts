@@ -21,7 +21,7 @@ describe('docker compose up in a fresh clone, with Docker alone', () => {
     mkdirSync(clone)
     const copy = 'git ls-files -z --cached --others --exclude-standard | tar -c --null -T - | tar -x -C "$1"'
     execFileSync('bash', ['-o', 'pipefail', '-c', copy, 'copy', clone], { cwd: root })
-    // All that is on PATH there.
+    // The only folder on PATH there.
     mkdirSync(join(folder, 'bin'))
     symlinkSync(execFileSync('which', ['docker'], { encoding: 'utf8' }).trim(), join(folder, 'bin/docker'))
 

@@ -24,7 +24,7 @@ export interface ChaosRound {
   containers: number
   /** Seconds of the quiet phase until catalog and engines agreed. */
   exactAfter: number
-  /** The last difference before that. */
+  /** The last difference before they agreed. */
   late: string
 }
 

@@ -30,14 +30,14 @@ export interface Read {
 export interface State {
   type: 'state'
   host: string
-  /** Leader, Follower or Candidate. */
+  /** The Raft role: Leader, Follower or Candidate. */
   role: string
   term: number
   commit: number
   applied: number
-  /** `address:port`, '' for none. */
+  /** The leader's `address:port`, '' for none. */
   leader: string
-  /** Names, sorted. */
+  /** The names of the live members, sorted. */
   alive: string[]
   failed: string[]
   from: number

@@ -135,7 +135,7 @@ export function composeTests(hosts: Hosts, folder: () => string, version: '1.29'
       await registratorSays(/watching engine /)
     })
 
-    // Under the older one, which reads less of .env.
+    // Tested under the older Compose, which reads less of .env.
     if (version === '1.29')
       it('a registrator without the socket asks one that only shows', async () => {
         const lines = [

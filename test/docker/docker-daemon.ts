@@ -207,7 +207,7 @@ export async function untilServes(
 /** Signals the process on the host, not the `nsenter` that started it. False: there is none. */
 export function sendSignal({ child: { pid } }: RunningProcess, signal: NodeJS.Signals): boolean {
   const inner = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').trim()
-  // It has ended, or not begun yet. 0 would mean the group of this process.
+  // The process has ended, or not begun yet. 0 would mean the group of this process.
   if (inner === '') return false
   process.kill(Number(inner), signal)
   // nsenter stops itself together with its child, and would not notice the child's exit.

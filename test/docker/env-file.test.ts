@@ -119,7 +119,7 @@ describe('scripts/host/env-file.sh', () => {
       read.filter((each) => each.unlike).map(({ key }) => key),
       keys.slice(1),
     )
-    // A text that is meant as it stands cannot be said to 1.29; none of our own keys has one.
+    // Compose 1.29 has no notation for a literal text; none of our own keys needs one.
     byUs(keys, 'env_write .env COLON "${env_values[COLON]}" VARIABLE "${env_values[VARIABLE]}"')
     const { LITERAL: _, ...rest } = expected
     for (const compose of composes) assert.deepEqual(byCompose(compose, Object.keys(rest)), rest, compose)

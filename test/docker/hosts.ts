@@ -29,7 +29,7 @@ export function composeProgram(release: 1 | 2): string {
   return stdout.trim()
 }
 
-/** With it in DOCKER_CONFIG, `docker compose` is Compose 2, whatever this machine has: the docker command looks for plugins there. */
+/** A folder for DOCKER_CONFIG with a plugin that makes `docker compose` Compose 2, whatever this machine has. */
 export function composeConfig(): string {
   return dirname(dirname(composeProgram(2)))
 }
@@ -44,7 +44,7 @@ export interface CommandResult {
 export class Hosts {
   /** Name of this set of hosts: differs between copies of the repository, and is stable within one. */
   readonly set: string
-  /** For a process that is started without the methods below. */
+  /** The environment for a process that is started without the methods below. */
   readonly environment: NodeJS.ProcessEnv
 
   /**
@@ -214,8 +214,8 @@ export async function until<T>(what: string, probe: () => Promise<T> | T): Promi
 }
 
 /**
- * For a suite whose tests build on each other: after a failure the rest is skipped, as each test would wait in vain. mocha's own `bail`
- * would skip it after a failure in another file, too.
+ * After a failure, skips the rest of a suite whose tests build on each other, as each test would wait in vain. mocha's
+ * own `bail` would skip it after a failure in another file, too.
  */
 export function skipAfterFailure(): void {
   let hasFailed = false

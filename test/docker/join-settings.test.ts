@@ -116,7 +116,7 @@ describe('scripts/join.sh reads compose/.env as Compose does', () => {
       assert.equal(ended.code, 0, ended.output)
       for (const [key, value] of Object.entries(values)) assert.equal(ended.values[key], value, ended.text)
       if (values.COMPOSE_PROFILES !== undefined) assert.doesNotMatch(ended.output, /TOLD/)
-      // What stands there stays as it stands there.
+      // Existing lines stay unchanged.
       assert.ok(ended.text.startsWith(text.replace('\ufeff', '')), ended.text)
     })
   }

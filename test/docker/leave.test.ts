@@ -20,7 +20,6 @@ describe('scripts/leave.sh', () => {
   /** As the operator, at the agent of that host. */
   const registry = (host: HostName, words: string) =>
     hosts.type(host, `CONSUL_HTTP_TOKEN=${management} /usr/local/bin/registry ${words}`)
-  /** What the cluster has of a host. */
   const traces = (host: HostName) => ({
     alive: new RegExp(`^${host} .* alive `, 'm').test(registry('host1', 'members')),
     server: registry('host1', 'operator raft list-peers').includes(host),

@@ -11,7 +11,7 @@ import { typeStep } from '../manual/type-step.ts'
 import { HostShell } from './host-shell.ts'
 import { addresses, copyHostFiles, type HostName, Hosts, names, root } from './hosts.ts'
 
-/** What runs when the first command is typed: what scripts/join.sh starts, a real Consul, or nothing but Docker. */
+/** The state before the first command: the containers of scripts/join.sh, a real Consul, or nothing but Docker. */
 type Beginning = 'joined' | 'consul' | 'docker'
 
 function beginningOf(text: string): Beginning {
@@ -26,7 +26,7 @@ const pages = readdirSync(join(root, 'docs'))
   .map((page) => ({ page, text: readFileSync(join(root, page), 'utf8') }))
   .filter(({ text }) => !text.includes('<!-- typed beside') && stepsOf(text).some(({ host }) => host !== 'debian'))
 
-/** Tests of all pages that begin so. */
+/** Tests of all pages with this beginning. */
 export function typePages(beginning: Beginning): void {
   const hosts = new Hosts(`manual-${beginning}`)
   let folder = ''
@@ -81,7 +81,7 @@ export function typePages(beginning: Beginning): void {
 /** Starts a server of Consul on that host, and has `systemctl` stop and start it, as where Consul is a service. */
 function consulService(program: string, host: HostName): string {
   const options = `-server -bootstrap-expect=3 -data-dir=consul-data -bind=${addresses[host]} -retry-join=${addresses.host1}`
-  // First: node_modules/.bin has a `consul` of our own.
+  // First in PATH: node_modules/.bin has a `consul` of our own.
   return `PATH=${dirname(program)}:$PATH
     systemctl() {
       case $1 in

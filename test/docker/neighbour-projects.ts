@@ -1,6 +1,6 @@
 /**
- * Compose projects of one image whose ports and addresses Docker hands out anew at each start, and clients that ask for their names
- * and note who answers. For a test and for a long run.
+ * Compose projects of one image whose ports and addresses Docker hands out anew at each start, and clients that ask for
+ * their names and note which project answers. Used by a test and a long run.
  */
 import { type HostName, type Hosts, until } from './hosts.ts'
 
@@ -82,7 +82,7 @@ export class NeighbourProjects {
     )
   }
 
-  /** Until the latest answer for each name, type and client, since its start, came from the right project. */
+  /** Waits until the latest answer for each name, type and client, since its start, came from the right project. */
   async untilAllAnswer(when: string): Promise<void> {
     for (const host of this.#clients) {
       await until(`${when}: the client on ${host} reaches all projects`, () => {

@@ -64,7 +64,7 @@ describe('join.sh --network', () => {
   })
 
   it('connects three hosts with the line that the first one prints', async () => {
-    // Of a company's VPN: broader than all addresses of the network.
+    // A route of a company's VPN: broader than all addresses of the network.
     hosts.type('host2', 'ip route add 10.0.0.0/8 via 10.0.77.1')
     const output = await network.join()
     assert.match(
@@ -133,7 +133,7 @@ describe('join.sh --network', () => {
     const cable = (size: number) => ['ip', '-n', `${hosts.set}-switch`, 'link', 'set', 'host2', 'mtu', `${size}`]
     const troubles = [
       {
-        // Of other networks that carry less: nobody tells the sender.
+        // A path with a smaller MTU, of which nobody tells the sender.
         begin: () => hosts.must(cable(1300)),
         end: () => hosts.must(cable(1500)),
         message: /host2 .* gets no large packets: .* NETWORK_MTU=1200 /,

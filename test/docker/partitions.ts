@@ -146,7 +146,7 @@ class ClusterObservers {
       })
     }
     if (round % 10 === 4) await this.#until('forty seconds more', () => clock() - partition.from > 45_000)
-    // Before the script, which goes on for a while after the cable is in again.
+    // Taken before the script, which goes on for a while after the cable is in again.
     partition.to = clock()
     this.#hosts.hosts('heal', host)
     const agreed = (await this.agreed(partition.to)) / 1000

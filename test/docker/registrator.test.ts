@@ -170,12 +170,12 @@ describe('the registrator on a real engine', () => {
 
   describe('with our agent', () => {
     const many = (count: number, first: number) => Array.from({ length: count }, (_, index) => first + index)
-    /** At the same time. @param words of each, for its port */
+    /** Runs the containers at the same time. @param words of each, for its port */
     const runAll = async (ports: readonly number[], words: (port: number) => readonly string[]) => {
       const runs = ports.map((port) => engine.run('docker', ['run', ...words(port)]))
       for (const each of runs) assert.equal(await each.ended, 0, each.output)
     }
-    /** Of the host's network, for a network of its own takes an engine ten times as long. */
+    /** Containers in the host's network: a network of their own takes an engine ten times as long. */
     const onHost = (port: number) => ['-d', '--network=host', `--expose=${port}`, 'small']
     const fetched = async (url: string) => {
       const program = 'fetch(process.argv[1]).then(async (r) => console.log(await r.text()))'

@@ -1,6 +1,6 @@
 /**
- * Compose projects in the shapes that people publish, each a web application with its database and its cache, split over three hosts. Every
- * container says who it is, and the web applications note who answers them. For a test and for a long run.
+ * Compose projects in the shapes that people publish, each a web application with its database and its cache, split over
+ * three hosts. Every container names itself, and the web applications note which one answers. Used by a test and a long run.
  */
 import { type HostName, names, until } from './hosts.ts'
 import type { PrivateHosts } from './private-hosts.ts'
@@ -91,7 +91,7 @@ export class SplitProjects {
     return names[(this.projects.indexOf(project) + parts.indexOf(part)) % names.length] as HostName
   }
 
-  /** The same file on each host. */
+  /** Runs Compose for the project, with the same file on each host. */
   compose(host: HostName, project: string, words: string): Promise<string> {
     const { parts: settings = {}, networks = {} } = shapes[project] as Shape
     const service = (part: Part) => ({
@@ -145,7 +145,7 @@ export class SplitProjects {
     })
   }
 
-  /** Who answers the web application at each of these names or addresses, over TCP and UDP; '' for nobody. */
+  /** The container that answers the web application at each name or address, over TCP and UDP; '' for none. */
   async reached(project: string, places: readonly string[]): Promise<string[]> {
     const ask = `
       const asks = process.argv.slice(1).flatMap((host) => [
@@ -168,6 +168,6 @@ interface Answer {
   question: string
   outcome: string
   isRight: boolean
-  /** It came from another project. */
+  /** The answer came from another project. */
   isForeign: boolean
 }

@@ -8,7 +8,7 @@ import { root } from '../house/source.ts'
 import { until } from '../until.ts'
 
 const program = '/usr/bin/patroni'
-/** Of any release that the system has. */
+/** The programs of any PostgreSQL release that the system has. */
 const binaries = globSync('/usr/lib/postgresql/*/bin').at(-1)
 const password = 'a password'
 const patience = 90_000

@@ -69,7 +69,7 @@ describe('Prometheus', () => {
       `${example('prometheus/alerts.yml')}${example('grafana/rollcall.json')}`.match(/\b(rollcall|process)_\w+/g),
     )
     assert.ok(asked.size > 20)
-    // Of what has not happened yet in a cluster of one server without certificates and backups.
+    // Metrics of events that have not happened yet in a cluster of one server without certificates and backups.
     const later = ['certificate_remaining_seconds', 'backup_failing', 'dns_answers_total', 'member_failed'].map(
       (name) => `rollcall_${name}`,
     )

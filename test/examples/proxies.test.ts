@@ -13,7 +13,7 @@ interface Proxy {
   program: string
   check: string[]
   run: string[]
-  /** Where it listens, from a host and a port. */
+  /** The proxy's listen settings, from a host and a port. */
   listen: (host: string, port: number) => Record<string, string>
 }
 
@@ -80,7 +80,7 @@ describe('examples of reverse proxies', () => {
         await answers('first')
         await start('second')
         await answers('second')
-        // As many as HAProxy has room for, at one address, as the containers of one host are.
+        // As many instances as HAProxy has room for, at one address, as the containers of one host are.
         const more = Array.from({ length: 18 }, (_, at) => `more${at}`)
         for (const each of more) await start(each)
         const idle = new Set(servers.keys())

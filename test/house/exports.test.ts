@@ -3,14 +3,14 @@ import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { allFiles, root, sourceFiles } from './source.ts'
 
-/** What each file gives to others, by its path from the root; `*` for a file that somebody takes whole. */
+/** The names that others import from each file, by its path from the root; `*` for a file that is imported whole. */
 function importedNames(): Map<string, Set<string>> {
   const imported = new Map<string, Set<string>>()
   const note = (from: string, specifier: string, names: string[]) => {
     const path = join(dirname(from), specifier)
     imported.set(path, new Set([...(imported.get(path) ?? []), ...names]))
   }
-  // What a package exports is for others, too.
+  // The exports of a package count as used.
   const exported: Record<string, string> = JSON.parse(readFileSync(join(root, 'registry/package.json'), 'utf8')).exports
   for (const path of Object.values(exported)) note('registry/package.json', path, ['*'])
   note('package.json', 'registry/src/cli/client-library.ts', ['*'])

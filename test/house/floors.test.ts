@@ -22,7 +22,7 @@ const floors: Record<string, number> = {
   certificates: 0,
 }
 
-/** `registry/src/raft/log.ts` is in the room `raft`; what lies beside the rooms is on the ground. */
+/** `registry/src/raft/log.ts` is in the room `raft`; files beside the rooms are on the ground floor. */
 function room(path: string): string | undefined {
   const [, name] = /^registry\/src\/([^/]+)\//.exec(path) ?? []
   return name

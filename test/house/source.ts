@@ -16,7 +16,7 @@ export function allFiles(folder = ''): string[] {
 }
 
 export interface SourceFile {
-  /** From the repository's root. */
+  /** The path from the repository's root. */
   path: string
   text: string
   imports: string[]

@@ -13,7 +13,7 @@
  */
 
 export interface Step {
-  /** In the page. */
+  /** The line number in the page. */
   line: number
   /** `host1` to `host3`, or `debian`. */
   host: string
@@ -49,7 +49,7 @@ export function stepsOf(page: string): Step[] {
   return steps
 }
 
-/** What differs from run to run, and how it is shown in a difference. The longest first. */
+/** Patterns of output that differs from run to run, with their placeholders. The longest first. */
 const varying: [RegExp, string][] = [
   [/\b\d{4}-\d\d-\d\d[T ]\d\d:\d\d(?::\d\d)?(?:\.\d+)?(?:Z| [+-]\d{4} \w+|[+-]\d\d:\d\d)?/g, 'TIME'],
   [/\b\d\d:\d\d:\d\d\b/g, 'TIME'],
@@ -63,7 +63,7 @@ const varying: [RegExp, string][] = [
   [/^host\d +ADDRESS +TIME +\d+$/g, 'LEADER ADDRESS TIME TERM'],
 ]
 
-/** A line without what differs from run to run, and with single spaces, because the width of columns depends on it. */
+/** A line without its varying parts, and with single spaces, because the width of columns depends on them. */
 export function withoutVarying(line: string): string {
   const common = varying.reduce((text, [pattern, name]) => text.replace(pattern, name), line)
   return common

@@ -95,7 +95,7 @@ export class DebianMachine {
     return output
   }
 
-  /** As a power failure: nothing of it is left. */
+  /** Ends the machine like a power failure: nothing of it is left. */
   async end(): Promise<void> {
     // systemd-nspawn ends with its child.
     if (this.#process.exitCode === null) process.kill(Number(this.#child() || this.#process.pid), 'SIGKILL')

@@ -8,7 +8,7 @@ import { until } from '../until.ts'
 import { DebianMachine } from './debian-machine.ts'
 import { canMakePackages, debianPackages, explainSkip, versions } from './debian-packages.ts'
 
-/** Has systemd read the units, which are changed to name the program where it is unpacked. */
+/** Makes systemd read the units, which are changed to name the program where it is unpacked. */
 function verifyUnits(archive: string): void {
   const folder = mkdtempSync(join(tmpdir(), 'rollcall-units-'))
   execFileSync('dpkg-deb', ['--extract', archive, folder])

@@ -1,6 +1,6 @@
 /**
- * What the tests of Debian packages share: a folder with this version as users get it, and a later one. Making it takes a while, so it is
- * made once, and goes with the process.
+ * Shared by the tests of Debian packages: a folder with this version as users get it, and a later one. Making it takes
+ * a while, so it is made once, and goes with the process.
  */
 import { spawnSync } from 'node:child_process'
 import { mkdtempSync, renameSync, rmSync } from 'node:fs'

@@ -20,7 +20,7 @@ const pages = readdirSync(join(root, 'docs'))
 
 const install = `apt install ./rollcall_${versions[0]}_amd64.deb`
 
-/** What a host of the examples has: its address, and the packages here, where nobody is there to say yes to apt. */
+/** Prepares a host as in the examples: its address, and the local packages, with apt answering yes by itself. */
 const preparation = `
 ip address add 10.0.77.22/32 dev lo
 echo 'APT::Get::Assume-Yes "true";' >/etc/apt/apt.conf.d/99-yes

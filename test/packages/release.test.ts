@@ -10,7 +10,7 @@ import { copyHostFiles } from '../docker/hosts.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
-/** What the scripts are called with, and what they make in the folder, which is the last word. */
+/** A stand-in for node: makes the file of each script in the folder, which is the last word. */
 const node = `#!/bin/bash
 case "$2 $3 $4" in
   *npm-package.ts*) made=rollcall-1.2.3.tgz ;;

@@ -1,4 +1,4 @@
-/** What the released surface does: settings, containers and requests, each with what comes of it. */
+/** The behaviour of the released surface: settings, containers and requests, each with its result. */
 import { containerFromInspect, type InspectResponse } from '../../registrator/src/container.ts'
 import { desiredServices } from '../../registrator/src/desired-services.ts'
 import { imageRules } from '../../registrator/test/rules.ts'
@@ -9,7 +9,7 @@ import { fakeHost } from '../../registry/test/fake-host.ts'
 import { conversation } from './conversation.ts'
 import { settings } from './settings.ts'
 
-/** By key: what a file with this key alone changes in the agent's own account of its configuration. */
+/** For each key, the changes in the agent's DebugConfig that a file with only this key causes. */
 export function settingsShown(): Record<string, unknown> {
   const usual = shown({})
   return Object.fromEntries(
@@ -104,11 +104,11 @@ export function containersRegistered(): { settings: Record<string, string>; serv
 export interface Exchange {
   asked: string
   status: number
-  /** JSON where it is, else the text. */
+  /** The parsed JSON, or else the text. */
   answer: unknown
 }
 
-/** Ids that are made for the occasion are called by their turn: `<id 1>`. */
+/** Generated ids are replaced by their number: `<id 1>`. */
 export async function answers(): Promise<Exchange[]> {
   const node = new SingleNode({
     logs: { subscribe: () => () => {}, latest: () => [] },

@@ -1,6 +1,6 @@
 /**
- * What clients of the first release ask over HTTP: every route, and every parameter where it makes a difference. In order,
- * as later answers depend on earlier requests. `$name` stands for an id that an earlier answer gave.
+ * The HTTP requests of clients of the first release: every route, and every parameter where it makes a difference. In
+ * order, as later answers depend on earlier requests. `$name` stands for an id that an earlier answer gave.
  */
 export interface Step {
   method: string
@@ -233,7 +233,7 @@ export const conversation: readonly Step[] = [
   step('GET /v1/internal/ui/nodes?filter=Node==other'),
   step('GET /v1/internal/ui/node/other'),
   step('GET /v1/internal/ui/gateway-services-nodes/none'),
-  // What there is none of says so.
+  // Unsupported features say so.
   step('GET /v1/connect/intentions'),
   step('GET /v1/connect/ca/roots'),
   step('GET /v1/agent/connect/ca/roots'),

@@ -15,7 +15,7 @@ import { releasedAgent } from './program.ts'
 
 const firstKey = 'pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s='
 const secondKey = 'HS5lJ+XuTlYKWaeGYyG+/A=='
-/** After so many writes a server takes a snapshot of its state. */
+/** A server takes a snapshot of its state after this many writes. */
 const snapshotEntries = 8192
 const connections = 32
 
@@ -115,8 +115,8 @@ async function ask(host: Host, method: string, target: string, body?: unknown): 
 type Answers = Record<string, string>
 
 /**
- * As text, in which numbers keep all their digits. What a failed probe says is left out, and when it said that: on a busy machine it may be
- * a timeout the next time.
+ * The answers as text, in which numbers keep all their digits. The output and time of a failed probe are left out: on a
+ * busy machine it may be a timeout the next time.
  */
 async function answersOf(host: Host): Promise<Answers> {
   const answers = reads.map(async (path) => {
@@ -138,7 +138,7 @@ const withoutIndexes = (answers: Answers): Answers =>
     Object.entries(answers).map(([path, text]) => [path, text.replaceAll(/"(Create|Modify)Index":\d+/g, '""')]),
   )
 
-/** Right after a start, an agent may still be learning who is alive. */
+/** Retries: right after a start, an agent may still be learning which members are alive. */
 async function expectAnswers(host: Host, expected: Answers, normal = (answers: Answers) => answers) {
   let answers = {}
   await until(

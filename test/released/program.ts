@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
 
-// CommonJS packages inside an ES module still ask for it.
+// CommonJS packages inside an ES module still need `require`.
 const banner =
   "import { createRequire as __createRequire } from 'node:module'; const require = __createRequire(import.meta.url)"
 
@@ -34,7 +34,7 @@ export function releasedAgent(commit: string): string {
   return unpacked('registry.mjs', readFileSync(new URL(`${commit}/registry.mjs.gz`, import.meta.url)))
 }
 
-/** What both `store/store.ts` of a released commit and today's have. */
+/** The interface that `store/store.ts` has both in a released commit and today. */
 export interface ReleasedStore {
   Store: new () => {
     apply(index: number, data: Uint8Array): unknown

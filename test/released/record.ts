@@ -25,7 +25,7 @@ write('answers', await answers())
 writeFileSync(new URL('registry.mjs.gz', folder), await bundled('cli/main.ts'))
 writeFileSync(new URL('store.mjs.gz', folder), await bundled('store/store.ts'))
 writeFileSync(new URL('types.ts', folder), packageTypes())
-// What `test/docker/released-images.ts` builds images from, with the agent above.
+// The files from which `test/docker/released-images.ts` builds images, with the agent above.
 const root = join(import.meta.dirname, '../..')
 execFileSync(process.execPath, ['scripts/bundle.ts', 'registrator'], { cwd: root })
 const inImages = ['compose/Dockerfile', 'compose/compose.yml', 'compose/image', 'dist/registrator.mjs']

@@ -1,6 +1,6 @@
 /**
- * What was released goes on working: whatever `record.ts` wrote down of a released commit is there today and means the same.
- * More may be there. A result that was wrong may be corrected: `corrections.json` names it, with the reason.
+ * Released behaviour goes on working: everything that `record.ts` wrote down of a released commit is there today and means
+ * the same. More may be there. A result that was wrong may be corrected: `corrections.json` names it, with the reason.
  */
 import assert from 'node:assert/strict'
 import { readdirSync, readFileSync } from 'node:fs'
@@ -9,7 +9,7 @@ import { conversation } from './conversation.ts'
 import { type Surface, surfaceOf } from './surface.ts'
 
 interface Correction {
-  /** Path of what is different now, or the beginning of several. */
+  /** The path of the difference, or a prefix of several. */
   at: string
   reason: string
 }
@@ -19,7 +19,7 @@ const commits = readdirSync(new URL('.', import.meta.url), { withFileTypes: true
   entry.isDirectory(),
 )
 
-/** Where something that was there is gone, or is something else. */
+/** The paths at which something is gone or has changed. */
 function* lost(was: unknown, now: unknown, at: string): Iterable<string> {
   if (Array.isArray(was) && Array.isArray(now) && was.every((each) => typeof each === 'string')) {
     for (const each of was) if (!now.includes(each)) yield `${at}: ${each} is gone`

@@ -3,7 +3,7 @@ import { Cluster, type Host, until } from '../../registry/test/processes/cluster
 import { type Findings, UpgradeClients } from './upgrade-clients.ts'
 
 export interface UpgradeReport extends Findings {
-  /** From the first signal until the last host was healthy again, in milliseconds. */
+  /** The time from the first signal until the last host was healthy again, in milliseconds. */
   took: number
   /** The longest time that an agent took to end after SIGTERM, in milliseconds. */
   longestStop: number
@@ -44,7 +44,6 @@ export class UpgradedCluster {
     for (const host of this.hosts) await this.#healthy(host)
   }
 
-  /** The host that leads. */
   leader(): Promise<Host> {
     return this.#cluster.settled()
   }
@@ -68,7 +67,7 @@ export class UpgradedCluster {
     return { ...(await clients.end()), took, longestStop }
   }
 
-  /** They use every host until their `end()`, or until that of the cluster. */
+  /** The clients use every host until their `end()`, or until that of the cluster. */
   startClients(): UpgradeClients {
     const clients = new UpgradeClients(this.hosts)
     this.#clients.push(clients)
@@ -81,7 +80,7 @@ export class UpgradedCluster {
     return this.#cluster.end()
   }
 
-  /** It has found the others, all servers vote and are healthy, and every agent sees its service pass. */
+  /** Waits until the host has found the others, all servers are healthy voters, and all see its service pass. */
   async #healthy(host: Host): Promise<void> {
     await until(`${host.name} knows the leader`, async () => (await host.leader()) !== '')
     await until('all servers are healthy', async () => {

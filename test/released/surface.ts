@@ -1,5 +1,5 @@
 /**
- * What others rely on, read off the code as it is: commands with their flags, the agent's flags and keys, routes with their
+ * The public surface, read from the current code: commands with their flags, the agent's flags and keys, routes with their
  * parameters, environment variables, options of the other programs and scripts, Compose variables, exports of the packages.
  */
 import { readdirSync, readFileSync } from 'node:fs'
@@ -66,7 +66,7 @@ function routes(): Record<string, string[]> {
 /** `-flag` and `--flag` at the beginning of a line of help. */
 const optionsIn = (help: string) => [...help.matchAll(/^\s+(--?[a-zA-Z][\w-]*)/gm)].map(([, name]) => name as string)
 
-/** What the comment at the head of each script names. */
+/** The options that the comment at the head of each script names. */
 function scripts(): Record<string, string[]> {
   const names = readdirSync(join(root, 'scripts')).filter((name) => name.endsWith('.sh'))
   return Object.fromEntries(

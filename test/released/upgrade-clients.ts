@@ -12,25 +12,25 @@ import type { Host } from '../../registry/test/processes/cluster.ts'
 export interface Findings {
   /** The longest time without an acknowledged write at a host that stayed up, in milliseconds. */
   pause: number
-  /** Where that was, and after how many milliseconds of the upgrade it ended. */
+  /** Where the longest pause was, and after how many milliseconds of the upgrade it ended. */
   pauseAt: string
   /** The longest that a default read took at a host that stayed up, in milliseconds. */
   longestRead: number
   acknowledged: number
   /** Acknowledged writes that a host does not have at the end. */
   lost: string[]
-  /** Requests that were answered with an error, or not at all, by what was said; also those that a stopping agent had taken. */
+  /** Requests with an error or without an answer, counted by message; also those that a stopping agent had taken. */
   failed: Map<string, number>
-  /** Times at which two clients held the lock. */
+  /** How often two clients held the lock at once. */
   doubleLocks: number
   dnsQueries: number
-  /** DNS queries without the right answer, by what came instead. */
+  /** DNS queries without the right answer, counted by the result instead. */
   dnsFailed: Map<string, number>
   /** Hosts where the last change of a key was not seen. */
   missedChange: string[]
 }
 
-/** `stopping`: it got a signal, and still takes requests. */
+/** `stopping`: the agent got a signal, and still takes requests. */
 type State = 'up' | 'stopping' | 'down'
 
 const pausesBetween = { write: 10, read: 25, dns: 20, lock: 30, change: 100 }
@@ -64,7 +64,7 @@ export class UpgradeClients {
   #running: Promise<unknown>[] = []
   readonly #startedAt = performance.now()
   #isEnding = false
-  /** Until then the last change must have been seen. */
+  /** The deadline by which the last change must have been seen. */
   #endsAt = Number.POSITIVE_INFINITY
   #change = 0
   #lock: { client: string; until: number } | undefined
@@ -138,7 +138,7 @@ export class UpgradeClients {
     }
   }
 
-  /** Undefined: without the answer it should have had, which is noted unless that host is down. */
+  /** Undefined without the expected answer, which is noted unless that host is down. */
   async #ask(
     host: Host,
     method: string,
@@ -265,7 +265,7 @@ export class UpgradeClients {
     const stops = this.#stops
     if (!this.#isUp(host)) return
     const found = await addressOf(host, `${other.name}.service.consul`)
-    // It may be up again by now.
+    // The host may be up again by now.
     const hasStopped = this.#stops.slice(stops.length).some((each) => each === host || each === other)
     if (hasStopped) return
     this.findings.dnsQueries++

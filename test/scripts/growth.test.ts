@@ -19,7 +19,7 @@ describe('scripts/bench/growth.ts', () => {
       assert.equal(program, 'Rollcall')
       const measured = values.filter((value) => value !== '').map(Number)
       assert.equal(measured.length, 2, name)
-      // A collection of garbage may free more than so few take.
+      // A garbage collection may free more memory than these few rows take.
       assert.ok(name.endsWith('memory, bytes') || measured.every((value) => value > 0), `${name}: ${measured}`)
     }
   })

@@ -1,4 +1,4 @@
-/** What scripts/leave.sh says, asks and refuses. Uses a stand-in for the docker command, no engine. */
+/** The messages, questions and refusals of scripts/leave.sh. Uses a stand-in for the docker command, no engine. */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { chmodSync, cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'

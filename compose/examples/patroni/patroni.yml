@@ -12,7 +12,7 @@ restapi:
 
 bootstrap:
   dcs:
-    # After so many seconds without a word of the primary, another one takes over.
+    # Seconds of silence from the primary after which a replica takes over.
     ttl: 30
     loop_wait: 5
     retry_timeout: 10

@@ -1,4 +1,4 @@
-/** The Docker network `rollcall` of this host, whose containers other hosts reach. This file is a door. */
+/** The Docker network `rollcall` of this host, whose containers other hosts reach. */
 import type Docker from 'dockerode'
 import { dockerAtHost } from '../docker.ts'
 import { bridge } from './kernel-state.ts'
@@ -27,7 +27,7 @@ export class DockerNetwork {
     this.keeper = new NetworkKeeper(this.#docker)
   }
 
-  /** Undefined: there is no such network. */
+  /** The network's subnet; undefined if there is no such network. */
   async subnet(): Promise<Subnet | undefined> {
     const there = await this.#inspect()
     return there?.Labels?.[mark] === 'yes' ? parseSubnet(there.IPAM.Config?.[0]?.Subnet ?? '') : undefined
@@ -53,13 +53,13 @@ export class DockerNetwork {
         Options: {
           'com.docker.network.bridge.name': bridge,
           'com.docker.network.driver.mtu': String(mtu),
-          // No rule of ours keeps Docker's own table of nftables from translating what goes to other hosts.
+          // No rule of ours keeps Docker's own table of nftables from translating packets to other hosts.
           ...(FirewallBackend?.Driver.startsWith('nftables') === true && { [masquerade]: 'false' }),
           ...options,
         },
       })
     try {
-      // Engines from 28 on drop what comes to containers from other interfaces. `network-plan.ts` has rules for that.
+      // Engines from 28 on drop packets to containers from other interfaces. `network-plan.ts` has rules for that.
       await create({ 'com.docker.network.bridge.gateway_mode_ipv4': 'nat-unprotected' })
     } catch (error) {
       // Docker 27 knows the option, and not this value. It drops nothing.
@@ -68,7 +68,7 @@ export class DockerNetwork {
     }
   }
 
-  /** Whether Docker leaves it to us to translate the addresses of what leaves the network for the outside. */
+  /** Whether Docker leaves it to us to translate the addresses of packets that leave the network for the outside. */
   async needsMasquerade(): Promise<boolean> {
     return (await this.#inspect())?.Options?.[masquerade] === 'false'
   }
@@ -82,7 +82,7 @@ export class DockerNetwork {
       .sort()
   }
 
-  /** Does nothing where there is none. @throws Error when containers are in it */
+  /** Removes the network, if there is one. @throws Error when containers are in it */
   async remove(): Promise<void> {
     const there = await this.#inspect()
     if (there?.Labels?.[mark] === 'yes') await this.#remove(there)

@@ -1,8 +1,8 @@
 /**
  * Routes of this host that have nothing to do with the private network, and are in its way. Pure.
  *
- * Of two routes the kernel takes the narrower one. So a broad one, such as 10.0.0.0/8 into a company's VPN, does no harm: only what the hosts of the
- * private network have leaves it.
+ * Of two routes the kernel takes the narrower one. So a broad one, such as 10.0.0.0/8 into a company's VPN, does no
+ * harm: only the subnets of the private network's hosts are taken from it.
  */
 import { bridge, type KernelState, type Route, tunnel } from './kernel-state.ts'
 import { overlaps, pool, type Subnet, subnetText } from './subnet.ts'
@@ -10,7 +10,7 @@ import { overlaps, pool, type Subnet, subnetText } from './subnet.ts'
 /** Which addresses of the private network are somewhere else already, as seen from this host. */
 export function foreignRoutes({ routes }: Pick<KernelState, 'routes'>): Route[] {
   const isOwn = ({ device }: Route) => device === tunnel || device === bridge
-  // Of two routes to the same addresses the kernel keeps to the first.
+  // Between two routes to the same addresses the kernel keeps the first.
   const own = new Set(routes.filter(isOwn).map(({ subnet }) => subnetText(subnet)))
   return routes.filter(
     (route) =>

@@ -1,13 +1,13 @@
 /**
  * Notices, mostly within half a second, that an interface or an address of this host is gone, back or new: after a cut cable, with another address, or without
- * the tunnel. It looks only after `ip monitor` has printed something, and all the time if that program does not run. This file is a door.
+ * the tunnel. It looks only after `ip monitor` has printed something, and all the time if that program does not run.
  */
 import { spawn } from 'node:child_process'
 import { networkInterfaces } from 'node:os'
 import type { Millis } from 'registry/model'
 
 const lookEvery: Millis = 500
-/** A look takes longer with each container, so a host with hundreds looks less often. */
+/** Polling takes at most this share of a core, so a host with hundreds of containers is polled less often. */
 const coreShareMax = 0.002
 const lookEveryMax: Millis = 15_000
 

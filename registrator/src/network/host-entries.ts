@@ -1,9 +1,9 @@
 /**
- * What the hosts of the private network know of each other: each is an instance of the service `rollcall-network`, at the address and the port
- * of its tunnel. Its id has the subnet of the host. A host that is removed from the cluster takes its entry along.
+ * The entries of the private network's hosts: each host is an instance of the service `rollcall-network`, at the address and
+ * the port of its tunnel. Its id has the subnet of the host. A host that is removed from the cluster takes its entry along.
  *
- * Two hosts may claim one subnet at the same moment. It belongs to the older instance, and the other host takes another one, which is
- * another instance. Pure.
+ * Two hosts may claim one subnet at the same moment. It belongs to the older instance, and the other host takes another one,
+ * which is another instance. Pure.
  */
 import { isDeepStrictEqual } from 'node:util'
 import type { AgentServiceShape, CatalogServiceShape, ServiceRegistration } from 'registry/client'
@@ -26,7 +26,7 @@ export interface HostEntry extends Peer {
 }
 
 const idOf = (subnet: Subnet): string => `${privateNetworkService}-${addressIn(subnet, 0)}`
-/** How long the entry of a host counts as right when nobody confirms it. */
+/** The TTL of a host's entry: it counts as right this long without confirmation. */
 const entryLasts = '60s'
 
 /** @param check what the entry says of the ways to other hosts */
@@ -53,7 +53,7 @@ export function isSameEntry(wanted: ServiceRegistration, actual: AgentServiceSha
   )
 }
 
-/** Claims that do not hold, and what no host writes, are left out. */
+/** Invalid claims, and instances that no host writes, are left out. */
 export function readHostEntries(instances: readonly CatalogServiceShape[]): HostEntry[] {
   const taken = new Set<number>()
   const hosts = new Set<string>()

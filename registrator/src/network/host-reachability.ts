@@ -4,9 +4,9 @@ import type { HostEntry } from './host-entries.ts'
 import type { Route, TunnelPeer } from './kernel-state.ts'
 import { subnetText } from './subnet.ts'
 
-/** WireGuard makes a new handshake every two minutes, and gives up a connection after three. */
+/** A handshake is valid for this many seconds: WireGuard renews it every two minutes, and gives up after three. */
 export const handshakeLasts = 180
-/** The other host says something every 25 s, if only to keep the way open. One that answers packets is asked every few seconds. */
+/** Tolerated silence in seconds. Hosts send a keep-alive every 25 s; answering ones are probed every few seconds. */
 const silenceLasts = { quiet: 40, answering: 20 }
 const isSilent = ({ answers, at }: Pick<Hearing, 'answers' | 'at'>, now: number): boolean =>
   now - at >= (answers ? silenceLasts.answering : silenceLasts.quiet)
@@ -14,7 +14,7 @@ const isSilent = ({ answers, at }: Pick<Hearing, 'answers' | 'at'>, now: number)
 /** When a host was heard last, in seconds since 1970, and since when without a pause. */
 export interface Hearing {
   received: number
-  /** Whether it has ever answered a packet. From then on only answers count: what comes from a host may be its attempts to reach this one. */
+  /** Whether the host ever answered a packet. Then only answers count: other traffic may be attempts to connect. */
   answers: boolean
   at: number
   since: number
@@ -27,7 +27,7 @@ interface WaysGoal {
   foreign: readonly Route[]
   /** Hosts that are alive, as gossip has it. */
   alive: ReadonlySet<string>
-  /** Length of the largest packet that the address of a host has answered. No entry: none, which a firewall there may be the reason for. */
+  /** The largest packet that each host's address has answered. No entry: none, perhaps because of a firewall there. */
   largest: ReadonlyMap<string, number>
   /** Containers of this host do not ask the registry. */
   lacksNames?: boolean
@@ -35,9 +35,9 @@ interface WaysGoal {
   projectTroubles?: readonly string[]
   /** The tunnel's MTU. */
   mtu: number
-  /** What the last call returned as `hearings`. */
+  /** The `hearings` that the last call returned. */
   before: ReadonlyMap<string, Hearing>
-  /** In seconds since 1970, as `timeText` gets it. */
+  /** The current time in seconds since 1970, as `timeText` gets it. */
   now: number
   timeText: (seconds: number) => string
 }
@@ -96,13 +96,13 @@ export function waysToHosts(goal: WaysGoal): Ways {
     troubles.push(trouble.replace(/:.*/, '').replace(/^\d+ /, ''))
     lines.push(`${trouble[0]?.toUpperCase()}${trouble.slice(1)}`)
   }
-  // Troubles first: an event or a problem has the beginning only.
+  // Troubles come first: an event or a problem shows only the beginning.
   const output = [...lines, ...reached].join('\n')
   const notes = `To ${others.map(({ host }) => host).join(', ') || 'nobody yet'}${troubles.map((each) => `; ${each}`).join('')}`
   return { status: troubles.length === 0 ? 'passing' : 'warning', output, notes, hearings }
 }
 
-/** @param hasAnswered just now */
+/** @param hasAnswered the host has answered just now */
 function hearingOf(
   { received, handshakeAt }: TunnelPeer,
   before: Hearing | undefined,

@@ -1,5 +1,5 @@
 /**
- * The network of this host: runs `ip`, `wg` and iptables, and makes the tunnel's interface and key. This file is a door. It needs the host's
+ * The network of this host: runs `ip`, `wg` and iptables, and makes the tunnel's interface and key. It needs the host's
  * network namespace and the capability NET_ADMIN.
  */
 import { type ChildProcess, spawn } from 'node:child_process'

@@ -1,4 +1,4 @@
-/** When the keeper of the network is started, and when it looks for a name. No failure of it keeps the network from working. */
+/** Decides when the network's keeper starts, and when it looks up a name. The network works even if it fails. */
 import type { Millis } from 'registry/model'
 import type { Log } from '../log.ts'
 import type { NetworkKeeper } from './network-keeper.ts'
@@ -13,7 +13,7 @@ interface KeeperWatchOptions {
 
 const startRetry: Millis = 30_000
 const lookupPauses = { found: 600_000, missed: 10_000, lacking: 60_000 }
-/** One lookup may meet a restart of the registry. */
+/** This many lookups must miss before names count as lacking: a single one may meet a restart of the registry. */
 const missesMin = 2
 
 export class KeeperWatch {

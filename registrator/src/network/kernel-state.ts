@@ -1,4 +1,4 @@
-/** What the kernel of this host has of the private network, read from the output of `ip`, `wg` and `iptables-save`. Pure. */
+/** The private network's state in this host's kernel, read from the output of `ip`, `wg` and `iptables-save`. Pure. */
 import { parseSubnet, type Subnet } from './subnet.ts'
 
 /** Name of the WireGuard interface that leads to the other hosts. */
@@ -8,10 +8,10 @@ export const bridge = 'rollcall0'
 
 export interface TunnelPeer {
   publicKey: string
-  /** `address:port`, with brackets for IPv6; undefined: none is known. */
+  /** The peer's `address:port`, with brackets for IPv6; undefined if none is known. */
   endpoint: string | undefined
   subnets: string[]
-  /** In seconds since 1970; 0: never. */
+  /** The last handshake in seconds since 1970; 0: never. */
   handshakeAt: number
   received: number
   sent: number
@@ -28,14 +28,14 @@ export interface Tunnel {
 }
 
 export interface KernelState {
-  /** Undefined: there is no such interface. */
+  /** Undefined if there is no tunnel interface. */
   tunnel: Tunnel | undefined
   routes: Route[]
-  /** As `iptables-save` prints them: `-A CHAIN …`, in their order, by table. */
+  /** The rules by table, in their order, as `iptables-save` prints them: `-A CHAIN …`. */
   rules: Readonly<Record<Table, readonly string[]>>
 }
 
-/** In the order in which they are changed: a connection that is let through before its address is translated would stay without. */
+/** Tables in the order of changes: a connection that is let through before its NAT rule exists stays untranslated. */
 export const tables = ['nat', 'filter'] as const
 export type Table = (typeof tables)[number]
 

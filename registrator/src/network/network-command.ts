@@ -1,4 +1,4 @@
-/** `registrator network`: keeps this host in the private network of all hosts, until a signal. `remove` takes it out again. This file is a door. */
+/** `registrator network`: keeps this host in the private network of all hosts, until a signal. `remove` takes it out again. */
 
 import { existsSync } from 'node:fs'
 import { setTimeout as pause } from 'node:timers/promises'

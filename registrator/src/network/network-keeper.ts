@@ -1,6 +1,6 @@
 /**
  * A container that sleeps in the network `rollcall`. `docker network prune` removes networks in which nothing runs, and stopped containers
- * cannot start in one that was made anew. It also shows whether containers of the network find names. This file is a door.
+ * cannot start in one that was made anew. It also shows whether containers of the network find names.
  */
 import { once } from 'node:events'
 import type Docker from 'dockerode'
@@ -45,7 +45,7 @@ export class NetworkKeeper {
     this.#isStarted = true
   }
 
-  /** Whether it finds a name of the registry, as any container that was started without --dns. @throws Error when it does not run */
+  /** Whether the keeper resolves a registry name, like any container without --dns. @throws Error if it does not run */
   async findsNames(): Promise<boolean> {
     const lookup = await this.#docker.getContainer(keeperName).exec({
       Cmd: ['getent', 'hosts', 'consul.service.consul.'],

@@ -1,6 +1,6 @@
 /**
- * Compares what the kernel of this host has with what the cluster says of its hosts, and returns the commands that bring them in line.
- * Pure; remembers nothing of earlier commands. Touches only the tunnel, routes through it, and chains of its own.
+ * Compares the state of this host's kernel with the cluster's entries of hosts, and returns the commands that bring them
+ * in line. Pure; remembers nothing of earlier commands. Touches only the tunnel, routes through it, and chains of its own.
  */
 
 import type { HostEntry } from './host-entries.ts'
@@ -14,7 +14,7 @@ import { addressIn, overlaps, parseSubnet, pool, type Subnet, subnetText } from 
 export interface Command {
   program: 'ip' | 'wg' | 'iptables-restore'
   words: string[]
-  /** One instruction a line. On a busy host each process takes longer than all that it does. */
+  /** Standard input, one instruction a line: on a busy host, starting a process takes longer than its work. */
   input?: string[]
 }
 
@@ -28,15 +28,14 @@ interface NetworkGoal {
   dns: string | undefined
   /** Containers of this host that may reach those of the network, though they are in another one: the agent checks them. */
   guests: readonly string[]
-  /** Docker does not translate the addresses of what leaves the network for the outside. */
+  /** Docker does not translate the addresses of packets that leave the network for the outside. */
   needsMasquerade: boolean
-  /** The other hosts. */
   others: readonly HostEntry[]
   /** Undefined: this host has named no projects. */
   projects?: ProjectGoal | undefined
   /** Hosts that gave another address since the last plan. */
   moved: ReadonlySet<string>
-  /** In seconds since 1970. */
+  /** The current time in seconds since 1970. */
   now: number
 }
 
@@ -45,7 +44,7 @@ const sourceChain = 'ROLLCALL-SOURCE'
 const dnsChain = 'ROLLCALL-NAMES'
 /** The chain of scripts/host/dns-standby.sh, which answers while the agent is replaced: its rules come before ours. */
 const standbyChain = 'ROLLCALL-DNS'
-/** Packets that come from a host behind address translation keep the way back open. */
+/** WireGuard's keep-alive interval: packets from a host behind NAT keep the way back open. */
 const keepaliveSeconds = 25
 
 /** @param state with a tunnel: making one is not a matter of commands alone */
@@ -60,7 +59,7 @@ export function networkPlan(goal: NetworkGoal, state: KernelState & { tunnel: Tu
 const ipCommands = (lines: string[]): Command[] =>
   lines.length === 0 ? [] : [{ program: 'ip', words: ['-batch', '-'], input: lines }]
 
-/** No packet passes half of the rules of a table. */
+/** Applies each table's rules atomically, so that no packet passes half of them. */
 function ruleCommands(linesOf: (table: Table) => string[]): Command[] {
   const input = tables.flatMap((table) => {
     const lines = linesOf(table)
@@ -75,7 +74,7 @@ export function withoutDnsPlan({ rules }: Pick<KernelState, 'rules'>): Command[]
   return ruleCommands((table) => (isLed && table === 'nat' ? [`-F ${dnsChain}`] : []))
 }
 
-/** Takes away all that `networkPlan` makes. */
+/** Removes everything that `networkPlan` makes. */
 export function removalPlan(state: KernelState): Command[] {
   const rules = ruleCommands((table) =>
     removedChains(chainNames(state.rules[table]).filter(isOwnChain), state.rules[table]),
@@ -123,7 +122,7 @@ function tunnelLines(goal: NetworkGoal, actual: Tunnel): string[] {
 function routeLines(goal: NetworkGoal, { routes }: KernelState): string[] {
   const wanted = new Set(goal.others.flatMap((entry) => rangesOf(goal, entry)))
   const actual = new Set(routes.filter(({ device }) => device === tunnel).map(({ subnet }) => subnetText(subnet)))
-  // The kernel has one route to the same addresses, and this one was somebody's wish. The health check names it.
+  // The kernel takes only one route to the same addresses, and an operator set this one. The health check names it.
   const elsewhere = new Set(routes.filter(({ device }) => device !== tunnel).map(({ subnet }) => subnetText(subnet)))
   const route = (verb: string) => (subnet: string) => `route ${verb} ${subnet} dev ${tunnel}`
   return [
@@ -206,7 +205,7 @@ function ruleLines(goal: NetworkGoal, { rules }: KernelState, table: Table): str
     if (chain.table !== table) return []
     const changes = fill(chain)
     const parent = from.find((chain) => there.includes(`-N ${chain}`)) ?? (from.at(-1) as string)
-    // In front: Docker's own rules translate and drop.
+    // Our jump goes in front: Docker's own rules translate and drop.
     const [first, second] = there.filter((line) => line.startsWith(`-A ${parent} `))
     const isStandby = first === `-A ${parent} -j ${standbyChain}`
     if ((isStandby ? second : first) !== `-A ${parent} ${condition}-j ${name}`) {

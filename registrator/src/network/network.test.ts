@@ -68,7 +68,7 @@ describe('the plan for the kernel of a host', () => {
       nat: ['-N POSTROUTING', '-N PREROUTING', '-A POSTROUTING -s 10.210.1.0/24 ! -o rollcall0 -j MASQUERADE'],
     },
   }
-  /** What a kernel shows after `networkPlan(goal, bare)`. */
+  /** The kernel's state after `networkPlan(goal, bare)`. */
   const right: KernelState & { tunnel: Tunnel } = {
     tunnel: readTunnel(
       '[{"mtu":1420,"flags":["POINTOPOINT","UP"],"addr_info":[{"local":"10.210.1.1"}]}]',

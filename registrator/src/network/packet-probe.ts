@@ -1,13 +1,13 @@
 /**
- * How large a packet to another host may be. This file is a door.
+ * Finds the largest packet that reaches another host (the path MTU).
  *
- * A datagram goes to a port at which nothing listens, so the kernel there answers "port unreachable" by itself: the other host needs no program, and
- * this one no right to send ICMP. A firewall that drops the datagram leaves small and large ones without an answer, which proves nothing.
+ * A datagram goes to a port at which nothing listens, so the kernel there answers "port unreachable" by itself: the other host needs no program,
+ * and this one no right to send ICMP. A firewall that drops the datagram leaves small and large ones without an answer, which proves nothing.
  */
 import { createSocket } from 'node:dgram'
 import type { Millis } from 'registry/model'
 
-/** Where traceroute begins: programs avoid it. */
+/** The port at which traceroute begins: programs avoid it. */
 const unusedPort = 33434
 const answersWithin: Millis = 1_000
 /** The answer to a datagram may get lost, and kernels limit how many they send. */
@@ -41,7 +41,7 @@ function isAnsweredOnce(address: string, size: number): Promise<boolean> {
       resolve(answer)
     }
     socket.on('error', ({ code }: NodeJS.ErrnoException) => end(code === 'ECONNREFUSED'))
-    // With a callback, `connect` would tell that one of errors, such as a missing route.
+    // With a callback, `connect` would pass errors such as a missing route to that callback.
     socket.on('connect', () => socket.send(Buffer.alloc(size - headers)))
     socket.connect(unusedPort, address)
   })

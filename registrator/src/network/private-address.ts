@@ -5,7 +5,7 @@ import { overlaps, parseSubnet, pool } from './subnet.ts'
 /** Name of the Docker network on each host. */
 export const networkName = 'rollcall'
 
-/** People may have a network of this name: its addresses are others. */
+/** Users may have a network of the same name, so its addresses count, too. */
 export function isPrivateNetwork({ name, address }: Pick<Network, 'name' | 'address'>): boolean {
   const place = parseSubnet(address)
   return name === networkName && place !== undefined && overlaps(place, pool)

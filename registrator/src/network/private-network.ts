@@ -34,12 +34,12 @@ interface PrivateNetworkOptions {
   projects?: Projects | undefined
   /** Why the named projects stay on this host. */
   projectRefusal?: string | undefined
-  /** Time of day. */
+  /** The wall clock. */
   now: () => Millis
   timeText: (seconds: number) => string
 }
 
-/** Between two looks at the kernel when the cluster has no news; `calm` while all hosts answer. */
+/** Pauses between two reads of the kernel when the cluster has no news; `calm` while all hosts answer. */
 const roundWaits = { usual: 5_000, calm: 10_000 }
 /** Short rounds follow each other for at most this long. */
 const fullRoundEvery: Millis = 60_000
@@ -49,7 +49,7 @@ const restartLasts: Millis = 10_000
 /** A command with more lines of input is logged without them: projects may have thousands of rules. */
 const loggedLinesMax = 40
 
-/** What the cluster said last of its hosts. */
+/** The cluster's hosts, as last read. */
 interface Hosts {
   /** Name of this host. */
   host: string
@@ -77,7 +77,7 @@ export class PrivateNetwork {
   #silentSince: Millis | undefined
   /** The kernel is read and changed by one caller at a time. */
   #turn: Promise<unknown> = Promise.resolve()
-  /** The kernel as it was read, until it is changed. */
+  /** The kernel's state, cached until it is changed. */
   #state: KernelState | undefined
   #ledDns: string | undefined
   #projectFailure: string | undefined
@@ -134,7 +134,7 @@ export class PrivateNetwork {
     const publicKey = await tools.publicKey(privateKeyFile)
     const entry = () => ({ subnet, publicKey, address, port, meta: this.#options.projects?.meta ?? {} })
     await this.#announce(entry())
-    // Another host may have claimed it at the same moment: the catalog decides.
+    // Another host may have claimed the subnet at the same moment: the catalog decides.
     if (!isHeld) return
     await docker.expect(subnet, mtu)
     await this.#remember({ host, instances })
@@ -144,7 +144,7 @@ export class PrivateNetwork {
     await this.#report(entry, connected)
   }
 
-  /** The next round does not wait for news. */
+  /** Makes the next round start without waiting for news. */
   hurry(): void {
     this.#index = 0
   }
@@ -171,7 +171,7 @@ export class PrivateNetwork {
     else if (isAway) await this.#execute(withoutDnsPlan(state))
   }
 
-  /** Takes everything away that belongs to the network, here and in the cluster. */
+  /** Removes everything that belongs to the network, here and in the cluster. */
   async remove(): Promise<void> {
     const { docker, tools } = this.#options
     await docker.remove()
@@ -239,7 +239,7 @@ export class PrivateNetwork {
       this.#projectFailure = undefined
     } catch (error) {
       if (projects === undefined) throw error
-      // The network of all hosts does not depend on them. A part of the plan may have been carried out.
+      // The network does not depend on projects. A part of the plan may have been carried out.
       const failure = `its projects stay on this host: ${(error as Error).message}`
       if (failure !== this.#projectFailure) this.#options.log('error', failure)
       this.#projectFailure = failure
@@ -279,7 +279,7 @@ export class PrivateNetwork {
     this.#isCalm = status === 'passing' && others.every(({ host }) => this.#largest.has(host))
     const registration = registrationOf(entry(), { status, notes })
     await client.agent.updateCheck(`service:${registration.ID}`, status, output)
-    // Another output alone gets into the catalog minutes later. Other notes take it along at once.
+    // A changed output alone reaches the catalog minutes later; changed notes take it along at once.
     if (notes !== this.#check?.notes) await client.agent.registerService(registration)
     this.#check = { status, notes }
   }
@@ -304,7 +304,7 @@ export class PrivateNetwork {
     this.#hosts = hosts
   }
 
-  /** A file that is missing or damaged is none: the cluster says the same in a moment. */
+  /** The saved hosts. A missing or damaged file counts as none: the cluster says the same in a moment. */
   async #remembered(): Promise<Hosts | undefined> {
     try {
       const hosts = JSON.parse(await this.#options.tools.read(this.#memory)) as Hosts
@@ -334,7 +334,7 @@ export class PrivateNetwork {
     return { host: value.Config.NodeName, address: value.Member.Addr }
   }
 
-  /** Keeps what Docker has, so that containers keep their addresses when the cluster has forgotten this host. */
+  /** Chooses a subnet; prefers Docker's, so that containers keep their addresses if the cluster forgot this host. */
   async #choose(foreign: readonly Route[], others: readonly HostEntry[]): Promise<Subnet> {
     const taken = [...foreign, ...others].map(({ subnet }) => subnet)
     const there = await this.#options.docker.subnet()

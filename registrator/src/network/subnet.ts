@@ -15,7 +15,7 @@ const hostBits = 24
 
 const sizeOf = ({ bits }: Subnet): number => 2 ** (32 - bits)
 
-/** An address alone has 32 bits. Undefined: the text is no range of IPv4 addresses. */
+/** An address without a prefix has 32 bits. Undefined if the text is no range of IPv4 addresses. */
 export function parseSubnet(text: string): Subnet | undefined {
   const [, address = '', digits = '32'] = /^([\d.]+)(?:\/(\d{1,2}))?$/.exec(text) ?? []
   const octets = parseIpv4(address)
@@ -27,7 +27,7 @@ export function parseSubnet(text: string): Subnet | undefined {
 
 export const subnetText = (subnet: Subnet): string => `${addressIn(subnet, 0)}/${subnet.bits}`
 
-/** @param at 0 for the first */
+/** @param at 0 for the first address */
 export function addressIn({ first }: Subnet, at: number): string {
   const address = first + at
   return formatIp([address >>> 24, (address >>> 16) & 255, (address >>> 8) & 255, address & 255])
@@ -41,7 +41,7 @@ export function isHostSubnet(subnet: Subnet): boolean {
   return subnet.bits === hostBits && overlaps(subnet, pool)
 }
 
-/** The first that overlaps with none of `taken`; undefined: there is none. */
+/** The first subnet that overlaps with none of `taken`, if there is one. */
 export function freeSubnet(taken: readonly Subnet[]): Subnet | undefined {
   const size = 2 ** (32 - hostBits)
   for (let first = pool.first + size; first < pool.first + sizeOf(pool); first += size) {

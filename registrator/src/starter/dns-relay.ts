@@ -11,7 +11,7 @@ import { rmSync } from 'node:fs'
 import { connect, createServer, type Server, type Socket } from 'node:net'
 import { framed, takeMessage } from 'registry/dns-framing'
 
-/** The registry closes a connection when it has its reply or gives up, long before. */
+/** Timeout of a connection. The registry closes it long before, when it has its reply or gives up. */
 const connectionTimeout = 60_000
 
 /** @param isAllowed whether this address is that of a name server of the host */

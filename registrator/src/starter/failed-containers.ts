@@ -33,7 +33,7 @@ export class FailedContainers {
         await this.#startOne(Id)
       }
     } catch (error) {
-      // It may concern a container that was just removed.
+      // The error may concern a container that was just removed.
       if (!(error instanceof Refusal)) throw error
     }
   }

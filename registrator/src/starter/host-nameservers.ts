@@ -35,7 +35,7 @@ export class HostNameservers {
     return this.#servers.includes(address)
   }
 
-  /** While the host has none, as between two networks, the last ones stay. */
+  /** While the host has no name servers, as between two networks, the last ones stay. */
   update(): void {
     const { copy, say } = this.#options
     let news: string
@@ -60,7 +60,7 @@ export class HostNameservers {
   #current(): string[] {
     const { own } = this.#options
     const listed = nameservers(this.#read('/etc/resolv.conf'))
-    // As the C library has it.
+    // The C library's default without any name server.
     if (listed.length + this.#servers.length === 0) listed.push('127.0.0.1')
     // Set up by scripts/host-dns.sh, systemd-resolved asks the registry for all names, beside its other servers. Each would wait for the other.
     const servers = listed.flatMap((address) => {

@@ -7,7 +7,7 @@ import { readFile } from 'node:fs/promises'
 import { connect } from 'node:net'
 import type { HostFault } from '../lasting-faults.ts'
 
-/** `translated`: a NAT rule has led it into a container. `direct`: a program of the host has taken it, such as Docker's proxy. */
+/** `translated`: a NAT rule led it into a container. `direct`: a host program, such as Docker's proxy, took it. */
 export type ConnectionWay = 'translated' | 'direct' | 'unknown'
 
 interface ForwardingProbes {

@@ -1,9 +1,9 @@
-/** An authorizer that remembers what it was asked, with the rules that decided: the reasons for an answer. */
+/** An authorizer that records each permission check with the rule that decided it, to explain an answer. */
 import type { Access, Authorizer, Need, Resource, Ruling } from './access.ts'
 
-/** Questions that one rule decided in one way. */
+/** A group of permission checks that one rule decided in the same way. */
 export interface AskedNeed {
-  /** The first of them. */
+  /** The first permission checked in this group. */
   need: Need
   ruling: Ruling
   names: Set<string>
@@ -27,7 +27,7 @@ export class AskedAuthorizer implements Authorizer {
 
   allowsAllBelow(resource: Resource, access: Access, prefix: string): boolean {
     const allowed = this.#authorizer.allowsAllBelow(resource, access, prefix)
-    // A refused read is followed by questions about each row.
+    // A refused read is followed by checks of each row.
     if (allowed || access !== 'read') this.#add({ resource, access, name: prefix }, true)
     return allowed
   }

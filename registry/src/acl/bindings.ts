@@ -1,6 +1,6 @@
 /**
- * Binding rules: what the claims of a login become. A claim fills the place that its rule has for it, once, and the result has to be
- * one valid name: a claim cannot add a grant, change the kind of one, or choose a template.
+ * Binding rules turn the claims of a login into grants. A claim fills its placeholder in the rule once, and the result
+ * has to be one valid name: a claim cannot add a grant, change the kind of one, or choose a template.
  */
 import { Refused } from '../errors.ts'
 import type { FilterSchema, RowFilter } from '../filter-comparison.ts'
@@ -14,7 +14,7 @@ type BoundGrants = Required<Grants> & Pick<AclTokenDefinition, 'roles'>
 
 const templateType = 'templated-policy'
 
-/** By `bindType`. */
+/** The validators of bound names, by `bindType`. */
 const validNames: Readonly<Record<string, (name: string, rule: BindingRuleDefinition) => boolean>> = {
   service: isIdentityName,
   node: isIdentityName,
@@ -30,7 +30,7 @@ const selectorOf = ({ selector }: BindingRuleDefinition): RowFilter =>
 
 const invalid = (reason: string) => new Refused(`Invalid Binding Rule: ${reason}`)
 
-/** @param config of its auth method @throws Refused in Consul's words */
+/** @param config the configuration of the rule's auth method @throws Refused in Consul's words */
 export function expectValidRule(rule: BindingRuleDefinition, config: JwtConfig): void {
   const { bindType, bindName, bindVariable } = rule
   try {
@@ -63,7 +63,7 @@ function filledName(rule: BindingRuleDefinition, { values }: JwtConfig, textOf: 
 
 /**
  * The grants of all rules that match. A role or a policy that does not exist gives nothing.
- * @param place `datacenter`: of node identities
+ * @param place has the `datacenter` for node identities
  * @returns undefined if there are none
  * @throws Refused if a claim makes an invalid name
  */
@@ -93,7 +93,7 @@ export function boundGrants(
 
 function boundName(rule: BindingRuleDefinition, { value }: MappedClaims, config: JwtConfig): string {
   const { bindType } = rule
-  // In ASCII only: the Kelvin sign would become the `k` of somebody else's name.
+  // Lowers ASCII only: the Kelvin sign would become the `k` of another user's name.
   const lowered = (text: string) => text.replace(/[A-Z]/g, (letter) => letter.toLowerCase())
   const filled = filledName(rule, config, (name) => (Object.hasOwn(value, name) ? value[name]! : ''))
   const name = bindType === 'role' || bindType === 'policy' ? filled : lowered(filled)

@@ -1,6 +1,6 @@
 /**
- * Marks of the content of tokens, policies and roles, which lists have in place of the content: clients see by them what changed,
- * and so do other datacenters that copy it. Consul's own are made differently.
+ * Content hashes of tokens, policies and roles. Lists carry them in place of the content, so that clients and
+ * replicating datacenters see what changed. Consul computes its hashes differently.
  */
 import type { AclPolicyDefinition, AclRoleDefinition, AclTokenDefinition } from './model.ts'
 
@@ -29,7 +29,7 @@ export function roleHash(role: AclRoleDefinition, digest: Digest): string {
   )
 }
 
-/** Without what never changes: secret and expiry. */
+/** The hash of a token, without the fields that never change: secret and expiry. */
 export function tokenHash(token: AclTokenDefinition, digest: Digest): string {
   const { description, local, policies, roles, serviceIdentities, nodeIdentities, legacy } = token
   const more = newer(token.templatedPolicies, token.name, token.authMethod)

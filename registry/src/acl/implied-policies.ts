@@ -4,7 +4,7 @@ import type { AclPolicyDefinition, AclRoleDefinition, AclTokenDefinition, Grants
 import { nodeTemplate, serviceTemplate, templateRules } from './policy-templates.ts'
 
 export interface ImpliedPolicy extends Pick<AclPolicyDefinition, 'description' | 'rules' | 'datacenters'> {
-  /** Of its rules, for messages: `service identity web`. */
+  /** The origin of the rules, for messages: `service identity web`. */
   source: string
 }
 
@@ -36,17 +36,17 @@ export function templatePolicy(use: TemplatedPolicy): ImpliedPolicy {
   }
 }
 
-/** `builtin/service web` */
+/** A templated policy in words: `builtin/service web`. */
 export const templateWords = ({ template, name }: TemplatedPolicy): string => `${template} ${name}`.trim()
 
-/** The same content has the same id everywhere. */
+/** An implied policy as an ordinary one. The same content has the same id everywhere. */
 export function policyDefinition(policy: ImpliedPolicy, digest: Digest): AclPolicyDefinition {
   const { description, rules, datacenters } = policy
   const id = uuidOf(digest(JSON.stringify([description, rules, datacenters])))
   return { id, name: `synthetic-policy-${id.replaceAll('-', '')}`, description, rules, datacenters }
 }
 
-/** @param hash in hex */
+/** Formats a hex hash as a UUID. */
 export const uuidOf = (hash: string): string => hash.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*$/, '$1-$2-$3-$4-$5')
 
 /**

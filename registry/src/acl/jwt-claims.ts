@@ -1,6 +1,6 @@
 /**
- * The claims of a JSON web token (RFC 7519): whether an auth method believes them, and the names that it gives them. Does not verify
- * the signature; `agent/acl/issuer-keys.ts` does. Errors begin as Consul's, and never have the token.
+ * The claims of a JSON web token (RFC 7519): whether an auth method accepts them, and how it maps them to names. Does
+ * not verify the signature; `agent/acl/issuer-keys.ts` does. Errors begin as Consul's, and never have the token.
  */
 import { Refused } from '../errors.ts'
 import type { Millis } from '../model.ts'
@@ -8,7 +8,7 @@ import { isObject, type JwtConfig } from './jwt-config.ts'
 
 type Claims = Record<string, unknown>
 
-/** As selectors and bind names see them. A claim that the token lacks is absent. */
+/** The claims as selectors and bind names see them. A claim that the token lacks is absent. */
 export interface MappedClaims {
   value: Record<string, string>
   list: Record<string, string[]>
@@ -51,7 +51,7 @@ export function expectValidClaims(claims: Claims, config: JwtConfig, now: Millis
   }
 }
 
-/** As in Consul, a time that is absent follows from the others: no token is valid for good. */
+/** As in Consul, a missing time is derived from the others: no token is valid forever. */
 function expectCurrent(claims: Claims, { expiration, notBefore, clockSkew }: JwtConfig['leeways'], now: number): void {
   const time = (name: string) => {
     const value = claims[name] ?? 0
@@ -93,7 +93,7 @@ function claimAt(claims: Claims, claim: string): unknown {
   return path.reduce(member, claims)
 }
 
-/** Numbers lose their fraction, as in Consul. Those above 2^53 have lost digits, and could stand for somebody else. */
+/** Numbers lose their fraction, as in Consul. Those above 2^53 have lost digits, and could stand for another user. */
 function claimText(found: unknown, claim: string): string {
   if (typeof found === 'string' || typeof found === 'boolean') return String(found)
   if (typeof found === 'number' && Number.isSafeInteger(Math.trunc(found))) return String(Math.trunc(found))

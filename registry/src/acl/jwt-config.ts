@@ -2,25 +2,25 @@
 import { Refused } from '../errors.ts'
 
 export interface JwtConfig {
-  /** In PEM. A method has these or one of the URLs. */
+  /** Public keys in PEM. A method has either keys or one of the URLs. */
   keys: string[]
   keysUrl: string
   discoveryUrl: string
-  /** In PEM, for either URL; '': those of the machine. */
+  /** The CA certificates for the JWKS or discovery URL, in PEM; '': those of the machine. */
   authorities: string
   issuer: string
   audiences: string[]
   algorithms: string[]
-  /** The name that each claim gets: `value.NAME`, and `list.NAME`. */
+  /** Maps claims to the names `value.NAME`; `lists` does the same for `list.NAME`. */
   values: Mapping[]
   lists: Mapping[]
-  /** In seconds, like the times of claims. */
+  /** Tolerances for the times of claims, in seconds. */
   leeways: { expiration: number; notBefore: number; clockSkew: number }
 }
 
 type Mapping = [claim: string, name: string]
 
-/** None with a shared secret: a public key must never count as one. */
+/** The supported algorithms. None uses a shared secret: a public key must never count as one. */
 const algorithms = ['RS', 'ES', 'PS'].flatMap((family) => [256, 384, 512].map((bits) => family + bits)).concat('EdDSA')
 
 export const invalidMethod = (reason: string): Refused => new Refused(`Invalid Auth Method: ${reason}`)
@@ -81,7 +81,7 @@ class ConfigFields {
     return value
   }
 
-  /** Errors of a fetch name the URL to clients without a token, so it has no password. */
+  /** Reads a URL, which must have no password: fetch errors show it to clients without a token. */
   url(name: string): string {
     const text = this.text(name)
     const url = URL.parse(text)
@@ -106,7 +106,7 @@ class ConfigFields {
     return Object.entries(value) as Mapping[]
   }
 
-  /** From nanoseconds. 0 stands for the default, and a negative number for 0. */
+  /** Converts nanoseconds to seconds. 0 stands for the default, and a negative number for 0. */
   seconds(name: string, byDefault: number): number {
     const value = this.#take(name) ?? 0
     if (!/^-?\d+$/.test(String(value))) {

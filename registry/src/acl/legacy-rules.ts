@@ -38,12 +38,12 @@ function valueText(value: HclValue): string {
 
 /** `key "a" { … }` or `policy = "read"`. */
 interface Item {
-  /** In front of it, on lines of their own. */
+  /** The comments on the lines before the item. */
   comments: string[]
-  /** Up to `{` or `=`. */
+  /** The text up to `{` or `=`. */
   head: string
   value: string | { items: Item[]; comments: string[] }
-  /** Behind it on its line. */
+  /** The comment after the item, on the same line. */
   remark: string
   line: number
   lastLine: number
@@ -73,7 +73,7 @@ class Layout {
     })
   }
 
-  /** To the end of the object, or of the text. `comments` are those behind the last item. */
+  /** Reads to the end of the object or the text. `comments` are those after the last item. */
   items(): { items: Item[]; comments: string[] } {
     const items: Item[] = []
     let comments: string[] = []
@@ -104,7 +104,7 @@ class Layout {
     return { comments, head: head.join(' '), value, remark: '', line: first.line, lastLine }
   }
 
-  /** One token, or a list as it stands. */
+  /** Reads one token, or a list verbatim. */
   #value(): string {
     const { text = '' } = this.#next() ?? {}
     if (text !== '[') return text

@@ -1,61 +1,61 @@
 /** The replicated rows of access control. Field names are stored: never rename them. */
 import type { Index, Millis, NodeName, RaftIndexes, ServiceName } from '../model.ts'
 
-/** Short for the rules that an instance of a service needs. */
+/** Shorthand for the rules that an instance of a service needs. */
 interface ServiceIdentity {
   service: ServiceName
-  /** Where it counts; none: everywhere. */
+  /** The datacenters where the identity applies; empty: all. */
   datacenters: string[]
 }
 
-/** Short for the rules that the agent of a node needs. */
+/** Shorthand for the rules that the agent of a node needs. */
 interface NodeIdentity {
   node: NodeName
   datacenter: string
 }
 
-/** Short for the rules of a template, such as `builtin/dns`. */
+/** Shorthand for the rules of a template, such as `builtin/dns`. */
 export interface TemplatedPolicy {
   template: string
   /** The template's variable; '' if it has none. */
   name: string
-  /** Where it counts; none: everywhere. */
+  /** The datacenters where the policy applies; empty: all. */
   datacenters: string[]
 }
 
-/** What tokens and roles are made of. */
+/** The sources of the permissions of a token or a role. */
 export interface Grants {
-  /** Ids. */
+  /** Policy ids. */
   policies: string[]
   serviceIdentities: ServiceIdentity[]
   nodeIdentities: NodeIdentity[]
-  /** Absent for none (`store/level-fields.ts`). */
+  /** Absent when empty (`store/level-fields.ts`). */
   templatedPolicies?: TemplatedPolicy[]
 }
 
 export interface AclTokenDefinition extends Grants {
   /** UUID: the public name, in paths and logs. */
   accessor: string
-  /** Of the secret (`secret-hash.ts`), in hex: requests find their token by it. */
+  /** The hash of the secret (`secret-hash.ts`), in hex: a request's token is looked up by it. */
   hash: string
-  /** What requests carry. Servers alone have it: agents that are no servers get the row without. */
+  /** The secret that requests carry. Only servers have it: other agents get the row without it. */
   secret?: string
   description: string
-  /** Ids. */
+  /** Role ids. */
   roles: string[]
-  /** Counts in this datacenter only. */
+  /** The token is valid in this datacenter only. */
   local: boolean
-  /** Wall clock. */
+  /** The time of creation, by the wall clock. */
   created: Millis
-  /** Wall clock; 0: never. */
+  /** The time of expiry, by the wall clock; 0: never. */
   expires: Millis
-  /** A token of Consul before 1.4, whose rules stand in the token itself. */
+  /** A token of Consul before 1.4, whose rules are in the token itself. */
   legacy?: { type: 'client' | 'management'; rules: string }
-  /** Plain text beside the description. Absent without a value, like the next. */
+  /** A free-text name, besides the description. Absent when empty. */
   name?: string
-  /** The auth method at which a login made the token. */
+  /** The auth method whose login created the token. Absent for other tokens. */
   authMethod?: string
-  /** With `authMethod`: the token was copied from the primary datacenter, and the method is one of that datacenter. */
+  /** The token was replicated from the primary datacenter, so `authMethod` names a method of that datacenter. */
   isCopy?: true
 }
 export interface AclToken extends AclTokenDefinition, RaftIndexes {}
@@ -66,7 +66,7 @@ export interface AclPolicyDefinition {
   description: string
   /** HCL or JSON, as it was given. */
   rules: string
-  /** Where it counts; none: everywhere. */
+  /** The datacenters where the policy applies; empty: all. */
   datacenters: string[]
 }
 export interface AclPolicy extends AclPolicyDefinition, RaftIndexes {}
@@ -78,14 +78,14 @@ export interface AclRoleDefinition extends Grants {
 }
 export interface AclRole extends AclRoleDefinition, RaftIndexes {}
 
-/** Says which credentials of another system are believed at a login, and which of their claims get a name. */
+/** Defines which credentials of another system a login accepts, and how their claims are mapped to names. */
 export interface AuthMethodDefinition {
   name: string
   /** `jwt`; an archive of Consul may have others. */
   type: string
   displayName: string
   description: string
-  /** Of the tokens that logins make; 0: they never expire. */
+  /** The lifetime of the tokens that logins create; 0: they never expire. */
   tokenLifetime: Millis
   /** `local`, `global`, or '' for local. */
   locality: string
@@ -94,26 +94,26 @@ export interface AuthMethodDefinition {
 }
 export interface AuthMethod extends AuthMethodDefinition, RaftIndexes {}
 
-/** Says what the token of a login gets when its claims match the selector. */
+/** Defines the grant that a login's token gets when its claims match the selector. */
 export interface BindingRuleDefinition {
   id: string
   /** Name of the auth method. */
   method: string
   description: string
-  /** In the language of `?filter=`; '' matches all. */
+  /** An expression in the language of `?filter=`; '' matches all. */
   selector: string
   /** `service`, `node`, `role`, `policy` or `templated-policy`. */
   bindType: string
-  /** Text with `${value.NAME}`, like the next. */
+  /** The name to bind; may contain `${value.NAME}`. */
   bindName: string
-  /** The variable of a templated policy; '' for none. */
+  /** The variable of a templated policy; may contain `${value.NAME}`; '' for none. */
   bindVariable: string
 }
 export interface BindingRule extends BindingRuleDefinition, RaftIndexes {}
 
 /** The token of requests that carry none. */
 export const anonymousAccessor = '00000000-0000-0000-0000-000000000002'
-/** Its secret is none: it is the same in every cluster of Consul. */
+/** The anonymous token's secret is public: it is the same in every cluster of Consul. */
 export const anonymousSecret = 'anonymous'
 /** The policy that allows everything. */
 export const managementPolicyId = '00000000-0000-0000-0000-000000000001'
@@ -122,28 +122,28 @@ export const readOnlyPolicyId = '00000000-0000-0000-0000-000000000002'
 
 /** The state of access control, read-only. Watch topic `acl`. */
 export interface AclView {
-  /** When anything of it last changed. */
+  /** The index of the last change of access control. */
   readonly index: Index
-  /** Whether a command has ever changed anything of it. */
+  /** Whether a command has ever changed access control. */
   readonly wasUsed: boolean
-  /** Of the bootstrap; 0 while there was none. */
+  /** The index of the ACL bootstrap; 0: none yet. */
   readonly bootstrapped: Index
   tokenByHash(hash: string): AclToken | undefined
   token(accessor: string): AclToken | undefined
-  /** By accessor. */
+  /** All tokens, sorted by accessor. */
   tokens(): AclToken[]
   policy(id: string): AclPolicy | undefined
   policyByName(name: string): AclPolicy | undefined
-  /** By id. */
+  /** All policies, sorted by id. */
   policies(): AclPolicy[]
   role(id: string): AclRole | undefined
   roleByName(name: string): AclRole | undefined
-  /** By id. */
+  /** All roles, sorted by id. */
   roles(): AclRole[]
   authMethod(name: string): AuthMethod | undefined
-  /** By name. */
+  /** All auth methods, sorted by name. */
   authMethods(): AuthMethod[]
   bindingRule(id: string): BindingRule | undefined
-  /** By id. */
+  /** All binding rules, sorted by id. */
   bindingRules(): BindingRule[]
 }

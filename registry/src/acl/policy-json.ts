@@ -37,7 +37,7 @@ class Reader {
     return { value, fault: this.#fault }
   }
 
-  /** From `{` to after `}`. */
+  /** Reads an object, from `{` to after `}`. */
   #object(): HclObject {
     this.#advance()
     const found = new Map<string, HclValue>()

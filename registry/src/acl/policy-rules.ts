@@ -1,6 +1,6 @@
 /**
- * Reads the rules of a policy: HCL or JSON, with levels and kinds in any case. Everything that a Consul has stored can be read, with
- * the same effect. What it stores without a word and without effect, such as a misspelled kind, gets a warning here.
+ * Reads the rules of a policy: HCL or JSON, with levels and kinds in any case. Everything that a Consul has stored can be
+ * read, with the same effect. Rules that Consul stores silently and ignores, such as a misspelled kind, get a warning here.
  */
 import { BadRequest } from '../errors.ts'
 import { type HclObject, type HclValue, parseHcl } from '../hcl.ts'
@@ -11,11 +11,11 @@ import { isNameless, type Rule } from './rules.ts'
 
 interface PolicyText {
   rules: Rule[]
-  /** What has no effect, or probably not the intended one: `line 3: …`. */
+  /** Warnings about rules with no effect, or probably not the intended one: `line 3: …`. */
   warnings: string[]
 }
 
-/** `legacy`: of before Consul 1.4, where `key "a"` covers all keys that begin with `a`. */
+/** `legacy`: the syntax before Consul 1.4, where `key "a"` covers all keys that begin with `a`. */
 type PolicyLanguage = 'current' | 'legacy'
 
 /** @throws BadRequest in Consul's words */
@@ -23,7 +23,7 @@ export function policyRules(text: string, source: string, language?: PolicyLangu
   return readPolicy(text, source, language).rules
 }
 
-/** @param source of the rules, for messages @throws BadRequest in Consul's words */
+/** @param source the origin of the rules, for messages @throws BadRequest in Consul's words */
 export function readPolicy(text: string, source: string, language: PolicyLanguage = 'current'): PolicyText {
   const { members, warnings } = parsePolicy(text)
   const reader = new PolicyReader(text, source, language)
@@ -68,10 +68,10 @@ const printed: Readonly<Partial<Record<Resource, readonly [type: string, name: s
   session: ['SessionRule', 'Node'],
 }
 
-/** Nobody reads more, and the whole text is searched for the line of each. */
+/** The most warnings per policy: nobody reads more, and each costs a search of the whole text for its line. */
 const warningsMax = 50
 
-/** What precedes the names in a policy: `key_prefix`. */
+/** The kind of a rule, as written before the name: `key_prefix`. */
 interface Kind {
   word: string
   resource: Resource
@@ -91,7 +91,7 @@ class PolicyReader {
     this.#language = language
   }
 
-  /** In the order of the lines. */
+  /** The warnings, sorted by line. */
   get warnings(): string[] {
     const inOrder = this.#warnings.toSorted((a, b) => a.line - b.line)
     return inOrder.map(({ line, warning }) => `line ${line}: ${warning}`)
@@ -105,7 +105,7 @@ class PolicyReader {
     } else if (kind === undefined) {
       this.#warn(given, `"${given}" has no effect: expected ${kindsText(this.#language)}`)
     } else if (kind.resource === 'mesh' && !(typeof value === 'string' && /^(read|write|deny|)$/i.test(value))) {
-      // Released builds stored any rule for it. Their tokens keep their other rights.
+      // Released builds stored any rule for this resource. Their tokens keep their other rights.
       this.#warn(given, `"${given}" has no effect: expected "read", "write" or "deny"`)
     } else if (isNameless(kind.resource)) {
       const level = textOf(value, kind.word)
@@ -156,7 +156,7 @@ class PolicyReader {
     this.rules.push({ resource, name, isPrefix, level, source: this.#source, ...more })
   }
 
-  /** @param name what the warning is about, if more than the word */
+  /** @param name the name in the rule, if the warning is about more than the keyword */
   #warn(word: string, warning: string, name?: string): void {
     if (this.#warnings.length === warningsMax) return
     const alone = `(?<![\\w-])${escaped(word)}(?![\\w-])`
@@ -191,7 +191,7 @@ function levelOf(text: string, { resource, word }: Kind, shown: () => string): A
   throw new BadRequest(`Invalid ${word} policy: ${shown()}`)
 }
 
-/** Why the rule covers less than it seems to. */
+/** A warning if the rule covers less than it seems to. */
 function doubtAbout({ resource, word, isPrefix }: Kind, name: string): string | undefined {
   if (name.includes('*')) return 'covers names with the letter *, which is no wildcard'
   if (isPrefix) return undefined

@@ -7,9 +7,9 @@ import type { TemplatedPolicy } from './model.ts'
 export interface PolicyTemplate {
   name: string
   description: string
-  /** The only variable is `name`. */
+  /** Whether the template takes its only possible variable, `name`. */
   hasVariable: boolean
-  /** With `{{.Name}}` for the variable. */
+  /** The rules in HCL, with `{{.Name}}` for the variable. */
   rules: string
 }
 
@@ -26,7 +26,7 @@ function template(name: string, purpose: string, ...parts: string[]): PolicyTemp
   return { name, description: `Permissions for ${purpose}.`, hasVariable: rules.includes(variable), rules }
 }
 
-/** By name. */
+/** The built-in templates, sorted by name. */
 export const policyTemplates: readonly PolicyTemplate[] = [
   template(
     'builtin/api-gateway',

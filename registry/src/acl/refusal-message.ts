@@ -1,8 +1,8 @@
-/** The words of a refusal, as later Consuls have them: which token lacks which permission. */
+/** The message of a refusal, as in later Consul versions: which token lacks which permission. */
 import type { Authorizer, Need } from './access.ts'
 import { anonymousAccessor } from './model.ts'
 
-/** Stands in the place of a name that `isNameSecret` keeps back. */
+/** The placeholder for a name that `isNameSecret` hides. */
 export const secretName = 'for a name that it may not read'
 
 export function refusalMessage(need: Need, token: { accessor: string; authorizer: Authorizer }): string {
@@ -20,11 +20,11 @@ export function isNameSecret(need: Need, authorizer: Authorizer): boolean {
   return need.isLookedUp === true && !authorizer.ruling({ ...need, access: 'read' }).allowed
 }
 
-/** For a need whose name was found in the state by the id that the client gave. */
+/** Marks a permission whose name was looked up in the state by the id that the client gave. */
 export function lookedUp(need: Need, id: string): Need {
   return id.includes(need.name) ? need : { ...need, isLookedUp: true }
 }
 
-/** `key:write on "app/a"` */
+/** A permission in words: `key:write on "app/a"`. */
 export const needText = ({ resource, access, name }: Need): string =>
   `${resource}:${access}${name === '' ? '' : ` on ${JSON.stringify(name)}`}`

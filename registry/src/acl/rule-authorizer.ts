@@ -20,9 +20,9 @@ const fewMax = 16
 class RuleIndex {
   readonly #exact = new Map<string, Rule>()
   readonly #prefixes = new Map<string, Rule>()
-  /** Of the prefixes, the longest first. */
+  /** The lengths of the prefixes, longest first. */
   readonly #lengths: readonly number[]
-  /** The longest first, where they are few: to compare them is much faster than to look up a part of the name. */
+  /** The prefix rules, longest first, if there are few: comparing them is much faster than map look-ups. */
   readonly #few: readonly Rule[] | undefined
 
   constructor(rules: readonly Rule[]) {

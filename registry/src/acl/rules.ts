@@ -9,22 +9,22 @@ export interface Rule {
   isPrefix: boolean
   level: Access | 'deny'
   /**
-   * The rule follows from one for the service: it allows to read the intentions of a service that one may read. One that is
-   * written out, for the same name, counts instead.
+   * The rule follows from one for the service: a token that may read a service may read its intentions. An explicit
+   * rule for the same name takes precedence.
    */
   isImplied?: true
-  /** For messages: `policy ops-read`, `service identity web`. */
+  /** The origin of the rule, for messages: `policy ops-read`, `service identity web`. */
   source: string
 }
 
-/** These have one rule, for no name. */
+/** Resources without names: one rule covers each. */
 type NamelessResource = 'acl' | 'keyring' | 'mesh' | 'operator'
 
 export function isNameless(resource: Resource): resource is NamelessResource {
   return resource === 'acl' || resource === 'keyring' || resource === 'mesh' || resource === 'operator'
 }
 
-/** As a policy has it: `key_prefix "app/" = "read"`. */
+/** A rule as a policy writes it: `key_prefix "app/" = "read"`. */
 export function ruleText({ resource, name, isPrefix, level }: Rule): string {
   // Intentions are written in the rule for their service.
   const [kind, field] = resource === 'intention' ? ['service', ' intentions'] : [resource, '']
@@ -32,7 +32,7 @@ export function ruleText({ resource, name, isPrefix, level }: Rule): string {
   return `${isNameless(resource) ? subject : `${subject} ${JSON.stringify(name)}`}${field} = "${level}"`
 }
 
-/** The narrowest rule that a policy needs for it: `key "app/a" { policy = "write" }`. */
+/** The narrowest rule that grants a permission: `key "app/a" { policy = "write" }`. */
 export function allowingRule({ resource, access, name }: Need): string {
   if (isNameless(resource)) return `${resource} = "${access}"`
   // Requests about everything below a folder, or about all names, need it for every name.

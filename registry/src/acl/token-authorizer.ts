@@ -1,4 +1,4 @@
-/** What a token may do: the rules of its policies, roles, identities and templates. */
+/** The permissions of a token: the rules of its policies, roles, identities and templates. */
 import { Refused } from '../errors.ts'
 import type { Authorizer } from './access.ts'
 import { impliedPolicies } from './implied-policies.ts'
@@ -9,7 +9,7 @@ import type { Rule } from './rules.ts'
 
 interface AuthorizerSettings {
   datacenter: string
-  /** `default_policy`. */
+  /** Whether `default_policy` is `allow`. */
   allowsByDefault: boolean
 }
 
@@ -31,7 +31,7 @@ function storedRules(text: string, source: string, language?: 'legacy'): Rule[] 
   }
 }
 
-/** Also those that others overrule. @throws Refused */
+/** All rules of a token, including the overruled ones. @throws Refused */
 export function tokenRules(token: AclToken, view: AclView, datacenter: string): Rule[] {
   const roles = token.roles.flatMap((id) => view.role(id) ?? [])
   const granted = [token, ...roles].flatMap((grants) => grantedRules(grants, view, datacenter))

@@ -14,17 +14,17 @@ export interface AgentOptions {
   datacenter: string
   domain: string
   server: boolean
-  /** Begins a cluster of this one server at once. */
+  /** Bootstraps a cluster of this one server at once. */
   bootstrap: boolean
-  /** Begins a cluster when this many servers know each other; 0: waits until another server adds this one. */
+  /** Bootstraps a cluster when this many servers know each other; 0: waits until another server adds this one. */
   bootstrapExpect: number
   /** The process starts again with the same disk when the agent asks for it (`Agent.restartDue`). Default: false. */
   canRestart?: boolean
-  /** Differs after each boot of the host (`local/container-guard.ts`). Absent: the agent takes its containers for unchanged. */
+  /** An id that differs after each boot (`local/container-guard.ts`). Absent: the agent assumes unchanged containers. */
   bootId?: string | undefined
   /**
-   * For an agent that keeps nothing: as the leader it first writes this many entries without an effect. Its clients compare indexes with those of
-   * its former run, and would miss a changed value that has the same one. Default: none.
+   * The number of empty entries that an agent without persistence first writes as the leader. Its clients compare
+   * indexes with those of its former run, and would miss a changed value that has the same index. Default: none.
    */
   skippedIndexes?: number
   /** The addresses at which other agents reach this one. */
@@ -34,27 +34,27 @@ export interface AgentOptions {
   nodeId: NodeId | undefined
   raft: { electionTimeoutMin: Millis; electionTimeoutMax: Millis; heartbeatInterval: Millis }
   gossip?: { lan?: Partial<GossipConfig>; wan?: Partial<GossipConfig> }
-  /** For an agent that is no server: the others forget it this long after it has failed. */
+  /** How long after its failure the other agents forget this one. Not for servers. */
   advertiseReconnectTimeout?: Millis | undefined
   /** Gossip encryption; absent: none, unless the data directory has a keyring. */
   encrypt?: Partial<EncryptionRules> & {
     /** Base64 of 16, 24 or 32 bytes, for the first start; later starts use the keyring in the data directory. */
     key?: string | undefined
-    /** Default: true. */
+    /** Whether the keyring is saved in the data directory. Default: true. */
     keepFile?: boolean
   }
-  /** Every server has a certificate that names it, so Raft listens to these alone. Absent: never. */
+  /** Whether every server has a certificate that names it; then Raft listens only to those. Default: false. */
   serversAreNamed?: () => boolean
   /** Access control; absent: none. */
   acl?: Omit<AclSettings, 'datacenter'> & {
-    /** Secret of a token for which the leader sees to it that it exists and may do everything; '' for none. */
+    /** The secret of a management token that the leader creates if it is missing; '' for none. */
     initialManagement?: string
-    /** The agent's own tokens that are set over HTTP are kept. */
+    /** Persists the agent's own tokens that are set over HTTP. */
     tokenPersistence?: boolean
   }
   /** The agent's own tokens. */
   tokens?: AgentTokenSecrets
-  /** What it takes to follow a cluster that protects itself; absent: this agent stays open. */
+  /** The parts needed to follow a cluster that protects itself; absent: this agent stays open. */
   protection?: ProtectionParts
   /** Joins the former members even if this agent had left them. */
   rejoinAfterLeave?: boolean

@@ -585,8 +585,8 @@ export class Agent implements AgentSurface {
   }
 
   /**
-   * To be called before the listeners close: another server takes over the leadership, clients that wait for a change get what
-   * there is, and requests that wait for a leader end soon. Everything else goes on until `stop`.
+   * To be called before the listeners close: another server takes over the leadership, clients that wait for a change
+   * get the current state, and requests that wait for a leader end soon. Everything else goes on until `stop`.
    */
   async prepareStop(): Promise<void> {
     await this.#server?.transferLeadership()
@@ -636,7 +636,7 @@ interface OpenedState {
   replica: Replica | undefined
 }
 
-/** Clients of an agent that is no server need what the servers demand, whatever this agent's configuration says. */
+/** On a non-server agent, clients need the permissions that the servers demand, whatever its own configuration says. */
 function openAccessControl(
   io: Io,
   { name, datacenter, acl }: AgentOptions,
@@ -676,7 +676,7 @@ async function openServerLog(io: Io, options: AgentOptions, nodeFile: NodeFile, 
   return replica
 }
 
-/** On an agent that is no server: applies an entry, and drops secrets that servers sent while the cluster was at a lower level. */
+/** On a non-server agent: applies an entry, and drops secrets that servers sent while the cluster's level was lower. */
 function applyObserved(store: Store, { cipher }: Io, index: Index, data: Uint8Array): void {
   const before = store.level
   store.apply(index, data)

@@ -16,7 +16,7 @@ import type { NameClaim, NamesSurface } from './surface.ts'
 
 /** A program that goes on asking is reported again after this time. */
 const reportInterval: Millis = 3_600_000
-/** Between two attempts for the same program and name. */
+/** The least time between two attempts to report the same program and name. */
 const retryInterval: Millis = 10_000
 const clientLengthMax = 100
 

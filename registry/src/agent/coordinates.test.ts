@@ -45,14 +45,14 @@ class World {
   readonly lan = new Seen('n1')
   readonly wan: Seen | undefined
   readonly methods = new Map<string, RpcMethod>()
-  /** What is written, in order. */
+  /** The written updates, in order. */
   readonly written: NodeCoordinate[][] = []
   replication = { isLeader: true, leader: 'n1-id', cluster: 'c' }
   understood = true
   /** The key of a token that may not do this. */
   refused: string | undefined
   readonly logged: string[] = []
-  /** What a write throws. */
+  /** The error that a write throws. */
   failure: Error | undefined
   /** Requests of this agent. */
   asked: (to: string, method: string) => unknown = () => {
@@ -128,7 +128,7 @@ class World {
   }
 }
 
-/** Of a node that has measured for long. */
+/** The coordinate of a node that has measured for long. */
 const sure = (first: number): Coordinate => ({ ...coordinate(first), error: 0.1 })
 
 describe('sending the own coordinate', () => {

@@ -32,7 +32,7 @@ interface CoordinatesOptions {
   node: NodeName
   datacenter: string
   lan: Pick<Gossip, 'coordinate' | 'coordinateOf' | 'members'>
-  /** On servers only. */
+  /** The WAN pool; on servers only. */
   wan: Pick<Gossip, 'coordinate' | 'coordinateOf' | 'members'> | undefined
   acl: Pick<AccessControl, 'ownKey' | 'accessorOf'>
   /** On the leader: whether the token with this key may write the command. @throws PermissionDenied, AclNotFound */
@@ -49,7 +49,7 @@ interface CoordinatesOptions {
 interface UpdateRequest {
   cluster: string
   update: NodeCoordinate
-  /** Of the token that asks for it; absent for the anonymous one. */
+  /** The key of the requesting token; absent for the anonymous one. */
   tokenKey?: string
 }
 
@@ -61,15 +61,15 @@ const writeInterval: Millis = 5_000
 const batchMax = 128
 const pendingMax = 5 * batchMax
 /**
- * Errors of the predicted round trips that cause an update: on average more than this, and relative to the round trips more
- * than this and than the estimated error of the coordinate.
+ * An update is sent when the mean error of the predicted round trips exceeds this, and their relative error exceeds
+ * both `relativeErrorMax` and the coordinate's estimated error.
  */
 const errorMax: Millis = 0.5
 const relativeErrorMax = 0.3
 /** Within this time of the last update, the limits are up to ten times higher: noise must not cause an update every few seconds. */
 const dampingPeriod: Millis = 300_000
 const dampingMax = 10
-/** A coordinate whose estimated error is so many times smaller than that in the catalog is sent in any case. */
+/** A coordinate is always sent if its estimated error is smaller than the catalog's by this factor. */
 const improvementMin = 2
 const serverTimeout: Millis = 2_000
 
@@ -157,7 +157,7 @@ export class Coordinates implements CoordinatesSurface {
     this.#stopped = true
   }
 
-  /** Random, and longer in large datacenters, which keeps the rate of all agents within what the leader writes. */
+  /** The interval is random, and longer in large datacenters, so that all agents together stay within the leader's rate. */
   #sendInterval(): Millis {
     const { io, lan } = this.#options
     const interval = Math.max(sendIntervalMin, (1000 * lan.members().length) / updatesPerSecond)

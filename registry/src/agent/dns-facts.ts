@@ -1,8 +1,8 @@
 /** How an agent answers DNS, read from its `DebugConfig` (`GET /v1/agent/self`), which agents of all builds have. */
 
-/** Its DNS fields. */
+/** The DNS fields of `DebugConfig`. */
 interface DebugConfigDns {
-  /** With the dot at its end. */
+  /** The domain with its final dot. */
   DNSDomain: string
   /** `udp://127.0.0.1:8600`, and the same with tcp. */
   DNSAddrs: readonly string[] | null
@@ -13,14 +13,14 @@ interface DebugConfigDns {
 }
 
 export interface DnsFacts {
-  /** Without the dot. */
+  /** The domain without a final dot. */
   domain: string
-  /** Addresses that it listens on, wildcards and names of interfaces among them. */
+  /** The addresses that DNS listens on, including wildcards and names of interfaces. */
   hosts: readonly string[]
-  /** -1: it serves no DNS. */
+  /** The DNS port; -1: the agent serves no DNS. */
   port: number
   recursors: readonly string[]
-  /** It has no `recursors`, and asks the name servers of its host. */
+  /** The agent has no `recursors`, and asks the name servers of its host. */
   followsHost: boolean
   /** Instances with a warning are left out, too. */
   onlyPassing: boolean
@@ -39,5 +39,5 @@ export function dnsFacts(debugConfig: Record<string, unknown>): DnsFacts {
   }
 }
 
-/** IPv6 has no brackets there, and the port is -1 where it is off. */
+/** The host of a `DNSAddrs` entry. IPv6 has no brackets there, and the port is -1 when DNS is off. */
 const hostOf = (address: string) => /^\w+:\/\/\[?(.*?)\]?:-?\d+$/.exec(address)?.[1] ?? address

@@ -1,9 +1,9 @@
 /**
- * A copy of the cluster's state that answers DNS while the agent of this host is replaced by another build. It follows the log of
- * the servers like any agent that is not one, and is no member: nobody else knows of it.
+ * A copy of the cluster's state that answers DNS while the agent of this host is replaced by another build. It follows
+ * the log of the servers like any agent that is not one, and is no member: no other agent knows of it.
  *
- * Promises: when the servers cannot be reached, or write what this build does not know, the copy stays as it is. The node of this
- * host stays healthy in it, as its containers go on while its agent is away.
+ * Promises: when the servers cannot be reached, or write what this build does not know, the copy stays as it is. The
+ * node of this host stays healthy in it, as its containers go on while its agent is away.
  */
 import type { Io } from '../io/io.ts'
 import { type Address, type Index, type Millis, type NodeName, serfHealthId } from '../model.ts'
@@ -17,7 +17,7 @@ import { Observer } from './rpc/observer.ts'
 import { frameKind, RpcChannel } from './rpc/rpc-channel.ts'
 
 interface DnsStandbyOptions {
-  /** `halt` is not called. */
+  /** The standby never calls `io.halt`. */
   io: Io
   /** The node of this host. */
   node: NodeName
@@ -101,7 +101,7 @@ export class DnsStandby {
   }
 }
 
-/** The leader found that the agent of this node is gone. */
+/** Whether the command is the leader's report that this node's agent is gone. */
 function isFailureOf(node: NodeName, command: LoggedCommand): boolean {
   return (
     command.type === 'catalog.register' &&

@@ -1,7 +1,7 @@
 /**
- * A leader of release 0.1.0 does not hand over when its process ends, so the others notice only after an election timeout, and writes
- * pause for a second or two. While such a server leads, one of a later release therefore takes over, which takes a moment: from then
- * on every host can be upgraded without a pause. Of several servers that could, the one with the smallest id does it.
+ * A leader of release 0.1.0 does not hand over when its process ends, so the others notice only after an election timeout, and
+ * writes pause for a second or two. While such a server leads, one of a later release therefore takes over, which takes a moment:
+ * from then on every host can be upgraded without a pause. If several servers could, the one with the smallest id does it.
  */
 import type { Member, Millis } from '../model.ts'
 import type { Replica } from '../replica/replica.ts'
@@ -13,9 +13,9 @@ interface TakeoverOptions {
   members(): readonly Member[]
 }
 
-/** The same leader for this long, so that this server has caught up. */
+/** How long this server follows the same leader before it takes over, so that it has caught up. */
 const followedFor: Millis = 500
-/** Should the former leader be elected again. */
+/** The delay before another takeover, should the former leader be elected again. */
 const retryAfter: Millis = 60_000
 
 export class LeadershipTakeover {
@@ -47,7 +47,7 @@ export class LeadershipTakeover {
   }
 }
 
-/** Release 0.1.0 does not tell its number. */
+/** Whether the member's build hands over leadership. Release 0.1.0, which does not, has no version tag. */
 function handsOver({ tags }: Member): boolean {
   return tags.rollcall !== undefined
 }

@@ -85,7 +85,7 @@ export class NoticeBoard implements NoticesSurface {
     )
   }
 
-  /** By source. Also forgets the lists whose lease has ended. */
+  /** The lists of notices by source. Also drops those whose lease has ended. */
   #lists(): Map<string, readonly Notice[]> {
     const now = this.#options.io.clock.now()
     const inherited = now < (this.#firstTickAt ?? now) + noticeLease ? [...this.#stored()] : []

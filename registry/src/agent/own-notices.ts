@@ -1,6 +1,6 @@
 /**
- * The notices of an agent about itself: tokens of its own that do not exist, what the catalog refuses, and a slow disk. Their words are
- * in `diagnosis/problems/registration-problems.ts` and `disk-problems.ts`.
+ * The notices of an agent about itself: tokens of its own that do not exist, writes that the catalog refuses, and a
+ * slow disk. Their words are in `diagnosis/problems/registration-problems.ts` and `disk-problems.ts`.
  */
 
 import type { Tally } from '../counters.ts'
@@ -19,14 +19,14 @@ interface OwnNoticesOptions {
   notices: Pick<NoticesSurface, 'tell'>
   acl: Pick<AccessControl, 'enabled' | 'tokens' | 'agentAccess'>
   refusedWrites: () => readonly RefusedWrite[]
-  /** None on an agent that is no server. */
+  /** The times of disk writes; none on a non-server agent. */
   diskWrites: readonly Tally[]
 }
 
 type Observation = Omit<Notice, 'since'>
 
 const lookEvery: Millis = 5_000
-/** Tokens arrive some seconds after a start, and are made anew after a restore. */
+/** The delay before a problem becomes a notice: tokens arrive some seconds after a start, and are recreated after a restore. */
 const patience: Millis = 30_000
 const watchedTokens = ['agent', 'dns', 'default'] as const satisfies readonly AgentTokenKind[]
 export type WatchedToken = (typeof watchedTokens)[number]
@@ -59,12 +59,12 @@ export class OwnNotices {
     notices.tell('agent', lasting)
   }
 
-  /** Those of the whole host first, since a long list is cut. */
+  /** The current observations; those of the whole host come first, since a long list is cut. */
   #observations(): Observation[] {
     const ofHost = (kind: string, facts: Notice['facts']) => ({ kind, subject: '', service: '', reason: '', facts })
     const { writeTime } = this.#disk
     const missing = watchedTokens.filter((kind) => this.#isMissing(kind))
-    // The missing token is the cause of those.
+    // Skip refusals that the missing token causes.
     const refused = this.#options
       .refusedWrites()
       .filter(({ origin }) => origin !== 'agent' || !missing.includes('agent'))

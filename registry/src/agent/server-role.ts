@@ -1,6 +1,6 @@
 /**
- * What an agent does only if it is a server: votes and keeps the log, begins the cluster, answers other agents, holds
- * sessions, and as the leader looks after members and the catalog. Relies on `Agent` for everything that all agents have.
+ * The work of a server: it votes and keeps the log, bootstraps the cluster, answers other agents, holds sessions, and
+ * as the leader looks after members and the catalog. Relies on `Agent` for everything that all agents have.
  */
 import type { GossipEvent } from '../gossip/gossip.ts'
 import { addressText } from '../io/address.ts'
@@ -43,14 +43,14 @@ interface ServerRoleOptions {
   acl: AccessControl
   datacenters: Pick<DatacentersSurface, 'http'>
   read(freshness: Freshness): Promise<ReadResult>
-  /** The process has to start again. */
+  /** Asks the process to restart. */
   restart(): void
 }
 
 const bootstrapInterval: Millis = 1_000
 /**
- * A server that may begin a cluster alone, and was told of nobody, first listens for this long. If it has lost its disk, the others go on
- * pinging its address, and each ping leads it to their cluster.
+ * A server that may bootstrap alone and knows no other agent first listens for this long. If it has lost its disk, the
+ * others go on pinging its address, and each ping leads it to their cluster.
  */
 const listeningPeriod: Millis = 3_000
 const mergeInterval: Millis = 5_000
@@ -65,7 +65,7 @@ export class ServerRole {
   readonly aclReplication: AclReplication
   readonly leaderLoop: LeaderLoop
   readonly #takeover: LeadershipTakeover
-  /** Undefined: this server waits until another one adds it to a cluster. */
+  /** The bootstrap job; undefined: this server waits until another one adds it to a cluster. */
   readonly #bootstrap: Reconciler | undefined
   #mayBootstrap = false
   readonly #merge: Reconciler
@@ -164,7 +164,7 @@ export class ServerRole {
     this.leaderLoop.onElected()
   }
 
-  /** There is another leader than before, or none. */
+  /** Called when the leader changes or is lost. */
   onLeader(): void {
     this.leaderLoop.wake()
     this.#bootstrap?.wake()

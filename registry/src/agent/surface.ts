@@ -53,7 +53,7 @@ export interface ReadResult {
   lastContact: Millis
 }
 
-/** For a transaction with its results or errors. */
+/** The result of a write; for a transaction, with its results or errors. */
 export interface WriteResult extends Applied {
   index: Index
 }
@@ -65,7 +65,7 @@ export interface Identity {
   /** The advertised LAN address: host only. */
   address: string
   server: boolean
-  /** Without trailing dot; 'consul' unless configured. */
+  /** The DNS domain without a final dot; 'consul' unless configured. */
   domain: string
   version: string
   /** Metadata of this node, as this agent registers it in the catalog. */
@@ -91,16 +91,16 @@ export interface StateSurface {
   readonly view: StoreView
   /**
    * Writes through the log, from any node. Resolves when this node's store has the change.
-   * @param tokenKey of the token that asks for it; the server that writes it checks what that may do. '': the anonymous one
-   * @throws NoLeader when none was known for 7 s, LeadershipLost when the outcome is unknown, Refused when the state does not
-   * allow it, PermissionDenied, AclNotFound, BadRequest, Busy, Stopped
+   * @param tokenKey the key of the requesting token, whose permissions the writing server checks; '': anonymous
+   * @throws NoLeader when none was known for 7 s, LeadershipLost when the outcome is unknown, Refused when the state
+   * does not allow it, PermissionDenied, AclNotFound, BadRequest, Busy, Stopped
    */
   write(command: Command, tokenKey?: string): Promise<WriteResult>
   /** Restarts the TTL of a session at the leader. Undefined: the session does not exist. @throws NoLeader, Stopped */
   renewSession(id: SessionId): Promise<Session | undefined>
   /** @throws NoLeader for default and consistent. */
   read(freshness: Freshness): Promise<ReadResult>
-  /** The same at once, where nothing has to be waited for: the usual case on the leader, and of stale reads. Otherwise undefined. */
+  /** As `read`, if no wait is needed: the usual case on the leader, and for stale reads. Otherwise undefined. */
   readNow(freshness: Freshness): ReadResult | undefined
   /**
    * Resolves when one of the topics changed, after `wait`, or when `signal` is aborted; the caller then reads again. Call it
@@ -108,7 +108,7 @@ export interface StateSurface {
    * @throws Stopped
    */
   waitForChange(topics: readonly Topic[], wait: Millis, signal?: AbortSignal): Promise<void>
-  /** Everything in the catalog as of now, to count it: for those who may see the state of the cluster. */
+  /** The whole current catalog, for counting; for tokens that may see the state of the cluster. */
   wholeCatalog(): CatalogView
 }
 
@@ -119,7 +119,7 @@ export interface MembersSurface {
   ownMember(): Member | undefined
   /** Addresses are `host`, `host:port` or `[v6]:port`. Resolves to the number that answered; rejects if none did. */
   join(addresses: readonly string[], pool: Pool): Promise<number>
-  /** Leaves both pools; the process ends afterwards. For good: the tokens that the cluster gave to this host end. */
+  /** Leaves both pools; the process ends afterwards. `isForGood` also deletes the tokens that the cluster gave this host. */
   leave(isForGood?: boolean): Promise<void>
   /**
    * Marks a failed member as left; one that is not known to have failed yet, as soon as it is. With `prune` it is also removed
@@ -128,7 +128,7 @@ export interface MembersSurface {
    * @throws NotFound
    */
   forceLeave(name: NodeName, prune: boolean, onlyWan?: boolean): Promise<'stays' | undefined>
-  /** Obstacles between this agent and others, as it finds them. */
+  /** Network problems between this agent and others. */
   poolFaults(): PoolFaults
   /** `host:port` of the leader's RPC channel; '' while none is known. */
   leader(): string
@@ -138,9 +138,9 @@ export interface MembersSurface {
 
 /** The use of a name by containers. */
 export interface NameClaim {
-  /** Applications whose containers have it although nobody chose it, the oldest first. `serviceId`: '' on other nodes. */
+  /** Applications whose containers got this name by default, oldest first. `serviceId`: '' on other nodes. */
   holders: { application: string; serviceId: ServiceId; isAlive: boolean }[]
-  /** An instance has it by its image, and loses it with the scheme `project`. */
+  /** An instance has the name from its image, and loses it with the scheme `project`. */
   isFormer: boolean
   /** An instance has tags with which Traefik serves it. */
   isRouted: boolean
@@ -148,11 +148,11 @@ export interface NameClaim {
 
 /** How the cluster names the services of containers. */
 export interface NamesSurface {
-  /** Undefined until this agent has the state of a cluster. */
+  /** The naming scheme; undefined until this agent has the state of a cluster. */
   readonly scheme: NamingScheme | undefined
   /** A registrator says that its registrations are those of the containers as they run now. */
   noteContainersSeen(): void
-  /** Takes the right to read the service alone: tokens of registrators need none for nodes. */
+  /** Needs only the permission to read the service: tokens of registrators need none for nodes. */
   claimOf(service: ServiceName): NameClaim
   /** Whether the scheme is `both`, and the name ends with it. Answers about such names are not cached. */
   isFormer(service: ServiceName): boolean
@@ -168,11 +168,11 @@ export interface NoticesSurface {
   tellFor(program: string, notices: readonly Notice[]): void
   /** The present list of another program, which has restarted. */
   toldBy(program: string): readonly Notice[]
-  /** Of all sources, also those that the cluster does not have yet. */
+  /** This host's notices from all sources, including those that the cluster does not have yet. */
   own(): Notice[]
 }
 
-/** The whole. Code that needs one of the parts above takes that. */
+/** The whole interface of an agent. Code that needs only one of the parts above takes that part. */
 export interface AgentSurface extends SelfSurface, StateSurface, MembersSurface {
   readonly local: LocalSurface
   readonly names: NamesSurface
@@ -184,7 +184,7 @@ export interface AgentSurface extends SelfSurface, StateSurface, MembersSurface 
   /** The formats that the cluster uses, and the builds of its agents. */
   readonly levels: LevelsSurface
   readonly events: EventsSurface
-  /** What the sender of a request may do. */
+  /** The permissions of a request's sender. */
   readonly acl: AclSurface
   readonly logins: LoginsSurface
   /** How far the cluster is protected. */
@@ -202,7 +202,7 @@ export interface AgentSurface extends SelfSurface, StateSurface, MembersSurface 
   readonly datacenters: DatacentersSurface
 }
 
-/** Addresses are `host:port`. */
+/** Network problems between this agent and others. Addresses are `host:port`. */
 export interface PoolFaults {
   /** Set while this agent reaches no other one. */
   isolation?: Isolation | undefined
@@ -214,7 +214,7 @@ export interface PoolFaults {
   refusals: { address: string; reason: string; channel: 'rpc' | Pool }[]
   /** Failed members whose agents run, and are refused. */
   refusedMembers: { name: NodeName; reason: string }[]
-  /** For each datacenter name that two clusters in the WAN pool have, a server of both. */
+  /** A server of both clusters, for each datacenter name that two clusters in the WAN pool have. */
   namesakes: [Member, Member][]
   /** Other datacenters of which all servers have failed. */
   lostDatacenters: { name: string; servers: Member[] }[]
@@ -224,16 +224,16 @@ export interface PoolFaults {
 export interface SecurityStatus {
   stage: SecurityStage | 0
   target: SecurityStage | 0
-  /** What the next stage waits for, as the leader sees it: a sentence for each agent. */
+  /** The obstacles to the next stage, as the leader sees them: a sentence for each agent. */
   obstacles: string[]
   /** The certificate of the cluster's authority, in PEM format; '' if it has none. */
   authority: string
-  /** Clients that came without a token lately, while none is required. */
+  /** Clients that recently sent requests without a token, while none is required. */
   tokenless: (TokenlessClient & { node: NodeName })[]
 }
 
 export interface SecuritySurface {
-  /** Told of each request that needed a permission and had no token. */
+  /** Called for each request that needed a permission and had no token. */
   onRequestWithoutToken(address: string, program: string): void
   /** @throws NoLeader */
   status(): Promise<SecurityStatus>
@@ -241,15 +241,15 @@ export interface SecuritySurface {
   protect(target: SecurityStage): Promise<void>
   /** Resolves to the text of a new join token, which is not shown again. @throws Refused while the cluster has no authority */
   addJoinToken(terms: JoinTerms): Promise<string>
-  /** Lets a host in. @throws PermissionDenied for a token that does not count (any more), with the reason */
+  /** Lets a host in. @throws PermissionDenied for an invalid or expired token, with the reason */
   admit(request: AdmissionRequest): Promise<Admission>
 }
 
 export interface JoinTerms {
   role: 'server' | 'client'
-  /** Wall clock. */
+  /** The time of expiry, by the wall clock. */
   expires: Millis
-  /** How many hosts may use it. */
+  /** How many hosts may use the join token. */
   uses: number
 }
 
@@ -257,7 +257,7 @@ export interface AdmissionRequest {
   /** Secret part of the join token. */
   secret: string
   node: NodeName
-  /** Of the new host, in PEM format; its private key stays there. */
+  /** The new host's public key in PEM format; its private key stays there. */
   publicKey: string
   addresses: string[]
 }
@@ -272,15 +272,15 @@ export interface Admission extends IdentityGrant {
 export interface AclReplicationStatus {
   /** Whether this datacenter copies at all. */
   running: boolean
-  /** The primary datacenter; '' unless it is copied, like `type`. */
+  /** The primary datacenter; '' unless this one replicates it. */
   source: string
   /** `tokens` includes policies and roles. */
   type: 'policies' | 'tokens' | ''
-  /** Of the primary, as of the last run that succeeded; 0 if none did. */
+  /** The primary's index at the last successful run; 0 if there was none. */
   policyIndex: Index
   roleIndex: Index
   tokenIndex: Index
-  /** Wall clock; 0: never. */
+  /** The wall-clock time of the last successful run; 0: never. */
   lastSuccess: Millis
   lastError: Millis
   /** The last error; '' if there was none. */
@@ -290,7 +290,7 @@ export interface AclReplicationStatus {
 export interface AclSurface {
   /** Whether requests need tokens. */
   readonly enabled: boolean
-  /** What counts where no rule of a token does; `allow` never covers `acl`. */
+  /** The decision where no rule of a token matches; `allow` never covers `acl`. */
   readonly defaultPolicy: 'allow' | 'deny'
   /** `down_policy`, as it is configured. */
   readonly downPolicy: string
@@ -305,7 +305,7 @@ export interface AclSurface {
    * the anonymous token. @throws AclNotFound
    */
   access(secret: string): TokenAccess
-  /** What a signed-in browser keeps in place of the secret. */
+  /** The key that a signed-in browser keeps in place of the secret. */
   signInKey(secret: string): string
   /** The access of the token whose secret has this key. @throws AclNotFound */
   signedInAccess(key: string): TokenAccess
@@ -315,7 +315,6 @@ export interface AclSurface {
   capturedAccess(query: Pick<PreparedQuery, 'token' | 'tokenHash'>): TokenAccess
   /** A hash in hex: the state finds a token by that of its secret. */
   readonly digest: (text: string) => string
-  /** A new one for a token. */
   newSecret(): string
   /** The access of one of the agent's own tokens; without it, as requests without a token. @throws AclNotFound */
   agentAccess(kind: AgentTokenKind): TokenAccess
@@ -323,7 +322,7 @@ export interface AclSurface {
   setAgentToken(kind: AgentTokenKind, secret: string): Promise<void>
 }
 
-/** The request itself, or which of the agent's own tokens; `anonymous`: there was none. */
+/** The source of a token: the request, or one of the agent's own tokens; `anonymous`: there was none. */
 export type TokenOrigin = 'request' | 'anonymous' | AgentTokenKind
 
 /** A token in use. */
@@ -334,7 +333,7 @@ export interface TokenAccess {
   description: string
   /** Where the token comes from. */
   origin: TokenOrigin
-  /** What it may do now. @throws AclNotFound once the token was deleted or has expired */
+  /** The token's current permissions. @throws AclNotFound once the token was deleted or has expired */
   readonly authorizer: Authorizer
 }
 
@@ -353,13 +352,13 @@ export interface LocalCheck {
 export interface LocalSurface {
   services(): LocalService[]
   checks(): LocalCheck[]
-  /** Those that the health of this service depends on: its own and the node's. */
+  /** The checks that this service's health depends on: its own and the node's. */
   healthChecks(service: ServiceId): LocalCheck[]
   /**
    * Replaces a service of the same id. Checks that were registered before keep their status.
    * @param replaceChecks removes checks of the service that are not in `checks`
-   * @param cause why, for the log of events, as in the methods below
-   * @param tokenKey of the token with which the agent writes it to the catalog, as in the methods below; '': its default token
+   * @param cause the reason, for the event log, as in the methods below
+   * @param tokenKey the key of the token for the catalog write, as in the methods below; '': its default token
    * @throws BadRequest
    */
   registerService(
@@ -426,16 +425,16 @@ export interface OperatorSurface {
 }
 
 export interface LevelsSurface {
-  /** With `stale` as this agent knows it. @throws NoLeader */
+  /** The status of the levels; with `stale`, as this agent knows it. @throws NoLeader */
   status(stale: boolean): Promise<LevelStatus>
   /** Raises the cluster to the highest level that all agents know. Resolves to the new level. @throws Refused, NoLeader */
   raise(): Promise<Level>
 }
 
 export interface LevelStatus {
-  /** That of the cluster. */
+  /** The level of the cluster. */
   level: Level
-  /** The highest that any of the agents knows. */
+  /** The highest level that any of the agents knows. */
   newest: Level
   agents: AgentLevel[]
   /** Why the cluster cannot rise to the newest level: a sentence for each agent. */
@@ -443,32 +442,31 @@ export interface LevelStatus {
 }
 
 export interface AgentLevel {
-  /** For a server that gossip does not know, its address. */
+  /** The agent's name; for a server that gossip does not know, its address. */
   name: string
   status: MemberStatus | 'none'
   server: boolean
   /** The version of Rollcall; '' when it is not known. */
   build: string
-  /** The highest level that it knows. */
+  /** The highest level that the agent knows. */
   level: Level
 }
 
-/** A server of the Raft configuration. */
 export interface RaftServer {
   id: NodeId
-  /** '' if gossip knows no member with this id. */
+  /** The server's name; '' if gossip knows no member with this id. */
   name: string
   /** `host:port` of its RPC channel. */
   address: string
   leader: boolean
   voter: boolean
-  /** Of its log. A follower knows only its own, and older builds tell none. */
+  /** The last index of the server's log. A follower knows only its own, and older builds report none. */
   lastIndex?: Index
 }
 
 export interface ClockDifference {
   name: NodeName
-  /** How far the wall clock there is ahead of that of this agent. Exact to about a second. */
+  /** How far the server's wall clock is ahead of this agent's. Exact to about a second. */
   ahead: Millis
 }
 
@@ -482,14 +480,14 @@ export interface HealthReport {
 /** As in `GET /v1/operator/autopilot/health`. */
 export interface ServerHealth {
   id: NodeId
-  /** '' if gossip knows no member with this id. */
+  /** The server's name; '' if gossip knows no member with this id. */
   name: string
   /** `host:port` of its RPC channel. */
   address: string
   serfStatus: MemberStatus | 'none'
   version: string
   leader: boolean
-  /** Undefined: the server has never answered this leader. */
+  /** The time since the last answer; undefined: the server has never answered this leader. */
   lastContact: Millis | undefined
   lastTerm: number
   lastIndex: Index
@@ -497,7 +495,7 @@ export interface ServerHealth {
   voter: boolean
   /** Wall clock time of the last change of `healthy`. */
   stableSince: Millis
-  /** Of its node. Leaders of older builds tell none. */
+  /** The metadata of the server's node. Leaders of older builds report none. */
   meta?: Readonly<Record<string, string>> | null
 }
 
@@ -543,20 +541,20 @@ export interface QueriesSurface {
   hasFailover(query: PreparedQuery): boolean
   /** Searches other datacenters, one after the other, for at most `timeout` altogether. Never rejects. */
   failOver(query: PreparedQuery, parameters: QueryParameters, local: QueryResult, timeout: Millis): Promise<QueryResult>
-  /** The same, for a client that may find only some instances. */
+  /** These queries, restricted for a client that may find only some instances. */
   restrictedTo(rights: QueryRights): QueriesSurface
   /** Finds the query, then instances here or elsewhere. Undefined: there is no such query. @throws Refused */
   execute(name: string, parameters: QueryParameters, timeout: Millis): Promise<QueryResult | undefined>
 }
 
-/** What a client may find with this query. @throws AclNotFound if the token of the query does not exist */
+/** The instances that a client may find with this query. @throws AclNotFound if the query's token does not exist */
 export type QueryRights = (query: Pick<PreparedQuery, 'token' | 'tokenHash'>) => {
-  /** Of the token that decides: other datacenters decide by it, too. */
+  /** The key of the deciding token; other datacenters decide by it, too. */
   tokenKey: string
   mayFind(instance: Instance): boolean
 }
 
-/** What a client adds to a prepared query. Sent to other datacenters: field names must stay. */
+/** A client's parameters for a prepared query. Sent to other datacenters: field names must stay. */
 export interface QueryParameters {
   /** Sort by distance from this node, `_agent` or `_ip`; '': as the query defines. */
   near: string
@@ -576,7 +574,7 @@ export interface QueryResult {
   instances: Instance[]
   /** The TTL that the query defines for DNS, as a Go duration; '' for none. */
   ttl: string
-  /** Where the instances are. */
+  /** The datacenter of the instances. */
   datacenter: string
   /** The number of other datacenters that were asked. */
   failovers: number
@@ -591,9 +589,9 @@ export interface QueryResult {
 export type ForwardedQuery = ForwardedToken &
   ({ name: string; asked: QueryParameters } | { service: PreparedQueryService; limit: number; connect: boolean })
 
-/** Part of what other datacenters are asked: they return what their own rules allow this token. */
+/** The token of a request to another datacenter, which returns only the rows that its own rules allow this token. */
 interface ForwardedToken {
-  /** '' or absent: the anonymous one. */
+  /** The token's sign-in key; '' or absent: the anonymous token. */
   tokenKey?: string
 }
 
@@ -644,18 +642,18 @@ export interface DatacentersSurface {
   lookUp(datacenter: string, query: LookupQuery, timeout: Millis): Promise<LookupResult>
   /** Executes a prepared query there. Undefined: there is no such query. @throws as `http`, Refused */
   executeQuery(datacenter: string, query: ForwardedQuery, timeout: Millis): Promise<QueryResult | undefined>
-  /** Sets what answers HTTP requests from other datacenters; until then they are refused. */
+  /** Sets the handler for HTTP requests from other datacenters; until then they are refused. */
   setForwardHandler(handler: ForwardHandler): void
 }
 
 /** A request of the HTTP API for another datacenter, without its `?dc=`. Sent as it is: field names must stay. */
 export interface ForwardedRequest {
   method: string
-  /** Decoded. */
+  /** The decoded path. */
   path: string
-  /** Without `?`. */
+  /** The query string, without `?`. */
   query: string
-  /** Names in lower case. */
+  /** The headers, with names in lower case. */
   headers: Record<string, string>
   body: Uint8Array
   /** JSON is to be indented, as the agent that the client asked is configured. */
@@ -673,7 +671,7 @@ export interface ForwardedResponse {
 /** Answers a request from another datacenter; never forwards it again. */
 export type ForwardHandler = (request: ForwardedRequest, signal: AbortSignal) => Promise<ForwardedResponse>
 
-/** What a DNS query needs from the catalog of another datacenter. Sent as it is: field names must stay. */
+/** A DNS lookup in the catalog of another datacenter. Sent as it is: field names must stay. */
 export type LookupQuery = ForwardedToken &
   ({ service: string; tag: string | undefined; onlyPassing: boolean } | { node: string })
 

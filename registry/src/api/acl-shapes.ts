@@ -1,6 +1,6 @@
 /** The JSON of `/v1/acl/`: tokens, policies and roles. */
 
-/** A policy or a role, named by either. */
+/** A reference to a policy or a role, by id or by name. */
 export interface AclLink {
   ID?: string
   Name?: string
@@ -8,7 +8,7 @@ export interface AclLink {
 
 export interface ServiceIdentityShape {
   ServiceName: string
-  /** None: all. */
+  /** The datacenters where it applies; empty or absent: all. */
   Datacenters?: string[]
 }
 
@@ -20,7 +20,7 @@ export interface NodeIdentityShape {
 export interface TemplatedPolicyShape {
   TemplateName: string
   TemplateVariables?: { name: string }
-  /** None: all. */
+  /** The datacenters where it applies; empty or absent: all. */
   Datacenters?: string[]
 }
 
@@ -32,7 +32,7 @@ export interface PolicyTemplateShape {
   Description: string
 }
 
-/** What tokens and roles are made of. */
+/** The sources of the permissions of a token or a role. */
 export interface AclGrantsShape {
   Policies?: AclLink[] | null
   ServiceIdentities?: ServiceIdentityShape[] | null
@@ -47,14 +47,14 @@ export interface AclTokenRequest extends AclGrantsShape {
   Description?: string
   Roles?: AclLink[] | null
   Local?: boolean
-  /** A duration of Go: `24h`. */
+  /** The token's lifetime as a Go duration: `24h`. */
   ExpirationTTL?: string
-  /** Of tokens from before Consul 1.4. */
+  /** The rules of a token from before Consul 1.4. */
   Rules?: string
 }
 
 interface AclRowShape {
-  /** Base64. */
+  /** The content hash, in Base64. */
   Hash: string
   CreateIndex: number
   ModifyIndex: number
@@ -67,13 +67,13 @@ export interface AclTokenShape extends AclTokenRequest, AclRowShape {
   AuthMethod?: string
   CreateTime: string
   ExpirationTime?: string
-  /** In lists only. */
+  /** Whether the token is from before Consul 1.4. Only in lists. */
   Legacy?: boolean
 }
 
-/** With `?expanded`. */
+/** A token as `?expanded` returns it. */
 export interface ExpandedTokenShape extends AclTokenShape {
-  /** Also those of its roles, and those that identities and templates stand for. */
+  /** The token's policies, including those of its roles, identities and templates. */
   ExpandedPolicies: AclPolicyShape[] | null
   ExpandedRoles: AclRoleShape[] | null
   NamespaceDefaultPolicyIDs: null
@@ -94,7 +94,7 @@ export interface AclPolicyShape extends AclPolicyRequest, AclRowShape {
   ID: string
   Name: string
   Description: string
-  /** About rules that can match nothing. Agents of Consul have none. */
+  /** Warnings about rules that can match nothing. Consul's agents send none. */
   Warnings?: string[]
 }
 
@@ -109,7 +109,7 @@ export interface AclRoleShape extends AclRoleRequest, AclRowShape {
   Description: string
 }
 
-/** What a request needs, and whether its token may do it. */
+/** A permission that a request needs, and whether its token has it. */
 export interface AclReasonShape {
   Token: { AccessorID: string; Description: string; Origin: 'request' | 'default' | 'dns' | 'anonymous' }
   DefaultPolicy: string
@@ -119,7 +119,7 @@ export interface AclReasonShape {
     Access: string
     Name: string
     Allowed: boolean
-    /** The rule that decided, and where it stands; null: the default policy did. */
+    /** The rule that decided; null: the default policy did. */
     Rule: string | null
     Source: string | null
   }[]

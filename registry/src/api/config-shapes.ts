@@ -1,9 +1,9 @@
 /** The JSON of configuration entries and intentions. */
 
-/** With the fields of its kind. */
+/** A configuration entry; it also has the fields of its kind. */
 export interface ConfigEntryShape {
   Kind: string
-  /** The entry of kind `mesh` has none. */
+  /** Absent in the entry of kind `mesh`. */
   Name?: string
   CreateIndex: number
   ModifyIndex: number
@@ -23,7 +23,7 @@ export interface IntentionRequest {
 }
 
 export interface IntentionShape extends IntentionRequest {
-  /** These four: of an intention that was made with an id. */
+  /** `ID` and the three fields after it exist only in an intention that was created with an id. */
   ID?: string
   CreatedAt?: string | undefined
   UpdatedAt?: string | undefined

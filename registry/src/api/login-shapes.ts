@@ -5,10 +5,10 @@ export interface AuthMethodRequest {
   Type: string
   DisplayName?: string
   Description?: string
-  /** A duration of Go: `10m`. */
+  /** The lifetime of the tokens that logins create, as a Go duration: `10m`. */
   MaxTokenTTL?: string
   TokenLocality?: string
-  /** Not in lists. */
+  /** The method's configuration; absent in lists. */
   Config?: Record<string, unknown>
 }
 
@@ -23,7 +23,7 @@ export interface BindingRuleRequest {
   Selector: string
   BindType: string
   BindName: string
-  /** Of a templated policy. */
+  /** The variables of a templated policy. */
   BindVars?: { name: string }
 }
 

@@ -7,9 +7,9 @@ import type { CheckStatus } from '../model.ts'
 
 export interface KvPairShape {
   Key: string
-  /** Base64; null for an empty value. `serviceField` and `bytesOf` decode it. */
+  /** The value in Base64; null if it is empty. `textOf` and `bytesOf` decode it. */
   Value: string | null
-  /** Decimal: 64 bits exceed the precision of a number. */
+  /** A decimal text, because 64 bits exceed the precision of a number. */
   Flags: string
   LockIndex: number
   Session?: string
@@ -17,7 +17,7 @@ export interface KvPairShape {
   ModifyIndex: number
 }
 
-/** In seconds, except `Error`. */
+/** A network coordinate. All numbers but `Error` are seconds. */
 export interface CoordinateShape {
   Vec: number[]
   Error: number
@@ -35,15 +35,15 @@ export interface DatacenterCoordinatesShape {
   Datacenter: string
   /** Coordinates of different areas cannot be compared; there is one, `wan`. */
   AreaID: string
-  /** Coordinates of its servers. */
+  /** The coordinates of the datacenter's servers. */
   Coordinates: NodeCoordinateShape[]
 }
 
 export interface SessionRequest {
   Name?: string
-  /** The agent that receives the request, by default. */
+  /** The session's node; default: that of the agent that receives the request. */
   Node?: string
-  /** A duration of Go: `15s`. */
+  /** A Go duration: `15s`. */
   LockDelay?: string
   Behavior?: 'release' | 'delete'
   TTL?: string
@@ -55,7 +55,7 @@ export interface SessionShape {
   ID: string
   Name: string
   Node: string
-  /** Nanoseconds. */
+  /** The lock-delay in nanoseconds. */
   LockDelay: number
   Behavior: 'release' | 'delete'
   TTL: string
@@ -81,13 +81,13 @@ export interface KvOperation {
     | 'unlock'
     | 'check-session'
   Key: string
-  /** Base64. */
+  /** The value in Base64. */
   Value?: string
-  /** For `lock`, `unlock` and `check-session`. */
+  /** The session id, for `lock`, `unlock` and `check-session`. */
   Session?: string
-  /** Decimal, up to 64 bits. */
+  /** A decimal text of up to 64 bits. */
   Flags?: string
-  /** For `cas`, `check-index` and `delete-cas`. */
+  /** The expected index, for `cas`, `check-index` and `delete-cas`. */
   Index?: number
 }
 
@@ -108,7 +108,7 @@ export interface ServiceRegistration {
   Tags?: string[]
   Address?: string
   Port?: number
-  /** In place of `Port`. DNS has each as `NAME.port.SERVICE.service.consul`. */
+  /** Named ports, in place of `Port`. DNS has each as `NAME.port.SERVICE.service.consul`. */
   Ports?: PortShape[]
   /** A Unix socket, in place of address and port. */
   SocketPath?: string
@@ -116,7 +116,7 @@ export interface ServiceRegistration {
   Meta?: Record<string, string>
   EnableTagOverride?: boolean
   Weights?: { Passing: number; Warning: number }
-  /** By tag, such as `lan_ipv4`. */
+  /** Further addresses by tag, such as `lan_ipv4`. */
   TaggedAddresses?: Record<string, { Address: string; Port: number }>
   Check?: CheckRegistration
   Checks?: CheckRegistration[]
@@ -146,16 +146,16 @@ export interface CheckRegistration {
   H2PingUseTLS?: boolean
   /** A program and its arguments. Agents run programs only where their options allow it. */
   Args?: string[]
-  /** Where `Args` runs; without it on the host of the agent. */
+  /** The container in which `Args` runs; default: the agent's host. */
   DockerContainerID?: string
   OSService?: string
-  /** As healthy as that service, or that node. */
+  /** Makes an alias check, which follows the health of this service. */
   AliasService?: string
   AliasNode?: string
   Interval?: string
   Timeout?: string
   OutputMaxSize?: number
-  /** How many results in a row change the status. */
+  /** The number of successes in a row that make the check passing. */
   SuccessBeforePassing?: number
   FailuresBeforeWarning?: number
   FailuresBeforeCritical?: number
@@ -207,7 +207,7 @@ export interface MemberShape {
 export interface SelfShape {
   Config: {
     Datacenter: string
-    /** Absent from older agents, like `BuildDate`. */
+    /** Absent in answers of older agents. */
     PrimaryDatacenter?: string
     NodeName: string
     NodeID: string
@@ -245,18 +245,17 @@ export interface CatalogServiceShape {
   /** The address of the node. */
   Address: string
   Datacenter: string
-  /** Those of the node. */
   TaggedAddresses: Record<string, string> | null
   NodeMeta: Record<string, string> | null
   ServiceID: string
   ServiceName: string
   ServiceTags: string[]
-  /** '' stands for the address of the node. */
+  /** The address of the instance; '': that of the node. */
   ServiceAddress: string
   ServicePort: number
   ServicePorts?: PortShape[]
   ServiceMeta: Record<string, string> | null
-  /** Of the instance. */
+  /** The index at which the instance was created. */
   CreateIndex?: number
 }
 
@@ -281,7 +280,7 @@ export interface KeyringShape {
 export interface EventShape {
   ID: string
   Name: string
-  /** Base64. */
+  /** The payload in Base64. */
   Payload: string | null
   NodeFilter: string
   ServiceFilter: string
@@ -290,7 +289,6 @@ export interface EventShape {
   LTime: number
 }
 
-/** The value of a pair as bytes. */
 export function bytesOf(pair: KvPairShape): Uint8Array {
   return Uint8Array.from(atob(pair.Value ?? ''), (character) => character.charCodeAt(0))
 }
@@ -309,7 +307,7 @@ export interface RaftConfigurationShape {
     Leader: boolean
     ProtocolVersion: string
     Voter: boolean
-    /** Of its log; 0 or absent where the server that answers does not know it. */
+    /** The last index of the server's log; 0 or absent if the answering server does not know it. */
     LastIndex?: number
   }[]
   Index: number
@@ -317,42 +315,42 @@ export interface RaftConfigurationShape {
 
 /** `GET /v1/rollcall/levels`. */
 export interface LevelsShape {
-  /** Of the formats that the cluster uses. */
+  /** The level of the formats that the cluster uses. */
   Level: number
-  /** The highest that any agent knows. */
+  /** The highest level that any agent knows. */
   NewestLevel: number
-  /** Why the cluster cannot rise to it: a sentence for each agent. */
+  /** Why the cluster cannot rise to `NewestLevel`: a sentence for each agent. */
   Obstacles: string[]
   Agents: { Name: string; Status: string; Server: boolean; Build: string; Level: number }[]
 }
 
 /** `GET /v1/rollcall/security`. */
 export interface SecurityShape {
-  /** From 0, open, to 5: requests need a token. */
+  /** The security stage, from 0 (open) to 5 (requests need a token). */
   Stage: number
-  /** How far the cluster goes by itself. */
+  /** The stage up to which the cluster advances by itself. */
   Target: number
-  /** What the next stage waits for: a sentence for each agent. */
+  /** The obstacles to the next stage: a sentence for each agent. */
   Obstacles: string[]
   /** The certificate of the cluster's authority, in PEM format; '' if it has none. */
   Authority: string
-  /** In the last ten minutes, while no token is required. */
+  /** Clients that sent requests without a token in the last ten minutes, while none is required. */
   ClientsWithoutToken: { Node: string; Address: string; Program: string; Requests: number }[]
 }
 
 export interface JoinTokenRequest {
   Role: 'server' | 'client'
-  /** How many hosts may use it. */
+  /** How many hosts may use the join token. */
   Uses?: number
-  /** A duration of Go: `1h`. */
+  /** The join token's lifetime as a Go duration: `1h`. */
   TTL?: string
 }
 
-/** Of `GET /v1/rollcall/events`. Absent texts are ''. */
+/** An event of `GET /v1/rollcall/events`. Absent texts are ''. */
 export interface ClusterEventShape {
   ID: number
   Index: number
-  /** RFC 3339. */
+  /** The time of the event, in RFC 3339 format. */
   Time: string
   Kind: string
   Node: string
@@ -365,40 +363,40 @@ export interface ClusterEventShape {
   Cause: string
   Count: number
   Since: string
-  /** Accessor of the token with which the change was asked for. Answers of former builds have none of these three. */
+  /** The accessor of the token that requested the change. Absent from older builds, as are the next two fields. */
   By?: string
-  /** Accessor of the token, id of the policy or role that was changed. */
+  /** The accessor of the changed token, or the id of the changed policy or role. */
   ACLID?: string
   ACLName?: string
 }
 
-/** A health as checks have it. */
+/** A health status, as in checks. */
 export type StatusWord = 'passing' | 'warning' | 'critical'
 
 /** `GET /v1/rollcall/clocks`: a server other than the agent that answers. */
 export interface ClockShape {
   Node: string
-  /** Seconds. */
+  /** How far the server's clock is ahead, in seconds. */
   Ahead: number
 }
 
 /** `GET /v1/rollcall/status`. Texts are plain and for people; times are RFC 3339, '' when they are not known. */
 export interface ClusterStatusShape extends KnownServersShape {
   Datacenter: string
-  /** Of the answer, by the clock of the agent. */
+  /** The time of the answer, by the agent's clock. */
   Time: string
   Headline: string
   Summary: string
-  /** The worst first. */
+  /** The problems, worst first. */
   Problems: ClusterProblemShape[]
-  /** In the order of their names, as all that follows. */
+  /** The hosts, sorted by name, as the services are. */
   Hosts: HostStatusShape[]
   Services: ServiceStatusShape[]
-  /** The latest, newest first; `/v1/rollcall/events` has all of them, with their parts. */
+  /** The latest events, newest first; `/v1/rollcall/events` has all of them, with details. */
   Events: { ID: number; Time: string; Status: StatusWord | ''; Text: string }[]
-  /** Names that programs asked DNS for and nobody has; `Times` is a lower bound. Absent from older agents. */
+  /** Unknown names that programs asked DNS for; `Times` is a lower bound. Absent from older agents. */
   MissingNames?: { Name: string; Times: number; Since: string; Nodes: string[]; Text: string }[]
-  /** Null: this agent makes none by itself. */
+  /** The state of automatic backups; null: this agent makes none. */
   Backup: BackupShape | null
   /** There are hosts or services that the token of the request may not read. */
   ResultsFilteredByACLs: boolean
@@ -406,22 +404,22 @@ export interface ClusterStatusShape extends KnownServersShape {
 
 /** Backups that the agent makes by itself (`backup.interval`). */
 export interface BackupShape {
-  /** When the last good one was made; '' if there is none. */
+  /** When the last good backup was made; '' if there is none. */
   Last: string
-  /** Its age in seconds. */
+  /** The age of the last good backup, in seconds. */
   Age: number | null
-  /** In seconds. */
+  /** The interval between backups, in seconds. */
   Interval: number
   /** Why the last attempt failed; '' if it did not. */
   Error: string
 }
 
-/** What the agent that answers knows by itself: it does not wait for a leader. */
+/** The servers as the answering agent knows them, without waiting for a leader. */
 export interface KnownServersShape {
   Agent: string
-  /** Null while there is none. */
+  /** Null while there is no leader. */
   Leader: LeaderShape | null
-  /** `Spare`: how many more of them may fail before nothing can be written. `Away`: names of those that do not answer. */
+  /** `Spare`: how many more voters may fail before writes stop. `Away`: names of those that do not answer. */
   Servers: { Voters: number; Answering: number; Spare: number; Away: string[] }
 }
 
@@ -429,13 +427,13 @@ export interface KnownServersShape {
 export type ProblemTopic = 'members' | 'leader' | 'services' | 'docker' | 'host' | 'access'
 
 export interface ClusterProblemShape {
-  /** The same for as long as the problem lasts. */
+  /** An id that stays the same for as long as the problem lasts. */
   ID: string
   /** Absent in answers of former builds, as are `Node`, `Service` and `Since`. */
   Topic?: ProblemTopic
-  /** The host that has the problem; '' unless it is one. */
+  /** The host that has the problem; '' unless it concerns a single host. */
   Node?: string
-  /** The service that has the problem; '' unless it is one. */
+  /** The service that has the problem; '' unless it concerns a single service. */
   Service?: string
   /** When the problem began. */
   Since?: string
@@ -444,12 +442,12 @@ export interface ClusterProblemShape {
   Title: string
   /** Cause and consequence. */
   Detail: string
-  /** `Page`: below `/ui/`. `Command`: the same for a shell, on the host `Node`; '': on any. */
+  /** Next steps. `Page`: a path below `/ui/`. `Command`: the same step for a shell, on the host `Node`; '': on any. */
   Next: { Label: string; Page: string; Command: string; Node: string }
 }
 
 export interface LeaderShape {
-  /** '' when the token may not read it. */
+  /** The leader's node name; '' when the token may not read it. */
   Node: string
   /** `host:port` of its RPC channel. */
   Address: string
@@ -461,16 +459,16 @@ export interface HostStatusShape {
   Name: string
   Address: string
   Role: 'leader' | 'server' | 'agent' | 'external'
-  /** Of Rollcall; '' when it is not known. */
+  /** The host's version of Rollcall; '' if unknown. */
   Version: string
-  /** Of the host, not of its instances. */
+  /** The status of the host itself, not of its instances. */
   Status: StatusWord
-  /** In words: `passing`, `host silent`, `in maintenance`. */
+  /** The status in words: `passing`, `host silent`, `in maintenance`. */
   Health: string
   /** When a silent host was lost. */
   Since: string
   Instances: number
-  /** Instances that DNS returns. */
+  /** The number of instances that DNS returns. */
   Answering: number
 }
 
@@ -479,13 +477,13 @@ export interface ServiceStatusShape {
   /** `critical`: DNS returns no instance. `warning`: it leaves some out, or one has a warning. */
   Status: StatusWord
   Instances: number
-  /** By the checks of the instances and their hosts; the three add up to `Instances`. */
+  /** Passing instances, by their own and their hosts' checks. With `Warning` and `Critical` it adds up to `Instances`. */
   Passing: number
   Warning: number
   Critical: number
-  /** Instances that DNS returns. */
+  /** The number of instances that DNS returns. */
   Answering: number
-  /** Of `Passing`, those that no check vouches for. Absent from older agents. */
+  /** The number of passing instances that no check vouches for. Absent from older agents. */
   Unchecked?: number
   /** Names of the hosts with an instance. */
   Hosts: string[]
@@ -494,14 +492,14 @@ export interface ServiceStatusShape {
 /** `GET /v1/rollcall/instances?service=web`. As in `ClusterStatusShape`, texts are for people. */
 export interface ServiceInstancesShape extends KnownServersShape {
   Time: string
-  /** As the service spells it. */
+  /** The name as the service spells it. */
   Name: string
   Headline: string
-  /** Of all instances, of those with one tag, and for their ports; [] when DNS cannot ask for the name. */
+  /** The DNS names for all instances, for each tag, and for the ports; [] if the name is not valid in DNS. */
   DNSNames: string[]
-  /** Those that DNS leaves out come first. */
+  /** The instances; those that DNS leaves out come first. */
   Instances: InstanceStatusShape[]
-  /** When there is no such service: others that may have been meant. */
+  /** If there is no such service: similar names that may have been meant. */
   NearNames: string[]
   /** When there is no such service: its last event with its age, or ''. Absent from older agents. */
   LastEvent?: string
@@ -513,18 +511,18 @@ export interface InstanceStatusShape extends Pick<ServiceRegistration, 'Ports' |
   ID: string
   Node: string
   Address: string
-  /** 0: none. */
+  /** The port; 0: none. */
   Port: number
   Tags: string[]
-  /** Of the worst check; that of a silent host counts for all of its instances. */
+  /** The status of the worst check; a silent host's check counts for all of its instances. */
   Status: StatusWord
-  /** In words: `passing`, `runs, not checked`, `host silent`, `in maintenance`, `stopping`, `critical`. */
+  /** The status in words: `passing`, `runs, not checked`, `host silent`, `in maintenance`, `stopping`, `critical`. */
   Health: string
-  /** What somebody wrote about the maintenance, or the check that fails and what it says. */
+  /** The reason given for the maintenance, or the failing check and its output. */
   Reason: string
-  /** When it began not to pass. */
+  /** When the instance stopped passing. */
   Since: string
-  /** DNS returns it. */
+  /** Whether DNS returns the instance. */
   Answering: boolean
 }
 
@@ -539,7 +537,7 @@ export interface AutopilotHealthShape {
     Address: string
     SerfStatus: string
     Leader: boolean
-    /** A duration of Go. */
+    /** The time since the last contact with the leader, as a Go duration. */
     LastContact: string
     LastTerm: number
     LastIndex: number
@@ -569,7 +567,7 @@ export interface AutopilotStateShape {
   FailureTolerance: number
   OptimisticFailureTolerance: number
   Servers: Record<string, AutopilotServerShape>
-  /** An id. */
+  /** The id of the leader. */
   Leader: string
   Voters: string[]
 }
@@ -580,15 +578,15 @@ export interface AutopilotServerShape {
   Address: string
   NodeStatus: string
   Version: string
-  /** A duration of Go. */
+  /** The time since the last contact with the leader, as a Go duration. */
   LastContact: string
   LastTerm: number
   LastIndex: number
   Healthy: boolean
-  /** RFC 3339. */
+  /** When the server's health last changed, in RFC 3339 format. */
   StableSince: string
   Status: string
-  /** Of its node. */
+  /** The metadata of the server's node. */
   Meta?: Record<string, string> | null
   NodeType: string
 }
@@ -601,7 +599,7 @@ export interface UsageShape {
       Services: number
       ServiceInstances: number
       ConnectServiceInstances: Record<string, number>
-      /** Without those of the servers themselves. */
+      /** The number of instances, without those of the servers themselves. */
       BillableServiceInstances: number
       Nodes: number
     }
@@ -614,7 +612,7 @@ export interface PreparedQueryServiceShape {
   Failover?: { NearestN?: number; Datacenters?: string[] | null }
   OnlyPassing?: boolean
   IgnoreCheckIDs?: string[] | null
-  /** A node name, `_agent` or `_ip`. */
+  /** Sorts the instances by distance from this node: a node name, `_agent` or `_ip`. */
   Near?: string
   /** Tags with a leading `!` must be absent. */
   Tags?: string[] | null
@@ -630,7 +628,7 @@ export interface PreparedQueryRequest {
   Token?: string
   Template?: { Type: string; Regexp?: string; RemoveEmptyTags?: boolean }
   Service: PreparedQueryServiceShape
-  /** A duration of Go. */
+  /** The TTL of DNS answers, as a Go duration. */
   DNS?: { TTL: string }
 }
 
@@ -656,29 +654,29 @@ export interface NamesShape {
   Scheme: NamingScheme
   /** Names that end with the scheme `project`, and those that replace them. */
   FormerNames: { Name: string; NewNames: string[] }[]
-  /** Programs that asked for them, the latest first. */
+  /** Programs that asked for former names, the latest first. */
   Uses: { Name: string; Node: string; Client: string; Time: string }[]
 }
 
 export interface NameClaimsShape {
   /** Null until the agent has the state of a cluster. */
   Scheme: NamingScheme | null
-  /** Counts once there is a scheme. Absent in answers of older builds. */
+  /** Whether default checks are on; valid once there is a scheme. Absent in answers of older builds. */
   DefaultChecks?: boolean
   Claims: NameClaimShape[]
 }
 
 export interface NameClaimShape {
   Name: string
-  /** Applications whose containers have this name although nobody chose it, the oldest first. `ServiceID`: '' on other nodes. */
+  /** Applications whose containers got this name by default, oldest first. `ServiceID`: '' on other nodes. */
   Holders: { Application: string; ServiceID: string; IsAlive: boolean }[]
-  /** An instance has it by its image, and loses it with the scheme `project`. */
+  /** An instance has the name from its image, and loses it with the scheme `project`. */
   IsFormer: boolean
   /** An instance has tags with which Traefik serves it. */
   IsRouted: boolean
 }
 
-/** As `Notice`; `Since` is a time of RFC 3339. */
+/** The JSON of a `Notice`; `Since` is in RFC 3339 format. */
 export interface NoticeShape {
   Kind: string
   Subject: string

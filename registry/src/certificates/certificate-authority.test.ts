@@ -67,7 +67,7 @@ describe('a certificate authority', () => {
     assert.equal(certificate.checkPrivateKey(privateKey), true)
   })
 
-  /** What a client says of a server, when both have certificates and verify each other. */
+  /** The client's verdict on a server, when both have certificates and verify each other. */
   async function handshake(server: SecureContextOptions, client: SecureContextOptions, servername: string) {
     const listener = createServer({ ...server, requestCert: true, rejectUnauthorized: true }, (socket) =>
       socket.end('ok'),

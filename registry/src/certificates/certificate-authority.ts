@@ -1,7 +1,7 @@
 /**
  * Makes certificate authorities and certificates, like `consul tls`: elliptic curve P-256, signed with SHA-256. Node makes the keys and
  * signatures, `x509-library.ts` the encoding. Keys and serial numbers are random by nature and come from Node's generator; the
- * time is an argument. Touches no file. [door]
+ * time is an argument. Touches no file.
  */
 import {
   createPrivateKey,
@@ -17,7 +17,7 @@ import { parseCertificate } from './certificate-facts.ts'
 import { assertPermitted, nameConstraints } from './name-constraints.ts'
 import type { Extension, X509Certificate } from './x509-library.ts'
 
-/** Both in PEM format. */
+/** An authority's certificate and private key, both in PEM format. */
 export interface CertificateAuthority {
   certificate: string
   privateKey: string
@@ -26,9 +26,9 @@ export interface CertificateAuthority {
 interface AuthorityRequest {
   /** Default: `Consul Agent CA` and the serial number. */
   commonName?: string
-  /** Days from `now`; at least 1. */
+  /** The validity in days from `now`; at least 1. */
   days: number
-  /** Milliseconds since 1970. */
+  /** The current time, in milliseconds since 1970. */
   now: number
   /** The authority may sign only for these domains and names below them. None: for all names. */
   permittedDomains?: readonly string[]
@@ -42,7 +42,7 @@ export interface CertificateRequest {
   commonName: string
   dnsNames: readonly string[]
   addresses: readonly string[]
-  /** What the certificate is for; an empty list leaves it open, as for Consul's `-cli`. */
+  /** The extended key usages; empty: unrestricted, as for Consul's `-cli`. */
   usages: readonly ('server' | 'client')[]
   days: number
   now: number
@@ -173,7 +173,7 @@ function validity(days: number, now: number): { notBefore: Date; notAfter: Date 
   return { notBefore: new Date(now - clockTolerance), notAfter: new Date(now + days * day) }
 }
 
-/** A hundred years. The format of certificates ends in the year 9999. */
+/** The longest validity: a hundred years. Dates in certificates end in the year 9999. */
 const maxDays = 36_500
 
 const publicKeyOf = (key: KeyObject): Buffer =>
@@ -193,7 +193,7 @@ function signingKey(key: KeyObject): webcrypto.CryptoKey {
   )
 }
 
-/** Given so, the library does not look for escapes in the text. */
+/** In this form the library does not interpret escapes in the text. */
 const commonNameOf = (x509: typeof import('./x509-library.ts'), text: string) =>
   new x509.Name([{ CN: [{ utf8String: text }] }])
 

@@ -1,4 +1,4 @@
-/** Reads certificates in PEM format, with Node's own parser: cheap enough for the start of an agent. [door] */
+/** Reads certificates in PEM format, with Node's own parser: cheap enough for the start of an agent. */
 
 import { X509Certificate } from 'node:crypto'
 import { BadRequest } from '../errors.ts'
@@ -13,9 +13,9 @@ export interface CertificateFacts {
   dnsNames: string[]
   addresses: string[]
   uris: string[]
-  /** Hexadecimal, in capitals. */
+  /** The serial number in upper-case hex. */
   serialNumber: string
-  /** Milliseconds since 1970. */
+  /** The start of the validity, in milliseconds since 1970. */
   notBefore: number
   notAfter: number
   isAuthority: boolean
@@ -56,7 +56,7 @@ export function parseCertificate(source: string | Uint8Array): X509Certificate {
 /** Node writes one attribute a line: `CN=server.dc1.consul`. */
 const commonName = (subject: string | undefined) => /^CN=(.*)$/m.exec(subject ?? '')?.[1] ?? ''
 
-/** Of `DNS:a.example, IP Address:10.0.0.1`. Node writes a value as a JSON text if it has a comma or a quotation mark. */
+/** Parses `DNS:a.example, IP Address:10.0.0.1`. Node writes a value as a JSON text if it has a comma or a quotation mark. */
 function alternativeNames(text: string): { kind: string; value: string }[] {
   return [...text.matchAll(/([^:,]+):("(?:[^"\\]|\\.)*"|[^,]*)(?:, |$)/g)].map(([, kind = '', value = '']) => ({
     kind,

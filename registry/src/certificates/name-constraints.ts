@@ -1,4 +1,4 @@
-/** Name constraints of an authority (RFC 5280, section 4.2.1.10): the domains for which it may sign. Of DNS names only. */
+/** Name constraints of an authority (RFC 5280, section 4.2.1.10): the domains for which it may sign. DNS names only. */
 import { BadRequest } from '../errors.ts'
 import type { Extension, X509Certificate } from './x509-library.ts'
 

@@ -10,7 +10,7 @@ type PemSource = string | Uint8Array
 const block =
   /-----BEGIN ([A-Z\d ]+)-----\s*(?:Proc-Type: *4,ENCRYPTED\s+DEK-Info: *([\w-]+,\w+)\s)?([^#-]*)-----END \1-----/g
 
-/** Each ends with a line end. @param label of the blocks that are wanted */
+/** The PEM blocks whose label matches, each with a final line end. */
 export function pemBlocks(source: PemSource, label = /./): string[] {
   return [
     ...textOf(source)

@@ -1,5 +1,5 @@
 /**
- * Advice where access control stands in the way: where the token that counted is from, and the rule that it needs. The message names
+ * Advice after a refusal by access control: where the token came from, and the rule that it needs. The message names
  * the token and what it lacks; agents of former builds have the latter only in a header, so for them it is said here.
  */
 import { type Access, type Need, type Resource, resources } from '../acl/access.ts'
@@ -16,7 +16,7 @@ interface Asked {
   environment: Environment
 }
 
-/** For a list that shows nothing, though there are rows. */
+/** Advice for a list that is empty only because access control hid its rows. */
 export function filteredAdvice(request: string, { given, environment }: Omit<Asked, 'client'>): string {
   const origin = tokenOrigin(given, environment)
   const token = origin === undefined ? 'requests without a token' : `the token from ${origin}`
@@ -66,18 +66,18 @@ const nameInLog = 'The log of the agent has that name, in the line "Request refu
 
 const isOff = 'Access control is off. "registry secure" switches it on; on Docker hosts, scripts/join.sh --secure does.'
 
-/** Once there is a management token, another one is for those who have access to the leader's disk. */
+/** Once there is a management token, getting another one takes access to the leader's disk. */
 const resetAdvice = (index: string, leader: string) =>
   `There is a management token already. If it is lost: write ${index} into the file acl-bootstrap-reset in the data directory of the leader${leader && ` (${leader})`}, and do this again.`
 
-/** Anybody may ask for it. '': unknown. */
+/** The leader's address, which needs no token; '' if unknown. */
 const leaderOf = (client: Client) =>
   client.status.leader().then(
     ({ value }) => value,
     () => '',
   )
 
-/** For agents of former builds, whose message ends without the reason. */
+/** Advice for agents of former builds, whose message ends without the reason. */
 const noServer = 'The log of the agent says why it reaches no server.'
 
 const tokenSources = '-token-file, -token or CONSUL_HTTP_TOKEN'
@@ -98,13 +98,13 @@ function unknownRow(path: string): string {
   return `There is no such ${kind}; "acl ${kind} list" shows those there are.`
 }
 
-/** From `key:write:app%2Fa`. */
+/** Parses `key:write:app%2Fa`. */
 function needInHeader(text: string): Need | undefined {
   const [resource = '', access, name = ''] = text.split(':')
   return needFrom(resource, access, decodeURIComponent(name))
 }
 
-/** From `… lacks permission 'key:write' on "a"` and `Missing service:write on web`. */
+/** Parses `… lacks permission 'key:write' on "a"` and `Missing service:write on web`. */
 function needInText(text: string): Need | undefined {
   const [, resource = '', access, quoted, plain] =
     /(?:lacks permission '|Missing )(\w+):(\w+)'?(?: on (?:"(.*)"|([^\s)]+)))?/.exec(text) ?? []

@@ -1,8 +1,8 @@
-/** What responses to one command say about access in their headers. */
+/** Collects the access control headers of the responses to one command. */
 import type { Fetch, FetchResponse } from '../client/client.ts'
 
 export class AccessNotes {
-  /** What the last failed request needs, if it was refused for that: `key:write:app%2Fa`. */
+  /** The permission for lack of which the last failed request was refused: `key:write:app%2Fa`. */
   missing: string | undefined
   /** Path of the last failed request. */
   path = ''
@@ -21,7 +21,7 @@ export class AccessNotes {
 
   observe(method: string, url: string, { status, headers }: Pick<FetchResponse, 'status' | 'headers'>): void {
     const { pathname, search } = new URL(url)
-    // A command that has failed may clean up behind itself, and succeed in that.
+    // A failed command may go on to clean up with requests that succeed.
     if (status >= 400) {
       this.missing = headers.get('X-Rollcall-Missing') ?? undefined
       this.path = pathname
@@ -29,12 +29,12 @@ export class AccessNotes {
     if (headers.get('X-Consul-Results-Filtered-By-ACLs') === 'true') this.filtered = `${method} ${pathname}${search}`
   }
 
-  /** The command writes this to standard output. */
+  /** Notes that the command writes this to standard output. */
   printed(output: string | Uint8Array): void {
     this.#hasPrintedRows ||= typeof output !== 'string' || !['', '[]', '{}', 'null'].includes(output.trim())
   }
 
-  /** The same, when the command showed no row. */
+  /** Like `filtered`, but only if the command showed no row. */
   get hidden(): string | undefined {
     return this.#hasPrintedRows ? undefined : this.filtered
   }

@@ -67,7 +67,7 @@ export const connectionFlags: readonly Flag[] = [
   },
 ]
 
-/** For commands that can query another datacenter, or read from any server; `connect` applies them. */
+/** A flag of commands that can query another datacenter, or read from any server; `connect` applies it. */
 export const datacenterFlag: Flag = {
   name: 'datacenter',
   takes: 'value',
@@ -119,17 +119,17 @@ export function agentAddress(
   return { base }
 }
 
-/** Only by the words that Consul takes: scripts with `yes` work with agents that have no TLS. */
+/** Accepts only the words that Consul does: scripts with `yes` work with agents that have no TLS. */
 const asksForTls = ({ CONSUL_HTTP_SSL: text = '' }: Environment) => /^(1|t|true)$/i.test(typedText(text))
 
-/** No error: release 0.1.0 took no notice of the variable, and scripts may have set it to anything. */
+/** Only a warning: release 0.1.0 ignored the variable, and scripts may have set it to anything. */
 function warnOfUnclearTls(environment: Environment): void {
   const { CONSUL_HTTP_SSL: text } = environment
   if (!text || asksForTls(environment) || typedTruth(text).value === false) return
   console.error(`Warning: CONSUL_HTTP_SSL: expected true or false, received "${text}"; it counts as false`)
 }
 
-/** For `around` of `connect`: agents list clients without a token by this name. Programs that use the library are not ours. */
+/** Names the program, as `around` of `connect`: agents list tokenless clients by it. Not for users of the library. */
 export const asProgram =
   (name: string) =>
   (fetch: Fetch): Fetch =>

@@ -1,6 +1,6 @@
 /**
- * What a client shows to its agent, and whom it trusts: the token, certificates and keys of flags, environment and files. Files are read
- * again for every request, so a token or a certificate that was renewed needs no restart of the program.
+ * A client's credentials and trusted authorities: the token, certificates and keys from flags, environment and files.
+ * Files are read again for every request, so a token or a certificate that was renewed needs no restart of the program.
  */
 
 import { readdirSync, readFileSync } from 'node:fs'
@@ -14,7 +14,7 @@ import { InvalidConnection } from './invalid-connection.ts'
 
 export type Environment = Readonly<Record<string, string | undefined>>
 
-/** For `https.request`. */
+/** TLS options for `https.request`. */
 export interface TlsSettings {
   secureContext: SecureContext
   servername?: string
@@ -23,8 +23,8 @@ export interface TlsSettings {
 }
 
 /**
- * Returns the token of the moment; '' for none. A file wins over a token that is written out, also that of the environment over
- * `-token`: so does Consul.
+ * Returns the current token; '' for none. A file wins over a token that is written out, also that of the environment
+ * over `-token`: so does Consul.
  * @throws InvalidConnection if a file cannot be read now; later the last token counts until it can
  */
 export function tokenSource(given: ReadonlyMap<string, string>, environment: Environment): () => string {
@@ -37,7 +37,7 @@ export function tokenSource(given: ReadonlyMap<string, string>, environment: Env
 const setting = (given: ReadonlyMap<string, string>, environment: Environment, flag: string, variable: string) =>
   typedText(given.get(flag) || environment[variable] || '') || undefined
 
-/** The file may have comments beside the token, or all that `acl token create` prints. '' for an empty one. */
+/** The token in a file, which may also have comments or all output of `acl token create`; '' for an empty file. */
 function tokenIn(path: string): string {
   const text = decodeTextFile(read('Error loading token file: ', path), path).trim()
   const all = text.split(/\s*[\r\n]\s*/)
@@ -57,7 +57,7 @@ function emptyNote(path: string): string {
   }
 }
 
-/** Where that token comes from, for messages: `CONSUL_HTTP_TOKEN`. Undefined: there is none. */
+/** The origin of the token, for messages: `CONSUL_HTTP_TOKEN`. Undefined without a token. */
 export function tokenOrigin(given: ReadonlyMap<string, string>, environment: Environment): string | undefined {
   const { CONSUL_HTTP_TOKEN_FILE: file, CONSUL_HTTP_TOKEN: token } = environment
   const isFlag = Boolean(given.get('token'))
@@ -68,7 +68,7 @@ export function tokenOrigin(given: ReadonlyMap<string, string>, environment: Env
   return token ? 'CONSUL_HTTP_TOKEN' : undefined
 }
 
-/** The same for TLS. @throws InvalidConnection also for a certificate without a key, and for variables with another value than a truth */
+/** Like `tokenSource`, for TLS. @throws InvalidConnection also for a certificate without a key, or a bad boolean */
 export function tlsSource(given: ReadonlyMap<string, string>, environment: Environment): () => TlsSettings {
   const value = (flag: string, name: string) => setting(given, environment, flag, name)
   const caFile = value('ca-file', 'CONSUL_CACERT')
@@ -89,13 +89,13 @@ export function tlsSource(given: ReadonlyMap<string, string>, environment: Envir
     const ca = authoritiesIn(caFile, caPath)
     const pair = certFile && keyFile ? pairIn(certFile, keyFile) : undefined
     const files = JSON.stringify([ca, pair])
-    // Made again only when a file has changed: it takes longer than to read the files.
+    // The context is rebuilt only when a file has changed: that takes longer than reading the files.
     if (known?.files !== files) known = { files, secureContext: secureContext(ca, pair) }
     return { ...fixed, secureContext: known.secureContext }
   })
 }
 
-/** The truth that a variable has; undefined if it is not set. @throws InvalidConnection for any other text */
+/** The boolean value of a variable; undefined if it is not set. @throws InvalidConnection for any other text */
 function truthOf(environment: Environment, name: string): boolean | undefined {
   const text = environment[name]
   if (!text) return undefined
@@ -104,14 +104,14 @@ function truthOf(environment: Environment, name: string): boolean | undefined {
   return truth
 }
 
-/** While a file is replaced it may be missing or belong to no other: the last value counts then. The first failure is thrown. */
+/** Falls back to the last value: a file being replaced may be missing or mismatched. Throws the first failure. */
 function lastSuccess<T>(make: () => T): () => T {
   let value = make()
   return () => {
     try {
       value = make()
     } catch {
-      // The agent refuses what has become invalid, and says so.
+      // The agent refuses outdated credentials, and says so.
     }
     return value
   }
@@ -131,7 +131,7 @@ function authoritiesIn(file: string | undefined, folder: string | undefined): st
 interface ClientPair {
   cert: string
   key: string
-  /** For messages. */
+  /** The paths of the files, for messages. */
   paths: string
 }
 
@@ -174,7 +174,7 @@ function read(prefix: string, path: string): Buffer {
   }
 }
 
-/** In Go's words for the usual reasons. */
+/** The error for an unreadable file, in Go's words for the usual reasons. */
 function unreadable(prefix: string, call: string, path: string, cause: unknown): InvalidConnection {
   const { code = '', message } = cause as NodeJS.ErrnoException
   const reasons: Record<string, string> = { ENOENT: 'no such file or directory', EACCES: 'permission denied' }

@@ -1,4 +1,4 @@
-/** Detects arguments that are not UTF-8: Node decodes them with U+FFFD in place of invalid bytes. [door] */
+/** Detects arguments that are not UTF-8: Node decodes them with U+FFFD in place of invalid bytes. */
 import { readFileSync } from 'node:fs'
 
 /** The first argument that Node changed. Undefined also where the system does not show the bytes. */

@@ -1,17 +1,17 @@
-/** A program that a command runs: it shares the terminal's output, and has a process group that is ended as a whole. [door] */
+/** A program that a command runs: it shares the terminal's output, and has a process group that is ended as a whole. */
 import { type ChildProcess, spawn } from 'node:child_process'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Millis } from '../model.ts'
 
 interface ChildOptions {
-  /** Through $SHELL, or /bin/sh, as one line. */
+  /** Run the program as one line through $SHELL, or /bin/sh. */
   shell: boolean
   environment: Readonly<Record<string, string>>
-  /** Its standard input: this text, that of this process, or none. */
+  /** The program's standard input: this text, that of this process, or none. */
   input: string | 'inherited' | undefined
 }
 
-/** Between SIGTERM and SIGKILL. */
+/** Grace period between SIGTERM and SIGKILL. */
 const grace: Millis = 5_000
 const pollInterval: Millis = 50
 

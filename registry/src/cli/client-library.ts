@@ -1,6 +1,6 @@
 /**
  * The library `rollcall/client` of the npm package: the client of this repository with a clock, a transport and the environment of its
- * process. `docs/library.md` shows its use. [door]
+ * process. `docs/library.md` shows its use.
  */
 import { type Client, nextIndex, type QueryOptions, type ReadResult } from '../client/client.ts'
 import { follow, pollWait } from '../client/follow.ts'
@@ -25,25 +25,25 @@ export {
 export { LockConflict } from '../client/lock-protocol.ts'
 export { InvalidConnection } from './invalid-connection.ts'
 
-/** What is absent comes from the variables that are named here, as for the command line. */
+/** Absent options come from the environment variables named with them, as for the command line. */
 export interface ConnectOptions {
-  /** `127.0.0.1:8500`, also `https://…` or `unix:///path`. CONSUL_HTTP_ADDR; without it an agent on this host. */
+  /** The agent: `127.0.0.1:8500`, `https://…` or `unix:///path`. Default: CONSUL_HTTP_ADDR, else this host's agent. */
   address?: string
-  /** Sent with every request. CONSUL_HTTP_TOKEN. */
+  /** The token that is sent with every request. Default: CONSUL_HTTP_TOKEN. */
   token?: string
-  /** A file with the token, which is read again for every request. CONSUL_HTTP_TOKEN_FILE. */
+  /** A file with the token, which is read again for every request. Default: CONSUL_HTTP_TOKEN_FILE. */
   tokenFile?: string
-  /** For https, the authority of the cluster: a file, or a folder of files. CONSUL_CACERT, CONSUL_CAPATH. */
+  /** The cluster's certificate authority for https: a file, or a folder of files. CONSUL_CACERT, CONSUL_CAPATH. */
   caFile?: string
   caPath?: string
   /** Files with a certificate and its key, for an agent that verifies its clients. CONSUL_CLIENT_CERT, CONSUL_CLIENT_KEY. */
   clientCert?: string
   clientKey?: string
-  /** The name that the certificate of the agent must have. CONSUL_TLS_SERVER_NAME; without it the host of the address. */
+  /** The name that the agent's certificate must have. Default: CONSUL_TLS_SERVER_NAME, else the host of the address. */
   tlsServerName?: string
-  /** Asked by requests that name no other. Default: that of the agent. */
+  /** The datacenter of requests that name none. Default: that of the agent. */
   datacenter?: string
-  /** Whether any server may answer, from what it knows. */
+  /** Whether reads may be stale: any server answers from its own copy. */
   stale?: boolean
   /** How long a request may take; a blocking query may take its `wait` on top. Default: 30 s. */
   timeout?: Millis
@@ -51,7 +51,7 @@ export interface ConnectOptions {
 
 /**
  * A client of one agent. Nothing is sent yet.
- * @throws InvalidConnection for an address that is none, and for files that cannot be read
+ * @throws InvalidConnection for an invalid address, and for files that cannot be read
  */
 export function connect(options: ConnectOptions = {}): Client {
   const flags: Record<string, string | undefined> = {
@@ -67,7 +67,7 @@ export function connect(options: ConnectOptions = {}): Client {
     stale: options.stale === undefined ? undefined : String(options.stale),
   }
   const given = Object.entries(flags).filter((flag): flag is [string, string] => flag[1] !== undefined)
-  // For commands a file of the environment comes before `-token`. A token that a program passes is meant.
+  // For commands, CONSUL_HTTP_TOKEN_FILE overrides `-token`. Here a token that the program passes wins.
   const { CONSUL_HTTP_TOKEN_FILE: _, ...withoutTokenFile } = process.env
   const environment = options.token === undefined ? process.env : withoutTokenFile
   return connectByFlags(new Map(given), environment, options.timeout)
@@ -78,7 +78,7 @@ const repeatDelay: Millis = 1_000
 export interface WatchOptions {
   /** Ends the watch. */
   signal?: AbortSignal
-  /** Learns of each failure, and after how many milliseconds the watch tries again. Throw to end it. */
+  /** Called for each failure, with the milliseconds until the retry. Throw to end the watch. */
   onError?: (error: Error, wait: Millis) => void
 }
 
@@ -98,7 +98,7 @@ export async function* watch<T>(
       const asked = last?.next ?? 0
       const begun = timing.now()
       const found = await read(asked === 0 ? { signal } : { index: asked, wait: pollWait, signal })
-      // It did not wait for a change: the given options were not passed on.
+      // The read did not wait for a change: the given options were not passed on.
       if (asked !== 0 && found.index === asked && timing.now() - begun < repeatDelay) await pause(repeatDelay)
       return { ...found, next: nextIndex(asked, found.index) }
     },
@@ -111,20 +111,20 @@ export async function* watch<T>(
 }
 
 export interface LockOptions {
-  /** Ends the wait for the lock. It does not release it. */
+  /** Cancels the wait for the lock; does not release a lock that is held. */
   signal?: AbortSignal
-  /** How many may hold it at once. Default: 1. All have to say the same. */
+  /** How many clients may hold the lock at once; all must use the same limit. Default: 1. */
   limit?: number
   /** Name of the session, for people who look for the holder. */
   name?: string
-  /** How many failures of the agent in a row are ridden out, a second apart, before the lock counts as lost. Default: 3. */
+  /** How many failures of the agent in a row are retried, a second apart, before the lock is lost. Default: 3. */
   retries?: number
 }
 
 export interface Lock {
   /** Fires when the lock is lost: others may hold it from then on. Its reason is an error that says why. */
   signal: AbortSignal
-  /** Higher for each later holder. Whatever is written to under the lock can refuse numbers below the highest that it has seen. */
+  /** Higher for each later holder, so a resource under the lock can refuse tokens below the highest it has seen. */
   fencingToken: Index
   /** @throws UnexpectedAnswer, Unreachable: then the end of the session releases the lock, within a minute */
   release(): Promise<void>

@@ -5,18 +5,18 @@
 import type { Tone } from '../diagnosis/health.ts'
 import type { Environment } from './agent-credentials.ts'
 
-/** For the text of one stream. */
+/** The styles for the text of one stream. */
 export interface TextStyle {
   /** `✓ passing`, in green. */
   health: (tone: Tone, word: string) => string
   strong: (text: string) => string
-  /** For what matters less. */
+  /** Dims less important text. */
   soft: (text: string) => string
 }
 
 const marks: Readonly<Record<Tone, string>> = { good: '✓', warn: '!', bad: '✕' }
 
-/** Of the 16 colours that every terminal has, so its own theme keeps them readable. */
+/** Codes from the 16 colours that every terminal has, so its own theme keeps them readable. */
 const codes = { good: 32, warn: 33, bad: 31, strong: 1, soft: 2 } as const
 
 export const plainStyle: TextStyle = { health: (_, word) => word, strong: (text) => text, soft: (text) => text }
@@ -32,7 +32,7 @@ export function styleFor(isTerminal: boolean, environment: Environment): TextSty
   }
 }
 
-/** https://no-color.org and https://force-color.org; whoever wants none wins. */
+/** Follows https://no-color.org and https://force-color.org; turning colours off wins. */
 function takesColour(isTerminal: boolean, { NO_COLOR, FORCE_COLOR, CLICOLOR_FORCE, TERM }: Environment): boolean {
   if (NO_COLOR) return false
   if (FORCE_COLOR) return !['0', 'false'].includes(FORCE_COLOR)

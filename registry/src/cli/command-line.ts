@@ -56,7 +56,7 @@ export async function runCommandLine(words: readonly string[], around: CommandCo
   return code
 }
 
-/** For a group without a command, and for unknown commands. */
+/** Handles a group without a command, and unknown commands. */
 async function withoutCommand(words: readonly string[], around: CommandContext): Promise<number> {
   const { calledAs, out, err } = around
   const known = (count: number) => commands.some(({ name }) => name.startsWith(`${words.slice(0, count).join(' ')} `))
@@ -80,7 +80,7 @@ async function withoutCommand(words: readonly string[], around: CommandContext):
   return group === '' ? 127 : 1
 }
 
-/** For the name that another tool has for a command, that command with the same arguments. */
+/** Translates another tool's name for a command into that command, with the same arguments. */
 async function aliasedWords(
   name: readonly string[],
   after: readonly string[],
@@ -175,13 +175,13 @@ async function call(
 const usageLine = ({ name }: CommandEntry, { usage }: Command, calledAs: string) =>
   `Usage: ${calledAs} ${usage}; "${calledAs} ${name} -help" says more.`
 
-/** Of the error, or of its cause. */
+/** The remedy of the error, or of its cause. */
 function remedyOf(error: unknown): string | undefined {
   if (error instanceof RemediableError) return error.remedy
   return error instanceof Error ? remedyOf(error.cause) : undefined
 }
 
-/** About arguments that look like options. */
+/** Warnings about arguments that look like options. */
 function* oddWords(
   command: Command,
   args: readonly string[],
@@ -207,7 +207,7 @@ function* oddWords(
   }
 }
 
-/** What a command writes with. Its progress makes way for everything else at the same terminal. */
+/** A command's output functions. Its progress line makes way for all other output at the same terminal. */
 function outputs(around: CommandContext, access: AccessNotes) {
   const { calledAs, environment, isTerminal = false, terminal, out, err, writeBytes, prompt } = around
   const line = new ProgressLine(terminal)
@@ -246,7 +246,7 @@ function outputs(around: CommandContext, access: AccessNotes) {
 
 const lineEnd = 10
 
-/** For the request after a failure that finds out what to advise. */
+/** Timeout of the request that finds out what to advise after a failure. */
 const adviceTimeout: Millis = 5_000
 
 /** Warns of arguments to a command that takes none; scripts may pass some. @returns whether to run the command */

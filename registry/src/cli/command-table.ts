@@ -5,10 +5,10 @@
 import type { Command } from './command.ts'
 
 export interface CommandEntry {
-  /** `kv get`; one word or several. */
+  /** The command's name of one word or several: `kv get`. */
   name: string
   summary: string
-  /** Changes nothing, so it may be suggested for a similar word. */
+  /** The command changes nothing, so it may be suggested for a similar word. */
   readOnly?: true
   /** Called as `consul`, the word is only a group of commands, as in Consul. */
   isGroupOfConsul?: true
@@ -22,10 +22,10 @@ interface CommandGroup {
   help?: string
 }
 
-/** What one may want to do, in the help of the whole command line. */
+/** A topic in the help of the whole command line. */
 interface CommandTopic {
   title: string
-  /** Commands as they are typed, and what for; most used first. */
+  /** Commands as they are typed, with their purposes; most used first. */
   rows: readonly (readonly [typed: string, purpose: string])[]
 }
 
@@ -35,7 +35,7 @@ export interface CommandTable {
   topics: readonly CommandTopic[]
 }
 
-/** What is in none of them is listed by its name alone. */
+/** The topics of the help. A command that is in none of them is listed by its name alone. */
 const commandTopics: readonly CommandTopic[] = [
   {
     title: 'See what is there, and why',
@@ -673,7 +673,7 @@ export const commands: readonly CommandEntry[] = [
     load: async () => (await import('./commands/services-register.ts')).register,
   },
   {
-    // After the longer names that begin with it: the first that matches is called.
+    // Stands after the longer names that begin with it: the first match is called.
     name: 'services',
     summary: 'Shows all services, or one, with the health of their instances',
     readOnly: true,

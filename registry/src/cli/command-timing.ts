@@ -1,4 +1,4 @@
-/** For commands that run for long: a clock, interruption by signals, and flags with durations. [door] */
+/** Support for long-running commands: a clock, interruption by signals, and flags with durations. */
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Timing } from '../client/renewed-session.ts'
 import { timerDelay } from '../io/timer-delay.ts'

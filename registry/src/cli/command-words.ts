@@ -3,16 +3,16 @@ import { connectionFlags } from './agent-connection.ts'
 import type { Command, Invocation } from './command.ts'
 import { type Flag, type ParsedFlags, parseFlags } from './flags.ts'
 
-/** With those that say where the agent is. */
+/** All flags of a command, including the connection flags. */
 export const flagsOf = ({ flags, offline }: Command): readonly Flag[] => [...flags, ...(offline ? [] : connectionFlags)]
 
-/** As `consul`, options end at the first argument, as in Go: what Consul ignores or refuses must not delete or change anything. */
+/** As `consul`, options end at the first argument, as in Go: words Consul ignores or refuses must change nothing. */
 export function parseWords(
   command: Command,
   words: readonly string[],
   calledAs: Invocation['calledAs'] = 'registry',
 ): ParsedFlags {
-  // Only those that are typed: the others are not suggested for a mistyped flag.
+  // Idle flags count only when typed exactly: they are not suggested for a mistyped flag.
   const idle = [...(command.idleFlags ?? []), ...(command.offline ? [] : enterpriseFlags)].filter(({ name }) =>
     words.some((word) => word.replace(/^--?|=.*$/gs, '') === name),
   )
@@ -36,7 +36,7 @@ const helpFlags = ['help', 'h'].map((name) => ({ name, takes: 'nothing', help: '
 /** Whether the command runs a program, whose options are not its own. */
 export const runsProgram = ({ usage }: Command): boolean => usage.includes('…')
 
-/** Where an argument may be any text: the value of a key, and a program with its options. */
+/** The positions at which an argument may be any text: the value of a key, and a program with its options. */
 export function textPositions(command: Command): (position: number) => boolean {
   const [, names = ''] = command.usage.split('[options] ')
   const at = names.split(' ').findIndex((name) => /DATA|…/.test(name))

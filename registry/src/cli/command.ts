@@ -7,7 +7,7 @@ import type { ShowProgress } from './progress.ts'
 
 export interface Invocation {
   client: Client
-  /** As `consul`, some output is Consul's, for scripts that parse it. */
+  /** The program's name. As `consul`, some output is Consul's, for scripts that parse it. */
   calledAs: 'consul' | 'registry'
   /** The last value of each flag given. */
   flagValues: ReadonlyMap<string, string>
@@ -30,28 +30,28 @@ export interface Invocation {
   isInContainer?: (() => Promise<boolean>) | undefined
   /** Marks and colours for the text of each stream. Plain where a program reads it, and as `consul`. */
   style: { out: TextStyle; err: TextStyle }
-  /** In lines, where standard output is a terminal. */
+  /** The screen's height in lines, if standard output is a terminal. */
   screenHeight?: number | undefined
-  /** For work that may take longer than a second. */
+  /** Shows the progress of work that may take longer than a second. */
   progress: ShowProgress
 }
 
-/** `command-table.ts` has its name and summary. */
+/** A command; `command-table.ts` has its name and summary. */
 export interface Command {
   /** `kv get [options] [KEY_OR_PREFIX]` */
   usage: string
   /** Paragraphs below the summary, with examples. */
   help?: string
-  /** Needs no agent, and so takes no connection flags. */
+  /** The command needs no agent, and so takes no connection flags. */
   offline?: true
-  /** Precedes the message of a thrown error. Default: `Error`. */
+  /** The prefix for the message of a thrown error. Default: `Error`. */
   errorPrefix?: string
-  /** Says that the token may not read all rows, also when it may read some: numbers would mislead. */
+  /** Warn of rows hidden from the token even when some are shown: numbers would mislead. */
   tellsOfHiddenRows?: true
   /** Arguments after the flags get a warning. */
   takesNoArguments?: true
   flags: readonly Flag[]
-  /** Consul accepts them without any effect, and scripts pass them to all commands. Not in the help, and not in `flagValues`. */
+  /** Flags that Consul accepts without effect, and scripts pass to all commands. Not in the help or in `flagValues`. */
   idleFlags?: readonly Flag[]
   /** @returns the exit code: 0 done, 1 failed, 2 nothing matched */
   run(call: Invocation): Promise<number>
@@ -62,12 +62,12 @@ export class CommandFailed extends Error {
   override name = 'CommandFailed'
 }
 
-/** Ends a command that was called in a wrong way. Below the message stands how to call it. */
+/** Ends a command that was called in a wrong way. Its usage is printed below the message. */
 export class WrongUsage extends Error {
   override name = 'WrongUsage'
 }
 
-/** The same with what to do about it, which stands on a line of its own. */
+/** A `CommandFailed` with a remedy, which is printed on a line of its own. */
 export class RemediableError extends CommandFailed {
   override name = 'RemediableError'
   readonly remedy: string
@@ -107,13 +107,13 @@ export function columns(
   return rows.map((row) => row.map((cell, at) => (at === row.length - 1 ? cell : padded(cell, at))).join(''))
 }
 
-/** Accents that are characters of their own take no room. */
+/** Combining accents take no room. */
 const accent = /\p{Mn}/gu
-/** Of East Asia, two columns each: Unicode Standard Annex 11. Emoji are two units of a string, and so wide as well. */
+/** Two-column East Asian characters (Unicode Standard Annex 11). Emoji are two string units, so wide as well. */
 const wideCharacter =
   /[\u1100-\u115f\u2e80-\u303e\u3041-\ua4cf\uac00-\ud7a3\uf900-\ufaff\ufe30-\ufe6f\uff01-\uff60\uffe0-\uffe6]/g
 
-/** In columns of a terminal. Colours take no room. */
+/** The width in columns of a terminal. Colours take no room. */
 function width(cell: string): number {
   const text = stripVTControlCharacters(cell)
   if (/^[ -~]*$/.test(text)) return text.length

@@ -7,7 +7,7 @@ import type { Invocation } from './command.ts'
 interface Danger {
   /** `this deletes all keys`; shown as the warning. */
   warning: string
-  /** Added to the question only, because it takes a request to find out. */
+  /** Details for the question only, because it takes a request to find them out. */
   detail?: () => Promise<string>
 }
 
@@ -26,7 +26,7 @@ export async function confirmed(
   return false
 }
 
-/** For what scripts have not relied on: without a terminal nothing is done unless `-yes` is given. @returns whether to go on */
+/** Confirms where no script relies on going on: without a terminal it takes `-yes`. @returns whether to go on */
 export async function confirmedOrYes(
   { prompt, err, flagValues }: Pick<Invocation, 'prompt' | 'err' | 'flagValues'>,
   question: string,

@@ -1,10 +1,10 @@
-/** For commands that `docker exec` runs in the container of the agent, where the files of the host are not. */
+/** Advice for commands that `docker exec` runs in the agent's container, where the files of the host are not. */
 
 /** An error of this process about a file, in Node's words or in Go's. */
 export const isFileError = (line: string): boolean =>
   /\bE(NOENT|ROFS|ACCES): |\bopen .*: no such file or directory/.test(line) && !line.includes('Unexpected response')
 
-/** By the name of a command: how it is typed with standard input or output. */
+/** How each command is typed with standard input or output, by its name. */
 const withoutFile: Readonly<Record<string, string>> = {
   'acl auth-method': '-config=- <FILE',
   'acl bootstrap': '- <FILE',

@@ -1,4 +1,4 @@
-/** Asks a DNS server as a resolver does: over UDP, and over TCP when the response does not fit. [door] */
+/** Asks a DNS server as a resolver does: over UDP, and over TCP when the response does not fit. */
 import { createSocket } from 'node:dgram'
 import { connect } from 'node:net'
 import type { DnsFacts } from '../agent/dns-facts.ts'

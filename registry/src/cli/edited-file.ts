@@ -1,5 +1,5 @@
 /**
- * A file that the user changes in the editor that VISUAL or EDITOR names. Only the owner can read it, since values may be secret. [door]
+ * A file that the user changes in the editor that VISUAL or EDITOR names. Only the owner can read it, since values may be secret.
  */
 import { spawn } from 'node:child_process'
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
@@ -54,7 +54,7 @@ export class EditedFile {
     return readFile(this.path)
   }
 
-  /** With what the editor has left beside it. */
+  /** Removes the file, with everything that the editor has left beside it. */
   async remove(): Promise<void> {
     await rm(this.#folder, { recursive: true, force: true })
   }

@@ -6,9 +6,9 @@ import { explained } from './failure-advice.ts'
 describe('what to do when a command fails', () => {
   const noLeader = new UnexpectedAnswer(500, 'No cluster leader')
   interface Place {
-    /** Of the servers that the agent knows. */
+    /** The gossip statuses of the servers that the agent knows. */
     statuses?: number[]
-    /** In place of these. */
+    /** Members to use in place of `statuses`. */
     members?: object[]
     /** Addresses of the servers of its cluster. */
     peers?: string[]
@@ -44,7 +44,7 @@ describe('what to do when a command fails', () => {
       printed.push(line)
     return printed
   }
-  /** What stands below the message. */
+  /** The lines below the message. */
   const advice = async (error: unknown, place?: Place) => (await lines(error, place)).slice(1)
 
   it('names the servers that are away, in place of a status code', async () => {

@@ -7,7 +7,7 @@ import { type Environment, hostWithoutPort } from './agent-connection.ts'
 import { knownServers } from './known-servers.ts'
 
 interface FailedInvocation {
-  /** As `consul`, the first line is Consul's. */
+  /** The program's name. As `consul`, the first line is Consul's. */
   calledAs: 'consul' | 'registry'
   /** A new client: the failure may have been one of the connection. */
   client: () => Client
@@ -25,7 +25,7 @@ export async function* explained(
   { calledAs, client, given, environment, canBeStale, access }: FailedInvocation,
 ): AsyncGenerator<string> {
   const failure = failedRequest(error)
-  // With more text behind these words the agent says itself why it reaches none.
+  // With more text behind these words, the agent itself says why it reaches no leader.
   const isWithoutLeader = failure instanceof UnexpectedAnswer && /No cluster leader(?!: this agent)/.test(failure.text)
   if (isWithoutLeader) {
     const { reason, remedy, hasData } = await aboutServers(client(), given.get('datacenter'))
@@ -50,13 +50,13 @@ export async function* explained(
   if (host !== undefined) yield `No port was given, so port 80 was asked; agents listen on 8500: ${host}:8500`
 }
 
-/** By what an agent answers to clients that do not speak to it as it wants. */
+/** Remedies for TLS mismatches, by the agent's answer. */
 const tlsRemedies: readonly [said: string, remedy: string][] = [
   ['HTTP request to an HTTPS server', 'That port speaks TLS: -http-addr=https://… or CONSUL_HTTP_SSL=true asks so.'],
   ['verify_incoming_https', '-client-cert and -client-key name one of its authority; "tls cert create -cli" makes it.'],
 ]
 
-/** Where the names or values are that an agent does not find or understand. */
+/** Remedies that say where to find the names or values that an agent does not find or understand. */
 const remedies: readonly [said: string, remedy: string][] = [
   ['No path to datacenter', '"catalog datacenters" lists those that are known.'],
   ['not found in the Raft configuration', '"operator raft list-peers" lists its servers.'],
@@ -66,7 +66,7 @@ const remedies: readonly [said: string, remedy: string][] = [
   ['Unknown log level', '-log-level is one of trace, debug, info, warn and err.'],
 ]
 
-/** Among the error and its causes. */
+/** The failed request among the error and its causes. */
 function failedRequest(error: unknown): Unreachable | UnexpectedAnswer | undefined {
   if (error instanceof Unreachable || error instanceof UnexpectedAnswer) return error
   return error instanceof Error ? failedRequest(error.cause) : undefined
@@ -75,7 +75,7 @@ function failedRequest(error: unknown): Unreachable | UnexpectedAnswer | undefin
 interface ServersAdvice {
   reason: string
   remedy: string
-  /** Without a leader, the agent can still read what it has. */
+  /** The agent can still read its own data without a leader. */
   hasData: boolean
 }
 

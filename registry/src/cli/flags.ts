@@ -8,15 +8,15 @@ export interface Flag {
   name: string
   /** A boolean takes no value, or `=true` / `=false`. */
   takes: 'nothing' | 'value'
-  /** Shown in the help: `-node=<value>`. */
+  /** The help's placeholder for the value: `-node=<value>`. */
   value?: string
-  /** Any other value is a mistake. */
+  /** The allowed values; any other is a mistake. */
   oneOf?: readonly string[]
   help: string
 }
 
 export interface ParsedFlags {
-  /** In the order given; a boolean is 'true' or 'false'. */
+  /** The flags in the order given; a boolean is 'true' or 'false'. */
   values: { name: string; value: string }[]
   /** The words that are no flags. */
   args: string[]
@@ -70,7 +70,7 @@ export function parseFlags(
   return parsed
 }
 
-/** Go's words, and the flag that was probably meant. */
+/** The message in Go's words, with the flag that was probably meant. */
 export function unknownFlag(name: string, flags: readonly Flag[]): string {
   const meant = suggestedFlag(
     name,
@@ -79,7 +79,7 @@ export function unknownFlag(name: string, flags: readonly Flag[]): string {
   return `flag provided but not defined: -${name}${meant === undefined ? '' : `; did you mean -${meant}?`}`
 }
 
-/** What flags are called elsewhere. The first that the command has is meant. */
+/** Our flags for the names that other tools use. The first that the command has is meant. */
 const synonyms: Readonly<Record<string, readonly string[]>> = {
   address: ['http-addr'],
   all: ['recurse'],
@@ -97,7 +97,7 @@ const synonyms: Readonly<Record<string, readonly string[]>> = {
   verbose: ['detailed'],
 }
 
-/** Without the dash. */
+/** The flag that was probably meant, without the dash. */
 function suggestedFlag(name: string, flags: readonly string[]): string | undefined {
   if (['json', 'o', 'output'].includes(name) && flags.includes('format')) return 'format=json'
   const synonym = Object.hasOwn(synonyms, name) ? synonyms[name]!.find((flag) => flags.includes(flag)) : undefined
@@ -106,7 +106,7 @@ function suggestedFlag(name: string, flags: readonly string[]): string | undefin
   return beginning !== undefined && others.length === 0 ? beginning : nearestWord(name, flags)
 }
 
-/** In the given order: what is typed on the left, the explanation on the right. */
+/** The help for flags in the given order: the flag on the left, the explanation on the right. */
 export function flagsHelp(flags: readonly Flag[]): string {
   return flags
     .map(({ name, takes, value, help }) => {

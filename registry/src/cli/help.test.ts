@@ -39,7 +39,7 @@ describe('examples in the help of a command', () => {
     return words
   }
 
-  /** By the command whose help has them. */
+  /** Examples by the command whose help has them. */
   async function examples(): Promise<[name: string, lines: string[]][]> {
     const texts: [string, string][] = commandGroups.map(({ name, help = '' }) => [name, help])
     for (const { name, load } of commands) texts.push([name, (await load()).help ?? ''])

@@ -22,7 +22,7 @@ const ownFirst = (flags: readonly Flag[]) =>
 
 const commonFlags = ['format', 'meta', 'datacenter', 'stale']
 
-/** All commands, by what they are for. */
+/** All commands, by purpose. */
 function overview(table: CommandTable, calledAs: string): string {
   const isThere = (row: readonly [string, string]) =>
     calledAs === 'registry' || !table.commands.some(({ name, isGroupOfConsul }) => isGroupOfConsul && name === row[0])
@@ -40,7 +40,7 @@ function overview(table: CommandTable, calledAs: string): string {
   ].join('\n\n')
 }
 
-/** Those that a row names: what is typed, and what stands in quotes. */
+/** The commands that a row names: in its typed part, and in quotes. */
 export function commandsIn([typed, purpose]: readonly [string, string]): string[] {
   const quoted = [...purpose.matchAll(/"(.*?)"/g)].map(([, text = '']) => text)
   return [...typed.split(', '), ...quoted].map((text) => text.replace(/ (-|[A-Z]).*/, ''))
@@ -84,7 +84,7 @@ export function subcommandsOf(group: string, { commands, groups }: CommandTable)
   return [...members].map(([word, summary]) => ({ word, summary })).sort((a, b) => (a.word < b.word ? -1 : 1))
 }
 
-/** Prose gets lines of equal length; what is indented already stays as it is. */
+/** Wraps prose to lines of equal length; lines that are indented already stay as they are. */
 const indented = (text: string) =>
   text
     .replace(/^\n+|\s+$/g, '')

@@ -12,7 +12,7 @@ export function keyValueFlag({ allValues }: Pick<Invocation, 'allValues'>, flag:
   )
 }
 
-/** For values that look like a list. They count as they stand, as in Consul. @param several how a second item begins or looks */
+/** Warns of values that look like a list; as in Consul, they are not split. @param several how a second item looks */
 export function listWarnings(flag: string, values: readonly string[], several: RegExp): string[] {
   return values
     .filter((value) => several.test(value))

@@ -7,9 +7,9 @@ const left = 3
 
 interface KnownServers {
   count: number
-  /** Names. */
+  /** The names of the servers that are away. */
   away: string[]
-  /** How many have to run for a leader. */
+  /** How many servers have to run for a leader. */
   majority: number
 }
 
@@ -29,13 +29,13 @@ export function withoutFormerNames(members: readonly MemberShape[]): MemberShape
   return members.filter((member) => member.Status === alive || !identities(member).some((each) => living.has(each)))
 }
 
-/** By either of them an agent is known again: its disk may be new, or its address. */
+/** Either of these identifies an agent: its disk may be new, or its address. */
 const identities = ({ Addr, Port, Tags: { id } }: MemberShape): string[] => [
   ...(id === undefined ? [] : [id]),
   ...(Addr === undefined ? [] : [`${Addr} ${Port}`]),
 ]
 
-/** Whether too few are left for a leader. */
+/** Whether too few servers are left for a leader. */
 export async function isMajorityAway(client: Client): Promise<boolean> {
   const { count, away, majority } = await knownServers(client)
   return count - away.length < majority && count > 0

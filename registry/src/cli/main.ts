@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-/** The command line, called `registry` or `consul`, as a process. [door] */
+/** The command line, called `registry` or `consul`, as a process. */
 import { once } from 'node:events'
 import { fstatSync } from 'node:fs'
 import { buffer } from 'node:stream/consumers'

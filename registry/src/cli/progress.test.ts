@@ -17,7 +17,7 @@ describe('progress', () => {
     }
     const written: string[] = []
     const line = new ProgressLine({ columns: () => 60, write: (text) => written.push(text) }, ticker)
-    /** What the time that has passed makes appear. */
+    /** Moves the clock, and returns the output that appears. */
     const after = (seconds: number) => {
       now += seconds * 1_000
       written.length = 0

@@ -1,12 +1,12 @@
 /**
- * How far long work is, in one line of standard error that is written again and again, and disappears in the end. Only at a terminal,
- * and only when the work takes more than a second. [door]
+ * Shows the progress of long work in one line of standard error, which is overwritten and finally removed. Only at a
+ * terminal, and only when the work takes more than a second.
  */
 import type { Millis } from '../model.ts'
 import { oneLine } from '../one-line.ts'
 import { sizeText } from '../size-text.ts'
 
-/** What the work reports. */
+/** The functions by which the work reports its progress. */
 interface Progress {
   add: (count: number) => void
   /** Passes a stream on, and counts its bytes. */
@@ -14,9 +14,9 @@ interface Progress {
 }
 
 interface Amount {
-  /** What is counted, in the plural: `keys`. Default: bytes. */
+  /** The unit that is counted, in the plural: `keys`. Default: bytes. */
   unit?: string
-  /** Without it neither a share nor the time left can be told. */
+  /** The total amount; without it there is neither a percentage nor a remaining time. */
   total?: number | undefined
 }
 
@@ -34,7 +34,7 @@ export interface Terminal {
 
 export interface Ticker {
   now: () => Millis
-  /** @returns what stops it */
+  /** @returns a function that stops the timer */
   every: (interval: Millis, tick: () => void) => () => void
 }
 
@@ -52,9 +52,9 @@ const redrawInterval: Millis = 200
 export class ProgressLine {
   readonly #terminal: Terminal | undefined
   readonly #ticker: Ticker
-  /** '' while nothing is shown. */
+  /** The line that is shown; '' for none. */
   #shown = ''
-  /** Work within other work is part of it. */
+  /** Work is under way; nested work counts as a part of it. */
   #isBusy = false
   /** Other output has not ended its line, which must not be written over. */
   #isLineTaken = false
@@ -94,7 +94,7 @@ export class ProgressLine {
     }
   }
 
-  /** Before other output to the same terminal. @param endsLine whether the next output may begin a line */
+  /** Clears the line for other output to the terminal. @param endsLine whether the next output may begin a line */
   makeWay(endsLine = !this.#isLineTaken): void {
     if (this.#shown !== '') this.#terminal?.write('\r\u001b[K')
     this.#shown = ''

@@ -1,4 +1,3 @@
-/** [door] */
 import { readFileSync } from 'node:fs'
 
 /** The text of a file; '' if there is none, or if this user may not read it. */

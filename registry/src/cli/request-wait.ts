@@ -1,7 +1,7 @@
 /**
- * What a command does while its agent does not answer. At a terminal it says so. A read that waits for a leader ends early when none can
- * come, because a majority of the servers is away: the agent would hold it for seven seconds or more. A write is left alone, since nobody
- * could say whether it was done.
+ * Waiting for an agent that does not answer. At a terminal the command says so. A read that waits for a leader ends
+ * early when none can come, because a majority of the servers is away: the agent would hold it for seven seconds or
+ * more. A write is left alone, since nobody could say whether it was done.
  */
 import type { Fetch, FetchInit, FetchResponse } from '../client/client.ts'
 import type { Millis } from '../model.ts'
@@ -10,7 +10,7 @@ import type { ShowProgress } from './progress.ts'
 interface RequestWaitOptions {
   progress: ShowProgress
   pause: (wait: Millis, signal: AbortSignal) => Promise<unknown>
-  /** Asked every second. */
+  /** Whether a majority of the servers is away; asked every second. */
   isMajorityAway: () => Promise<boolean>
 }
 
@@ -19,7 +19,7 @@ const checkInterval: Millis = 1_000
 export function attended(fetch: Fetch, { progress, pause, isMajorityAway }: RequestWaitOptions): Fetch {
   return (url, init) => {
     const { host, pathname, searchParams: query } = new URL(url)
-    // These are not answered before there is something to tell.
+    // These requests are not answered before there is something to tell.
     if (query.has('index') || pathname === '/v1/agent/monitor') return fetch(url, init)
     const needsLeader =
       init.method === 'GET' && !/^\/v1\/(agent\/|status\/|rollcall\/(status|instances|what-if)$)/.test(pathname)
@@ -49,5 +49,5 @@ export function attended(fetch: Fetch, { progress, pause, isMajorityAway }: Requ
   }
 }
 
-/** What the agent would answer in the end. */
+/** The answer that the agent would give in the end. */
 const noLeader: FetchResponse = { status: 500, headers: { get: () => null }, text: async () => 'No cluster leader' }

@@ -1,4 +1,4 @@
-/** The hash of the sources that a program was made from. The label `rollcall.sources` of its image has the same. [door] */
+/** The hash of the sources that a program was made from. The label `rollcall.sources` of its image has the same. */
 import { execFileSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 

@@ -4,7 +4,7 @@ import { parseFlags } from './flags.ts'
 import { absentCommands, aliases, synonyms, unknownCommand } from './suggestion.ts'
 
 describe('what a mistyped command was meant to be', () => {
-  /** What is suggested, `''` for nothing. */
+  /** The suggestion, `''` for none. */
   const meant = (group: string, ...words: string[]) =>
     /Did you mean (.*)\?$/.exec(unknownCommand(group, words, 'registry')[0] ?? '')?.[1] ?? ''
 

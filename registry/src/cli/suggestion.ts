@@ -7,8 +7,8 @@ import { shellWord } from '../words/shell-word.ts'
 import { commandGroups, commands } from './command-table.ts'
 
 /**
- * Words of other tools for commands that only read: as `registry` they run. As `consul` they are unknown, as Consul's own. No Consul has
- * a command of such a name.
+ * Other tools' words for read-only commands, which `registry` runs. Called as `consul` they are unknown, as in Consul:
+ * no version of it has a command of such a name.
  */
 export const aliases: Readonly<Record<string, string>> = {
   datacenters: 'catalog datacenters',
@@ -36,7 +36,7 @@ export const aliases: Readonly<Record<string, string>> = {
   'services ls': 'services',
 }
 
-/** The same for commands that write something, and for words that could mean several: they are suggested. Values may have flags. */
+/** Other tools' words for commands that write, and ambiguous words: these are only suggested. Values may have flags. */
 export const synonyms: Readonly<Record<string, string | readonly string[]>> = {
   add: ['kv put', 'services register'],
   backup: 'snapshot save',

@@ -1,14 +1,14 @@
 /**
- * Says why an agent could not be reached, in the words of Consul's command line, which users and scripts know. What to do about it stands
- * behind a semicolon.
+ * Says why an agent could not be reached, in the words of Consul's command line, which users and scripts know. The
+ * remedy follows after a semicolon.
  */
 import { certificateFacts } from '../certificates/certificate-facts.ts'
 import { tlsFailure, untrustedCodes } from '../io/node-tls-errors.ts'
 import { canonicalIp } from '../ip.ts'
 
-/** Without a `cause`: the client would report that instead. */
+/** The new error has no `cause`: the client would report that instead. */
 export function inGoWords(error: Error, url: URL, socketPath: string | undefined): Error {
-  // For a name with several addresses, each of which failed.
+  // A name with several addresses gives an error for each.
   const first = error instanceof AggregateError ? (error.errors[0] as Error) : error
   const text =
     connectionFailure(first, url, socketPath) ??

@@ -11,7 +11,7 @@ import type { TlsSettings } from './agent-credentials.ts'
 interface TransportOptions {
   /** The path of a Unix socket; the host of the address is ignored then. */
   socketPath?: string
-  /** For https; asked before every request. */
+  /** The TLS settings for https; called before every request. */
   tls?: () => TlsSettings
 }
 

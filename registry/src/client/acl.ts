@@ -33,10 +33,10 @@ export class AclClient {
   }
 
   readonly token = {
-    /** With secrets for a token that may write ACLs. Older agents and Consuls leave them out. */
+    /** Lists tokens, with secrets if the caller may write ACLs. Older agents and Consuls leave those out. */
     list: (): Promise<AclTokenShape[]> => this.#json('GET', '/v1/acl/tokens'),
     read: (accessor: string): Promise<AclTokenShape> => this.#json('GET', `/v1/acl/token/${escaped(accessor)}`),
-    /** With all its policies and roles. Older agents and Consuls answer with the token alone. */
+    /** A token with all its policies and roles. Older agents and Consuls answer with the token alone. */
     expanded: (accessor: string): Promise<AclTokenShape | ExpandedTokenShape> =>
       this.#json('GET', `/v1/acl/token/${escaped(accessor)}`, undefined, { expanded: 'true' }),
     /** The token of this client, or the one with that secret. */
@@ -48,7 +48,7 @@ export class AclClient {
     /** Replaces policies, roles, identities and description. */
     update: (accessor: string, token: AclTokenRequest): Promise<AclTokenShape> =>
       this.#json('PUT', `/v1/acl/token/${escaped(accessor)}`, sendable(token)),
-    /** With a secret of its own. */
+    /** Copies a token; the copy has a secret of its own. */
     clone: (accessor: string, description: string): Promise<AclTokenShape> =>
       this.#json('PUT', `/v1/acl/token/${escaped(accessor)}/clone`, { Description: description }),
     /** An unknown accessor is no error. */
@@ -56,7 +56,7 @@ export class AclClient {
   }
 
   readonly policy = {
-    /** Without rules. */
+    /** Lists the policies without their rules. */
     list: (): Promise<AclPolicyShape[]> => this.#json('GET', '/v1/acl/policies'),
     read: (id: string): Promise<AclPolicyShape> => this.#json('GET', `/v1/acl/policy/${escaped(id)}`),
     create: (policy: AclPolicyRequest): Promise<AclPolicyShape> => this.#json('PUT', '/v1/acl/policy', policy),
@@ -69,7 +69,7 @@ export class AclClient {
 
   readonly role = {
     list: (): Promise<AclRoleShape[]> => this.#json('GET', '/v1/acl/roles'),
-    /** Undefined when there is none. */
+    /** Undefined when there is no such role. */
     read: (which: { id: string } | { name: string }): Promise<AclRoleShape | undefined> =>
       this.#optional('id' in which ? `/v1/acl/role/${escaped(which.id)}` : `/v1/acl/role/name/${escaped(which.name)}`),
     create: (role: AclRoleRequest): Promise<AclRoleShape> => this.#json('PUT', '/v1/acl/role', sendable(role)),
@@ -81,7 +81,7 @@ export class AclClient {
   }
 
   readonly template = {
-    /** By name. */
+    /** The templates by name. */
     list: (): Promise<Record<string, PolicyTemplateShape>> => this.#json('GET', '/v1/acl/templated-policies'),
     read: (name: string): Promise<PolicyTemplateShape> =>
       this.#json('GET', `/v1/acl/templated-policy/name/${escaped(name)}`),
@@ -90,13 +90,13 @@ export class AclClient {
   }
 
   readonly authMethod = {
-    /** Without `Config`. */
+    /** Lists the auth methods without `Config`. */
     list: (): Promise<AuthMethodShape[]> => this.#json('GET', '/v1/acl/auth-methods'),
     read: (name: string): Promise<AuthMethodShape | undefined> =>
       this.#optional(`/v1/acl/auth-method/${escaped(name)}`),
-    /** Replaces one of the same name. */
+    /** Creates an auth method, or replaces the one of the same name. */
     set: (method: AuthMethodRequest): Promise<AuthMethodShape> => this.#json('PUT', '/v1/acl/auth-method', method),
-    /** With its rules and its tokens. */
+    /** Deletes an auth method with its binding rules and its tokens. */
     delete: (name: string): Promise<unknown> => this.#json('DELETE', `/v1/acl/auth-method/${escaped(name)}`),
   }
 
@@ -147,7 +147,7 @@ export class AclClient {
     return parsed(await this.#ok({ method, path, query, ...(sent === undefined ? {} : { body: sent }) }))
   }
 
-  /** For roles, where 404 without a text says that there is none. */
+  /** Reads a role, where 404 without a text means that there is none. */
   async #optional<T>(path: string): Promise<T | undefined> {
     const response = await send(this.#options, { method: 'GET', path })
     if (response.status === 404 && response.text === '') return undefined

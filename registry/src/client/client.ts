@@ -79,7 +79,7 @@ export {
 } from './request.ts'
 export type { NodeQueryOptions as NodesOptions, QueryOptions as ReadOptions, ReadResult as Answer }
 
-/** A value and the index that it is true at; 0 where the endpoint has none (`/v1/agent/…`, `/v1/status/…`). */
+/** A value and the index at which it was read; 0 where the endpoint has none (`/v1/agent/…`, `/v1/status/…`). */
 export interface ReadResult<T> {
   index: Index
   value: T
@@ -101,12 +101,12 @@ export interface QueryOptions {
 interface NodeQueryOptions extends QueryOptions {
   /** Sorts by distance from this node; `_agent` is the agent that receives the request. */
   near?: string
-  /** `key:value`; nodes must have all of them. */
+  /** Node metadata as `key:value`; nodes must have all of them. */
   nodeMeta?: readonly string[]
 }
 
 export interface KvPutOptions {
-  /** Decimal, up to 64 bits. */
+  /** The key's flags as a decimal number of up to 64 bits. */
   flags?: string
   cas?: Index
   acquire?: string
@@ -205,7 +205,7 @@ export class Client {
   }
 
   readonly session = {
-    /** Returns the id. */
+    /** Creates a session and returns its id. */
     create: async (session: SessionRequest = {}, options: Pick<QueryOptions, 'datacenter'> = {}): Promise<string> => {
       const query = { dc: options.datacenter }
       const request = { method: 'PUT', path: '/v1/session/create', query, body: JSON.stringify(session) } as const
@@ -234,7 +234,7 @@ export class Client {
 
   readonly agent = {
     self: (): Promise<ReadResult<SelfShape>> => this.#read('/v1/agent/self'),
-    /** There are no network segments: any but `_all` is an error. */
+    /** The members of a gossip pool. There are no network segments: any but `_all` is an error. */
     members: (pool: 'lan' | 'wan' = 'lan', segment?: string, filter?: string): Promise<ReadResult<MemberShape[]>> =>
       this.#read('/v1/agent/members', { segment, filter, wan: pool === 'wan' ? 1 : undefined }),
     join: (address: string, pool: 'lan' | 'wan' = 'lan'): Promise<void> =>
@@ -244,10 +244,10 @@ export class Client {
     nameClaims: async (names: readonly string[], hasSeen = false): Promise<NameClaimsShape> =>
       (await this.#read<NameClaimsShape>('/v1/rollcall/names/claims', { name: names, seen: hasSeen ? 1 : undefined }))
         .value,
-    /** Replaces the facts that this program knows of its host, for five minutes. @throws UnexpectedAnswer 404 from an older agent */
+    /** Replaces this program's notices, for five minutes. @throws UnexpectedAnswer 404 from an older agent */
     tellNotices: (program: string, notices: readonly Notice[]): Promise<void> =>
       this.#put(`/v1/rollcall/notices/${program}`, {}, JSON.stringify(notices.map(noticeShape))),
-    /** The list that a program of this name has told last. */
+    /** The notices that the program of this name sent last. */
     notices: async (program: string): Promise<NoticeShape[]> =>
       (await this.#read<NoticeShape[]>(`/v1/rollcall/notices/${program}`, {})).value,
     /** Why the agent refused the last registration with this id; '' if it did not. */
@@ -307,11 +307,11 @@ export class Client {
     /** Turns the node's maintenance mode on or off. */
     maintain: (enable: boolean, reason?: string): Promise<void> =>
       this.#put('/v1/agent/maintenance', { enable: String(enable), reason }),
-    /** The same for one service of this agent. @throws UnexpectedAnswer 404 for an unknown id */
+    /** Turns a local service's maintenance mode on or off. @throws UnexpectedAnswer 404 for an unknown id */
     maintainService: (id: string, enable: boolean, reason?: string): Promise<void> =>
       this.#putWithId('/v1/agent/service/maintenance/', id, { enable: String(enable), reason }),
     deregisterCheck: (id: string): Promise<void> => this.#putWithId('/v1/agent/check/deregister/', id),
-    /** The only check of a service has the id `service:ID`. */
+    /** Sets a TTL check to passing. The only check of a service has the id `service:ID`. */
     pass: (checkId: string, note?: string, signal?: AbortSignal): Promise<void> =>
       this.#putWithId('/v1/agent/check/pass/', checkId, { note }, undefined, signal),
     warn: (checkId: string, note?: string): Promise<void> =>
@@ -389,11 +389,11 @@ export class Client {
     },
   }
 
-  /** The protection of the cluster: agents of ours have it. */
+  /** The protection of the cluster. Consul's agents do not have it. */
   readonly security = {
     status: async (): Promise<SecurityShape> =>
       (await this.#read<SecurityShape>('/v1/rollcall/security', {}, {})).value,
-    /** Leads the cluster to that stage, in steps that go on by themselves. */
+    /** Moves the cluster to that stage of protection, in steps that go on by themselves. */
     protect: async (target: number): Promise<void> => {
       await this.#ok({ method: 'PUT', path: '/v1/rollcall/security', body: JSON.stringify({ Target: target }) })
     },
@@ -405,7 +405,7 @@ export class Client {
     },
   }
 
-  /** The Raft servers and Autopilot, the level of the formats, and what happened. */
+  /** The Raft servers and Autopilot, the level of the formats, and the cluster's events. */
   readonly operator = {
     raftConfiguration: (options: QueryOptions = {}): Promise<ReadResult<RaftConfigurationShape>> =>
       this.#read('/v1/operator/raft/configuration', {}, options),
@@ -439,23 +439,23 @@ export class Client {
       (await this.#read<DefaultChecksShape>('/v1/rollcall/default-checks', {}, options)).value.Enabled,
     setDefaultChecks: (isOn: boolean): Promise<void> =>
       this.#put('/v1/rollcall/default-checks', { enable: String(isOn) }),
-    /** What happened in the cluster, the newest last; with an index, what came after it. */
+    /** The cluster's events, the newest last; with an index, those after it. */
     events: (
       which: Partial<Record<'service' | 'node' | 'kind' | 'since' | 'limit', string | number | undefined>> = {},
       options: QueryOptions = {},
     ): Promise<ReadResult<ClusterEventShape[]>> => this.#read('/v1/rollcall/events', which, options),
     /** The clocks of the other servers, against that of the agent. */
     clocks: async (): Promise<ClockShape[]> => (await this.#read<ClockShape[]>('/v1/rollcall/clocks')).value,
-    /** What needs attention, hosts and services, as the web page shows them. */
+    /** Problems, hosts and services, as the web page shows them. */
     status: async (options: QueryOptions = {}): Promise<ClusterStatusShape> =>
       (await this.#read<ClusterStatusShape>('/v1/rollcall/status', {}, options)).value,
-    /** Has the agent send a message to the receiver of its configuration. Returns what that answers. */
+    /** Makes the agent send a message to its configured receiver. Returns the receiver's answer. */
     testNotification: async (): Promise<{ Status: number; Answer: string }> =>
       this.#json(await this.#ok({ method: 'PUT', path: '/v1/rollcall/notify/test' })),
     /** The instances of a service, and why some of them do not answer. */
     instances: async (service: string, options: QueryOptions = {}): Promise<ServiceInstancesShape> =>
       (await this.#read<ServiceInstancesShape>('/v1/rollcall/instances', { service }, options)).value,
-    /** Services, writes and locks without these hosts; with none, without that of the agent. */
+    /** The effect of losing these hosts on services, writes and locks; by default, of losing the agent's host. */
     whatIf: async (host: readonly string[] = [], options: QueryOptions = {}): Promise<WhatIfShape> =>
       (await this.#read<WhatIfShape>('/v1/rollcall/what-if', { host }, options)).value,
     /** How the servers follow the leader. */
@@ -471,10 +471,10 @@ export class Client {
     },
     autopilot: (options: QueryOptions = {}): Promise<ReadResult<AutopilotShape>> =>
       this.#read('/v1/operator/autopilot/configuration', {}, options),
-    /** What the leader knows of the servers. */
+    /** The leader's view of the servers. */
     autopilotState: (options: QueryOptions = {}): Promise<ReadResult<AutopilotStateShape>> =>
       this.#read('/v1/operator/autopilot/state', {}, options),
-    /** @param isGlobal of all datacenters */
+    /** @param isGlobal count all datacenters */
     usage: (isGlobal = false, options: QueryOptions = {}): Promise<ReadResult<UsageShape>> =>
       this.#read('/v1/operator/usage', isGlobal ? { global: '' } : {}, options),
     /** False when `cas` is set and the configuration has changed since. */
@@ -537,7 +537,7 @@ export class Client {
 
   /** Prepared queries. */
   readonly query = {
-    /** Returns the id. */
+    /** Creates a prepared query and returns its id. */
     create: async (query: PreparedQueryRequest): Promise<string> => {
       const request = { method: 'POST', path: '/v1/query', query: {}, body: JSON.stringify(query) } as const
       return this.#json<{ ID: string }>(await this.#ok(request)).ID
@@ -576,7 +576,7 @@ export class Client {
     return { index: response.index ?? 0, value: this.#json<T>(response) }
   }
 
-  /** For keys, where 404 is a valid answer. A 404 without an index does not come from a registry. */
+  /** Reads keys, where 404 is a valid answer. A 404 without an index does not come from a registry. */
   async #readOptional<T>(
     path: string,
     query: ApiRequest['query'],
@@ -632,7 +632,7 @@ const nodeQuery = ({ near, nodeMeta }: NodeQueryOptions): NonNullable<ApiRequest
   'node-meta': nodeMeta,
 })
 
-/** Restoring a large state takes a while. */
+/** Timeout of a restore, which takes a while for a large state. */
 const restoreTimeout: Millis = 4 * 60_000
 const keyringPath = '/v1/operator/keyring'
 

@@ -6,7 +6,7 @@ import type { Millis } from '../model.ts'
 import { UnexpectedAnswer } from './request.ts'
 
 export interface FollowOptions {
-  /** Ends it. */
+  /** Stops following. */
   signal: AbortSignal
   /** Rejects when `signal` fires. */
   pause(wait: Millis): Promise<unknown>
@@ -14,7 +14,7 @@ export interface FollowOptions {
   onError(error: Error, wait: Millis): void
 }
 
-/** How long one query waits. Shorter than the usual time-out of idle connections, and short enough to notice an agent that vanished. */
+/** Wait time of one blocking query: below the usual idle timeout, and short enough to notice an agent that vanished. */
 export const pollWait: Millis = 60_000
 const retryMin: Millis = 500
 const retryMax: Millis = 30_000

@@ -8,7 +8,7 @@ import { type Client, type KvPairShape, type QueryOptions, textOf } from './clie
 export interface LockStatus {
   /** `free`: another holder fits in. */
   state: 'free' | 'taken' | 'ours'
-  /** For the next blocking query. */
+  /** The index for the next blocking query. */
   index: Index
   /** ModifyIndex of the lock key; 0 when it does not exist. */
   modifyIndex: Index

@@ -10,11 +10,10 @@ import { RenewedSession, type Timing } from './renewed-session.ts'
 import { UnexpectedAnswer, Unreachable } from './request.ts'
 
 interface LockOptions {
-  /** Prefix of the lock's keys. */
+  /** The prefix of the lock's keys. */
   prefix: string
   /** Maximum number of holders; 1 is a lock. */
   limit: number
-  /** Name of the session. */
   name: string
   /** Consecutive failures, a second apart, that are retried before the lock counts as lost. */
   retries: number
@@ -38,10 +37,10 @@ const pollWait: Millis = 15_000
 const retryDelay: Millis = 1_000
 
 /**
- * A client that waits has nothing to lose: once an agent has given it a session, it outlasts the absence of the agent, of a leader and of
- * that session.
- * @throws InvalidName; LockConflict; Unreachable or UnexpectedAnswer for the first session; UnexpectedAnswer that is a refusal; the reason
- * of `signal`. Then nothing is held
+ * Acquires the lock. Once an agent has given the client a session, the wait outlasts the absence of the agent, of a
+ * leader and of that session.
+ * @throws InvalidName; LockConflict; Unreachable or UnexpectedAnswer for the first session; UnexpectedAnswer that is a
+ * refusal; the reason of `signal`. Then nothing is held
  */
 export async function acquire(client: Client, options: LockOptions): Promise<HeldLock> {
   const { prefix, limit, name, signal, timing } = options
@@ -132,7 +131,7 @@ const pollOptions = (index: Index, signal: AbortSignal) => ({
   ...(index === 0 ? {} : { index, wait: pollWait }),
 })
 
-/** Asks again for as long as the agent, or its cluster, is away or busy. */
+/** Retries for as long as the agent, or its cluster, is away or busy. */
 async function untilAnswered<T>(options: LockOptions, ask: () => Promise<T>): Promise<T> {
   const { signal, timing, onFailure } = options
   for (;;) {

@@ -1,4 +1,4 @@
-/** The calls of `/v1/config` and `/v1/connect/intentions`. Part of `Client`, and fails like it. What they store has no effect. */
+/** The calls of `/v1/config` and `/v1/connect/intentions`, which only store. Part of `Client`, and fails like it. */
 import type { ConfigEntryShape, IntentionRequest, IntentionShape } from '../api/config-shapes.ts'
 import { expectOk, parsed } from './acl.ts'
 import { type ApiRequest, type ClientOptions, send } from './request.ts'
@@ -17,7 +17,7 @@ export class MeshClient {
     this.#options = options
   }
 
-  /** With `cas`, `write` and `delete` give false when the entry's `ModifyIndex` is another one. */
+  /** Configuration entries. With `cas`, `write` and `delete` give false when the entry's `ModifyIndex` differs. */
   readonly entry = {
     list: (kind: string): Promise<ConfigEntryShape[]> => this.#json('GET', entryPath(kind)),
     read: (kind: string, name: string): Promise<ConfigEntryShape> => this.#json('GET', entryPath(kind, name)),
@@ -28,7 +28,7 @@ export class MeshClient {
 
   readonly intention = {
     list: (): Promise<IntentionShape[]> => this.#json('GET', intentions),
-    /** Undefined when there is none. */
+    /** Undefined when there is no such intention. */
     read: async (which: IntentionName): Promise<IntentionShape | undefined> => {
       const [path, query = {}] = place(which)
       const response = await send(this.#options, { method: 'GET', path, query })

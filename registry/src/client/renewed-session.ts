@@ -6,7 +6,7 @@ import type { Client } from './client.ts'
 import { UnexpectedAnswer } from './request.ts'
 
 export interface Timing {
-  /** Monotonic. */
+  /** The monotonic clock. */
   now(): Millis
   /** Rejects when `signal` fires. */
   pause(wait: Millis, signal?: AbortSignal): Promise<unknown>

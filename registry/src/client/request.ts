@@ -23,23 +23,23 @@ export interface FetchResponse {
   status: number
   headers: { get(name: string): string | null }
   text(): Promise<string>
-  /** For endless responses, such as the log. */
+  /** The body as a stream, for endless responses such as the log. */
   readonly body?: AsyncIterable<Uint8Array> | null
 }
 
 export interface ClientOptions {
-  /** Without a path: `http://127.0.0.1:8500`. */
+  /** The agent's URL without a path: `http://127.0.0.1:8500`. */
   base: string
   fetch: Fetch
-  /** Sent as X-Consul-Token. A function is asked before every request, for a token that changes; '' sends none. */
+  /** The X-Consul-Token; '' sends none. A function, for a token that changes, is called before every request. */
   token?: string | (() => string)
-  /** Sent with every request. */
+  /** Headers that are sent with every request. */
   headers?: Readonly<Record<string, string>>
-  /** Default for requests that name no datacenter. */
+  /** The datacenter of requests that name none. */
   datacenter?: string
   /** Whether reads that name no consistency mode may be stale. */
   stale?: boolean
-  /** Time-out of a request. Blocking queries may take their wait, the sixteenth that agents add, and this. */
+  /** Timeout of a request. Blocking queries may take their wait, the sixteenth that agents add, and this time. */
   timeout?: Millis
   /**
    * Returns a signal that fires after this time: `AbortSignal.timeout` in a process. Without it nothing times out. Applications
@@ -79,12 +79,12 @@ export class InvalidName extends UnexpectedAnswer {
 
 export interface ApiRequest {
   method: 'GET' | 'PUT' | 'POST' | 'DELETE'
-  /** Starts with `/v1/` and is escaped. */
+  /** The escaped path; starts with `/v1/`. */
   path: string
   /** Parameters; a list repeats its parameter. */
   query?: Record<string, string | number | boolean | readonly string[] | undefined>
   body?: Body
-  /** Added to the client's time-out, for blocking queries. */
+  /** Time added to the client's timeout, for blocking queries. */
   extraTimeout?: Millis
   /** Cancels the request; the promise rejects with the signal's reason. */
   signal?: AbortSignal
@@ -94,7 +94,7 @@ export interface ApiResponse {
   status: number
   /** X-Consul-Index; undefined where the endpoint has none. */
   index: number | undefined
-  /** The same as text: the index of user events has 64 bits. */
+  /** X-Consul-Index as text: the index of user events has 64 bits. */
   exactIndex: string | undefined
   /** X-Consul-ContentHash, for `?hash=`. */
   hash: string | undefined

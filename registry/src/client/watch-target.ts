@@ -9,7 +9,7 @@ export interface WatchTarget {
   type: string
   path: string
   query: Record<string, string | boolean | readonly string[] | undefined>
-  /** What tells one state from the next: X-Consul-Index, the last event, or the content hash. */
+  /** The value that marks a change: X-Consul-Index, the last event, or the content hash. */
   changeMarker: 'index' | 'event' | 'hash'
   /** @param answer undefined for a 404 */
   valueOf(answer: unknown): unknown
@@ -18,7 +18,7 @@ export interface WatchTarget {
 export type WatchParameters = Readonly<Record<string, unknown>>
 
 interface WatchType {
-  /** All parameters that it accepts. */
+  /** All parameters that this type of watch accepts. */
   parameterNames: readonly string[]
   target(
     read: ParameterReader,
@@ -150,7 +150,7 @@ function parameterReader(given: WatchParameters): ParameterReader {
 /** Consul's watches include the session in each pair; '' when there is none. */
 const pair = (given: object) => ({ Session: '', ...given })
 
-/** They also include the whole definition of a check, of which the catalog has little. */
+/** Consul's watches also include the whole definition of a check, of which the catalog has little. */
 const check = (given: { Definition?: object } & object) => ({
   ...given,
   Definition: {

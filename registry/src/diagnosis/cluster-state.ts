@@ -45,10 +45,10 @@ export interface ClusterSurface
 
 export interface InstanceState {
   service: Service
-  /** Its own; those of the host count, too. */
+  /** The instance's own checks; those of the host count, too. */
   checks: readonly Check[]
   health: Health
-  /** Of DNS, by these checks and those of the host. */
+  /** DNS leaves the instance out, because of its checks or the host's. */
   isLeftOut: boolean
 }
 
@@ -58,17 +58,17 @@ export interface HostState {
   role: 'leader' | 'server' | 'agent' | 'external'
   /** The version of Rollcall; '' when it is not known. */
   build: string
-  /** The host of the agent that tells. */
+  /** This is the host of the reporting agent. */
   isOwn: boolean
   isSilent: boolean
-  /** Why its agent, which runs, cannot write to the catalog. */
+  /** Why the host's running agent cannot write to the catalog. */
   syncFault?: ReturnType<typeof syncFaultOf>
-  /** Of the host, not of its instances. */
+  /** The checks of the host itself, not of its instances. */
   checks: readonly Check[]
   health: Health
-  /** Without the agent itself, which servers register as the service `consul`. */
+  /** The host's instances, without the service `consul`, under which servers register themselves. */
   instances: readonly InstanceState[]
-  /** Facts that its parts know. None while it is silent: they may be over. */
+  /** The notices of the host's components. None while it is silent: they may be outdated. */
   notices: readonly Notice[]
 }
 
@@ -76,29 +76,29 @@ export interface HostState {
 export interface ServiceCounts {
   instances: number
   answering: number
-  /** Of those that count as answering, the ones that no check vouches for. */
+  /** How many of the answering instances no check vouches for. */
   unchecked: number
 }
 
 interface ServerCounts {
   voters: number
-  /** Voters that gossip hears. */
+  /** The number of voters that gossip hears. */
   answering: number
-  /** How many of them may be lost before nothing can be written. */
+  /** How many voters may be lost before nothing can be written. */
   spare: number
   /** Names of the voters that gossip does not hear, or their addresses. */
   away: string[]
 }
 
 export interface ClusterState {
-  /** In the order of `byName`. */
+  /** The hosts in the order of `byName`. */
   hosts: readonly HostState[]
   services: ReadonlyMap<ServiceName, ServiceCounts>
   servers: ServerCounts
   hasLeader: boolean
   /** Set while this agent reaches no other one, and none has given a reason. */
   isolation: Isolation | undefined
-  /** Of this agent now. The catalog has a former one until there is a leader. */
+  /** This agent's current address. The catalog may have a former one until there is a leader. */
   ownAddress: string
   naming: Naming
   /** The cluster is protected, but for requests without a token. */
@@ -115,7 +115,7 @@ export function clusterState(surface: ClusterSurface, hidesOutput = false): Clus
 }
 
 /**
- * The same in steps of one host each, so that thousands of instances hold up no other request.
+ * `clusterState` in steps of one host each, so that thousands of instances hold up no other request.
  * @param catalog that does not change meanwhile
  */
 export function* clusterStateSteps(
@@ -196,7 +196,7 @@ const collator = new Intl.Collator('en', { numeric: true })
 /** `host2` comes before `host10`. */
 export const byName = (one: string, other: string) => collator.compare(one, other)
 
-/** By the names of their services, then by port. */
+/** Sorts instances by the names of their services, then by port. */
 export const byService = ({ service: one }: InstanceState, { service: other }: InstanceState) =>
   byName(one.name, other.name) || one.port - other.port
 
@@ -205,7 +205,7 @@ interface HostReader {
   onlyPassing: boolean
   hidesOutput: boolean
   hasLeader: boolean
-  /** The first one of each service: names that differ in case alone are one for DNS and the API. */
+  /** The first spelling of each service: names that differ in case alone are one for DNS and the API. */
   spellings: Map<string, ServiceName>
 }
 
@@ -264,12 +264,12 @@ const withoutOutput = (check: Check): Check =>
     ? check
     : { ...check, output: '' }
 
-/** As `AgentSurface.leader` and `peers` have it. */
+/** A member's address as `AgentSurface.leader` and `peers` have it. */
 const rpcAddress = ({ address, tags }: Member) => addressText({ host: address.host, port: Number(tags.port) })
 
 /**
- * Members by that address. A server that came back under another name is two members for up to three days: the live one counts, not the
- * name that it had.
+ * Members by RPC address. A server that came back under another name is two members for up to three days: the live one
+ * counts, not the name that it had.
  */
 export function membersByRpcAddress(members: readonly Member[]): ReadonlyMap<string, Member> {
   const found = new Map<string, Member>()
@@ -282,7 +282,7 @@ export function membersByRpcAddress(members: readonly Member[]): ReadonlyMap<str
 
 const hasAgent = (checks: readonly Check[]) => checks.some(({ id }) => id === serfHealthId)
 
-/** Of a host that is no member. After a start, gossip knows only those that have answered, until a leader adds the others. */
+/** The role of a non-member. After a start, gossip knows only hosts that answered, until a leader adds the rest. */
 function formerRole({ catalog, hasLeader }: HostReader, node: Node): HostState['role'] {
   const { services = [], checks = [] } = catalog.node(node.name).value ?? {}
   if (hasLeader || !hasAgent(checks)) return 'external'
@@ -320,7 +320,7 @@ export function serverCounts(surface: ClusterSurface, catalog: Pick<CatalogReads
   return { voters: voters.length, answering, spare: answering - majority(voters.length), away: away.sort(byName) }
 }
 
-/** For a server that has not answered since this agent started, or that has another address by now. */
+/** The catalog's name for a server that has not answered since this agent started, or has another address by now. */
 export function serverNameAt(catalog: Pick<CatalogReads, 'nodes' | 'node'>, address: string): string | undefined {
   const isThere = ({ name, address: host }: Node) =>
     address.includes(host) &&
@@ -339,7 +339,7 @@ export class ChangeTimes {
     this.#events = view.clusterEvents().value
   }
 
-  /** Wall clock. */
+  /** When the host was lost; wall clock. */
   hostLost({ name }: Node): number | undefined {
     return this.#all.get(keyOf(name, ''))
   }
@@ -348,13 +348,13 @@ export class ChangeTimes {
     return this.#all.get(keyOf(node, id))
   }
 
-  /** Of a check that waits for a container's start, which is no event: when its instance was registered, or it last turned. */
+  /** Since when a check waits for a container's start. That is no event, so: its registration or its last change. */
   startBegan(check: Check): number {
     const registered = this.#all.get(keyOf(check.node, registration(check.serviceId)))
     return Math.max(registered ?? Number.NEGATIVE_INFINITY, this.checkTurned(check) ?? Number.NEGATIVE_INFINITY)
   }
 
-  /** Read only when something is wrong. */
+  /** The events are read only when something is wrong. */
   get #all(): ReadonlyMap<string, number> {
     if (this.#times !== undefined) return this.#times
     this.#times = new Map()

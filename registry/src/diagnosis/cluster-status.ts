@@ -1,5 +1,5 @@
 /**
- * What the overview says, as data: whether all is well, what needs attention, hosts, services with their instances, and what happened.
+ * The overview as data: whether all is well, what needs attention, hosts, services with their instances, and what happened.
  * Words and order are those of the web page. Made from what this agent knows, so it also answers without a leader.
  */
 import type { ClusterProblemShape, ClusterStatusShape, ServiceStatusShape, StatusWord } from '../api/shapes.ts'
@@ -29,7 +29,7 @@ import { allProblems } from './problems/problems.ts'
 
 const eventsMax = 8
 
-/** In steps that leave time for other requests in between: all but the last one give undefined. */
+/** Builds the status in steps that leave time for other requests; all but the last step give undefined. */
 export function* clusterStatusSteps(
   surface: ClusterSurface,
   facts: OwnFacts,
@@ -75,7 +75,7 @@ function describe(
   }
 }
 
-/** As the overview begins. */
+/** The first sentences of the overview. */
 function wordsOf(
   surface: ClusterSurface,
   state: ClusterState,
@@ -156,7 +156,7 @@ function* serviceShapes({ hosts, services }: ClusterState): Generator<undefined,
   return [...shapes.values()].sort((one, other) => byName(one.Name, other.Name))
 }
 
-/** As Consul counts: an instance in maintenance is critical. */
+/** The status as Consul counts it: an instance in maintenance is critical. */
 function instanceStatus({ isSilent, checks }: HostState, instance: InstanceState): StatusWord {
   if (isSilent) return 'critical'
   return instance.health.tone === 'good' ? 'passing' : (worstStatus([...checks, ...instance.checks]) as StatusWord)

@@ -2,14 +2,14 @@
 import type { Instance, ServiceName } from '../model.ts'
 import { containerPortService, portLabels } from '../port-names.ts'
 
-/** What resolvers accept as a part of a host name. */
+/** A label that resolvers accept in a host name. */
 const label = /^[a-z0-9_-]{1,63}$/i
 const tagsMax = 6
 
 /** Whether containers can ask for a service of this name. A dot would separate a tag from a name. */
 export const hasDnsName = (name: ServiceName) => label.test(name)
 
-/** Of all instances, of those with one tag, and for their ports; [] when the service's name cannot be a part of a name. */
+/** The names for all instances, for each tag and for ports; [] if the service's name is no valid label. */
 export function dnsNames(name: ServiceName, instances: readonly Instance[], domain: string): string[] {
   if (!hasDnsName(name)) return []
   const whole = `${name}.service.${domain}`
@@ -31,7 +31,7 @@ function portNames(whole: string, instances: Instances): string[] {
   return [...new Set(ports.map((port) => `${portLabels(port)}.${whole}`))].slice(0, tagsMax)
 }
 
-/** For a name whose port no instance has: the service of a container's port with that number, or the names that this service has. */
+/** Alternatives to a name whose port no instance has: the service of that container port, or this service's names. */
 export function namesInsteadOfPort(
   { service, tag, domain }: Record<'service' | 'tag' | 'domain', string>,
   instances: Instances,
@@ -43,5 +43,5 @@ export function namesInsteadOfPort(
   return [whole, ...portNames(whole, instances)]
 }
 
-/** Says why a container has no name, on a host of `scripts/join.sh`. */
+/** The command that says why a container has no name, on a host of `scripts/join.sh`. */
 export const explainCommand = 'registrator explain CONTAINER'

@@ -9,10 +9,10 @@ import { instanceName } from './instance-names.ts'
 import { hostLink, keyAddress, policyLink, roleLink, serviceLink, tokenAddress } from './links.ts'
 import { link, type Phrase, time } from './phrase.ts'
 
-/** A token, by its accessor. */
+/** Names a token, given its accessor. */
 export type TokenLink = (accessor: string) => Phrase
 
-/** The beginning of its accessor tells it apart. */
+/** Names a token by the beginning of its accessor. */
 export const shortToken: TokenLink = (accessor) => `token ${accessor.slice(0, 8)}`
 
 /** `web on host2 left DNS — its container is being stopped` @param about is not named, since the reader knows it */
@@ -27,10 +27,10 @@ export function eventSentence(event: ClusterEvent, tokenLink = shortToken, about
   return [sentence, details.length > 0 && [' ', { span: 'aside', text: ['— ', joined(details)] }]]
 }
 
-/** Undefined for what is neither good nor bad. */
+/** Undefined for events that are neither good nor bad. */
 export const eventTone = (event: ClusterEvent): Tone | undefined => storyOf(event).tone
 
-/** What comes after the subject of the sentence. */
+/** The part of the sentence after its subject. */
 interface Story {
   tone: Tone | undefined
   words: readonly [string, ...Phrase[]]
@@ -99,7 +99,7 @@ function storyOf(event: ClusterEvent): Story {
   }
 }
 
-/** `policy ops-read`; of a token without a description, its accessor. */
+/** `policy ops-read`; a token without a description is named by its accessor. */
 function aclWords({ kind, acl, aclName }: ClusterEvent): Story['words'] {
   const name = aclName === '' ? acl : aclName
   if (kind.startsWith('method-')) return [`auth method ${name}`]
@@ -113,7 +113,7 @@ export const isCrash = ({ cause }: ClusterEvent) => /exited with code (?!(?:0|13
 /** An agent of a newer build may have written `disk-full`. */
 const unknownWords = (kind: string) => `reported "${kind.replaceAll('-', ' ')}"`
 
-/** Of a container with a HEALTHCHECK. Events that say it waits are from below level 7. */
+/** Whether a container with a HEALTHCHECK is starting. Such events are written only below level 7. */
 export const isStart = ({ cause }: ClusterEvent) => cause === startingOutput || cause === startedCause
 
 function checkStory(event: ClusterEvent): Story {
@@ -144,7 +144,7 @@ function detailsOf(event: ClusterEvent, tokenLink: TokenLink): Phrase[] {
   const { kind, count, since, key, by } = event
   const cause = causeOf(event)
   const why = by === '' ? cause : [cause, cause !== '' && ', ', 'by ', tokenLink(by)]
-  // Not repetitions, but how many there were at once.
+  // Here `count` is the number of skipped events, not of repetitions.
   if (kind === 'events-skipped') return [`${count.toLocaleString('en-US')} are not in it`]
   if (count === 1 || (kind === 'lock-lost' && key === '')) return why === '' ? [] : [why]
   const repetitions = [repetitionWords(kind, count.toLocaleString('en-US')), ' since ', time(since)]
@@ -152,7 +152,7 @@ function detailsOf(event: ClusterEvent, tokenLink: TokenLink): Phrase[] {
   return [why, repetitions]
 }
 
-/** For what agents write on their own. */
+/** Words for the causes that agents write themselves. */
 const ownWords: ReadonlyMap<string, string> = new Map([
   [drainingOutput, 'its container is being stopped'],
   [startingOutput, ''],
@@ -161,7 +161,7 @@ const ownWords: ReadonlyMap<string, string> = new Map([
   ['Agent not live or unreachable', 'it answers no other agent'],
 ])
 
-/** With the instance that it is about: a host may have several of a service. */
+/** The cause, with the instance that it is about: a host may have several of a service. */
 function causeOf({ cause, service, instance }: ClusterEvent): string {
   const words = ownWords.get(cause) ?? maintenanceReason({ notes: causeInWords(shownCause(cause)) })
   const name = instanceName(instance)

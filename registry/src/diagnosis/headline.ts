@@ -42,11 +42,11 @@ export function serviceHeadline(name: string, counts: ServiceCounts & { starting
 interface UnfoundedWords {
   headline: string
   summary: string
-  /** Servers that the cluster waits for; 0 or less: it does not say how many it needs. */
+  /** How many servers the cluster waits for; 0 or less if it does not say how many it needs. */
   missing: number
 }
 
-/** While this agent belongs to no cluster. */
+/** The headline while this agent belongs to no cluster. */
 export function unfoundedWords({ hosts }: ClusterState, surface: ClusterSurface): UnfoundedWords {
   const servers = hosts.filter(({ role }) => role === 'server')
   const expected = Math.max(0, ...surface.members('lan').map(({ tags }) => Number(tags.expect) || 0))
@@ -66,7 +66,7 @@ export function unfoundedWords({ hosts }: ClusterState, surface: ClusterSurface)
   }
 }
 
-/** In place of services or hosts of which the reader may see none: there may well be some. */
+/** Shown instead of services or hosts of which the reader may see none, although some may exist. */
 export const nothingToSeeWords = {
   headline: 'You may see no service here',
   summary: phrase`It takes a token with rules about hosts and services: ${code('node_prefix')} and ${code('service_prefix')}.`,

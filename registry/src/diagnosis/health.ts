@@ -20,12 +20,12 @@ export interface Health {
 }
 
 const passing: Health = { tone: 'good', word: 'passing', cause: undefined }
-/** Of a host that gossip does not hear, and of everything on it. */
+/** The health of a host that gossip does not hear, and of everything on it. */
 export const silent = { tone: 'bad', word: 'host silent' } as const
 
 /** @param checks the instance's own and those of its node, or those of a node */
 export function healthOf(checks: readonly Check[]): Health {
-  // Of nearly all, which counts with thousands of instances.
+  // Fast path for the usual case, which matters with thousands of instances.
   if (checks.every(({ status }) => status === 'passing')) return passing
   const unheard = checks.find(({ id, status }) => id === serfHealthId && status === 'critical')
   if (unheard !== undefined) return { ...silent, cause: unheard }
@@ -33,7 +33,7 @@ export function healthOf(checks: readonly Check[]): Health {
   if (maintenance !== undefined) return { tone: 'warn', word: 'in maintenance', cause: maintenance }
   const stopping = checks.find(({ status, output }) => status === 'critical' && output === drainingOutput)
   if (stopping !== undefined) return { tone: 'warn', word: 'stopping', cause: stopping }
-  // Its other checks cannot pass yet. A failure of its host is one all the same.
+  // A starting instance's other checks cannot pass yet. A failure of its host still counts.
   const starting = checks.find(isStarting)
   const isHostWell = checks.every(({ serviceId, status }) => serviceId !== '' || status !== 'critical')
   if (starting !== undefined && isHostWell) return { tone: 'warn', word: 'starting', cause: starting }
@@ -45,10 +45,10 @@ export function healthOf(checks: readonly Check[]): Health {
   }
 }
 
-/** Within a sentence, where a name of several words would read as a part of it. */
+/** A check's name within a sentence, where a name of several words needs quotes. */
 export const quotedCheck = ({ name, id }: Pick<Check, 'name' | 'id'>): string => `"${name || id}"`
 
-/** In DNS, but nothing shows that its program answers. */
+/** The health of an instance that is in DNS, although nothing shows that its program answers. */
 export const unchecked: Health = { tone: 'good', word: 'runs, not checked', cause: undefined }
 
 /** @param instance with its own checks and those of its node */
@@ -67,7 +67,7 @@ export const startingCount = (instances: readonly Instance[]): number =>
 /** Checks of the host and the registrator's heartbeat say nothing about the program of an instance. */
 const vouches = (check: Check) => check.serviceId !== '' && !isHeartbeat(check) && check.output !== notAnsweredYetOutput
 
-/** With this check the registrator shows for each of its services that it works (`registrator -ttl`). */
+/** Whether this is the check by which the registrator shows, for each service, that it works (`registrator -ttl`). */
 export const isHeartbeat = ({ id, serviceId }: Pick<Check, 'id' | 'serviceId'>) =>
   id === `service:${serviceId}:heartbeat`
 
@@ -77,7 +77,7 @@ export function registratorFault(instances: readonly { checks: readonly Check[] 
   return checks.find(isUnconfirmed) ?? checks.find((check) => check.status === 'critical' && isHeartbeat(check))
 }
 
-/** Why an operator began it; '' where no reason was given, for which the API, as Consul's, writes a sentence of its own. */
+/** The operator's reason for maintenance; '' without one, where the API, like Consul's, writes a default sentence. */
 export function maintenanceReason({ notes }: Pick<Check, 'notes'>): string {
   return /no reason was provided\. This is a default message\.$/.test(notes) ? '' : notes
 }

@@ -1,6 +1,6 @@
 /**
- * Instances by what gossip knows of their hosts. While there is no leader, nobody writes into the catalog that a host was lost: its
- * instances pass there, and DNS goes on answering with them.
+ * Instances judged by gossip's view of their hosts. While there is no leader, nobody writes into the catalog that a
+ * host was lost: its instances pass there, and DNS goes on answering with them.
  */
 
 import { type Instance, serfHealthId } from '../model.ts'
@@ -21,7 +21,7 @@ export function heardInstances(instances: readonly Instance[], surface: ClusterS
   })
 }
 
-/** @param lost still in DNS */
+/** @param lost instances of lost hosts that are still in DNS */
 export function lostSentence(lost: readonly Instance[]): string {
   const hosts = [...new Set(lost.map(({ node }) => node.name))]
   const [verb, whose] = hosts.length === 1 ? ['has', 'Its'] : ['have', 'Their']

@@ -1,4 +1,4 @@
-/** What an agent knows of the servers by itself, for answers that do not wait for a leader. */
+/** The servers as an agent knows them by itself, for answers that do not wait for a leader. */
 import type { KnownServersShape } from '../api/shapes.ts'
 import { rfc3339Time } from '../go-time.ts'
 import type { Member } from '../model.ts'
@@ -23,7 +23,7 @@ function leaderShape(surface: ClusterSurface, members: ReadonlyMap<string, Membe
   return { Node: name, Address: address, Term: surface.snapshots.term, Since: electionTime(surface, name) }
 }
 
-/** Of the latest election; '' when another server won that, or the log of events does not go back so far. */
+/** The time of the latest election; '' if another server won it, or the log of events does not go back that far. */
 function electionTime({ view }: ClusterSurface, leader: string): string {
   for (const { kind, node, at } of view.clusterEvents().value) {
     if (kind === 'leader-elected') return folded(node) === folded(leader) ? rfc3339Time(at) : ''

@@ -1,11 +1,11 @@
-/** When instances began to be as they are: registered, or with another health, as far as the log of events goes back. */
+/** When each instance was registered or last changed its health, as far as the log of events goes back. */
 import type { ClusterEventKind, Instance } from '../model.ts'
 import { folded } from '../store/table.ts'
 import type { EventReads } from '../store/view.ts'
 
 const keyOf = (node: string, instance: string) => `${folded(node)}\0${instance}`
 
-/** They leave the health of instances as it is. */
+/** Kinds of events that do not change the health of instances. */
 const irrelevant: ReadonlySet<ClusterEventKind> = new Set([
   'service-changed',
   'leader-elected',
@@ -16,7 +16,7 @@ const irrelevant: ReadonlySet<ClusterEventKind> = new Set([
 ])
 
 export class LastChanges {
-  /** Of instances, and of hosts under ''. */
+  /** The last change by node and instance; the instance is '' for the node itself. */
   readonly #times = new Map<string, number>()
 
   constructor(view: EventReads) {
@@ -27,7 +27,7 @@ export class LastChanges {
     }
   }
 
-  /** Wall clock. */
+  /** When the instance last changed; wall clock. */
   of({ node, service }: Pick<Instance, 'node' | 'service'>): number | undefined {
     if (this.#times.size === 0) return undefined
     const own = this.#times.get(keyOf(node.name, service.id))

@@ -22,7 +22,7 @@ export const sessionAddress = (id: string) => named('sessions', id)
 export const tokenAddress = (accessor: string) => named('tokens', accessor)
 export const policyAddress = (name: string) => named('policies', name)
 const roleAddress = (name: string) => named('roles', name)
-/** A key, or a folder of keys if it ends in `/`; '' for all. */
+/** The address of a key, or of a folder if the key ends in `/`; '' for all keys. */
 export const keyAddress = (key: string) => address('keys', { key })
 
 export const serviceLink = (name: string): Link => link(serviceAddress(name), name)

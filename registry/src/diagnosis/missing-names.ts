@@ -17,17 +17,17 @@ export interface MissingName {
   name: string
   /** The service, the host or the prepared query in the name. */
   wanted: string
-  /** As `Absence` of `dns/name-absence.ts` has it; `health`: there are instances, and all are left out. */
+  /** The missing part, as in `Absence` of `dns/name-absence.ts`; `health`: all instances are left out. */
   lacking: string
-  /** At least. */
+  /** A lower bound of how often the name was asked for. */
   times: number
   since: Millis
   hosts: NodeName[]
-  /** For minutes, and still. */
+  /** The name has been asked for over minutes, and still is. */
   isPersistent: boolean
   /** `Asked at least 100 times since 14:02:11, by 172.17.0.5 on host1.` */
   asked: Phrase
-  /** Sentences. Comparing names costs time, so they are made when they are needed. */
+  /** Explains the absence in sentences. Lazy, since comparing names costs time. */
   why: () => string
 }
 
@@ -40,7 +40,7 @@ interface PlacedInstance extends InstanceState {
   host: HostState
 }
 
-/** The persistent ones first, then the frequent ones. */
+/** The missing names: the persistent ones first, then the frequent ones. */
 export function missingNames(state: ClusterState): MissingName[] {
   const askings = state.hosts
     .flatMap(({ node, notices }) => notices.map((notice): Asking => ({ host: node.name, notice })))
@@ -60,10 +60,10 @@ export function missingNames(state: ClusterState): MissingName[] {
 
 const listedMax = 50
 
-/** As the page and `registry dns` list them. */
+/** The missing names as the page and `registry dns` list them. */
 export const listedMissingNames = (state: ClusterState): MissingName[] => missingNames(state).slice(0, listedMax)
 
-/** Undefined: it exists by now, and the hosts have not told that yet. @param instances of the service in the name */
+/** Undefined if the name exists by now, so the notice is outdated. @param instances of the service in the name */
 function missingName(
   askings: readonly Asking[],
   instances: readonly PlacedInstance[],
@@ -148,6 +148,6 @@ function reason(
   }
 }
 
-/** With a space before it; '' without names. */
+/** Lists the names, after a space; '' without names. */
 export const thereAre = (names: readonly string[]): string =>
   names.length === 0 ? '' : ` There ${names.length === 1 ? 'is' : 'are'} ${names.join(', ')}.`

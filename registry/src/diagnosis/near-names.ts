@@ -1,9 +1,9 @@
-/** Names that somebody may have meant. */
+/** Suggestions for a name that was not found. */
 import { nearestWord } from '../nearest-word.ts'
 
 const nearMax = 5
 
-/** The one that was probably mistyped, then those that contain the name or are in it. */
+/** The name that was probably mistyped, then those that contain `name` or are contained in it. */
 export function nearNames(name: string, all: readonly string[]): string[] {
   const wanted = name.toLowerCase()
   const nearest = nearestWord(wanted, all)

@@ -1,4 +1,4 @@
-/** What a check said, within a sentence. Terminals get colours and moves of the cursor with it; these are left out, like secrets in URLs. */
+/** A check's output within a sentence, without terminal escape sequences and without secrets in URLs. */
 import { shownText } from '../words/secrets.ts'
 
 const escapeCharacter = String.fromCharCode(27)
@@ -13,7 +13,7 @@ export const plainOutput = (output: string) =>
 
 const lineMax = 160
 
-/** Its beginning, for a sentence. */
+/** The beginning of the output, for a sentence. */
 export function outputLine(output: string): string {
   const line = plainOutput(output.slice(0, 8 * lineMax)).replaceAll(/\s+/g, ' ')
   return line.length > lineMax ? `${[...line].slice(0, lineMax).join('')}…` : line

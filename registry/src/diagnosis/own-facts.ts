@@ -4,17 +4,17 @@ import type { Millis } from '../model.ts'
 
 export interface OwnFacts {
   clock: Clock
-  /** Those that this agent shows to others; absent: none. */
+  /** The certificates that this agent presents; absent if it has none. */
   certificates?: () => PresentedCertificate[]
-  /** Where its data is; undefined while it is not known. */
+  /** The space on the disk of the data directory; undefined while it is unknown. */
   disk?: () => DiskSpace | undefined
-  /** Undefined: it makes none. */
+  /** The state of backups; undefined if this agent makes none. */
   backup?: () => BackupState | undefined
-  /** Messages about problems that do not get to their receiver; undefined while they do. */
+  /** Since when and why notifications fail to reach their receiver; undefined while they arrive. */
   undelivered?: () => { since: Millis; reason: string } | undefined
 }
 
-/** In bytes. */
+/** Disk space in bytes. */
 export interface DiskSpace {
   free: number
   size: number
@@ -22,13 +22,13 @@ export interface DiskSpace {
 
 export interface BackupState {
   every: Millis
-  /** When the last good one was made, by the wall clock, as `since`. */
+  /** When the last good backup was made; wall clock. */
   last: Millis | undefined
-  /** Since when this agent has been to make them. */
+  /** Since when this agent is responsible for backups; wall clock. */
   since: Millis
   /** Why the last attempt failed. */
   error: string | undefined
-  /** An older one that cannot be deleted. */
+  /** An older backup that cannot be deleted. */
   undeleted?: UndeletedFile | undefined
 }
 
@@ -38,9 +38,9 @@ export interface UndeletedFile {
 }
 
 export interface PresentedCertificate {
-  /** Undefined: the cluster has issued it, and renews it. */
+  /** The certificate's file; undefined if the cluster has issued it, and renews it. */
   file: string | undefined
-  /** Wall clock. */
+  /** The start of validity; wall clock. */
   notBefore: Millis
   notAfter: Millis
 }

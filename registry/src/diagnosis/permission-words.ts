@@ -2,7 +2,7 @@
 import type { Access, Need, Resource } from '../acl/access.ts'
 import { isNameless, type Rule } from '../acl/rules.ts'
 
-/** Of resources with names: one, all, and those whose names begin alike. */
+/** Words for resources with names: for one, for all, and for those with a prefix. */
 const named: Readonly<Record<Exclude<Resource, keyof typeof nameless>, readonly [string, string, string]>> = {
   agent: ['the agent', 'all agents', 'agents'],
   event: ['the event', 'all events that users fire', 'events'],
@@ -30,7 +30,7 @@ export function subjectWords({ resource, name, isPrefix }: Pick<Rule, 'resource'
 
 const verbs: Readonly<Record<Access, string>> = { read: 'read', list: 'list', write: 'change' }
 
-/** A name is there for all that begin with it; '' for all. */
+/** Whether the name is a prefix that stands for many; '' for all. */
 const isAboutMany = ({ access, name }: Need) => access === 'list' || name === ''
 
 /** `change the key app/a` */

@@ -12,7 +12,7 @@ export type Span = Moment | Link | { span: 'code' | 'aside'; text: Phrase }
 
 export interface Link {
   span: 'link'
-  /** Of a page, relative to the root of the web page (`links.ts`). */
+  /** The address of a page, relative to the root of the web page (`links.ts`). */
   address: string
   text: string
 }
@@ -45,7 +45,7 @@ export const code = (text: string): Span => ({ span: 'code', text })
 
 const prepositions: Readonly<Record<MomentStyle, string>> = { time: '', clock: '', ago: 'at ', since: 'since ' }
 
-/** For readers who do not know what time it is now: `since 2026-01-31 03:12:07 UTC`. */
+/** An absolute time, for readers who do not know the current one: `since 2026-01-31 03:12:07 UTC`. */
 export function momentText({ at, style }: Moment): string {
   return `${prepositions[style]}${rfc3339Time(at).replace('T', ' ').replace('Z', ' UTC')}`
 }

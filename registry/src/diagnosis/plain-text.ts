@@ -9,7 +9,7 @@ export function plainText(text: Phrase, now?: Millis): string {
   return rendered(text, now === undefined ? momentText : (moment) => momentAge(moment, now))
 }
 
-/** Without its moments: a message has its own time, and a phone little room. */
+/** The title without its moments: a message has its own time, and a phone little room. */
 export function plainTitle(title: Phrase): string {
   return rendered(title, () => '').trim()
 }

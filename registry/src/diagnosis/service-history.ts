@@ -15,13 +15,13 @@ import { isCrash, isStart } from './event-sentence.ts'
 /** `partly`: some instances failed, or one did on and off. `absent`: none ran, or they were starting, stopping or in maintenance. */
 export type Condition = 'answered' | 'partly' | 'failed' | 'absent' | 'unknown'
 
-/** It lasts until the next one. Wall clock; the first is from -Infinity, and Infinity means "now, since an unknown time". */
+/** A period lasts until the next one. Wall clock; the first is from -Infinity, Infinity means "now, since an unknown time". */
 export interface Period {
   from: Millis
   condition: Condition
 }
 
-/** Of one subject: a check, or the registration of an instance. */
+/** A change of one subject: a check, or the registration of an instance. */
 interface Change {
   at: Millis
   /** A status of checks, or `absent`, `starting`, `draining`, `maintenance`. */
@@ -32,19 +32,19 @@ interface Change {
   repetitions?: Period | undefined
   /** The instance is new, and so are its checks. */
   isNew?: boolean
-  /** Until then the container waited for its first health check. */
+  /** Before this change, the container waited for its first health check. */
   endsStart?: boolean
 }
 
 /** A new check is critical without an event until its first result, which may take this long. */
 const firstResultWithin: Millis = 300_000
-/** A failure that begins this soon after the registration, and does not last, was the start of the program. */
+/** A short failure that begins within this time after the registration counts as the program's start. */
 const startWithin: Millis = 60_000
 
 export class ServiceHistories {
-  /** From when on the log has all events; undefined while it is empty. */
+  /** The time from which the log has all events; undefined while it is empty. */
   readonly since: Millis | undefined
-  /** The oldest first, as all lists here. */
+  /** The events, the oldest first, as in all lists here. */
   readonly #events: ClusterEvent[]
   readonly #byService: Map<string, ClusterEvent[]>
   readonly #byHost: Map<string, ClusterEvent[]>
@@ -72,7 +72,7 @@ export class ServiceHistories {
     this.#unnamed = [period(-Infinity, 'unknown'), period(Math.max(-Infinity, ...departures), 'absent')]
   }
 
-  /** The last period is the present. @param instances all that it has now */
+  /** The history of a service; the last period is the present. @param instances all that it has now */
   of(name: string, instances: readonly Instance[]): Period[] {
     const told = Map.groupBy(this.#byService.get(folded(name)) ?? [], ({ node, instance }) => keyOf(node, instance))
     const present = new Map(instances.map((each) => [keyOf(each.node.name, each.service.id), each]))
@@ -106,14 +106,14 @@ export class ServiceHistories {
   #presence(events: readonly ClusterEvent[], present: Instance | undefined): Period[] {
     const changes = events.flatMap((event) => presenceChange(event) ?? [])
     const [first] = changes
-    // Its registration is older than the log, unless it was skipped.
+    // The instance's registration is older than the log, unless it was skipped.
     const wasThere = first?.notAfter === 'absent' && !this.#skipped.some(({ since }) => since <= first.at)
     const before = wasThere ? 'passing' : first?.repetitions === undefined ? 'absent' : 'unknown'
     const status = present === undefined ? 'absent' : 'passing'
     return this.#periods(before, changes, { status, index: present?.service.createIndex ?? Infinity })
   }
 
-  /** Of the checks of an instance or a host. @param present undefined: they are not known, as the instance is gone */
+  /** The periods of an instance's or a host's checks. @param present undefined if unknown, as the instance is gone */
   #health(events: readonly ClusterEvent[], present: readonly Check[] | undefined): Period[] {
     const checks = new Map(present?.map((check) => [isMaintenance(check.id) ? maintenance : check.id, check]))
     const bySubject = Map.groupBy(events, subjectOf)
@@ -133,7 +133,7 @@ export class ServiceHistories {
     return merged(all, worstOfChecks)
   }
 
-  /** @param present what the catalog says, and with which write at the latest it began to */
+  /** @param present the status in the catalog, and the latest write with which it can have begun */
   #periods(before: string, told: readonly Change[], present: { status: string; index: Index } | undefined): Period[] {
     const last = told.at(-1)?.status ?? before
     const isUntold = present !== undefined && present.status !== last
@@ -167,7 +167,7 @@ export class ServiceHistories {
     return status === 'critical' || (this.#onlyPassing && status !== 'passing') ? 'failed' : 'answered'
   }
 
-  /** By then this write was made: the time of the first event that is not older. */
+  /** The latest time at which this write was made: that of the first event that is not older. */
   #timeOf(index: Index): Millis {
     let [low, high] = [0, this.#events.length]
     while (low < high) {
@@ -194,7 +194,7 @@ function presenceChange(event: ClusterEvent): Change | undefined {
   return { at, status, notAfter: isNew ? 'passing' : 'absent' }
 }
 
-/** Subjects that are no id of a check. At a `reset`, all checks of an instance or a host begin anew. */
+/** Subjects other than check ids. At a `reset`, all checks of an instance or a host begin anew. */
 const [reset, maintenance] = ['\0reset', '\0maintenance']
 
 /** '' for events that say nothing about health. */

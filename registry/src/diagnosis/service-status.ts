@@ -1,6 +1,6 @@
 /**
- * What the page of a service says, as data: on how many instances it answers, under which names, and why not on all. Made from what this
- * agent knows.
+ * The page of a service as data: on how many instances it answers, under which names, and why not on all. Made from
+ * what this agent knows.
  */
 
 import { dnsFacts } from '../agent/dns-facts.ts'
@@ -25,7 +25,7 @@ import { outputLine } from './output-line.ts'
 import { time } from './phrase.ts'
 import { plainText } from './plain-text.ts'
 
-/** @param asked in any case @param now wall clock */
+/** @param asked the service's name, in any case @param now wall clock */
 export function serviceStatus(surface: ClusterSurface, asked: string, now: number): ServiceInstancesShape {
   const { view } = surface
   const { value: known, leftOut = false } = view.instances(asked)
@@ -91,7 +91,7 @@ function instanceShape({ node, service, checks }: Instance, times: ChangeTimes) 
   }
 }
 
-/** What the health in one word does not say. */
+/** The reason behind the one-word health. */
 function reasonOf(word: string, { id, name, output, notes }: Instance['checks'][number]): string {
   if (word === 'host silent' || word === 'stopping' || word === 'starting') return ''
   if (word === 'in maintenance') return outputLine(maintenanceReason({ notes }))

@@ -1,6 +1,6 @@
 /**
- * What would follow if some hosts were gone: for services, writes and locks. Made from what this agent knows, so it also answers without
- * a leader. Hosts that are away already count as away.
+ * The effect of losing some hosts on services, writes and locks. Made from what this agent knows, so it also answers
+ * without a leader. Hosts that are away already count as away.
  */
 import type { WhatIfShape } from '../api/what-if-shape.ts'
 import { isLive } from '../model.ts'
@@ -23,11 +23,11 @@ import { plainText } from './plain-text.ts'
 type WhatIfSurface = ClusterSurface & { readonly view: Pick<SessionReads, 'nodeSessions' | 'lockedKeys'> }
 type Consequence = WhatIfShape['Consequences'][number]
 
-/** The most services that go on, or locks, that one sentence names. */
+/** One sentence names at most this many surviving services, or locks. */
 const namedMax = 12
 
 /**
- * In steps that leave time for other requests in between: all but the last one give undefined.
+ * Works in steps that leave time for other requests; all but the last step give undefined.
  * @param asked names of hosts, in any case
  */
 export function* whatIfSteps(surface: WhatIfSurface, asked: readonly string[]): Generator<WhatIfShape | undefined> {

@@ -1,4 +1,4 @@
-/** What an agent answers DNS from, at its port and on its web page: its store, prepared queries, other datacenters and recursors. */
+/** The sources of DNS answers, at the port and on the web page: store, prepared queries, other datacenters, recursors. */
 
 import type { AgentSurface, DatacentersSurface, NamesSurface, QueriesSurface } from '../agent/surface.ts'
 import type { Io } from '../io/io.ts'
@@ -10,14 +10,14 @@ import type { ResponderOptions } from './responder.ts'
 import { hasLeaderContact, type LeaderContact } from './staleness-stage.ts'
 import type { Doubts } from './tracked-catalog.ts'
 
-/** An agent, or as much of one as there is. */
+/** The parts of an agent that DNS answers from; some are optional. */
 export interface AnsweringAgent extends Pick<AgentSurface, 'view'>, Partial<LeaderContact> {
   readonly identity?: Pick<AgentSurface['identity'], 'name'>
   readonly datacenters?: Pick<DatacentersSurface, 'knows' | 'lookUp' | 'executeQuery'>
   readonly queries?: Omit<QueriesSurface, 'execute' | 'restrictedTo'>
   readonly names?: NamesSurface
   readonly doubts?: Doubts | undefined
-  /** The token of DNS does not exist. */
+  /** The token that DNS uses does not exist. */
   readonly lacksToken?: boolean
 }
 

@@ -25,9 +25,9 @@ export interface UnresolvedName {
   name: Name
   /** True: a name in our domain, about another datacenter or a prepared query. False: a recursor has to be asked. */
   ours: boolean
-  /** A or AAAA. */
+  /** The record type: A or AAAA. */
   type: number
-  /** Replaces that of the records found, in seconds; undefined keeps it. */
+  /** Replaces the TTL of the records found, in seconds; undefined keeps it. */
   ttl: number | undefined
   section: 'answers' | 'additional'
 }
@@ -38,24 +38,24 @@ export interface Resolution {
   answers: ResourceRecord[]
   authority: ResourceRecord[]
   additional: ResourceRecord[]
-  /** The answers are instances in random order, and some of them are as good as all. */
+  /** The answers are instances in random order, and any subset is a valid answer. */
   interchangeable: boolean
-  /** Some records were left out at random, or those behind an alias ordered so: not to be cached, so that the next client gets others. */
+  /** Records were dropped, or ordered behind an alias, at random. Not cached, so that the next client gets others. */
   randomized: boolean
-  /** To be replaced by a recursor's answer, if there is a recursor. */
+  /** A recursor's answer replaces this one, if there is a recursor. */
   forwardable: boolean
   unresolved: UnresolvedName[]
-  /** To be replaced by the answer from another datacenter, if it exists. */
+  /** The answer from another datacenter replaces this one, if that datacenter exists. */
   remote?: RemoteLookup
   /** If this datacenter exists, the name has others below it, and the rcode is NOERROR. */
   belowDatacenter?: string
-  /** To be replaced by what this prepared query finds, if it exists. */
+  /** The result of this prepared query replaces the answer, if the query exists. */
   preparedQuery?: PreparedQueryName
 }
 
 export interface PreparedQueryName {
   name: string
-  /** Undefined: ours. */
+  /** The query's datacenter; undefined: ours. */
   datacenter: string | undefined
 }
 
@@ -64,10 +64,10 @@ export interface RemoteLookup {
   query: LookupQuery
 }
 
-/** How many aliases in our domain, each leading to the next, are followed. */
+/** The longest chain of aliases in our domain that is followed. */
 export const aliasDepthMax = 3
 
-/** Name servers in one answer, as in Consul. */
+/** The most name servers in one answer, as in Consul. */
 const nameServersMax = 3
 
 export function answer(question: Question, view: CatalogReader, random: Random, settings: DnsSettings): Resolution {
@@ -153,7 +153,7 @@ function instanceAtPort(instance: Instance, tag: string): Instance {
   return { ...instance, service: { ...instance.service, port: asked.port, taggedAddresses } }
 }
 
-/** A catalog of nothing but what was found in another datacenter. */
+/** A catalog that holds only the rows found in another datacenter. */
 function remoteCatalog(index: number, node: Node | undefined, instances: Instance[]): CatalogReader {
   return {
     index,
@@ -193,7 +193,7 @@ export function emptyResolution(rcode: number): Resolution {
   }
 }
 
-/** Where an instance or a node is reached. */
+/** The address or host name at which an instance or a node is reached. */
 type AddressOrName = Address | { kind: 'name'; name: Name }
 interface Address {
   kind: 'address'
@@ -303,12 +303,12 @@ class Lookup {
     return { ...emptyResolution(rcodes.REFUSED), authoritative: false, forwardable: true }
   }
 
-  /** NXDOMAIN. */
+  /** An NXDOMAIN answer. */
   #noSuchName(): Resolution {
     return { ...emptyResolution(rcodes.NXDOMAIN), authority: [this.#soa()] }
   }
 
-  /** NXDOMAIN, unless that datacenter exists. */
+  /** A lookup in another datacenter; NXDOMAIN unless that datacenter exists. */
   #remote(datacenter: string, query: LookupQuery): Resolution {
     return { ...this.#noSuchName(), remote: { datacenter, query } }
   }
@@ -372,7 +372,7 @@ class Lookup {
     return result
   }
 
-  /** Of `0a000001.addr.consul`: the address in the name. */
+  /** The answer for `0a000001.addr.consul`: the address in the name. */
   #addressName(octets: number[]): Resolution {
     const type = octets.length === 4 ? types.A : types.AAAA
     if (this.#question.type !== type && this.#question.type !== types.ANY) return this.#noData()
@@ -380,7 +380,7 @@ class Lookup {
     return { ...emptyResolution(rcodes.NOERROR), answers }
   }
 
-  /** A node with this address, else a service with it as its own; other addresses are for a recursor. */
+  /** The PTR of a node with this address, else of a service that has it; other addresses go to a recursor. */
   #pointer(octets: readonly number[]): Resolution {
     const address = formatIp(octets)
     const node = this.#view.nodeByAddress(address)
@@ -473,7 +473,7 @@ class Lookup {
     return result
   }
 
-  /** Undefined: it has no address of this family. */
+  /** The instance's address or host name; undefined if it has no address of this family. */
   #instanceAddress({ node, service }: Instance): AddressOrName | undefined {
     const { name, type } = this.#question
     if (service.address === '') return nodeAddress(node, type)
@@ -527,14 +527,14 @@ class Lookup {
     return this.#nameInZone(`${node}.node`)
   }
 
-  /** Undefined: it would not be a valid name. */
+  /** A name in the question's zone; undefined if it would not be valid. */
   #nameInZone(text: string): Name | undefined {
     const { datacenter, domainName, domains } = this.#settings
     this.#suffix ??= `.${datacenter}.${textOf(zoneOf(this.#question.name, domains) ?? domainName).slice(0, -1)}`
     return this.#name(text + this.#suffix)
   }
 
-  /** The same object for the same text, which has no dot at its end. */
+  /** The cached name for a text without a final dot. */
   #name(text: string): Name | undefined {
     const known = this.#names.get(text)
     if (known !== undefined) return known
@@ -636,12 +636,12 @@ function pushNew(section: ResourceRecord[], added: ResourceRecord): void {
   if (!section.some((there) => JSON.stringify(there) === key)) section.push(added)
 }
 
-/** The catalog takes any number as a port. What the record cannot hold loses its upper bits, as in Consul. */
+/** The catalog takes any number as a port. One too large for the record loses its upper bits, as in Consul. */
 function portOf({ service }: Instance): number {
   return service.port & 0xffff
 }
 
-/** Of 16 bits on the wire. A status that is neither passing nor a warning weighs 1, as in Consul. */
+/** The SRV weight, 16 bits on the wire. A status other than passing or warning weighs 1, as in Consul. */
 function weightOf({ service, checks }: Instance): number {
   const warning = checks.some(({ status }) => status === 'warning')
   const known = checks.every(({ status }) => status === 'warning' || status === 'passing')
@@ -651,14 +651,14 @@ function weightOf({ service, checks }: Instance): number {
 
 /** A character string holds this many octets (RFC 1035 §3.3). */
 const textMax = 255
-/** Octets of TXT data, length octets included. */
+/** The most octets of TXT data, length octets included. */
 const textDataMax = 65535
 
 /** One TXT per entry of the node's meta: `key=value` as RFC 1464 writes it, or only the value of `rfc1035-…` keys. */
 function metaRecords(name: Name, node: Node, ttl: number): ResourceRecord[] {
   const records: ResourceRecord[] = []
   for (const [key, value] of Object.entries(node.meta ?? {})) {
-    // It would take the room of the user's own entries in every answer.
+    // The version would take room from the user's own entries in every answer.
     if (key === versionMetaKey) continue
     const text = toOctets(key.toLowerCase().startsWith('rfc1035-') ? value : attribute(key, value))
     const texts: string[] = []

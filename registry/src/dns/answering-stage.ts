@@ -37,7 +37,7 @@ export class AnsweringStage implements Stage {
     const key = transport + text
     const cached = this.#replies.find(key, view) ?? this.#negatives.find(text, packet, view)
     if (cached !== undefined) {
-      // The id of this query.
+      // Give the cached reply the id of this query.
       cached[0] = packet[0] as number
       cached[1] = packet[1] as number
       return cached

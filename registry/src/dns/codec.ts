@@ -18,9 +18,9 @@ import {
 } from './message.ts'
 import { MessageWriter } from './message-writer.ts'
 
-/** A name with its length octets and the root's (RFC 1035 §2.3.4). */
+/** The longest name in octets, with its length octets and the root's (RFC 1035 §2.3.4). */
 const nameLengthMax = 255
-/** A useful pointer stands for one label or more, and no name has more labels than this. */
+/** The most pointers in a name: a useful one stands for at least one label, and no name has more labels. */
 const pointersMax = 126
 
 /** Thrown inside this file only. */
@@ -242,7 +242,7 @@ export function encode(message: Message, compress = true): Uint8Array {
   return encodeWithin(Number.POSITIVE_INFINITY, message, compress) as Uint8Array
 }
 
-/** The same; undefined when it would be longer than `size` octets, which is found out without encoding all of it. */
+/** As `encode`, but stops early and returns undefined when the packet would be longer than `size` octets. */
 export function encodeWithin(size: number, message: Message, compress: boolean): Uint8Array | undefined {
   const writer = MessageWriter.message(compress)
   for (const question of message.questions) writer.question(question)

@@ -19,7 +19,7 @@ export interface Stream {
 /** Calls `done` once with the reply; undefined: there is none. */
 type Respond = (packet: Uint8Array, done: (reply: Uint8Array | undefined) => void) => void
 
-/** Queries of one connection in progress; further ones wait in its socket. */
+/** The most queries in progress per connection; further ones wait in its socket. */
 const pendingMax = 100
 
 export class Connection {

@@ -23,7 +23,7 @@ export class CountingStage implements Stage {
   readonly #missingNames: MissingNames | undefined
   readonly #clock: Clock
   #queries = 0
-  /** Of the last immediate reply that was timed. */
+  /** The duration of the last immediate reply that was timed. */
   #duration: Millis = 0
 
   constructor(next: Stage, { metrics, missingNames }: Counters, clock: Clock) {

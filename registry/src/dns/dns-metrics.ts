@@ -14,7 +14,7 @@ export class DnsMetrics {
   readonly #reverse = new Tally()
   readonly #rcodes = new Uint32Array(16)
   #stale = 0
-  /** Queries above a client's limit. */
+  /** The number of queries above a client's limit. */
   rateLimited = 0
 
   /**
@@ -38,7 +38,7 @@ export class DnsMetrics {
     yield { type: 'sample', name: 'dns.domain_query', labels, tally: this.#domain }
     yield { type: 'sample', name: 'dns.ptr_query', labels, tally: this.#reverse }
     yield { type: 'counter', name: 'dns.stale_queries', total: this.#stale }
-    // Not in Consul.
+    // Consul has no such metric.
     if (this.rateLimited > 0) yield { type: 'counter', name: 'dns.limited', total: this.rateLimited }
     for (const [rcode, number] of Object.entries(rcodes)) {
       const total = this.#rcodes[number] ?? 0
@@ -51,7 +51,7 @@ export class DnsMetrics {
 function isReverse(packet: Uint8Array): boolean {
   let last = 0
   for (let at = 12; (packet[at] ?? 0) > 0; at += 1 + packet[at]!) last = at
-  // In any case of its letters.
+  // Compares case-insensitively.
   return (
     last > 0 &&
     packet[last] === 4 &&

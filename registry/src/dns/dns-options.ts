@@ -9,17 +9,17 @@ import { nameFrom } from './name.ts'
 export interface DnsOptions {
   /** The domain we answer for, with or without the dot at its end. */
   domain: string
-  /** A second one; '' for none. Names in answers are under the domain that was asked for. */
+  /** A second domain; '' for none. Names in answers are under the domain that was asked for. */
   alternateDomain: string
   datacenter: string
   /** Leave out instances with a warning as well as critical ones. */
   onlyPassing: boolean
   nodeTtl: number
-  /** One for all, or by service: the exact name, else the longest `prefix*`, else 0. */
+  /** The TTL of service records: one for all, or by service (the exact name, else the longest `prefix*`, else 0). */
   serviceTtl: number | Readonly<Record<string, number>>
-  /** Instances in a UDP answer of 512 octets; 0 for as many as fit. */
+  /** The most instances in a UDP answer of 512 octets; 0 for as many as fit. */
   udpAnswerLimit: number
-  /** Addresses in any answer about a service; 0 for no limit. */
+  /** The most addresses in any answer about a service; 0 for no limit. */
   aRecordLimit: number
   /** Set TC also when `udpAnswerLimit` left instances out, so that resolvers retry over TCP. */
   enableTruncate: boolean
@@ -35,10 +35,10 @@ export interface DnsOptions {
   recursors: readonly string[]
   /** Files like /etc/resolv.conf, followed when they change. Without `recursors`, the servers of the first one that names any are asked. */
   resolvFiles: readonly string[]
-  /** Whether they are asked in their order, or in random order. */
+  /** Whether recursors are asked in their order, or in random order. */
   recursorStrategy: (typeof recursorStrategies)[number]
   recursorTimeout: Millis
-  /** Queries of one address in a second over UDP; 0 for no limit. */
+  /** The most UDP queries per second from one address; 0 for no limit. */
   queriesPerClient: number
   /** Answers for containers of the private network: services at their addresses there, also by names without a domain. */
   privateNetwork: boolean

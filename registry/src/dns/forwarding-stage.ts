@@ -1,6 +1,6 @@
 /**
- * Sends queries that the later stages cannot answer to the recursors, and their replies back under the client's id. Stands before
- * counting, as the time that other servers take says nothing of ours.
+ * Sends queries that the later stages cannot answer to the recursors, and their replies back under the client's id. It
+ * comes before the counting stage, so that the time of other servers is not measured as ours.
  */
 import { decodeQuestions, encode } from './codec.ts'
 import { headerLength, rcodes, type Transport } from './message.ts'

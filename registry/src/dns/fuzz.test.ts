@@ -1,4 +1,4 @@
-/** `FUZZ=n` gives so many packets, and prints what memory they take. */
+/** `FUZZ=n` sets the number of packets, and prints the memory that they take. */
 import assert from 'node:assert/strict'
 import { env, memoryUsage } from 'node:process'
 import { storeWithCatalog } from '../../test/api/catalog-store.ts'

@@ -20,40 +20,40 @@ import { questionFrom } from './question.ts'
 import type { RecursorLookup } from './recursors.ts'
 import { dnsResponder, type ResponderOptions } from './responder.ts'
 
-/** As people type it, see `questionFrom`. */
+/** A question as people type it; see `questionFrom`. */
 interface Inquiry {
   name: string
-  /** '': A, or PTR for an address. */
+  /** The record type; '': A, or PTR for an address. */
   type: string
   transport: Transport
 }
 
 interface InquiryAnswer {
-  /** As it was asked, with the dot at its end. */
+  /** The name that was asked for, with its final dot. */
   name: string
   type: string
   about: Subject
-  /** Undefined: only other servers can answer. */
+  /** The response; undefined when only other servers can answer. */
   response: InquiryResponse | undefined
-  /** Others know more: the whole answer, or the addresses behind an alias. */
+  /** Other servers are needed for the whole answer, or for the addresses behind an alias. */
   needsOthers: boolean
-  /** When others were asked for this answer; wall clock. */
+  /** When other servers were asked for this answer, by the wall clock. */
   askedAt: number | undefined
-  /** Of the service that the name is about. */
+  /** The instances of the service that the name is about. */
   instances: InstanceReason[]
 }
 
 interface InquiryResponse {
   rcode: string
   isTruncated: boolean
-  /** Of the answer section. */
+  /** The records of the answer section. */
   records: string[]
-  /** All sections. */
+  /** All sections of the response, as text. */
   lines: string[]
 }
 
 interface InquiriesOptions {
-  /** As its DNS port may use it. */
+  /** The agent, with the permissions of its DNS port. */
   agent: CompleteAgent
   leader: AgentSurface['leader']
   settings: DnsSettings
@@ -62,7 +62,7 @@ interface InquiriesOptions {
   log: Log
 }
 
-/** Answers for which others were asked. */
+/** The most cached answers that needed other servers. */
 const rememberedMax = 50
 
 export class Inquiries {
@@ -73,7 +73,7 @@ export class Inquiries {
     this.#options = options
   }
 
-  /** @returns a string: what is wrong with the question */
+  /** @returns the answer, or a string that says what is wrong with the question */
   async answer(inquiry: Inquiry): Promise<InquiryAnswer | string> {
     const { agent, leader, settings, recursors } = this.#options
     const question = questionFrom(inquiry.name, inquiry.type || undefined, settings.domain.replace(/\.$/, ''))
@@ -101,7 +101,7 @@ export class Inquiries {
     }
   }
 
-  /** As a client of the port would, whatever has to be asked for it. */
+  /** Asks as a client of the port would, including any other servers that are needed. */
   async ask(inquiry: Inquiry): Promise<void> {
     const { agent, settings, recursors, log, clock } = this.#options
     const question = questionFrom(inquiry.name, inquiry.type || undefined, settings.domain.replace(/\.$/, ''))
@@ -124,7 +124,7 @@ export class Inquiries {
   }
 }
 
-/** Leaves every list in its order. */
+/** A `Random` that leaves every list in its order. */
 class Unshuffled extends Random {
   override word(): number {
     return 0xffff_ffff
@@ -133,7 +133,7 @@ class Unshuffled extends Random {
 
 const unshuffled = new Unshuffled(0)
 
-/** As resolvers of containers ask: without EDNS. */
+/** Asks without EDNS, as the resolvers of containers do. */
 async function respond(
   sources: ResponderOptions,
   question: Question,

@@ -8,7 +8,7 @@ import { hostMistake, isHost } from '../words/typed-values.ts'
 import { type Message, type ResourceRecord, types } from './message.ts'
 import { typeText } from './presentation.ts'
 
-/** What the reasons depend on; an `Instance` is one. */
+/** The fields that the reasons depend on; an `Instance` has them. */
 export interface ReasonedInstance {
   node: Pick<Node, 'name' | 'address'>
   service: Pick<Service, 'id' | 'address' | 'port' | 'ports' | 'tags'>
@@ -26,15 +26,15 @@ interface QueryFacts {
 export interface InstanceReason {
   node: string
   id: string
-  /** `address:port` */
+  /** The instance's `address:port`. */
   where: string
   answered: boolean
-  /** `question`: it asks for another tag or kind of address. `address`: it is none. `room`: the answer has enough without it. */
+  /** `question`: it asks for another tag or address family. `address`: not a valid one. `room`: the answer is full. */
   leftOutBy?: 'check' | 'question' | 'address' | 'room'
   why: string
 }
 
-/** In the order of the instances. */
+/** One reason for each instance, in their order. */
 export function instanceReasons(
   instances: readonly ReasonedInstance[],
   asked: QueryFacts,

@@ -56,7 +56,7 @@ export function covers(named: string, at: InterfaceAddress): boolean {
   return named === '::' || (named === '0.0.0.0' ? !at.address.includes(':') : named === at.interface)
 }
 
-/** fe80::/10 */
+/** Whether the address is in fe80::/10. */
 function isLinkLocal(address: string): boolean {
   return /^fe[89ab][0-9a-f]:/i.test(address)
 }

@@ -8,7 +8,7 @@ import type { AnsweringAgent } from './agent-sources.ts'
 import type { RecursorLookup } from './recursors.ts'
 import type { LeaderContact } from './staleness-stage.ts'
 
-/** An agent with everything from which DNS answers. */
+/** An agent with all sources of DNS answers. */
 export type CompleteAgent = Pick<AgentSurface, 'view' | 'identity'> &
   Required<Pick<AnsweringAgent, 'datacenters' | 'queries'>> &
   Partial<LeaderContact>
@@ -16,7 +16,7 @@ export type CompleteAgent = Pick<AgentSurface, 'view' | 'identity'> &
 export class LocalOnlyAgent implements AnsweringAgent {
   readonly #agent: CompleteAgent
   readonly #leader: AgentSurface['leader']
-  /** Without others there is no answer. */
+  /** The question cannot be answered without other servers. */
   isHelpless = false
   /** Addresses behind an alias are missing in the answer. */
   isIncomplete = false

@@ -14,7 +14,7 @@ import {
   types,
 } from './message.ts'
 
-/** Pointers have 14 bits for the offset that they lead to (RFC 1035 §4.1.4). */
+/** The first offset that a pointer cannot reach: pointers have 14 bits (RFC 1035 §4.1.4). */
 export const offsetsEnd = 0x4000
 
 /** A name in the packet, in a tree: `consul` has `service.consul` below it, under the key `service`. */
@@ -46,7 +46,7 @@ export class MessageWriter {
     return new MessageWriter(compress ? { offset: 0, below: undefined } : undefined, headerLength)
   }
 
-  /** For records that come after those still to be written here; `append` puts them there. */
+  /** A writer for records that follow those still to be written here; `append` adds them. */
   later(): MessageWriter {
     return new MessageWriter(this.#names, 0)
   }
@@ -150,7 +150,7 @@ export class MessageWriter {
     }
   }
 
-  /** OPT, which has the upper bits of the rcode. */
+  /** Writes OPT, which has the upper bits of the rcode. */
   edns(edns: Edns, rcode: number): void {
     this.#uint8(0)
     this.#uint16(types.OPT)

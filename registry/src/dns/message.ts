@@ -34,7 +34,7 @@ export const classes = { IN: 1, ANY: 255 } as const
 
 export const opcodes = { QUERY: 0 } as const
 
-/** RFC 1035 §4.1.1 and, for BADVERS, RFC 6891 §9. */
+/** Response codes: RFC 1035 §4.1.1 and, for BADVERS, RFC 6891 §9. */
 export const rcodes = {
   NOERROR: 0,
   FORMERR: 1,
@@ -72,7 +72,7 @@ export type RecordData =
   /** Any other type, undecoded. */
   | { type: 'other'; code: number; octets: string }
 
-/** `ttl` in seconds. */
+/** A DNS record; `ttl` is in seconds. */
 export interface ResourceRecord {
   name: Name
   class: number
@@ -103,12 +103,12 @@ export interface Message {
   recursionAvailable: boolean
   authenticData: boolean
   checkingDisabled: boolean
-  /** Twelve bits: the upper eight are in OPT and are lost without it. */
+  /** The response code, twelve bits: the upper eight are in OPT and are lost without it. */
   rcode: number
   questions: readonly Question[]
   answers: readonly ResourceRecord[]
   authority: readonly ResourceRecord[]
-  /** Without OPT, which is `edns`. */
+  /** The additional records without OPT, which is in `edns`. */
   additional: readonly ResourceRecord[]
   edns: Edns | undefined
 }
@@ -121,14 +121,14 @@ export function record(name: Name, ttl: number, data: RecordData): ResourceRecor
   return { name, class: classes.IN, ttl, data }
 }
 
-/** A question with what a recursor needs of the client's message. */
+/** A question, with the parts of the client's message that a recursor needs. */
 export interface RecursorQuery {
   question: Question
   recursionDesired: boolean
   checkingDisabled: boolean
   /** AD: the client understands the AD bit of the reply (RFC 6840 §5.7). */
   authenticData?: boolean
-  /** The client's own, as it gets the reply unchanged. Undefined: no EDNS, 512 octets. */
+  /** The client's own EDNS, since it gets the reply unchanged. Undefined: no EDNS, 512 octets. */
   edns: Omit<Edns, 'version'> | undefined
 }
 

@@ -1,7 +1,7 @@
 /**
- * Counts questions for names in our domain that were answered with NXDOMAIN, and tells them as notices (`diagnosis/missing-names.ts`
- * reads those). `record` is on the path of every reply and only counts; `tick` looks at the catalog. Memory, time and the rate at which
- * the told list changes are bounded whatever clients ask, so counts are lower bounds.
+ * Counts questions for names in our domain that were answered with NXDOMAIN, and reports them as notices
+ * (`diagnosis/missing-names.ts` reads those). `record` is on the path of every reply and only counts; `tick` looks at the catalog.
+ * Memory, time and the rate at which the reported list changes are bounded whatever clients ask, so counts are lower bounds.
  */
 import type { Clock } from '../io/io.ts'
 import type { Millis } from '../model.ts'
@@ -11,33 +11,33 @@ import type { DnsSettings } from './dns-options.ts'
 import { headerLength, type Name, ownQueryId, rcodes, types } from './message.ts'
 import { type Absence, type AbsenceSources, absenceJudge } from './name-absence.ts'
 
-/** Between two calls of `tick`. */
+/** The interval between two calls of `tick`. */
 export const missingNamesRound: Millis = 5_000
-/** A name is asked for persistently after this time and `persistentRounds` rounds with questions, without a longer pause than `pauseMax`. */
+/** A name is persistent after this time and `persistentRounds` rounds with questions, with no pause above `pauseMax`. */
 const persistentAfter: Millis = 180_000
 const persistentRounds = 8
-/** Docker restarts a container that keeps ending once a minute. */
+/** The longest pause within a streak of questions. Docker restarts a crashing container once a minute. */
 const pauseMax: Millis = 120_000
 const forgottenAfter: Millis = 3_600_000
-/** Names that are told, and as many again that may take their places. */
+/** The most names reported. As many again are tracked as candidates. */
 const toldMax = 50
-/** Names that are new in one round. */
+/** The most new names in one round. */
 const newMax = 200
 const clientsMax = 3
-/** Of more negative replies than this in a round, one in `sampledOf` is read: a prime, as clients ask for types by turns. */
+/** Beyond this many negative replies in a round, one in `sampledOf` is read: a prime, as clients alternate types. */
 const exactMax = 1_000
 const sampledOf = 61
-/** Each told change is a write to the cluster: after `changesAtOnce` of them, there is one in this time. */
+/** The interval between reports after the first `changesAtOnce`: each is a write to the cluster. */
 const changeInterval: Millis = 60_000
 const changesAtOnce = 5
 
 interface AskedName {
   name: Name
-  /** Wall clock. */
+  /** When the name was first asked for, by the wall clock. */
   since: Millis
   times: number
   clients: Set<string>
-  /** Questions in this round. */
+  /** The number of questions in this round. */
   recent: number
   /** Rounds with questions since the last long pause, and the ends of the first and the last of them. */
   streak: { rounds: number; first: Millis; last: Millis }
@@ -48,7 +48,7 @@ export class MissingNames {
   readonly #settings: DnsSettings
   readonly #clock: Clock
   readonly #tell: (notices: Notice[]) => void
-  /** By the octets of the name, in lower case. */
+  /** The names asked for, by their octets in lower case. */
   #asked = new Map<string, AskedName>()
   #replies = 0
   #new = 0
@@ -62,7 +62,7 @@ export class MissingNames {
     this.#tell = tell
   }
 
-  /** @param reply of this agent, to any query */
+  /** @param reply this agent's reply to any query */
   record(reply: Uint8Array, client: string): void {
     if (((reply[3] as number) & 15) !== rcodes.NXDOMAIN) return
     if (++this.#replies > exactMax && this.#replies % sampledOf !== 0) return
@@ -79,7 +79,7 @@ export class MissingNames {
     if (client !== '' && asked.clients.size < clientsMax) asked.clients.add(client)
   }
 
-  /** Ends a round: forgets names that exist or do not count, and tells the others if that changes something. */
+  /** Ends a round: forgets names that exist or do not count, and reports the rest if it has changed. */
   tick(): void {
     const now = this.#clock.now()
     this.#replies = 0
@@ -134,7 +134,7 @@ function noticeOf({ name, since, times, clients, streak }: AskedName, absence: A
       lacking: absence.lacking,
       tag: (absence.tag ?? '').split('.').map(harmless).join('.'),
       domain: absence.domain,
-      // 1, 10, 100: the notice seldom changes.
+      // Rounded down to 1, 10, 100, so that the notice seldom changes.
       times: '1'.padEnd(String(times).length, '0'),
       clients: [...clients].sort().join(' '),
       persistent: String(isPersistent),

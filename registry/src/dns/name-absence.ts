@@ -1,4 +1,4 @@
-/** Whether a name that was answered with NXDOMAIN is one of the cluster that a program misses, and which part of it nobody has. */
+/** Decides whether an NXDOMAIN name is a cluster name that a program needs, and which part of it is missing. */
 import type { AgentSurface } from '../agent/surface.ts'
 import { Refused } from '../errors.ts'
 import { isHealthy } from '../health/worst-status.ts'
@@ -12,7 +12,7 @@ import type { Name } from './message.ts'
 import { subjectOf, textOf, zoneOf } from './name.ts'
 
 export interface Absence {
-  /** `form`: the label `service` or `node`, as in `web.consul`. `permission`: the token of DNS may not read what is there. */
+  /** `form`: the label `service` or `node` is missing, as in `web.consul`. `permission`: DNS's token may not read it. */
   lacking: 'service' | 'node' | 'query' | 'datacenter' | 'form' | 'permission'
   /** The name of the service, the node or the query. */
   wanted: string
@@ -25,7 +25,7 @@ export interface AbsenceSources extends Pick<AgentSurface, 'view' | 'identity' |
   readonly dns: { readonly view: CatalogReads }
 }
 
-/** For the present state of the agent. The function returns undefined for a name that exists by now, or does not count. */
+/** A judge for the agent's current state. It returns undefined for a name that exists by now, or does not count. */
 export function absenceJudge(agent: AbsenceSources, settings: DnsSettings): (name: Name) => Absence | undefined {
   let checked: ReadonlySet<string | undefined> | undefined
   return (name) => {
@@ -39,7 +39,7 @@ export function absenceJudge(agent: AbsenceSources, settings: DnsSettings): (nam
   }
 }
 
-/** @param depth labels before the domain */
+/** @param depth the number of labels before the domain */
 function lackingPart(
   name: Name,
   depth: number,

@@ -5,7 +5,7 @@
 import { parseHexLabel, parseReverse } from './address-names.ts'
 import type { Name } from './message.ts'
 
-/** Octets with their length octets, without the root's. */
+/** The longest name in octets, with its length octets but without the root's. */
 const nameOctetsMax = 254
 const labelOctetsMax = 63
 
@@ -47,7 +47,7 @@ export function sameName(one: Name, other: Name): boolean {
   return one.length === other.length && isUnder(one, other)
 }
 
-/** A label in small letters. ASCII only: the other octets are parts of characters. */
+/** A label in lower case. ASCII only: the other octets are parts of characters. */
 export function foldCase(octets: string): string {
   return /[A-Z]/.test(octets) ? octets.replace(/[A-Z]/g, (letter) => letter.toLowerCase()) : octets
 }
@@ -62,11 +62,11 @@ function isSame(one: string, other: string): boolean {
   return one === other || (one.length === other.length && foldCase(one) === foldCase(other))
 }
 
-/** What a name is about. Texts are in lower case. */
+/** The subject of a name. Texts are in lower case. */
 export type Subject =
   /** `onlySrv`: without the `service` label, `_web._tcp.consul`: such a name has SRV records, and no others. `tag` may name a port (`port-names.ts`). */
   | { kind: 'service'; service: string; tag: string | undefined; datacenter?: string; onlySrv?: true }
-  /** `datacenter`: another one than ours, which may not exist; so it is for the other kinds. */
+  /** `datacenter`, in all kinds: another one than ours, which may not exist. */
   | { kind: 'node'; node: string; datacenter?: string }
   /** A prepared query or its template; the name may have dots. */
   | { kind: 'query'; query: string; datacenter?: string }

@@ -9,14 +9,14 @@ import { headerLength } from './message.ts'
 import { type NameOptions, subjectOf } from './name.ts'
 import { unpooledCopy } from './reply-cache.ts'
 
-/** More than ordinary clients need: a client that varies type, flags and EDNS at random must not fill the memory. */
+/** The most templates: a client that varies type, flags and EDNS at random must not fill the memory. */
 const templatesMax = 1024
 /** Offset of the first label, after its length. */
 const labelAt = headerLength + 1
 
 export class NegativeCache {
   readonly #nameOptions: NameOptions
-  /** By the octets of the query without its id and first label. */
+  /** The templates, by the octets of the query without its id and first label. */
   readonly #templates = new Map<string, Uint8Array>()
   #view: StoreView | undefined
   #index = 0
@@ -26,8 +26,8 @@ export class NegativeCache {
   }
 
   /**
-   * A copy without the id of the query; undefined: not cached, or the service exists.
-   * @param text of the query: `queryText`
+   * A copy of the reply, without the id of the query; undefined: not cached, or the service exists.
+   * @param text the query, from `queryText`
    */
   find(text: string, packet: Uint8Array, view: StoreView): Uint8Array | undefined {
     // The replies show the serial of the zone, which moves with every change.
@@ -50,7 +50,7 @@ export class NegativeCache {
 
   /**
    * To be called in the same turn in which the store was read.
-   * @param reply NXDOMAIN
+   * @param reply an NXDOMAIN reply
    */
   store(text: string, { name }: Question, reply: Uint8Array): void {
     const subject = subjectOf(name, this.#nameOptions)

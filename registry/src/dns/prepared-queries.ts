@@ -31,7 +31,7 @@ export class PreparedQueries {
     this.#log = log
   }
 
-  /** @param ip of the client or its network; '' when it is not known */
+  /** @param ip the address of the client or its network; '' if unknown */
   execute({ name, datacenter }: PreparedQueryName, ip: string): PreparedQueryOutcome | Promise<PreparedQueryOutcome> {
     const asked: QueryParameters = { near: '', ip, agent: this.#agent, limit: 0, connect: false }
     const elsewhere = this.#elsewhere

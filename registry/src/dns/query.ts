@@ -13,7 +13,7 @@ import {
 
 export interface Query {
   readonly message: Message
-  /** The only one of the message. */
+  /** The only question of the message. */
   readonly question: Question
   readonly transport: Transport
   /** The client's IP address; '' when it is not known. */
@@ -72,7 +72,7 @@ export function emptyReply({ message, edns, recursionAvailable }: Query, rcode: 
   }
 }
 
-/** The header alone, with the client's RD, AD and CD as it sent them. */
+/** A reply of the header alone, with the client's RD, AD and CD as it sent them. */
 function refusal(packet: Uint8Array, rcode: number): Uint8Array {
   const reply = Buffer.alloc(headerLength)
   reply.set(packet.subarray(0, 4))

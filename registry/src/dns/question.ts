@@ -9,7 +9,7 @@ import { typeFrom } from './presentation.ts'
 /**
  * A single label is a service; an address becomes a reverse lookup.
  * @param type by default PTR for an address, else A
- * @returns a string: what is wrong
+ * @returns the question, or a string that says what is wrong
  */
 export function questionFrom(typed: string, type: string | undefined, domain: string): Question | string {
   const text = hostIn(typed) ?? typed

@@ -10,7 +10,7 @@ import type { Transport } from './message.ts'
 import { headerLength } from './message.ts'
 import type { Reply, Responder } from './responder.ts'
 
-/** Clients counted in a second. With so many at once most addresses are forged, and further clients have to use TCP. */
+/** The most clients counted per second. Beyond it most addresses are forged, and further clients have to use TCP. */
 const clientsMax = 100_000
 
 export class RateLimiter implements Responder {
@@ -21,7 +21,7 @@ export class RateLimiter implements Responder {
   readonly #queries = new Map<string, number>()
   #second = 0
 
-  /** @param max queries of one client in one second */
+  /** @param max the most queries per client and second */
   constructor(max: number, clock: Clock, next: Responder, metrics?: DnsMetrics) {
     this.#max = max
     this.#clock = clock
@@ -50,7 +50,7 @@ export class RateLimiter implements Responder {
   }
 }
 
-/** Of an IPv6 address the network of 64 bits, as a host has a whole one. */
+/** The key of a client: for IPv6 its /64 network, since a host has a whole one. */
 function clientOf(address: string): string {
   if (!address.includes(':')) return address
   const [head = '', tail] = address.split('::')

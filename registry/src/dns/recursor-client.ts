@@ -1,4 +1,4 @@
-/** The sockets for queries to recursors. `recursors.ts` decides which one is asked. This file is a door. */
+/** The sockets for queries to recursors. `recursors.ts` decides which one is asked. */
 import { randomInt } from 'node:crypto'
 import { createSocket } from 'node:dgram'
 import { connect, isIPv6 } from 'node:net'
@@ -22,7 +22,7 @@ export class RecursorClient {
     this.#tell = tell
   }
 
-  /** Undefined when none are configured. */
+  /** The configured recursors; undefined when there are none. */
   recursors(settings: DnsSettings, io: Pick<Io, 'random' | 'log' | 'clock'>): Recursors | undefined {
     const { recursorAddresses, resolvFiles } = settings
     if (recursorAddresses.length + resolvFiles.length === 0) return undefined

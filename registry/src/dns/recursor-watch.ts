@@ -7,10 +7,10 @@ import type { Notice } from '../notices.ts'
 import { classes, type Question, types } from './message.ts'
 
 interface RecursorWatchOptions {
-  /** The operator has named the servers. Those of a host count once they have answered: a host without internet has none that do. */
+  /** The operator named the servers. A host's own count only once they have answered: without internet none does. */
   isConfigured: boolean
   servers(): readonly { host: string }[]
-  /** The outcome has been passed to `note` when it resolves. */
+  /** Sends a question. Its outcome has been passed to `note` when this resolves. */
   ask(question: Question): Promise<unknown>
   tell(notices: Notice[]): void
   wall(): Millis
@@ -29,7 +29,7 @@ export class RecursorWatch {
     this.#options = options
   }
 
-  /** Of each query, after all servers were tried. */
+  /** Records the outcome of a query, after all servers were tried. */
   note(question: Question, isAnswered: boolean): void {
     const { isConfigured, tell, wall } = this.#options
     if (isAnswered) {

@@ -12,7 +12,7 @@ const question: Question = { name, type: types.A, class: 1 }
 const forwarded: RecursorQuery = { question, recursionDesired: true, checkingDisabled: false, edns: undefined }
 const address = record(name, 77, { type: 'A', address: '203.0.113.7' })
 
-/** Recursors over a world where `servers` answers, with a record of who was asked. */
+/** Recursors over a world where `servers` answers, with a record of the servers asked. */
 function world(
   answers: (query: Message, server: Address, transport: Transport) => Message | 'silent' | Promise<Message>,
   random?: Random,

@@ -46,25 +46,25 @@ interface RecursorsOptions {
   servers: () => readonly Recursor[]
   /** Shuffles the servers for each query; undefined: they are asked in their order. */
   random?: Random | undefined
-  /** For each server. */
+  /** The timeout for each server. */
   timeout: Millis
   exchange: Exchange
-  /** 0 to 65535, not predictable from earlier ones: the id and the port are all that authenticates a reply. */
+  /** An unpredictable id from 0 to 65535: only the id and the port authenticate a reply. */
   nextId: () => number
-  /** After each query that was sent: whether any server gave an answer. */
+  /** Called after each query that was sent, with whether any server answered. */
   onOutcome?: (question: Question, isAnswered: boolean) => void
   clock: Clock
   log: Log
 }
 
-/** Queries in flight, a socket each, and callers that wait for them. Above either limit the answer is SERVFAIL at once. */
+/** The most queries in flight (a socket each); `waitingMax` limits their callers. Beyond either: SERVFAIL at once. */
 export const pendingMax = 1000
 export const waitingMax = 10_000
 
 /** A server that failed is asked after the others for this long. */
 export const deprioritizedFor: Millis = 10_000
 
-/** What answers need of them. */
+/** The part of `Recursors` that answers need. */
 export type RecursorLookup = Pick<Recursors, 'forward' | 'resolve'>
 
 export class Recursors {
@@ -80,15 +80,15 @@ export class Recursors {
   }
 
   /**
-   * A recursor's reply, unchanged and with our id; undefined when no recursor gave a usable one. As in Consul, NOERROR and
-   * NXDOMAIN are answers, and after any other rcode the next server is asked.
-   * @param id of the client's query
+   * A recursor's reply, unchanged and with our id; undefined when no recursor gave a usable one. As in Consul, NOERROR
+   * and NXDOMAIN are answers, and after any other rcode the next server is asked.
+   * @param id the id of the client's query
    */
   async forward(forwarded: RecursorQuery, transport: Transport, id?: number): Promise<Uint8Array | undefined> {
     const own = id === undefined ? undefined : this.#sent.get(id)
     if (own !== undefined && isSameQuestion(own.question, forwarded.question)) {
       const { clock, servers, log } = this.#options
-      // Beside others it costs a moment every few seconds, and is usual.
+      // With other servers, a loop is common and costs only a moment every few seconds.
       const level = servers().length > 1 || this.#isDeprioritized(own.server, clock.now()) ? 'debug' : 'warn'
       log(level, 'dns', 'recursor is this agent itself', { recursor: own.server.host })
       this.#failedAt.set(own.server, clock.now())
@@ -187,7 +187,7 @@ export class Recursors {
   }
 }
 
-/** Without EDNS options that are hop by hop (RFC 6891 §6.2.6): a client subnet is forwarded, cookies are not. */
+/** The query without hop-by-hop EDNS options (RFC 6891 §6.2.6): a client subnet is forwarded, cookies are not. */
 function withoutHopOptions(forwarded: RecursorQuery): RecursorQuery {
   const { edns } = forwarded
   if (edns === undefined) return forwarded

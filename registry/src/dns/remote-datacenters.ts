@@ -8,9 +8,9 @@ import type { Log } from '../io/io.ts'
 import type { Millis } from '../model.ts'
 import type { RemoteLookup } from './answer.ts'
 
-/** Shorter than the five seconds or so after which resolvers retry or give up. */
+/** The timeout of a remote lookup: shorter than the five seconds or so after which resolvers retry or give up. */
 export const remoteTimeout: Millis = 2_000
-/** Queries that wait for replies, in all datacenters together; more are SERVFAIL at once. */
+/** The most queries that wait for replies, over all datacenters; further ones get SERVFAIL at once. */
 const waitingMax = 10_000
 
 export class RemoteDatacenters {

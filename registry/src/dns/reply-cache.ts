@@ -7,23 +7,23 @@ import type { Random } from '../io/random.ts'
 import type { StoreView, Topic } from '../store/view.ts'
 import type { ResourceRecord } from './message.ts'
 
-/** Approximate octets of all entries. */
+/** The approximate size limit of the cache, in octets. */
 const cacheBytesMax = 32 * 1024 * 1024
 /** Approximate octets of an entry besides its packets. */
 const entryOverhead = 512
-/** Octets of a query; longer ones are not cached. */
+/** The longest query that is cached, in octets. */
 const queryMax = 128
-/** A reply made from more topics than this would be costly to watch, and evicted all the time. */
+/** The most topics of a cached reply: more would be costly to watch, and the reply evicted all the time. */
 const topicsMax = 8
-/** Packets of one entry: with more records than this not every one comes first between two shuffles. */
+/** The most packets per entry. With more records than this, not every one comes first between two shuffles. */
 const rotationsMax = 32
 /** Approximate octets of a record and its additional records before they are encoded. */
 const recordSize = 1000
-/** Queries seen once. A reply is cached from the second query on, so that floods of random names do not evict others. */
+/** The most queries remembered as seen once. Caching starts at the second, so floods of random names evict nothing. */
 const seenOnceMax = 4096
 
 export interface CachedReply {
-  /** Approximate octets. */
+  /** The approximate size in octets. */
   readonly size: number
   /** A new copy for each call: the caller writes the id of the query into it. */
   packet(): Uint8Array
@@ -94,7 +94,7 @@ export class ReplyCache {
   readonly #seenOnce = new Set<string>()
   #view: StoreView | undefined
 
-  /** A copy without the id of the query; undefined: not cached. */
+  /** A copy of the reply, without the id of the query; undefined: not cached. */
   find(key: string, view: StoreView): Uint8Array | undefined {
     // Another view is that of another store.
     if (view !== this.#view) {
@@ -106,7 +106,7 @@ export class ReplyCache {
 
   /**
    * To be called in the same turn in which the store was read.
-   * @param topics all that the reply was made from
+   * @param topics all topics that the reply was made from
    * @param make called when the reply is to be cached
    */
   store(key: string, topics: readonly Topic[], make: () => CachedReply): void {

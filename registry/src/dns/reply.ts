@@ -1,4 +1,4 @@
-/** An answer as a packet: how many octets and records it may have. `truncation.ts` leaves out what is too much. */
+/** Encodes an answer within its limits of octets and records. `truncation.ts` leaves out the excess. */
 import type { Random } from '../io/random.ts'
 import type { Resolution } from './answer.ts'
 import type { DnsSettings } from './dns-options.ts'
@@ -9,7 +9,7 @@ import { encodeShuffled, encodeToFit, type ReplyLimits } from './truncation.ts'
 
 /** The largest UDP message without EDNS (RFC 1035 §4.2.1). */
 const udpSize = 512
-/** The largest UDP reply, whatever size the client announces: HAProxy's largest, and no gift to reflection. */
+/** The largest UDP reply, whatever size the client announces: HAProxy's largest. Limits reflection attacks. */
 const udpSizeMax = 8192
 const tcpSizeMax = 65535
 
@@ -39,7 +39,7 @@ function messageOf(query: Query, { rcode, authoritative, answers, authority, add
   return { ...emptyReply(query, rcode), authoritative, answers, authority, additional }
 }
 
-/** In octets. */
+/** The size limit of the reply, in octets. */
 export function replySizeMax({ message: { edns }, transport }: Pick<Query, 'message' | 'transport'>): number {
   if (transport === 'tcp') return tcpSizeMax
   return Math.min(Math.max(edns?.size ?? 0, udpSize), udpSizeMax)

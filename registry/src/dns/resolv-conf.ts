@@ -1,4 +1,4 @@
-/** Files like /etc/resolv.conf. Pure. */
+/** Parses files like /etc/resolv.conf. Pure. */
 import { parseIp } from '../ip.ts'
 
 /** The addresses of its name servers, in their order and each once. A link-local one keeps its interface: `fe80::1%eth0`. */

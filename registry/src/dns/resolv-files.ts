@@ -1,11 +1,11 @@
-/** The name servers that files like /etc/resolv.conf name right now. This file is a door. */
+/** The name servers that files like /etc/resolv.conf name right now. */
 import { existsSync, readFileSync } from 'node:fs'
 import type { Clock, Log } from '../io/io.ts'
 import type { Millis } from '../model.ts'
 import type { Recursor } from './recursors.ts'
 import { nameservers, relayOf } from './resolv-conf.ts'
 
-/** Queries have the files read again, so an idle agent reads nothing. */
+/** How long the files are cached. Only queries read them again, so an idle agent reads nothing. */
 const freshFor: Millis = 2_000
 
 export class ResolvFiles {
@@ -20,7 +20,7 @@ export class ResolvFiles {
     this.#io = io
   }
 
-  /** The same objects as long as nothing has changed. */
+  /** The current servers; the same objects as long as nothing has changed. */
   servers(): readonly Recursor[] {
     const now = this.#io.clock.now()
     if (this.#servers !== undefined && now - this.#readAt < freshFor) return this.#servers
@@ -41,7 +41,7 @@ function serversOf(path: string): Recursor[] {
   try {
     text = readFileSync(path, 'utf8')
   } catch {
-    // It is being replaced, or comes later.
+    // The file is being replaced, or does not exist yet.
     return []
   }
   const relay = relayOf(path)

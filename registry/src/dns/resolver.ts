@@ -28,9 +28,9 @@ import { type Doubts, TrackedCatalog } from './tracked-catalog.ts'
 
 export interface ResolverOptions {
   view: () => StoreView
-  /** The token of DNS does not exist, so nothing is found, whatever there is. Absent: no token is needed. */
+  /** Whether the token of DNS does not exist, so that nothing is found. Absent: no token is needed. */
   lacksToken?: () => boolean
-  /** Of an agent that has just started: its store may have the addresses of containers from before a reboot. */
+  /** Marks unconfirmed instances after a start: the store may have container addresses from before a reboot. */
   doubts?: () => Doubts | undefined
   names?: NamesSurface | undefined
   random: Random
@@ -44,10 +44,10 @@ export interface ResolverOptions {
 }
 
 export interface Answered {
-  /** As asked, except that OPT of the reply may name a narrower subnet. */
+  /** The query as asked, except that OPT of the reply may name a narrower subnet. */
   query: Query
   resolution: Resolution
-  /** All that the answer was made from; undefined: it is not to be cached. */
+  /** All topics that the answer was made from; undefined: it must not be cached. */
   topics?: readonly Topic[] | undefined
 }
 
@@ -68,7 +68,7 @@ export class Resolver {
     const resolution = this.#answer(question, catalog)
     const isNoted = this.#noteFormerNames(catalog.topics, query)
     const { remote, belowDatacenter, preparedQuery } = resolution
-    // Answers about other datacenters are not cached: which ones there are does not move with the store.
+    // Answers about other datacenters are not cached: the store does not change when datacenters do.
     if (remote !== undefined) {
       if (remoteDatacenters?.mayExist(remote.datacenter) !== true) return { query, resolution }
       return this.#resolveRemote(question, resolution, remote, remoteDatacenters).then((late) => ({

@@ -18,7 +18,7 @@ import type { Query } from './query.ts'
 import type { ResolverOptions } from './resolver.ts'
 import { type LeaderContact, StalenessStage, unlimitedStaleness } from './staleness-stage.ts'
 
-/** Undefined: nothing is to be sent. */
+/** The reply's packet; undefined: nothing is to be sent. */
 export type Reply = Uint8Array | undefined
 
 /** Never throws or rejects, whatever the packet is. Replies at once unless the leader, a recursor or another datacenter has to be asked. */

@@ -1,5 +1,5 @@
 /**
- * The sockets of DNS: UDP and TCP on each address. Replies come from `responder.ts`. This file is a door.
+ * The sockets of DNS: UDP and TCP on each address. Replies come from `responder.ts`.
  *
  * There is one socket per address, never a wildcard socket: Node cannot choose the source address of a datagram, so containers on
  * Docker's networks would get replies from an address that they did not query, and drop them. For `0.0.0.0`, `::` and names of
@@ -27,9 +27,9 @@ const rescanEvery: Millis = 2000
 /** A TCP connection without a message for this long is closed (RFC 7766 §6.2.3 recommends a few seconds). */
 const tcpIdleDefault: Millis = 10_000
 const tcpConnectionsMax = 1000
-/** For answers that a client has not taken when the server closes. */
+/** When the server closes, how long clients get to read their remaining answers. */
 const tcpFlushTimeout: Millis = 200
-/** Enough for a burst while another part of the program blocks the event loop. The kernel may grant less. */
+/** The UDP receive buffer: enough for a burst while the event loop is blocked. The kernel may grant less. */
 const receiveBuffer = 4 * 1024 * 1024
 
 export interface DnsServer {
@@ -42,7 +42,7 @@ export interface DnsServer {
 /**
  * Answers DNS from the agent's store. Port 0 takes a free one, the same for all addresses and both transports.
  * @throws BadRequest for a bad domain or recursor; Error when an address cannot be listened on: the message names
- * address, port and what to do. Of a wildcard, single addresses that are taken are only warned about.
+ * address, port and what to do. If single addresses of a wildcard are taken, that is only a warning.
  */
 export async function dnsServer(
   surface: AnsweringAgent,
@@ -328,7 +328,7 @@ class Listener {
     this.#closed = true
     for (const socket of this.#connections) {
       socket.destroySoon()
-      // Its client may take nothing.
+      // The client may never read.
       setTimeout(() => socket.destroy(), tcpFlushTimeout).unref()
     }
     await Promise.all([

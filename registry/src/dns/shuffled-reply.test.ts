@@ -8,7 +8,7 @@ import { encodeShuffled, encodeToFit, type ReplyLimits } from './truncation.ts'
 const name = ['web', 'service', 'consul']
 const everything = { size: 65535, answers: Number.POSITIVE_INFINITY, flagLimit: false, compress: true }
 
-/** Instances on so many hosts, a text beside each address if there is one. */
+/** Instances on these hosts, with a text beside each address if there is one. */
 function answerOf(type: 'A' | 'SRV', hosts: readonly number[], text: string, hasEdns: boolean): Message {
   const edns = hasEdns ? { size: 1232, dnssec: false, options: [] } : undefined
   const question = { name, type: types[type], class: 1 }
@@ -53,7 +53,7 @@ describe('an answer in another order each time', () => {
             assert.equal(read.truncated, isCut || (limits.flagLimit && wanted < hosts.length))
             const left = message.answers.filter((each) => !sorted(read.answers).includes(JSON.stringify(each)))
             assert.equal(left.length, hosts.length - read.answers.length)
-            // Texts stay when there is limits for all.
+            // Texts stay when there is room for all.
             const isWhole = left.length === 0 && encode(message).length <= limits.size
             const additional = message.additional.filter(({ data }) => isWhole || data.type !== 'TXT')
             const first = (answers: readonly ResourceRecord[]) =>

@@ -1,9 +1,9 @@
 /**
- * A cached reply about interchangeable instances that is sent with its records in another order each time. It is encoded once; after
- * that the octets of each record are copied to their new place. What it is good for is many services: of 5,000 with ten instances each
- * (`node scripts/bench/requests.ts --only 'any of'`) the server takes 22 µs for an A reply, and 45 with `RotatingReply`, of which fewer fit
- * into the cache. Or many instances: for SRV of a service with 100 our own code takes 1 µs instead of 12. For one service with ten
- * instances there is no difference.
+ * A cached reply about interchangeable instances that is sent with its records in another order each time. It is encoded once;
+ * after that the octets of each record are copied to their new place. It pays with many services: for 5,000 with ten instances
+ * each (`node scripts/bench/requests.ts --only 'any of'`) the server takes 22 µs for an A reply, and 45 with `RotatingReply`, of
+ * which fewer fit into the cache. Or many instances: for SRV of a service with 100 our own code takes 1 µs instead of 12. For one
+ * service with ten instances there is no difference.
  *
  *   header, question | answer | answer | … | additional records of a target | … of the next target | … | OPT
  *
@@ -21,7 +21,7 @@ import type { CachedReply } from './reply-cache.ts'
 import type { ReplyLimits } from './truncation.ts'
 
 const questionPointer = 0xc000 | headerLength
-/** Of the target in an SRV record whose owner is a pointer. */
+/** The offset of the target in an SRV record whose owner is a pointer. */
 const targetOffset = 18
 
 /**
@@ -31,9 +31,9 @@ const targetOffset = 18
 const rowLength = 3
 const offsetColumn = 0
 const lengthColumn = 1
-/** Of an answer: where in the table the row of its target's group begins; 0: it has none. */
+/** In an answer's row: where the row of its target's group begins in the table; 0: it has none. */
 const groupColumn = 2
-/** Of a group, while a reply is being made: offset of the target in that reply; 0: none of its answers is in the reply. */
+/** In a group's row: the offset of the target in the reply being built; 0: none of its answers is in that reply. */
 const targetColumn = 2
 
 /** Octets of the packet with all answers. An SRV answer's target has to be where pointers can lead, in any order. */
@@ -49,11 +49,11 @@ export class ShuffledReply implements CachedReply {
    * replies in turn most of the time goes into fetching memory.
    */
   readonly #bytes: Buffer
-  /** All answers in the packet. */
+  /** The number of answers in the packet. */
   readonly #answers: number
-  /** Answers in a reply, if there is room for them. */
+  /** The most answers in a reply. */
   readonly #answersMax: number
-  /** Octets of a reply. */
+  /** The size limit of a reply, in octets. */
   readonly #sizeMax: number
   /** TC is set even if there was room for `#answersMax`. */
   readonly #flagLimit: boolean
@@ -142,7 +142,7 @@ export class ShuffledReply implements CachedReply {
     this.size = this.#bytes.length
   }
 
-  /** As many answers as there is room for. Each comes first as often as the others. */
+  /** A reply with as many answers as fit. Each comes first as often as the others. */
   packet(): Uint8Array {
     const [bytes, answers] = [this.#bytes, this.#answers]
     const first = this.#served++ % answers
@@ -183,7 +183,7 @@ export class ShuffledReply implements CachedReply {
     return reply.subarray(0, at)
   }
 
-  /** Of the table. */
+  /** Reads a number of the table. */
   #number(index: number): number {
     const at = this.#packetEnd + 2 * index
     return (this.#bytes[at]! << 8) | this.#bytes[at + 1]!
@@ -213,12 +213,12 @@ function isMovable(type: number, other: number): boolean {
   return type === types.A || type === types.AAAA || type === other
 }
 
-/** Of a record whose owner is a pointer. */
+/** The length of a record whose owner is a pointer. */
 function recordLength(packet: Buffer, at: number): number {
   return 12 + packet.readUInt16BE(at + 10)
 }
 
-/** Returns the end of the copy. Octet by octet: for so few of them that is faster than a call of the runtime. */
+/** Returns the end of the copy. Octet by octet: for so few octets that is faster than a call of the runtime. */
 function copy(from: Buffer, begin: number, length: number, to: Buffer, at: number): number {
   for (let octet = 0; octet < length; octet++) to[at + octet] = from[begin + octet]!
   return at + length

@@ -11,7 +11,7 @@ import type { LeaderContact } from './staleness-stage.ts'
 
 const store = storeWithCatalog([{ Node: 'a', Address: '10.0.0.1', Service: { Service: 'web', Port: 80 } }])
 
-/** An agent that last heard the leader so long ago; now the leader replies, does not reply, or does not exist. */
+/** An agent that heard the leader `lastContact` ago; now the leader replies, does not reply, or does not exist. */
 function agent(lastContact: number, leader: 'there' | 'silent' | 'none') {
   const asked = { times: 0 }
   const surface: LeaderContact = {

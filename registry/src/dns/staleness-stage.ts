@@ -12,9 +12,9 @@ import type { Stage, StageReply } from './responder.ts'
 
 /** Consul's default, which is no limit: an agent that starts and finds no leader answers from its disk. */
 export const unlimitedStaleness: Millis = 87_600 * 3_600_000
-/** Shorter than resolvers wait, and longer than most elections take. */
+/** How long a query waits for the leader: shorter than resolvers wait, and longer than most elections take. */
 const catchUpTimeout: Millis = 2_000
-/** Queries that wait for the leader; more are SERVFAIL at once. */
+/** The most queries that wait for the leader; further ones get SERVFAIL at once. */
 const waitingMax = 10_000
 
 export type LeaderContact = Pick<AgentSurface, 'read' | 'waitForChange'> & {

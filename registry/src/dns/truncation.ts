@@ -6,9 +6,9 @@ import { MessageWriter } from './message-writer.ts'
 import { ShuffledReply, shuffledSizeMax } from './shuffled-reply.ts'
 
 export interface ReplyLimits {
-  /** Octets of the whole message. */
+  /** The size limit of the whole message, in octets. */
   size: number
-  /** Records in the answer section; Infinity for no limit. */
+  /** The most records in the answer section; Infinity for no limit. */
   answers: number
   /** Set TC when the limit of `answers` left some out. */
   flagLimit: boolean
@@ -39,7 +39,7 @@ export function encodeToFit(message: Message, limits: ReplyLimits): Uint8Array {
   )
 }
 
-/** The same for interchangeable answers, in another order for each reply. Undefined: each order has to be encoded by `encodeToFit`. */
+/** As `encodeToFit`, but reorders interchangeable answers for each reply. Undefined: each order must be encoded anew. */
 export function encodeShuffled(message: Message, limits: ReplyLimits, random: Random): ShuffledReply | undefined {
   const count = message.answers.length
   if (!limits.compress || count < 2) return undefined
@@ -107,7 +107,7 @@ class TargetAddresses {
     }
   }
 
-  /** Those of the target in an answer, and of the names to which it leads. Each is returned once. */
+  /** The records of an answer's target, and of the names to which it leads. Each is returned once. */
   take(data: RecordData): ResourceRecord[] {
     if (data.type !== 'SRV' && data.type !== 'NS' && data.type !== 'CNAME') return []
     const key = keyOf(data.target)

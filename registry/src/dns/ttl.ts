@@ -8,12 +8,12 @@ import type { DnsOptions } from './dns-options.ts'
 
 type TtlOptions = Pick<DnsOptions, 'nodeTtl' | 'serviceTtl' | 'soa'>
 
-/** Addresses and texts of nodes, name servers, and names made of an address: `dns_config.node_ttl`. */
+/** The TTL of nodes' addresses and texts, name servers, and names made of an address: `dns_config.node_ttl`. */
 export function nodeTtl({ nodeTtl }: TtlOptions): number {
   return nodeTtl
 }
 
-/** Instances of a service, `dns_config.service_ttl`: the service's own, that of the longest prefix, or that of `*`. */
+/** The TTL of instances, `dns_config.service_ttl`: the service's own, that of the longest prefix, or that of `*`. */
 export function serviceTtl({ serviceTtl: ttl }: TtlOptions, service: string): number {
   if (typeof ttl === 'number') return ttl
   const name = service.toLowerCase()
@@ -30,15 +30,15 @@ export function serviceTtl({ serviceTtl: ttl }: TtlOptions, service: string): nu
   return found
 }
 
-/** Instances found by a prepared query: its own `DNS.TTL`, else that of the service. */
+/** The TTL of instances found by a prepared query: its own `DNS.TTL`, else that of the service. */
 export function preparedQueryTtl(options: TtlOptions, { ttl, service }: Pick<QueryResult, 'ttl' | 'service'>): number {
   return ttl === '' ? serviceTtl(options, service) : Math.floor(parseDuration(ttl) / 1000)
 }
 
-/** That a name or a record does not exist (RFC 2308 §5), and the zone's own record: `dns_config.soa.min_ttl`. */
+/** The TTL of negative answers (RFC 2308 §5) and of the zone's own record: `dns_config.soa.min_ttl`. */
 export function negativeTtl({ soa }: TtlOptions): number {
   return soa.minttl
 }
 
-/** Names of addresses. Not configurable, as in Consul. */
+/** The TTL of reverse (PTR) records. Not configurable, as in Consul. */
 export const reverseTtl = 0

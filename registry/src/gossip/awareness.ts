@@ -8,7 +8,7 @@ export class Awareness {
   #score = 0
   readonly #max: number
 
-  /** @param max the score stays below it */
+  /** @param max the exclusive upper limit of the score */
   constructor(max: number) {
     this.#max = max
   }

@@ -15,13 +15,13 @@ const misfitsMax = 8
 
 export class BroadcastQueue {
   readonly #items = new Map<string, Broadcast>()
-  /** Indexed by the number of transmissions; the newest last. Entries that are `over` are skipped when they are reached. */
+  /** The broadcasts by number of transmissions, newest last. Entries that are `over` are skipped when reached. */
   readonly #byTransmits: Broadcast[][] = []
   /** An upper bound for the number of entries that are `over`. */
   #replaced = 0
   readonly #max: number
 
-  /** @param max with more broadcasts the oldest is dropped */
+  /** @param max the most broadcasts in the queue; beyond it the oldest is dropped */
   constructor(max = Number.POSITIVE_INFINITY) {
     this.#max = max
   }
@@ -48,7 +48,7 @@ export class BroadcastQueue {
     const taken: Uint8Array[] = []
     let left = room
     let misfits = 0
-    /** By the number of earlier transmissions. Put back at the end, so that nothing is taken twice. */
+    /** The broadcasts taken, by number of earlier transmissions. Put back at the end, so that nothing is taken twice. */
     const again: Broadcast[][] = []
     for (let times = 0; times < this.#byTransmits.length; times++) {
       const waiting = this.#sent(times)

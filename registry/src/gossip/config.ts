@@ -13,9 +13,9 @@ export interface GossipConfig {
   indirectProbes: number
   /** The interval at which queued broadcasts are sent, besides riding on pings and acks. */
   gossipInterval: Millis
-  /** The number of random members that get each batch of broadcasts. */
+  /** How many random members get each batch of gossip. */
   gossipNodes: number
-  /** How long a failed member still gets broadcasts, so that it hears of its failure and refutes. */
+  /** How long a failed member still gets gossip, so that it hears of its failure and can refute it. */
   gossipToFailed: Millis
   /** The full state is exchanged with one random member this often (in pools of up to 32; see `pushPullScaled`). */
   pushPullInterval: Millis
@@ -29,13 +29,13 @@ export interface GossipConfig {
   retransmitMult: number
   /** The local health score stays below this (Lifeguard's saturation limit S, plus one). */
   awarenessMax: number
-  /** A failed member may be tried again this often. */
+  /** The interval between attempts to reconnect to a failed member. */
   reconnectInterval: Millis
-  /** Failed members are forgotten after this long. */
+  /** Failed members are forgotten after this time. */
   failedReapTimeout: Millis
-  /** Members that left are forgotten after this long. */
+  /** Members that left are forgotten after this time. */
   leftReapTimeout: Millis
-  /** Further members are not taken in: a misconfigured or hostile one could fill the memory. */
+  /** The most members in the table: a misconfigured or hostile member could fill the memory. */
   membersMax: number
   /** A leave without any acknowledgement ends after this long. */
   leaveTimeout: Millis
@@ -80,8 +80,8 @@ export const wanConfig: GossipConfig = {
 }
 
 /**
- * For members that all run on one machine (memberlist's DefaultLocalConfig), as with `-dev`: no datagram is lost, and a
- * member that is silent for a fifth of a second is down. Consul itself probes ten times a second then.
+ * Settings for members that all run on one machine (memberlist's DefaultLocalConfig), as with `-dev`: no datagram is
+ * lost, and a member that is silent for a fifth of a second is down. Consul itself probes ten times a second then.
  */
 export const localConfig: GossipConfig = {
   ...lanConfig,

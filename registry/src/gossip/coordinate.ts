@@ -10,11 +10,11 @@ import type { Coordinate, Millis } from '../model.ts'
 export const dimensions = 8
 /** The error of a node that has measured nothing, and the upper limit. */
 export const errorMax = 1.5
-/** In seconds. The lower limit of a height. */
+/** The lower limit of a height, in seconds. */
 const heightMin = 1e-5
-/** In seconds. Longer round trips tell nothing about the distance (Serf). */
+/** The longest valid round trip, in seconds. Longer ones tell nothing about the distance (Serf). */
 export const roundTripMax = 10
-/** In seconds. Points that are nearer count as the same. */
+/** Points nearer than this, in seconds, count as the same. */
 const samePoint = 1e-6
 
 /** The coordinate of a node that has measured nothing. */
@@ -22,7 +22,7 @@ export function origin(): Coordinate {
   return { vector: new Array<number>(dimensions).fill(0), error: errorMax, adjustment: 0, height: heightMin }
 }
 
-/** Eight dimensions and only finite numbers, which is what Consul checks: distances to it can be computed. */
+/** Whether distances can be computed: eight dimensions and only finite numbers, as Consul checks. */
 export function isCoordinate({ vector, error, adjustment, height }: Coordinate): boolean {
   return vector.length === dimensions && [...vector, error, adjustment, height].every(Number.isFinite)
 }
@@ -59,7 +59,7 @@ export function roundTrip(a: CoordinatesBySegment, b: CoordinatesBySegment): Mil
   return from === undefined || to === undefined ? undefined : distance(from, to)
 }
 
-/** Without adjustments; in seconds. */
+/** The distance without adjustments, in seconds. */
 export function rawDistance(a: Coordinate, b: Coordinate): number {
   return length(difference(a.vector, b.vector)) + a.height + b.height
 }

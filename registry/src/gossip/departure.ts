@@ -10,8 +10,8 @@ export class Departure {
   #acknowledged = 0
 
   /**
-   * @param soon until then we wait for all witnesses
-   * @param until until then we wait for the first one
+   * @param soon the deadline for the acks of all witnesses
+   * @param until the deadline for the first ack
    */
   constructor(soon: Millis, until: Millis) {
     this.#allUntil = soon

@@ -4,7 +4,6 @@
  */
 export type Digest = readonly [number, number]
 
-/** The digest of an empty table. */
 export const emptyDigest: Digest = [0, 0]
 
 /** The digest of one row: two FNV-1a hashes with different primes, each finished as in MurmurHash. */

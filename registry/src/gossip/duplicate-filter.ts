@@ -10,7 +10,7 @@
 import type { Millis } from '../model.ts'
 
 const slotCount = 1_024
-/** Copies arrive within a few gossip intervals. Later ones are handled again, because their sender may need a correction. */
+/** How long a hash is kept. Copies arrive within a few gossip intervals; the sender of a later one may need a correction. */
 const lifetime: Millis = 1_000
 
 export class DuplicateFilter {

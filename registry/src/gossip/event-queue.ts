@@ -18,7 +18,7 @@ export type GossipEvent =
   | { type: 'joined'; attempt: number; address: Address; members: number }
   /** `refused`: a member answered, and does not let us in. */
   | { type: 'joinFailed'; attempt: number; address: Address; reason: string; refused?: true }
-  /** Once for each event that was fired in this pool since we joined, our own included. */
+  /** Reported once for each event fired in this pool since we joined, our own included. */
   | { type: 'userEvent'; event: UserEvent }
   /** Our own leave is complete: acknowledged by others, or there are none, or the leave timed out. */
   | { type: 'left' }
@@ -28,7 +28,7 @@ export type GossipEvent =
    * likely one process that moved, which gets the name as soon as the old address stops answering.
    */
   | { type: 'conflict'; name: string; ours: NameClaim; other: NameClaim }
-  /** For logs. */
+  /** A member is suspected. Used for logs only. */
   | { type: 'suspect'; name: string; from: string }
   /** A suspect, or this member itself, refuted the suspicion with this incarnation. */
   | { type: 'refuted'; name: string; incarnation: number }
@@ -41,12 +41,12 @@ export type GossipEvent =
 
 /** The same event is not reported again for this long. */
 const repeatInterval: Millis = 60_000
-/** Limits memory and log lines when a peer floods us with ever new nonsense. */
+/** The most events remembered. Limits memory and log lines when a peer floods us with ever new nonsense. */
 const recentMax = 1_000
 
 interface RecentEvent {
   until: Millis
-  /** For a warning: its text, and how many repeats were suppressed. */
+  /** The text of a warning; undefined for other events. */
   reason: string | undefined
   held: number
 }

@@ -1,4 +1,4 @@
-/** What an attacker can do with forged packets in a pool without encryption: nothing that has a lasting effect. */
+/** Forged packets in a pool without encryption have no lasting effect. */
 import assert from 'node:assert/strict'
 import { Pool } from '../../test/gossip/pool.ts'
 import { addressOf, alive, all, record, Wire } from '../../test/gossip/wire.ts'

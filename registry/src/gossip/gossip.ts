@@ -49,7 +49,7 @@ export { lanConfig, localConfig, wanConfig } from './config.ts'
 export type { GossipEvent, NameClaim } from './event-queue.ts'
 
 export interface GossipOptions {
-  /** Unique in the pool. */
+  /** The member's name, unique in the pool. */
   name: string
   /** The address that we advertise to others. */
   address: Address
@@ -63,7 +63,7 @@ export interface GossipOptions {
   refusalReason?(name: string, tags: Record<string, string>): string | undefined
   /** Returns the reason not to merge this table of another member, for example that its pool contradicts ours. */
   tableRefusalReason?(records: readonly StateRecord[]): string | undefined
-  /** Members to start with, without events: for simulations that begin with a large pool. */
+  /** Members to start with, without events; used by simulations that begin with a large pool. */
   initialMembers?: readonly MemberEntry[]
   /** A string pool that the members of one simulation share. */
   strings?: StringPool
@@ -174,12 +174,12 @@ export class Gossip {
     return this.#membership.queued + this.#userEvents.queued
   }
 
-  /** The number of user events among them. */
+  /** The number of user events that wait to be sent. */
   get queuedUserEvents(): number {
     return this.#userEvents.queued
   }
 
-  /** Undefined while this member reaches some other one. */
+  /** Details of this member's isolation; undefined while it reaches some other member. */
   isolation(): Isolation | undefined {
     return this.#isolation.isolation(
       this.members().filter(({ name }) => name !== this.#name),
@@ -229,7 +229,7 @@ export class Gossip {
     const departure = new Departure(this.#now + this.#config.probeInterval, this.#now + this.#config.leaveTimeout)
     this.#departure = departure
     for (const witness of this.#membership.pick(this.#config.gossipNodes, isLive)) {
-      // Over a connection and with a ping behind it: the ack proves that the news arrived.
+      // Sent over a connection, with a ping behind it: the ack proves that the news arrived.
       const sequence = this.#prober.nextSequence()
       departure.addWitness(sequence, witness)
       const ping: Message = { type: 'ping', sequence, target: witness.name, from, address }
@@ -375,7 +375,7 @@ export class Gossip {
         this.#onPing(message, replyTo)
         break
       case 'pingRequest':
-        // For members only: a stranger could have us send pings, and answers, to any address.
+        // Relay only for members: a stranger could have us send pings, and answers, to any address.
         if (this.#knows(message.from, message.address)) {
           this.#send(this.#prober.relay(message, this.self, this.#now))
         }
@@ -405,7 +405,7 @@ export class Gossip {
         this.#applyNews(message)
         break
       case 'state':
-        // Only from frames: a forged datagram must not make us send the whole table to a victim.
+        // Accept states only from frames: a forged datagram must not make us send the whole table to a victim.
         if (replyTo !== undefined) this.#states.receiveState(message, replyTo, this.#now)
         break
       case 'digest':

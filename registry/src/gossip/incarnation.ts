@@ -4,7 +4,7 @@
  * than half the range ahead.
  */
 
-/** Incarnations are below this. */
+/** The exclusive upper limit of incarnation numbers. */
 export const incarnations = 2 ** 48
 const half = incarnations / 2
 

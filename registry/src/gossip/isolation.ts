@@ -8,13 +8,13 @@ import { type Address, isLive, type Member, type Millis } from '../model.ts'
 export interface Isolation {
   /** Addresses to which no connection was made since the last answer of any member, each with the latest reason. */
   tried: { address: string; reason: string }[]
-  /** Messages of others arrive, and yet none of this member is answered. */
+  /** Messages of other members arrive, but none of this member's is answered. */
   isHeard: boolean
 }
 
 /** The most names, and addresses, that are kept. When this many members fail their probes without a nack, the others would fail, too. */
 const rememberedMax = 8
-/** One such probe is normal when a member fails, and one when it comes back. */
+/** The failed probes needed for `isHeard`. One is normal when a member fails, and one when it comes back. */
 const hearingProbesMin = 3
 const hearingTimeout: Millis = 30_000
 
@@ -31,7 +31,7 @@ export class IsolationDetector {
   #pingedAt: Millis = Number.NEGATIVE_INFINITY
   #probeFailedAt: Millis = 0
 
-  /** Any ack or nack, also a late one: a message of this member has arrived. */
+  /** Records an ack or nack, even a late one: a message of this member has arrived. */
   onAnswer(): void {
     if (this.#unanswered.size > 0) this.#unanswered.clear()
     if (this.#tried.size > 0) this.#tried.clear()
@@ -53,7 +53,7 @@ export class IsolationDetector {
     if (this.#tried.size < rememberedMax || this.#tried.has(address)) this.#tried.set(address, reason)
   }
 
-  /** Undefined while some member may answer. */
+  /** Details of the isolation; undefined while some member may answer. */
   isolation(others: readonly Member[], now: Millis): Isolation | undefined {
     const mayAnswer = (member: Member) => isLive(member) && !this.#unanswered.has(member.name)
     if (this.#unanswered.size < rememberedMax && others.some(mayAnswer)) return undefined

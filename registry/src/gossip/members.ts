@@ -88,7 +88,7 @@ export class Members {
     return this.#counts.alive + this.#counts.suspect
   }
 
-  /** Equal for tables with the same content, whatever the order of the changes. */
+  /** A digest that is equal for tables with the same content, whatever the order of the changes. */
   get digest(): Digest {
     return this.#digest
   }
@@ -101,7 +101,7 @@ export class Members {
     return this.#names.length
   }
 
-  /** Includes pruned members: their entry prevents old news from bringing them back. */
+  /** The entry of a member, even a pruned one: that entry prevents old news from bringing them back. */
   entry(name: string): MemberEntry | undefined {
     return this.#entries.get(name)
   }

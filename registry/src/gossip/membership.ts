@@ -6,7 +6,7 @@
  * server to ask, and the work for each agent must not grow with the number of agents.
  *
  * The idea. SWIM divides the problem. For failure detection, each member probes one other member per interval
- * (`prober.ts`). What it finds out spreads like a rumour: as short messages that ride on the probes and their answers.
+ * (`prober.ts`). The result spreads like a rumour: as short messages that ride on the probes and their answers.
  * This file keeps the member table, judges the messages that arrive, and decides what to pass on.
  *
  * How it works.
@@ -48,7 +48,7 @@ export type Arrival = 'joined' | 'returned'
 
 /** A claim on a name that another member still has expires after this long. */
 const claimLifetime: Millis = 60_000
-/** Limits memory when a peer makes up ever new ones. */
+/** The most name conflicts remembered. Limits memory when a peer makes up ever new ones. */
 const conflictsMax = 100
 
 type AliveNews = News & { type: 'alive' }
@@ -62,7 +62,7 @@ export class Membership {
   #nextDeadline: Millis = Number.POSITIVE_INFINITY
   /** Claims on names that are taken, in case that the present member turns out to be dead. */
   readonly #claims = new Map<string, { news: AliveNews; until: Millis }>()
-  /** By name and the address of the process that claims it. */
+  /** The name conflicts, by name and address of the claiming process. */
   readonly #conflicts = new Map<string, { name: string; other: Address; until: Millis }>()
   readonly #name: string
   readonly #config: GossipConfig

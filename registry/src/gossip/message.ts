@@ -32,9 +32,9 @@ import {
 
 export { Malformed } from './fields.ts'
 
-/** Fits an Ethernet frame with room for tunnels (memberlist's UDPBufferSize). */
+/** The size limit of a datagram. Fits an Ethernet frame with room for tunnels (memberlist's UDPBufferSize). */
 export const datagramLengthMax = 1_400
-/** The encoded name, address and tags of one member: must fit on a ping. Serf allows 512 bytes of tags. */
+/** The size limit of a member's name, address and tags, which must fit on a ping. Serf allows 512 bytes of tags. */
 export const recordLengthMax = 1_100
 const recordsMax = 100_000
 const incarnationMax = incarnations - 1

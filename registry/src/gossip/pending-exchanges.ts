@@ -74,7 +74,7 @@ export class PendingExchanges {
   }
 }
 
-/** Keeps every part far below the largest frame (8 MiB): a record takes little more than 1,100 bytes. */
+/** Records per frame. At little more than 1,100 bytes each, a part stays far below the largest frame (8 MiB). */
 const recordsPerPart = 2_000
 
 /**

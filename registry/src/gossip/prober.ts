@@ -66,14 +66,11 @@ interface Relay {
   until: Millis
 }
 
-/** Datagrams count as lost after this many probes in a row that were answered over the connection only. */
+/** Datagrams count as lost after this many probes in a row were answered only over the connection. */
 const framesOnlyMin = 3
-/**
- * Datagrams also count as lost after this many probes in a row that only other members' datagrams answered.
- * With a random loss of 20 % that happens to one probe in three.
- */
+/** Datagrams count as lost after this many probes in a row answered only through others. At 20 % loss, one in three is. */
 const detoursMin = 10
-/** Further ping requests are refused: a misconfigured or hostile member would make us flood others. */
+/** The most pings pending for other members: a misconfigured or hostile member would make us flood others. */
 const relaysMax = 1_000
 
 export class Prober {
@@ -89,9 +86,9 @@ export class Prober {
   #nextRound: Millis
   #probe: Probe | undefined
   readonly #relays = new Map<number, Relay>()
-  /** By member, the number of probes in a row that were answered over the connection only. */
+  /** The number of probes in a row, per member, that were answered over the connection only. */
   readonly #frameOnlyStreaks = new Map<string, number>()
-  /** By member, the number of probes in a row without a direct answer by datagram. */
+  /** The number of probes in a row, per member, without a direct answer by datagram. */
   readonly #detourStreaks = new Map<string, number>()
   /** The members that answered by datagram again since the last tick. */
   #reachableAgain: string[] = []
@@ -132,7 +129,6 @@ export class Prober {
     else this.#unprobed.add(name)
   }
 
-  /** Probes this member next. */
   probeNext(name: string): void {
     this.#order.splice(this.#next, 0, name)
   }

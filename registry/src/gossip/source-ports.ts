@@ -6,7 +6,7 @@
 import type { SourcePort } from '../io/io.ts'
 import type { Address, Millis } from '../model.ts'
 
-/** While the loss lasts, ports take turns this slowly. Linux drops an entry 120 s after its last datagram. */
+/** How long each port is tried while the loss lasts. Linux drops an entry 120 s after its last datagram. */
 const turnDuration: Millis = 150_000
 
 interface Turn {

@@ -14,9 +14,9 @@ import type { Millis } from '../model.ts'
 interface FinalPings {
   /** The pings begin this long before the deadline. */
   before: Millis
-  /** The interval between two pings. */
+  /** The interval between the pings. */
   every: Millis
-  /** The pings go on for at least this long. */
+  /** The minimum duration of the pings. */
   atLeast: Millis
 }
 

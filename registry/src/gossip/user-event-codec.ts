@@ -4,7 +4,7 @@ import { byteLength, isName, Malformed, type Reader, textLengthMax, Writer } fro
 
 /** The longest encoded user event. Serf has the same limit on its own encoding, which is longer. */
 const userEventLengthMax = 512
-/** As with incarnations: after a forged jump of the clock there is still room to count. */
+/** The upper limit of Lamport times. After a forged jump of the clock there is still room to count. */
 export const lamportMax = 2 ** 48
 const userEventsMax = 4_096
 

@@ -17,7 +17,7 @@ import { lamportMax, type UserEventState, unfitEventReason } from './user-event-
 
 /** Serf's event buffer in Consul: 512 Lamport times. */
 const window = 512
-/** Several events may have the same time, so there can be more events than times: at most 1 MB. */
+/** The most events remembered (at most 1 MB). Several may have the same time, so there can be more than `window`. */
 const rememberedMax = 1_024
 /** Limits broadcasts when events are fired faster than gossip spreads them. State exchanges still carry the dropped ones. */
 const queuedMax = 512

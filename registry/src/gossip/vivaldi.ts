@@ -14,9 +14,9 @@ const errorTuning = 0.25
 const placeTuning = 0.25
 /** The adjustment is an average over this many measurements. */
 const adjustmentWindow = 20
-/** In seconds: gravity pulls by one second at this distance from the origin, and by the square of the ratio elsewhere. */
+/** The distance from the origin, in seconds, at which gravity pulls by one second. The pull grows with its square. */
 const gravityRadius = 150
-/** In seconds: the lower limit of a measured round trip. */
+/** The lower limit of a measured round trip, in seconds. */
 const roundTripMin = 1e-6
 /** The lower limit for the sum of two errors, which is a divisor. */
 const errorsMin = 1e-6

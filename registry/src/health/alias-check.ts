@@ -8,14 +8,14 @@ import type { CheckId, CheckStatus, NodeName, ServiceId } from '../model.ts'
 export interface AliasedCheck {
   id: CheckId
   name: string
-  /** The catalog accepts any text. Only `warning` and `critical` count as failing. */
+  /** The status may be any text. Only `warning` and `critical` count as failing. */
   status: string
   output: string
-  /** '' is a check of the node. */
+  /** The service of the check; '' for a check of the node. */
   serviceId: ServiceId
 }
 
-/** What an alias check follows: a service of a node; '' is the node alone. */
+/** The target that an alias check follows: a service of a node; '' is the node alone. */
 interface AliasTarget {
   node: NodeName
   service: ServiceId

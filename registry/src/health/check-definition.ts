@@ -6,9 +6,9 @@ export interface CheckDefinition {
   id: CheckId
   name: string
   notes: string
-  /** '' is a check of the node. */
+  /** The service of the check; '' for a check of the node. */
   serviceId: ServiceId
-  /** Before the first result: Consul's default is critical. */
+  /** The status before the first result. Consul's default is critical. */
   initialStatus: CheckStatus
   /** The registration itself says critical, so `successesBeforePassing` counts from the first result on. */
   isCriticalGiven?: true
@@ -16,7 +16,7 @@ export interface CheckDefinition {
   /** The number of consecutive results that change the status; 0 and 1 both mean at once. */
   successesBeforePassing: number
   failuresBeforeCritical: number
-  /** This many failures, fewer than for critical, make the check a warning; absent: none do. */
+  /** The number of failures, fewer than for critical, that make the check a warning; absent: no warning stage. */
   failuresBeforeWarning?: number
   /**
    * The service is deregistered after being critical for this long; 0: never. Consul checks every 30 s, and the minimum

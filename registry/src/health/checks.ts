@@ -33,7 +33,7 @@ const firstProbeWithin: Millis = 3000
 const intervalMin: Millis = 1000
 /** The timeout of a probe whose definition has none. */
 export const timeoutDefault: Millis = 10_000
-/** The same for a check that runs a program. */
+/** The timeout of a check that runs a program, if its definition has none. */
 const programTimeoutDefault: Millis = 30_000
 /** The minimum of `deregisterServiceAfter`. */
 export const deregisterAfterMin: Millis = 60_000
@@ -46,7 +46,7 @@ const defaultCheckRetry: Millis = 5_000
 const staysOpenFor = { answering: 100, otherwise: 1000 }
 /** How much of a check's output is stored. */
 export interface OutputLimits {
-  /** In bytes; a check may set a lower limit. */
+  /** The size limit of an output, in bytes; a check may set a lower one. */
   max: number
   /** Stores the status only. */
   discard: boolean
@@ -75,7 +75,7 @@ interface TrackedCheck extends CheckState {
   /** Consecutive results. A count that begins at its threshold lets the first result count at once. */
   successes: number
   failures: number
-  /** There was this check before the agent restarted, and it has no result since. */
+  /** The check existed before the agent restarted, and has had no result since. */
   isRestarted: boolean
   /** The time of the first critical result in a row. The initial status `critical` is not a result. */
   criticalSince: Millis | undefined
@@ -291,7 +291,7 @@ export class Checks {
     return check === undefined ? undefined : stateOf(check)
   }
 
-  /** In the order of registration. */
+  /** All checks, in the order of registration. */
   list(): CheckState[] {
     return [...this.#checks.values()].map(stateOf)
   }
@@ -329,7 +329,7 @@ function stateOf({ definition, status, output }: TrackedCheck): CheckState {
 const isDefaultCheck = ({ id, serviceId, how }: CheckDefinition) =>
   how.type === 'tcp' && id === defaultCheckId(serviceId)
 
-/** The output is the only record of it, so that the catalog keeps it while the agent restarts. */
+/** Whether the port has not answered yet. Recorded only in the output, which the catalog keeps across restarts. */
 const awaitsAnswer = ({ output }: CheckState) => output === notAnsweredYetOutput
 
 type ProbedKind = Extract<CheckKind, { interval: Millis }>

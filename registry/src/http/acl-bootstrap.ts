@@ -37,7 +37,7 @@ async function bootstrap(call: EndpointCall): Promise<HttpResponse<AclTokenShape
     local: false,
     created: Math.round(call.services.clock.wall()),
     expires: 0,
-    // Tools of before 1.4 list it, too.
+    // Tools for Consul before 1.4 list this token, too.
     legacy: { type: 'management', rules: '' },
   }
   try {
@@ -49,7 +49,7 @@ async function bootstrap(call: EndpointCall): Promise<HttpResponse<AclTokenShape
   }
   const { acl: view } = surface.view
   const written = view.token(token.accessor) ?? { ...token, createIndex: 0, modifyIndex: 0 }
-  // Clients of before 1.4 look for the secret in `ID`.
+  // Clients for Consul before 1.4 look for the secret in `ID`.
   return json(call, { ID: secret, ...tokenShape(written, view, surface.acl.digest, secret) })
 }
 

@@ -32,7 +32,7 @@ interface LinkedRows {
   byName(name: string): { id: string } | undefined
 }
 
-/** Without repetitions. */
+/** The ids of the linked policies or roles, without duplicates. */
 function linkedIds(fields: JsonFields, list: string, kind: 'policy' | 'role', rows: LinkedRows): string[] {
   const ids = fields.list(list).map((each) => {
     const link = new JsonFields(each, '')
@@ -57,7 +57,7 @@ const allowed = "Only alphanumeric characters, '-' and '_' are allowed"
 
 const byKey = ([a]: readonly [string, unknown], [b]: readonly [string, unknown]) => (a < b ? -1 : a > b ? 1 : 0)
 
-/** One for each service, in their order. Without datacenters it counts everywhere, whatever the others say. */
+/** One identity for each service, sorted. One without datacenters counts everywhere, whatever the others say. */
 function serviceIdentities(fields: JsonFields, owner: string, isLocal: boolean): Grants['serviceIdentities'] {
   const byService = new Map<string, string[]>()
   for (const each of fields.list('ServiceIdentities')) {
@@ -89,7 +89,7 @@ function nodeIdentities(fields: JsonFields, owner: string): Grants['nodeIdentiti
   return [...found].sort(byKey).map(([, identity]) => identity)
 }
 
-/** In their order, without repetitions. */
+/** The templated policies in the given order, without duplicates. */
 function templatedPolicies(fields: JsonFields, isLocal: boolean): TemplatedPolicy[] {
   const found = new Map<string, TemplatedPolicy>()
   for (const each of fields.list('TemplatedPolicies')) {

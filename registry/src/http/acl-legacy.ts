@@ -53,7 +53,7 @@ export const aclLegacyEndpoints: Endpoints = {
   },
 }
 
-/** A client that has the secret may see what it is good for. */
+/** A client that has the secret may see the token's rules. */
 function info(call: EndpointCall): Promise<HttpResponse> {
   const secret = namedSecret(call)
   return readAcl(call, (view) => ({ body: legacyShapes(tokenOf(call, view, secret)) }), 'nothing')
@@ -144,7 +144,7 @@ function tokenOf({ surface }: EndpointCall, view: AclView, secret: string): AclT
   return view.tokenByHash(surface.acl.digest(secret))
 }
 
-/** Of a token in the old form; of another none. */
+/** The legacy form of a token; none for a newer token. */
 function legacyShapes(token: AclToken | undefined) {
   if (token?.legacy === undefined) return []
   const { secret, description, legacy, createIndex, modifyIndex } = token

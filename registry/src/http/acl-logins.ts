@@ -30,7 +30,7 @@ import { whileAclEnabled } from './permissions.ts'
 import { requestSecret } from './request-token.ts'
 import { empty, type HttpResponse, json } from './response.ts'
 
-/** A server tries the URL of the keys: one of them will fetch from it. */
+/** A server tries the URL of the keys, since a server will fetch from it. */
 const putMethod = {
   ...aclWrite,
   needsServer: whileAclEnabled,
@@ -151,7 +151,7 @@ function expectValidMethod({ type, tokenLifetime, locality }: AuthMethodDefiniti
   }
 }
 
-/** Writes nothing for an unknown one, here and in `removeRule`: below `newerApiLevel` the leader would refuse it. */
+/** Writes nothing for an unknown method, as `removeRule` does: below `newerApiLevel` the leader would refuse it. */
 async function removeMethod(call: EndpointCall): Promise<HttpResponse> {
   const name = methodName(call)
   if ((await currentView(call)).authMethod(name)) await writeAcl(call, { type: 'acl.method.delete', name })
@@ -219,7 +219,7 @@ async function login(call: EndpointCall): Promise<HttpResponse<AclTokenShape>> {
   return json(call, tokenShape(token, view.acl, acl.digest, secret))
 }
 
-/** Never the agent's default token: a client without a token must not end that. */
+/** The request's own token. Never the agent's default token, which a client without a token must not log out. */
 function ownToken({ surface: { acl, view }, query, request }: EndpointCall) {
   const secret = requestSecret(query, request.headers)
   return secret === '' ? undefined : view.acl.tokenByHash(acl.digest(secret))

@@ -75,7 +75,7 @@ async function write(call: EndpointCall): Promise<HttpResponse<AclPolicyShape>> 
   await writeAcl(call, { type: 'acl.policy.set', policy, create })
   const written = call.surface.view.acl.policy(id) ?? { ...policy, createIndex: 0, modifyIndex: 0 }
   const shape = policyShape(written, call.surface.acl.digest, true)
-  // Consul stores such rules without a word.
+  // Consul stores such rules without a warning.
   return json(call, warnings.length === 0 ? shape : { ...shape, Warnings: warnings })
 }
 
@@ -100,7 +100,7 @@ function policyId(text: string): string {
   }
 }
 
-/** @throws Refused: Consul answers 500 to rules that are none */
+/** @throws Refused: Consul answers 500 to invalid rules */
 function warningsAbout(rules: string): string[] {
   try {
     return readPolicy(rules, '').warnings

@@ -1,6 +1,6 @@
 /**
- * Tokens, policies and roles in the records of Consul, for its archives; a Consul skips the fields of later ones. Their links to each other are ids; one that leads
- * nowhere is left in the record, and the state drops it.
+ * Tokens, policies and roles in the records of Consul, for its archives; an older Consul skips newer fields. Their
+ * links to each other are ids; one that leads nowhere is left in the record, and the state drops it.
  */
 import { formerRow, uuidOf } from '../acl/implied-policies.ts'
 import {
@@ -19,7 +19,7 @@ import { orNull } from './acl-shapes.ts'
 import { JsonFields } from './decode-json.ts'
 
 export const aclKinds = { token: 17, policy: 19, role: 23 } as const
-/** The index at which something last changed, by its name. */
+/** The kind of record that holds a named index: when something last changed. */
 const indexKind = 16
 
 /** `digest` of `AclSurface`. */
@@ -33,7 +33,7 @@ export function* aclRecords(
   const policyName = new Map([...acl.policies()].map(({ id, name }) => [id, name]))
   const roleName = new Map([...acl.roles()].map(({ id, name }) => [id, name]))
   const link = (names: ReadonlyMap<string, string>) => (id: string) => ({ ID: id, Name: names.get(id) ?? '' })
-  /** Consul keeps parsed rules by the hash of their policy: equal hashes would make equal rights. */
+  /** Consul caches parsed rules by the hash of their policy: equal hashes would give equal rights. */
   const finished = (row: RaftIndexes, record: object) => {
     const { createIndex, modifyIndex, ...content } = row
     return { ...record, Hash: Buffer.from(digest(JSON.stringify(content)), 'hex'), ...stamps(row) }
@@ -69,7 +69,7 @@ export function* aclRecords(
       finished(role, { ID: role.id, Name: role.name, Description: role.description, ...grants(role) }),
     ]
   }
-  // Or a Consul that restores this would let anybody bootstrap.
+  // Otherwise a Consul that restores this would let anybody bootstrap.
   if (acl.bootstrapped !== 0) yield [indexKind, { Key: 'acl-token-bootstrap', Value: acl.bootstrapped }]
 }
 
@@ -122,7 +122,7 @@ function tokenOf(fields: JsonFields, digest: Digest): AclTokenDefinition {
   const grants = grantsOf(fields)
   const isManagement = type === 'management' && grants.policies.length === 0
   return {
-    // Tokens of Consul before 1.4 get theirs only after a while.
+    // Tokens from Consul before 1.4 get their accessor only after a while.
     accessor: fields.text('AccessorID') || uuidOf(hash),
     secret,
     hash,
@@ -186,7 +186,7 @@ export function goTime(wall: Millis): Buffer {
   return bytes
 }
 
-/** 0 for none. @throws Refused for what is no time: a token must not outlive its own */
+/** 0 if absent. @throws Refused for an invalid time: a token must not outlive its expiry */
 export function millisOf(fields: JsonFields, name: string): Millis {
   const value = fields.any(name)
   if (value === undefined || value === null) return 0

@@ -1,4 +1,4 @@
-/** What the endpoints under `/v1/acl/` share: who may ask, reading the tables, decoding bodies, and writing. */
+/** Shared by the endpoints under `/v1/acl/`: permissions, reading the tables, decoding bodies, and writing. */
 
 import type { Access } from '../acl/access.ts'
 import type { AclView } from '../acl/model.ts'
@@ -18,7 +18,7 @@ import { rejectUnknownFields } from './unknown-fields.ts'
 
 /** The fields of the rows that read the tables. */
 export const aclRead = { permission: needs('acl', 'read'), needsAcl: true, failsWithIndex: true } as const
-/** The fields of the rows that change them. */
+/** The fields of the rows that change the tables. */
 export const aclWrite = { permission: needs('acl', 'write'), needsAcl: true } as const
 
 /** While a read waits, its token may be deleted or lose the right. @throws PermissionDenied, AclNotFound */
@@ -94,7 +94,7 @@ export function refuseFilter({ query }: EndpointCall): void {
   throw new BadRequest(`lists of access control take no ?filter=: ${instead}`)
 }
 
-/** For rows that are not there. */
+/** The response for a row that does not exist. */
 export const notFound: Respond = (headers) => text(403, 'ACL not found', headers)
 
 const validAclName = /^[A-Za-z0-9\-_]{1,128}$/

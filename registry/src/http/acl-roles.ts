@@ -19,7 +19,7 @@ import { always, type EndpointCall, type Endpoints } from './endpoint.ts'
 import { empty, type HttpResponse, json } from './response.ts'
 
 const lookup = 'failed acl role lookup'
-/** Unlike for a policy. */
+/** An unknown role is a 404, unlike an unknown policy. */
 const noRole = () => empty(404)
 
 const changes = { ...aclWrite, changesShared: always } as const

@@ -1,4 +1,4 @@
-/** What rules allow: `POST /v1/internal/acl/authorize` asks for a token, `/v1/acl/rules/translate` brings old rules to today's form. */
+/** `POST /v1/internal/acl/authorize` checks a token's permissions; `/v1/acl/rules/translate` updates old rules. */
 
 import { type Access, type Resource, resources } from '../acl/access.ts'
 import { translatedRules } from '../acl/legacy-rules.ts'
@@ -13,7 +13,7 @@ import { needs } from './permissions.ts'
 import { accessOf } from './request-token.ts'
 import { type HttpResponse, json, text } from './response.ts'
 
-/** Consul's limit. */
+/** Limit of questions in one request, as in Consul. */
 const questionsMax = 64
 
 export const aclRuleEndpoints: Endpoints = {
@@ -36,7 +36,7 @@ export const aclRuleEndpoints: Endpoints = {
   },
 }
 
-/** For any token, itself: `[{"Resource":"key","Segment":"app/a","Access":"write"}]` gets `Allow` added. */
+/** Any token may ask about itself: `[{"Resource":"key","Segment":"app/a","Access":"write"}]` gets `Allow` added. */
 async function answerQuestions(call: EndpointCall): Promise<HttpResponse> {
   const questions = parseJson(await readBody(call))
   if (!Array.isArray(questions)) throw decodeError('expected a list of questions: [{"Resource":"key","Access":"read"}]')
@@ -69,7 +69,7 @@ async function translate(call: EndpointCall): Promise<HttpResponse> {
   return text(200, translatedRules(decodeTextFile(await readBody(call))))
 }
 
-/** Of the rules that a token of before Consul 1.4 has in itself. */
+/** Translates the embedded rules of a token from before Consul 1.4. */
 async function translateToken(call: EndpointCall): Promise<HttpResponse> {
   if (call.name === '') throw new BadRequest('Missing token ID')
   return readAcl(call, (view) => {

@@ -5,13 +5,13 @@ import type { AclPolicy, AclRole, AclToken, AclView, Grants } from '../acl/model
 import { rfc3339Time } from '../go-time.ts'
 import type { Millis } from '../model.ts'
 
-/** @param secret `<hidden>` for those who may not see it */
+/** @param secret `<hidden>` for callers who may not see it */
 export function tokenShape(token: AclToken, view: AclView, digest: Digest, secret: string) {
   const rules = token.legacy?.rules
   return { ...tokenBeginning(token, view, secret), ...(rules ? { Rules: rules } : {}), ...tokenEnd(token, digest) }
 }
 
-/** In lists, which have no rules. */
+/** A token as lists show it, without rules. */
 export function tokenStubShape(token: AclToken, view: AclView, digest: Digest, secret: string) {
   const isLegacy = Boolean(token.legacy?.rules)
   return { ...tokenBeginning(token, view, secret), ...tokenEnd(token, digest), ...(isLegacy && { Legacy: true }) }
@@ -43,7 +43,7 @@ export function expansionShape(token: AclToken, view: AclView, digest: Digest) {
   }
 }
 
-/** As Go writes a list without members. */
+/** Go writes an empty list as null. */
 export const orNull = <Row>(list: Row[]): Row[] | null => (list.length === 0 ? null : list)
 
 export function impliedPolicyShape(policy: ImpliedPolicy, digest: Digest) {
@@ -63,7 +63,7 @@ function tokenEnd(token: AclToken, digest: Digest) {
   }
 }
 
-/** With the rules, or for lists without them. */
+/** A policy with its rules, or without them for lists. */
 export function policyShape(policy: AclPolicy, digest: Digest, withRules: boolean) {
   const { id, name, description, rules, datacenters } = policy
   return {
@@ -91,7 +91,7 @@ export function roleShape(role: AclRole, view: AclView, digest: Digest) {
   }
 }
 
-/** Lists without members are left out. */
+/** Empty lists are left out. */
 function grantShapes(grants: Grants & { roles?: string[] }, view: AclView) {
   const { policies, roles = [], serviceIdentities, nodeIdentities, templatedPolicies = [] } = grants
   const link = (row: { id: string; name: string } | undefined) =>

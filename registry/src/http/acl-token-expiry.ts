@@ -1,4 +1,4 @@
-/** When a token ends: between a minute and a day after its creation, or never. */
+/** The expiry of a token: between a minute and a day after its creation, or never. */
 import type { AclToken } from '../acl/model.ts'
 import { Refused } from '../errors.ts'
 import { parseRfc3339 } from '../go-time.ts'
@@ -30,7 +30,7 @@ export function expiryOf(fields: JsonFields, created: Millis): Millis {
   throw new Refused(`ExpirationTime cannot be ${than} than ${formatDuration(limit)} in the future ${was}`)
 }
 
-/** Undefined: none was given. @throws BadRequest */
+/** Undefined if none was given. @throws BadRequest */
 export function expirationTime(fields: JsonFields): Millis | undefined {
   const text = fields.text('ExpirationTime')
   if (text === '' || text.startsWith('0001-01-01T00:00:00')) return undefined

@@ -1,4 +1,4 @@
-/** `/v1/acl/token` and `/v1/acl/tokens`. Secrets are chosen here, and shown to those alone who may write ACLs, or have the secret. */
+/** `/v1/acl/token` and `/v1/acl/tokens`. Secrets are chosen here, and shown only to ACL writers and their holders. */
 
 import { type AclToken, type AclTokenDefinition, type AclView, anonymousAccessor, type Grants } from '../acl/model.ts'
 import type { AclTokenShape, ExpandedTokenShape } from '../api/acl-shapes.ts'
@@ -78,7 +78,7 @@ export const aclTokenEndpoints: Endpoints = {
   'DELETE /v1/acl/token/:accessor': { summary: 'Deletes a token.', ...changesTokens, answer: remove },
 }
 
-/** The token in the path, or the new one in the body, is not local. Where no tokens are copied, all are changed where they are. */
+/** Whether the token in the path or the body is not local. Without token replication, all are changed locally. */
 function isSharedToken({ surface: { acl, view }, name, request }: EndpointCall): boolean {
   if (acl.primary?.hasTokens !== true) return false
   const found = parseUuid(name.split('/', 1)[0] ?? '')
@@ -97,7 +97,7 @@ function change(call: EndpointCall): Promise<HttpResponse<AclTokenShape>> {
   return action === 'clone' ? cloneToken(call, accessor) : updateToken(call)
 }
 
-/** By query parameter. Names count in any case, as in Consul. */
+/** Token filters by query parameter. Names are case-insensitive, as in Consul. */
 const selections: Readonly<Record<string, (token: AclToken, value: string) => boolean>> = {
   policy: ({ policies }, id) => policies.includes(id),
   role: ({ roles }, id) => roles.includes(id),
@@ -141,7 +141,7 @@ function shownSecret(call: EndpointCall): (token: AclToken) => string {
   return ({ secret = hidden }) => (maySee ? secret : hidden)
 }
 
-/** The token of the request, which every token may read. Who has sent no secret does not learn that of the agent's default token. */
+/** The request's token, which any token may read. Callers without a secret do not learn the default token's secret. */
 function readOwn(call: EndpointCall): Promise<HttpResponse<AclTokenShape>> {
   const { acl } = call.surface
   const hasSecret = requestSecret(call.query, call.request.headers) !== ''
@@ -193,7 +193,7 @@ async function updateToken(call: EndpointCall): Promise<HttpResponse<AclTokenSha
   return write(call, { ...constantOf(token), ...contentOf(fields, view, token.local) }, false)
 }
 
-/** Makes a token with the same grants and the same end. */
+/** Makes a token with the same grants and the same expiry. */
 async function cloneToken(call: EndpointCall, accessor: string): Promise<HttpResponse<AclTokenShape>> {
   const { surface } = call
   const fields = await aclBody(call, tokenFields)
@@ -244,7 +244,7 @@ async function write(
   return json(call, tokenShape(written, view, call.surface.acl.digest, written.secret ?? hidden))
 }
 
-/** Undefined: there is none, or it has expired. */
+/** Undefined if the token does not exist or has expired. */
 function liveToken(call: EndpointCall, view: AclView, accessor: string): AclToken | undefined {
   const token = view.token(accessor)
   return token === undefined || isExpired(token, call.services) ? undefined : token
@@ -252,7 +252,7 @@ function liveToken(call: EndpointCall, view: AclView, accessor: string): AclToke
 
 type TokenContent = Pick<AclTokenDefinition, 'name' | 'description' | 'roles' | keyof Grants>
 
-/** What an update replaces. */
+/** The fields that an update replaces. */
 function contentOf(fields: JsonFields, view: AclView, isLocal: boolean): TokenContent {
   const name = fields.text('Name')
   const content = {
@@ -285,10 +285,10 @@ function expectSameSecret(given: string, token: AclToken, { surface }: EndpointC
   if (!isSame) throw new Refused('Changing a tokens SecretID is not permitted')
 }
 
-/** Of the ids that Consul keeps for itself. */
+/** The prefix of the ids that Consul reserves. */
 const reserved = '00000000-0000-0000-0000-0000000000'
 
-/** Undefined: the client leaves the choice to us. @throws Refused */
+/** Undefined if the client leaves the choice to us. @throws Refused */
 function chosenAccessor(given: string, view: AclView): string | undefined {
   if (given === '') return undefined
   const accessor = aclId(given, `Failed acl token lookup by accessor: ${lookup}`)
@@ -297,7 +297,7 @@ function chosenAccessor(given: string, view: AclView): string | undefined {
   return accessor
 }
 
-/** Undefined: the client leaves the choice to us. @throws Refused, never with the secret in its message */
+/** Undefined if the client leaves the choice to us. @throws Refused, never with the secret in its message */
 function chosenSecret(given: string, view: AclView, { surface }: EndpointCall): string | undefined {
   if (given === '') return undefined
   if ('error' in parseUuid(given)) throw new Refused('Invalid Token: SecretID is not a valid UUID')

@@ -39,10 +39,10 @@ export const aclWhyEndpoints: Endpoints = {
   },
 }
 
-/** What became of the attempt. */
+/** The outcome of a dry run. */
 interface Attempt {
   refused: Need | undefined
-  /** The same as its check gave it, which says whether the name is from the state. */
+  /** The missing permission as its check gave it, which says whether the name is from the state. */
   missing?: Need | undefined
   notes: string[]
 }
@@ -66,7 +66,7 @@ async function explain(call: EndpointCall): Promise<HttpResponse<AclReasonShape>
     (asked.length > 0 && asked.every(({ ruling }) => !ruling.allowed))
   // The names of rows that the token may not read stay secret, unless the request itself has them.
   const isTold = ({ need }: AskedNeed) => need.name === '' || `${request}${name}`.includes(need.name)
-  // The token that asks counts, not the one that it asks about.
+  // The rights of the asking token count, not those of the token that it asks about.
   const named =
     attempt.missing && isNameSecret(attempt.missing, accessOf(call).authorizer) ? undefined : attempt.refused
   const told = asked.filter((each) => each.ruling.allowed || each.need === named || isTold(each))
@@ -120,7 +120,7 @@ async function tryRequest(
   }
   if (subject !== undefined && tried.name !== '')
     authorizer.ask({ resource: subject, access: 'read', name: tried.name })
-  // It must not wait, nor be forwarded.
+  // The dry run must not block, nor be forwarded.
   for (const parameter of ['index', 'wait', 'dc']) tried.query.delete(parameter)
   const body = await readBody(call)
   const headers = { 'content-length': String(body.length) }
@@ -148,7 +148,7 @@ async function outcome(call: EndpointCall, authorizer: AskedAuthorizer): Promise
   }
 }
 
-/** The same object as among the questions, where it was one of them. */
+/** The refused permission: the same object as among the questions, if it was one of them. */
 function refusedNeed({ need }: PermissionDenied, authorizer: AskedAuthorizer): Need | undefined {
   const isSame = (asked: Need) =>
     asked.resource === need?.resource && asked.access === need.access && asked.name === need.name

@@ -153,7 +153,7 @@ function selfShape(surface: AgentSurface) {
   } satisfies Omit<SelfShape, 'Member'> & Record<'Coord' | 'Member', unknown>
 }
 
-/** From Consul 1.11 on. There is no build date or commit: the agent runs from source. */
+/** The version endpoint of Consul 1.11 and later. There is no build date or commit: the agent runs from source. */
 function version({ identity }: SelfSurface): unknown {
   return { SHA: '', BuildDate: noBuildDate, HumanVersion: identity.version, FIPS: '' }
 }
@@ -358,13 +358,13 @@ async function forceLeave({ surface, name, query }: EndpointCall): Promise<HttpR
     }
   } catch (error) {
     if (!(error instanceof NotFound)) throw error
-    // Its tokens may be there still, when gossip has forgotten it.
+    // The node's tokens may outlast its gossip entry.
     if (tokens.length === 0) throw new Refused(`agent: No node found with name '${name}'`)
   }
   return tokens.length === 0 ? empty() : removeTokens(surface, name, tokens)
 }
 
-/** What the cluster gave to a host that is gone. */
+/** Deletes the tokens that the cluster gave to a host that is gone. */
 async function removeTokens(
   surface: StateSurface & MembersSurface,
   host: string,

@@ -7,7 +7,7 @@ import { Refused } from '../errors.ts'
 import type { Compression } from '../io/io.ts'
 import { isTarEnd, tarBlockBytes, tarEnd, tarEntry, tarHeader, tarPadding } from './tar.ts'
 
-/** In Consul's order and spelling. */
+/** The content of `meta.json`, in Consul's order and spelling. */
 export interface ArchiveMeta {
   Version: number
   ID: string
@@ -17,7 +17,7 @@ export interface ArchiveMeta {
   Peers: string
   Configuration: { Servers: { Suffrage: number; ID: string; Address: string }[] }
   ConfigurationIndex: number
-  /** Bytes of `state.bin`. */
+  /** The size of `state.bin` in bytes. */
   Size: number
 }
 
@@ -116,7 +116,7 @@ export async function readArchive(
   return read ?? metaOf(meta)
 }
 
-/** Limit for `meta.json` and `SHA256SUMS`. */
+/** Size limit of `meta.json` and `SHA256SUMS`. */
 const metadataBytesMax = 1024 * 1024
 
 const readFailures = {

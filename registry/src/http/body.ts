@@ -12,7 +12,7 @@ export const bodyLimitDefault = 524_288
 export const bodyLimitMax = 3 * 1024 * 1024
 
 export interface BodyLimit {
-  /** What Consul's text names. */
+  /** The option that Consul's error text names. */
   option: 'kv_max_value_size' | 'txn_max_req_len'
   bytes: number
 }
@@ -23,7 +23,7 @@ export function valueLimit({ bodies }: HttpSettings): BodyLimit {
   return { option: 'kv_max_value_size', bytes: bodies.value }
 }
 
-/** As in Consul, room for one value at least. */
+/** The size limit of a transaction: as in Consul, at least room for one value. */
 export function transactionLimit({ bodies }: HttpSettings): BodyLimit {
   return { option: 'txn_max_req_len', bytes: Math.max(bodies.transaction, bodies.value) }
 }

@@ -40,7 +40,7 @@ function typeOf(definition: Record<string, unknown>): string {
   return has('DockerContainerID') ? 'docker' : 'script'
 }
 
-/** In Consul's order, without zero values; the last ones come from later versions of Consul. */
+/** The definition in Consul's order, without zero values; the last fields come from later versions of Consul. */
 function checkDefinition(fields: JsonFields): Record<string, unknown> {
   // In transactions Go's clients send both spellings.
   const duration = (name: string) => formatDuration(fields.duration(`${name}Duration`) || fields.duration(name))

@@ -33,9 +33,9 @@ import {
 } from './store-reads.ts'
 import { writeCause } from './write-cause.ts'
 
-/** Reads of the catalog and of health. */
+/** The fields of the rows that read the catalog or health. */
 export const readsCatalog = { permission: 'rows', failsWithIndex: true, refusesNamespace: true } as const
-/** Their datacenter may be in the body. */
+/** The fields of the rows that write the catalog. Their datacenter may be in the body. */
 const writesCatalog = { permission: 'rows', datacenter: 'ignored', refusesNamespace: true } as const
 
 export const catalogEndpoints: Endpoints = {
@@ -258,7 +258,7 @@ function unknownServiceError(
   const { value, leftOut } = view.node(node.name)
   const known = ['', service?.id, ...(value?.services.map(({ id }) => id) ?? [])]
   const [check, another] = checks.filter(({ serviceId }) => !known.includes(serviceId))
-  // A service that the token does not see may be there.
+  // The service may exist, hidden from this token.
   if (check === undefined || (leftOut && another !== undefined)) return undefined
   return new Refused(`Unknown service ID '${check.serviceId}' for check ID '${check.id}'`)
 }
@@ -317,7 +317,7 @@ export function catalogService(fields: JsonFields): ServiceDefinition {
 
 export const missingServiceName = 'Must provide service name (Service.Service) when service ID is provided'
 
-/** What Consul rejects before it reads its state. */
+/** Rejects the registrations that Consul rejects before it reads its state. */
 function validateRegistration({ node, service, skipNodeUpdate }: Register): void {
   if (node.name === '') throw new Refused('Must provide node')
   const badId = nodeIdError(node.id)
@@ -368,7 +368,7 @@ async function deregister(call: EndpointCall): Promise<HttpResponse> {
   return json(call, true)
 }
 
-/** For requests that name a service. */
+/** Notes the request if it names a service by a former name. */
 export function noteFormerName({ surface, name, request }: EndpointCall): void {
   if (!surface.names.isFormer(name)) return
   const program = request.headers['user-agent']?.split(' ')[0]

@@ -34,7 +34,7 @@ async function list(call: EndpointCall): Promise<HttpResponse<ClusterEventShape[
   const found = await readStore(call, {
     topics: [{ kind: 'clusterEvents' }],
     filterSchema: eventSchema,
-    // `?filter` is applied to all of them, so the limit must wait for it.
+    // `?filter` applies to all events, so the limit must come after it.
     read: (view) => newsSince(read.index, view, matches, call.query.has('filter') ? Number.POSITIVE_INFINITY : limit),
   })
   const order = (newestFirst: ClusterEvent[]) => newestFirst.slice(0, limit).reverse()
@@ -43,7 +43,7 @@ async function list(call: EndpointCall): Promise<HttpResponse<ClusterEventShape[
 
 type Matcher = (event: ClusterEvent) => boolean
 
-/** The newest first. Its index is that of the newest event that matches, so that others do not end a blocking query. */
+/** The events since `index`, newest first. Only a matching event raises the index and so ends a blocking query. */
 function newsSince(index: Index, view: StoreView, matches: Matcher, max: number): Indexed<Iterable<ClusterEvent>> {
   if (view.level < eventsLevel && view.index > 0) {
     const words = `the cluster remembers events from level ${eventsLevel} on, and it is at level ${view.level}`

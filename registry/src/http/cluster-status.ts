@@ -1,5 +1,5 @@
 /**
- * `/v1/rollcall/status`, `instances` and `what-if`: what needs attention, hosts and services, as `diagnosis/` finds them. They never
+ * `/v1/rollcall/status`, `instances` and `what-if`: problems, hosts and services, as `diagnosis/` finds them. They never
  * wait for a leader. That room is loaded at the first request: an agent that nobody asks does not need it in memory.
  */
 

@@ -34,7 +34,7 @@ export const configEntryEndpoints: Endpoints = {
   },
 }
 
-/** For `call.once`. */
+/** Warns that entries have no effect; for `call.once`. */
 export function warnOfNoEffect({ log }: HttpServices): void {
   const message =
     'intentions and configuration entries are stored and have no effect: there is no service mesh here, and "deny" stops no connection'

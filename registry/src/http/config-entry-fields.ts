@@ -17,7 +17,7 @@ const names = {
     TrustedCA UpstreamConfig URLRewrite`,
   objects: `Certificates Conditions Consumers EnvoyExtensions ExtProc HashPolicies Header Headers Listeners Locations Matches Overrides
     Parents Paths Permissions Providers Query QueryParam Routes Rules Services Sources Splits Targets VerifyClaims`,
-  /** The keys of these three are the user's. */
+  /** The keys of these three kinds of objects are chosen by the user. */
   namedObjects: 'Failover Subsets',
   namedTexts: 'Add LegacyMeta Meta Set',
   anything: 'Arguments Config',
@@ -43,7 +43,7 @@ const known = new Map(
   ),
 )
 
-/** In these places of newer kinds a name has another type. */
+/** The places in newer kinds where a name has another type. */
 const exceptions = /(?:Locations\.(?:Header|QueryParam)|ExtProc\.Overrides|(?:Headers|Query|Path)\.Match)$/
 /** Consul answers with a text for these durations, and with nanoseconds for the others. */
 const durationTexts = /^(?:Routes\.Destination\.)?\w+Timeout$/
@@ -83,7 +83,7 @@ export function entryFields(given: unknown, isHcl = false): EntryFields {
     return Object.fromEntries(found)
   }
 
-  /** Fields with an unknown name, or without a path: what the user has named. */
+  /** Converts fields with an unknown name, or without a path: those that the user has named. */
   function untyped(value: unknown, path?: string): unknown {
     if (isHcl && Array.isArray(value) && value.length === 1 && isObject(value[0])) return untyped(value[0], path)
     if (Array.isArray(value)) return value.map((each) => untyped(each, path))
@@ -91,7 +91,7 @@ export function entryFields(given: unknown, isHcl = false): EntryFields {
     return path === undefined ? mapValues(value, (each) => untyped(each)) : fields(value, path)
   }
 
-  /** As lenient as Consul: one value stands for a list, and `"80"` for a number. */
+  /** Converts as leniently as Consul: one value stands for a list, and `"80"` for a number. */
   function typed(value: unknown, type: FieldType | undefined, path: string): unknown {
     const wrong = (expected: string): never => {
       const received = typeof value === 'object' ? '' : `, received ${JSON.stringify(value)}`
@@ -132,7 +132,7 @@ export function entryFields(given: unknown, isHcl = false): EntryFields {
   }
 }
 
-/** Undefined for what is no duration. */
+/** Undefined if the value is no duration. */
 export function nanosecondsOf(value: unknown): number | undefined {
   try {
     const length = typeof value === 'string' ? Math.round(parseDuration(value || '0s') * 1e6) : value

@@ -1,15 +1,15 @@
-/** What a configuration entry must have, and what Consul fills in. Entries are not compared with each other, as they have no effect. */
+/** Required fields and Consul's defaults of configuration entries. Having no effect, entries are not cross-checked. */
 import { configKinds } from '../agent/acl/config-permissions.ts'
 import { BadRequest, Refused } from '../errors.ts'
 import type { ConfigEntryDefinition } from '../model.ts'
 import { type IntentionSource, intentionsKind } from '../store/intentions.ts'
 import type { EntryFields } from './config-entry-fields.ts'
 
-/** Of the kinds that have one entry. */
+/** The fixed name of each kind that has only one entry. */
 const onlyNames: Readonly<Record<string, string>> = { 'proxy-defaults': 'global', mesh: 'mesh' }
 
 const proxyParts = { TransparentProxy: {}, MeshGateway: {}, Expose: {} }
-/** Clients rely on these being there. */
+/** Consul's defaults, on which clients rely. */
 const defaults: Readonly<Record<string, EntryFields>> = {
   'service-defaults': proxyParts,
   'proxy-defaults': { Config: null, ...proxyParts },
@@ -54,7 +54,7 @@ export function nameMistake(field: string, name: string | undefined): string | u
 
 export const isAction = (action: unknown): boolean => action === 'allow' || action === 'deny'
 
-/** With their precedence, the highest first. */
+/** The sources with their precedence, the highest first. */
 function rankedSources(destination: string, sources: readonly IntentionSource[]): IntentionSource[] {
   const refuse = (mistake: string | false | undefined) => {
     if (mistake) throw new Refused(mistake)

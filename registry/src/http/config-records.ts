@@ -53,7 +53,7 @@ export function* configRecords(
   }
 }
 
-/** Of the fields with a name that has no type here, Consul knows only texts. */
+/** The fields for Consul. Fields without a known type are kept only if they are texts. */
 function consulFields(fields: EntryFields, parent: string): EntryFields {
   return mapValues(fields, (value, name) => {
     const path = `${parent}.${name}`
@@ -84,7 +84,7 @@ function withoutNulls(value: unknown): unknown {
   return isObject(value) ? mapValues(value, withoutNulls) : (value ?? undefined)
 }
 
-/** An entry, or in words what is left out. */
+/** An entry, or a description of what was left out. */
 type Restored = ConfigEntryDefinition | string
 
 /** Turns the records of `configRecordKinds` into entries. */
@@ -150,7 +150,7 @@ function consulEntry(record: Uint8Array): EntryFields {
   return { ...withoutZeros(fields, ''), Kind }
 }
 
-/** In these fields 0 was given. */
+/** Fields in which a 0 was set on purpose. */
 const givenZeros = /\.(?:Weight|Enforcing\w+|Limits\.\w+)$/
 
 /** A record has every field of its kind, also those that nobody has set. */
@@ -160,7 +160,7 @@ function withoutZeros(fields: EntryFields, parent: string): EntryFields {
     const type = fieldType(path)
     const inner = (each: unknown) => (isObject(each) ? withoutZeros(each, path) : each)
     if (!value) return value === 0 && givenZeros.test(path) ? 0 : undefined
-    // It has 32 bits there.
+    // Consul stores such numbers with 32 bits.
     if (type === 'number') return Number(Number(value).toPrecision(7))
     if (value instanceof Uint8Array) return timeShape(millisOf(new JsonFields(fields, 'Entry'), name))
     if (Array.isArray(value)) return value.map(inner)

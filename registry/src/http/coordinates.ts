@@ -39,7 +39,7 @@ export const coordinateEndpoints: Endpoints = {
   },
 }
 
-/** In Consul's spelling. */
+/** A coordinate in Consul's spelling. */
 export function consulCoordinate({ vector, error, adjustment, height }: Coordinate) {
   return { Vec: [...vector], Error: error, Adjustment: adjustment, Height: height }
 }

@@ -1,8 +1,8 @@
 /**
  * `?dc=`: a request for another datacenter is forwarded whole, handled by an agent there as if it had come there (the
  * dispatcher's `dispatchForwarded`), and its response returned as it is. A datacenter that is not known is left to the
- * endpoint, which refuses it in Consul's order. An agent that is no server forwards in the same way, to a server of its own
- * datacenter, what takes secrets to answer.
+ * endpoint, which refuses it in Consul's order. An agent that is no server forwards in the same way, to a server of its
+ * own datacenter, the requests that need secrets.
  */
 import type { ForwardedRequest, ForwardedResponse } from '../agent/surface.ts'
 import { Refused } from '../errors.ts'
@@ -74,11 +74,11 @@ export const forwardToPrimary: Step = (call, next) => {
 
 interface ForwardOptions {
   datacenter: string
-  /** Default: that of the call. */
+  /** The method; by default that of the call. */
   method?: Verb
-  /** Decoded. Default: that of the call. */
+  /** The decoded path; by default that of the call. */
   path?: string
-  /** When it was read already. */
+  /** The body, if it was read already. */
   body?: Uint8Array
   toPrimary?: boolean
 }
@@ -98,7 +98,7 @@ async function forwarded(call: EndpointCall, forward: ForwardOptions): Promise<H
   }
 }
 
-/** For an archive of a large state. */
+/** Timeout for forwarding the archive of a large state. */
 const archiveWait: Millis = 4 * 60_000
 
 /** @throws as `DatacentersSurface.http`; ClientDisconnected */

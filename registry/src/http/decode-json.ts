@@ -18,7 +18,7 @@ export function parseJson(bytes: Uint8Array): unknown {
   return decoded(bytes, (text) => parse(text, undefined))
 }
 
-/** The same, with integers from 2^53 to 2^64 as a bigint, which keeps their digits. */
+/** Like `parseJson`, with integers from 2^53 to 2^64 as a bigint, which keeps their digits. */
 export function parseJsonExactly(bytes: Uint8Array): unknown {
   // Such a number has at least 16 digits in a row. This test is much cheaper than a reviver.
   return decoded(bytes, (text) => parse(text, /\d{16}/.test(text) ? keepDigits : undefined))
@@ -153,7 +153,7 @@ export class JsonFields<Field extends string = string> {
     return this.list(name).map((value) => this.#float(value ?? 0, name))
   }
 
-  /** Up to 2^64; above 2^53 as a bigint, for which the body must be parsed with `parseJsonExactly`. */
+  /** An integer up to 2^64; above 2^53 a bigint, for which the body must be parsed with `parseJsonExactly`. */
   unsigned(name: Field, type = 'uint64'): number | bigint {
     const value = this.#get(name)
     if (value === undefined) return 0
@@ -219,7 +219,7 @@ export class JsonFields<Field extends string = string> {
     return value as number
   }
 
-  /** Of several spellings the last one wins, unless it is null. */
+  /** Among several spellings the last one wins, unless it is null. */
   #get(name: string): unknown {
     let found: unknown
     for (const given of this.#names) {
@@ -243,7 +243,7 @@ export class JsonFields<Field extends string = string> {
   }
 }
 
-/** Without regard to case and underscores. */
+/** Compares without regard to case and underscores. */
 export function sameFieldName(given: string, name: string): boolean {
   // Called for every member of every operation of a transaction: most names differ in length or first letter.
   if (!given.includes('_') && !name.includes('_')) {

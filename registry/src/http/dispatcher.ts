@@ -94,7 +94,7 @@ export class Dispatcher {
     return this.#routed(request, always) ?? this.#unrouted(request)
   }
 
-  /** For the listener's fast lane: keys, and instances of services. @returns undefined for all other requests */
+  /** Dispatches requests for keys and service instances for the fast lane. @returns undefined for all others */
   dispatchHot(request: HttpRequest): Dispatched | undefined {
     return this.#routed(request, ({ isHot, verbs }) => isHot && verbs.has(request.method))
   }
@@ -114,7 +114,7 @@ export class Dispatcher {
     return this.#respond(endpointCall(this.context, route, request, parsed.path, query))
   }
 
-  /** These responses have none of the headers of an endpoint's. */
+  /** Answers a request without an endpoint. These responses lack the common headers. */
   #unrouted({ method, target }: HttpRequest): HttpResponse {
     const { path, query } = splitTarget(target)
     if (path === '/' && (method === 'GET' || method === 'HEAD')) return greeting
@@ -123,7 +123,7 @@ export class Dispatcher {
     return uncleanPathResponse(method, target) ?? unknownPathResponse(path)
   }
 
-  /** For an agent of another datacenter, whose client sent `?dc=`. @throws the reason of `signal` when that client is gone */
+  /** Dispatches a request that another datacenter forwarded. @throws the reason of `signal` when its client is gone */
   async dispatchForwarded(forwarded: ForwardedRequest, signal: AbortSignal): Promise<ForwardedResponse> {
     const { status, headers, body } = await this.#respondForwarded(forwarded, signal)
     return { status, headers: { ...headers }, body: typeof body === 'string' ? Buffer.from(body) : body }
@@ -136,7 +136,7 @@ export class Dispatcher {
     // The other agent may be newer and know more endpoints.
     if (route === undefined || endpoint === undefined || endpoint.datacenter === 'agent')
       return unknownPathResponse(path)
-    // The client's token is among them.
+    // The headers include the client's token.
     const headers = { ...forwarded.headers, 'content-length': String(body.length) }
     const request = bufferedRequest({ method, target: path, headers, body, signal, forwardedBy: node })
     const call = { ...endpointCall(this.context, route, request, path, query), pretty }

@@ -1,4 +1,4 @@
-/** Says in the log, once for each field, what an accepted registration had and the catalog does not keep. */
+/** Logs, once for each field, the fields of an accepted registration that the catalog does not keep. */
 
 import { newerApiLevel } from '../levels.ts'
 import type { EndpointCall } from './endpoint.ts'
@@ -11,14 +11,14 @@ const neverKept: Readonly<Record<Row, readonly string[]>> = {
   service: [...ofEnterprise, 'Kind', 'Proxy', 'Connect', 'AI'],
   check: [...ofEnterprise, 'ExposedPort', 'Definition.SessionName'],
 }
-/** From `newerApiLevel` on. An agent keeps them meanwhile; a write to the catalog loses them. */
+/** Fields that the catalog keeps from `newerApiLevel` on. Until then only the agent keeps them. */
 const keptLater: Readonly<Record<Row, readonly string[]>> = {
   node: [],
   service: ['Ports', 'SocketPath', 'Locality'],
   check: ['Interval', 'Timeout'],
 }
 
-/** Members that hold rows, by their names in small letters. */
+/** Members that hold rows, by their names in lower case. */
 const rowsByName = new Map<string, Row>([
   ['node', 'node'],
   ['service', 'service'],
@@ -28,7 +28,7 @@ const rowsByName = new Map<string, Row>([
 
 const said = () => new Set<string>()
 
-/** @param body as it was sent @param row of its top; operations of a transaction name theirs */
+/** @param body as it was sent @param row the kind of its top level; operations of a transaction name their own */
 export function logDroppedFields(call: EndpointCall, body: unknown, row: Row, to: 'agent' | 'catalog'): void {
   const isEarly = to === 'catalog' && call.surface.view.level < newerApiLevel
   for (const [kind, path] of givenFields(body, row)) {
@@ -45,7 +45,7 @@ export function logDroppedFields(call: EndpointCall, body: unknown, row: Row, to
   }
 }
 
-/** Names, in small letters, of the fields that have a value. */
+/** Names, in lower case, of the fields that have a value. */
 function* givenFields(value: unknown, row: Row, prefix = '', depth = 0): Generator<[Row, string]> {
   if (typeof value !== 'object' || value === null || depth > depthMax) return
   for (const [key, member] of Object.entries(value)) {
@@ -57,7 +57,7 @@ function* givenFields(value: unknown, row: Row, prefix = '', depth = 0): Generat
   }
 }
 
-/** A body may nest as deeply as it is long. */
+/** Limit of the nesting that is inspected: a body may nest as deeply as it is long. */
 const depthMax = 8
 
 /** Clients send zero values at every depth, and `default` for the only namespace and partition. */

@@ -40,8 +40,8 @@ export function indented(json: string): string {
 }
 
 /**
- * The same for JSON in pieces, which may be cut anywhere except within a string or right after `{` or `[`. Works on the
- * text, so that numbers keep all their digits.
+ * Like `indented`, for JSON in pieces, which may be cut anywhere except within a string or right after `{` or `[`.
+ * Works on the text, so that numbers keep all their digits.
  */
 export class Indenting {
   #depth = 0

@@ -15,16 +15,16 @@ import type { Route, Router } from './router.ts'
 
 export type Verb = 'GET' | 'PUT' | 'POST' | 'DELETE'
 
-/** By verb and path. `:name` at the end stands for the rest of the path. `Allow` names the verbs of a path in this order. */
+/** Endpoints by verb and path. `:name` at the end stands for the rest of the path. `Allow` names the verbs of a path in this order. */
 export type Endpoints = Readonly<Record<`${Verb} /${string}`, Endpoint>>
 
 export interface Endpoint {
   /** One line for docs/reference/http-api.md, with the parameters. */
   summary: string
   answer: EndpointHandler
-  /** The token needs it before `answer` runs; while access control is off, nothing. */
+  /** The permission that the token needs before `answer` runs; not checked while access control is off. */
   permission: Permission
-  /** The kind of thing that the path names. `acl-why.ts` tells of the rule for it, also when it does not exist. */
+  /** The kind of thing that the path names. `acl-why.ts` reports the rule for it, also when it does not exist. */
   subject?: Resource
   /** Answers 401 while access control is off. */
   needsAcl?: true
@@ -50,7 +50,7 @@ export interface Endpoint {
   hasWanAddresses?: (call: EndpointCall) => boolean
   /** A refusal of the token, or a failure to forward, has the headers of a read with index 1, as the failures of `answer` have. */
   failsWithIndex?: true
-  /** Default: 512 KiB. */
+  /** The size limit of the body; 512 KiB by default. */
   bodyLimit?: (settings: HttpSettings) => BodyLimit
   /** The request or its answer is as large as the state, and may take minutes. */
   hasArchive?: true
@@ -60,16 +60,16 @@ export interface Endpoint {
   allowHeader?: (name: string) => string
 }
 
-/** For the fields of a row that depend on the request elsewhere. */
+/** A constant predicate, for fields of a row that take a function of the request. */
 export const always = (): boolean => true
 
 export type Answer<Json = unknown> = HttpResponse<Json> | Promise<HttpResponse<Json>>
 export type EndpointHandler<Json = unknown> = (call: EndpointCall) => Answer<Json>
 
-/** One step on the way of a request: it answers, or has the steps after it do so. */
+/** One step in handling a request: it answers, or calls the next step. */
 export type Step = (call: EndpointCall, next: EndpointHandler) => Answer
 
-/** The same for all requests of one dispatcher. */
+/** The context that all requests of one dispatcher share. */
 export interface ApiContext {
   /** The agent, as the token of the request may use it. */
   readonly surface: AgentSurface
@@ -83,7 +83,7 @@ export interface ApiContext {
 /** A request that has found its endpoint. */
 export interface EndpointCall extends ApiContext {
   readonly route: Route
-  /** For a verb that the path does not have, its first row. */
+  /** The endpoint; for a verb that the path does not have, the path's first row. */
   readonly endpoint: Endpoint
   /** The rest of the path after the route's, decoded; '' for an exact path. */
   readonly name: string

@@ -45,7 +45,7 @@ import { uiEndpoints } from './ui.ts'
 
 export interface EndpointSection {
   title: string
-  /** Stands above the section's table. */
+  /** The text above the section's table. */
   text?: string
   endpoints: readonly Endpoints[]
 }

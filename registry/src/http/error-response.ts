@@ -31,7 +31,7 @@ import { FailedRead } from './store-reads.ts'
 /** Consul's catalog and health reads have these headers when they fail, too, and its Go client parses them first. */
 const failedRead = { 'X-Consul-Index': '1', 'X-Consul-Knownleader': 'false', 'X-Consul-Lastcontact': '0' }
 
-/** The header has what is missing as data, for our command line. The log has the name also where the token may not learn it. */
+/** The header has the missing permission, for our command line. The log names it even if the token may not see it. */
 function denial({ message, need }: PermissionDenied, call: EndpointCall): HttpResponse {
   if (need === undefined) return text(403, message)
   let token: TokenAccess

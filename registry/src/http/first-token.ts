@@ -8,7 +8,7 @@ import type { Topic } from '../store/view.ts'
 import type { Step } from './endpoint.ts'
 import type { HttpServices } from './http-options.ts'
 
-/** The token may never come: the leader may have other options than this agent. */
+/** Longest time for which requests are held. The token may never come: the leader may have other options. */
 const holdMax: Millis = 5_000
 /** A new cluster without such a token registers its nodes next. */
 const topics: Topic[] = [{ kind: 'acl' }, { kind: 'nodes' }]
@@ -31,7 +31,7 @@ export function holdForFirstToken(agent: AgentSurface, { clock }: HttpServices):
       end()
       return next(call)
     }
-    // It fails when the agent stops, which the endpoint then says.
+    // The wait fails when the agent stops, which the endpoint then reports.
     hold ??= untilToken().then(end, end)
     return hold.then(() => next(call))
   }

@@ -113,7 +113,7 @@ function isPassing(instance: Instance): boolean {
   return instance.checks.every(({ status }) => status === 'passing')
 }
 
-/** `?passing`, alone or with a truth as its value. */
+/** `?passing`, alone or with a boolean value. */
 export function passingOnly(query: URLSearchParams): boolean {
   const value = query.get('passing')
   if (value === null) return false

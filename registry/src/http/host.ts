@@ -35,7 +35,7 @@ export function hostShape(facts: HostFacts, wall: Millis) {
   }
 }
 
-/** `name : value` on each line. */
+/** Parses lines of `name : value`. */
 function fieldsOf(text: string): Map<string, string> {
   return new Map(
     text.split('\n').flatMap((line) => {

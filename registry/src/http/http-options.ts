@@ -29,7 +29,7 @@ export interface HttpSettings {
   responseHeaders: Readonly<Record<string, string>>
   /** `http_config.block_endpoints`: prefixes of paths that are refused with 403. */
   blockEndpoints: readonly string[]
-  /** `limits.request_limits`; absent: none. */
+  /** `limits.request_limits`; absent: no limit. */
   rates?: RequestRates | undefined
   /** `http_config.allow_write_http_from`: whether a client at that address may write. Absent: all may. */
   mayWrite?: ((address: string) => boolean) | undefined
@@ -74,9 +74,9 @@ export interface HttpServices {
   sliceTurn?: () => Promise<void>
   /** Corrects the number of parked queries by those that share another one's poll, which the agent does not see. */
   addParkedQueries?: (more: number) => void
-  /** Absent: responses are not compressed. */
+  /** Compresses a response; if absent, responses are not compressed. */
   gzip?: (body: string | Uint8Array) => Promise<Uint8Array>
-  /** For snapshots and long lists. */
+  /** Streaming compression, for snapshots and long lists. */
   compression?: Compression
 }
 
@@ -85,7 +85,7 @@ export interface LogEntry {
   area: string
   message: string
   fields: Record<string, unknown>
-  /** RFC 3339 in UTC, with milliseconds. */
+  /** The entry's time: RFC 3339 in UTC, with milliseconds. */
   at: string
 }
 

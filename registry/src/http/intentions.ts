@@ -186,7 +186,7 @@ async function changeById(
   })
 }
 
-/** With check-and-set, and again when another writer came first. The entry goes with its last source. */
+/** Writes with check-and-set, and retries after a conflict. The entry is deleted with its last source. */
 async function changeSources(
   call: EndpointCall,
   name: string,

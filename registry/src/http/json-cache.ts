@@ -1,10 +1,10 @@
-/** Cached JSON of what many clients read at once: all blocking queries for a service return the same when it changes. */
+/** Caches JSON that many clients read at once: all blocking queries for a service get the same after a change. */
 import { BoundedCache } from '../bounded-cache.ts'
 import { encode } from './encode-json.ts'
 
-/** Characters of all cached texts. */
+/** Size limit of the cache, in characters. */
 const sizeMax = 4 * 1024 * 1024
-/** Of an entry, in characters: the store returns a new empty list for each read, and these must not add up. */
+/** Characters counted for each entry: the store returns a new empty list for each read, and these must not add up. */
 const overhead = 1024
 
 export class JsonCache<Source extends object> {

@@ -138,7 +138,7 @@ function casOf(query: URLSearchParams): number | undefined {
   return query.has('cas') ? Number(parseUint64(query.get('cas') ?? '')) : undefined
 }
 
-/** In Consul's order and spelling; an empty value is null. */
+/** A pair in Consul's order and spelling; an empty value is null. */
 export function consulPair(pair: KvPair) {
   return {
     LockIndex: pair.lockIndex,

@@ -15,22 +15,22 @@ import { ClientDisconnected, expectConnected } from './request.ts'
 import { type HttpResponse, jsonType } from './response.ts'
 import { FailedRead } from './store-reads.ts'
 
-/** Up to so many rows are encoded at once, which is faster and can be cached (`json-cache.ts`). */
+/** Up to this many rows are encoded at once, which is faster and can be cached (`json-cache.ts`). */
 export const cachedRowsMax = 500
 
-/** Characters; a longer response is streamed. */
+/** A response with more characters than this is streamed. */
 const wholeMax = 512 * 1024
-/** Characters that are sent at once. */
+/** Size of a streamed piece, in characters. */
 const pieceMax = 64 * 1024
 
 export interface ListSource<Row, Json = unknown> {
   rows: Iterable<Row>
-  /** Absent: all rows. */
+  /** Selects rows; by default all. */
   matches?: ((row: Row) => boolean) | undefined
-  /** Absent: the order of `rows`. */
+  /** Sorts the rows; by default they keep their order. */
   order?: ((rows: Row[]) => Row[]) | undefined
   toJson: (row: Row) => Json
-  /** What `?filter` can select in the JSON. Absent: `?filter` has no effect. */
+  /** The fields that `?filter` can select. If absent, `?filter` has no effect. */
   filterSchema?: FilterSchema
 }
 
@@ -81,7 +81,7 @@ export async function forEachSliced<Row>(
   }
 }
 
-/** The longest that a list delays other requests. */
+/** The longest time for which a list delays other requests. */
 const sliceLength: Millis = 4
 
 function sliceOf({ clock, sliceTurn = async () => {} }: HttpServices): TimeSlice {

@@ -9,7 +9,7 @@ export function localServices(surface: AgentSurface): Map<ServiceId, ServiceDefi
   return new Map(surface.local.services().map(({ definition }) => [definition.id, definition]))
 }
 
-/** Sorted by id, as Go prints maps. */
+/** The services sorted by id, as Go prints maps. */
 export function sortedServices(surface: AgentSurface): ServiceDefinition[] {
   return surface.local
     .services()
@@ -17,12 +17,11 @@ export function sortedServices(surface: AgentSurface): ServiceDefinition[] {
     .sort((a, b) => (a.id < b.id ? -1 : a.id > b.id ? 1 : 0))
 }
 
-/** Sorted by id. */
 export function sortedById(checks: readonly LocalCheck[]): LocalCheck[] {
   return checks.toSorted((a, b) => (a.result.id < b.result.id ? -1 : a.result.id > b.result.id ? 1 : 0))
 }
 
-/** In the words of Consul 1.14. */
+/** The message for an unknown id, in the words of Consul 1.14. */
 export function unknownIdMessage(kind: 'service' | 'check', id: string): string {
   return `Unknown ${kind} ID ${JSON.stringify(id)}. Ensure that the ${kind} ID is passed, not the ${kind} name.`
 }

@@ -57,7 +57,7 @@ export function consulRule(rule: BindingRuleDefinition): BindingRuleRequest & { 
   }
 }
 
-/** Without the secret of a method of type `kubernetes`: it has no use here, and every agent would have it. @throws BadRequest */
+/** Drops the secret of a `kubernetes` method: it has no use here, and every agent would have it. @throws BadRequest */
 export function methodOf(fields: JsonFields): AuthMethodDefinition {
   const config = Object.entries(fields.map('Config', (value) => value) ?? {})
   return {
@@ -84,7 +84,7 @@ export function ruleOf(fields: JsonFields): BindingRuleDefinition {
   }
 }
 
-/** As Go writes a map: by its keys. */
+/** JSON with sorted keys, as Go writes a map. */
 export function sortedJson(map: object): string {
   return JSON.stringify(map, (_, value: unknown) =>
     typeof value === 'object' && value !== null && !Array.isArray(value)

@@ -7,12 +7,12 @@ import { Refused } from '../errors.ts'
 
 /** Fields of a record that stay bytes; all others of that type are decoded as text. */
 const bytesNames = new Set(['Value', 'CreateTime', 'ExpirationTime', 'CreatedAt', 'UpdatedAt'])
-/** Larger than any valid record: a log entry could not hold it. */
+/** Size limit of a record, above any valid one: a log entry could not hold it. */
 const recordBytesMax = 8 * 1024 * 1024
 const depthMax = 64
 /**
- * Likewise for the number of values. An incomplete record is decoded again from its start with each piece, in one turn
- * of the event loop.
+ * Limit of values in a record. An incomplete record is decoded again from its start with each piece, in one turn of the
+ * event loop.
  */
 const valuesMax = 100_000
 

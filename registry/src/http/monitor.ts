@@ -84,7 +84,7 @@ function monitor({ query, request: { client }, services: { logs, log } }: Endpoi
 }
 
 const droppedMessage = 'Dropped logs during monitor request'
-/** Consul's limit of lines, and one of bytes, because a line may be long. */
+/** Limits of the buffer: Consul's for lines, and one for bytes, because a line may be long. */
 const linesMax = 512
 const bytesMax = 256 * 1024
 
@@ -101,7 +101,7 @@ export class LineBuffer {
   #lastDroppedAt = ''
   #ended = false
   #waiting: (() => void) | undefined
-  /** All dropped lines. */
+  /** The number of all dropped lines. */
   dropped = 0
   /** Called when the buffer has ended and is empty. */
   onEnd = () => {}

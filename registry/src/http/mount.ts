@@ -1,11 +1,11 @@
-/** An application of its own below a path, like the web page: which requests are for it, and which are led to it. */
+/** Mounts an application like the web page below a path: which requests it answers, and which are redirected. */
 import { redirect } from './path-redirect.ts'
 import type { HttpRequest } from './request.ts'
 import { parsePath, splitTarget } from './request-target.ts'
 import { empty, type HttpResponse, text } from './response.ts'
 
 export interface Mount {
-  /** Ends in `/`. */
+  /** The application's path; ends in `/`. */
   root: string
   respond(
     request: Request,

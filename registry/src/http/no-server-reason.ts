@@ -1,6 +1,6 @@
 /**
- * Why an agent has reached no server, for callers whose tokens it cannot check for that reason. Of addresses it names those of servers
- * alone, which `/v1/status/peers` tells everybody.
+ * Why an agent has reached no server, for callers whose tokens it cannot check for that reason. It names only the
+ * addresses of servers, which `/v1/status/peers` tells everybody.
  */
 import { syncFaultOf } from '../agent/members/sync-faults.ts'
 import type { AgentSurface } from '../agent/surface.ts'
@@ -8,7 +8,7 @@ import { triedReasons } from '../gossip/isolation.ts'
 import { isLive } from '../model.ts'
 import { count, listed, shortened } from '../words/counts.ts'
 
-/** Sentences. @param agent not restricted by a token */
+/** The reason in sentences. @param agent not restricted by a token */
 export function noServerReason(agent: Pick<AgentSurface, 'members' | 'ownMember' | 'poolFaults'>): string {
   const own = agent.ownMember()
   if (own !== undefined && syncFaultOf(own)?.kind === 'certificate') {

@@ -1,4 +1,4 @@
-/** `/v1/rollcall/notices`: the programs of a host tell its agent what they know. `/v1/rollcall/default-checks`: a setting for registrators. */
+/** `/v1/rollcall/notices`: a host's programs report to its agent. `/v1/rollcall/default-checks`: a registrator setting. */
 
 import { noticeShape } from '../api/notice-shape.ts'
 import type { DefaultChecksShape, NoticeShape } from '../api/shapes.ts'

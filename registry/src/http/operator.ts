@@ -85,7 +85,7 @@ async function health(call: EndpointCall): Promise<HttpResponse<AutopilotHealthS
   return json(call, shape, undefined, healthy ? 200 : 429)
 }
 
-/** Other servers: how many seconds the clock of each is ahead of that of the agent that answers. */
+/** How many seconds another server's clock is ahead of the answering agent's. */
 const clockShape = ({ name, ahead }: ClockDifference): ClockShape => ({ Node: name, Ahead: ahead / 1000 })
 
 async function raftConfiguration({ surface, query }: EndpointCall): Promise<RaftConfigurationShape> {
@@ -118,7 +118,7 @@ async function removePeer({ surface, query }: EndpointCall): Promise<HttpRespons
   return empty()
 }
 
-/** From Consul 1.15 on. */
+/** Consul has this endpoint from 1.15 on. */
 async function transferLeader(call: EndpointCall): Promise<HttpResponse> {
   await call.surface.operator.transferLeadership(call.query.get('id') || undefined)
   return json(call, { Success: true })
@@ -131,7 +131,7 @@ async function autopilotConfiguration({ surface, query }: EndpointCall): Promise
   return { ...configurationShape(row ?? autopilotDefault), ...stamps }
 }
 
-/** In Consul's spelling, with durations as text. */
+/** The configuration in Consul's spelling, with durations as text. */
 export function configurationShape(configuration: AutopilotConfiguration) {
   return {
     CleanupDeadServers: configuration.cleanupDeadServers,

@@ -88,7 +88,7 @@ function* withEmptyPairs(
   }
 }
 
-/** Conditions and deletions have no results, nor have reads of what the token may not read. */
+/** Conditions and deletions have no results, nor have reads that the token is denied. */
 function isResultOf(operation: Operation | OptionalRead, result: OperationResult): boolean {
   if (operation.type === 'kv.absent' || operation.type.endsWith('.delete')) return false
   if (result.type === 'kv') return 'key' in operation && operation.key === result.pair.key

@@ -14,13 +14,13 @@ export function uncleanPathResponse(method: string, target: string): HttpRespons
 }
 
 /**
- * Consul redirects this, too; a client that follows with the same method then deletes all that begins with another key. `app//`,
- * a path whose variable was empty, would be all of `app/`.
+ * Consul redirects this, too; a client that follows with the same method then deletes all keys with another prefix.
+ * `app//`, a path whose variable was empty, would be all of `app/`.
  */
 function refusedDelete({ path, from }: { path: string; from: string }, method: string, query: string) {
   const keys = '/v1/kv/'
   if (method !== 'DELETE' || !`${path}/`.startsWith(keys) || !parseQuery(query).has('recurse')) return undefined
-  // Slashes before the path alone: the key is the one that was named.
+  // Extra slashes only before the path do not change the key.
   if (from.replace(/^\/+/, '/') === path) return undefined
   const [named, other] = [from, path].map((each) => JSON.stringify(each.slice(keys.length)))
   return text(400, `nothing was deleted: in a path the key ${named} is ${other}; give the key that is meant`)

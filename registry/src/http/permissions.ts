@@ -1,36 +1,36 @@
 /**
- * What a request needs before its endpoint runs. Part of every row in the table of endpoints; what the endpoint then reads and
- * writes is checked once more, row by row, by the surface that it gets (`agent/acl/restricted-surface.ts`).
+ * The permission that a request needs before its endpoint runs. Part of every row in the table of endpoints; what the endpoint
+ * then reads and writes is checked once more, row by row, by the surface that it gets (`agent/acl/restricted-surface.ts`).
  */
 import type { Access, Need, Resource } from '../acl/access.ts'
 import { lookedUp } from '../acl/refusal-message.ts'
 import type { EndpointCall } from './endpoint.ts'
 
 export type Permission =
-  /** Nothing: also requests with a token that does not exist are answered. */
+  /** No permission is needed: even requests with an unknown token are answered. */
   | 'open'
-  /** Nothing as a whole: rows that the token may not read are left out, and what it may not write is refused. */
+  /** Checked row by row: rows that the token may not read are left out, and forbidden writes are refused. */
   | 'rows'
   | Need
   /** @param call with the agent unrestricted: return nothing of it but the need */
   | ((call: EndpointCall) => Need | 'rows')
 
-/** For resources without names. */
+/** Needs access to a resource without names. */
 export function needs(resource: 'acl' | 'keyring' | 'operator', access: Access): Permission {
   return { resource, access, name: '' }
 }
 
-/** On the name in the path. */
+/** Needs access to the name in the path. */
 export function needsOnName(resource: Resource, access: Access): Permission {
   return ({ name }) => ({ resource, access, name })
 }
 
-/** On the node of the agent that was asked. */
+/** Needs access to the node of the agent that was asked. */
 export function needsOnAgent(resource: 'agent' | 'node', access: Access): Permission {
   return ({ surface }) => ({ resource, access, name: surface.identity.name })
 }
 
-/** On a service of this agent, by its id. An unknown id is left to the endpoint, as in Consul. */
+/** Needs access to a service of this agent, by its id. An unknown id is left to the endpoint, as in Consul. */
 export function needsOnLocalService(access: Access): Permission {
   return ({ name, surface }) => {
     const found = surface.local.services().find(({ definition }) => definition.id === name)
@@ -39,5 +39,5 @@ export function needsOnLocalService(access: Access): Permission {
   }
 }
 
-/** For `needsServer`: servers alone have the secrets of tokens, and the leader takes some requests only from them, as they check tokens. */
+/** A `needsServer` value: only servers have token secrets, and the leader takes some requests only from them, as they check tokens. */
 export const whileAclEnabled = ({ surface }: EndpointCall): boolean => surface.acl.enabled

@@ -35,7 +35,7 @@ import {
 import { rejectUnknownFields } from './unknown-fields.ts'
 import { toWanAddresses } from './wan-addresses.ts'
 
-/** Time-out for all other datacenters together; after it the result is empty. */
+/** Timeout for all other datacenters together; after it the result is empty. */
 const failoverTimeout: Millis = 10_000
 
 /** Only servers can show a captured token. Everything else about queries is known everywhere. */
@@ -162,7 +162,7 @@ async function explain(call: EndpointCall, name: string): Promise<HttpResponse> 
     const fresh = await freshView(call.surface, read)
     const found = call.surface.queries.resolve(name)
     if (found === undefined) return { fresh, query: undefined }
-    // To execute a query takes no permission on it, to read it does; and its token may be hidden.
+    // Executing a query needs no permission on it, but reading it does; and its token may be hidden.
     const { token = '' } = fresh.view.query(found.id).value ?? {}
     return { fresh, query: { ...found, token } }
   })
@@ -364,7 +364,7 @@ function validateTtl(ttl: string): void {
   }
 }
 
-/** In Consul's order and spelling. */
+/** A query in Consul's order and spelling. */
 export function consulQuery(query: PreparedQuery) {
   const { template, service, dns } = query
   return {

@@ -5,17 +5,17 @@ import type { HttpResponse } from './response.ts'
 
 type Labels = Readonly<Record<string, string>>
 
-/** A series with what Prometheus calls it. */
+/** A series with its Prometheus name. */
 interface NamedSeries {
   name: string
   help: string
   labels: Labels
-  /** For all values. */
+  /** The factor by which all values are scaled. */
   factor: number
   series: MetricSeries
 }
 
-/** Other characters than Prometheus takes in a name become `_`. */
+/** The series under Consul's names; characters that Prometheus does not allow become `_`. */
 export function consulFamilies(all: readonly MetricSeries[]): NamedSeries[] {
   return all.map((series) => {
     const name = series.name.replace(/[^a-zA-Z0-9_:]/g, '_')
@@ -23,7 +23,7 @@ export function consulFamilies(all: readonly MetricSeries[]): NamedSeries[] {
   })
 }
 
-/** Standard metrics of the process have their names already. */
+/** The series under our names; standard metrics of the process have theirs already. */
 export function ownFamilies(all: readonly MetricSeries[]): NamedSeries[] {
   return all.flatMap((series): NamedSeries | [] => {
     if (series.name.startsWith('process_')) {

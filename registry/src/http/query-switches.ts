@@ -1,6 +1,6 @@
 /**
- * Parameters that are on by being there, such as `?recurse`. Consul does not look at their value, so `?recurse=false` deletes a whole
- * tree there. Here such a parameter is removed when the query is parsed: permissions, endpoints and other datacenters see one query.
+ * Switch parameters, such as `?recurse`. Consul does not look at their value, so `?recurse=false` deletes a whole tree there.
+ * Here such a parameter is removed when the query is parsed: permissions, endpoints and other datacenters see one query.
  */
 import { typedTruth } from '../words/typed-values.ts'
 

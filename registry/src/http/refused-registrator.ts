@@ -1,6 +1,6 @@
 /**
- * A registrator whose token is refused cannot tell notices, so the agent makes this one. Its texts are the agent's own, since the client has
- * no permission. It ends with the registrator's next requests once none is refused any more, or with the lease of notices.
+ * A registrator whose token is refused cannot send notices, so the agent makes this one. Its texts are the agent's own, since the
+ * client has no permission. It ends with the registrator's next requests once none is refused any more, or with the lease of notices.
  */
 import type { AgentSurface } from '../agent/surface.ts'
 import { containerNotices } from '../container-marks.ts'
@@ -11,9 +11,9 @@ import type { EndpointCall, Step } from './endpoint.ts'
 import type { HttpServices } from './http-options.ts'
 import type { HttpResponse } from './response.ts'
 
-/** A registrator tries again every three seconds. Shorter series of refusals are usual while a host gets its tokens. */
+/** Refusals must go on this long before the notice: short series are usual while a host gets its tokens. */
 const seriesMin: Millis = 15_000
-/** A registrator begins each comparison with this request, which only an unknown token is refused. */
+/** A registrator begins each comparison with this request, which is refused only to unknown tokens. */
 const claimsPath = '/v1/rollcall/names/claims'
 
 export function noteRefusedRegistrator(surface: AgentSurface, { clock }: HttpServices): Step {

@@ -7,7 +7,7 @@ import type { ApiContext, EndpointCall } from './endpoint.ts'
 import { RequestLimit } from './request-limit.ts'
 import { accessOf } from './request-token.ts'
 
-/** Kept for as long as the token may do the same. */
+/** Data that is kept for as long as a token's rights stay the same. */
 interface TokenScope {
   authorizer: Authorizer
   surface: AgentSurface

@@ -7,14 +7,14 @@ import { TooManyRequests } from '../errors.ts'
 import type { Clock, Log } from '../io/io.ts'
 
 export interface RequestRates {
-  /** `permissive`: only logged. */
+  /** `permissive`: excess requests are only logged. */
   mode: 'disabled' | 'permissive' | 'enforcing'
-  /** Requests of a client in a second; infinite: no limit. */
+  /** Limit of a client's reads per second; infinite: no limit. */
   readRate: number
   writeRate: number
 }
 
-/** Clients counted in a second; further ones are not limited. */
+/** At most this many clients are counted in a second; further ones are not limited. */
 const clientsMax = 100_000
 
 export class RequestLimit {

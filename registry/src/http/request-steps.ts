@@ -26,7 +26,7 @@ export const timeRequest: Step = (call, next) => {
   return response instanceof Promise ? response.then(record) : record(response)
 }
 
-/** Before anything is read, even from a cache. The settings of the agent that the client reached count, not those of other datacenters. */
+/** Refuses before anything is read, even from a cache, by the settings of the agent that the client reached. */
 export function refuseBySettings(encode: ResponseEncoder): Step {
   return (call, next) => {
     const refusal = refusalBySettings(call)
@@ -65,7 +65,7 @@ export function authorize(access: RequestAccess, encode: ResponseEncoder): Step 
   }
 }
 
-/** Where the response depends on nothing but the target, the token and the store. */
+/** Shares responses that depend on nothing but the target, the token and the store. */
 export function shareResponse(services: HttpServices): Step {
   const cache = new ResponseCache()
   const polls = new SharedPolls(services)
@@ -82,7 +82,7 @@ export function shareResponse(services: HttpServices): Step {
   }
 }
 
-/** The steps before this one get a response in any case. */
+/** Turns errors into responses, so that the steps before this one always get a response. */
 export function finishResponse(encode: ResponseEncoder): Step {
   return (call, next) => {
     const { request } = call

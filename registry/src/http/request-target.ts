@@ -16,7 +16,7 @@ type ParsedPath =
   | { kind: 'refused'; reason: string }
 
 const ordinary = /^(?:\/(?!\.{0,2}(?:\/|$))[!-$&-.0-~]*)+\/?$|^\/$/
-// What Go's unicode.IsPrint calls unprintable: anything but letters, marks, numbers, punctuation, symbols and the space.
+// Unprintable by Go's unicode.IsPrint: anything but letters, marks, numbers, punctuation, symbols and the space.
 const unprintable = /[^\p{L}\p{M}\p{N}\p{P}\p{S} ]/u
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
 
@@ -40,7 +40,7 @@ export function parsePath(raw: string): ParsedPath {
   return clean === path ? { kind: 'path', path } : { kind: 'moved', path: clean, from: path }
 }
 
-/** For a Location header. */
+/** Encodes a path for a Location header. */
 export function encodedPath(path: string): string {
   return encodeURI(path).replace(/[?#]/g, encodeURIComponent)
 }

@@ -6,7 +6,7 @@ import type { Millis } from '../model.ts'
 
 export class RequestTimes {
   readonly #clock: Clock
-  /** By the endpoint's path, then verb. */
+  /** The durations by the endpoint's path, then verb. */
   readonly #tallies = new Map<string, Map<string, Tally>>()
 
   readonly #accesses = new Tally()
@@ -34,12 +34,12 @@ export class RequestTimes {
     tally.add(this.#clock.now() - since)
   }
 
-  /** How long it took to find out what the token of a request may do. */
+  /** Records how long it took to resolve the token of a request. */
   recordAccess(since: Millis): void {
     this.#accesses.add(this.#clock.now() - since)
   }
 
-  /** Each under two names: Consul 1.8 has verb and path in the name, later versions as labels. */
+  /** Yields each duration under two names: Consul 1.8 has verb and path in the name, later versions as labels. */
   *metrics(): Generator<Metric> {
     yield { type: 'sample', name: 'acl.ResolveToken', tally: this.#accesses }
     for (const [path, verbs] of this.#tallies) {

@@ -5,7 +5,7 @@ import type { EndpointCall } from './endpoint.ts'
 import type { RequestHeaders } from './request.ts'
 import { splitTarget } from './request-target.ts'
 
-/** Of a forwarded request without a secret: the key of the default token of the agent that the client asked. Never from clients. */
+/** In a forwarded request without a secret: the key of the first agent's default token. Never accepted from clients. */
 export const tokenKeyHeader = 'x-rollcall-token-key'
 
 /** @throws AclNotFound */
@@ -16,7 +16,7 @@ export function accessOf({ surface: { acl }, request, query }: EndpointCall): To
   return acl.forwardedAccess(headers[tokenKeyHeader] ?? '')
 }
 
-/** The first that is present and not empty: `?token=`, `X-Consul-Token`, `Authorization: Bearer`. '': the request has none. */
+/** The first non-empty one of `?token=`, `X-Consul-Token` and `Authorization: Bearer`; '' if the request has none. */
 export function requestSecret(query: URLSearchParams, headers: RequestHeaders): string {
   const bearer = /^bearer\s(.*)$/is.exec(headers.authorization?.trim() ?? '')?.[1]
   for (const given of [query.get('token'), headers['x-consul-token'], bearer]) {

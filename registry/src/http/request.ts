@@ -10,19 +10,19 @@ export interface HttpRequest {
   /** Path and query as they were sent (RFC 9112 §3.2.1). */
   readonly target: string
   readonly headers: RequestHeaders
-  /** `body.ts` reads it. */
+  /** The body, which `body.ts` reads. */
   readonly body: Uint8Array | Readable
   readonly client: HttpClient
   /** The agent of another datacenter that forwarded the request to us. */
   readonly forwardedBy?: NodeName
 }
 
-/** By their names in lower case. */
+/** Headers by their names in lower case. */
 export type RequestHeaders = Readonly<Record<string, string | undefined>>
 
 /** The side that waits for the response. */
 export interface HttpClient {
-  /** Undefined when there is no connection. */
+  /** The client's address; undefined when there is no connection. */
   readonly address: string | undefined
   /** The response cannot be sent any more. */
   readonly closed: boolean
@@ -42,7 +42,7 @@ export class ClientDisconnected extends Error {
   override name = 'ClientDisconnected'
 }
 
-/** For long work. @throws ClientDisconnected */
+/** Ends long work for a client that has gone. @throws ClientDisconnected */
 export function expectConnected({ closed }: HttpClient): void {
   if (closed) throw new ClientDisconnected('the client disconnected before its response was made')
 }

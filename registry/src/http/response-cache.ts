@@ -10,11 +10,11 @@ import type { Answer, EndpointCall } from './endpoint.ts'
 import type { HttpResponse } from './response.ts'
 import { lastContactMillis, parseReadOptions } from './store-reads.ts'
 
-/** Bytes, roughly, of all entries. */
+/** Approximate size limit of the cache, in bytes. */
 const sizeMax = 8 * 1024 * 1024
-/** What an entry takes besides its body. */
+/** The bytes that an entry takes besides its body. */
 const overhead = 1024
-/** An empty list, with a line's end where responses are over several lines. */
+/** The length of an empty list, with the line break of indented responses. */
 const emptyMax = '[]\n'.length
 
 type Sharing =
@@ -23,7 +23,7 @@ type Sharing =
   /** A blocking query that other clients may share (`shared-polls.ts`). */
   | 'polled'
 
-/** Clients that poll do not send longer queries. */
+/** Longest query string of a shared response: clients that poll do not send longer ones. */
 const queryMax = 1024
 /** Parameters with which a response depends on the store alone: not on headers, distances or other datacenters. */
 const stateOnly =
@@ -42,7 +42,7 @@ export function sharingOf(query: string): Sharing | undefined {
 
 interface CachedResponse {
   response: HttpResponse
-  /** What the request asked for. */
+  /** The consistency that the request asked for. */
   freshness: Freshness
 }
 
@@ -61,7 +61,7 @@ export class ResponseCache {
     if (now !== undefined) return withFreshness(cached.response, now)
     const refill = () => this.#fill(key, call, make)
     return call.surface.read(cached.freshness).then(
-      // It may have changed since.
+      // The entry may have been deleted or replaced meanwhile.
       (result) => (this.#responses.get(key) === cached ? withFreshness(cached.response, result) : refill()),
       // The endpoint knows how to refuse this.
       refill,
@@ -70,7 +70,7 @@ export class ResponseCache {
 
   #fill(key: string, call: EndpointCall, make: () => Answer): Answer {
     const topic = call.endpoint.cacheTopic?.(call.name) as Topic
-    // Before the state is read, so that no change falls between.
+    // Subscribes before the state is read, so that no change is missed.
     let changed = false
     // Requests for former names are counted.
     const isObserved = 'service' in topic && call.surface.names.isFormer(topic.service)
@@ -95,7 +95,7 @@ export class ResponseCache {
   }
 }
 
-/** The response with what this node knows of its leader now. */
+/** The response with this node's current knowledge of its leader. */
 function withFreshness(response: HttpResponse, read: ReadResult): HttpResponse {
   const { headers } = response
   const known = String(read.knownLeader)

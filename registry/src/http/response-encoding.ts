@@ -7,12 +7,12 @@ import type { HttpRequest } from './request.ts'
 import { type HttpResponse, jsonType } from './response.ts'
 
 /**
- * Consul 1.8 compresses every body: a key of 95 bytes becomes 104. A body that fits into one packet gains nothing and costs
- * time in a thread, and Go's clients always send `Accept-Encoding: gzip`.
+ * Smaller bodies are not compressed. Consul 1.8 compresses every body: a key of 95 bytes becomes 104. A body that fits
+ * into one packet gains nothing and costs time in a thread, and Go's clients always send `Accept-Encoding: gzip`.
  */
 export const gzipBytesMin = 1400
 
-/** Characters of all texts whose compressed form is cached. */
+/** Size limit of the cache of compressed texts, in characters. */
 const cacheMax = 4 * 1024 * 1024
 
 export type ResponseEncoder = (response: HttpResponse, request: HttpRequest) => HttpResponse | Promise<HttpResponse>
@@ -44,7 +44,7 @@ export function responseEncoder({ settings, services, surface }: ApiContext): Re
     }
     return cache.compress(body).then(
       (bytes) => ({ status, headers: gzipHeaders, body: bytes }),
-      // Without memory for it, for one.
+      // Compression can fail, for example for lack of memory.
       () => plain,
     )
   }
@@ -61,7 +61,7 @@ export function acceptsGzip(header: string | undefined): boolean {
   })
 }
 
-/** Many clients watch the same, and get the same text when it changes. */
+/** Caches compressed texts: many clients watch the same data, and get the same text when it changes. */
 class GzipCache {
   readonly #gzip: NonNullable<HttpServices['gzip']>
   readonly #cache = new BoundedCache<string, Promise<Uint8Array>>(cacheMax)

@@ -185,7 +185,7 @@ function consulWeights({ weights }: ServiceDefinition) {
   return { Passing: weights.passing, Warning: weights.warning }
 }
 
-/** Each is absent without a value. */
+/** Fields that are absent without a value. */
 function optionalFields({ ports, socketPath, locality }: ServiceDefinition) {
   if (!ports && !socketPath && !locality) return undefined
   return {
@@ -201,7 +201,7 @@ function orNull(map: Readonly<Record<string, string>> | null): Record<string, st
   return map === null ? null : sorted(map)
 }
 
-/** Absent when there are none. */
+/** The field is absent when there are no addresses. */
 function taggedAddresses(name: string, addresses: Readonly<Record<string, ServiceAddress>> | null) {
   const entries = Object.entries(addresses ?? {})
   if (entries.length === 0) return undefined

@@ -5,12 +5,12 @@ import { expectConnected, type HttpClient } from './request.ts'
 /** Must not be changed once it is returned: many clients may share it. */
 export interface HttpResponse<Json = unknown> {
   readonly status: number
-  /** Without Content-Length, which is derived from the body. */
+  /** The headers without Content-Length, which is derived from the body. */
   readonly headers: Readonly<Record<string, string>>
   readonly body: string | Uint8Array
   /** Replaces the body: sent as it is made. Buffered where several clients or another datacenter get the response. */
   readonly stream?: ReadableStream<Uint8Array>
-  /** Will be sent again: its serialized form may be cached. */
+  /** The response will be sent again, so its serialized form may be cached. */
   readonly reusable?: true
   /** Never set. It lets the compiler compare the JSON in the body with the type that clients read. */
   readonly json?: Json

@@ -5,7 +5,7 @@ import { parseQuery } from './query-switches.ts'
 import type { HttpRequest } from './request.ts'
 
 export interface Route {
-  /** Exact, or a prefix when it ends in `/`. */
+  /** An exact path, or a prefix when it ends in `/`. */
   path: string
   verbs: Map<string, Endpoint>
   /** One of the endpoints has cached responses. */
@@ -13,9 +13,9 @@ export interface Route {
 }
 
 export class Router {
-  /** The longest path first. */
+  /** The routes, the longest path first. */
   readonly routes: readonly Route[]
-  /** By `groupOf` their paths, so that a request is compared with few. */
+  /** The routes grouped by `groupOf`, so that a request is compared with few. */
   readonly #groups: ReadonlyMap<string, readonly Route[]>
 
   constructor(tables: readonly Endpoints[]) {

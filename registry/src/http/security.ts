@@ -1,6 +1,6 @@
 /**
- * `/v1/rollcall/security`: how far the cluster is protected, and how hosts come in. `registry secure` uses it. Join tokens and the
- * secrets that a new host gets are in responses only, never in a log.
+ * `/v1/rollcall/security`: how far the cluster is protected, and how hosts join. `registry secure` uses it. Join tokens
+ * and the secrets that a new host gets are in responses only, never in a log.
  */
 
 import type { JoinTokenRequest, SecurityShape } from '../api/shapes.ts'

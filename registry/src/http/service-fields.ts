@@ -4,7 +4,7 @@ import { BadRequest } from '../errors.ts'
 import type { NamedPort, ServiceDefinition } from '../model.ts'
 import { JsonFields } from './decode-json.ts'
 
-/** Hears of a mistake that released builds accepted. A request is refused for it; a file must not keep an upgraded agent from starting. */
+/** Called for a mistake that released builds accepted. It fails a request, but in a file must not stop an agent. */
 export type OnDoubt = (mistake: string) => void
 
 export const refuse: OnDoubt = (mistake) => {
@@ -36,8 +36,8 @@ export function servicePlace(fields: JsonFields, digits: 'digits' | 'numbers' = 
 }
 
 /**
- * For new registrations; an archive is restored as it is. The catalog takes an ordinary service with `Connect`, and the log says
- * that it is not kept: there it only describes the service, while an agent is asked for certificates or a sidecar.
+ * Validates new registrations; an archive is restored as it is. The catalog takes an ordinary service with `Connect`, and the
+ * log says that it is not kept: there it only describes the service, while an agent is asked for certificates or a sidecar.
  * @throws BadRequest for a part of the mesh, and for invalid ports
  */
 export function expectUsable(

@@ -19,7 +19,7 @@ import { expectLocalDatacenter, readStore, versionOfRows, waitForChange } from '
 
 const ttlMax: Millis = 24 * 3_600_000
 const ownNodeMax: Millis = 5_000
-/** Nanoseconds. */
+/** The default lock-delay, in nanoseconds. */
 const lockDelayDefault = 15e9
 /** Below this, a number means seconds, not nanoseconds (Consul's lockDelayMinThreshold). */
 const secondsBelow = 1000
@@ -206,7 +206,7 @@ function ttlOf(ttl: string, ttlMin: Millis): Millis {
   return lasts
 }
 
-/** In Consul's order and spelling. */
+/** A session in Consul's order and spelling. */
 export function consulSession(session: Session) {
   return {
     ID: session.id,

@@ -12,7 +12,7 @@ import type { HttpClient } from './request.ts'
 import { clientClosedRequest, type HttpResponse } from './response.ts'
 import { freshView, parseReadOptions } from './store-reads.ts'
 
-/** So many clients get their response before the event loop has a turn. */
+/** At most this many clients get their response in one turn of the event loop. */
 const batchSize = 16
 
 /** Never rejects. */
@@ -20,7 +20,7 @@ type Make = (client: HttpClient) => Answer
 
 export class SharedPolls {
   readonly #services: HttpServices
-  /** The latest of each key. */
+  /** The latest poll of each key. */
   readonly #polls = new Map<string, SharedPoll>()
 
   constructor(services: HttpServices) {
@@ -37,7 +37,7 @@ export class SharedPolls {
     if (poll === undefined || !isJoinable(poll)) return begin()
     // The endpoint has accepted the same parameters for the poll, so this does not throw.
     const { freshness } = parseReadOptions(call)
-    // Settled for each client before it waits, as `readStore` does.
+    // Freshness is established for each client before it waits, as in `readStore`.
     return freshView(surface, { freshness, maxStale: Number.POSITIVE_INFINITY, cached: false }).then(
       () => (isJoinable(poll) ? poll.join(request.client) : begin()),
       // The endpoint knows how to refuse this.
@@ -64,7 +64,7 @@ interface Waiter {
   resolve(response: HttpResponse): void
 }
 
-/** The client of a poll, in the place of all that wait for its response. */
+/** The client of a poll, which stands in for all clients that wait for its response. */
 class SharedPoll implements HttpClient {
   readonly address = undefined
   cluster = ''

@@ -131,7 +131,7 @@ async function levelOf(call: EndpointCall, datacenter: string): Promise<Level> {
   return (JSON.parse(text) as { Level: Level }).Level
 }
 
-/** Must fit in a frame. */
+/** Size limit of a forwarded part, which must fit in a frame. */
 const partMax = 8 * 1024 * 1024
 
 /** Receives the parts of a restore from an agent of another datacenter. */
@@ -142,7 +142,6 @@ async function applyPart(call: EndpointCall): Promise<HttpResponse> {
   return text(200, String((await call.surface.write(command)).index))
 }
 
-/** The cluster to restore. */
 interface RestoreTarget {
   datacenter: string
   level(): Promise<Level>
@@ -187,7 +186,7 @@ async function restoreArchive(
             ? rows.flatMap((row) => formerAclRows(row, call.surface.acl.digest))
             : rows
           ).filter((row) => neededLevel(row) <= level),
-          // Agents would tell of problems that were there then.
+          // Leaves out the agents' own keys, or agents would report the problems of that time.
           pairs: pairs.filter(([key]) => !key.startsWith(agentKeysPrefix)),
         }),
       ),

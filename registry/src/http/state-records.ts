@@ -1,7 +1,7 @@
 /**
  * Reads and writes `state.bin` of Consul 1.8: a header, then records, each a type byte and a map in MessagePack. So we
- * can restore Consul's backups, and Consul ours. What only Consul has (certificates, peerings)
- * is skipped; the indexes in an archive are not used.
+ * can restore Consul's backups, and Consul ours. Data that only Consul has (certificates, peerings) is skipped; the
+ * indexes in an archive are not used.
  */
 
 import { pack } from 'msgpackr/pack'
@@ -56,7 +56,7 @@ const unsupportedKinds: Readonly<Record<number, string>> = {
 const pieceBytes = 64 * 1024
 
 /**
- * In Consul's order: a record comes after those that it refers to.
+ * The state in Consul's order: a record comes after those that it refers to.
  * @param digest of `AclSurface`
  */
 export function* statePieces(everything: StateExport, digest: Digest): Generator<Uint8Array> {
@@ -187,7 +187,7 @@ export class StateReader {
     this.#digest = digest
   }
 
-  /** @returns what is complete. @throws Refused for what is no state of Consul */
+  /** @returns the parts that are complete. @throws Refused for bytes that are no state of Consul */
   *add(piece: Uint8Array): Generator<StatePart> {
     this.#records.add(piece)
     for (let value = this.#next(); value !== undefined; value = this.#next()) {

@@ -115,15 +115,15 @@ export interface StoreReadResult<T> {
 }
 
 export interface StoreRead<T> {
-  /** A change of any of them wakes a blocking query. */
+  /** A change of any of these topics wakes a blocking query. */
   topics: Topic[]
   read: (view: StoreView) => Indexed<T>
   /**
-   * For an answer whose index also moves with rows that it leaves out: a text that changes whenever the answer does. A blocking
-   * query goes on while the text stays the same.
+   * A text that changes whenever the answer does, for answers whose index also moves with rows that they leave out. A
+   * blocking query goes on while the text stays the same.
    */
   version?(value: T): string
-  /** What `?filter` can select: an invalid filter is refused before the query blocks. */
+  /** The fields that `?filter` can select: an invalid filter is refused before the query blocks. */
   filterSchema?: FilterSchema
 }
 
@@ -241,12 +241,12 @@ export function indexHeaders(index: Index, fresh: ReadResult, read: ReadOptions)
   return headers
 }
 
-/** As Consul from 1.11 on: an empty list may mean that there is nothing, or nothing for this token. */
+/** The header of Consul 1.11 and later: an empty list may mean that there is nothing, or nothing for this token. */
 export function leftOutHeader({ leftOut }: Pick<Indexed<unknown>, 'leftOut'>): Record<string, string> {
   return leftOut === true ? { 'X-Consul-Results-Filtered-By-Acls': 'true' } : {}
 }
 
-/** For the header X-Consul-Effective-Consistency. */
+/** The value of the header X-Consul-Effective-Consistency. */
 export function effectiveConsistency({ freshness }: ReadOptions): string {
   return freshness === 'default' ? 'leader' : freshness
 }

@@ -4,7 +4,7 @@ import { inBatches } from '../io/batches.ts'
 const batchSize = 64
 
 /**
- * For `wakeTurn`: a change may wake thousands of blocking queries, which then continue in batches.
+ * Implements `wakeTurn`: a change may wake thousands of blocking queries, which then continue in batches.
  * @param turn resolves when the event loop has handled what arrived
  */
 export function batchedTurns(turn: () => Promise<void>): () => Promise<void> {
@@ -28,7 +28,7 @@ export function batchedTurns(turn: () => Promise<void>): () => Promise<void> {
     })
 }
 
-/** For `sliceTurn`: one task continues in each turn, in order, so that ten long responses delay others no longer than one does. */
+/** Implements `sliceTurn`: one task per turn, in order, so ten long responses delay others no more than one. */
 export function singleTurns(turn: () => Promise<void>): () => Promise<void> {
   let last = Promise.resolve()
   return () => {

@@ -22,7 +22,7 @@ import { expectUsable } from './service-fields.ts'
 import { expectLocalDatacenter, freshView, lastContactMillis, parseReadOptions } from './store-reads.ts'
 import { writeCause } from './write-cause.ts'
 
-/** Consul's limit from 1.14 on; 64 before. */
+/** Limit of operations in a transaction, as in Consul from 1.14 on; 64 before. */
 const operationsMax = 128
 
 export const txnEndpoints: Endpoints = {

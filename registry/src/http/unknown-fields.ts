@@ -1,4 +1,4 @@
-/** For bodies in which a misspelled field would do harm. Clients of newer Consuls send fields that we lack, but leave them empty. */
+/** Rejects unknown fields where a typo would do harm. Newer clients send fields that we lack, but leave them empty. */
 import { decodeError, sameFieldName } from './decode-json.ts'
 
 /** @throws BadRequest for a field that has a value and is none of `names` */

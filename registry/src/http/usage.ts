@@ -62,7 +62,7 @@ async function countUsage(call: EndpointCall, catalog: CatalogView) {
       'mesh-gateway': 0,
       'terminating-gateway': 0,
     },
-    // As in Consul, all instances except its own servers.
+    // As in Consul: all instances except the servers' own.
     BillableServiceInstances: instances - own,
     Nodes: nodes.length,
   }

@@ -4,7 +4,7 @@ import type { ForwardedResponse } from '../agent/surface.ts'
 import { encode, indented } from './encode-json.ts'
 
 type Row = Record<string, unknown>
-/** Strings for a node, address and port for a service. */
+/** Tagged addresses: strings for a node, address and port for a service. */
 type Tagged = Record<string, string | { Address: string; Port: number }> | null
 
 /** @param datacenter the local one: the result of a prepared query may come from it */

@@ -1,7 +1,7 @@
 /** Why a client changes the catalog, for the log of events (`store/cluster-events.ts`). */
 import type { EndpointCall } from './endpoint.ts'
 
-/** In the client's own words (`?reason=`), or the call and where it came from. Other parameters may hold a token. */
+/** The client's own reason (`?reason=`), or the call and its origin. Other parameters may hold a token. */
 export function writeCause({ query, request }: EndpointCall): string {
   const { method, target, client, forwardedBy } = request
   const address = client.address ?? (forwardedBy === undefined ? '' : `another datacenter, by ${forwardedBy}`)

@@ -4,7 +4,7 @@
  * closed.
  */
 
-/** The longest body: a batch of log entries, or a value of 512 KiB with all its wrapping many times over. */
+/** The longest body. Holds a batch of log entries, or a value of 512 KiB with its wrapping many times over. */
 export const frameLengthMax = 8 * 1024 * 1024 + 64 * 1024
 const frameHeaderLength = 4
 

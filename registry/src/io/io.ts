@@ -13,7 +13,7 @@ export interface Io {
   network: Network
   cipher: Cipher
   probe: Probe
-  /** Absent: there are no logins. */
+  /** Access to issuers of JSON web tokens; absent: logins are not possible. */
   issuers?: Issuers
   log: Log
   /** Resolves after the event loop has handled what arrived meanwhile. Long work waits for it between its steps. */
@@ -23,7 +23,7 @@ export interface Io {
 }
 
 export interface Clock {
-  /** Monotonic; used for every decision. */
+  /** The monotonic time, used for every decision. */
   now(): Millis
   /** Milliseconds since 1970, for logs and timestamps only; never compared. */
   wall(): number
@@ -62,22 +62,22 @@ export type Reply = (bytes: Uint8Array) => void
 export type ApparentSource = string | undefined
 
 /**
- * What the certificate of the other side of a connection proves; our authority has signed it. It holds for the connection on
- * which bytes arrived, for as long as that lasts. Receivers get `undefined` where nothing is proved: without TLS, or without a
+ * The identity that a peer's certificate, signed by our authority, proves. It holds for the connection on which bytes
+ * arrived, for as long as that lasts. Receivers get `undefined` where nothing is proved: without TLS, or without a
  * certificate.
  */
 export interface PeerProof {
   /** `server`: the certificate names `server.<datacenter>.<domain>`. `client`: any other. */
   role: 'server' | 'client'
-  /** Of a server. */
+  /** The datacenter, if the peer is a server. */
   datacenter?: string
-  /** Of a client: the host for which a cluster that protects itself has issued the certificate. */
+  /** The client's host, if a cluster that protects itself issued the certificate. */
   node?: string
-  /** The certificate of that host has ended. It may ask for its successor, and nothing else that it sends counts. */
+  /** The host's certificate has expired. It may only ask for a new one; everything else that it sends is ignored. */
   hasEnded?: true
 }
 
-/** @param proof on the rpc channel, and never on the others */
+/** @param proof given on the rpc channel only */
 export type FrameReceiver = (
   bytes: Uint8Array,
   reply: Reply,
@@ -93,7 +93,7 @@ export type SourcePort = 'own' | 'spare'
  * Frames have at most `frameLengthMax` bytes (`io/frames.ts`).
  */
 export interface Network {
-  /** Can be lost, duplicated or reordered. At most 1,400 bytes by convention. */
+  /** Sends a datagram, which can be lost, duplicated or reordered. At most 1,400 bytes by convention. */
   datagram(channel: Channel, to: Address, bytes: Uint8Array, from?: SourcePort): void
   /**
    * Frames arrive in order while the connection lasts; a new connection is made when there is none. `onFailed` is called at
@@ -126,9 +126,9 @@ export interface Cipher {
   seal(key: Uint8Array, plain: Uint8Array, context: Uint8Array): Uint8Array
   /** Undefined when the bytes were not sealed with this key and context, or are damaged. Never throws. */
   open(key: Uint8Array, sealed: Uint8Array, context: Uint8Array): Uint8Array | undefined
-  /** In hex. */
+  /** The SHA-256 of the text, in hex. */
   sha256(text: string): string
-  /** For secrets: nobody can predict them, unlike what `Random` gives. */
+  /** Random bytes for secrets: unpredictable, unlike those of `Random`. */
   randomBytes(length: number): Uint8Array
 }
 
@@ -144,9 +144,9 @@ export interface Issuers {
    */
   document(url: string, authorities: string): Promise<string>
   hasCertificates(pem: string): boolean
-  /** Of a public key or a certificate; undefined for anything else. */
+  /** The public key in a PEM key or certificate; undefined for anything else. */
   publicKey(pem: string): PublicJwk | undefined
-  /** Never rejects because of the token or the key. */
+  /** Verifies the signature. Never rejects because of the token or the key. */
   isSigned(jwt: string, key: PublicJwk, algorithms: string[]): Promise<boolean>
 }
 

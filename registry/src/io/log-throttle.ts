@@ -20,7 +20,7 @@ interface RecentWarning {
 
 export class LogThrottle {
   readonly #log: Log
-  /** In the order of `until`. */
+  /** The recent warnings, sorted by `until`. */
   readonly #recent = new Map<string, RecentWarning>()
 
   constructor(log: Log) {

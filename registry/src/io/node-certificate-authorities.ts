@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import type { SecureContext, SecureContextOptions } from 'node:tls'
 import { certificatesIn } from '../certificates/pem.ts'
 
-/** Debian, Fedora, openSUSE, Alpine. The first existing file is used, unless SSL_CERT_FILE names another. */
+/** CA bundles of Debian, Fedora, openSUSE, Alpine. The first that exists is used, unless SSL_CERT_FILE names another. */
 const bundles = [
   '/etc/ssl/certs/ca-certificates.crt',
   '/etc/pki/tls/certs/ca-bundle.crt',
@@ -17,13 +17,10 @@ const bundles = [
   '/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem',
   '/etc/ssl/cert.pem',
 ]
-/** All of them are read, unless SSL_CERT_DIR names others, separated by colons. */
+/** CA folders. All are read, unless SSL_CERT_DIR names others, separated by colons. */
 const folders = ['/etc/ssl/certs', '/etc/pki/tls/certs']
 
-/**
- * In PEM format without duplicates, for the option `ca` of `tls.connect` and `https.request`. Takes some hundredths of a
- * second.
- */
+/** The trusted CAs in PEM format, without duplicates, for the TLS option `ca`. Takes some hundredths of a second. */
 export function certificateAuthorities(): string[] {
   // An import statement would also load TLS for commands that do not use it.
   const { getCACertificates } = process.getBuiltinModule('node:tls')
@@ -49,7 +46,7 @@ export function secureContextOf(options: SecureContextOptions): SecureContext {
 /** The same certificate can have lines of different lengths. */
 const withoutBlanks = (pem: string) => pem.replaceAll(/\s+/g, '')
 
-/** Without pipes, whose reader waits for a writer. */
+/** The files of a folder, except pipes: reading one would wait for a writer. */
 function filesOf(folder: string): string[] {
   try {
     return readdirSync(folder)
@@ -60,7 +57,7 @@ function filesOf(folder: string): string[] {
   }
 }
 
-/** None for unreadable files: most machines have only one of these places. */
+/** The certificates in a file; none if it is unreadable, as most machines have only one of these places. */
 function certificatesOf(path: string): string[] {
   try {
     return certificatesIn(readFileSync(path))

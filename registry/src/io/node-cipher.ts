@@ -1,4 +1,4 @@
-/** AES-GCM by OpenSSL; the simulator uses it, too. [door] */
+/** AES-GCM by OpenSSL; the simulator uses it, too. */
 import { createCipheriv, createDecipheriv, createSecretKey, hash, type KeyObject } from 'node:crypto'
 import type { Cipher } from './io.ts'
 

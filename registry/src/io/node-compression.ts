@@ -1,4 +1,4 @@
-/** Streaming gzip and SHA-256 with Node, for snapshot archives. [door] */
+/** Streaming gzip and SHA-256 with Node, for snapshot archives. */
 import { createHash } from 'node:crypto'
 import { pipeline, Readable, type Transform } from 'node:stream'
 import { createGunzip, createGzip } from 'node:zlib'

@@ -16,10 +16,10 @@ interface DialTlsOptions {
   alias?: string | undefined
 }
 
-/** For checks that present this agent's certificate, and trust its authorities alone (`enable_agent_tls_for_checks`). */
+/** TLS settings of checks that present this agent's certificate and trust only its CAs (`enable_agent_tls_for_checks`). */
 export interface CheckTls {
   context: SecureContext
-  /** What the certificate of a service has to name, unless its check says. */
+  /** The name required in a service's certificate, unless its check sets one. */
   serverName: string
 }
 

@@ -306,8 +306,8 @@ async function syncFolder(path: string): Promise<void> {
 }
 
 /**
- * Each contender first listens on a socket with a unique name, then connects to all others, and gives up if any of them is
- * alive. Of two contenders the later one always sees the earlier one, so they cannot both succeed. Both may give up; each then
+ * Each contender first listens on a socket with a unique name, then connects to all others, and gives up if any of them
+ * is alive. A later contender always sees an earlier one, so they cannot both succeed. Both may give up; each then
  * retries after a random delay. Names are never reused, so sockets of dead processes can be removed safely.
  */
 async function lockFolder(root: string): Promise<{ release(): Promise<void> }> {
@@ -387,7 +387,7 @@ function listenAt(path: string, introduction: { state: string }): Promise<Server
   })
 }
 
-/** The process that listens on the socket; undefined when it is dead. One that stands still holds the lock; one that closes without a word gives up. */
+/** The process that listens on the socket; undefined when it is dead. A stalled one holds the lock; one that closes silently gives up. */
 function askHolder(path: string): Promise<string | undefined> {
   return new Promise((resolve) => {
     let name = ''

@@ -1,4 +1,4 @@
-/** Compression by zlib, on its own threads. [door] */
+/** Compression by zlib, on its own threads. */
 import { gzip } from 'node:zlib'
 
 /** Resolves to the bytes in the gzip format (RFC 1952). Rejects when there is no memory for it. */

@@ -1,4 +1,4 @@
-/** Facts about this machine as Linux reports them; `http/host.ts` converts them to Consul's format. [door] */
+/** Facts about this machine as Linux reports them; `http/host.ts` converts them to Consul's format. */
 import { readdir, readFile, statfs } from 'node:fs/promises'
 import { arch, hostname, machine, release, type } from 'node:os'
 
@@ -9,7 +9,7 @@ export interface HostFacts {
   /** Contents of the readable files, by path. */
   files: Readonly<Record<string, string>>
   processes: number
-  /** Of the file system `/`, as returned by statfs(2). */
+  /** The usage of the file system `/`, as returned by statfs(2). */
   disk:
     | { type: number; bsize: number; blocks: number; bfree: number; bavail: number; files: number; ffree: number }
     | undefined
@@ -18,7 +18,7 @@ export interface HostFacts {
 }
 
 const needed = ['/proc/meminfo', '/proc/cpuinfo', '/proc/stat', '/proc/uptime']
-/** Optional: every machine lacks some of them. */
+/** The files to read; every machine lacks some of them. */
 const wanted = ['/etc/os-release', '/etc/debian_version', '/etc/machine-id', '/sys/class/dmi/id/product_uuid']
 
 export async function hostFacts(): Promise<HostFacts> {

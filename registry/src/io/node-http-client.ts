@@ -21,7 +21,7 @@ export interface HttpClientResponse {
   body: AsyncIterable<Uint8Array>
 }
 
-/** For the status line and the headers together. */
+/** The size limit of the status line and the headers together. */
 const headMax = 1024 * 1024
 /** The maximum number of interim (1xx) responses. */
 const interimMax = 5

@@ -1,4 +1,4 @@
-/** Fetches the keys of those who issue JSON web tokens, and verifies signatures. `jose` is loaded at the first login. [door] */
+/** Fetches the keys of issuers of JSON web tokens, and verifies signatures. `jose` is loaded at the first login. */
 import { createPublicKey } from 'node:crypto'
 import { once } from 'node:events'
 import { get, type IncomingMessage, type RequestOptions } from 'node:http'
@@ -9,7 +9,7 @@ import type { Issuers } from './io.ts'
 import { certificateAuthorities, isCertificate, secureContextOf } from './node-certificate-authorities.ts'
 import { dialError } from './node-dialer.ts'
 
-/** Twice this, for discovery and keys, is less than an agent waits for the leader. */
+/** The timeout of one fetch. Two (discovery and keys) must take less than an agent waits for the leader. */
 const timeoutDefault: Millis = 3_000
 const documentBytesMax = 1024 * 1024
 
@@ -26,7 +26,7 @@ export function nodeIssuers(lookup?: LookupFunction, timeout: Millis = timeoutDe
     },
     hasCertificates: (pem) => certificatesIn(Buffer.from(pem)).some(isCertificate),
     publicKey(pem) {
-      // Node would derive a public key from a private one, which everybody with `acl:read` could then read.
+      // Node would derive a public key from a private one, which any token with `acl:read` could then read.
       if (pem.includes('PRIVATE KEY')) return undefined
       try {
         return createPublicKey(pem).export({ format: 'jwk' })

@@ -50,7 +50,7 @@ export class NameResolver {
     this.#servers = servers
   }
 
-  /** For the option `lookup` of `net.connect`, `http.request` and `dgram.createSocket`. */
+  /** A function for the option `lookup` of `net.connect`, `http.request` and `dgram.createSocket`. */
   readonly lookup: LookupFunction = (host, given, done) => {
     const options: LookupOptions = typeof given === 'number' ? { family: given } : given
     const family = typeof options.family === 'string' ? Number(options.family.slice(-1)) : (options.family ?? 0)

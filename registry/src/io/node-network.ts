@@ -46,9 +46,9 @@ const channels = ['rpc', 'lan', 'wan'] as const
 const portFlags: Record<Channel, string> = { rpc: '-server-port', lan: '-serf-lan-port', wan: '-serf-wan-port' }
 const flushWait = 500
 const watchInterval = 500
-/** A blocking query for another datacenter waits for ten minutes at most. */
+/** How long a retired connection stays open: a blocking query for another datacenter waits ten minutes at most. */
 const retiredMax: Millis = 11 * 60_000
-/** Agents try a server again within seconds, for as long as they need it. */
+/** How long a TLS refusal is remembered. Agents retry a server within seconds, for as long as they need it. */
 const tlsRefusalLifetime: Millis = 30_000
 const earlyFramesMax = 256
 const nothing = new Uint8Array(0)
@@ -57,7 +57,7 @@ type DatagramReceiver = (bytes: Uint8Array, from?: ApparentSource) => void
 type LostReceiver = (to: Address, reason: Error) => void
 
 interface Outgoing {
-  /** Of TLS, or `raw`. */
+  /** The TLS socket, or `raw` without TLS. */
   socket: Socket
   raw: Socket
   /** Undefined while no ping waits for its answer. */
@@ -66,9 +66,9 @@ interface Outgoing {
   usedAt: number
   /** Frames were sent since the last ping. */
   unanswered: boolean
-  /** Of the moment when it was made. */
+  /** The credentials with which this connection was opened. */
   credentials: TlsCredentials | undefined
-  /** With TLS: the handshake is over, and the server's certificate is verified. */
+  /** The connection is up; with TLS, the handshake is over and the server's certificate is verified. */
   connected: boolean
   /** Called when the other side turns out not to be an agent; undefined once it has sent a valid frame. */
   onNotAnAgent: ((reason: Error) => void)[] | undefined
@@ -97,20 +97,20 @@ export class NodeNetwork implements Network {
   readonly #limits: NetworkLimits
   readonly #servers: Server[] = []
   readonly #datagrams = new Map<Channel, UdpSocket>()
-  /** Opened for the first datagram that leaves from one. */
+  /** The sockets of the spare ports, each opened for its first datagram. */
   readonly #spareSockets = new Map<Channel, UdpSocket>()
   /** Channels with an IPv6 datagram socket. */
   readonly #ipv6Channels = new Set<Channel>()
   readonly #incoming = new Set<Socket>()
   readonly #outgoing = new Map<string, Outgoing>()
-  /** Made before the credentials changed. Nothing is sent on them, and replies may still come. */
+  /** Connections opened before the credentials changed. Nothing is sent on them, but replies may still come. */
   readonly #retired = new Set<Outgoing>()
   readonly #frameReceivers = new Map<Channel, FrameReceiver>()
   /** Frames received before a receiver was set: a node listens before it has read its log. */
   readonly #earlyFrames = new Map<Channel, EarlyFrame[]>()
   readonly #datagramReceivers = new Map<Channel, DatagramReceiver>()
   readonly #lostReceivers = new Map<Channel, LostReceiver>()
-  /** By the address of the server. */
+  /** The current TLS refusals, by server address. */
   readonly #tlsRefusals = new Map<string, { reason: string; since: Millis; at: Millis }>()
   readonly #watchdog: NodeJS.Timeout
   readonly #tls: PeerTls | undefined
@@ -124,7 +124,7 @@ export class NodeNetwork implements Network {
     this.#logThrottle = new LogThrottle(log)
     this.#halt = halt
     this.#limits = limits
-    // After the pending input is read: when this process was suspended, all peers would otherwise seem silent.
+    // Check after reading pending input: otherwise all peers would seem silent after a suspension of this process.
     const look = () =>
       setImmediate(() => {
         if (!this.#closed) this.#checkConnections(performance.now())
@@ -286,7 +286,7 @@ export class NodeNetwork implements Network {
     })
   }
 
-  /** At the address of `own`, so that routes and firewalls see the same sender. */
+  /** The spare socket binds the address of `own`, so that routes and firewalls see the same sender. */
   #spareSocket(channel: Channel, own: UdpSocket): UdpSocket {
     const open = this.#spareSockets.get(channel)
     if (open !== undefined) return open
@@ -300,7 +300,7 @@ export class NodeNetwork implements Network {
     return socket.bind(0, own.address().address)
   }
 
-  /** On the port of servers: TLS and plain connections, as the settings allow at that time. */
+  /** The acceptor of the server port: takes TLS and plain connections, as the current settings allow. */
   #tlsAcceptor(tls: PeerTls): TlsAcceptor<RpcTlsSettings> {
     const warn = (from: string, message: string) => {
       const key = `${message} ${from.replace(/:\d+$/, '')}`
@@ -308,7 +308,7 @@ export class NodeNetwork implements Network {
     }
     return new TlsAcceptor({
       credentials: tls.credentials,
-      // Those who have one prove with it what they are.
+      // Peers that have a certificate prove their role with it.
       requestCertificate: true,
       onSecure: (socket, { settings }) => {
         const isRefused = settings.verifyIncoming && !socket.authorized
@@ -329,7 +329,7 @@ export class NodeNetwork implements Network {
     })
   }
 
-  /** @param first what was read of the connection */
+  /** @param first the bytes already read from the connection */
   #accept(channel: Channel, socket: Socket, first?: Buffer, proof?: PeerProof): void {
     this.#incoming.add(socket)
     const reply: Reply = (bytes) => {
@@ -455,7 +455,7 @@ export class NodeNetwork implements Network {
     this.#logThrottle.warn(`tls ${fields.to} ${words}`, performance.now(), 'rpc', `no TLS connection: ${words}`, fields)
   }
 
-  /** What arrived is no frame. */
+  /** Closes a connection on which something other than a frame arrived. */
   #closeDamaged(channel: Channel, socket: Socket, bytes: Uint8Array, error: Error): void {
     const { remoteAddress, remotePort } = socket
     const refusal = channel === 'rpc' ? refusalReason(bytes) : undefined
@@ -568,9 +568,9 @@ function notAnAgentError(words: string): Error {
   return Object.assign(new Error(words), { code: notAnAgentCode })
 }
 
-/** Before the reason for which a server closes a connection after the handshake of TLS. No frame begins so: it would be too long. */
+/** Precedes the reason when a server closes a connection after the TLS handshake. As a frame length it would be too long. */
 const refusalPrefix = 'REFUSED: '
-/** Tells a client that speaks no TLS, in an alert of TLS (`certificate_required`), that here it has to. */
+/** The TLS alert `certificate_required`, which tells a plain client that TLS is required here. */
 const plainRefusal = Buffer.from([0x15, 3, 3, 0, 2, 2, 116])
 
 const noCertificate = "tls: client didn't provide a certificate"

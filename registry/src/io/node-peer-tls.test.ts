@@ -40,7 +40,7 @@ describe('TLS between agents', () => {
     }
     return { network, log, address: { host: '127.0.0.1', port: network.ports.rpc! }, use }
   }
-  /** What the server makes of a frame: the proof that came with it; or why the client's frame failed. */
+  /** The server's view of a frame: the proof that came with it; or why the client's frame failed. */
   const exchange = (client: Agent, server: Agent, datacenter?: string) =>
     new Promise<PeerProof | 'nothing proved' | string>((resolve) => {
       server.network.onFrame('rpc', (bytes, reply, _from, proof) => {

@@ -11,10 +11,10 @@ import type { TlsCredentials } from './node-tls-credentials.ts'
 import type { RpcTlsSettings } from './tls-settings.ts'
 
 export interface PeerTls {
-  /** The present ones; undefined: no TLS. */
+  /** The current credentials; undefined: no TLS. */
   credentials(): TlsCredentials<RpcTlsSettings> | undefined
   datacenter: string
-  /** Without a dot at its end. */
+  /** The DNS domain, without a final dot. */
   domain: string
 }
 
@@ -40,7 +40,7 @@ export function secureConnection(raw: Socket, to: Address, peers: PeerTls): TLSS
 
 const serverName = (datacenter: string, domain: string) => `server.${datacenter}.${domain}`
 
-/** What the certificate of the other side proves. */
+/** The identity that the peer's certificate proves. */
 export function proofOf(socket: TLSSocket, { datacenter, domain }: PeerTls): PeerProof | undefined {
   const certificate = socket.authorized ? socket.getPeerX509Certificate() : undefined
   if (certificate === undefined) return undefined
@@ -51,10 +51,10 @@ export function proofOf(socket: TLSSocket, { datacenter, domain }: PeerTls): Pee
   return { role: 'client', ...(node !== undefined && { node }) }
 }
 
-/** For this long after its end, the certificate of a host without a server still proves which host that is. */
+/** For this long after expiry, the certificate of a non-server host still proves which host that is. */
 const successorPeriod: Millis = 90 * 86_400_000
 
-/** For a client that OpenSSL has refused: whether the only fault of its certificate is that it has ended lately. */
+/** The identity of a client that OpenSSL refused, if the only fault of its certificate is a recent expiry. */
 export function endedProofOf(socket: TLSSocket, peers: PeerTls): PeerProof | undefined {
   const certificate = socket.getPeerX509Certificate()
   const node = certificate && namedClient(certificate, peers)

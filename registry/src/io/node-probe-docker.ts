@@ -11,7 +11,7 @@ import { timerDelay } from './timer-delay.ts'
 
 type DockerRequest = Extract<ProbeRequest, { kind: 'docker' }>
 
-/** For the engine's own answers, not the program's output. */
+/** The size limit of the engine's own answers; it does not apply to the program's output. */
 const answerMax = 65_536
 
 export async function probeDocker(request: DockerRequest, lookup: LookupFunction): Promise<ProbeOutcome> {

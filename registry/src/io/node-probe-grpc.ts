@@ -11,7 +11,7 @@ import { timerDelay } from './timer-delay.ts'
 type GrpcRequest = Extract<ProbeRequest, { kind: 'grpc' }>
 
 const serving = 1
-/** A health response has a few bytes; a longer one comes from another service. */
+/** The size limit of an answer. A health response has a few bytes; a longer one comes from another service. */
 const answerMax = 4096
 
 /** Status codes by number: https://grpc.github.io/grpc/core/md_doc_statuscodes.html */

@@ -10,9 +10,9 @@ import { timerDelay } from './timer-delay.ts'
 type HttpRequest = Extract<ProbeRequest, { kind: 'http' }>
 
 const redirectsMax = 10
-/** Go's client sets these itself. */
+/** Headers that Go's client sets itself. */
 const computedHeaders: ReadonlySet<string> = new Set(['Host', 'Content-Length', 'Transfer-Encoding', 'Trailer'])
-/** Not sent to any other host than the original one. */
+/** Headers that are not sent to any host but the original one. */
 const sensitiveHeaders: ReadonlySet<string> = new Set([
   'Authorization',
   'Cookie',

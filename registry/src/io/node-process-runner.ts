@@ -18,7 +18,7 @@ const lingeringMax: Millis = 1_000
 
 interface ProcessOptions {
   args: string[]
-  /** Undefined: no limit. */
+  /** The time limit of the program; undefined: none. */
   timeout?: Millis
   /** The maximum size of the returned output; its end is kept. */
   outputMax: number

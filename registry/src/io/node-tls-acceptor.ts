@@ -13,7 +13,7 @@ import type { TlsSettings } from './tls-settings.ts'
 interface TlsAcceptorOptions<Settings extends TlsSettings> {
   /** Undefined, or without a certificate: TLS is not spoken here at present. */
   credentials(): TlsCredentials<Settings> | undefined
-  /** Ask also those clients for a certificate that need none. */
+  /** Request a certificate even from clients that need none. */
   requestCertificate: boolean
   /** With `verifyIncoming`, a client that sends no certificate gets TLS's alert, and `onFailed` is called in place of `onSecure`. */
   alertWithoutCertificate?: boolean
@@ -23,7 +23,7 @@ interface TlsAcceptorOptions<Settings extends TlsSettings> {
   onSecure(socket: TLSSocket, credentials: TlsCredentials<Settings>): void
   /** The client speaks something else; these are its first bytes. */
   onPlain(socket: Socket, first: Buffer): void
-  /** Logs it; the connection is closed. @param from the client's address */
+  /** Logs a failure; the connection is closed. @param from the client's address */
   onFailed(from: string, reason: Error): void
 }
 
@@ -34,9 +34,9 @@ const handshakeByte = 0x16
 
 export class TlsAcceptor<Settings extends TlsSettings = TlsSettings> {
   readonly #options: TlsAcceptorOptions<Settings>
-  /** In their handshake, or silent. By the client's address: a connection after its handshake is another object. */
+  /** Connections that are silent or in their handshake, by client address: after the handshake the socket is another object. */
   readonly #pending = new Map<string, Socket>()
-  /** For the present credentials. It never listens. */
+  /** The TLS server for the current credentials. It never listens. */
   #server: { server: Server; credentials: TlsCredentials<Settings> } | undefined
 
   constructor(options: TlsAcceptorOptions<Settings>) {
@@ -49,7 +49,7 @@ export class TlsAcceptor<Settings extends TlsSettings = TlsSettings> {
     const client = clientOf(socket)
     this.#pending.set(client, socket)
     socket.once('close', () => {
-      // Without a word, the usual answer of a client that does not like our certificate. One that sent nothing was a probe.
+      // Closing silently is the usual answer of a client that rejects our certificate. One that sent nothing was a probe.
       if (this.#pending.delete(client) && socket.bytesRead > 0) {
         onFailed(client, new Error('the client has ended it; it may not trust the certificate of this agent'))
       }
@@ -133,8 +133,8 @@ function trustIssuingAuthorities(server: Server): void {
 }
 
 /**
- * With `rejectUnauthorized`, Node sends the alert for a missing certificate, but closes the connection without a word for a bad one.
- * This leaves bad ones to `onSecure`, which refuses in words. `keylog` is the one event that has the socket during its handshake.
+ * With `rejectUnauthorized`, Node sends the alert for a missing certificate, but closes the connection silently for a bad one. This
+ * leaves bad ones to `onSecure`, which refuses with a reason. `keylog` is the one event that has the socket during its handshake.
  */
 function passOnBadCertificates(server: Server): void {
   server.on('keylog', (_, socket) => Object.assign(socket, { _rejectUnauthorized: false }))

@@ -1,6 +1,6 @@
 /**
- * The certificates and the key of one interface, from files or as texts, with errors in Consul's words. Credentials never change: a
- * reload makes new ones, and whoever accepts or opens connections asks for the present ones each time.
+ * The certificates and the key of one interface, from files or as texts, with errors in Consul's words. Credentials
+ * never change: a reload makes new ones, and listeners and dialers ask for the current ones for each connection.
  */
 
 import { createPrivateKey, X509Certificate } from 'node:crypto'
@@ -14,9 +14,9 @@ import type { TlsFiles, TlsIdentity, TlsSettings } from './tls-settings.ts'
 
 export interface TlsCredentials<Settings extends TlsSettings = TlsSettings> {
   readonly settings: Settings
-  /** For servers. */
+  /** The options for a TLS server. */
   readonly options: SecureContextOptions
-  /** The same, for clients. */
+  /** The context for a TLS client, made from `options`. */
   readonly context: SecureContext
   /** This agent has a certificate, and can accept TLS. */
   readonly hasCertificate: boolean
@@ -51,7 +51,7 @@ export function credentialsOf<Settings extends TlsSettings>(
   }
 }
 
-/** Those of TLS 1.3 cannot be chosen, as in Go. */
+/** The cipher suites of TLS 1.3 are not configurable, as in Go. */
 const tls13Suites = 'TLS_AES_128_GCM_SHA256:TLS_AES_256_GCM_SHA384:TLS_CHACHA20_POLY1305_SHA256'
 
 function readAuthorities({ caFile, caPath }: TlsFiles): string[] {
@@ -60,7 +60,7 @@ function readAuthorities({ caFile, caPath }: TlsFiles): string[] {
   if (files.length === 0) throw new BadRequest(`Error loading from CAPath: no CAs found in ${caPath}`)
   return files.flatMap((path) => {
     const found = certificatesIn(read(path, (reason) => `Error loading from ${path}: ${reason}`))
-    // Not what the file has: that may be a key.
+    // The error never shows the file's content: it may be a key.
     if (found.length === 0) throw new BadRequest(`Couldn't parse PEM of ${path}: expected -----BEGIN CERTIFICATE-----`)
     for (const pem of found) parsed(pem, (reason) => `Couldn't parse PEM of ${path}: ${reason}`)
     return found
@@ -131,7 +131,7 @@ function read(path: string, failed: (reason: string) => string): Buffer {
   }
 }
 
-/** As Go writes it: `no such file or directory`. */
+/** A system error as Go words it: `no such file or directory`. */
 function systemReason(error: unknown): string {
   const { message } = error as Error
   return /^E[A-Z]+: ([^,]+),/.exec(message)?.[1] ?? message

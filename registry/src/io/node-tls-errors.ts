@@ -2,7 +2,7 @@
 import { certificateFacts } from '../certificates/certificate-facts.ts'
 import { canonicalIp } from '../ip.ts'
 
-/** A certificate for which none of the trusted authorities stands. */
+/** Error codes for a certificate that no trusted authority has signed. */
 export const untrustedCodes: ReadonlySet<string> = new Set([
   'DEPTH_ZERO_SELF_SIGNED_CERT',
   'SELF_SIGNED_CERT_IN_CHAIN',
@@ -11,7 +11,7 @@ export const untrustedCodes: ReadonlySet<string> = new Set([
   'UNABLE_TO_VERIFY_LEAF_SIGNATURE',
 ])
 
-/** Undefined: the error is not one of TLS. */
+/** A TLS error in Go's words; undefined for any other error. */
 export function tlsFailure(error: unknown): string | undefined {
   const {
     code = '',

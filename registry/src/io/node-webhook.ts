@@ -1,6 +1,6 @@
 /**
- * Sends a message to a URL of the user, which may be a secret as a whole: nothing that is returned or thrown has a part of it. Redirects
- * are not followed. Trusts the certificate authorities of this machine. [door]
+ * Sends a message to a URL of the user, which may be a secret as a whole: no result or error contains any part of it.
+ * Redirects are not followed. Trusts the certificate authorities of this machine.
  */
 import { type ClientRequest, request as plainRequest, type RequestOptions } from 'node:http'
 import type { SecureContext } from 'node:tls'
@@ -16,9 +16,9 @@ export interface WebhookTarget {
 
 export interface WebhookAnswer {
   status: number
-  /** Its first line, for people. */
+  /** The first line of the response, for people. */
   text: string
-  /** How long the receiver asks to be left alone. */
+  /** The delay that the receiver asks for before a retry. */
   retryAfter?: Millis
 }
 
@@ -32,10 +32,10 @@ interface Payload {
 }
 
 export class WebhookSender {
-  /** With the authorities of this machine: reading them takes so long that others would notice if each message did. */
+  /** The cached context with this machine's CAs: reading them for each message would block the process noticeably. */
   #secureContext: SecureContext | undefined
 
-  /** POST. Resolves to whatever status comes. @throws Error with the reason, if no answer comes */
+  /** Sends a POST. Resolves with any status. @throws Error with the reason, if no answer comes */
   async send(target: WebhookTarget, payload: Payload, timeout = timeoutDefault): Promise<WebhookAnswer> {
     try {
       const { body, ...rest } = await this.#post(target, payload, timeout)
@@ -44,7 +44,7 @@ export class WebhookSender {
     } catch (error) {
       // An authority may have been added since.
       this.#secureContext = undefined
-      // Messages of the system name host and port.
+      // The system's messages would reveal host and port.
       throw new Error(reasonOf(error as NodeJS.ErrnoException))
     }
   }
@@ -82,7 +82,7 @@ export class WebhookSender {
             if (body.length >= answerBytesMax) break
           }
         } catch {
-          // The status is there, which counts.
+          // The status has arrived, and that is enough.
         }
         const seconds = Number(response.headers['retry-after'])
         resolve({ status: response.statusCode ?? 0, body, ...(seconds > 0 && { retryAfter: seconds * 1000 }) })
@@ -132,7 +132,7 @@ function reasonOf({ code = '', name }: NodeJS.ErrnoException): string {
 
 const secretLengthMin = 4
 
-/** Servers like to repeat the path of a request that they do not know. */
+/** Removes secrets from a response: servers often echo the path of an unknown request. */
 function withoutSecrets(text: string, { url, headers }: WebhookTarget): string {
   const user = `${decoded(url.username)}:${decoded(url.password)}`
   const parts = [

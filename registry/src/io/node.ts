@@ -27,9 +27,9 @@ interface IoOptions {
   limits?: Partial<NetworkLimits>
   /** TLS between agents. */
   tls?: PeerTls
-  /** Called with the data directory before anybody can connect. */
+  /** Called with the data directory before any peer can connect. */
   beforeListening?: (disk: Disk) => Promise<void>
-  /** Undefined, or its result is: checks trust the authorities of this machine. */
+  /** The TLS settings of checks. If absent, or if it returns undefined, checks trust this machine's CAs. */
   checkTls?: () => CheckTls | undefined
 }
 

@@ -44,7 +44,7 @@ export class Random {
     return result
   }
 
-  /** In [0, 1). */
+  /** A number in [0, 1). */
   fraction(): number {
     return this.word() / 0x1_0000_0000
   }
@@ -75,7 +75,7 @@ export class Random {
     return shuffled
   }
 
-  /** RFC 4122 version 4. */
+  /** A random UUID (RFC 4122, version 4). */
   uuid(): string {
     const words = [this.word(), this.word(), this.word(), this.word()]
     words[1] = ((words[1] as number) & 0xffff0fff) | 0x4000

@@ -100,7 +100,7 @@ describe('messages while leaders change', () => {
       const told = [...contents.values()].flatMap((text) =>
         (JSON.parse(text) as NotificationMessage['news']).map(({ state, id }) => `${state} ${id}`),
       )
-      // What is over before its first message could be sent is told as that only.
+      // A problem that ends before its first message could be sent is reported only as over.
       const missed = expected.filter((each) => !told.includes(each) && !told.includes(each.replace('new', 'over')))
       assert.deepEqual(missed, [], `seed ${seed}`)
       const once = told.filter((each) => each.endsWith('redis'))
@@ -133,13 +133,13 @@ describe('agents with another one before them that tells nothing', () => {
       notifier.sent(moment, message, true)
       sentAt.push(now)
     }
-    // The end of what it has told is its own to tell.
+    // An agent reports the end of the problems that it has reported.
     assert.deepEqual(sentAt, [pause + 60 * second, 300 * second + pause])
   })
 })
 
 describe('agents that do not see the same', () => {
-  /** What two of them tell in ten hours; the first one leads. */
+  /** The messages of two agents in ten hours; the first one leads. */
   function tellings(seen: readonly [string[], string[]]): string[] {
     const agents = [0, 1].map(
       (agent) => new Notifier({ node: `host${agent}`, pause: () => pause, newId: () => `m${agent}` }),

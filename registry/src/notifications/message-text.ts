@@ -26,7 +26,7 @@ export function messageText({ news, more = 0 }: NotificationMessage): MessageTex
   return { title: parts.filter(Boolean).join(', '), text: paragraphs.join('\n\n') }
 }
 
-/** The worst of what is new; `passing`: all of it is over. */
+/** The worst status among the news; `passing`: all its problems are over. */
 export function messageStatus({ news }: NotificationMessage): 'critical' | 'warning' | 'passing' {
   const fresh = news.filter(({ state }) => state === 'new')
   if (fresh.some(({ status }) => status === 'critical')) return 'critical'
@@ -34,7 +34,7 @@ export function messageStatus({ news }: NotificationMessage): 'critical' | 'warn
 }
 
 const things = (number: number) => (number === 1 ? '1 thing' : `${number} things`)
-/** It was true when the problem was new. */
+/** The detail is left out once the problem is over: it described the problem when it was new. */
 const detailOf = ({ state, detail }: ProblemNews) => (state === 'over' ? '' : detail)
 const lineOf = ({ state, title }: ProblemNews) => (state === 'over' ? `Over: ${title}` : title)
 

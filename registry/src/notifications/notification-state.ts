@@ -1,59 +1,58 @@
 /**
- * What has been told, and what waits to be sent: a JSON document in an ordinary key, so that the next leader goes on where the last
- * one was lost. Agents of every build apply it; only those with `notify` in their configuration write it.
+ * The reported problems and the unsent messages: a JSON document in an ordinary key, so that the next leader goes on
+ * where the last one was lost. Agents of every build apply it; only those with `notify` in their configuration write it.
  */
 import type { Millis } from '../model.ts'
 
-/** Keys below it belong to the agents: a cluster that holds nothing else counts as empty. */
+/** Keys with this prefix belong to the agents: a cluster that holds nothing else counts as empty. */
 export const agentKeysPrefix = '_rollcall/'
 
 /** A problem as the web page shows it, in plain text. */
 export interface ReportedProblem {
-  /** The same for as long as the problem lasts. */
+  /** An id that stays the same for as long as the problem lasts. */
   id: string
   status: 'warning' | 'critical'
   title: string
   detail: string
 }
 
-/** What there is to say of one problem. */
 export interface ProblemNews extends ReportedProblem {
   state: 'new' | 'over'
-  /** Wall clock, as all times of this file: the next leader has another clock. */
+  /** When the problem began. All times in this file are wall clock: the next leader has another monotonic clock. */
   since: Millis
-  /** Of one that is over. */
+  /** When the problem ended, if it is over. */
   until?: Millis
-  /** How often it came, if it came and went. */
+  /** How often the problem occurred, if it came and went. */
   times: number
 }
 
 export interface NotificationMessage {
-  /** The same when it is sent again, by whichever agent. */
+  /** An id that stays the same when any agent sends the message again. */
   id: string
   at: Millis
-  /** The agent that made it. */
+  /** The agent that created the message. */
   by: string
   news: ProblemNews[]
-  /** News that had no room. */
+  /** The number of news items that did not fit. */
   more?: number
 }
 
 interface OpenProblem extends Omit<ReportedProblem, 'id'> {
   since: Millis
-  /** The agent that told of it. */
+  /** The agent that reported the problem. */
   by: string
 }
 
 export interface NotificationState {
-  /** Problems that were put into a message, and their end was not yet. */
+  /** Problems that were reported, and whose end was not reported yet. */
   open: Record<string, OpenProblem>
-  /** In order. Only the first may have been sent already, so news that comes later is added to the last of several. */
+  /** The unsent messages, in order. Only the first may be in flight, so later news is added to the last of several. */
   messages: NotificationMessage[]
 }
 
 export const emptyState: NotificationState = { open: {}, messages: [] }
 
-/** Anybody may have written the key: what is no such document counts as nothing. */
+/** Parses the key. Any client may have written it, so an invalid document counts as empty. */
 export function parseState(text: string | undefined): NotificationState {
   if (text === undefined) return emptyState
   try {
@@ -79,6 +78,6 @@ function isNews(news: Partial<ProblemNews> | null): boolean {
   return texts.every((each) => typeof each === 'string') && isTime(news?.since) && (!isOver || isTime(news?.until))
 }
 
-/** Later ones cannot be written as a date. */
+/** The latest time that can be written as a date. */
 const timeMax: Millis = 8.64e15
 const isTime = (value: unknown) => typeof value === 'number' && Math.abs(value) <= timeMax

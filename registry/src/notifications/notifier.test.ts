@@ -21,7 +21,7 @@ class Teller {
   readonly #notifier = new Notifier({ node: 'host1', pause: () => minute, newId: () => `m${++this.#count}` })
   #count = 0
 
-  /** The problems are these for so long. */
+  /** Lets `duration` pass with these problems. */
   pass(duration: number, ...problems: ReportedProblem[]): void {
     for (const until = this.#now + duration; this.#now < until; this.#now += 5 * second) {
       const moment = { now: this.#now, wall: this.#now + this.clockAhead }

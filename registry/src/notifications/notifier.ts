@@ -1,6 +1,6 @@
 /**
- * Sends each message at least once, by whichever agent: what is to be said is first written where all agents have it, then sent, then
- * struck off. An agent that takes over sends what was not struck off, with the same id.
+ * Sends each message at least once: it is first written to the replicated state, then sent, then removed. An agent that
+ * takes over sends the messages that were not removed, with the same ids.
  *
  * Has no clock and no network: its owner calls it, writes and sends. `problem-history.ts` decides what is news.
  */
@@ -9,26 +9,25 @@ import type { NotificationMessage, NotificationState, ProblemNews, ReportedProbl
 import { type Moment, ProblemHistory, type Turn } from './problem-history.ts'
 
 interface NotifierOptions {
-  /** This agent. */
+  /** The name of this agent. */
   node: string
-  /** How long a problem has to last until it is news. */
+  /** How long a problem has to last before it is reported. */
   pause(): Millis
-  /** Of a new message. */
   newId(): string
 }
 
 const firstInTurn: Turn = { patience: 0 }
 
-/** Between attempts to send a message; the longest one is repeated. */
+/** The pauses between attempts to send a message; the longest one is repeated. */
 const retryPauses: readonly Millis[] = [5_000, 15_000, 30_000, 60_000, 120_000, 300_000, 600_000]
 const newsMax = 40
 
 export class Notifier {
   readonly #options: NotifierOptions
   readonly #history: ProblemHistory
-  /** Sent, and perhaps not struck off yet. */
+  /** The id of the last message sent, which may not be removed from the state yet. */
   #delivered = ''
-  /** The message that is to be sent next, by whichever agent, and since when this one has known it. */
+  /** The next message that any agent is to send, and since when this agent has known it. */
   #waiting = { id: '', since: 0 }
   #failures = 0
   #retryAt: Millis = Number.NEGATIVE_INFINITY
@@ -71,7 +70,7 @@ export class Notifier {
   ): NotificationMessage | undefined {
     if (message === undefined || message.id === this.#delivered) return undefined
     if (this.#waiting.id !== message.id) this.#waiting = { id: message.id, since: now }
-    // Its own one has waited before it was made.
+    // This agent's own message has already waited before it was created.
     const isPatient = message.by !== this.#options.node && now - this.#waiting.since < patience
     return isPatient || now < this.#retryAt ? undefined : message
   }
@@ -93,14 +92,14 @@ export class Notifier {
     return wait
   }
 
-  /** The receiver may be another one from now on. */
+  /** Ends the pause between attempts: the receiver may have changed. */
   retryNow(): void {
     this.#failures = 0
     this.#retryAt = Number.NEGATIVE_INFINITY
   }
 }
 
-/** Of each problem the last news counts; what was there and is over while the message waits was never told to be there. */
+/** Adds news to a message that waits. The last news of each problem replaces the earlier ones. */
 function withNews(message: NotificationMessage, news: readonly ProblemNews[]): NotificationMessage {
   const all = new Map(message.news.map((each) => [each.id, each]))
   for (const each of news) {

@@ -1,6 +1,6 @@
 /**
- * Decides when a problem is news. A short one is none: a container that starts again within the pause is not worth a message. One that
- * comes and goes is told once, and the oftener it returns, the longer it has to stay away until its end is told.
+ * Decides when a problem is reported. A short one is not: a container that restarts within the pause is not worth a
+ * message. A flapping one is reported once; the more often it returns, the longer it must stay away to count as over.
  *
  * Every agent that may send messages keeps this history, so a new leader knows how long each problem has lasted.
  */
@@ -9,45 +9,45 @@ import type { NotificationState, ProblemNews, ReportedProblem } from './notifica
 
 export interface Moment {
   now: Millis
-  /** Wall clock. */
+  /** The wall-clock time. */
   wall: Millis
 }
 
 interface Episode {
   problem: ReportedProblem
-  /** Monotonic, and as the wall clock showed it. */
+  /** When the problem began: by the monotonic clock here, by the wall clock in the next field. */
   since: Millis
   sinceWall: Millis
   isThere: boolean
-  /** Listed now. One that is there and not listed is a part of a greater one. */
+  /** The problem is listed now. A present one that is not listed is part of a larger one. */
   isListed: boolean
-  /** When it last came or went. */
+  /** When the problem last appeared or disappeared. */
   changed: Millis
   /** When its status last changed. */
   statusSince: Millis
-  /** How often it has come since `since`. */
+  /** How often the problem has appeared since `since`. */
   comings: number
-  /** How often its end was told lately. */
+  /** How often its end was reported lately. */
   ends: number
-  /** Its end was told. */
+  /** Its end was reported. */
   isOver: boolean
-  /** As of the last look at what the cluster has told. */
+  /** Whether the cluster had reported the problem, at the last comparison. */
   wasTold: boolean
-  /** Another agent does not see it, and has told that it is over. */
+  /** Another agent does not see the problem, and has reported it as over. */
   isDisputed: boolean
 }
 
-/** What an agent may say of what it sees. */
+/** An agent's place among the senders, and which problems it may report. */
 export interface Turn {
   /** How much longer this agent waits than the first one in turn, which may have no receiver or not reach it. */
   patience: Millis
-  /** The first one in turn. What it has told of, it also ends, as long as it is the first. */
+  /** The first agent in turn. As long as it is the first, it also ends the problems that it has reported. */
   first?: string
-  /** Whether a new problem is this agent's to tell. Default: all are. */
+  /** Whether this agent may report a new problem. Default: all. */
   mayTell?: (id: string) => boolean
 }
 
-/** So many comings within a short time are news, although each was short. */
+/** A problem that appears this many times within a short time is reported, although each was short. */
 const flapping = 4
 /** The longest time that a problem has to stay away, and how long its ends are remembered. */
 const calmMax: Millis = 3_600_000
@@ -62,7 +62,7 @@ export class ProblemHistory {
   }
 
   /**
-   * Takes note of what is wrong now.
+   * Records the current problems.
    * @param isCovered whether a problem that is not listed may be there all the same, behind a greater one
    */
   observe({ now, wall }: Moment, problems: readonly ReportedProblem[], isCovered: (id: string) => boolean): void {
@@ -93,9 +93,9 @@ export class ProblemHistory {
   }
 
   /**
-   * What there is to tell; nothing changes by being told here.
-   * @param open what the cluster has told
-   * @param pause how long a problem has to last, and to be gone, until that is news
+   * The news to report; changes no state.
+   * @param open the problems that the cluster has reported
+   * @param pause how long a problem has to last, or to be gone, before that is reported
    */
   news(
     { now, wall }: Moment,
@@ -105,7 +105,7 @@ export class ProblemHistory {
   ): ProblemNews[] {
     this.#compare(now, open)
     const due: ProblemNews[] = []
-    /** They come along when there is a message anyway. */
+    /** These are added when a message is sent anyway. */
     const soon: ProblemNews[] = []
     for (const [id, episode] of this.#episodes) {
       const told = Object.hasOwn(open, id) ? open[id] : undefined
@@ -119,7 +119,7 @@ export class ProblemHistory {
       } else if (told !== undefined && !isThere) {
         if (patience > 0 && told.by === first) continue
         const gone = now - changed
-        // The clock may have been changed since. The agent that told of it knows better.
+        // The clock may have been changed since. The agent that reported the problem knows better.
         const until =
           told.since === episode.sinceWall ? told.since + changed - episode.since : Math.max(told.since, wall - gone)
         const news = { ...newsOf(episode), state: 'over' as const, since: told.since, until }
@@ -133,7 +133,7 @@ export class ProblemHistory {
     return due.length === 0 ? [] : [...due, ...soon]
   }
 
-  /** Learns from what the cluster has told, by this agent or another one. */
+  /** Updates the history from the problems that this or another agent has reported. */
   #compare(now: Millis, open: NotificationState['open']): void {
     for (const [id, episode] of this.#episodes) {
       const isTold = Object.hasOwn(open, id)
@@ -162,7 +162,7 @@ export class ProblemHistory {
   }
 }
 
-/** Whether it was not told yet, or has become worse since. */
+/** Whether the problem was not reported yet, or has become worse since. */
 const isNewTo = (told: { status: string } | undefined, { problem }: Episode) =>
   told === undefined || (told.status === 'warning' && problem.status === 'critical')
 

@@ -18,9 +18,9 @@ interface WebhookPayload {
 }
 
 interface PayloadOptions {
-  /** Marks it as such, for programs that receive it. */
+  /** Marks the message as a test, for programs that receive it. */
   isTest?: boolean
-  /** For a chat that refuses long texts. */
+  /** Shortens the message, for a chat that refuses long texts. */
   isShort?: boolean
 }
 
@@ -47,7 +47,7 @@ export function webhookPayload(
 
 const jsonHeaders = { 'Content-Type': 'application/json' }
 
-/** docs/reference/notifications.md describes it: names and meanings stay. */
+/** Our JSON format. docs/reference/notifications.md describes it: names and meanings stay. */
 function jsonShape(message: NotificationMessage, { node, datacenter }: MessageSender, isTest: boolean): unknown {
   const { title, text } = messageText(message)
   return {
@@ -78,7 +78,7 @@ function problemShape({ id, state, status, title, detail, since, until, times }:
   }
 }
 
-/** ntfy.sh makes an attachment of a text above 4,096 bytes, which phones do not show. */
+/** The size limit for ntfy, which turns a text above 4,096 bytes into an attachment that phones do not show. */
 const ntfyBytesMax = 4_000
 const ntfyLooks = {
   critical: { Priority: 'high', Tags: 'rotating_light' },
@@ -93,14 +93,14 @@ function ntfyPayload(message: NotificationMessage, sender: MessageSender): Webho
       'Content-Type': 'text/plain; charset=utf-8',
       Title: headerText(title),
       ...ntfyLooks[messageStatus(message)],
-      // A message with the same one replaces the former.
+      // A message with the same id replaces the former one.
       'X-Sequence-ID': message.id,
     },
     body: `${shortened(text, ntfyBytesMax - 200)}\n${signature(sender)}`.trimStart(),
   }
 }
 
-/** As RFC 2047 has it where it is not ASCII: ntfy reads it, and HTTP takes nothing else. */
+/** Encodes a text that is not ASCII as in RFC 2047: ntfy reads that, and HTTP takes nothing else. */
 const headerText = (text: string) =>
   /^[\x20-\x7e]*$/.test(text) ? text : `=?UTF-8?B?${Buffer.from(text.replaceAll(/\s+/g, ' ')).toString('base64')}?=`
 
@@ -117,7 +117,7 @@ const signature = ({ node, datacenter }: MessageSender) => `${datacenter}, told 
 
 const chatMarks = { critical: '🔴', warning: '🟡', passing: '🟢' }
 const chatLengthMax = 12_000
-/** Discord takes no more. */
+/** The lowest length limit among chats: Discord's. */
 const chatLengthMin = 2_000
 
 function chatText(message: NotificationMessage, sender: MessageSender, lengthMax: number): string {
@@ -126,7 +126,7 @@ function chatText(message: NotificationMessage, sender: MessageSender, lengthMax
     const body = withoutDomains(harmless(shortened(text, bytes)))
     const lines = [`${chatMarks[messageStatus(message)]} ${harmless(title)}`, body, harmless(signature(sender))]
     const all = lines.filter((line) => line !== '').join('\n')
-    // What makes it harmless makes it longer.
+    // Escaping makes the text longer.
     if (all.length <= lengthMax || bytes === 0) return all
   }
 }
@@ -134,8 +134,8 @@ function chatText(message: NotificationMessage, sender: MessageSender, lengthMax
 const invisible = '\u200b'
 
 /**
- * Text that stays text. Slack reads `<…>` as links and mentions, and its relatives also find `@all`, addresses and links of Markdown in
- * plain text: an invisible space inside of them keeps them from it.
+ * Escapes a text for chats. Slack reads `<…>` as links and mentions, and its relatives also find `@all`, addresses and
+ * links of Markdown in plain text: an invisible space inside these prevents that.
  */
 function harmless(text: string): string {
   return text
@@ -147,5 +147,5 @@ function harmless(text: string): string {
     .replaceAll('](', `]${invisible}(`)
 }
 
-/** Some make a link of every `example.com`. Titles stay as they are, so that names of hosts can be copied from them. */
+/** Some chats make a link of every `example.com`. Titles stay as they are, so that names of hosts can be copied from them. */
 const withoutDomains = (text: string) => text.replaceAll(/(?<=[\p{L}\d])\.(?=\p{L}{2})/gu, `${invisible}.`)

@@ -1,10 +1,10 @@
 /**
  * Reads and writes fixed-width binary fields. A `Reader` never reads past its end and allocates nothing for a length
- * before it has checked that so many bytes are there. Invalid input is reported as `Malformed`, with the field and what
- * was expected.
+ * before it has checked that the input has that many bytes. Invalid input is reported as `Malformed`, with the field
+ * and what was expected.
  */
 
-/** These bytes do not have the expected format. The sender or the disk is at fault; nothing of them was used. */
+/** The bytes do not have the expected format. The sender or the disk is at fault; none of them was used. */
 export class Malformed extends Error {
   override name = 'Malformed'
 }
@@ -24,7 +24,7 @@ export class Writer {
   readonly bytes: Uint8Array
   #at = 0
 
-  /** @param length of everything that will be written; known in advance so that nothing is copied twice. */
+  /** @param length the total size, known in advance so that nothing is copied twice */
   constructor(length: number) {
     // Short buffers come from Node's pool, uninitialized: `done` refuses unless every byte was written.
     const { buffer, byteOffset } = Buffer.allocUnsafe(length)

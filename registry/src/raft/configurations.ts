@@ -16,10 +16,10 @@ interface IndexedConfiguration {
 export const noConfiguration: Configuration = { cluster: '', servers: [] }
 
 export class Configurations {
-  /** In log order. */
+  /** The configurations, in log order. */
   #history: IndexedConfiguration[]
   /**
-   * The position in it of the last configuration known to be committed. The "no cluster yet" of an empty log counts as
+   * The position in `#history` of the last committed configuration. An empty log's "no cluster yet" counts as
    * committed.
    */
   #committed = 0
@@ -40,7 +40,7 @@ export class Configurations {
   get committedIndex(): Index {
     return (this.#history[this.#committed] as IndexedConfiguration).index
   }
-  /** All that may be in force on some server: the committed one and those after it. */
+  /** All configurations that may be in force on some server: the committed one and those after it. */
   get possible(): Configuration[] {
     return this.#history.slice(this.#committed).map(({ configuration }) => configuration)
   }
@@ -71,7 +71,7 @@ export class Configurations {
     this.#history = kept
   }
 
-  /** Entries up to here are committed. */
+  /** Marks the entries up to `through` as committed. */
   commit(through: Index): void {
     this.#committed = this.#history.findLastIndex(({ index }) => index <= through)
   }

@@ -18,7 +18,7 @@ export class HeartbeatRounds {
   /** The newest round; 0 before the first. */
   current = 0
   lastBegunAt: Millis
-  /** Start times, from the newest round that a majority answered on. */
+  /** The start times of the rounds, beginning with the newest that a majority answered. */
   #begun: { round: number; at: Millis }[] = []
   #pendingReads: PendingRead[] = []
   /** The newest round that was started for a read. */
@@ -28,7 +28,7 @@ export class HeartbeatRounds {
     this.lastBegunAt = now
   }
 
-  /** @param index what the state machine must have applied before the read may be answered */
+  /** @param index the index that must be applied before the read may be answered */
   addRead(id: ReadId, index: Index): void {
     this.#pendingReads.push({ id, index, round: undefined })
   }

@@ -13,7 +13,7 @@
  *   entry to send. A follower takes entries only when it has the same entry before them. When it refuses, `next` moves
  *   back until the logs agree. A follower that needs entries which are already compacted gets a snapshot.
  * - Nothing is sent at the moment when something happens. Once per turn, `flush` compares what each follower was sent
- *   with what it should have, and sends the difference. So many proposals share one message, and a lost message is no
+ *   with what it should have, and sends the difference. So proposals share one message, and a lost message is no
  *   special case.
  * - Heartbeats go out in numbered rounds. When a majority has answered a round, this server was certainly the leader at
  *   the start of that round. A consistent read waits for a round that began after the read arrived (read index). A
@@ -126,7 +126,7 @@ export class Leadership {
   }
 
   /**
-   * Until then no other leader can have been elected, as long as no clock runs more than twice as fast as another: a
+   * Until this time no other leader can be elected, as long as no clock runs more than twice as fast as another: a
    * majority answered a round, and refuses votes for `electionTimeoutMin` after hearing from its leader. There is no
    * lease for the rest of the term once `timeoutNow` was sent, because voters make an exception for that election
    * (thesis §6.4.1, §3.10).
@@ -227,7 +227,7 @@ export class Leadership {
       const progress = this.#followers.get(id)
       if (progress === undefined || !this.#isResponsive(progress, now)) continue
       const { match, answeredRound } = progress
-      // Of equal logs that of the server which answered last: another one may have ended a moment ago.
+      // Among equal logs, prefer the server that answered last: another one may have just died.
       const isFurther =
         furthest === undefined ||
         match > furthest.match ||
@@ -252,7 +252,7 @@ export class Leadership {
     return to === undefined ? [] : [{ to, message: { type: 'timeoutNow', term: this.term } }]
   }
 
-  /** Everything that the followers have not been sent yet. `heartbeat`: a round is due. */
+  /** Sends the followers everything that they lack. `heartbeat`: a round is due. */
   flush({
     now,
     heartbeat,
@@ -327,7 +327,7 @@ export class Leadership {
     return { type: 'append', term, previousIndex, previousTerm, entries, commit, round: rounds.current }
   }
 
-  /** Once the successor has the whole log. Repeated with each heartbeat round, because the message may be lost. */
+  /** Asks the successor to stand once it has the whole log. Repeated each round: the message may be lost. */
   #sendTimeoutNow(progress: Progress, roundDue: boolean, send: (message: Message) => void): void {
     const transfer = this.#transfer
     if (transfer === undefined || this.#followers.get(transfer.to) !== progress) return

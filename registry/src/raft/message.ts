@@ -31,7 +31,7 @@ export interface Entry {
   data: Uint8Array
 }
 
-/** Saved before anything that depends on it is sent. `vote` '': no vote in this term. */
+/** Term and vote. Saved before anything that depends on it is sent. `vote` '': no vote in this term. */
 export interface HardState {
   term: Term
   vote: ServerId
@@ -104,7 +104,7 @@ export interface ReadState {
 
 export type Role = 'follower' | 'preCandidate' | 'candidate' | 'leader'
 
-/** For logs, metrics and the agent; never an input to a decision of the core. */
+/** An event for logs, metrics and the agent; never an input to a decision of the core. */
 export type RaftEvent =
   | { type: 'role'; role: Role; term: Term; leader: ServerId }
   | { type: 'electionTimeout'; lastLeader: ServerId }
@@ -126,19 +126,19 @@ export type RaftEvent =
 export interface SavePoint {
   term: Term
   index: Index
-  /** Counts the Readys that had something to save, from 1. */
+  /** The number of this Ready among those that had something to save, from 1. */
   ready: number
 }
 
-/** Returned once. Save them one after the other, in order. */
+/** The output of the core, returned once. Save Readys one after the other, in order. */
 export interface Ready {
-  /** Pass this to `Raft.saved` when the next three fields are on disk; undefined: there is nothing to save. */
+  /** Pass this to `Raft.saved` once `hardState`, `entries` and `snapshot` are on disk; undefined: nothing to save. */
   save: SavePoint | undefined
   /** Save this first, then `entries`; they replace everything in the log from the first of them on. */
   hardState: HardState | undefined
   entries: Entry[]
   /**
-   * Or restore this snapshot, whose bytes are already on disk. It becomes the state and the start of the log, and every
+   * A snapshot to restore, whose bytes are already on disk. It becomes the state and the start of the log, and every
    * entry on disk is dropped. Never together with `entries`, `afterSave` or `committed`: those come with the next
    * Ready.
    */
@@ -153,7 +153,7 @@ export interface Ready {
   events: RaftEvent[]
 }
 
-/** One server at a time (thesis §4.1): any majority of the old meets any majority of the new. */
+/** A change of one server at a time (thesis §4.1): any majority of the old meets any majority of the new. */
 export type ServerChange =
   | { type: 'add'; id: ServerId; address: string; voter: boolean }
   | { type: 'promote'; id: ServerId }

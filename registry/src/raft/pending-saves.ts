@@ -10,7 +10,7 @@ import type { HardState, SavePoint } from './message.ts'
 interface PendingSave {
   ready: number
   hardState: HardState
-  /** Lowered when the entries above it are truncated: saving those no longer means anything. */
+  /** The last entry of the save. Lowered by a truncation, so that truncated entries never count as saved. */
   index: Index
 }
 

@@ -1,5 +1,5 @@
 /**
- * What the leader knows about one follower, and how it may send to it. The states are those of etcd's raft:
+ * The leader's view of one follower, and how it may send to it. The states are those of etcd's raft:
  *
  *   probe       the leader guesses where the two logs agree; at most one message with entries is unanswered
  *   replicate   the logs agree; entries are sent without waiting for answers, as many bytes as the window allows

@@ -46,14 +46,14 @@ export interface RaftOptions {
   random: Random
   /** A server that heard from a leader within this time refuses votes; a leader that heard from no majority steps down. */
   electionTimeoutMin: Millis
-  /** A follower stands for election after a silence between the two timeouts, drawn anew each time. */
+  /** A follower stands for election after a random silence between `electionTimeoutMin` and this. */
   electionTimeoutMax: Millis
   heartbeatInterval: Millis
-  /** The size of the entries in one append, and of the committed entries in one Ready; a single entry may be larger. */
+  /** The size limit of the entries in one append, and of the committed entries in one Ready; a single entry may be larger. */
   entriesBytesMax: number
-  /** The bytes sent to one follower that are not known to have arrived. */
+  /** The limit for the bytes sent to one follower that are not known to have arrived. */
   inflightBytesMax: number
-  /** Those, plus the bytes that arrived and are not on the follower's disk yet. */
+  /** The limit for the bytes sent to one follower that are not on its disk yet, those in flight included. */
   unsavedBytesMax: number
 }
 
@@ -142,7 +142,7 @@ export class Raft {
   get term(): Term {
     return this.#term
   }
-  /** '' when unknown. */
+  /** The id of the leader; '' when unknown. */
   get leader(): ServerId | '' {
     return this.#leader
   }
@@ -150,7 +150,7 @@ export class Raft {
   get electedBy(): ServerId[] {
     return this.#role === 'leader' ? [...this.#votes].flatMap(([id, granted]) => (granted ? [id] : [])) : []
   }
-  /** As the leader: the one before it. Undefined: that was this server, or none since it started. */
+  /** As the leader: the previous leader. Undefined: it was this server, or there was none since the start. */
   get predecessor(): Predecessor | undefined {
     return this.#predecessor
   }
@@ -408,7 +408,7 @@ export class Raft {
     this.#log.compact(mark, keep)
   }
 
-  /** What to save, send and apply now; undefined: nothing. Each result is returned once. */
+  /** The work to save, send and apply now; undefined: nothing. Each result is returned once. */
   ready(now: Millis): Ready | undefined {
     this.#now = now
     this.#flushLeadership(now)
@@ -625,7 +625,7 @@ export class Raft {
     for (const to of voters(this.configuration)) {
       if (to === this.id) continue
       const message: Message = { type: 'vote', term, pre, lastIndex, lastTerm, transfer }
-      // After the save: if a crash made this server forget the request, it could vote twice in one term.
+      // A real request is sent after the save: if a crash made this server forget the request, it could vote twice in one term.
       if (pre) this.#outbox.send({ to, message })
       else this.#outbox.sendAfterSave(to, message)
     }
@@ -769,7 +769,7 @@ export class Raft {
     } else if (this.#log.installSnapshot(mark)) {
       this.#acknowledge(from, { round, entries: [] }, mark.index)
     } else {
-      // After the save, even if the disk is idle now: the Ready with this snapshot is still to come.
+      // Answer after the save, even if the disk is idle now: the Ready with this snapshot is still to come.
       this.#outbox.sendAfterSave(from, this.#acceptance(round, mark.index, mark.index))
     }
   }

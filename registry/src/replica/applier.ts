@@ -21,7 +21,7 @@ const batchEntries = 32
 /** The approximate memory of an entry besides its data. */
 export const entryOverhead = 32
 
-/** `at`: the number of entries that are applied already. */
+/** `at`: the number of entries already applied. */
 type Work = { type: 'entries'; entries: readonly Entry[]; at: number } | { type: 'restore'; mark: SnapshotMark }
 
 interface ApplierCallbacks {
@@ -42,7 +42,7 @@ export class Applier {
   /** The last entry applied. */
   index: Index
   term: Term
-  /** The size of the entries applied since the last snapshot. Taking a snapshot resets it. */
+  /** The size of the entries applied since the last snapshot. Reset by a snapshot. */
   bytes = 0
 
   readonly #io: Pick<Io, 'clock' | 'turn'>
@@ -87,7 +87,7 @@ export class Applier {
     return !this.#busy && this.#work.length === 0
   }
 
-  /** Applies the entries at once if there are few, or after those that are waiting. @throws what the machine throws */
+  /** Applies the entries at once if there are few, or after those that are waiting. @throws the machine's error */
   apply(entries: readonly Entry[]): void {
     if (entries.length > 0) this.#work.push({ type: 'entries', entries, at: 0 })
     this.#run()

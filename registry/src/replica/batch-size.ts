@@ -1,4 +1,4 @@
-/** The most that is saved, or proposed, in one batch. A larger one would block the event loop and delay its first items. */
+/** The size limit of a saved or proposed batch. A larger one would block the event loop and delay its first items. */
 const batchBytesMax = 2 * 1024 * 1024
 
 /** Returns how many of the first items fit in one batch, at least one, and their size. */

@@ -12,7 +12,7 @@ interface ClusterFilterOptions {
   addressOf(id: ServerId): string
 }
 
-/** A foreign server is logged once, and again after this many others. */
+/** How many foreign servers are remembered, so that each is logged only once. */
 const foreignMax = 100
 
 export class ClusterFilter {

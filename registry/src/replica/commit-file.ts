@@ -21,7 +21,7 @@ import { isNoRoom } from './disk-errors.ts'
 import { logIdLength } from './wal-records.ts'
 
 export const commitFilePath = 'raft/commit'
-/** Has the digit of the format's version in place of the 0. */
+/** The 0 is replaced by the digit of the format's version. */
 const magic = Buffer.from('\x89MARKv0\n', 'latin1')
 const versionAt = 6
 const commitFileVersion = 1

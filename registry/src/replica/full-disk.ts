@@ -27,7 +27,7 @@ interface FullDiskOptions {
 
 /** The interval between checks for free space. */
 const lookInterval: Millis = 1000
-/** After all voters were asked and this server still leads, or leads again: one of them may have free space by then. */
+/** The delay before the voters are asked again, if this server still leads: one may have free space by then. */
 const askAgainAfter: Millis = 120_000
 
 export class FullDisk {

@@ -3,7 +3,7 @@ import { MajorityUnheard } from '../errors.ts'
 import type { Configuration, ServerChange } from '../raft/message.ts'
 import { expectHeardMajority, unheardMajority } from './majority.ts'
 
-/** `a b c?`: three servers, of whom c does not vote. */
+/** `a b c?`: three servers; c does not vote. */
 const configuration = (names: string): Configuration => ({
   cluster: 'x',
   servers: names.split(' ').map((name) => ({

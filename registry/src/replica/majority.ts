@@ -16,7 +16,7 @@ import type { Configuration, ServerChange, ServerId } from '../raft/message.ts'
 import { majority, voters } from '../raft/quorum.ts'
 
 /**
- * The voters after the change, and the silent ones among them, if the others are no majority; undefined: the change is
+ * The voters after the change and the silent ones among them, if the rest is no majority; undefined: the change is
  * allowed.
  */
 export function unheardMajority(

@@ -20,8 +20,8 @@ export async function quarantine(disk: Disk, files: readonly string[], parent = 
 }
 
 /**
- * Quarantines the whole log, so that the next start finds none. For a server that comes back under another id. Under
- * its old id the others would rely on entries that it acknowledged and on votes that it no longer remembers.
+ * Quarantines the whole log, so that the next start finds none. Used for a server that comes back under another id.
+ * Under its old id the others would rely on entries that it acknowledged and on votes that it no longer remembers.
  */
 export async function quarantineLog(disk: Disk, parent = damagedFolder): Promise<string> {
   const files: string[] = []

@@ -5,7 +5,7 @@ import type { Index, Millis } from '../model.ts'
 import type { RaftEvent, Role } from '../raft/message.ts'
 
 export class ReplicaMetrics {
-  /** From the proposal of an entry by this leader to its commit. */
+  /** The time from the proposal of an entry by this leader to its commit. */
   readonly commit = new Tally()
   /** The time to save a batch, as leader and as follower. */
   readonly save = { leader: new Tally(), follower: new Tally() }
@@ -20,7 +20,6 @@ export class ReplicaMetrics {
   confirmedReads = 0
   /** How often this server entered each role. Every server starts as a follower. */
   readonly roleChanges: Record<Role, number> = { leader: 0, candidate: 0, preCandidate: 0, follower: 1 }
-  /** The number of election timeouts. */
   electionTimeouts = 0
   #role: Role = 'follower'
   #uncommitted: { last: Index; count: number; at: Millis }[] = []

@@ -8,11 +8,11 @@ import type { Wal } from './wal.ts'
 export interface ReplicaStatus {
   readonly role: Role
   readonly term: Term
-  /** '' if unknown. */
+  /** The id of the leader; '' if unknown. */
   readonly leader: ServerId
   /** As the leader: the servers whose votes elected it. */
   readonly electedBy: readonly ServerId[]
-  /** As the leader: the one before it, if that was another server. */
+  /** As the leader: the previous leader, if that was another server. */
   readonly predecessor: Predecessor | undefined
   /** `host:port`, '' if unknown. */
   readonly leaderAddress: string
@@ -36,7 +36,7 @@ export interface ReplicaStatus {
 export interface ServerState extends Server {
   /** The time since its last answer; 0 for the leader itself; undefined: no answer in this term. */
   contact: Millis | undefined
-  /** Its log equals the leader's up to here, on its disk. */
+  /** The index up to which the server's log on disk equals the leader's. */
   lastIndex: Index
   /** The term of that entry; 0 if the leader has compacted it, because the server is far behind. */
   lastTerm: Term

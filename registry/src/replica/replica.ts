@@ -84,7 +84,7 @@ export class Replica {
   #nextRead: ReadId = 1
   readonly #majorityConfirmation: MajorityConfirmation
   #transferring: ((done: boolean) => void)[] = []
-  /** After a transfer of leadership: until then the new leader may still commit what was proposed here. */
+  /** After a transfer of leadership: until this time the new leader may still commit entries proposed here. */
   #outcomesUntil: Millis | undefined
 
   #toSave: Ready[] = []

@@ -22,7 +22,7 @@ import { asNoRoom } from './disk-errors.ts'
 import { quarantine } from './quarantine.ts'
 import type { StateMachine } from './state-machine.ts'
 
-/** Has the level in place of the 0, as a digit. */
+/** The 0 is replaced by the digit of the level. */
 const magic = Buffer.from('\x89SNAPv0\n', 'latin1')
 const levelAt = 6
 const chunkMax = 256 * 1024 * 1024
@@ -91,7 +91,7 @@ export class SnapshotStore {
   /**
    * Writes a snapshot; durable when this resolves. Chunks are requested one by one between writes, so they can be made
    * lazily.
-   * @param level that of the log
+   * @param level the level of the log
    */
   async write(mark: SnapshotMark, chunks: Iterable<Uint8Array>, level = firstLevel): Promise<SnapshotFile> {
     const temporary = this.temporaryFile()

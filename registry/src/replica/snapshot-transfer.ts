@@ -13,7 +13,7 @@ import type { SnapshotFile, SnapshotStore } from './snapshot-store.ts'
 
 const chunkBytes = 256 * 1024
 const window = 2 * chunkBytes
-/** Without progress for this long, unacknowledged bytes are sent again, and finally the transfer is given up. */
+/** Unacknowledged bytes are sent again after this time without progress. */
 const resendAfter = 1000
 const giveUpAfter = 30_000
 

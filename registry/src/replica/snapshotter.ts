@@ -28,7 +28,7 @@ interface SnapshotterOptions {
   failed: (error: unknown) => void
 }
 
-/** The entries since the last snapshot must have at least this share of its size. */
+/** A snapshot is worthwhile once the entries since the last one have this share of its size. */
 const snapshotShare = 0.25
 
 /** After this many times `snapshotEntries`, the interval does not matter: all those entries are in memory. */
@@ -40,7 +40,7 @@ const retryAfter: Millis = 60_000
 export class Snapshotter {
   readonly #options: SnapshotterOptions
   #underWay: Promise<void> | undefined
-  /** No snapshot before this, because the disk was full. */
+  /** No snapshot starts before this time, because the disk was full. */
   #notBefore: Millis = Number.NEGATIVE_INFINITY
   /** The start of the last snapshot. */
   #begunAt: Millis = Number.NEGATIVE_INFINITY
@@ -56,7 +56,6 @@ export class Snapshotter {
     this.#suspects.add(snapshot)
   }
 
-  /** Starts a snapshot if one is due. */
   snapshotIfDue(): void {
     const { io, raft, snapshots, applier, options, failed } = this.#options
     const base = snapshots.newest?.mark.index ?? 0
@@ -71,8 +70,8 @@ export class Snapshotter {
       applier.bytes >= options.snapshotBytes
     const older = applier.index < base || (applier.index === base && this.#suspects.size === 0)
     if (!due || older || this.#underWay !== undefined || io.clock.now() < this.#notBefore) return
-    // Then the committed configuration is the one at the applied index, and the snapshot is not ahead of the term and
-    // the log on this disk.
+    // Once all is applied and saved, the committed configuration is the one at the applied index, and the snapshot is
+    // not ahead of the term and the log on this disk.
     if (!applier.isIdle || raft.savedIndex < applier.index) return
     this.#begunAt = io.clock.now()
     this.#underWay = this.#snapshot().then(

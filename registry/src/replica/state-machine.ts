@@ -9,9 +9,9 @@ export interface StateMachine {
    * @param decoded the decoded command, if the proposer has it: saves decoding, and changes nothing else
    */
   apply(index: Index, data: Uint8Array, decoded?: unknown): unknown
-  /** The level that it takes to understand this command (`levels.ts`). Called for each entry that is saved. Optional: the first. */
+  /** The level needed to understand this command (`levels.ts`). Called for each entry that is saved. Default: the first level. */
   levelOf?(data: Uint8Array): Level
-  /** A log or a snapshot of a higher level is refused. Optional: the highest that this build knows. */
+  /** A log or a snapshot of a higher level is refused. Default: the highest that this build knows. */
   readonly levelMax?: Level
   /** The state at the time of the call, in small chunks; entries that are applied later do not change them. */
   snapshot(): Iterable<Uint8Array>

@@ -9,19 +9,19 @@ export interface Waiter<T> {
   reject(reason: Error): void
 }
 
-/** In ticks, 30 s. After that the caller learns that the outcome is still unknown: a disk may stay full for days. */
+/** The timeout of a proposal, in ticks (30 s). The outcome is then unknown: a disk may stay full for days. */
 const outcomeTimeoutTicks = 300
 
 interface PendingProposal extends Waiter<{ index: Index; result: unknown }> {
   term: Term
   decoded: unknown
-  /** In ticks, which stop while this process stands still: a stall does not time out any proposal. */
+  /** When the wait began, in ticks. They stop during a stall of this process, so a stall times out no proposal. */
   since: number
 }
 
 /** The callers whose proposals are not applied yet, by index and term. */
 export class PendingProposals {
-  /** Oldest first. */
+  /** The pending proposals, oldest first. */
   readonly #waiting = new Map<Index, PendingProposal>()
   #ticks = 0
 

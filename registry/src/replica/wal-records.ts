@@ -35,7 +35,7 @@ interface SegmentHeader {
 
 export const logIdLength = 8
 const magicLength = 8
-/** Has the level in place of the 0, as a digit. */
+/** The 0 is replaced by the digit of the level. */
 const segmentMagic = Buffer.from('\x89WALv0\r\n', 'latin1')
 const levelAt = 5
 const commitMagic = Buffer.from('\x89COMMIT\n', 'latin1')

@@ -375,7 +375,7 @@ describe('the write-ahead log', () => {
     assert.deepEqual(levels(disk), [1, 2])
     for (let index = 5; index <= 10; index++) await wal.save([entryRecord(index, 5)])
     await wal.compact(10)
-    // The entries that needed it are gone. What they did is in the state.
+    // The entries that needed it are gone. Their effects are in the state.
     const again = await Wal.open(disk.open(), folder, new Random(7), options)
     assert.equal(again.wal.level, 2)
     for (let index = 11; index <= 20; index++) await again.wal.save([entryRecord(index, 5)])

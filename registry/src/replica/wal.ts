@@ -68,7 +68,7 @@ const roomMin = 4096
 
 export interface Recovered {
   hardState: HardState | undefined
-  /** Without gaps; the first may have any index. */
+  /** The entries, without gaps; the first may have any index. */
   entries: Entry[]
   /** The log restarted after this entry, because a snapshot replaced everything before. */
   start: { index: Index; term: Term } | undefined
@@ -85,7 +85,7 @@ interface OpenOptions {
   logId?: Uint8Array | undefined
   /** Throws if this cannot be the whole log. Called before anything on the disk is changed. */
   expect?: (entries: readonly Entry[], start: Recovered['start']) => void
-  /** The level that it takes to understand this record. */
+  /** The level needed to understand this record. */
   levelOf?: (record: WalRecord) => Level
   /** A log of a higher level is refused. Default: the highest that this build knows. */
   levelMax?: Level | undefined
@@ -182,7 +182,7 @@ export class Wal {
     return this.#segments.length
   }
 
-  /** The highest level that any record of this log took. */
+  /** The highest level of any record in this log. */
   get level(): Level {
     return this.#level
   }

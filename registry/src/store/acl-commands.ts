@@ -19,13 +19,13 @@ import { type LoginCommand, loginShapes } from './logins.ts'
 export const aclLevel: Level = 4
 
 export type AclCommand =
-  /** The first management token. `reset`: again, if the last time was at this index. */
+  /** Creates the first management token. `reset`: repeats the bootstrap, if the last one was at this index. */
   | { type: 'acl.bootstrap'; token: AclTokenDefinition; reset?: Index }
   /** `create`: accessor and secret must be new; otherwise the token must exist, and keeps its secret. */
   | { type: 'acl.token.set'; token: AclTokenDefinition; create: boolean }
-  /** A missing one is not an error, in this and the other deletions. `logout`: the token itself asks for it. */
+  /** No deletion fails for a missing row. `logout`: the token itself asks for it. */
   | { type: 'acl.token.delete'; accessor: string; logout?: true }
-  /** The time of these tokens is over, by the clock of the leader. */
+  /** Deletes the tokens that expire up to this time, by the leader's clock. */
   | { type: 'acl.token.expire'; upTo: Millis }
   | { type: 'acl.policy.set'; policy: AclPolicyDefinition; create: boolean }
   /** Tokens and roles that have the policy lose it. */
@@ -56,7 +56,7 @@ function validateGrants(fields: Fields, of: string): void {
 function validateToken(value: unknown): void {
   const token = expectRecord(value, 'token')
   expectUuid(token.accessor)
-  // Never in an error: this may be a secret.
+  // The error never shows the value: it may be a secret.
   if (typeof token.hash !== 'string' || !/^[0-9a-f]{64}$/.test(token.hash)) {
     throw malformedField('token.hash', 'SHA-256 in hex', '')
   }

@@ -1,7 +1,7 @@
 /**
- * Tokens, policies and roles. A token is found by the hash of its secret, so agents that are no servers need not have the
- * secrets. The anonymous token and the management policy are there from the beginning. Policies and roles that are deleted are
- * taken off whatever has them, so no reference is left open. Error texts are those of Consul 1.8.
+ * Tokens, policies and roles. A token is found by the hash of its secret, so only servers need the secrets. The
+ * anonymous token and the management policy are there from the beginning. Policies and roles that are deleted are
+ * removed from all tokens and roles, so no reference dangles. Error texts are those of Consul 1.8.
  */
 
 import { templateWords } from '../acl/implied-policies.ts'
@@ -32,17 +32,17 @@ import { folded, Table } from './table.ts'
 import type { Watchers } from './watchers.ts'
 
 export interface AclState extends LoginState {
-  /** 0: nothing was ever changed. */
+  /** The index of the last change; 0: none. */
   changed: Index
   bootstrapped: Index
-  /** By accessor. */
+  /** The tokens by accessor. */
   tokens: Table<AclToken>
-  /** By id, like the roles. */
+  /** The policies by id. */
   policies: Table<AclPolicy>
   roles: Table<AclRole>
 }
 
-/** Without tokens but the anonymous one. */
+/** The initial state, whose only token is the anonymous one. */
 export function freshAclState(): AclState {
   const tokens = new Table<AclToken>()
   tokens.set(anonymousToken.accessor, anonymousToken)
@@ -51,7 +51,7 @@ export function freshAclState(): AclState {
   return { changed: 0, bootstrapped: 0, tokens, policies, roles: new Table(), methods: new Table(), rules: new Table() }
 }
 
-/** A change, as the log of events tells it. */
+/** A change, as the event log records it. */
 type AclChange = Omit<Extract<StateChange, { type: 'acl' }>, 'type'>
 
 export class Acls implements AclView {
@@ -78,7 +78,7 @@ export class Acls implements AclView {
     for (const role of state.roles.rows()) this.#rolesByName.set(folded(role.name), role)
   }
 
-  /** Copy-on-write clones. */
+  /** The state as copy-on-write clones. */
   state(): AclState {
     const { changed, bootstrapped, tokens, policies, roles, methods, rules } = this.#state
     const logins = { methods: methods.clone(), rules: rules.clone() }
@@ -92,14 +92,14 @@ export class Acls implements AclView {
     }
   }
 
-  /** Brings the built-in policies to the cluster's level. A cluster that never used access control still counts as one. */
+  /** Brings the built-in policies to the cluster's level. This does not count as a use of access control. */
   levelRose(index: Index): void {
     if (this.#level() < newerApiLevel) return
     const management = this.policy(managementPolicyId)
     if (management?.description === managementPolicy.description) {
       this.#putPolicy({ ...management, description: managementDescription, modifyIndex: index })
     }
-    // An archive or the primary datacenter may have brought it before.
+    // An archive or the primary datacenter may have brought the policy already.
     const readOnly = this.policy(readOnlyPolicyId) ?? { ...readOnlyPolicy, createIndex: index }
     this.#putPolicy({ ...readOnly, modifyIndex: index })
     this.#watchers.changed({ kind: 'acl' })
@@ -176,7 +176,7 @@ export class Acls implements AclView {
   apply(index: Index, command: AclCommand, restored = false): Result {
     const outcome = this.#change(index, command, restored)
     if (typeof outcome === 'string') return { error: outcome }
-    // What was deleted already changes nothing.
+    // Deleting a missing row changes nothing.
     if (outcome === undefined) return { value: true }
     this.#state.changed = index
     this.#watchers.changed({ kind: 'acl' })
@@ -409,7 +409,7 @@ export class Acls implements AclView {
     return { kind: 'role-deleted', acl: id, aclName: known.name, news: losses(tokens.length, 0) }
   }
 
-  /** What somebody may do now, in names: `policies ops, dns; service web`. */
+  /** The grants by name: `policies ops, dns; service web`. */
   #grantsText(
     { policies, serviceIdentities, nodeIdentities, templatedPolicies = [] }: Grants,
     roles: readonly string[] = [],
@@ -428,7 +428,7 @@ export class Acls implements AclView {
 
 const tokenLabel = ({ description, name = '' }: AclToken): string => description || name
 
-/** How many lost a policy or a role because it was deleted. */
+/** Describes how many tokens and roles lost a policy or a role by its deletion. */
 function losses(tokens: number, roles: number): string {
   const counted = (count: number, what: string) => (count === 0 ? [] : [`${count} ${what}${count === 1 ? '' : 's'}`])
   const losers = [...counted(tokens, 'token'), ...counted(roles, 'role')].join(' and ')
@@ -447,7 +447,7 @@ export function restoredAclState(index: Index, next: AclState, before: AclState)
   const hasTokens = next.tokens.size > 1
   return {
     changed: index,
-    // Or whoever asks first would get a management token. No token has this index: none is that of the bootstrap.
+    // Prevents a new bootstrap by any client. No token has this index, so none counts as the bootstrap token.
     bootstrapped: hasTokens ? index - 1 : 0,
     tokens: next.tokens.map((row) => ({
       ...row,
@@ -462,7 +462,7 @@ export function restoredAclState(index: Index, next: AclState, before: AclState)
   }
 }
 
-/** A token keeps its secret for good. */
+/** A token's secret never changes. */
 function secretOf({ hash, secret }: AclTokenDefinition): Pick<AclTokenDefinition, 'hash' | 'secret'> {
   return secret === undefined ? { hash } : { hash, secret }
 }

@@ -61,10 +61,10 @@ session_prefix "" {
   modifyIndex: 1,
 }
 
-/** From `newerApiLevel` on, unless an operator has given it another one. */
+/** The management policy's description from `newerApiLevel` on, unless an operator has changed it. */
 export const managementDescription = 'A built-in policy that grants read and write access to all Consul features'
 
-/** From `newerApiLevel` on. */
+/** The built-in read-only policy, from `newerApiLevel` on. */
 export const readOnlyPolicy: AclPolicy = {
   ...managementPolicy,
   id: readOnlyPolicyId,

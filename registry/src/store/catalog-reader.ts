@@ -12,15 +12,15 @@ function cacheOf(indexes: ServiceIndexes): ServiceCache {
   return indexes.cache
 }
 
-/** With fewer instances than this nothing is gained by looking at the former ones. */
+/** The fewest instances of a service for which reusing the former ones pays. */
 const reusableMin = 64
-/** Former instances of all services. */
+/** The most former instances kept, over all services. */
 const reusableMax = 50_000
 
 /** The instances of a service before its last changes. */
 interface FormerInstances {
   instances: readonly Instance[]
-  /** Of the node of each. Every change of a node, its services or its checks creates a new object. */
+  /** The indexes of each instance's node. Every change of a node, its services or its checks creates a new object. */
   nodes: readonly (NodeIndexes | undefined)[]
 }
 
@@ -123,7 +123,7 @@ export class CatalogReader implements CatalogView {
     return rows.length < reusableMin ? rows.map((each) => this.#instance(each)) : this.#joinMany(service, rows)
   }
 
-  /** Usually one of them has changed since, and finding the checks of each takes most of the time. */
+  /** Reuses former instances: usually only one has changed, and finding the checks of each takes most of the time. */
   #joinMany(service: ServiceName, rows: readonly Service[]): Instance[] {
     const former = this.#former.get(service)
     const places = new Map(former?.instances.map((each, place) => [each.service, place]))
@@ -157,7 +157,7 @@ function tagsByName(instances: readonly Service[]): TaggedName[] {
   return [...tags].map(([name, union]) => [name, [...union]])
 }
 
-/** At least 1: a client that receives index 0 would repeat its query at once, for ever. */
+/** The index is at least 1: a client that receives index 0 would repeat its query at once, for ever. */
 function indexed<T>(index: Index, value: T): Indexed<T> {
   return { index: Math.max(1, index), value }
 }

@@ -34,7 +34,7 @@ export interface Dependents {
   /** The check was removed, or is critical. */
   checkFailed(index: Index, node: NodeName, id: CheckId): void
   changed(change: StateChange): void
-  /** Of the cluster. */
+  /** The level of the cluster. */
   level(): Level
 }
 
@@ -44,7 +44,7 @@ export interface CatalogState {
 }
 
 export class Catalog {
-  /** Read-only for others: write through `register` and `deregister`. */
+  /** The catalog's rows. Read-only for others: write through `register` and `deregister`. */
   readonly rows: CatalogRows
   readonly changeIndexes: ChangeIndexes
   readonly #dependents: Dependents
@@ -56,7 +56,7 @@ export class Catalog {
     this.changeIndexes = new ChangeIndexes(watchers, state?.changeIndexes)
   }
 
-  /** Copy-on-write clones. */
+  /** The state as copy-on-write clones. */
   state(): CatalogState {
     return { tables: this.rows.tables(), changeIndexes: this.changeIndexes.state() }
   }
@@ -170,7 +170,7 @@ export class Catalog {
     this.#healthChanged(index, after)
   }
 
-  /** Its instance or node stays, so a failure ends here, and the events say so. Registrators end a pause of a container this way. */
+  /** Removes a check whose instance or node stays: the events show its failure as ended. Registrators end a pause this way. */
   #removeCheckAlone(index: Index, check: Check): void {
     if (this.#dependents.level() >= newerApiLevel && check.id !== serfHealthId) {
       const after = { ...check, status: 'passing', output: 'the check was removed' }

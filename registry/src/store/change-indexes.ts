@@ -32,13 +32,13 @@ import { trackedStates, type Watchers } from './watchers.ts'
 
 /** The indexes of one service name; present while the service has instances. */
 export interface ServiceIndexes {
-  /** Case-folded. */
+  /** The case-folded service name. */
   service: ServiceName
-  /** Everything that an answer with health shows. */
+  /** The last change of anything that an answer with health shows. */
   any: Index
-  /** The instances and the nodes they are on. */
+  /** The last change of the instances or their nodes. */
   locations: Index
-  /** Checks of the instances, not of their nodes. */
+  /** The last change of the instances' checks, not of their nodes' checks. */
   checks: Index
   /** Created on first use. Not part of the replicated state: each change creates a new `ServiceIndexes` without it. */
   cache?: ServiceCache
@@ -50,15 +50,15 @@ export interface ServiceIndexes {
  */
 export interface ServiceCache {
   instances?: Instance[]
-  /** Several when names differ only in case: these share one entry. */
+  /** The tags by name; several entries when names differ only in case. */
   tags?: TaggedName[]
 }
 
 /** The indexes of one node; present while it is registered. */
 export interface NodeIndexes {
-  /** Case-folded. */
+  /** The case-folded node name. */
   node: NodeName
-  /** The node, its services or its checks. */
+  /** The last change of the node, its services or its checks. */
   any: Index
   checks: Index
 }
@@ -70,7 +70,7 @@ export interface ChangeIndexesState {
   /** When a service last lost its last instance (Consul's service_last_extinction). */
   serviceExtinction: Index
   nodeExtinction: Index
-  /** In the order of `trackedStates`; any other state shares the index of all checks. */
+  /** One index per state in `trackedStates`; any other state shares the index of all checks. */
   states: Index[]
   byService: Table<ServiceIndexes>
   byNode: Table<NodeIndexes>
@@ -97,7 +97,7 @@ export class ChangeIndexes {
     this.#state = marks
   }
 
-  /** Copy-on-write clones. */
+  /** The state as copy-on-write clones. */
   state(): ChangeIndexesState {
     const { states, byService, byNode, ...rest } = this.#state
     return { ...rest, states: [...states], byService: byService.clone(), byNode: byNode.clone() }

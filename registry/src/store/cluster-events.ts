@@ -1,14 +1,14 @@
 /**
- * The log of what happened in the cluster: hosts that failed, services that came and went, checks that turned. The store derives
- * each event from the command that made the change, so events match the state, and every replica has the same.
+ * The cluster's event log: hosts that failed, services that came and went, checks that turned. The store derives each
+ * event from the command that made the change, so events match the state, and every replica has the same.
  *
  * A log that people read must stay short, whatever happens:
- * - It has the last 10,000 events, and 2 MB at most. While changes of checks take more than half of that, the oldest of them goes
- *   first, so they do not displace the others.
- * - What happens to one subject (a check, an instance, a host, a lock, the leadership, logins) three times within ten minutes is one row
- *   with a count. Each repetition moves it to the top. It tells the last failure, since that is what one has to know.
- * - Of a second, 100 events are kept, and 80 changes of checks. The rest is counted, in one row. What happens to hosts and servers
- *   is always kept, and so is every change of tokens, policies, roles and auth methods, each in a row of its own.
+ * - It has the last 10,000 events, and 2 MB at most. While changes of checks take more than half of that, the oldest of
+ *   them goes first, so they do not displace the others.
+ * - Three events of one subject (check, instance, host, lock, leadership, logins) within ten minutes become one row
+ *   with a count. Each repetition moves it to the top. The row shows the last failure, which matters most.
+ * - At most 100 events and 80 changes of checks are kept per second; one row counts the rest. Events of hosts and
+ *   servers are always kept, as is every change of tokens, policies, roles and auth methods, each in its own row.
  *
  * Time is that of the agents that write. Where their clocks differ by more than a second, more than 100 may be kept.
  */
@@ -24,23 +24,23 @@ export const eventsLevel: Level = 3
 
 const rowsMax = 10_000
 const bytesMax = 2 * 1024 * 1024
-/** What the numbers of a row take in a snapshot, and a little more. */
+/** An upper estimate of the size of a row's numbers in a snapshot. */
 const rowBytes = 60
 const repetitionPeriod: Millis = 10 * 60_000
 const second: Millis = 1000
 const rateMax = 100
 const checkRateMax = 80
 const causeMax = 200
-/** A name of this length is none that a person has written. */
+/** The longest name kept in an event; people do not write longer ones. */
 const nameMax = 300
 
 export interface ClusterEventsState {
-  /** By id. */
+  /** The events by id. */
   rows: Table<ClusterEvent>
   second: EventSecond
 }
 
-/** How many events were kept since when. */
+/** The count of events kept in the current second, for the rate limit. */
 export interface EventSecond {
   since: Millis
   count: number
@@ -49,12 +49,12 @@ export interface EventSecond {
 export class ClusterEvents {
   readonly #watchers: Watchers
   #rows: Table<ClusterEvent>
-  /** Those of `#rows` that are changes of checks. */
+  /** The rows of `#rows` that are changes of checks. */
   #checkChanges = new Table<ClusterEvent>()
   readonly #bySubject = new Map<string, ClusterEvent[]>()
   /**
-   * The newest row, while it counts what is not kept: outside `#rows`, and modified here, because it changes most when the store has
-   * most to do.
+   * The newest row, while it counts skipped events. Kept outside `#rows` and modified in place: it changes most under
+   * load.
    */
   #skipped: ClusterEvent | undefined
   #second: EventSecond
@@ -71,7 +71,7 @@ export class ClusterEvents {
     if (last?.kind === 'events-skipped') this.#countIn(last)
   }
 
-  /** Copy-on-write clones. */
+  /** The state as copy-on-write clones. */
   state(): ClusterEventsState {
     const rows = this.#rows.clone()
     if (this.#skipped !== undefined) rows.set(eventKey(this.#skipped.id), { ...this.#skipped })
@@ -80,7 +80,7 @@ export class ClusterEvents {
 
   newestFirst(): EventRows {
     const { rows } = this.state()
-    // Changes of checks that had half of the log have lost their oldest, and may have less now: repetitions are folded.
+    // Check changes that once filled half of the log lost their oldest. They may take less now, as repetitions are folded.
     const wasCrowded = this.#checkChanges.size > rowsMax / 3 || this.#checkBytes > bytesMax / 3
     const completeSince = (wasCrowded ? this.#checkChanges : rows).first()?.at
     return { index: rows.last()?.index ?? 1, value: { [Symbol.iterator]: () => rows.rowsFromLast() }, completeSince }
@@ -88,7 +88,7 @@ export class ClusterEvents {
 
   /**
    * @param at wall clock of the agent that wrote the command
-   * @param by accessor of the token with which a client asked for it
+   * @param by accessor of the token that requested the change
    */
   add(index: Index, at: number, drafts: readonly EventDraft[], by = ''): void {
     if (drafts.length === 0) return
@@ -124,7 +124,7 @@ export class ClusterEvents {
     skipped.count += count
   }
 
-  /** @param row the newest */
+  /** @param row the newest row */
   #countIn(row: ClusterEvent): void {
     this.#remove(row)
     this.#skipped = { ...row }
@@ -214,7 +214,7 @@ function rowOf(index: Index, at: number, draft: EventDraft, by: string): Cluster
 }
 
 const isCheckChange = (kind: ClusterEventKind) => kind === 'check-changed'
-/** Each change of a right is told by itself. That tokens expire is no such change: they were made for it. */
+/** Every change of permissions gets its own row. The expiry of a token is no such change. */
 const isAudited = (kind: ClusterEventKind) => /^(?:token|policy|role|method)-(?!expired)/.test(kind)
 const isRare = (kind: ClusterEventKind) => /^(?:member|leader|server)-/.test(kind) || isAudited(kind)
 
@@ -238,9 +238,9 @@ function bytesOf(row: ClusterEvent): number {
 }
 
 const escapeCharacter = String.fromCharCode(27)
-/** Colours, moves of the cursor, titles (ECMA-48). */
+/** Terminal escape sequences: colours, cursor moves, titles (ECMA-48). */
 const terminalSequence = new RegExp(`${escapeCharacter}(?:\\[[0-?]*[ -/]*[@-~]|\\][^\\p{Cc}]*)`, 'gu')
-/** Characters that turn the direction of what follows them. */
+/** Characters that change the direction of the text after them. */
 const directionMarks = /[\u202a-\u202e\u2066-\u2069]/g
 
 /** One line of readable text, whatever a check has printed. */

@@ -1,5 +1,5 @@
 /**
- * How far the cluster is protected, its certificate authority, and the join tokens with which hosts come in. Servers alone have the
+ * The cluster's security stage, its certificate authority, and the tokens with which hosts join. Only servers have the
  * authority's key, the first gossip key and the hashes of join tokens.
  */
 import type { Index, Millis } from '../model.ts'
@@ -7,12 +7,12 @@ import type { Result } from './command.ts'
 import { expectIndex, expectRecord, expectText, expectUuid, type Fields, malformedField } from './command-validation.ts'
 
 /**
- * Every agent follows the stage of the cluster, and the leader begins the next one when all agents have arrived at the present one.
- * So an open cluster becomes a protected one while it works. Numbers are part of the format.
+ * Every agent follows the stage of the cluster, and the leader begins the next one when all agents have arrived at the
+ * present one. So an open cluster becomes a protected one while it works. Numbers are part of the format.
  *
  *  1  every agent gets a certificate and the gossip key; it takes protected and plain connections
  *  2  agents speak TLS and encrypt gossip
- *  3  agents refuse what is plain, and connections without a certificate
+ *  3  agents refuse plain traffic, and connections without a certificate
  *  4  access control is on, and allows what no rule forbids: clients get their tokens
  *  5  access control denies what no rule allows
  */
@@ -20,41 +20,41 @@ export const securityStages = { certificates: 1, outgoing: 2, incoming: 3, token
 export type SecurityStage = (typeof securityStages)[keyof typeof securityStages]
 
 interface ClusterAuthority {
-  /** In PEM format. */
+  /** The authority's certificate in PEM format. */
   certificate: string
-  /** Servers alone have it. */
+  /** The authority's private key. Only servers have it. */
   privateKey?: string
 }
 
 export interface ClusterSecurity {
   stage: SecurityStage
-  /** How far the leader goes by itself. */
+  /** The stage up to which the leader advances by itself. */
   target: SecurityStage
   authority: ClusterAuthority
-  /** For agents that come in while the pool has no keyring yet. Servers alone have it. */
+  /** The gossip key for agents that join while the pool has no keyring yet. Only servers have it. */
   gossipKey?: string
 }
 
-/** Lets hosts into the cluster. */
+/** A token that lets hosts join the cluster. */
 interface JoinToken {
   id: string
   /** SHA-256 of its secret, in hex. */
   hash: string
   role: 'server' | 'client'
-  /** Wall clock. */
+  /** The time of expiry, by the wall clock. */
   expires: Millis
-  /** How many hosts may still use it. */
+  /** How many hosts may still use the token. */
   uses: number
 }
 
 export type SecurityCommand =
-  /** Refused when there is one already. */
+  /** Refused when the cluster has a security state already. */
   | { type: 'security.begin'; security: ClusterSecurity }
-  /** Neither ever goes back. */
+  /** Stage and target never decrease. */
   | { type: 'security.advance'; stage: SecurityStage }
   | { type: 'security.aim'; target: SecurityStage }
   | { type: 'security.addJoinToken'; joinToken: JoinToken }
-  /** One use less; `value` is false if none is left. The server that is asked has checked the time. */
+  /** Takes one use; `value` is false if none is left. The server that got the request has checked the expiry. */
   | { type: 'security.useJoinToken'; id: string }
   | { type: 'security.removeJoinToken'; id: string }
 
@@ -113,7 +113,7 @@ export const securityShapes: Readonly<Record<SecurityCommand['type'], (command: 
     expectStage(security.target)
     const authority = expectRecord(security.authority, 'security.authority')
     expectText(authority.certificate, 'security.authority.certificate')
-    // Never in an error: these are secrets.
+    // The error never shows the values: they are secrets.
     for (const secret of [authority.privateKey, security.gossipKey]) {
       if (secret !== undefined && typeof secret !== 'string') throw malformedField('security', 'secrets as text', '')
     }

@@ -82,7 +82,7 @@ export function validateNodeCoordinate(fields: Fields): void {
   validateCoordinate(expectRecord(fields.coordinate, 'coordinate'))
 }
 
-/** Eight dimensions and finite numbers only: every agent computes distances with it. */
+/** Expects eight dimensions and finite numbers only: every agent computes distances with it. */
 function validateCoordinate(fields: Fields): void {
   const vector = expectList(fields.vector, 'coordinate.vector')
   if (vector.length !== 8) throw malformedField('coordinate.vector', 'of 8 dimensions', vector)

@@ -51,13 +51,13 @@ import { type ReplacementPair, type ReplacementRow, replacementRows } from './re
 import { writtenCommand } from './value-encoding.ts'
 import type { WriteId } from './write-deduplication.ts'
 
-/** For the log of events (`cluster-events.ts`); written from its level on. Commands without `at` make no events. */
+/** Context for the event log (`cluster-events.ts`), written from its level on. Commands without `at` make no events. */
 type Occasion = {
   /** Wall clock of the agent that writes the command. */
   at?: Millis
-  /** Why it is written, in words: the event in Docker, the call of the API. Never a secret. */
+  /** Why the command is written, in words: the Docker event or the API call. Never a secret. */
   cause?: string
-  /** Accessor of the token with which a client asked for it. Written from `aclLevel` on. */
+  /** The accessor of the token that requested the command. Written from `aclLevel` on. */
   by?: string
 }
 
@@ -111,7 +111,7 @@ export type Command =
   | { type: 'replacement.drop'; id: string }
   /** Raises the level of the cluster, see `levels.ts`. The leader has made sure that every agent knows it. Never lowers it. */
   | { type: 'level.set'; level: Level }
-  /** Something happened that changes nothing else in the state. From `eventsLevel` on. */
+  /** Records an event that changes nothing else in the state. From `eventsLevel` on. */
   | ({ type: 'event.add'; kind: ClusterEventKind; node: NodeName } & Occasion)
   | (AclCommand & Occasion)
   | (SecurityCommand & Occasion)
@@ -140,25 +140,25 @@ export type LoggedCommand = Command & { from?: WriteId } & Occasion
 
 /**
  * Encodes as MessagePack with plain maps. Text becomes well-formed Unicode: a lone surrogate is U+FFFD on every replica.
- * @param level of the cluster whose log the command is for
+ * @param level the level of the cluster that will log the command
  */
 export function encodeCommand(command: Command, from?: WriteId, level: Level = firstLevel): Uint8Array {
   const written = writtenCommand(command, level)
   return pack(from === undefined ? written : { ...written, from })
 }
 
-/** A command is a map. Its header, which has the number of fields, is this long, and the type comes first. */
+/** The length of a command's map header, which has the number of fields. The type follows it. */
 const mapHeaderLength = 3
 const levelBeginning = commandBeginning('level.set')
 
-/** What the bytes of all commands of this type have after their header. */
+/** The bytes that follow the header in every command of this type. */
 export function commandBeginning(type: Command['type']): Uint8Array {
   return pack({ type }).subarray(mapHeaderLength)
 }
 
 /** @param data a command of the log */
 export function beginsWith(data: Uint8Array, beginning: Uint8Array): boolean {
-  // From the end, where types differ: this is asked for every entry.
+  // Compares from the end, where types differ: this runs for every entry.
   for (let at = beginning.length - 1; at >= 0; at--) if (data[at + mapHeaderLength] !== beginning[at]) return false
   return true
 }
@@ -225,7 +225,7 @@ export function dated(command: Command, wall: Millis): Command {
   return command.type === 'txn' ? { type: 'txn', operations: command.operations } : command
 }
 
-/** The command with the accessor of the token with which a client asked for it, if it can make an event. */
+/** The command with the accessor of the token that requested it, if it can make an event. */
 export function attributed(command: Command, accessor: string): Command {
   return canMakeEvents(command) ? ({ ...command, by: accessor } as Command) : command
 }
@@ -321,7 +321,7 @@ const shapes: Readonly<Record<Command['type'], (command: Fields) => void>> = {
     if (!Number.isSafeInteger(level) || (level as Level) <= firstLevel) throw malformedField('level', 'above 1', level)
   },
   'event.add': (command) => {
-    // Any kind: a later build of this level may know more.
+    // Any kind is accepted: a later build of this level may know more.
     expectText(command.kind, 'kind')
     expectText(command.node, 'node')
   },

@@ -48,7 +48,7 @@ export class ConfigEntries {
     this.#state = state
   }
 
-  /** Copy-on-write clones. */
+  /** The state as copy-on-write clones. */
   state(): ConfigEntriesState {
     return { changed: this.#state.changed, entries: this.#state.entries.clone() }
   }

@@ -19,7 +19,7 @@ export interface CoordinatesState {
 export class Coordinates {
   readonly #watchers: Watchers
   #changed: Index
-  /** By node, then segment. */
+  /** The coordinates by node, then segment. */
   #coordinates: Table<CoordinateRow>
 
   constructor(watchers: Watchers, state: CoordinatesState = { changed: 0, coordinates: new Table() }) {
@@ -28,7 +28,7 @@ export class Coordinates {
     this.#coordinates = state.coordinates
   }
 
-  /** Copy-on-write clones. */
+  /** The state as copy-on-write clones. */
   state(): CoordinatesState {
     return { changed: this.#changed, coordinates: this.#coordinates.clone() }
   }
@@ -66,12 +66,12 @@ export class Coordinates {
     if (this.#coordinates.deletePrefix(nodePrefix(node)).length > 0) this.#mark(index, node)
   }
 
-  /** In node, then segment order. */
+  /** All coordinates, in node, then segment order. */
   all(): Indexed<NodeCoordinate[]> {
     return { index: Math.max(1, this.#changed), value: [...this.#coordinates.rows()] }
   }
 
-  /** In segment order. The index changes only with this node's coordinates; while it has none, it is that of all nodes. */
+  /** A node's coordinates, in segment order. The index moves only with them; without any it is that of all nodes. */
   ofNode(node: NodeName): Indexed<NodeCoordinate[]> {
     const value = this.#coordinates.withPrefix(nodePrefix(node))
     const index = value.length === 0 ? this.#changed : Math.max(...value.map(({ modifyIndex }) => modifyIndex))

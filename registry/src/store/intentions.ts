@@ -1,4 +1,4 @@
-/** Intentions, which say who may talk to whom in a service mesh: a view of the configuration entries `service-intentions`. */
+/** Intentions allow or deny connections in a service mesh. A view of the configuration entries `service-intentions`. */
 import type { ConfigEntry } from '../model.ts'
 
 export const intentionsKind = 'service-intentions'
@@ -13,7 +13,7 @@ export interface IntentionSource {
   Precedence?: number
   Type?: string
   Description?: string
-  /** Of intentions that were made with an id. */
+  /** The id of an intention that was created with one. */
   LegacyID?: string
   LegacyMeta?: Record<string, string>
   LegacyCreateTime?: string
@@ -21,7 +21,7 @@ export interface IntentionSource {
 }
 
 export interface Intention {
-  /** Its name is the destination. */
+  /** The entry, whose name is the destination. */
   entry: ConfigEntry
   source: IntentionSource
 }
@@ -30,10 +30,10 @@ export type IntentionQuery =
   | { by: 'nothing' }
   | { by: 'id'; id: string }
   | { by: 'names'; source: string; destination: string }
-  /** All that can count for this service, wildcards too. */
+  /** All intentions that can apply to this service, wildcards included. */
   | { by: 'source' | 'destination'; name: string }
 
-/** The one that counts first, then by peer, source and destination. */
+/** The matching intentions by precedence, then by peer, source and destination. */
 export function intentionsIn(entries: Iterable<ConfigEntry>, query: IntentionQuery): Intention[] {
   const key = ({ entry, source }: Intention) =>
     [9 - (source.Precedence ?? 0), source.Peer ?? '', source.Name, entry.name].join('\0')

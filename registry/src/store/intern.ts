@@ -4,9 +4,9 @@
  */
 import type { Check, Service } from '../model.ts'
 
-/** Entries of each kind. A full pool is cleared and fills again. */
+/** The most entries of each kind. A full pool is cleared and fills again. */
 const knownMax = 16_384
-/** Longer texts are rarely repeated. */
+/** The longest text that is interned: longer ones are rarely repeated. */
 const lengthMax = 200
 
 const noDefinition = {}
@@ -27,7 +27,7 @@ export class InternPool {
     return row
   }
 
-  /** As `service`. */
+  /** Interns the parts of a check, as `service` does for a service. */
   check(row: Check): Check {
     row.node = this.#text(row.node)
     row.name = this.#text(row.name)

@@ -24,7 +24,7 @@ export interface Tombstone {
 export interface KvState {
   /** The last change or deletion of any key. */
   changed: Index
-  /** Without the sessions that hold them. */
+  /** The pairs, without the sessions that hold them. */
   pairs: Pairs
   tombstones: Table<Tombstone>
   locks: LocksState
@@ -59,7 +59,7 @@ export class Kv {
     return this.#pairs.size
   }
 
-  /** A copy-on-write clone. */
+  /** The state as a copy-on-write clone. */
   state(): KvState {
     return {
       changed: this.#changed,
@@ -266,7 +266,7 @@ export class Kv {
 
   /**
    * The last change or deletion under a prefix. 0: it is unused, as nothing happened there since a tree above it was deleted.
-   * @param newest of its keys
+   * @param newest the highest index of the keys under the prefix
    */
   #ownIndex(tableKey: string, newest: Index): Index {
     let index = newest
@@ -337,7 +337,7 @@ export class Kv {
   }
 }
 
-/** In key order, each with the session that holds it. */
+/** The pairs in key order, each with the session that holds it. */
 export function* pairsWithHolders({ pairs, locks }: KvState, prefix = ''): Generator<KvPair> {
   for (const pair of pairs.rows(prefix)) {
     const session = locks.holds.size === 0 ? undefined : locks.holds.get(sortKey(pair.key))?.session
@@ -356,7 +356,6 @@ export function* foldedKeys(keys: Iterable<string>, prefixLength: number, separa
   }
 }
 
-/** The length of the common prefix. */
 function commonLength(one: string, other: string): number {
   const most = Math.min(one.length, other.length)
   let length = 0

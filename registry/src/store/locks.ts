@@ -9,8 +9,8 @@ import { separator, sortKey, Table } from './table.ts'
 /** The longest effective lock-delay, in nanoseconds: one minute (Consul's MaxLockDelay). */
 export const lockDelayMax = 60e9
 /**
- * In nanoseconds: the leader ends a delay this short at once, so it lasts one round through the log. Clients that set so short
- * a delay want none, and try to lock as soon as they see the key free.
+ * The leader ends a delay up to this length (in nanoseconds) at once, so it lasts one round through the log. Clients
+ * that set so short a delay want none, and try to lock as soon as they see the key free.
  */
 const lockDelayBrief = 10e6
 
@@ -24,22 +24,22 @@ export interface Hold {
 export interface LockDelay {
   key: string
   index: Index
-  /** Nanoseconds, above 0. */
+  /** The length of the delay in nanoseconds, above 0. */
   lasts: number
 }
 
-/** For a snapshot. */
+/** The state of locks, for a snapshot. */
 export interface LocksState {
   holds: Table<Hold>
   delays: Table<LockDelay>
 }
 
 export class Locks {
-  /** By key. */
+  /** The held locks by key. */
   #holds: Table<Hold>
-  /** By session, then key. */
+  /** The held locks by session, then key. */
   #bySession = new Table<Hold>()
-  /** By key. */
+  /** The lock-delays by key. */
   #delays: Table<LockDelay>
   /** The brief delays, by key. */
   #brief: Map<string, LockDelay>
@@ -51,7 +51,7 @@ export class Locks {
     for (const hold of state.holds.rows()) this.#bySession.set(holdKey(hold), hold)
   }
 
-  /** Copy-on-write clones. */
+  /** The state as copy-on-write clones. */
   state(): LocksState {
     return { holds: this.#holds.clone(), delays: this.#delays.clone() }
   }
@@ -88,7 +88,7 @@ export class Locks {
     this.#bySession.delete(holdKey(hold))
   }
 
-  /** In key order. */
+  /** The keys that the session holds, in key order. */
   keysOf(session: SessionId): string[] {
     return this.#bySession.withPrefix(session + separator).map(({ key }) => key)
   }
@@ -110,7 +110,7 @@ export class Locks {
     this.#brief.delete(key)
   }
 
-  /** In key order. */
+  /** All lock-delays, in key order. */
   delays(): LockDelay[] {
     return [...this.#delays.rows()]
   }

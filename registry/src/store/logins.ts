@@ -6,7 +6,7 @@ import { folded, sortKey, type Table } from './table.ts'
 
 export type LoginCommand =
   | { type: 'acl.method.set'; method: AuthMethodDefinition }
-  /** Its rules and its tokens are deleted, too. */
+  /** Also deletes the method's rules and tokens. */
   | { type: 'acl.method.delete'; name: string }
   | { type: 'acl.rule.set'; rule: BindingRuleDefinition; create: boolean }
   | { type: 'acl.rule.delete'; id: string }
@@ -32,9 +32,9 @@ export const loginShapes: Readonly<Record<LoginCommand['type'], (command: Fields
 }
 
 export interface LoginState {
-  /** By `methodKey`. */
+  /** The auth methods by `methodKey`. */
   methods: Table<AuthMethod>
-  /** By id. */
+  /** The binding rules by id. */
   rules: Table<BindingRule>
 }
 

@@ -15,13 +15,13 @@ interface FormerNameUse {
   name: ServiceName
   /** The program's address, and how it asked. */
   client: string
-  /** Wall clock. */
+  /** When the program asked, by the wall clock. */
   askedAt: Millis
 }
 
 export interface Naming {
   scheme: NamingScheme
-  /** Since the scheme was last set; the latest first. */
+  /** The uses of former names since the scheme was last set, latest first. */
   uses: readonly FormerNameUse[]
 }
 

@@ -14,10 +14,10 @@ import {
 import { folded } from './table.ts'
 
 export const noticesLevel: Level = 6
-/** Of one node. */
+/** The most sources of notices per node. */
 export const sourcesMax = 20
 
-/** All that one part of a host has to say. Never empty in the state. */
+/** All notices of one source on a host. Never empty in the state. */
 export interface NoticeList {
   node: NodeName
   source: string

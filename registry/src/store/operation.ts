@@ -31,7 +31,7 @@ import {
 } from './command-validation.ts'
 import { readValue } from './value-encoding.ts'
 
-/** Changes nothing: any store that is fresh enough can answer it without the log. */
+/** An operation that changes nothing: any store that is fresh enough can answer it without the log. */
 export type ReadOperation =
   /** Fails when the key does not exist; so do the other reads of a single row. */
   | { type: 'kv.get'; key: string }
@@ -43,7 +43,7 @@ export type ReadOperation =
   | { type: 'kv.absent'; key: string }
   /** Fails unless the session holds the key; with '' it fails when any session holds it. */
   | { type: 'kv.session'; key: string; session: string }
-  /** By id if it is not '', otherwise by name. */
+  /** Finds the node by id if that is not '', otherwise by name. */
   | { type: 'node.get'; name: NodeName; id: NodeId }
   | { type: 'service.get'; node: NodeName; id: ServiceId }
   | { type: 'check.get'; node: NodeName; id: CheckId }

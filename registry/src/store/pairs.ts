@@ -30,7 +30,7 @@ interface Leaf {
 type Leaves = sorted.default<string, Leaf>
 
 export class Pairs {
-  /** By the first key that each leaf may hold; '' for the first leaf. */
+  /** The leaves, by the first key that each leaf may hold; '' for the first leaf. */
   readonly #leaves: Leaves
   #owner = {}
   #size: number
@@ -98,7 +98,7 @@ export class Pairs {
   }
 
   /**
-   * In key order. Iterate over a clone if the table may change meanwhile.
+   * The keys with this prefix, in key order. Iterate over a clone if the table may change meanwhile.
    * @param from leaves out the keys before this one, which has the prefix, too; they are not read
    */
   *keys(prefix: string, from = prefix): Generator<string> {
@@ -125,7 +125,7 @@ export class Pairs {
     return gone
   }
 
-  /** In key order. Call this on a clone: the values are parts of the leaves, which a change of this table would edit in place. */
+  /** The rows in key order. Call this on a clone: the values are parts of leaves, which changes edit in place. */
   *rows(prefix = ''): Generator<KvPair> {
     for (const { row } of this.#rowsWithPrefix(prefix)) yield row.pair()
   }

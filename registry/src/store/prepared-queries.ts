@@ -10,7 +10,7 @@ import { normalizedId, parseSessionId, type Sessions } from './sessions.ts'
 import { folded, separator, sortKey, Table } from './table.ts'
 import type { Watchers } from './watchers.ts'
 
-/** As in Consul, shown in place of the token of a query. */
+/** The placeholder for a query's token, as in Consul. */
 export const hiddenToken = '<hidden>'
 
 export interface PreparedQueriesState {
@@ -22,13 +22,13 @@ export interface PreparedQueriesState {
 export class PreparedQueryTable {
   readonly #watchers: Watchers
   #changed: Index
-  /** By id. */
+  /** The queries by id. */
   #queries: Table<PreparedQuery>
   /** Queries with a name, by name. */
   #byName = new Table<PreparedQuery>()
   /** Templates, by name, which may be ''. */
   #templates = new Table<PreparedQuery>()
-  /** By session, then id. */
+  /** The queries by session, then id. */
   #bySession = new Table<PreparedQuery>()
 
   constructor(watchers: Watchers, state: PreparedQueriesState = { changed: 0, queries: new Table() }) {
@@ -38,7 +38,7 @@ export class PreparedQueryTable {
     for (const query of state.queries.rows()) this.#addToIndexes(query)
   }
 
-  /** Copy-on-write clones. */
+  /** The state as copy-on-write clones. */
   state(): PreparedQueriesState {
     return { changed: this.#changed, queries: this.#queries.clone() }
   }
@@ -96,7 +96,7 @@ export class PreparedQueryTable {
     for (const query of this.#bySession.withPrefix(session + separator)) this.#remove(index, query)
   }
 
-  /** From now on the rows have the hashes of captured tokens alone. Changes no index: answers stay the same. */
+  /** Replaces the captured tokens by their hashes. Changes no index: answers stay the same. */
   forgetSecrets(sha256: Sha256): void {
     for (const query of this.all()) {
       if (query.token === '') continue
@@ -133,7 +133,7 @@ export class PreparedQueryTable {
     }
   }
 
-  /** In id order. */
+  /** All queries, in id order. */
   all(): PreparedQuery[] {
     return [...this.#queries.rows()]
   }

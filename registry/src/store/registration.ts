@@ -6,13 +6,13 @@ import type { CatalogRows } from './rows.ts'
 import { separator } from './table.ts'
 
 interface NodeChange {
-  /** As the node's name is spelled in rows. */
+  /** The node's name as it is spelled in rows. */
   name: NodeName
   /** Nodes to remove first, with their services and checks. */
   replaced: Node[]
   /** Undefined when the row does not change. */
   definition?: NodeDefinition
-  /** Of the existing row, when its name or id changes. */
+  /** The createIndex of the existing row, when its name or id changes. */
   createIndex?: Index
 }
 

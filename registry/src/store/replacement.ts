@@ -42,7 +42,7 @@ export const replacementRows = [
   'acl.rule.set',
   'config.set',
 ] as const
-/** In order of dependency: nodes, then their services and checks, then sessions, then queries. Access control in any order. */
+/** Rows in order of dependency: nodes, their services and checks, sessions, queries. Access control in any order. */
 export type ReplacementRow = Extract<Command, { type: (typeof replacementRows)[number] }>
 
 /** `session` holds the key; '' for none. */
@@ -103,7 +103,7 @@ export function restoredState(index: Index, next: StoreState, before: StoreState
         ? before.configEntries
         : { changed: index, entries: next.configEntries.entries.map(stamped) },
     security: before.security,
-    // The programs of the archive's time know its names.
+    // The programs of the archive's time expect the archive's naming scheme.
     naming: next.naming,
     // Notices are about the hosts as they are now.
     notices: before.notices,

@@ -25,21 +25,21 @@ export interface CatalogTables {
 
 export class CatalogRows {
   #nodes: Table<Node>
-  /** By node, then id. */
+  /** The services by node, then id. */
   #services: Table<Service>
-  /** By node, then id. */
+  /** The checks by node, then id. */
   #checks: Table<Check>
   /** Nodes with an id. */
   #nodesById = new Table<Node>()
-  /** By IP address, then name. */
+  /** The nodes by IP address, then name. */
   #nodesByAddress = new Table<Node>()
   /** Nodes whose names contain dots, by labels from the last to the first. */
   #nodesByLabels = new Table<Node>()
-  /** By service name, then node, then id. */
+  /** The instances by service name, then node, then id. */
   #instances = new Table<Service>()
   /** Instances with an IP address of their own, by address, then as `#instances`. */
   #instancesByAddress = new Table<Service>()
-  /** By node, then service id ('' for the node's own checks, which come first), then check id. */
+  /** The checks by node, then service id ('' for the node's own checks, which come first), then check id. */
   #checksByService = new Table<Check>()
   /** Checks that are not passing: usually few. By node, then id. */
   #failing = new Table<Check>()
@@ -59,7 +59,7 @@ export class CatalogRows {
     }
   }
 
-  /** Copy-on-write clones. */
+  /** The tables as copy-on-write clones. */
   tables(): CatalogTables {
     return { nodes: this.#nodes.clone(), services: this.#services.clone(), checks: this.#checks.clone() }
   }
@@ -114,7 +114,7 @@ export class CatalogRows {
     return this.#nodesByLabels.size > 0 && this.#nodesByLabels.hasPrefix(keyPrefix(...labelsFromLast(name)))
   }
 
-  /** In name order. */
+  /** All nodes, in name order. */
   nodes(): Node[] {
     return this.#nodes.withPrefix('')
   }
@@ -135,17 +135,17 @@ export class CatalogRows {
     return this.#services.get(rowKey(node, id))
   }
 
-  /** In id order. */
+  /** The services of a node, in id order. */
   servicesOf(node: NodeName): Service[] {
     return this.#services.withPrefix(keyPrefix(folded(node)))
   }
 
-  /** In node, then id order. */
+  /** All instances, in node, then id order. */
   services(): Iterable<Service> {
     return this.#services.rows()
   }
 
-  /** In node, then id order. */
+  /** The instances of a service, in node, then id order. */
   instancesOf(service: ServiceName): Service[] {
     return this.#instances.withPrefix(keyPrefix(folded(service)))
   }

@@ -1,6 +1,6 @@
 /**
- * What agents that are no servers get of the replicated state: all of it but secrets. Such an agent finds the token of a request by
- * the hash of its secret, so it decides like a server, and whoever reads its memory or its disk can use none.
+ * The replicated state without secrets, for agents that are not servers. Such an agent finds a request's token by the
+ * hash of its secret, so it decides like a server, but its memory and disk hold no usable secret.
  */
 import { pack } from 'msgpackr/pack'
 import { type AclToken, type AclTokenDefinition, anonymousSecret } from '../acl/model.ts'
@@ -12,7 +12,7 @@ import { beginsWith, type Command, commandBeginning, decodeCommand } from './com
 
 export type Sha256 = Cipher['sha256']
 
-/** All others are passed on as they are, without a look inside. */
+/** The beginnings of commands that can have secrets. All other commands are passed on undecoded. */
 const beginnings = (
   ['acl.bootstrap', 'acl.token.set', 'query.set', 'replacement.add', 'security.begin', 'security.addJoinToken'] as const
 ).map(commandBeginning)

@@ -28,11 +28,11 @@ export class Sessions {
   readonly #queries: Pick<PreparedQueryTable, 'sessionEnded'>
   readonly #onLocksLost: (change: StateChange) => void
   #changed: Index
-  /** By id. */
+  /** The sessions by id. */
   #sessions: Table<Session>
-  /** By node, then id. */
+  /** The sessions by node, then id. */
   #byNode = new Table<Session>()
-  /** By node, check, then session id. */
+  /** The sessions by node, check, then session id. */
   #byCheck = new Table<Session>()
 
   constructor(
@@ -51,7 +51,7 @@ export class Sessions {
     for (const session of state.sessions.rows()) this.#addToIndexes(session)
   }
 
-  /** Copy-on-write clones. */
+  /** The state as copy-on-write clones. */
   state(): SessionsState {
     return { changed: this.#changed, sessions: this.#sessions.clone() }
   }
@@ -87,7 +87,7 @@ export class Sessions {
 
   /**
    * A missing session has ended already, which is not an error.
-   * @param why unless its owner ended it
+   * @param why the reason, unless the owner ended the session
    */
   destroy(index: Index, id: SessionId, why?: string): Result {
     const session = this.#sessions.get(id)
@@ -122,12 +122,12 @@ export class Sessions {
     return { error: `invalid session ${JSON.stringify(text)}` }
   }
 
-  /** In id order. */
+  /** All sessions, in id order. */
   all(): Session[] {
     return [...this.#sessions.rows()]
   }
 
-  /** In id order. */
+  /** The sessions of a node, in id order. */
   ofNode(node: NodeName): Session[] {
     return this.#byNode.withPrefix(sessionKey(node, ''))
   }

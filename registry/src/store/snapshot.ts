@@ -58,7 +58,7 @@ const versionMin = 1
 /** A slice ends at this many rows or characters, whichever comes first, so that none blocks the event loop for long. */
 const sliceRowsMax = 1000
 const sliceCharactersMax = 256 * 1024
-/** Far above any real frame: a higher length means damaged data. */
+/** The longest frame. Far above any real one: a higher length means damaged data. */
 const frameLengthMax = 1 << 30
 
 export interface StoreState {
@@ -139,7 +139,7 @@ type PairFields = [key: string, value: string, flags: string, lockIndex: Index, 
 
 /**
  * `state` must not change while this runs: pass clones.
- * @param sha256 given: without secrets, for an agent that is no server
+ * @param sha256 if given, secrets are left out, for an agent that is not a server
  */
 export function* writeSnapshot(state: StoreState, sha256?: Sha256): Generator<Uint8Array> {
   const { nodes, services, checks, serviceExtinction, nodeExtinction, states, byService, byNode } =
@@ -237,7 +237,7 @@ function aclSections({ tokens, policies, roles, methods, rules }: AclState, with
   ]
 }
 
-/** Without names of fields, which would take as much room as the events. New fields come last. */
+/** An event as a tuple: field names would take as much room as the events. New fields come last. */
 type EventFields = [
   id: number,
   index: Index,
@@ -253,7 +253,7 @@ type EventFields = [
   cause: string,
   count: number,
   since: number,
-  /** Absent below `aclLevel`, like the next two. */
+  /** `by` and the two fields after it are absent below `aclLevel`. */
   by?: string,
   acl?: string,
   aclName?: string,
@@ -282,7 +282,6 @@ function* withoutAnswers(marks: Iterable<ServiceIndexes>): Generator<ServiceInde
   for (const { service, any, locations, checks } of marks) yield { service, any, locations, checks }
 }
 
-/** Collects the rows of one section. */
 class Section<Row> {
   readonly table = new Table<Row>()
   readonly #keyOf: (row: Row) => string

@@ -1,7 +1,7 @@
 /**
- * What a command changed in the catalog and the sessions, and the events that this makes for the log (`cluster-events.ts`). The
- * parts of the state note their changes while the command is applied, so events tell exactly what happened. A registration that
- * changes nothing makes none, and neither does the service `consul`, which follows its server.
+ * The changes that a command made to the catalog and the sessions, and the resulting events (`cluster-events.ts`). The
+ * parts of the state note their changes while the command is applied, so events tell exactly what happened. A
+ * registration that changes nothing makes none, and neither does the service `consul`, which follows its server.
  *
  * The words made here are part of the replicated state: agents of all builds that share a level must write the same.
  */
@@ -27,11 +27,11 @@ export type StateChange =
   | { type: 'check-removed'; before: Check }
   /** Comes before the changes of its services and checks. */
   | { type: 'node-removed'; node: NodeName; services: readonly Service[]; checks: readonly Check[] }
-  /** The command says so itself. */
+  /** An event that the command states itself. */
   | { type: 'event'; kind: ClusterEvent['kind']; node: NodeName }
   /** A session ended that held these keys, and its owner did not end it. */
   | { type: 'locks-lost'; session: Session; keys: readonly string[]; why: string }
-  /** A token, a policy or a role. */
+  /** A change of a token, a policy or a role. */
   | ({ type: 'acl'; news?: string | (() => string) } & Pick<ClusterEvent, 'kind' | 'acl' | 'aclName'> & {
         count?: number
       })
@@ -48,7 +48,7 @@ export type EventDraft = Pick<ClusterEvent, 'kind'> &
     cause?: string | (() => string)
   }
 
-/** Of the keys that a session loses at once, so many have an event of their own. */
+/** The most events for the keys that a session loses at once. With more keys, the last event counts the rest. */
 const keysMax = 5
 
 /** @param cause why the command was written; '' if it does not say */
@@ -74,7 +74,7 @@ function eventOf(change: StateChange, cause: string, left: Set<NodeName>, level:
     }
     case 'node-removed': {
       const { node, services, checks } = change
-      // Not an agent's: its services tell all.
+      // The node has no agent: the events of its services are enough.
       if (!checks.some(({ id }) => id === serfHealthId)) return []
       left.add(node)
       const count = services.filter((service) => !isConsul(service)).length
@@ -120,7 +120,7 @@ function serviceEvent(before: Service | undefined, after: Service, cause: string
 
 const settings = ['meta', 'taggedAddresses', 'weights', 'enableTagOverride', 'socketPath', 'locality'] as const
 
-/** What is new about an instance that was registered already. */
+/** The changes of an instance that was registered already, in words. */
 function news(before: Service, after: Service): string {
   const isSame = (field: keyof Service) => isDeepStrictEqual(before[field], after[field])
   const place = after.address === '' ? `port ${after.port}` : `address ${after.address} port ${after.port}`
@@ -137,7 +137,7 @@ function checkEvent(before: Check | undefined, after: Check, cause: string, leve
   const { id, status, output } = after
   if (id === serfHealthId) return memberEvent(before, after, cause)
   if (isMaintenance(after)) return before === undefined ? maintenanceEvent('maintenance', after, after.notes) : []
-  // That a container waits for its first health check is no event. The verdict is one, though a failure leaves the status as it is.
+  // A container's wait for its first health check is no event. The result is one, even if a failure keeps the status.
   const starts = (check: Check | undefined) => level >= newerApiLevel && check !== undefined && isStarting(check)
   if (after.serviceId === consulServiceId || starts(after) || !(starts(before) || hasTurned(before, after))) return []
   const isDraining = status !== 'passing' && output === drainingOutput
@@ -152,7 +152,7 @@ function checkEvent(before: Check | undefined, after: Check, cause: string, leve
   }
 }
 
-/** A new check that has no result yet fails silently: it counts from its first result on, and success is what one expects. */
+/** Whether a check's change is an event. A new check counts from its first result on, and its first success is expected. */
 function hasTurned(before: Check | undefined, { status, output }: Check): boolean {
   const isFirst =
     before === undefined ||

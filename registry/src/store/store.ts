@@ -83,7 +83,7 @@ export class Store implements StoreView {
   #notices: readonly NoticeList[] = []
   #hasDefaultChecks = false
   #clusterEvents = new ClusterEvents(this.#watchers)
-  /** Of the command that is being applied, if it can make events. */
+  /** The changes of the command being applied, if it can make events. */
   #changes: StateChange[] | undefined
   #origins = new WriteDeduplication()
   #replacement: (ReplacementProgress & { store: Store }) | undefined
@@ -127,7 +127,7 @@ export class Store implements StoreView {
     return result
   }
 
-  /** The level that it takes to understand this command of the log. */
+  /** The level needed to understand this command of the log. */
   levelOf(data: Uint8Array): Level {
     return levelOf(data)
   }
@@ -137,12 +137,12 @@ export class Store implements StoreView {
     return writeSnapshot(this.#state())
   }
 
-  /** For an agent that is no server. Below `aclLevel`, where no token is in force, it is the same as `snapshot`. */
+  /** A snapshot for non-servers. Below `aclLevel`, where no token is in force, it is the same as `snapshot`. */
   snapshotWithoutSecrets(sha256: Sha256): Iterable<Uint8Array> {
     return writeSnapshot(this.#state(), sha256)
   }
 
-  /** On an agent that is no server, when the cluster has reached `aclLevel`: removes what it was given before. */
+  /** Removes the secrets that a non-server agent received before the cluster reached `aclLevel`. */
   forgetSecrets(sha256: Sha256): void {
     this.#queries.forgetSecrets(sha256)
     this.#replacement?.store.forgetSecrets(sha256)
@@ -157,8 +157,8 @@ export class Store implements StoreView {
   }
 
   /**
-   * The same in steps, so that other work can run in between. The state is unchanged until `finish`; the restore can be
-   * abandoned at any time.
+   * Restores a snapshot in steps, so that other work can run in between. The state is unchanged until `finish`; the
+   * restore can be abandoned at any time.
    */
   beginRestore(): { add(chunk: Uint8Array): void; finish(): void } {
     const reader = new SnapshotReader()
@@ -168,7 +168,7 @@ export class Store implements StoreView {
     }
   }
 
-  /** Copy-on-write clones. */
+  /** The state as copy-on-write clones. */
   #state(): StoreState {
     const replacement = this.#replacement
     return {
@@ -634,7 +634,7 @@ export class Store implements StoreView {
   }
 }
 
-/** A state in the making has the level of the cluster from `aclLevel` on. Former builds left it at the first. */
+/** A replacement state has the level of the cluster from `aclLevel` on. Former builds left it at the first. */
 function levelOfReplacement(level: Level): Level {
   return level < aclLevel ? firstLevel : level
 }

@@ -120,7 +120,7 @@ export class Table<Row> {
     return this.#tree.delete(key)
   }
 
-  /** In key order; the table must not change meanwhile. */
+  /** Visits the rows with this prefix in key order; the table must not change meanwhile. */
   eachWithPrefix(prefix: string, visit: (row: Row, key: string) => void): void {
     const onFound = (key: string, row: Row): void => visit(row, key)
     const end = afterPrefix(prefix)
@@ -132,7 +132,7 @@ export class Table<Row> {
     if (last !== undefined && last >= prefix) this.#tree.forRange(prefix, last, true, onFound)
   }
 
-  /** In key order. Returns a new array, so the table may change while it is used. */
+  /** The rows with this prefix, in key order. Returns a new array, so the table may change while it is used. */
   withPrefix(prefix: string): Row[] {
     const rows: Row[] = []
     this.eachWithPrefix(prefix, (row) => rows.push(row))
@@ -162,7 +162,7 @@ export class Table<Row> {
     return rows
   }
 
-  /** In key order. Iterate over a clone if the table may change meanwhile. */
+  /** All rows in key order. Iterate over a clone if the table may change meanwhile. */
   rows(): Iterable<Row> {
     return this.#tree.values()
   }
@@ -177,7 +177,7 @@ export class Table<Row> {
     return key === undefined ? undefined : this.#tree.get(key)
   }
 
-  /** From the last key to the first; the table must not change meanwhile. */
+  /** All rows in reverse key order; the table must not change meanwhile. */
   *rowsFromLast(): Generator<Row> {
     for (const [, row] of this.#tree.entriesReversed()) yield row
   }

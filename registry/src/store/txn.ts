@@ -49,7 +49,7 @@ function delays({ kv }: TransactionState, operations: readonly Operation[]): Ope
   )
 }
 
-/** For reads only: changes nothing, and the size of the results is not limited. */
+/** Runs a read-only transaction. It changes nothing, and the size of the results is not limited. */
 export function readTransaction(state: TransactionState, operations: readonly ReadOperation[]): Applied {
   return run(operations, (operation) => read(state, operation), Number.POSITIVE_INFINITY)
 }
@@ -101,7 +101,7 @@ function savepoint(state: TransactionState, operations: readonly Operation[]): (
 
 type PlainWrite = Extract<Operation, { type: 'kv.set' | 'kv.delete' }>
 
-/** For a single operation; the results of all of them may still be too long. */
+/** Whether this single operation cannot fail. The results of all operations together may still be too long. */
 function alwaysSucceeds(operation: Operation): operation is PlainWrite {
   return (operation.type === 'kv.set' || operation.type === 'kv.delete') && operation.cas === undefined
 }

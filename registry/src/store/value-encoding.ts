@@ -15,7 +15,7 @@ export const bytesLevel: Level = 2
 
 export const emptyValue: Uint8Array = Buffer.alloc(0)
 
-/** For short use: a small copy shares its memory with others. */
+/** A copy for short-lived use: a small one shares its memory with other buffers. */
 export function copyOf(value: Uint8Array): Uint8Array {
   const copy = Buffer.allocUnsafe(value.length)
   copy.set(value)
@@ -27,7 +27,7 @@ export function isCompact({ buffer, length }: Uint8Array): boolean {
   return buffer.byteLength <= length + 128
 }
 
-/** The same value, to be kept for long. */
+/** The same value in a form that can be kept for long (see `isCompact`). */
 export function compact(value: Uint8Array): Uint8Array {
   if (isCompact(value)) return value
   const copy = Buffer.allocUnsafeSlow(value.length)
@@ -73,7 +73,7 @@ export function writtenCommand(given: Command, level: Level): object {
   }
 }
 
-/** Without what older levels do not say of its occasion. The other fields keep their order. */
+/** The command without the `Occasion` fields that this level lacks. The other fields keep their order. */
 function withOlderOccasion(command: Command, level: Level): Command {
   if (!('at' in command || 'cause' in command || 'by' in command)) return command
   const { by, ...rest } = command

@@ -45,12 +45,12 @@ export interface Indexed<T> {
 }
 
 /**
- * What a blocking query waits for. Watchers of a topic are called after every change that may affect its answers or their
- * index.
+ * The data that a blocking query waits for. Watchers of a topic are called after every change that may affect its
+ * answers or their index.
  */
 export type Topic =
   | { kind: 'key'; key: string }
-  /** With `orNearest`, for a prefix that is unused when the watch begins: the keys nearest to it, too (`Kv.awaitedPrefix`). */
+  /** `orNearest`: if the prefix is unused when the watch begins, also watch the keys nearest to it (`Kv.awaitedPrefix`). */
   | { kind: 'prefix'; prefix: string; orNearest?: true }
   | { kind: 'nodes' }
   /** The node, its services and its checks. */
@@ -60,12 +60,12 @@ export type Topic =
   | { kind: 'service'; service: ServiceName }
   /** Instances of the service and their nodes, without checks. */
   | { kind: 'locations'; service: ServiceName }
-  /** With `state`: checks that are in it, enter it or leave it. */
+  /** All checks, or with `state` those that are in that state, enter it or leave it. */
   | { kind: 'checks'; state?: string }
   | { kind: 'sessions' }
   /** Prepared queries. */
   | { kind: 'queries' }
-  /** With `node`: that node only. */
+  /** All coordinates, or with `node` those of that node. */
   | { kind: 'coordinates'; node?: NodeName }
   | { kind: 'clusterEvents' }
   | { kind: 'notices' }
@@ -79,14 +79,14 @@ export type Topic =
 /** Everything that an operator's archive contains, as of one moment; later changes do not affect it. */
 export interface StateExport {
   index: Index
-  /** In name order. */
+  /** All nodes, in name order. */
   nodes(): Iterable<Node>
-  /** In node, then id order. */
+  /** All instances, in node, then id order. */
   services(): Iterable<Service>
-  /** In node, then id order. */
+  /** All checks, in node, then id order. */
   checks(): Iterable<Check>
   sessions(): Iterable<Session>
-  /** In key order, each with the session that holds it. */
+  /** All pairs in key order, each with the session that holds it. */
   pairs(): Iterable<KvPair>
   queries(): Iterable<PreparedQuery>
   coordinates(): Iterable<NodeCoordinate>
@@ -99,9 +99,9 @@ export interface StateExport {
 }
 
 export interface AclExport extends Pick<AclView, 'bootstrapped'> {
-  /** By accessor. */
+  /** All tokens, sorted by accessor. */
   tokens(): Iterable<AclToken>
-  /** By id, like the roles. */
+  /** All policies, sorted by id. */
   policies(): Iterable<AclPolicy>
   roles(): Iterable<AclRole>
   authMethods(): Iterable<AuthMethod>
@@ -117,7 +117,7 @@ export type TaggedName = readonly [ServiceName, string[]]
 export interface KeysSnapshot {
   isEmpty: boolean
   pairs(): Iterable<KvPair>
-  /** With a separator other than '' it folds keys as `kvKeys` does. */
+  /** The keys. A separator other than '' folds them as in `kvKeys`. */
   keys(separator: string): Iterable<string>
 }
 
@@ -137,9 +137,9 @@ export interface CatalogView extends Pick<CatalogReads, 'nodes' | 'node'> {
 export interface KeyReads {
   /** The index of a missing key is that of the last change or deletion of any key. */
   kv(key: string): Indexed<KvPair | undefined>
-  /** In key order (by bytes of UTF-8). Deletions under the prefix move its index (tombstones). */
+  /** The pairs in key order (by UTF-8 bytes). Deletions under the prefix move its index (tombstones). */
   kvWithPrefix(prefix: string): Indexed<KvPair[]>
-  /** In key order. With a separator, keys that are equal up to its first occurrence after the prefix become one entry. */
+  /** The keys in order. With a separator, keys equal up to its first occurrence after the prefix become one entry. */
   kvKeys(prefix: string, separator?: string): Indexed<string[]>
   /** This key, if it exists, and all after it, in key order. Read as they are taken: take them before anything changes. */
   keysFrom(key: string): Iterable<string>
@@ -149,7 +149,7 @@ export interface KeyReads {
 
 /** Nodes, services and checks. */
 export interface CatalogReads {
-  /** In name order. */
+  /** All nodes, in name order. */
   nodes(): Indexed<Node[]>
   /**
    * Names compare case-insensitively, as in DNS. Services and checks are in id order. The index moves with the node, its
@@ -174,7 +174,7 @@ export interface CatalogReads {
   locations(service: ServiceName, tags?: readonly string[]): Indexed<Location[]>
   /** Checks of the service's instances, not of their nodes; in node, then id order. Watch topic `service`. */
   serviceChecks(service: ServiceName): Indexed<Check[]>
-  /** In id order. Watch topic `node`; the index moves only with the node's checks. */
+  /** The node's checks, in id order. Watch topic `node`; the index moves only with the node's checks. */
   nodeChecks(node: NodeName): Indexed<Check[]>
   /** All checks for `any`. In node, then id order. Watch topic `checks`. */
   checksInState(state: string): Indexed<Check[]>
@@ -184,28 +184,28 @@ export interface CatalogReads {
 
 /** Sessions and their locks. */
 export interface SessionReads {
-  /** In id order. The index of all answers about sessions is when one was last created or ended; watch topic `sessions`. */
+  /** All sessions, in id order. Session answers have the index of the last creation or end; watch topic `sessions`. */
   sessions(): Indexed<Session[]>
-  /** In id order. */
+  /** The sessions of a node, in id order. */
   nodeSessions(node: NodeName): Indexed<Session[]>
   session(id: SessionId): Indexed<Session | undefined>
   /** The keys whose lock the session holds, in key order. No topic tells of their changes alone. */
   lockedKeys(session: SessionId): string[]
-  /** In key order. A delay starts when the session that holds the key ends. */
+  /** All lock-delays, in key order. A delay starts when the session that holds the key ends. */
   lockDelays(): LockDelay[]
 }
 
 /** Network coordinates. */
 export interface CoordinateReads {
-  /** In node, then segment order. Watch topic `coordinates`. */
+  /** All coordinates, in node, then segment order. Watch topic `coordinates`. */
   coordinates(): Indexed<NodeCoordinate[]>
-  /** In segment order. Watch topic `coordinates` of that node. */
+  /** A node's coordinates, in segment order. Watch topic `coordinates` of that node. */
   nodeCoordinates(node: NodeName): Indexed<NodeCoordinate[]>
 }
 
 /** Prepared queries. */
 interface QueryReads {
-  /** In id order. The index of all answers about prepared queries is their last change; watch topic `queries`. */
+  /** All prepared queries, in id order. Answers about queries have the index of their last change; watch topic `queries`. */
   queries(): Indexed<PreparedQuery[]>
   /** `id` in its stored form. */
   query(id: string): Indexed<PreparedQuery | undefined>
@@ -216,34 +216,34 @@ interface QueryReads {
 /** The log of events. */
 export interface EventReads {
   /**
-   * What happened in the cluster, the newest first; at level 3 and above (`eventsLevel`). The rows are those of this moment, and
+   * The cluster's events, newest first; at level 3 and above (`eventsLevel`). The rows are those of this moment, and
    * are looked up as they are taken, so taking the first few costs little. Watch topic `clusterEvents`.
    */
   clusterEvents(): EventRows
 }
 
 export interface EventRows extends Indexed<Iterable<ClusterEvent>> {
-  /** Wall clock: no later event has been dropped to make room. Undefined while there is none. */
+  /** No event after this wall-clock time has been dropped to make room. Undefined while there is none. */
   completeSince: number | undefined
 }
 
-/** The whole. Code that needs one of the parts above takes that. */
+/** The whole read interface. Code that needs only one of the parts above takes that part. */
 export interface StoreView extends KeyReads, CatalogReads, SessionReads, CoordinateReads, QueryReads, EventReads {
   /** The last index applied here. */
   readonly index: Index
   /** The level of the cluster: newer formats must not be written yet. */
   readonly level: Level
-  /** Undefined until it is first set. */
+  /** The autopilot configuration; undefined until it is first set. */
   autopilot(): AutopilotRow | undefined
   readonly acl: AclView
   /** How far the cluster is protected, and its join tokens. Watch topic `security`. */
   readonly security: SecurityState
   readonly naming: Naming
-  /** Watch topic `notices`. */
+  /** The notices of all hosts. Watch topic `notices`. */
   readonly notices: readonly NoticeList[]
   /** Whether registrators check the TCP ports of containers that have no check. */
   readonly hasDefaultChecks: boolean
-  /** By kind, then name. The index of all three is the last change of any entry; watch topic `configEntries`. */
+  /** Entries by kind, then name. Answers about entries have the index of the last change of any; watch topic `configEntries`. */
   configEntries(kind?: string): Indexed<ConfigEntry[]>
   intentions(query: IntentionQuery): Indexed<Intention[]>
   configEntry(kind: string, name: string): Indexed<ConfigEntry | undefined>

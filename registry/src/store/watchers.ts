@@ -49,7 +49,6 @@ export class Watchers {
   readonly #prefixLengths = new Map<number, number>()
   #marked = new Set<Watcher>()
 
-  /** The number of watchers. */
   get size(): number {
     let size = 0
     for (const waiting of this.#byTopic.values()) size += waiting.size

@@ -17,7 +17,7 @@ export type OriginId = string
 /** Identifies a write. `sequence` rises by one with each write of an agent; results up to `settled` are no longer needed. */
 export type WriteId = readonly [origin: OriginId, sequence: number, settled: number]
 
-/** As in a snapshot. The results are those of `writtenResult`. */
+/** An origin as stored in a snapshot. The results are those of `writtenResult`. */
 export type OriginRow = [id: OriginId, settled: number, last: Index, results: [sequence: number, result: unknown][]]
 
 interface Origin {
@@ -68,8 +68,8 @@ export class WriteDeduplication {
   }
 
   /**
-   * In order of ids, so that equal states have equal bytes.
-   * @param level of the cluster
+   * The origins in id order, so that equal states have equal bytes.
+   * @param level the level of the cluster
    */
   rows(level: Level): OriginRow[] {
     return [...this.#origins]

@@ -26,7 +26,7 @@ export function isOwnForm(host: string | undefined, headers: Headers): boolean {
   return headers.get('origin')?.replace(/^https?:\/\//, '') === host
 }
 
-/** Whether nobody between browser and agent can read what they send: browsers say where a request comes from only then. */
+/** Whether the connection is protected from eavesdropping: browsers send `Sec-Fetch-Site` only then. */
 export const isConfidential = (headers: Headers): boolean => headers.has('sec-fetch-site')
 
 /** Nothing is loaded from elsewhere, no script or style stands in the page itself, and no other site can frame it. */

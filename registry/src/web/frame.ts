@@ -1,4 +1,4 @@
-/** What surrounds each page: navigation, search, and whether what is shown is up to date. */
+/** The frame around each page: navigation, search, and whether the content is up to date. */
 
 import type { MembersSurface } from '../agent/surface.ts'
 import { membersByRpcAddress } from '../diagnosis/cluster-state.ts'
@@ -12,22 +12,22 @@ import type { WebAssets } from './web-options.ts'
 
 export interface FrameState {
   datacenter: string
-  /** This agent. */
+  /** This agent's name. */
   agent: string
-  /** '' while none is known. */
+  /** The leader's name; '' while none is known. */
   leader: string
   /** The agent belongs to no cluster yet. */
   isFounding: boolean
   build: string
-  /** Undefined: there is no access control. */
+  /** The page's reader; undefined without access control. */
   reader: Reader | undefined
 }
 
-/** Of the page. */
+/** The reader of the page, and their rights. */
 interface Reader extends Pick<PageAccess, 'signIn' | 'extent'> {
-  /** Of the token. */
+  /** The name of the reader's token. */
   name: string
-  /** Whether there is a page Access for it. */
+  /** Whether the reader gets the page Access. */
   readsAcls: boolean
 }
 
@@ -50,9 +50,9 @@ function leaderName(surface: MembersSurface): string {
 }
 
 interface ShownAddress {
-  /** Below the root, with its query. */
+  /** The page's address below the root, with its query. */
   address: string
-  /** What was searched for. */
+  /** The text in the search field. */
   search: string
 }
 
@@ -79,7 +79,7 @@ function leaderText({ leader, reader }: FrameState): string {
   return leader === '' ? '' : ` · ${leader} leads`
 }
 
-/** Leads back to the page that is shown. */
+/** The address of the sign-in, which leads back to the page that is shown. */
 const signInAddress = (shown: ShownAddress) => address('sign-in', { to: shown.address })
 
 function readerLink({ signIn, name }: Reader, shown: ShownAddress): Html {
@@ -96,13 +96,13 @@ function limits({ signIn, extent, name }: Reader, shown: ShownAddress): Html | u
   return html`<aside class="notice soft" aria-label="What is shown"><span>Shown is what everybody may read. There may be more: <a href="${signInAddress(shown)}">sign in</a></span></aside>`
 }
 
-/** `browser/shortcuts.ts` shows it. */
+/** The list of keyboard shortcuts, which `browser/shortcuts.ts` shows. */
 const keys = html`<p class="unseen" id="said" role="status" data-own></p>
 <dialog id="help" aria-labelledby="help-title" data-own><h2 id="help-title">Keys</h2>
 <dl><dt><kbd>/</kbd></dt><dd>search everything</dd><dt><kbd>g</kbd> <kbd>s</kbd></dt><dd>go to Services; the first letter of each page works</dd><dt><kbd>j</kbd> <kbd>k</kbd></dt><dd>next and previous row</dd><dt><kbd>?</kbd></dt><dd>this list</dd></dl>
 <form method="dialog"><label><input type="checkbox" checked> Keys are on</label> <button>Close</button></form></dialog>`
 
-/** A line above everything while this agent may show what is no longer so. Overview and Cluster say it themselves. */
+/** A line above everything while this agent may show stale data. Overview and Cluster say it themselves. */
 function staleness({ agent, leader, isFounding }: FrameState, section: Section | undefined): Html | undefined {
   if (leader !== '' || isFounding || section === 'Overview' || section === 'Cluster') return undefined
   return html`<p class="notice warn" role="status">${mark('warn')} <span><strong>The cluster has no leader that ${agent} can reach.</strong> Shown is what ${agent} knew last. Names still resolve; nothing can be written. <a href="cluster">See the servers</a></span></p>`

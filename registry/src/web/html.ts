@@ -14,7 +14,7 @@ export type Html = ReturnType<typeof raw>
 export type Content = string | number | Html | Span | undefined | false | readonly Content[]
 
 export function html(strings: TemplateStringsArray, ...values: Content[]): Html {
-  // A promise comes back only where one was put in, which the types exclude.
+  // The result is a promise only if a value is one, which the types exclude.
   return honoHtml(strings, ...values.map(printable)) as Html
 }
 

@@ -1,5 +1,5 @@
 /**
- * What the browser of a request may see and do: the agent as the token of its sign-in may use it. This is looked up for each
+ * The rights of a request's browser: the agent as the token of its sign-in may use it. This is looked up for each
  * rendering, so a page that is left open follows the rights, and shows nothing more once the token is gone.
  */
 
@@ -12,7 +12,7 @@ import { AclNotFound, PermissionDenied } from '../errors.ts'
 export interface PageAccess {
   /** All that pages may use of the agent. */
   surface: AgentSurface
-  /** Undefined: there is no access control. Without a sign-in that of the agent, else the anonymous one. */
+  /** The token of the sign-in, else the agent's, else the anonymous one; undefined without access control. */
   token: TokenAccess | undefined
   /** `lost`: the token of the sign-in is gone. */
   signIn: 'none' | 'present' | 'lost'
@@ -20,7 +20,7 @@ export interface PageAccess {
   extent: 'everything' | 'part' | 'nothing'
 }
 
-/** @param signInKey of the browser; '': nobody has signed in there */
+/** @param signInKey the browser's key; '' if nobody has signed in there */
 export function pageAccess(agent: AgentSurface, signInKey: string): PageAccess {
   const { acl } = agent
   if (!acl.enabled) return { surface: agent, token: undefined, signIn: 'none', extent: 'everything' }
@@ -42,7 +42,7 @@ export function expectPermission({ token }: PageAccess, need: Need): void {
   }
 }
 
-/** In place of a token that is gone. */
+/** Stands in for a token that is gone. */
 const nobody: TokenAccess = {
   accessor: '',
   key: '',
@@ -63,7 +63,7 @@ function extentOf(
   { accessor, authorizer }: TokenAccess,
 ): PageAccess['extent'] {
   if (shown.every((resource) => authorizer.allowsAllBelow(resource, 'read', ''))) return 'everything'
-  // By the default policy, or the rules of a token that is not in the state.
+  // Allowed by the default policy, or by the rules of a token that is not in the state.
   if (shown.some((resource) => authorizer.allows(resource, 'read', ''))) return 'part'
   const row = view.acl.token(accessor)
   const rules = row === undefined ? [] : tokenRules(row, view.acl, identity.datacenter)

@@ -20,11 +20,11 @@ export interface RenderedPage extends Pick<Page, 'topics' | 'title'> {
   status: 200 | 403 | 404 | 500
 }
 
-/** What a request says about its browser. */
+/** The browser of a request. */
 export interface PageClient extends Pick<PageContext, 'mayWrite' | 'timeZone' | 'isConfidential'> {
-  /** Of its sign-in; '' without one. */
+  /** The key of the browser's sign-in; '' without one. */
   signInKey: string
-  /** '' if it is not known. */
+  /** The client's address; '' if unknown. */
   clientAddress: string
 }
 
@@ -54,7 +54,7 @@ export class PageRenderer {
       return 'content' in result ? this.#framed(definition, result, context) : result
     } catch (error) {
       if (error instanceof Stopped) throw error
-      // The token of the sign-in may be gone since the page began, or that of something on it.
+      // The sign-in's token, or a token that the page shows, may have been deleted meanwhile.
       const { context: present } = this.#find(address, client)
       if (error instanceof AclNotFound && present.access.extent === 'nothing')
         return this.#framed(undefined, signInPrompt(present), present)
@@ -64,7 +64,7 @@ export class PageRenderer {
     }
   }
 
-  /** Undefined: the page takes no forms. */
+  /** Handles a form; undefined if the page takes none. */
   async submit(
     address: string,
     client: PageClient,
@@ -99,7 +99,7 @@ export class PageRenderer {
     return { definition, context: { ...asked, access, surface, view: surface.view, services } }
   }
 
-  /** As it is now, for that browser. */
+  /** The frame's current state for that browser. */
   frameStateFor({ signInKey }: PageClient): FrameState {
     return frameState(pageAccess(this.#surface, signInKey), this.#services.build)
   }
@@ -126,7 +126,7 @@ export class PageRenderer {
   }
 }
 
-/** There is nothing to see without a token, or with this one: the sign-in takes the place of every page. */
+/** Whether the sign-in replaces the page, because the browser's token, or its lack of one, permits nothing. */
 function needsSignIn(definition: PageDefinition | undefined, { extent }: PageAccess): boolean {
   return extent === 'nothing' && definition !== signInPage
 }
@@ -141,7 +141,7 @@ function findPage(address: string): { definition: PageDefinition | undefined; na
   return { definition, name: query.get('name') ?? decoded(segment ?? ''), query }
 }
 
-/** As it is where it is not valid: no page has that name. */
+/** Decodes a path segment. An invalid one stays as it is: no page has that name. */
 function decoded(segment: string): string {
   try {
     return decodeURIComponent(segment)

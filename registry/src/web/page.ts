@@ -25,7 +25,7 @@ export const sections = {
 export type Section = keyof typeof sections
 
 interface PageRequest {
-  /** What the address has in place of `:name`, decoded; '' without. */
+  /** The decoded `:name` segment of the address; '' without one. */
   name: string
   query: URLSearchParams
 }
@@ -33,15 +33,15 @@ interface PageRequest {
 export interface PageContext extends PageRequest {
   /** Whether this client may write (`http_config.allow_write_http_from`). */
   mayWrite: boolean
-  /** Of the person who reads: an IANA name; `UTC` while it is not known. */
+  /** The reader's time zone as an IANA name; `UTC` while it is unknown. */
   timeZone: string
   /** The token that asks, and what it may see. */
   access: PageAccess
   /** The connection is encrypted, or does not leave the host. */
   isConfidential: boolean
-  /** Below the root, with the query. */
+  /** The page's address below the root, with the query. */
   address: string
-  /** The agent as that token may use it. */
+  /** The agent as the request's token may use it. */
   surface: AgentSurface
   /** This agent's copy of the state: pages never wait for a leader. */
   view: StoreView
@@ -49,23 +49,23 @@ export interface PageContext extends PageRequest {
 }
 
 export interface Page {
-  /** For the title of the window. */
+  /** The title of the window. */
   title: string
   /** The content of `<main>`, with one `<h1>`. */
   content: Html
   /** The page is rendered again when one of these changes. */
   topics: readonly Topic[]
-  /** It also depends on something that has no topic, like members of the gossip pools: rendered every second. */
+  /** Render the page every second: it depends on something without a topic, like gossip members. */
   polled?: boolean
-  /** Wall clock: it has an axis of time, and is rendered again then. */
+  /** When a page with a time axis must be rendered again; wall clock. */
   outdatedAt?: number
-  /** An answer that it needs did not come in time: a browser that shows more keeps that for some seconds. */
+  /** Another agent's answer did not come in time. A browser keeps its complete version for some seconds. */
   isIncomplete?: boolean
-  /** Default: 200. */
+  /** The HTTP status; 200 by default. */
   status?: 403 | 404
 }
 
-/** To save. */
+/** A file to download. */
 export interface PageFile {
   file: Uint8Array
   name: string
@@ -74,14 +74,14 @@ export interface PageFile {
 /** Another page, relative to the page's root. */
 export interface Redirect {
   location: string
-  /** What the browser keeps as its sign-in from now on; '': nothing. */
+  /** The key that the browser keeps as its sign-in from now on; '' signs out. */
   signInKey?: string
 }
 
 /** A form that was sent. Values are as the browser sent them, with line breaks as LF. */
 export interface FormRequest extends PageContext {
   form: URLSearchParams
-  /** Of the client; '' if it is not known. */
+  /** The client's address; '' if unknown. */
   clientAddress: string
   signInAttempts: SecretAttempts
 }
@@ -92,11 +92,11 @@ export type FormResult = Redirect | Page
 export type RenderResult = Page | PageFile | Redirect
 
 export interface PageDefinition {
-  /** Below `/ui/`, without a slash at its beginning: `services/:name`. */
+  /** The path below `/ui/`, without a leading slash: `services/:name`. */
   path: string
   section: Section | undefined
   render(context: PageContext): RenderResult | Promise<RenderResult>
-  /** Its form changes nothing of the cluster: clients that may not write can send it, too. */
+  /** The page's form changes nothing in the cluster, so clients that may not write can send it, too. */
   isOpenToReaders?: boolean
   /** Handles `POST` to the same address. Only called for requests of our own pages. */
   submit?(request: FormRequest): Promise<FormResult>

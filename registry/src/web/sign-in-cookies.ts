@@ -9,7 +9,7 @@ import { deleteCookie, getCookie, setCookie } from 'hono/cookie'
 const encrypted = '__Secure-rollcall-sign-in'
 const plain = 'rollcall-sign-in'
 
-/** '': nobody has signed in. */
+/** The key of the request's sign-in; '' without one. */
 export function signInKeyOf(context: Context): string {
   return getCookie(context, encrypted) ?? getCookie(context, plain) ?? ''
 }

@@ -1,11 +1,11 @@
-/** Dates and times as the person who reads sees them, in the time zone of `PageContext`. */
+/** Dates and times in the reader's time zone, from `PageContext`. */
 import { parseRfc3339 } from '../go-time.ts'
 
 export class TimeZone {
   readonly #name: string
   readonly #clock: Intl.DateTimeFormat
 
-  /** @param name of the IANA database, checked */
+  /** @param name a valid name of the IANA database */
   constructor(name: string) {
     this.#name = name
     // This locale writes `2026-11-22 03:12:07`.
@@ -38,18 +38,18 @@ export class TimeZone {
     return text.replace(/^.*GMT(\+0$)?/, 'UTC')
   }
 
-  /** The moment of a local time, or of one in RFC 3339. Undefined: the text is neither. */
+  /** Parses a local time, or one in RFC 3339; undefined if the text is neither. */
   parse(text: string): number | undefined {
     const moment = parseRfc3339(text.replace(/^(.{16})Z$/, '$1:00Z'))
     if (moment !== undefined) return moment
     const asUtc = parseRfc3339(`${text.length === 16 ? `${text}:00` : text}Z`)
     if (asUtc === undefined) return undefined
-    // The second step counts where the clock changes between the two.
+    // The second step matters where the offset changes between the two moments.
     const near = asUtc - this.#offset(asUtc)
     return asUtc - this.#offset(near)
   }
 
-  /** What the local clock is ahead of UTC at that moment, in milliseconds. */
+  /** How far the local clock is ahead of UTC at that moment, in milliseconds. */
   #offset(at: number): number {
     const local = parseRfc3339(`${this.#clock.format(at)}Z`) as number
     return local - Math.floor(at / 1000) * 1000

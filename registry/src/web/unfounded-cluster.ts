@@ -1,4 +1,4 @@
-/** In place of the pages Overview and Cluster while this agent belongs to no cluster: how the others find it. */
+/** Replaces the pages Overview and Cluster while this agent belongs to no cluster: how the others find it. */
 
 import type { AgentSurface } from '../agent/surface.ts'
 import type { ClusterState } from '../diagnosis/cluster-state.ts'

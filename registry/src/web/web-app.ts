@@ -16,7 +16,7 @@ import type { WebAsset, WebOptions } from './web-options.ts'
 export interface WebBindings {
   /** The `Host` header as the client sent it. */
   host?: string | undefined
-  /** Of the client. */
+  /** The client's address. */
   address?: string | undefined
 }
 
@@ -84,7 +84,7 @@ export function webApp(surface: AgentSurface, options: WebOptions): Hono<{ Bindi
     })
   })
   app.get(`${root}*`, async (context) => respond(context, await renderer.render(below(context), clientOf(context))))
-  // A value as long as allowed may be there twice, as it was and as it is, and each byte takes three in a form.
+  // A form may hold the longest value twice, old and new, and each byte takes up to three when encoded.
   const formBytesMax = 8 * options.valueBytesMax + 64 * 1024
   app.post(`${root}*`, bodyLimit({ maxSize: formBytesMax }), async (context) => {
     if (!isOwnForm(context.env.host, context.req.raw.headers))
@@ -106,13 +106,13 @@ function knownTimeZone(name = ''): string {
   }
 }
 
-/** What follows the root in a URL, with the query. */
+/** The part of a URL after the root, with the query. */
 function addressBelow(root: string, url: string): string {
   const start = url.indexOf('/', url.indexOf('//') + 2)
   return url.slice(start + root.length)
 }
 
-/** `VERSION ADDRESS`. */
+/** Parses `VERSION ADDRESS`. */
 function subscriptionOf(text: string): Subscription {
   const at = text.indexOf(' ')
   return { version: text.slice(0, at), address: text.slice(at + 1) }
@@ -122,7 +122,7 @@ function encodings({ req }: WebContext): string[] {
   return (req.header('accept-encoding') ?? '').split(',').map((each) => each.trim().replace(/;.*$/, ''))
 }
 
-/** Never shown: users wrote it. */
+/** Always a download, never displayed: users wrote the content. */
 function fileResponse(context: WebContext, { file, name }: PageFile): Response {
   return context.body(file as Uint8Array<ArrayBuffer>, 200, {
     'Content-Type': 'application/octet-stream',

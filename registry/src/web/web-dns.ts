@@ -3,12 +3,12 @@
 export interface DnsInquiry {
   /** `web`, `web.service.consul` or an address. */
   name: string
-  /** '': A, or PTR for an address. */
+  /** The record type; '' means A, or PTR for an address. */
   type: string
   transport: 'udp' | 'tcp'
 }
 
-/** What a name is about; in lower case. `datacenter`: another one. */
+/** The subject of a name, in lower case. `datacenter`: another one. */
 export type DnsSubject =
   | { kind: 'service'; service: string; tag: string | undefined; datacenter?: string; onlySrv?: true }
   | { kind: 'node'; node: string; datacenter?: string }
@@ -16,17 +16,17 @@ export type DnsSubject =
   | { kind: 'address' | 'reverse' | 'emptyNonTerminal' | 'unknown' | 'outside' }
 
 export interface DnsAnswer {
-  /** As it was asked, with the dot at its end. */
+  /** The name as it was asked, with the trailing dot. */
   name: string
   type: string
   about: DnsSubject
-  /** Undefined: only other servers can answer. */
+  /** The response; undefined if only other servers can answer. */
   response: { rcode: string; isTruncated: boolean; records: string[]; lines: string[] } | undefined
-  /** Others know more: the whole answer, or the addresses behind an alias. */
+  /** Other servers are needed, for the whole answer or for the addresses behind an alias. */
   needsOthers: boolean
-  /** When others were asked for this answer; wall clock. */
+  /** When other servers were asked for this answer; wall clock. */
   askedAt: number | undefined
-  /** Of the service that the name is about: why each is in the answer or left out. */
+  /** The instances of the service in the name, each with why it is in the answer or left out. */
   instances: DnsInstance[]
 }
 

@@ -1,11 +1,11 @@
-/** What the page needs besides the agent: the caller in `cli/` provides it. */
+/** The page's dependencies besides the agent: the caller in `cli/` provides them. */
 
 import type { OwnFacts } from '../diagnosis/own-facts.ts'
 import type { Log } from '../io/io.ts'
 import type { WebDns } from './web-dns.ts'
 
 export interface WebAsset {
-  /** Its name has a hash of what is in it, so browsers keep it for good. */
+  /** The file's name has a hash of its content, so browsers cache it for good. */
   name: string
   type: string
   text: Uint8Array
@@ -14,7 +14,7 @@ export interface WebAsset {
 }
 
 export interface WebAssets {
-  /** By name. */
+  /** The files by name. */
   files: ReadonlyMap<string, WebAsset>
   style: string
   script: string
@@ -33,12 +33,12 @@ export interface WebServices extends OwnFacts {
 }
 
 export interface WebOptions extends WebServices {
-  /** Undefined where they could not be built: pages are then readable, without colours. */
+  /** The page's files; undefined if they could not be built: pages are then readable, without colours. */
   assets(): Promise<WebAssets | undefined>
   gzip?: (body: string) => Promise<Uint8Array>
   /** The agent is about to stop: streams end, and browsers go on with another one. */
   isStopping(): boolean
-  /** Below it are all pages. Ends in `/`. */
+  /** The path below which all pages are. Ends in `/`. */
   root: string
   /** Names under which browsers may reach the page, besides IP addresses and `localhost`. In lower case, without port. */
   hostNames: readonly string[]

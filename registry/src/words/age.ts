@@ -7,7 +7,7 @@ const units = [
   [1, 'second'],
 ] as const
 
-/** "4 minutes". */
+/** An age in words: "4 minutes". */
 export function ageText(millis: number): string {
   const seconds = Math.max(0, Math.round(millis / 1000))
   const [length, name] = units.find(([least]) => seconds >= least) ?? [1, 'second']

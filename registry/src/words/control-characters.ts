@@ -1,6 +1,6 @@
 /** Control characters, which the output of checks and values of keys may contain, as visible symbols. */
 
-/** All but tab and line breaks. */
+/** All control characters but tab and line breaks. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are looked for
 const controls = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f-\x9f]/g
 

@@ -1,4 +1,4 @@
-/** Numbers that say what they count. */
+/** Counts and lists in words. */
 
 /** `1 instance`, `3 instances`. */
 export function count(number: number, one: string, many = `${one}s`): string {
@@ -13,7 +13,7 @@ export function allOf(number: number, one: string, [singular, plural]: readonly 
   return `${number === 2 ? 'both' : `all ${number}`} ${one}s ${plural}`
 }
 
-/** For the beginning of a sentence. */
+/** The text with a capital, for the beginning of a sentence. */
 export const capitalized = (text: string): string => `${text.charAt(0).toUpperCase()}${text.slice(1)}`
 
 /** `a`, `a and b`, `a, b and c`. */
@@ -23,14 +23,14 @@ export function listed(words: readonly string[]): string {
 
 const small = ['No', 'One', 'Two', 'Three', 'Four', 'Five', 'Six', 'Seven', 'Eight', 'Nine', 'Ten']
 
-/** At the beginning of a sentence: `Two`, `14`. */
+/** A number for the beginning of a sentence: `Two`, `14`. */
 export function spelled(number: number): string {
   return small[number] ?? number.toLocaleString('en-US')
 }
 
 const namesMax = 4
 
-/** `a, b, c and 5 more`. */
+/** A shortened list: `a, b, c and 5 more`. */
 export function shortened(names: readonly string[], max = namesMax): string {
   if (names.length <= max) return listed(names)
   return listed([...names.slice(0, max - 1), `${names.length - max + 1} more`])

@@ -1,8 +1,8 @@
 /** Causes of events as people read them. The log and the API keep them as they were written. */
 
-/** From `http/write-cause.ts`, when a client gives no reason. */
+/** The API call that `http/write-cause.ts` records when a client gives no reason. */
 const call = /^(?:PUT|POST|DELETE) \/v1\/(\w+)\S*(?=$|;| from )/
-/** What the check of the private network says of a host that it reaches; the end may be cut off. */
+/** The private network check's output for a host that it reaches; the end may be cut off. */
 const reachedHost = /\S+ \([\d./]+\) at \S+ since .*?(?: sent|…$)/g
 
 export function causeInWords(cause: string): string {

@@ -17,12 +17,12 @@ export const nameFaultTexts: Readonly<Record<NameFault, string>> = {
 
 export interface ProjectOverview {
   project: string
-  /** Each host that has named it, by name. */
+  /** The hosts that take part in the project, sorted by name. */
   hosts: { host: string; containers: ProjectContainer[] }[]
   notes: string[]
 }
 
-/** By name. */
+/** All projects, sorted by name. */
 export function projectOverviews(all: readonly HostProjects[]): ProjectOverview[] {
   const sorted = all.toSorted((one, other) => (one.host < other.host ? -1 : 1))
   return [...new Set(all.flatMap(({ projects }) => projects))].sort().map((project) => {
@@ -47,7 +47,7 @@ export function placeText({ address, isRunning }: ProjectContainer): string {
 /** Compose gives each container the name of its service as the first alias that we keep. */
 export const serviceOf = ({ networks }: ProjectContainer): string => networks[0]?.aliases[0] ?? ''
 
-/** Services that several hosts have. */
+/** Notes about services that run on several hosts. */
 function doubleNotes(containers: readonly ProjectContainer[]): string[] {
   return [...Map.groupBy(containers, serviceOf)].flatMap(([service, instances]) => {
     const hosts = [...new Set(instances.map(({ host }) => host))]

@@ -5,7 +5,7 @@ const secretWords =
 /** `postgres://app:PASSWORD@db` */
 const urlWithPassword = /:\/\/[^/@\s:]*:[^/@\s]+@/
 
-/** In the query of a URL, or in the connection string of a database. */
+/** A secret parameter in the query of a URL, or in the connection string of a database. */
 const secretParameter = /(\b\w*(?:password|passwd|pwd|secret|token|api_?key)=)[^\s&;"]+/gi
 
 export function looksSecret(name: string, value: string): boolean {
@@ -26,7 +26,7 @@ export function shownTag(tag: string): string {
   return looksSecret(property, value) || /^authorization$/i.test(property) ? `${key}=${hiddenValue}` : tag
 }
 
-/** A text such as the output of a check, which may have the URL that it asked. */
+/** Hides secrets in a text such as the output of a check, which may contain the requested URL. */
 export function shownText(text: string): string {
   return text.replace(secretParameter, `$1${hiddenValue}`)
 }

@@ -10,7 +10,7 @@ import { parseDuration } from './duration.ts'
 /** `mistake` continues a sentence that begins with the name of the setting: `must be true or false, got "maybe"`. */
 export type Typed<T> = { value: T; mistake?: undefined } | { value?: undefined; mistake: string }
 
-/** Without blanks around it, and without one pair of quotes around all of it. */
+/** The text without surrounding blanks, and without one pair of enclosing quotes. */
 export function typedText(text: string): string {
   const trimmed = text.trim()
   const [, ...inside] = /^(?:"([^"]*)"|'([^']*)'|[“„]([^“”„]*)[”“])$/.exec(trimmed) ?? []
@@ -66,7 +66,7 @@ export function hostIn(text: string): string | undefined {
   return isHost(bare) ? bare : undefined
 }
 
-/** For a text that `isHost` refuses; continues a sentence like `mistake`. */
+/** The mistake in a text that `isHost` refuses; continues a sentence like `mistake`. */
 export function hostMistake(text: string): string {
   const meant = hostIn(text)
   return `must be an IP address or a host name, got ${JSON.stringify(text)}${meant === undefined ? '' : `; write ${meant}`}`

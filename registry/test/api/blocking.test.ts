@@ -1,4 +1,4 @@
-/** How blocking queries begin, wait and end, on the test's clock. What wakes them was recorded (`../conformance/`). */
+/** How blocking queries begin, wait and end, on the test's clock. `../conformance/` has the changes that wake them. */
 import assert from 'node:assert/strict'
 import { type Command, encodeCommand } from '../../src/store/command.ts'
 import { SingleNode, settle } from './single-node.ts'
@@ -41,7 +41,7 @@ describe('the end of a wait', () => {
   const register = (node: SingleNode, body: object) =>
     node.request('PUT', '/v1/catalog/register', JSON.stringify({ Address: '10.0.0.1', ...body }))
 
-  /** Of reads that wait, those that `write` ends. */
+  /** The blocking reads that `write` ends. */
   async function endedBy(node: SingleNode, paths: string[], write: () => Promise<unknown>): Promise<string[]> {
     const polls = []
     for (const path of paths) {

@@ -18,7 +18,7 @@ function agent(options: SingleNodeOptions = {}) {
     const { status, text } = await node.request(method, path, sent, token ? { 'X-Consul-Token': token } : {})
     return `${status} ${text}`
   }
-  /** Without indexes. */
+  /** Reads a path; the answer has no indexes. */
   const get = async (path: string, token = '') => {
     const answer = await ask('GET', path, undefined, token)
     assert.match(answer, /^200/)

@@ -69,7 +69,7 @@ describe('npm consul', () => {
         watch.on('change', (pair: { Session?: string; LockIndex: number }) => {
           holders.push(pair.Session)
           if (pair.Session === first) {
-            // In either way: by its own word, or with its session.
+            // The lock is freed in either way: by a release, or with its session.
             void consul.kv.set({ key: 'leader', value: '', release: first }).catch(reject)
           } else if (pair.Session === undefined) {
             acquire(second, 'two').then((got) => (got ? undefined : reject(new Error('not acquired'))), reject)

@@ -98,7 +98,7 @@ describe('DNS with access control', () => {
       for (const { dig } of recorded[name as keyof typeof recorded])
         for (let time = 0; time < 3; time++) answers.push(await ask(dig))
       const expected = recorded[name as keyof typeof recorded].map((each) =>
-        // An address that nobody has, or that may not be seen, is no such name here, with and without access control.
+        // An unknown or hidden address is NXDOMAIN here, with and without access control.
         name === 'none' && each.dig === '-x 10.1.1.1' ? { ...each, status: 'NXDOMAIN' } : each,
       )
       assert.deepEqual(

@@ -42,7 +42,7 @@ export class SigningKey {
 export class JwtIssuer {
   keys: SigningKey[] = [new SigningKey('first')]
   url = ''
-  /** Of the keys. */
+  /** The number of fetches of the keys. */
   fetches = 0
   /** Replaces the usual answers. */
   answer: ((request: IncomingMessage, response: ServerResponse) => void) | undefined

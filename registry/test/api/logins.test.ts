@@ -9,7 +9,7 @@ import { certificateFile, encoded, JwtIssuer, SigningKey } from './jwt-issuer.ts
 import { SingleNode, type SingleNodeOptions } from './single-node.ts'
 
 const management = 'ffffffff-aaaa-bbbb-cccc-000000000001'
-/** In seconds. */
+/** The current time in seconds. */
 const now = 1_800_000_000
 const key = new SigningKey('key')
 const mappings = { ClaimMappings: { sub: 'sub', '/nest/team': 'team' }, ListClaimMappings: { groups: 'groups' } }

@@ -1,7 +1,7 @@
 /**
- * What each request needs. `permissions.json` was recorded from Consul 1.8.7 under `default_policy: deny`: the weakest rules that get
- * the whole answer, each tried as a token of its own, and the answers without a token, with a narrow token and with a management
- * token. Each request is made here with no token, with every rule that does not suffice, and with the least that does.
+ * The permissions that each request needs. `permissions.json` was recorded from Consul 1.8.7 under `default_policy: deny`: the weakest
+ * rules that get the whole answer, each tried as a token of its own, and the answers without a token, with a narrow token and with a
+ * management token. Each request is made here with no token, with every rule that does not suffice, and with the least that does.
  */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
@@ -118,7 +118,7 @@ async function recordedNode() {
   return { node, ask }
 }
 
-/** Without what differs between two nodes: ids, indexes, and the order of what has none. */
+/** The answer without the parts that differ between two nodes: ids, indexes, and arbitrary orders. */
 function plain(answer: string): string {
   const named = withoutIds(answer)
   const [start] = /[[{]/.exec(named.slice(0, 5)) ?? []
@@ -139,7 +139,7 @@ function inOrder(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, inOrder(each)]))
 }
 
-/** What is compared with the recording: the status, and the words of a refusal. */
+/** The part that is compared with the recording: the status, and the text of a refusal. */
 const outline = (answer: string) => (/^[45].. [^[{]/.test(answer) ? withoutIds(answer) : answer.slice(0, 3))
 
 const refused = '403 Permission denied'
@@ -184,7 +184,7 @@ const differences: Record<string, Partial<Row>> = {
   'GET /v1/internal/ui/gateway-services-nodes/gw': { needs: ['service:read'] },
 }
 
-/** Of the service mesh. */
+/** An endpoint of the service mesh, which we do not have. */
 const absent = /^\S+ \/v1\/agent\/connect\/authorize/
 
 function expectedHere(row: Row): Row {
@@ -197,7 +197,7 @@ const guarded = (request: string, needs: string, management = '200', body?: unkn
   ...(body !== undefined && { body }),
 })
 
-/** Of newer versions of Consul, of ours alone, or without a recording. */
+/** Endpoints that only newer Consuls or we have, or that have no recording. */
 const others: Row[] = [
   guarded('GET /metrics', 'agent:read'),
   guarded('GET /v1/agent/metrics/stream', 'agent:read'),

@@ -99,7 +99,7 @@ export function requestFor(method: string, target: string): HttpRequest {
 export interface SingleNodeOptions extends Partial<HttpServices & HttpSettings> {
   /** false: a server that never had a leader, and so has an empty store */
   hasLeader?: boolean
-  /** Of the cluster; the newest unless given. */
+  /** The level of the cluster; default: the newest. */
   level?: Level
   /** Default: no access control. */
   acl?: Omit<AclSettings, 'datacenter'>
@@ -123,7 +123,7 @@ export class SingleNode {
   left = false
   /** The health of the server that Autopilot reports. */
   healthy = true
-  /** Not copied from anywhere. */
+  /** The replication status: nothing is replicated. */
   aclReplication: AclReplicationStatus = {
     ...{ running: false, source: '', type: '', policyIndex: 0, roleIndex: 0, tokenIndex: 0 },
     ...{ lastSuccess: 0, lastError: 0, error: '' },
@@ -439,7 +439,7 @@ export class SingleNode {
     return new Snapshots({ io, replication: { term: 2 }, write })
   }
 
-  /** Of this server alone. */
+  /** The levels surface of this server alone. */
   #levels(): LevelsSurface {
     const status = async (stale: boolean): Promise<LevelStatus> => {
       if (!stale && !this.hasLeader) throw new NoLeader()

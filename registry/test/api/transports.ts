@@ -1,4 +1,4 @@
-/** The HTTP listener and its clients, plain and over TLS: what holds for one has to hold for the other. */
+/** The HTTP listener and its clients, plain and over TLS: every test has to pass with both. */
 import { readFileSync } from 'node:fs'
 import { connect, type NetConnectOpts, type Socket } from 'node:net'
 import { join } from 'node:path'
@@ -8,7 +8,7 @@ import { type HttpListener, type ServeOptions, serve } from '../../src/http/serv
 import { credentialsOf } from '../../src/io/node-tls-credentials.ts'
 
 export interface Transport {
-  /** Behind the name of a group of tests. */
+  /** The suffix for the name of a group of tests. */
   name: string
   serve(dispatcher: Dispatcher, options: ServeOptions): Promise<HttpListener>
   connect(options: NetConnectOpts): Socket

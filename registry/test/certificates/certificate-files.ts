@@ -44,7 +44,7 @@ export class CertificateFiles {
     return new CertificateFiles({ certificate: `${certificate.toString('pem')}\n`, privateKey })
   }
 
-  /** @param name also that of the files @param issued how many days ago; each is valid for ten */
+  /** @param name also the name of the files @param issued how many days ago; each is valid for ten */
   async issue(
     name: string,
     issued = 0,
@@ -66,7 +66,7 @@ export class CertificateFiles {
     return files
   }
 
-  /** With this authority and, if a name is given, a new certificate for it. */
+  /** TLS settings with this authority and, if a name is given, a new certificate for it. */
   async settings(
     name: string | undefined,
     more: Partial<RpcTlsSettings & TlsFiles> = {},
@@ -80,7 +80,7 @@ export class CertificateFiles {
   }
 }
 
-/** As an agent reads them. */
+/** Reads the credentials as an agent does. */
 export function readCredentials<Settings extends TlsSettings & TlsFiles>(settings: Settings): TlsCredentials<Settings> {
   return credentialsOf(settings, readIdentity(settings))
 }

@@ -17,7 +17,7 @@ const read = (name: string) => readFileSync(join(import.meta.dirname, name))
 const key = read('server-key.pem')
 const usual: TlsOptions = { key, cert: read('server.pem') }
 const named: TlsOptions = { key, cert: read('web.example.pem') }
-/** Talks to those only that ask for its site. */
+/** A server that answers only clients that ask for its site. */
 const site: TlsOptions = {
   SNICallback: (name, done) =>
     name === 'web.example' ? done(null, createSecureContext(named)) : done(new Error(`no site ${name}`)),

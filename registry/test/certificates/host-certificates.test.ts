@@ -11,7 +11,7 @@ import { proofOf } from '../../src/io/node-peer-tls.ts'
 
 const here = { datacenter: 'dc1', domain: 'consul' }
 
-/** What an agent of dc1 takes a host for that has the certificate of its cluster. */
+/** The identity that an agent of dc1 derives from a host's certificate of its cluster. */
 async function proofOfHost(node: string, role: 'server' | 'client', datacenter = 'dc1') {
   const now = Date.now()
   const certificate = await issueCertificate(await createCertificateAuthority({ days: 1, now }), {

@@ -1,4 +1,4 @@
-/** Commands while access control is on: what they say when a token lacks something, and when one is about to lose something. */
+/** Commands with access control on: their messages when a token lacks something, or is about to lose something. */
 import assert from 'node:assert/strict'
 import { Cluster, type Host, until } from '../processes/cluster.ts'
 import { typed } from '../processes/typed.ts'

@@ -1,4 +1,4 @@
-/** Runs one command with an agent that answers what the test says. */
+/** Runs one command against a fake agent whose answers the test provides. */
 
 import { plainStyle } from '../../src/cli/colour.ts'
 import type { Command, Invocation } from '../../src/cli/command.ts'

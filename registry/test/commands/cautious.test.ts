@@ -1,6 +1,6 @@
 /**
- * What is probably not meant. Where it does harm a person at a terminal is asked; without one it is done as always, for scripts
- * rely on it, with a warning.
+ * Commands that are probably mistakes. Where one does harm, a user at a terminal is asked. Without a terminal it runs
+ * with a warning, since scripts rely on it.
  */
 import assert from 'node:assert/strict'
 import { once } from 'node:events'

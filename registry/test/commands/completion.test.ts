@@ -6,7 +6,7 @@ import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'n
 import { dirname, join } from 'node:path'
 import { Cluster, type Host, program, run, until } from '../processes/cluster.ts'
 
-/** By its start-up file, and the lines there that make the prompt. */
+/** Each shell's start-up file, and the lines there that make the prompt. */
 const shells = {
   bash: ['.bashrc', "PS1='ready> '"],
   zsh: ['.zshrc', "PS1='ready> '"],

@@ -1,4 +1,4 @@
-/** What commands say, called as `registry`, where Consul's leave their user guessing. */
+/** The advice that commands add when called as `registry`, where Consul's leave their user guessing. */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { Cluster, type Host, until } from '../processes/cluster.ts'

@@ -1,4 +1,4 @@
-/** What is lost without a host: the command, and the same list before maintenance and in scripts. */
+/** The effects of losing a host: the command, and the same list before maintenance and in scripts. */
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'

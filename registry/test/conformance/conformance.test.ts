@@ -7,7 +7,7 @@ import { differences, type Result, replay } from './replay.ts'
 describe('recorded from Consul 1.8.7', () => {
   const results: Result[] = []
 
-  /** What differs without a reason. */
+  /** The differences that have no accepted reason. */
   async function failures(profile: Profile): Promise<string[]> {
     const agents = await Agents.start(profile)
     const failed: string[] = []

@@ -1,4 +1,4 @@
-/** As `doctor.test.ts`, for what is wrong between hosts. */
+/** As `doctor.test.ts`, for faults between hosts. */
 import assert from 'node:assert/strict'
 import { until } from '../../../test/until.ts'
 import { expectCured, expectWell, freshAfterFailure } from './cure.ts'

@@ -1,4 +1,4 @@
-/** Hosts that are broken on purpose, each with what `doctor` must say and with the cure that its words lead to. */
+/** Hosts that are broken on purpose, each with the expected findings of `doctor` and the cure that they lead to. */
 
 export interface Fault {
   title: string
@@ -19,8 +19,8 @@ export interface Fault {
 const fromFiles = 'registry doctor -config-dir=conf'
 
 /**
- * On one host with a server, called host1, at 10.0.81.1, whose options are in the folder `conf`. `start-agent` and `listen-as` are
- * programs of the test.
+ * Faults on one host with a server, called host1, at 10.0.81.1, whose options are in the folder `conf`. `start-agent`
+ * and `listen-as` are programs of the test.
  */
 export const hostFaults: readonly Fault[] = [
   {
@@ -120,7 +120,7 @@ export const hostFaults: readonly Fault[] = [
 
 const docker = 'export DOCKER_HOST=$(cat docker-host)'
 
-/** On the same host, with one container, which publishes a port. `docker-host` has the address of its engine. */
+/** Faults on the same host, with one container, which publishes a port. `docker-host` has the address of its engine. */
 export const dockerFaults: readonly Fault[] = [
   {
     title: 'a dead registrator',
@@ -139,7 +139,7 @@ export const dockerFaults: readonly Fault[] = [
   },
 ]
 
-/** In a cluster of three servers, host1 to host3, and host4, whose agent does not run yet. `doctor` is typed on host1. */
+/** Faults in a cluster of servers host1 to host3, and host4, whose agent does not run yet. `doctor` runs on host1. */
 export const clusterFaults: readonly (Fault & { hosts: readonly number[] })[] = [
   {
     title: 'no majority',

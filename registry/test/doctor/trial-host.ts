@@ -38,7 +38,7 @@ const scripts = {
   'stop-agent': `#!/bin/bash
     cd "$folder"; [ -e agent.pid ] || exit 0
     kill "$(cat agent.pid)" 2>/dev/null; while kill -0 "$(cat agent.pid)" 2>/dev/null; do sleep 0.02; done; rm agent.pid`,
-  // The same for a registrator, which uses the engine of DOCKER_HOST. Ends when it watches that, or cannot.
+  // As start-agent, for a registrator which uses the engine of DOCKER_HOST. Ends when it watches that, or cannot.
   'start-registrator': `#!/bin/bash
     cd "$folder" && stop-registrator
     $AS setsid node ${clone}/registrator/src/main.ts -hostname="$(hostname)" consul://127.0.0.1:8500 >registrator.log 2>&1 &
@@ -80,7 +80,7 @@ export class TrialHost {
   async up(): Promise<void> {
     writeFileSync(join(this.folder, 'resolv.conf'), '')
     for (const name of ['bin', 'conf', 'data']) mkdirSync(join(this.folder, name))
-    // For agents of other users.
+    // Agents of other users need access.
     chmodSync(this.folder, 0o755)
     const options = { node_name: this.name, bind_addr: this.address, data_dir: join(this.folder, 'data'), server: true }
     this.write('conf/agent.json', JSON.stringify({ ...options, ...this.#options }))

@@ -8,7 +8,7 @@ import type { Entry } from '../../src/raft/message.ts'
 import { expect, type Host, ids, type Reaction } from './host.ts'
 
 export interface Memory {
-  /** By term: the index of its leader in `ids`. */
+  /** The leader of each term, as its index in `ids`. */
   readonly leaders: readonly (number | undefined)[]
   /** The committed entries from index 1 on; `in`: the term of the server that knew first. */
   readonly committed: readonly { entry: Entry; in: Term }[]

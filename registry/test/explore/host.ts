@@ -2,8 +2,8 @@
  * One server of the explorer: a core, its disk and its unfinished saves. Its reaction depends only on its own state and
  * the input, so each pair of the two is computed once. Equal servers share one number, and so do equal messages.
  *
- * A server has no times between steps. What depends on a time can go either way at any step instead: a timeout may
- * expire, a heartbeat may be due, a vote may be refused because of a recent leader, or not. So these servers can do
+ * A server has no times between steps. Anything that depends on a time can go either way at any step instead: a timeout
+ * may expire, a heartbeat may be due, a vote may be refused because of a recent leader, or not. So these servers can do
  * everything that real ones can, and more.
  */
 import type { Random } from '../../src/io/random.ts'
@@ -117,7 +117,7 @@ export class Hosts {
   readonly messages: Message[] = []
   readonly #hosts = new Map<string, number>()
   readonly #messages = new Map<string, number>()
-  /** For each server. */
+  /** The cached reactions of each server. */
   readonly #reactions: Map<number, Reaction | Error | undefined>[] = []
   readonly #renamed: number[][] = []
   readonly #entriesBytesMax: number

@@ -68,7 +68,7 @@ export class Places {
   readonly #setsRenamed = new Pairs()
   /** One more than the number of the letter's meaning for a server; 0: none. */
   readonly #meanings = new Pairs()
-  /** For each server and letter. */
+  /** The cached reactions for each server and letter. */
   readonly #reactions: Map<number, { answers: readonly Letter[]; moves: readonly Outcome[] }>[] = []
 
   constructor(hosts: Hosts, options: PlaceOptions) {

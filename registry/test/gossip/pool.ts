@@ -190,7 +190,7 @@ export class Pool {
     })
   }
 
-  /** What the first few members think of all members, for error messages. */
+  /** The first few members' views of all members, for error messages. */
   views(): string {
     const view = ({ name, gossip }: Process) =>
       `${name}: ${gossip

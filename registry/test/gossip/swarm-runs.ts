@@ -29,7 +29,7 @@ export interface Peace {
   pauses: number
   /** The number of suspicions in all members together. */
   suspicions: number
-  /** Per member and second. */
+  /** The number of datagrams per member and second. */
   datagrams: number
   datagramBytes: number
   frames: number

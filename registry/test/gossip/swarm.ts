@@ -217,7 +217,7 @@ export const nameOf = (place: number): string => `node-${place + 1}`
 
 const idOf = (place: number): string => `${(place + 1).toString(16).padStart(8, '0')}-1111-4222-8333-444455556666`
 
-/** The tags of an agent that is no server. */
+/** The tags of a non-server agent. */
 const agentTags = {
   acls: '0',
   dc: 'dc1',

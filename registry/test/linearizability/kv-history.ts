@@ -1,4 +1,4 @@
-/** Judges what clients saw of the keys. */
+/** Judges the history of keys that clients saw. */
 import { check, type Verdict } from './check.ts'
 import { indexOrder } from './indexes.ts'
 import { type KvOperation, kvModel } from './kv.ts'

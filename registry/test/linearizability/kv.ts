@@ -52,7 +52,7 @@ export type KvOperation = Operation<KvInput, KvOutput>
 
 export class KvRecorder extends Recorder<KvInput, KvOutput> {}
 
-/** What is known about an index: exactly `least`, or at least `least` and none of `not`. */
+/** The knowledge about an index: exactly `least`, or at least `least` and none of `not`. */
 interface Place {
   least: number
   exact: boolean
@@ -124,7 +124,7 @@ export function valuesOf(input: KvInput): readonly { key: string; value: string 
   return parts.flatMap((part) => ('value' in part ? [{ key: part.key, value: part.value }] : []))
 }
 
-/** What the answer shows about keys; `wrote`: the value is from this operation, at that index. */
+/** The facts that the answer shows about keys; `wrote`: the value is from this operation, at that index. */
 export function foundBy({ input, output }: KvOperation): readonly { key: string; found: TxnFound; wrote: boolean }[] {
   if (output?.type === 'read' && input.type === 'get') {
     return output.found === undefined ? [] : [{ key: input.key, found: output.found, wrote: false }]

@@ -226,7 +226,7 @@ describe('the linearizability checker', () => {
     })
 
     it('a write that was certainly refused and took effect', () => {
-      // What was refused is not part of the history.
+      // A refused operation is not part of the history.
       expectBad(history(['b', 4, 5, get, finds('one', 3)]), /absent at 0|none of these can be next/)
     })
 
@@ -425,7 +425,7 @@ describe('the linearizability checker', () => {
         if (mutant === undefined) continue
         mutants++
         assert.equal(checkHistory(mutant).kind, 'illegal', `seed ${seed}`)
-        // Without what indexes say across keys, too.
+        // The mutant is illegal even without the check of indexes across keys.
         assert.equal(check(kvModel, mutant).kind, 'illegal', `seed ${seed}, by search`)
       }
       assert.ok(mutants > 30, `${mutants} mutants`)

@@ -8,7 +8,6 @@ export interface Shape {
   clients: number
   /** The number of operations whose outcome their client never learns. */
   open: number
-  /** The number of transactions. */
   transactions?: number
 }
 

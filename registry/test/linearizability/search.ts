@@ -38,7 +38,7 @@ export class Search<State, Input, Output> {
   readonly #returnNode: Int32Array
   readonly #isReturn: Uint8Array
 
-  /** In order of their calls. */
+  /** The open operations, in order of their calls. */
   readonly #open: number[]
   /** The open operation of the same class that was called just before; -1: none. */
   readonly #openBefore: Int32Array

@@ -197,7 +197,7 @@ type Program = (words: readonly string[], token: string) => Promise<{ code: numb
 class Speaker {
   readonly #run: Program
   readonly #ids = new Map<string, string>()
-  /** Of the bootstrap. */
+  /** The secret of the bootstrap token. */
   #secret = ''
 
   constructor(run: Program) {

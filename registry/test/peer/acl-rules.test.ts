@@ -17,7 +17,7 @@ const nameless = ['acl', 'keyring', 'operator']
 const named = resources.filter((resource) => !nameless.includes(resource) && resource !== 'intention')
 const names = ['', 'a', 'ab', 'a/', 'a/b', 'b']
 
-/** Of at most four rules, in one of the forms that people write. */
+/** A policy of at most four rules, in one of the forms that people write. */
 function randomPolicy(random: Random): string {
   const level = () => random.pick(['read', 'write', 'deny'])
   const rules = Array.from({ length: 1 + Math.floor(random.fraction() * 4) }, () => {

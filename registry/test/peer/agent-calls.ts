@@ -15,7 +15,7 @@ const mute = createServer((socket) =>
     .on('error', () => {}),
 )
 await once(mute.listen(0, '127.0.0.1').unref(), 'listening')
-/** Nothing that is looked at would be done so soon. */
+/** No check finishes before its state is compared. */
 const how = oneOf<object>(
   { TTL: '10h' },
   { TTL: '10h' },

@@ -1,6 +1,6 @@
 /**
- * What two servers answer, compared: ids that each made itself under common names, each one's address as the same, and
- * indexes by their order.
+ * Compares the answers of two servers. Generated ids get common names, their addresses count as equal, and indexes are
+ * compared by their order.
  */
 import { formerText, shortenedText } from '../conformance/later/later-answers.ts'
 import type { Made } from './words.ts'
@@ -12,7 +12,7 @@ export interface Side {
 }
 
 const uuid = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}/g
-/** Of requests: the id that was made, and the index that was seen, so many before the newest. */
+/** References in requests to a created id or a seen index, counted back from the newest. */
 const idReference = /<s(\d+)>/g
 const indexReference = /"?<i(\d+)>"?/g
 
@@ -23,14 +23,14 @@ export class Alike {
   readonly #first: Both<number>
   readonly #common: readonly (readonly [name: string, value: string])[]
   readonly #ids: Both<string>[] = []
-  /** Indexes that mean the same, in order of theirs. */
+  /** Pairs of indexes that mean the same, sorted by Consul's. */
   readonly #indexes: Both<number>[] = []
-  /** The last to each question. */
+  /** The last answer to each question. */
   readonly #answers = new Map<string, { indexes: Both<number>; answer: string }>()
 
   /**
    * @param first the index from which on both had the same calls
-   * @param common what has one meaning for both in requests, by its reference
+   * @param common values that mean the same on both sides, by their reference in requests
    */
   constructor(addresses: Both<string>, first: Both<number>, common: Record<string, string>) {
     this.#addresses = addresses
@@ -39,7 +39,7 @@ export class Alike {
     this.#common = Object.entries(common)
   }
 
-  /** A request in the words of one side. */
+  /** A request with the ids and indexes of one side. */
   worded({ method, path, body }: Made, side: 0 | 1): Made {
     return { method, path: this.#worded(path, side), ...(body !== undefined && { body: this.#worded(body, side) }) }
   }
@@ -54,7 +54,7 @@ export class Alike {
       .replace(indexReference, (_, back: string) => String(fromEnd(this.#indexes, back)?.[side] ?? 0))
   }
 
-  /** How the answers to a call differ; undefined: in nothing. */
+  /** How the answers to a call differ; undefined: they do not. */
   difference(call: Made, original: Side, answer: Side): string | undefined {
     // Later Consuls treat an id that is no UUID as one that no session has.
     if (call.path.startsWith('/v1/session/') && original.text.startsWith('failed session lookup: index error: ')) {
@@ -63,7 +63,7 @@ export class Alike {
     }
     const theirs = { ...original, text: shortenedText(call.path, original.text) }
     const ours = { ...answer, text: formerText(call.path, answer.text) }
-    // What is not there: a 404 in later Consuls, with the same words.
+    // A missing row is a 404 in later Consuls, with the same message.
     const isLater = theirs.status === 500 && ours.status === 404 && theirs.text === ours.text
     if (theirs.status !== ours.status && !isLater) return `status ${theirs.status} is ${ours.status}`
     const made = [theirs, ours].map(({ text }) => /^\{"ID":"([^"]+)"\}$/.exec(text)?.[1])
@@ -83,8 +83,8 @@ export class Alike {
   }
 
   /**
-   * Of keys and sessions, the index of an answer is that of the same moment. Of the catalog, Consul's moves more often than
-   * what is answered; ours moves whenever that does, and never when Consul's stays.
+   * For keys and sessions, both answers have the index of the same moment. For the catalog, Consul's index moves more
+   * often than the answer; ours moves whenever the answer does, and never when Consul's stays.
    */
   #moved({ method, path }: Made, indexes: Both<number>, answer: string): string | undefined {
     const [theirs, ours] = indexes
@@ -97,13 +97,13 @@ export class Alike {
     if (before === undefined) return undefined
     const moves = [theirs - before.indexes[0], ours - before.indexes[1]]
     if (answer !== before.answer && moves[1]! <= 0) return `ours moves by ${moves[1]} when the answer is another`
-    // A node that comes wakes who waits for its checks.
+    // A new node wakes the queries that wait for its checks.
     if (path.startsWith('/v1/health/node/')) return undefined
     if (moves[0] === 0 && moves[1] !== 0) return `ours moves by ${moves[1]}, Consul's stays`
     return undefined
   }
 
-  /** The answer without what is each side's own, and the indexes in it. */
+  /** The answer without each side's own values, and the indexes in it. */
   #read({ path }: Made, { text, headers }: Side, side: 0 | 1): { text: string; indexes: number[] } {
     const named = text.replaceAll(this.#addresses[side], 'ADDRESS').replace(uuid, (id) => {
       const number = this.#ids.findIndex((pair) => pair[side] === id)
@@ -123,7 +123,7 @@ export class Alike {
     }
   }
 
-  /** Both are of the same moment, and in order with all that were seen before. */
+  /** Checks that both indexes are of the same moment, and in order with all seen before. */
   #same(theirs: number, ours: number): string | undefined {
     if (theirs < this.#first[0] && ours < this.#first[1] && theirs * ours > 0) return undefined
     if (theirs === 0 || ours === 0) return theirs === ours ? undefined : `${theirs} is ${ours}`
@@ -149,7 +149,7 @@ function fromEnd<T>(all: readonly T[], back: string): T | undefined {
   return all.length === 0 ? undefined : all[all.length - 1 - (Number(back) % all.length)]
 }
 
-/** 0: none. */
+/** The index of an answer; 0: none. */
 function indexOf({ headers }: Side): number {
   return Number(headers.get('X-Consul-Index') ?? 0)
 }

@@ -10,7 +10,7 @@ import { consulBinary, PeerConsul } from './consul.ts'
 
 const runs = Number(process.env.RUNS ?? 150)
 
-/** With what JSON, HTML and JavaScript treat in a way of their own. */
+/** Texts with characters that are special in JSON, HTML and JavaScript. */
 const text = fc.string({
   unit: fc.constantFrom(...'aZ09-_ <>&"\'\\/é😀\b\f\n\r\t\u0001\u007f\u0085\u2028\u2029\ufeff\ufffd'),
   maxLength: 8,
@@ -115,7 +115,7 @@ describe('bodies, beside a real Consul', () => {
     const [theirs, own] = await both(method, path, sent)
     // Ours skips what it does not know, in any spelling.
     if (/unknown field|invalid keys/.test(theirs.text)) return 0
-    // Of several mistakes either names the one it finds first.
+    // With several mistakes, each side names the one that it finds first.
     const plain = ({ status, text: said }: { status: number; text: string }) =>
       `${status} ${said.replace(/"(Create|Modify)Index":\d+/g, '"$1Index":#').replace(/(decode failed): .*/, '$1')}`
     assert.equal(plain({ ...own, text: formerText(path, own.text) }), plain(theirs))

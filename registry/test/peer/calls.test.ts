@@ -12,7 +12,7 @@ import { consulBinary, PeerConsul } from './consul.ts'
 import { get, type Made, put } from './words.ts'
 
 const calls = Number(process.env.CALLS ?? 400)
-/** Calls of a sequence, in the mean. */
+/** The mean number of calls in a sequence. */
 const usual = 40
 const node = 'golden'
 const nodeId = 'c7ae8d2f-6635-46e7-e511-60dc18502a87'
@@ -134,7 +134,7 @@ async function begin(ask: Ask, prefix: string): Promise<number> {
 
 type Rows = Record<string, Record<string, unknown>>
 
-/** What is registered with the agent is in the catalog, and nothing else; tags may be the catalog's own. */
+/** Waits until the catalog has exactly the agent's registrations; tags may be the catalog's own. */
 async function synced(ask: Ask): Promise<void> {
   await until('the catalog to have what the agent has', async () => {
     const services = await json<Rows>(ask, '/v1/agent/services')

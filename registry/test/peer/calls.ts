@@ -1,7 +1,7 @@
 /**
- * Random calls of everything that is about keys, sessions, transactions, the catalog, health and an agent's services, on
- * few names of each, so that they meet. They are values: what depends on earlier answers is a reference that `alike.ts`
- * words for either side, so that a sequence can lose some of its calls and still means something.
+ * Random calls of everything that is about keys, sessions, transactions, the catalog, health and an agent's services,
+ * on few names of each, so that they meet. They are values: a part that depends on earlier answers is a reference that
+ * `alike.ts` resolves for either side, so that a sequence can lose some of its calls and still means something.
  *
  * Left out is what depends on time (a lock-delay or TTL that ends meanwhile), and what differs on purpose
  * (docs/compatibility/http.md).
@@ -115,7 +115,7 @@ const keyOperation = fc
     },
     { requiredKeys: ['Verb', 'Key'] },
   )
-  // A whole store would be deleted, and what others of the sequence rely on.
+  // That would delete the whole store, including keys that other calls of the sequence rely on.
   .filter(({ Verb, Key }) => Verb !== 'delete-tree' || Key !== '')
   .map((KV) => ({ KV }))
 function isWrong(operation: object): boolean {
@@ -131,7 +131,7 @@ const transaction = fc
     query({ dc }),
   )
   .map(([operations, query]) => {
-    // Ours names what is wrong in any state alone.
+    // Ours reports only an operation that is wrong in any state, so that one is sent alone.
     const wrong = operations.find(isWrong)
     return put(`/v1/txn${query}`, JSON.stringify(wrong === undefined ? operations : [wrong]))
   })
@@ -146,7 +146,7 @@ const call: fc.Arbitrary<Made> = fc.oneof(
   { arbitrary: agentCalls, weight: 8 },
 )
 
-/** So many calls, one after the other. */
+/** Sequences of `length` calls. */
 export function sequences(length: number): fc.Arbitrary<Made[]> {
   return fc.array(call, { minLength: 1, maxLength: length, size: 'max' })
 }

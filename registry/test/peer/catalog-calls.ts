@@ -3,8 +3,8 @@ import fc from 'fast-check'
 import { dc, get, index, type Made, mostly, node, oneOf, perhaps, put, query, service, written } from './words.ts'
 
 /**
- * By an id a node is renamed, or replaced. Whoever registers without one takes the node's away in Consul and leaves it in
- * ours, so that a node always has one here, or never.
+ * An id renames or replaces a node. A registration without one removes the node's id in Consul and keeps it in ours, so
+ * here a node always has one, or never.
  */
 const identity = mostly(
   oneOf<{ Node: string; ID?: string }>(

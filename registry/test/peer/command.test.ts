@@ -49,7 +49,7 @@ describe('the command of a real Consul', () => {
     }
   }
 
-  /** What it prints as a table, without the blanks between columns. */
+  /** The table that the command prints, without the blanks between columns. */
   async function table(words: string): Promise<string[]> {
     const { code, output } = await consul(words)
     assert.equal(code, 0, output)

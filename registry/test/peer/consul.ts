@@ -25,7 +25,7 @@ export class PeerConsul {
   readonly #folder = mkdtempSync(join(tmpdir(), 'rollcall-peer-'))
   readonly #child: ChildProcess
   readonly #ended: Promise<unknown>
-  /** Of the loopback, with Consul's usual ports. */
+  /** A loopback address; Consul uses its usual ports there. */
   readonly host: string
   #output = ''
 
@@ -69,7 +69,7 @@ export class PeerConsul {
     return peer
   }
 
-  /** Of its HTTP API. */
+  /** The address of its HTTP API. */
   get address(): string {
     return `${this.host}:8500`
   }

@@ -14,7 +14,7 @@ import { run } from '../processes/cluster.ts'
 import { aclPolicy, aclRole, aclToken, aclUuid } from '../store/samples.ts'
 import { consulBinary, PeerConsul } from './consul.ts'
 
-/** What both sides can be asked of it. */
+/** The requests that read the state on both sides. */
 const state = ['/v1/kv/?recurse', '/v1/health/service/web', '/v1/query', '/v1/session/list', '/v1/catalog/node/outside']
 
 describe('snapshots beside a real Consul', () => {

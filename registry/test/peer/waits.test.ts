@@ -19,7 +19,7 @@ import { nearWrite, waitingReads } from './waits.ts'
 import { get, type Made, put } from './words.ts'
 
 const writes = Number(process.env.WRITES ?? 100)
-/** Writes of a sequence, in the mean. */
+/** The mean number of writes in a sequence. */
 const usual = 20
 const repetitions = 3
 
@@ -29,9 +29,9 @@ interface Answer {
   text: string
 }
 
-/** What a write did to one read at one server. */
+/** The effect of a write on one read at one server. */
 interface Effect {
-  /** Before the write. */
+  /** The answer before the write. */
   answer: Answer
   hasEnded: boolean
   hasMoved: boolean
@@ -42,7 +42,7 @@ interface Effect {
 interface LoneEnd {
   path: string
   answer: Answer
-  /** Before the write. */
+  /** The keys before the write. */
   keys: string[]
   changedKeys: string[]
   hasCatalogChanged: boolean
@@ -166,7 +166,7 @@ interface Wait {
   answer: Answer
   hasEnded: boolean
   abandonment: AbortController
-  /** After the last write. */
+  /** The answer after the last write. */
   latest?: Answer
 }
 

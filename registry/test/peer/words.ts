@@ -1,4 +1,4 @@
-/** What random calls are made of: references to earlier answers, names that several kinds of calls share. */
+/** The parts of random calls: references to earlier answers, and names that several kinds of calls share. */
 import fc from 'fast-check'
 
 export interface Made {
@@ -11,10 +11,10 @@ export const get = (path: string): Made => ({ method: 'GET', path })
 export const put = (path: string, body?: string): Made => ({ method: 'PUT', path, ...(body !== undefined && { body }) })
 
 export const oneOf = <T>(...values: T[]): fc.Arbitrary<T> => fc.constantFrom(...values)
-/** In one of three. */
+/** An optional value, present in one case of three. */
 export const perhaps = <T>(value: fc.Arbitrary<T>) =>
   fc.oneof({ arbitrary: fc.constant(undefined), weight: 2 }, { arbitrary: value, weight: 1 })
-/** What is refused, or unusual, is a tenth. */
+/** The usual value, or in a tenth of the cases one that is refused or unusual. */
 export const mostly = <T>(usual: fc.Arbitrary<T>, ...others: T[]) =>
   fc.oneof({ arbitrary: usual, weight: 9 }, { arbitrary: fc.constantFrom(...others), weight: 1 })
 export const rarely = <T>(value: fc.Arbitrary<T>) =>
@@ -30,7 +30,7 @@ export const session = fc.oneof(
     weight: 1,
   },
 )
-/** Of the datacenter that is asked, or one that nobody knows. */
+/** The `dc` parameter: the datacenter that is asked, or an unknown one. */
 export const dc = rarely(oneOf('dc1', 'dc1', '', 'nowhere'))
 
 /** Nodes that have no agent. */
@@ -39,7 +39,7 @@ export const written = oneOf('n1', 'n1', 'n2')
 export const node = mostly(written, 'N1')
 export const service = oneOf('web', 'web', 'web', 'db', 'Web')
 
-/** A query string of those that are there. */
+/** A query string of the parameters that are present. */
 export function query(
   parameters: Record<string, fc.Arbitrary<string | readonly string[] | undefined>>,
 ): fc.Arbitrary<string> {

@@ -1,6 +1,6 @@
 /**
- * What is configured wrongly, or was never meant for an agent: each is named with what was received, what was expected and
- * what to do, at the command line and in the log of both sides.
+ * Wrong configurations, and input that was never meant for an agent. Each error names the value, the expectation and
+ * the remedy, at the command line and in the log of both sides.
  */
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
@@ -61,7 +61,7 @@ describe('an agent that does not belong', () => {
     assert.deepEqual(readdirSync(server.dataDir, { recursive: true }).sort(), ['raft', 'raft/raft.db'])
     rmSync(database)
     await serverOf(server)
-    // What comes later is somebody else's business.
+    // Later events are not part of this test.
     await server.process?.signal('SIGKILL')
     writeFileSync(database, 'x')
     await serverOf(server)

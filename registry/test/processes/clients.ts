@@ -1,14 +1,14 @@
-/** Programs that use keys of real agents over HTTP and write down, for the checker, what they asked and were told. */
+/** Programs that use keys of real agents over HTTP and record their requests and answers for the checker. */
 import { Agent, request as send } from 'node:http'
 import { Random } from '../../src/io/random.ts'
 import type { Found, KvInput, KvOutput, KvRecorder, TxnInput } from '../linearizability/kv.ts'
 import type { Host } from './cluster.ts'
 
-/** Operations a key and its twin take before others take their place: so that the checker can decide. */
+/** The number of operations on a key and its twin before others replace them, so that the checker can decide. */
 const operationsPerKey = 120
 const keysInUse = 5
 
-/** Every key has one beside it that transactions use as well: what they do to both is one act. */
+/** Every key has a twin that transactions use as well, to change both atomically. */
 const twinOf = (key: string) => `${key}/twin`
 
 export type Answer =
@@ -23,7 +23,7 @@ export interface Counts {
   written: number
   refused: number
   open: number
-  /** What answers of writes that are open or refused said. */
+  /** The reasons in answers to open or refused writes, with their counts. */
   reasons: Map<string, number>
 }
 
@@ -48,7 +48,7 @@ export class Keys {
     return current.key
   }
 
-  /** The index that somebody read of it last; 0: none. */
+  /** The index of the key at the last read by any client; 0: none. */
   indexOf(key: string): number {
     return this.#indexes.get(key) ?? 0
   }
@@ -66,7 +66,7 @@ export class Keys {
 
 type Call = ReturnType<KvRecorder['called']>
 
-/** Of what clients do, how many are transactions. */
+/** The share of transactions among the operations. */
 const transactions = 0.15
 
 export interface ClientOptions {
@@ -75,9 +75,9 @@ export interface ClientOptions {
   keys: Keys
   recorder: KvRecorder
   counts: Counts
-  /** How long it waits for an answer, in milliseconds. */
+  /** The client's timeout, in milliseconds. */
   patience: number
-  /** Of its operations, how many are reads. */
+  /** The share of reads among the client's operations. */
   reads: number
   seed: number
 }
@@ -155,7 +155,7 @@ export class Client {
     return this.#write({ type: 'put', key, value: `${this.#options.name}.${this.#count++}` })
   }
 
-  /** Both keys at once; `reads`: only to look at them. */
+  /** A transaction on both keys; `reads`: read-only. */
   async #transact(key: string, reads: boolean): Promise<void> {
     const { recorder, name, counts, keys } = this.#options
     const random = this.#random
@@ -166,7 +166,7 @@ export class Client {
     const now = performance.now()
     if (answer.kind !== 'answer' || (answer.status !== 200 && answer.status !== 409)) {
       if (!reads) return this.#unwritten(call, answer)
-      // What only looks and is not answered says nothing.
+      // A read-only transaction without an answer says nothing.
       call.refused()
       if (answer.kind === 'answer') this.#expectNamed('txn', answer)
       return
@@ -183,7 +183,7 @@ export class Client {
     else counts.written++
   }
 
-  /** What a transaction does to one key: one change, and perhaps a condition or a look around it. */
+  /** A transaction's operations on one key: one change, and perhaps a condition or a read around it. */
   #parts(key: string): TxnInput[] {
     const random = this.#random
     const index = this.#options.keys.indexOf(key)
@@ -220,7 +220,7 @@ export class Client {
     this.#unwritten(call, answer)
   }
 
-  /** A write without the answer it asked for. */
+  /** Records a write that did not succeed. */
   #unwritten(call: Call, answer: Answer): void {
     const { counts } = this.#options
     const reason = answer.kind === 'answer' ? `${answer.status} ${answer.text}` : `${answer.kind}: ${answer.reason}`
@@ -243,7 +243,7 @@ export class Client {
   }
 }
 
-/** A failure says what it is. @throws Error when it does not */
+/** Expects a failure to name its reason. @throws Error when it does not */
 export function expectNamed(what: string, host: Host, { status, text }: { status: number; text: string }): void {
   if (status === 503 || (status === 500 && named.some((pattern) => pattern.test(text)))) return
   throw new Error(`${what} at ${host.name} was answered ${status} ${text}`)

@@ -1,4 +1,4 @@
-/** The log of events in a cluster of three servers: who is lost and comes back, and a follower that misses nothing of it. */
+/** The event log of three servers: hosts that are lost and come back, and a follower that misses no event. */
 import assert from 'node:assert/strict'
 import type { ClusterEventShape } from '../../src/api/shapes.ts'
 import { Cluster, type Host, Process, until } from './cluster.ts'
@@ -13,7 +13,7 @@ describe('events of a cluster', () => {
   })
 
   const events = (host: Host, query = '') => host.json<ClusterEventShape[]>(`/v1/rollcall/events?stale${query}`)
-  /** What the follower has printed, without what it says of the agent. */
+  /** The events that the follower has printed, without its messages about the agent. */
   const followed = (): ClusterEventShape[] =>
     (follower?.output ?? '').split('\n').flatMap((line) => (line.startsWith('{') ? [JSON.parse(line)] : []))
   const register = (host: Host, name: string, query = '') =>

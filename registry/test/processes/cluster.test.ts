@@ -147,7 +147,7 @@ describe('an agent that is no server', () => {
     await client.put('color', 'red')
     assert.equal(await client.get('color'), 'red')
     assert.equal(await server.get('color'), 'red')
-    // Registered is there at once, wherever one looks.
+    // A registration is visible at once, at every agent.
     for (let turn = 0; turn < 3; turn++) {
       await client.http('PUT', '/v1/agent/service/register', '{"Name":"web","Port":80}')
       assert.equal((await server.json<unknown[]>('/v1/health/service/web?passing')).length, 1)

@@ -50,12 +50,12 @@ export async function run(words: readonly string[], command = program, environme
 
 export class Host {
   readonly name: string
-  /** What it listens on, and clients ask. */
+  /** The address that the agent listens on, and clients ask. */
   readonly address: string
-  /** Where the others find it: something else when a proxy stands between. */
+  /** The address at which other agents reach it; differs from `address` behind a proxy. */
   readonly advertised: string
   readonly dataDir: string
-  /** Given at every start. */
+  /** Arguments for every start. */
   words: readonly string[] = []
   /** An agent bundled into one file, which is started instead of these sources. */
   bundle: string | undefined
@@ -126,13 +126,13 @@ export class Host {
   }
 }
 
-/** Three processes that start on a machine with much else to do. */
+/** The timeout for three processes to start on a busy machine. */
 const startWithin = 45_000
 
-/** So many clusters are made by one run that each needs addresses of its own. */
+/** The counter of loopback networks: each cluster of a run needs addresses of its own. */
 const networks = { next: 0 }
 
-/** Of the loopback, used by nobody else in this run. Long runs take a second network of 250, and more. */
+/** Loopback addresses that are unused in this run. Long runs take a second network of 250, and more. */
 export function freshAddresses(count: number): string[] {
   const run = process.pid % 60_000
   return Array.from({ length: count }, () => {
@@ -161,7 +161,7 @@ export class Cluster {
     return host
   }
 
-  /** As the book does it: the first waits for three, the others join it. */
+  /** Starts the cluster as the manual does: the first waits for three, the others join it. */
   async begin(): Promise<void> {
     const [first, ...others] = this.hosts
     first?.start('-server', `-bootstrap-expect=${this.hosts.length}`, '-dns-port=8600')

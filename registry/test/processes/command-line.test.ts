@@ -204,7 +204,7 @@ describe('the command line', () => {
       ],
     ] as const) {
       const found = await run(words)
-      // What to do may follow.
+      // Advice may follow.
       const message = found.output.replace(/^(?:Usage: |"members" ).*\n/m, '')
       assert.deepEqual({ code: found.code, output: message }, { code: 1, output }, words.join(' '))
     }
@@ -363,7 +363,7 @@ describe('an agent that cannot start says why and ends with 1', () => {
     await until('a leader', async () => (await other.leader()) !== '')
     const first = host.start(`-join=${other.address}`)
     await until('two members', async () => (await host.members()).length === 2)
-    // Known is what is on disk when the power goes.
+    // Only members that are on disk survive the power cut.
     const nodeFile = join(host.dataDir, 'node.json')
     await until('the member on disk', () => readFileSync(nodeFile, 'utf8').includes(other.address))
     await first.signal('SIGKILL')

@@ -1,4 +1,4 @@
-/** What commands do beyond what was recorded from Consul (`recorded-commands.test.ts`), at one agent. */
+/** Behaviour of commands beyond the recordings of Consul (`recorded-commands.test.ts`), at one agent. */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict'
 import Consul from 'consul'
 import { Cluster, type Host, until } from './cluster.ts'
 
-/** What is asked, what another server is asked, and names that nobody else uses. */
+/** A client of one server, a client of another, and names that no other test uses. */
 interface Asked {
   consul: Consul
   other: Consul
@@ -21,7 +21,7 @@ const noAcls = (answer: Promise<unknown>) => assert.rejects(answer, /ACL support
 const registered = async ({ consul, name }: Asked, more = {}) => {
   await consul.agent.service.register({ name, id: name, port: 80, ...more } as never)
 }
-/** Of a service, so that its node stays healthy. */
+/** The check belongs to a service, so that its node stays healthy. */
 const checked = async (asked: Asked) => {
   await registered(asked)
   await asked.consul.agent.check.register({ name: asked.name, serviceid: asked.name, ttl: '1h' } as never)
@@ -258,7 +258,7 @@ const methods: Record<string, (asked: Asked) => Promise<unknown>> = {
   },
 }
 
-/** Of an object of the library and those below it. */
+/** The methods of an object of the library and of those below it. */
 function methodsOf(part: object, path: string): string[] {
   const own = Object.getOwnPropertyNames(Object.getPrototypeOf(part)).filter((name) => name !== 'constructor')
   const below = Object.entries(part).filter(([, each]) => (each as { consul?: unknown } | null)?.consul !== undefined)

@@ -14,7 +14,7 @@ describe('coordinates of real agents', () => {
   const [one, two, far] = cluster.hosts as [Host, Host, Host]
 
   before(async () => {
-    // Much more than what a busy machine adds.
+    // A delay much longer than a busy machine adds.
     const path = { delayMin: 100, delayMax: 102 }
     proxy.set([one, two], [far], path)
     proxy.set([far], [one, two], path)

@@ -44,7 +44,7 @@ async function register(host: Host): Promise<void> {
   await host.http('PUT', '/v1/agent/check/register', JSON.stringify({ ID: 'own', Name: 'own', TTL: '1h' }))
 }
 
-/** What is wrong with what a started agent says; empty: nothing. */
+/** The faults in a started agent's answers; empty: none. */
 async function missing(host: Host): Promise<string[]> {
   const wrong: string[] = []
   const pairs = await host.json<{ Key: string; Value: string }[]>('/v1/kv/kept/?recurse')

@@ -1,4 +1,4 @@
-/** What agents say and keep when the disk below them fills up, is read-only, rots, or was written by a newer version. */
+/** The messages and data of agents when their disk fills up, is read-only, rots, or was written by a newer version. */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { Resolver } from 'node:dns/promises'

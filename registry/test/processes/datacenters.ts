@@ -1,4 +1,4 @@
-/** Datacenters of several servers as real processes, and what is asked of them. */
+/** Datacenters of several servers as real processes, with helpers to query them. */
 import { createSocket } from 'node:dgram'
 import { decode, encode } from 'dns-packet'
 import { type Host, until } from './cluster.ts'

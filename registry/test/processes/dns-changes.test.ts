@@ -1,4 +1,4 @@
-/** `CHANGES=1000` makes so many. */
+/** `CHANGES=1000` sets the number of changes. */
 import assert from 'node:assert/strict'
 import { Cluster, until } from './cluster.ts'
 import { DnsChanges } from './dns-changes.ts'

@@ -19,9 +19,9 @@ function numberOf(addresses: readonly string[]): number {
 }
 
 export class DnsChanges {
-  /** Answers checked so far. */
+  /** The number of answers checked so far. */
   answers = 0
-  /** Of these, older than what HTTP had shown when they were asked for; said in words. */
+  /** Descriptions of the answers that were older than the state that HTTP had shown before the query. */
   readonly stale: string[] = []
   readonly #host: Host
   readonly #sockets: Socket[] = []
@@ -47,7 +47,7 @@ export class DnsChanges {
     this.#shown = this.#latest(passing.map(({ Node }) => Node.Address))
   }
 
-  /** So many questions are on their way at any time, until `close`. */
+  /** Keeps `waiting` queries in flight at all times, until `close`. */
   ask(waiting: number): void {
     const name = ['changing', 'service', 'consul']
     const edns = { size: 4096, dnssec: false, options: [] }
@@ -57,7 +57,7 @@ export class DnsChanges {
     )
     const socket = createSocket('udp4')
     this.#sockets.push(socket)
-    /** What HTTP had shown when each was asked. */
+    /** The state that HTTP had shown when each query was sent. */
     const floors = new Uint32Array(waiting)
     const send = (id: number) => {
       floors[id] = this.#shown

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { Cluster, type Host, run, until } from './cluster.ts'
 
 const newKey = () => randomBytes(32).toString('base64')
-/** What nobody may read in the log of an agent while keys are changed. */
+/** Log lines that must not appear while keys are changed. */
 const troubles = /dropped what came in|not taken by|Suspect|MemberFailed|malformed|refutes/
 
 const settledMembers = (hosts: readonly Host[]) =>
@@ -110,7 +110,7 @@ describe('encryption of gossip', () => {
     observer.process?.child.kill('SIGSTOP')
     const installed = await keyring('-install', next)
     assert.equal(installed.code, 1)
-    // Stopped for so long it counts as failed, or it does not answer: either way it is not counted.
+    // After this long stop it counts as failed, or it does not answer: either way it is not counted.
     assert.match(installed.output, /host4: no answer from|4\/4|4\/5 nodes reported success/)
     observer.process?.child.kill('SIGCONT')
     await settledMembers(members)

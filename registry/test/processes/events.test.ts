@@ -1,4 +1,4 @@
-/** What agents tell each other and their users, with real processes: user events, the log as it comes, who is a member. */
+/** User events, the live log and member lists, with real processes. */
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -21,7 +21,7 @@ import { Trouble } from './trouble.ts'
 const duration = process.env.DURATION === undefined ? undefined : Number(process.env.DURATION)
 const seed = Number(process.env.SEED ?? process.pid)
 
-/** Who gives up soon asks a stopped leader often; who waits hears that a write was refused. */
+/** An impatient client asks a stopped leader often; a patient one hears that a write was refused. */
 const people = [
   { patience: 400, reads: 1 },
   { patience: 1500, reads: 0.4 },
@@ -67,7 +67,7 @@ describe('three agents as processes with faults between them', () => {
 
   it('show every client one history, whatever happens to them', async () => {
     const options = join(cluster.folder, 'options.json')
-    // Who waits for a leader hears soon that there is none.
+    // A client that waits for a leader hears soon that there is none.
     writeFileSync(options, '{"performance":{"rpc_hold_timeout":"700ms"},"session_ttl_min":"1s"}')
     for (const host of cluster.hosts) host.words = [`-config-file=${options}`]
     await proxy.open()
@@ -107,7 +107,7 @@ describe('three agents as processes with faults between them', () => {
       await Promise.all([...clients, ...lockers, ...asked])
     }
     assert.ifError(strange)
-    // What was acknowledged is there at the end, at every agent, in either way of asking.
+    // Acknowledged writes are there at the end, at every agent, in either way of asking.
     for (const host of cluster.hosts) {
       const last = client(`end.${host.name}`, host, 10_000, 1)
       for (const key of keys.all) {
@@ -139,7 +139,7 @@ describe('three agents as processes with faults between them', () => {
       assert.fail([lockComplaints, lockNumbers, `the history: ${file}`].join('\n'))
     }
     assert.ok(proxy.carried > 10, `the agents do not talk through the proxy: ${numbers}`)
-    // Who does nothing keeps every promise.
+    // An idle cluster keeps every promise, so check that something happened.
     assert.ok(counts.written > 200 && counts.reads > 200, `too little happened: ${numbers}`)
     assert.ok(lockCounts.acquired > 20 && lockCounts.refused > 20, `too little happened: ${lockNumbers}`)
   })

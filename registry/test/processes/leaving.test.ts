@@ -1,4 +1,4 @@
-/** What a signal does to an agent, with every option, and how others have it leave. Consul 1.8.7 was measured to do the same. */
+/** The effect of signals on an agent, with every option, and forced leaves. Consul 1.8.7 was measured to do the same. */
 import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -30,7 +30,7 @@ describe('what a signal does', () => {
   ]
   for (const [at, [title, asServer, options, signal, leaves]] of table.entries()) {
     it(title, async () => {
-      // Each under a name of its own: what is known of the last one shall not count.
+      // Each has its own name, so that state about the previous one does not count.
       const host = new Host(`signalled${at}`, other.address, cluster.folder)
       cluster.hosts.push(host)
       const file = join(cluster.folder, `${host.name}.json`)

@@ -1,6 +1,6 @@
 /**
- * Programs that take locks at real agents and write down, for the checker, what they asked and were told. Each keeps a
- * session of its own up; that it is gone before its time since it was last renewed is over is an error at once.
+ * Clients that take locks at real agents and record their requests and answers for the checker. Each keeps its own
+ * session alive; a session that ends before its TTL since the last renewal is an error at once.
  */
 import { Agent } from 'node:http'
 import { Random } from '../../src/io/random.ts'
@@ -8,9 +8,9 @@ import { type LockInput, type LockOutput, type LockRecorder, lockFound } from '.
 import { type Answer, ask, certainlyNot, expectNamed } from './clients.ts'
 import type { Host } from './cluster.ts'
 
-/** Operations on a pair of keys before another one takes its place: so that the checker can decide. */
+/** The number of operations on a pair of keys before another replaces it, so that the checker can decide. */
 const operationsPerGroup = 45
-/** In milliseconds; the agents must allow it (`session_ttl_min`). */
+/** The TTL of sessions, in milliseconds; the agents must allow it (`session_ttl_min`). */
 export const lockTtl = 3_000
 const renewEvery = 700
 
@@ -39,7 +39,7 @@ export interface LockClientOptions {
   groups: LockGroups
   recorder: LockRecorder
   counts: LockCounts
-  /** How long it waits for an answer, in milliseconds. */
+  /** The client's timeout, in milliseconds. */
   patience: number
   seed: number
 }
@@ -178,7 +178,7 @@ export class LockClient {
   }
 }
 
-/** Undefined: it is not known what became of it. */
+/** The outcome of an answer; undefined: unknown. */
 function outputOf(answer: Answer): LockOutput | undefined {
   if (answer.kind !== 'answer') return undefined
   if (answer.status === 200) return { type: 'written', done: answer.text !== 'false' }

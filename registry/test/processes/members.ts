@@ -1,4 +1,4 @@
-/** What tests of joining and leaving ask of an agent. */
+/** Helpers for tests of joining and leaving. */
 import { type Host, until } from './cluster.ts'
 
 export const http = ({ address }: Host) => `-http-addr=${address}:8500`

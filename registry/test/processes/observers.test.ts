@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { Cluster, type Host, until } from './cluster.ts'
 import { FaultProxy } from './proxy.ts'
 
-/** What a stale read at `host` says of how old it may be. */
+/** The staleness that a stale read at `host` reports. */
 async function age(host: Host): Promise<{ known: boolean; lastContact: number }> {
   const { headers } = await host.http('GET', '/v1/catalog/nodes?stale')
   return {
@@ -48,7 +48,7 @@ describe('an agent that is no server, as a process', () => {
     return found
   }
   let written = 0
-  /** What is written elsewhere comes to the observer without the server it followed. */
+  /** Writes made elsewhere reach the observer without the server that it followed. */
   const goesOnWithout = async (lost: Host) => {
     const key = `written/${++written}`
     const other = servers.find((server) => server !== lost) as Host

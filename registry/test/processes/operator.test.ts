@@ -164,7 +164,7 @@ describe('operators of three servers', () => {
       async () => names(await peers(agent)).join() === 'host1,host2,host4',
       60_000,
     )
-    // The leader knows it first, whoever that is.
+    // The leader knows it first, whichever server that is.
     await until('it has left', async () => (await first.members(3)).join() === 'host3')
     await until('it is out of the catalog', async () => {
       const nodes = await first.json<{ Node: string }[]>('/v1/catalog/nodes')

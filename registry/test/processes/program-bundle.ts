@@ -10,7 +10,7 @@ const unfinished = `${folder}.unfinished`
 const day = 86_400_000
 
 if (!existsSync(folder)) {
-  // Those of earlier sources. Tests that still run may need the latest of them.
+  // Remove bundles of earlier sources. Tests that still run may need the latest of them.
   for (const name of readdirSync(dirname(folder))) {
     const other = join(dirname(folder), name)
     if (name !== 'lock' && Date.now() - statSync(other).mtimeMs > day) rmSync(other, { recursive: true })

@@ -1,11 +1,10 @@
 /**
- * Stands between agents that are real processes: each advertises an address that the proxy listens on, and what comes
- * there goes on to the agent itself, unless the path from the one who sent it is cut, slow or loses packets. Paths have
- * a direction.
+ * Stands between agents that are real processes: each advertises an address that the proxy listens on, and traffic to
+ * it is passed on to the agent, unless the path from the sender is cut, slow or loses packets. Paths have a direction.
  *
- * A cut is what a network does to TCP: bytes on the way are held, and come late when the path heals, as retransmissions
- * do; a connection that is opened across it waits. Datagrams are lost. All agents connect from the same loopback address,
- * so whose connection it is tells the kernel's table of sockets (/proc, Linux).
+ * A cut acts on TCP as a real one does: bytes on the way are held, and come late when the path heals, as
+ * retransmissions do; a connection that is opened across it waits. Datagrams are lost. All agents connect from the same
+ * loopback address, so a connection's owner is looked up in the kernel's table of sockets (/proc, Linux).
  */
 import { createSocket, type Socket as UdpSocket } from 'node:dgram'
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
@@ -14,16 +13,16 @@ import { Random } from '../../src/io/random.ts'
 import type { Host } from './cluster.ts'
 
 const ports = { tcp: [8300, 8301], udp: [8301] }
-/** What one direction of a connection holds before its sender has to wait. */
+/** The most bytes that one direction of a connection buffers before its sender has to wait. */
 const heldBytesMax = 4 * 1024 * 1024
 
 /** One direction between two hosts. */
 export interface Path {
   cut: boolean
-  /** Milliseconds. */
+  /** The shortest delay, in milliseconds. */
   delayMin: number
   delayMax: number
-  /** Of datagrams, 0 to 1. */
+  /** The share of datagrams that are lost, 0 to 1. */
   loss: number
 }
 
@@ -55,7 +54,7 @@ export class FaultProxy {
 
   async close(): Promise<void> {
     for (const connection of this.#connections) connection.reset()
-    // Emptied: what a delayed path still holds has nowhere to go any more.
+    // Empty the list: datagrams that a delayed path still holds have nowhere to go.
     for (const socket of this.#datagrams.splice(0)) socket.close()
     await Promise.all(this.#servers.map((server) => new Promise((closed) => server.close(closed))))
   }

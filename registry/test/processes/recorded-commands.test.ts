@@ -1,7 +1,7 @@
 /**
- * Commands as they were typed at a real Consul 1.8.7 (three servers and a client, two datacenters), typed again at one agent
- * of ours. What is compared is what people and scripts read: words, columns, exit codes. Names, addresses, ids and numbers
- * are each cluster's own. `watch`, `lock`, `exec` and `monitor` have tests of their own.
+ * Commands as they were typed at a real Consul 1.8.7 (three servers and a client, two datacenters), typed again at one
+ * agent of ours. The comparison covers the parts that people and scripts read: words, columns, exit codes. Names,
+ * addresses, ids and numbers are each cluster's own. `watch`, `lock`, `exec` and `monitor` have tests of their own.
  */
 import assert from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
@@ -161,7 +161,7 @@ const differences: Readonly<Record<string, Difference>> = {
   },
 }
 
-/** Each line once, without what is one cluster's own, and without what is said of this machine's networks. */
+/** Each line once, without cluster-specific values and without messages about this machine's networks. */
 function shape(output: string): string[] {
   const lines = output
     .replace(/Usage: [\s\S]*$/, 'Usage: ')
@@ -204,7 +204,7 @@ describe('commands recorded from Consul', () => {
   })
   after(() => cluster.end())
 
-  /** What joined another server there joins the only one here; files are in a folder of this test. */
+  /** A recorded join goes to the only server here; files are in a folder of this test. */
   const place = (word: string) =>
     word === '127.0.0.3'
       ? host.address

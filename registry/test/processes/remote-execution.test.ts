@@ -1,4 +1,4 @@
-/** What an agent runs because its configuration says so: handlers of watches, and commands of `exec`. */
+/** Programs that an agent runs by its configuration: handlers of watches, and commands of `exec`. */
 import assert from 'node:assert/strict'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'

@@ -8,7 +8,7 @@ describe('backups of a cluster, as processes', () => {
   const [one, two, three] = cluster.hosts as [Host, Host, Host]
   const file = join(cluster.folder, 'backup.snap')
   const at = (host: Host) => `-http-addr=${host.address}:8500`
-  /** So much that a restore takes a while. */
+  /** Enough keys that a restore takes a while. */
   const keys = 250
   const value = (key: number) => `${key} `.repeat(1200)
 

@@ -223,7 +223,7 @@ describe('suites that start an agent of their own, under the name of consul', ()
       output: 'Success! Data written to: a\n',
     })
     assert.equal((await run(['kv', 'get', 'a'], consul, environment)).output, 'b\n')
-    // What a killed agent leaves behind is no hindrance.
+    // Files that a killed agent leaves behind do not prevent a start.
     await first.signal('SIGKILL')
     const second = start(host, { files, words })
     await until('a leader again', async () => (await ask(path)) === `"${host.address}:8300"`)

@@ -1,14 +1,14 @@
-/** What is done to real agents: signals to their processes, and to the network between them by the proxy. */
+/** Faults for real agents: signals to their processes, and network faults through the proxy. */
 import type { Random } from '../../src/io/random.ts'
 import { type Cluster, type Host, until } from './cluster.ts'
 import type { FaultProxy } from './proxy.ts'
 
 const pause = (milliseconds: number) => new Promise((over) => setTimeout(over, milliseconds))
 
-/** Somebody in a running cluster, chosen when it comes to it. */
+/** An agent of a running cluster, chosen when the fault begins. */
 type Victim = 'leader' | 'follower'
 
-/** Clients who act when it matters most: each of these is a question for every key, at that host, at once. */
+/** Clients that act at the critical moment: each call sends a request for every key to that host at once. */
 export interface Bystanders {
   read(host: Host): void
   write(host: Host): void
@@ -19,7 +19,7 @@ export class Trouble {
   readonly #proxy: FaultProxy
   readonly #random: Random
   readonly #clients: Bystanders
-  /** What was done, for the message of a failing test. */
+  /** The faults so far, for the message of a failing test. */
   readonly story: string[] = []
   readonly #began = performance.now()
 
@@ -45,7 +45,7 @@ export class Trouble {
     for (const host of this.#cluster.hosts) host.start('-server')
   }
 
-  /** It stands still, and then goes on as if nothing had happened. */
+  /** The victim stands still, and then goes on as if nothing had happened. */
   async freeze(victim: Victim, time: number): Promise<void> {
     const host = await this.#find(victim)
     this.#say(`${host.name} (${victim}) stands still for ${time} ms`)
@@ -55,8 +55,8 @@ export class Trouble {
   }
 
   /**
-   * The leader stands still and is cut off, so that it hears of its successor as late as can be: what it finds first when
-   * it goes on are questions that came when others had written already.
+   * The leader stands still and is cut off, so that it hears of its successor as late as possible: when it resumes, it
+   * first finds reads that arrived after others had written.
    */
   async supersede(): Promise<void> {
     const host = await this.#find('leader')
@@ -82,7 +82,7 @@ export class Trouble {
     this.#proxy.heal()
   }
 
-  /** What it sends does not arrive. */
+  /** The victim's outgoing traffic is lost. */
   async mute(victim: Victim, time: number): Promise<void> {
     const host = await this.#find(victim)
     this.#say(`${host.name} (${victim}) is not heard for ${time} ms`)
@@ -91,7 +91,7 @@ export class Trouble {
     this.#proxy.heal()
   }
 
-  /** What is sent to it does not arrive. */
+  /** The victim's incoming traffic is lost. */
   async deafen(victim: Victim, time: number): Promise<void> {
     const host = await this.#find(victim)
     this.#say(`${host.name} (${victim}) hears nothing for ${time} ms`)
@@ -105,7 +105,7 @@ export class Trouble {
     this.#say(`the network is bad for ${time} ms`)
     const { hosts } = this.#cluster
     this.#proxy.set(hosts, hosts, { delayMin: 5, delayMax: 60, loss: 0.3 })
-    // Whoever does not lead learns late what is committed; many ask one of them, some while others wait already.
+    // Followers learn late of commits; many clients ask one of them, some while others wait already.
     const asked = await this.#find('follower')
     const turns = 40
     for (let turn = 1; turn <= turns; turn++) {
@@ -116,7 +116,7 @@ export class Trouble {
     this.#proxy.heal()
   }
 
-  /** Something of all that, for a while. */
+  /** A random fault, for a while. */
   async anything(): Promise<void> {
     const random = this.#random
     const victim: Victim = random.chance(0.7) ? 'leader' : 'follower'
@@ -152,7 +152,7 @@ export class Trouble {
   }
 
   #resume(host: Host): void {
-    // What was asked is in its sockets when it wakes.
+    // The requests are in its sockets when it wakes.
     this.#clients.read(host)
     setTimeout(() => host.process?.child.kill('SIGCONT'), 50)
   }

@@ -1,4 +1,4 @@
-/** Commands typed in this process, which is quicker than one each: what they say, and their exit code. */
+/** Runs commands in this process, which is quicker than a process each, and returns their output and exit code. */
 import { readFile } from 'node:fs/promises'
 import { type CommandContext, runCommandLine } from '../../src/cli/command-line.ts'
 
@@ -9,8 +9,8 @@ export interface Typed {
 }
 
 /**
- * @param input what `-` reads
- * @param place what is otherwise: a terminal with somebody who answers, something in standard input, more variables
+ * @param input the text that `-` reads
+ * @param place overrides: a terminal with a user who answers, standard input, more variables
  */
 export async function typed(
   words: readonly string[],

@@ -13,10 +13,10 @@ export type Hunter = 'cores' | 'replicas' | 'agents' | 'upgrades' | 'sessions' |
 
 export interface SeededBug {
   number: number
-  /** Letters and hyphens. */
+  /** The bug's name: letters and hyphens. */
   name: string
   edits: readonly Edit[]
-  /** The fastest first. */
+  /** The simulations that find the bug, fastest first. */
   hunters: readonly Hunter[]
   /** The bounds within which the explorer finds it too. */
   bounds?: Partial<Bounds>

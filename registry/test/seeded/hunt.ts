@@ -19,7 +19,7 @@ export interface HuntOptions {
   /** The first seed. */
   first: number
   seedsMax: number
-  /** By the clock of this process: no seed is started after this. */
+  /** No seed is started after this time, by the clock of this process. */
   until?: number
 }
 

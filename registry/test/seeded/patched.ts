@@ -11,9 +11,9 @@ import { registerHooks } from 'node:module'
 import { fileURLToPath } from 'node:url'
 
 export interface Edit {
-  /** Below `registry/src`. */
+  /** The file's path below `registry/src`. */
   file: string
-  /** Occurs there exactly once. */
+  /** The text to replace; it must occur exactly once in the file. */
   find: string
   replace: string
 }

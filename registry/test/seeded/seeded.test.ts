@@ -5,7 +5,7 @@ import { bugs, type Hunter } from './bugs.ts'
 import { exploreWith, hunt, noBug } from './hunt.ts'
 import { apply, Patches } from './patched.ts'
 
-/** By number, a seed shortly before one that finds the bug. After other changes it may take some more seeds. */
+/** For each bug's number, a seed shortly before one that finds it. After other changes it may take some more seeds. */
 const firstSeed: Readonly<Record<number, number>> = {
   1: 20,
   2: 18,

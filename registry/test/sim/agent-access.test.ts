@@ -59,7 +59,7 @@ async function cluster(level?: Level) {
   return { world, agents, until, settled, ask, client }
 }
 
-/** The service `web` of c1, passing, with a token of its own. @param agentRules of the token of that agent */
+/** The service `web` of c1, passing, with a token of its own. @param agentRules the rules of that agent's token */
 async function withWeb(agentRules: string) {
   const scene = await cluster()
   const { until, ask, client, settled } = scene

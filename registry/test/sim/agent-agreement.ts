@@ -1,4 +1,4 @@
-/** What all agents must agree about once the cluster is healthy: the leader, voters, members, a true catalog, and DNS. */
+/** The facts on which all agents of a healthy cluster must agree: leader, voters, members, a true catalog, and DNS. */
 import { serfHealthId } from '../../src/model.ts'
 import type { Ledger } from './agent-ledger.ts'
 import { instancesIn } from './agent-services.ts'

@@ -1,4 +1,4 @@
-/** An agent that reaches nobody: `status` says why as far as the agent can know it, and its advice ends the problem. */
+/** An isolated agent: `status` says why as far as the agent can know it, and its advice ends the problem. */
 import assert from 'node:assert/strict'
 import type { ClusterStatusShape } from '../../src/api/shapes.ts'
 import { clusterStatusSteps } from '../../src/diagnosis/cluster-status.ts'

@@ -11,7 +11,7 @@ import { type ClientsOptions, randomAgent } from './agent-client-options.ts'
 import { sharedKeys } from './agent-keys.ts'
 
 const digest = (text: string) => hash('sha256', text)
-/** Longer than an agent retries one part of a restore. */
+/** The timeout of a restore: longer than an agent retries one part of it. */
 const patience = 30_000
 
 interface Kept {
@@ -25,7 +25,7 @@ export class Backups {
   #kept: Kept | undefined
   restored = 0
 
-  /** @param history of the shared keys */
+  /** @param history the history of the shared keys */
   constructor(options: ClientsOptions, history: KvRecorder) {
     this.#options = options
     this.#history = history
@@ -45,7 +45,7 @@ export class Backups {
     const reader = new StateReader('dc1', digest)
     const parts = [...statePieces(store.exportState(), digest)].flatMap((piece) => [...reader.add(piece)])
     parts.push(reader.finish())
-    // In several parts, like a larger state.
+    // Cut it into several parts, like a larger state.
     const cut = parts.flatMap(({ rows, pairs }) => {
       const half = random.between(0, rows.length)
       return [

@@ -1,4 +1,4 @@
-/** What the clients of simulated agents share: the choice of an agent, and the judgement of answers. */
+/** Shared code of the clients of simulated agents: choosing an agent, and judging answers. */
 import type { Random } from '../../src/io/random.ts'
 import type { Ledger } from './agent-ledger.ts'
 import { Violation } from './agent-ledger.ts'

@@ -8,7 +8,7 @@ import { ServiceUsers } from './agent-services.ts'
 import { questions, Watch } from './agent-watches.ts'
 import type { Station } from './agents.ts'
 
-/** Besides one at each agent. */
+/** The number of roaming watches, besides one at each agent. */
 const roamingWatches = 4
 
 export class Clients {

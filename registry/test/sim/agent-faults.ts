@@ -10,10 +10,10 @@ import { quickDisk, type World } from './world.ts'
 /** The longest time to recover: gossip retries failed members every 30 s, and failure detection takes as long. */
 export const healWithin: Millis = 60_000
 
-/** A restarted agent has read its disk by then. */
+/** The delay before a restarted agent is introduced to others: it has read its disk by then. */
 const introduceAfter: Millis = 2_000
 
-/** Below this number no server may lose its disk: two of three are a majority and have everything. */
+/** The fewest servers at which one may lose its disk: two of three are a majority and have everything. */
 const sparesFrom = 3
 
 export interface NemesisOptions {
@@ -26,14 +26,13 @@ export interface NemesisOptions {
   /** The duration of the faults. */
   duration: Millis
   onWipe: (name: string) => void
-  /** Returns what the agents do not agree about. */
+  /** Returns the first disagreement between the agents. */
   missing: () => string | undefined
 }
 
 export class AgentNemesis {
   readonly #options: NemesisOptions
   #active = true
-  /** The number of faults. */
   faults = 0
   readonly #leaving = new Set<string>()
 
@@ -160,7 +159,7 @@ export class AgentNemesis {
         void agents.stop(victim).then(() => this.#comeBack(victim))
         return
       case 'leaves':
-        // Whoever else is missing: a server that is needed is not removed, and has all entries when it returns.
+        // Safe even if other servers are down: a needed server is not removed, and has all entries when it returns.
         if (!agents.isUp(victim) || agents.station(victim).life === undefined) return
         this.#leaving.add(victim)
         void agents.leave(victim).then(() => {

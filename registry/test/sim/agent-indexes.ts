@@ -139,7 +139,7 @@ function whereOnly({ index, value }: Indexed<Location[]>): Indexed<Location[]> {
   return { index, value: value.map(({ node, service }) => ({ node, service })) }
 }
 
-/** Their end releases or deletes keys. */
+/** The end of a session releases or deletes keys. */
 function aboutSessions(view: StoreView): Question[] {
   return [
     ['sessions', () => view.sessions()],

@@ -1,4 +1,4 @@
-/** What becomes of the tokens that a protected cluster gave to a host, when the host leaves or is removed. */
+/** The fate of the tokens that a protected cluster gave to a host, when the host leaves or is removed. */
 import assert from 'node:assert/strict'
 import { hostTokenAccessors } from '../../src/agent/security/host-tokens.ts'
 import type { ProtectionParts } from '../../src/agent/security/protection.ts'

@@ -183,7 +183,7 @@ export class Ledger {
     { from, to = Number.POSITIVE_INFINITY }: { from: Index; to?: Index },
   ): Index {
     this.reads++
-    // For all keys together: from the first index to before the second.
+    // The ranges in which all keys had their values: from the first index to before the second.
     let possible: (readonly [Index, Index])[] = [[from, to]]
     for (const [key, state] of found) {
       possible = overlap(possible, this.#times(key, state, from))
@@ -294,7 +294,7 @@ export class Ledger {
   }
 }
 
-/** Of the state as servers have it, and as all other agents do. */
+/** Digests of the state as servers have it, and as all other agents do. */
 interface Digests {
   whole: string
   bare: string

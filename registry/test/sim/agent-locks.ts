@@ -19,7 +19,7 @@ import {
 import type { AgentAnswer } from './agent-requests.ts'
 import { Violation } from './checkers.ts'
 
-/** The shortest that these agents allow is a second. */
+/** The TTL of sessions. The shortest that these agents allow is a second. */
 const ttl: Millis = 2_000
 const renewEvery: Millis = 600
 /** The number of operations on a group of keys before another group is used: it keeps the check for linearizability fast. */
@@ -40,7 +40,7 @@ interface Held {
 interface Group {
   keys: string[]
   operations: number
-  /** By user. */
+  /** The sessions by user. */
   sessions: Map<string, Held>
 }
 

@@ -1,4 +1,4 @@
-/** What an agent knows of itself, as `registry status` says it on another host. Commands are typed at the simulated agents. */
+/** An agent's own problems, as `registry status` shows them on another host. Commands are typed at the simulated agents. */
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { createServer } from 'node:http'

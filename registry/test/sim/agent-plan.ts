@@ -8,7 +8,7 @@ export interface AgentPlan {
   servers: number
   /** Servers that join during the run. */
   later: number
-  /** Agents that are no servers. */
+  /** The number of non-server agents. */
   observers: number
   /** Each of the first servers waits for all of them; otherwise one bootstraps, and the others join it. */
   allExpect: boolean

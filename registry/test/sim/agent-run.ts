@@ -61,9 +61,9 @@ export interface AgentRunResult {
 
 /** The time after the last change in which checks without updates expire. */
 const lapse: Millis = 15_000
-/** By then an interrupted restore is dropped, even with the slowest clock. */
+/** The time within which an interrupted restore is dropped, even with the slowest clock. */
 const abandonedWithin: Millis = 85_000
-/** Longer than the interval of every reconciler, even with the slowest clock. */
+/** The quiet period: longer than the interval of every reconciler, even with the slowest clock. */
 const quiet: Millis = 85_000
 
 const gossipKey = Buffer.alloc(16, 'gossip').toString('base64')
@@ -73,7 +73,7 @@ export async function runAgents(seed: number, options: AgentRunOptions = {}): Pr
   const world = new World(seed, { logging })
   const random = new Random(world.random.word())
   const drawn = drawAgentPlan(random)
-  // With random numbers of their own, so that the other runs are the same without them.
+  // The operator has its own random numbers, so that the rest of a run is the same without it.
   const operatorRandom = new Random(seed)
   const plan: AgentPlan = {
     ...drawn,

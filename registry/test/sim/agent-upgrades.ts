@@ -52,7 +52,7 @@ interface UpgradesOptions {
   random: Random
   plan: UpgradePlan
   fail: (error: Error) => void
-  /** Returns what the agents do not agree about. */
+  /** Returns the first disagreement between the agents. */
   missing: () => string | undefined
   /** Tells the agents each other's addresses. */
   introduce: () => void
@@ -65,7 +65,7 @@ interface LevelsAnswer {
   Agents: { Name: string; Level: number }[]
 }
 
-/** What the operator does while there are agents of the released build, and when there are none. */
+/** The operator's steps while there are agents of the released build; the next list is for when there are none. */
 const stepsBefore = [
   'upgrade',
   'upgrade',
@@ -81,16 +81,15 @@ const stepsAfter = ['raise', 'raise', 'raise', 'putBack', 'forceLeave'] as const
 
 /** After this, a request for a higher level is in the log or lost. */
 const raiseTimeout: Millis = 20_000
-/** When all agents agree and know the next level of each other, it rises within this. */
+/** The time within which the level rises, once all agents agree and know each other's next level. */
 const raiseWithin: Millis = 5_000
 
 export class Upgrades {
   readonly #options: UpgradesOptions
   #active = true
   #acting = false
-  /** Agents that are being replaced. */
   readonly #replacing = new Set<string>()
-  /** Agents of the released build that nobody has seen for long. */
+  /** Agents of the released build that have been away for long. */
   readonly #away = new Set<string>()
   /** Until then an unanswered request may get into the log; undefined: none was unanswered. */
   #unansweredUntil: Millis | undefined
@@ -227,7 +226,7 @@ export class Upgrades {
     if (!agents.isUp(name)) agents.start(name)
   }
 
-  /** What the agent says of levels; undefined when it does not answer, or does not know the builds of the others yet. */
+  /** The agent's answer about levels; undefined when it does not answer, or does not know the others' builds yet. */
   async #levels(name: string): Promise<LevelsAnswer | undefined> {
     const { agents } = this.#options
     const answer = await agents.request(name, 'GET', '/v1/rollcall/levels')

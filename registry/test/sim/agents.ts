@@ -384,7 +384,7 @@ export class Agents {
     return store
   }
 
-  /** -retry-join: the first attempts follow each other quickly. */
+  /** Joins as -retry-join does: the first attempts follow each other quickly. */
   async #join(name: string, agent: Agent): Promise<void> {
     const world = this.#world
     const { joins } = this.station(name)
@@ -404,7 +404,7 @@ export class Agents {
     }
   }
 
-  /** -retry-join-wan. */
+  /** Joins as -retry-join-wan does. */
   async #joinWan(name: string, agent: Agent): Promise<void> {
     const { wan } = this.#place
     const current = this.#current(name)
@@ -461,7 +461,7 @@ export class Agents {
   }
 }
 
-/** In every frame with a part of a log or a snapshot of a higher level, from its first command on. */
+/** Byte strings that are in every frame with a log or snapshot of a higher level, from its first command on. */
 const higherLevelMarks = ['level.set', 'event.add', 'SNAPv2', 'SNAPv3'] as const
 
 /** @throws Violation when an agent that knows only the first level gets something of a higher one */

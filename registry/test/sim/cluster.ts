@@ -101,7 +101,6 @@ export class Cluster<Machine extends StateMachine = List> {
   readonly broken = new Map<string, Error>()
   /** How often a server got a new id. */
   repairs = 0
-  /** The number of starts. */
   starts = 0
   /** Servers with a new id that are not voters yet. */
   readonly #replaced = new Set<string>()

@@ -8,7 +8,7 @@ import type { Entry, Message, ServerId } from '../../src/raft/message.ts'
 import { digest, isMajority, isOnDisk, type Peer, voters } from './core-server.ts'
 
 export class CoreCheckers {
-  /** By index; 0 is empty. */
+  /** The committed entries by index; 0 is empty. */
   readonly committed: Entry[] = []
   committedMax: Index = 0
   elections = 0
@@ -106,7 +106,7 @@ export class CoreCheckers {
       this.#votes.set(key, to)
     }
     if (message.type === 'vote' && !message.pre && message.lastIndex === 0) {
-      // A leader is asked to step down. Nobody votes for an empty log, so it promises nothing.
+      // A leader is asked to step down. No server votes for an empty log, so it promises nothing.
       this.#stoodIn = Math.max(this.#stoodIn, message.term)
     } else if (message.type === 'vote' && !message.pre) {
       assert(

@@ -4,7 +4,7 @@ import type { Index, Millis, Term } from '../../src/model.ts'
 import type { Configuration, Entry, HardState, Ready, ServerId, SnapshotMark } from '../../src/raft/message.ts'
 import type { Raft } from '../../src/raft/raft.ts'
 
-/** What remains after a crash: a log whose batches are complete or absent, and the newest snapshot. */
+/** The data that survives a crash: a log whose batches are complete or absent, and the newest snapshot. */
 export interface CoreDisk {
   hardState: HardState
   snapshot: { mark: SnapshotMark; state: string } | undefined

@@ -31,9 +31,9 @@ export interface Weather {
 
 /** Callbacks for the code that decides what fails. */
 export interface Watching {
-  /** The first time in this term. */
+  /** Called at a server's first election in this term. */
   elected(peer: Peer): void
-  /** No other server knows it yet. */
+  /** Called when a server commits an entry that no other server knows to be committed. */
   commits(peer: Peer): void
   /** Returns whether the message is lost. */
   sends(from: Peer, to: ServerId, message: Message): boolean

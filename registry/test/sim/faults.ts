@@ -36,7 +36,7 @@ export interface Plan {
   transfers: boolean
   /** A bit in a log or a snapshot is flipped after a crash. */
   rot: boolean
-  /** The same with a whole sector, which gets data that belongs elsewhere. */
+  /** As `rot`, with a whole sector, which gets data that belongs elsewhere. */
   misdirected: boolean
   /** A disk confirms syncs without doing them for a while, and then loses power. */
   lies: boolean

@@ -29,7 +29,7 @@ interface Server {
   promised: Term
   /** Its log may lose its end once without a violation. */
   forgiven: boolean
-  // Since its last start.
+  // The server's commit index since its last start.
   commit: Index
   leadsIn: Term
   configuration: Configuration | undefined
@@ -38,7 +38,7 @@ interface Server {
 const messageFrame = 0
 const voteReply = 1
 const appendReply = 3
-/** The fields of its own, without the common ones. */
+/** The length of an append reply's own fields, without the common ones. */
 const appendReplyLength = 1 + 5 * 8
 
 export class Invariants {
@@ -146,7 +146,7 @@ export class Invariants {
       server.promised = Math.max(server.promised, term)
     } else if (message.type === 'appendReply' && message.success && message.match > 0) {
       const { log } = server
-      // For the log of the term in the message; it need not keep an older one.
+      // The promise covers the log of the message's term; the server need not keep an older one.
       if (log.hardState.term <= message.term && Math.max(log.lastIndex, log.snapshot) < message.match) {
         throw new Violation(`${frame.from} says that it has ${message.match}, and its disk ends at ${log.lastIndex}`)
       }

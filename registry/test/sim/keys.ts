@@ -24,7 +24,7 @@ interface Applied {
 /** All applied entries, from the first node that applied each, with the expected results. */
 export class Reference {
   readonly plain = new PlainStore()
-  /** By index; entries that are no commands leave holes. */
+  /** The applied commands by index; other entries leave holes. */
   readonly #applied: Applied[] = []
   readonly #snapshots = new Map<Index, { hash: string; node: string }>()
   /** The index of the last command. */

@@ -36,13 +36,11 @@ export interface RunResult {
   faults: number
   elections: number
   snapshots: number
-  /** The number of restarts. */
   restarts: number
   /** Servers that lost their log, or data in it, and returned with another id. */
   repairs: number
   /** 1: the search for an order of all operations ran out of steps. */
   undecided: number
-  /** The number of faults of each kind. */
   faultsByKind: Readonly<Record<string, number>>
   /** The simulated time. */
   simulated: Millis

@@ -1,4 +1,4 @@
-/** Three simulated servers that have formed a cluster, and what a test asks of them. */
+/** Three simulated servers that have formed a cluster, with helpers for tests. */
 import assert from 'node:assert/strict'
 import type { ClusterStatusShape } from '../../src/api/shapes.ts'
 import { rcodes } from '../../src/dns/message.ts'
@@ -41,7 +41,7 @@ export async function cluster(levelMax?: Level, seed = 1) {
     assert.fail(`no answer to ${path}`)
   const get = async <T>(name: string, path: string) => JSON.parse((await ask(name, 'GET', path)).text) as T
   const agent = (name: string) => agents.station(name).life!.agent
-  /** As a registrator does. */
+  /** Registers a service as a registrator does. */
   const register = (host: string, Name: string, Port: number, marks: Record<string, string> = {}) =>
     ask(host, 'PUT', '/v1/agent/service/register?replace-existing-checks=true', {
       Name,
@@ -54,7 +54,7 @@ export async function cluster(levelMax?: Level, seed = 1) {
     const ports = reply?.answers.map(({ data }) => (data.type === 'SRV' ? data.port : 0)).join()
     return ports || Object.entries(rcodes).find(([, code]) => code === reply?.rcode)?.[0]
   }
-  /** All that DNS says of the service on any host within that time. */
+  /** All DNS answers about the service on any host within that time. */
   const answersDuring = async (service: string, time: Millis, hosts = servers) => {
     const seen = new Set<string | undefined>()
     await during(

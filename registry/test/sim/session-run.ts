@@ -11,7 +11,6 @@ import { Violation } from './checkers.ts'
 
 export interface SessionRunResult {
   failure: Error | undefined
-  /** The number of ended sessions. */
   ended: number
   renewals: number
   terms: number

@@ -37,7 +37,6 @@ export interface NodePlace {
   rate: number
   /** Its monotonic clock, without the offset that each start chooses. */
   readonly local: Millis
-  /** The offset of its wall clock. */
   wallOffset: Millis
   /** The process stands still until then, as in a stopped virtual machine or a garbage collection. May be extended meanwhile. */
   pausedUntil: Millis

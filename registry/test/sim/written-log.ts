@@ -32,7 +32,7 @@ export class WrittenLog {
   lastIndex: Index = 0
   readonly #terms = new Map<Index, Term>()
   readonly #pending = new Map<string, Written[]>()
-  /** A server is starting. What it writes again while reading its disk is read with the rest when it is done. */
+  /** A server is starting. Data that it rewrites while reading its disk is read with the rest when it is done. */
   #starting = false
   #named: { folder: string; index: Index }[] = []
   readonly #onEntry: OnEntry

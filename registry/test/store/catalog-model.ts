@@ -122,7 +122,7 @@ export class CatalogModel {
     return true
   }
 
-  /** With the name and tags of its service. */
+  /** The check with the name and tags of its service. */
   #labelled(check: Check): Check {
     const service = this.#services.find((each) => each.node === check.node && each.id === check.serviceId)
     return { ...check, serviceName: service?.name ?? '', serviceTags: service?.tags ?? [] }

@@ -23,7 +23,7 @@ export type LockCommand = Extract<
 export class LockModel {
   readonly pairs = new Map<string, KvPair>()
   readonly sessions = new Map<string, SessionDefinition>()
-  /** By key: the index at which its holder ended. */
+  /** The lock-delays by key: the index at which the holder ended. */
   readonly delays = new Map<string, number>()
   /** The status by check id. Undefined: the node is not registered. */
   #checks: Map<string, string> | undefined

@@ -55,7 +55,7 @@ export function sessionUuid(number: number): string {
   return `00000000-0000-4000-8000-${String(number).padStart(12, '0')}`
 }
 
-/** On node n1, without checks or lock-delay. */
+/** A session on node n1, without checks or lock-delay. */
 export function session(number: number, changes: Partial<SessionDefinition> = {}): SessionDefinition {
   return {
     id: sessionUuid(number),
@@ -101,7 +101,7 @@ export function preparedQuery(
   }
 }
 
-/** At this distance on the first axis. */
+/** A coordinate at this distance on the first axis. */
 export function coordinate(first: number): Coordinate {
   return { vector: [first, 0, 0, 0, 0, 0, 0, 0], error: 1.5, adjustment: 0, height: 0.00001 }
 }
@@ -364,7 +364,7 @@ const as = <const Type extends Operation['type']>(type: Type) => ({ type: fc.con
 const optional = <Shape extends { cas: unknown }>(shape: { [Name in keyof Shape]: fc.Arbitrary<Shape[Name]> }) =>
   fc.record(shape, { requiredKeys: Object.keys(shape).filter((name) => name !== 'cas') as never })
 
-/** For transactions. Mostly sets, so that reads find keys and conditions can fail. */
+/** An operation for transactions. Mostly sets, so that reads find keys and conditions can fail. */
 export const operation = fc.oneof(
   optional({ ...as('kv.set'), key, value, flags: fc.constantFrom('0', '7'), cas }),
   fc.record({ ...as('kv.set'), key, value, flags: fc.constant('0') }),
@@ -388,7 +388,7 @@ export const operation = fc.oneof(
   optional({ ...as('check.delete'), node: nodeName, id: checkId, cas }),
 ) as fc.Arbitrary<Operation>
 
-/** With locks. */
+/** An operation for transactions, including locks. */
 const operationOrLock = fc.oneof(
   { weight: 20, arbitrary: operation },
   {

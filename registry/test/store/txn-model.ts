@@ -13,7 +13,7 @@ export class TxnModel {
     return this.#catalog
   }
 
-  /** In the order of their UTF-8 bytes. */
+  /** The pairs, sorted by the UTF-8 bytes of their keys. */
   pairs(): KvPair[] {
     return [...this.#pairs.values()].sort((a, b) => Buffer.compare(Buffer.from(a.key), Buffer.from(b.key)))
   }

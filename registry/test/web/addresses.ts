@@ -2,7 +2,7 @@
 import { address, hostAddress, keyAddress, serviceAddress, sessionAddress } from '../../src/diagnosis/links.ts'
 import { hostileName, longName, oddName, type SampleCluster } from './sample-cluster.ts'
 
-/** By the page's path in `pages.ts`. The first address is the page as people mostly see it. */
+/** Addresses by the page's path in `pages.ts`. The first shows the page in its usual state. */
 type Addresses = Readonly<Record<string, readonly [string, ...string[]]>>
 
 export const addressesIn = ({ session, keys, cluster }: SampleCluster): Addresses => ({

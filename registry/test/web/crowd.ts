@@ -1,7 +1,7 @@
 /** More of everything than a page shows: 2,000 services with 10,000 instances on 300 hosts, and 2,000 keys. */
 import type { Host } from '../processes/cluster.ts'
 
-/** As many as the API takes in one transaction. */
+/** The most operations that the API takes in one transaction. */
 const operationsMax = 64
 
 export async function fill(host: Host): Promise<void> {

@@ -10,7 +10,7 @@ import { Visitor } from './visitor.ts'
 const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click()
 const heading = (page: Page, text: string) => page.getByRole('heading', { level: 1, name: text }).waitFor()
 
-/** As this agent has it. */
+/** The key's value as this agent has it. */
 async function storedAt(host: Host, key: string): Promise<string> {
   return (await host.http('GET', `/v1/kv/${key}?raw`)).text()
 }

@@ -1,4 +1,4 @@
-/** What holds for every page, whatever it shows: pages are found in `pages.ts`, and fail here until `addresses.ts` has them. */
+/** Tests for every page: pages are found in `pages.ts`, and fail here until `addresses.ts` has them. */
 import assert from 'node:assert/strict'
 import { pages } from '../../src/web/pages.ts'
 import type { Host } from '../processes/cluster.ts'

@@ -1,12 +1,12 @@
-/** What is wrong with a page for people who use it by keyboard. */
+/** Finds faults of a page for keyboard users. */
 import type { Page } from 'playwright-core'
 
 const focusable = 'a[href], button, input, select, textarea, summary, [tabindex]'
 
-/** A field for a date has several, and between the last stop and the first the focus is nowhere. */
+/** Extra tab stops: a date field has several, and between the last stop and the first the focus is nowhere. */
 const spareStops = 10
 
-/** What can be clicked and cannot have the focus, and what does not show that it has it. */
+/** Clickable elements that cannot get the focus, and elements that do not show it. */
 export async function focusFaults(page: Page): Promise<string[]> {
   return page.locator('body *').evaluateAll((elements, focusable) => {
     const [{ ownerDocument: document }] = elements
@@ -41,7 +41,7 @@ export async function focusFaults(page: Page): Promise<string[]> {
   }, focusable)
 }
 
-/** What Tab does not reach on its way around the page. */
+/** The elements that Tab does not reach on its way around the page. */
 export async function tabFaults(page: Page): Promise<string[]> {
   const stops = page.locator(`:is(${focusable}):visible:not(:disabled, [tabindex="-1"])`)
   const number = await stops.count()

@@ -12,9 +12,8 @@ export interface GuardedPage {
   node: SingleNode
   /** Makes a token whose description and policy are called like this. @returns its secret */
   token(name: string, rules: string, changes?: { expires?: number }): string
-  /** What requests without a token may do. */
+  /** Sets the rules for requests without a token. */
   allowEverybody(rules: string): void
-  /** By the name of the token. */
   accessorOf(name: string): string
   /** @returns the page to which it leads */
   signIn(secret: string, client?: PageClient): Promise<Awaited<ReturnType<PageClient['open']>>>

@@ -13,7 +13,7 @@ describe('the connection of a browser', () => {
   let streams: StreamDouble[] = []
   let wall = 0
 
-  /** Of an agent that says every second that it lives. */
+  /** The stream of an agent that sends a sign of life every second. */
   class StreamDouble extends EventTarget {
     isOpen = true
     readonly #alive = setInterval(() => this.dispatchEvent(new MessageEvent('alive', { data: '0' })), second)

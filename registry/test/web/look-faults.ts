@@ -1,4 +1,4 @@
-/** What is wrong with how a page looks: for people who see it, and for programs that read it to people who do not. */
+/** Finds visual and accessibility faults of a page, for sighted users and for screen readers. */
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import type { Page } from 'playwright-core'
@@ -8,7 +8,7 @@ const allRules = {
   type: 'tag',
   values: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'],
 }
-/** Those for which colours and widths make a difference. */
+/** The rules that depend on colours and widths. */
 const visualRules = {
   type: 'rule',
   values: ['color-contrast', 'link-in-text-block', 'target-size', 'scrollable-region-focusable'],
@@ -34,7 +34,7 @@ interface Violation {
 /** @param isBrief not every width in every colour */
 export async function lookFaults(page: Page, isBrief: boolean): Promise<string[]> {
   const faults: string[] = []
-  // Of terminals, from somebody's output.
+  // Control characters of terminals, from a program's output.
   // biome-ignore lint/suspicious/noControlCharactersInRegex: these are looked for
   if (/[\0-\x08\x0b\x0c\x0e-\x1f\x7f-\x9f]/.test(await page.content())) faults.push('has control characters')
   await page.evaluate(axe)

@@ -6,21 +6,21 @@ import { SingleNode } from '../api/single-node.ts'
 import { pageDns } from './page-dns.ts'
 
 export interface ReadPage {
-  /** Below the root. */
+  /** The page's address below the root. */
   address: string
   status: number
-  /** Of `<main>`. */
+  /** The HTML of `<main>`. */
   html: string
-  /** As people read it: without tags, with single blanks. */
+  /** The text as people read it: without tags, with single blanks. */
   text: string
 }
 
 export class PageClient {
   readonly node: SingleNode
   readonly #app: ReturnType<typeof webApp>
-  /** By name. */
+  /** The cookies by name. */
   readonly cookies = new Map<string, string>()
-  /** As the page sent them last. */
+  /** The `Set-Cookie` headers of the last response. */
   setCookies: string[] = []
   /** Sent with every request. */
   headers: Record<string, string> = {}
@@ -77,7 +77,7 @@ export class PageClient {
     return Buffer.from(await (await this.#request(address)).arrayBuffer())
   }
 
-  /** With what surrounds the page. */
+  /** The whole document, with the frame around the page. */
   async document(address: string): Promise<string> {
     return (await this.#request(address)).text()
   }
@@ -107,7 +107,7 @@ export class PageClient {
   }
 }
 
-/** Below the root. */
+/** The target of a redirect, below the root. */
 const locationOf = ({ headers }: Response) => headers.get('location')?.replace(/^\/ui\//, '')
 
 async function readPage(response: Response, address: string): Promise<ReadPage> {
@@ -117,7 +117,7 @@ async function readPage(response: Response, address: string): Promise<ReadPage> 
   return { address, status: response.status, html, text }
 }
 
-/** As the browser sends them: each line break is CRLF. */
+/** The fields of a form as a browser sends them: each line break is CRLF. */
 function fieldsOf(form: string): [string, string][] {
   const inputs = [...form.matchAll(/<input([^>]*)>/g)].flatMap(([, attributes = '']): [string, string][] => {
     const isChosen = attribute(attributes, 'type') !== 'radio' || / checked/.test(attributes)

@@ -1,4 +1,4 @@
-/** What is wrong with pages for people who see them, hear them, or use the keyboard. */
+/** Finds faults of pages for people who see them, hear them, or use the keyboard. */
 import type { Host } from '../processes/cluster.ts'
 import { focusFaults, tabFaults } from './focus-faults.ts'
 import { lookFaults } from './look-faults.ts'

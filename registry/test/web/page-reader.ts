@@ -15,7 +15,7 @@ interface RegisteredHost {
   name: NodeName
   /** Default: passing. */
   serfHealth?: 'passing' | 'critical'
-  /** Of the host. */
+  /** The checks of the host. */
   checks?: RegisteredCheck[]
   /** Services with their checks. */
   services?: (Partial<ServiceDefinition> & { name: string; checks?: RegisteredCheck[] })[]

@@ -1,7 +1,7 @@
-/** What is wrong with a page in browsers that are set in another way. */
+/** Finds faults of a page in browsers with other settings. */
 import type { Page } from 'playwright-core'
 
-/** What moves although people asked for no motion. */
+/** Elements that move although the user asked for reduced motion. */
 export async function motionFaults(page: Page): Promise<string[]> {
   await page.emulateMedia({ reducedMotion: 'reduce' })
   return page.locator('body, body *').evaluateAll((elements) =>
@@ -14,7 +14,7 @@ export async function motionFaults(page: Page): Promise<string[]> {
   )
 }
 
-/** What cannot be told from text in colours that people chose themselves: there, backgrounds and shadows are gone. */
+/** Elements that cannot be told from text in forced colours, where backgrounds and shadows are gone. */
 export async function forcedColorFaults(page: Page): Promise<string[]> {
   await page.emulateMedia({ forcedColors: 'active' })
   const fields = page.locator('input:visible, button:visible, select:visible, textarea:visible')
@@ -29,7 +29,7 @@ export async function forcedColorFaults(page: Page): Promise<string[]> {
   )
 }
 
-/** Says what the page says with JavaScript and not without it, or the other way round. */
+/** Differences between the page's text with and without JavaScript. */
 export async function scriptFaults(page: Page, attempts = 10): Promise<string[]> {
   // As the browser says it to agents of its own host.
   const response = await page.request.get(page.url(), { headers: { 'Sec-Fetch-Site': 'none' } })

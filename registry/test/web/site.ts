@@ -1,4 +1,4 @@
-/** What the tests of the web page look at: a browser, a cluster in use, and an agent alone. */
+/** The fixtures of the web page's tests: a browser, a cluster in use, and a single agent. */
 import type { Browser } from 'playwright-core'
 import { Cluster, type Host } from '../processes/cluster.ts'
 import { SampleCluster } from './sample-cluster.ts'

@@ -1,4 +1,4 @@
-/** What a browser loads has to come quickly over a slow line, too. */
+/** The files that a browser loads have to arrive quickly over a slow line, too. */
 import assert from 'node:assert/strict'
 import { buildAssets } from '../../src/cli/web-page/build-assets.ts'
 

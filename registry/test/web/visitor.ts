@@ -1,8 +1,8 @@
-/** Somebody with a browser of their own, and everything that a page does there without being asked to. */
+/** A user with a browser, and a record of everything that pages do there unasked. */
 import type { Browser, BrowserContext, BrowserContextOptions, Page } from 'playwright-core'
 import type { Host } from '../processes/cluster.ts'
 
-/** As for every other state that a test waits for: much else may run on the machine. */
+/** The timeout, as for every other state that a test waits for: the machine may be busy. */
 const waitMax = 90_000
 
 export const urlOf = (host: Host, address: string) => `http://${host.address}:8500/ui/${address}`

@@ -1,4 +1,4 @@
-/** The containers that this host has of the projects that it has named, from Docker's answers. Pure. */
+/** This host's containers of the projects that it has named, from Docker's answers. Pure. */
 import type { NameFault, ProjectContainer } from 'registry/projects'
 import { composeServiceOf } from '../../compose-labels.ts'
 import { parseSubnet } from '../subnet.ts'
@@ -33,12 +33,12 @@ export interface InspectedContainer {
 export interface Endpoint {
   bridge: string
   address: string
-  /** Its network is the project's own: no container of another project has this address later. */
+  /** The network is the project's own: no container of another project has this address later. */
   isOwn: boolean
 }
 
 export interface LocalContainer extends Omit<ProjectContainer, 'host' | 'address'> {
-  /** The first has its default route. None while it does not run. */
+  /** The container's endpoints; the first has its default route. None while it does not run. */
   endpoints: Endpoint[]
 }
 
@@ -55,7 +55,7 @@ const projectOf = ({ Labels }: ListedNetwork): string | undefined => Labels?.['c
 
 function bridgeOf({ Id, Driver, Internal, Options }: ListedNetwork): string | undefined {
   const bridge = Options?.['com.docker.network.bridge.name'] || `br-${Id.slice(0, 12)}`
-  // It becomes a word of a rule.
+  // The name becomes a word of an iptables rule.
   return Driver === 'bridge' && !Internal && /^\w[\w.-]*$/.test(bridge) ? bridge : undefined
 }
 
@@ -103,7 +103,7 @@ export function localContainers(
   return found.sort((one, other) => (one.name < other.name ? -1 : 1))
 }
 
-/** As Docker chooses the network for the default route. */
+/** Orders networks as Docker does when it chooses the default route. */
 function byDefaultRoute(...both: (InspectedEndpoint & { network: ListedNetwork })[]): number {
   const [one, other] = both as [(typeof both)[0], (typeof both)[0]]
   return (

@@ -1,6 +1,6 @@
 /**
  * Answers the questions of a project's containers for their neighbours on other hosts, over UDP and TCP, and passes all others on as they
- * are. It listens in the host's network, where it sees the address of the container that asks. This file is a door.
+ * are. It listens in the host's network, where it sees the address of the container that asks.
  */
 import { createSocket, type Socket as UdpSocket } from 'node:dgram'
 import { once } from 'node:events'
@@ -13,15 +13,15 @@ import type { Millis } from 'registry/model'
 import { lease } from './project-rules.ts'
 
 export interface NameSource {
-  /** None: the name is the project's, and nothing of it runs. Undefined: it is no name of the asker's neighbours on other hosts. */
+  /** Empty for a project's name without running containers; undefined if no remote neighbour has the name. */
   addresses(asker: string, name: string): Promise<readonly string[] | undefined>
   /** The servers for all other questions; the next is asked when one is away. */
   upstreams(asker: string): readonly { address: string; port: number }[]
 }
 
-/** In seconds. A container keeps its address, so this only delays news of further instances. */
+/** TTL of answers in seconds. A container keeps its address, so this only delays news of further instances. */
 const ttl = 5
-/** Docker waits 4 s for a server, and then asks the next. */
+/** Timeout for upstream servers. Docker waits 4 s for a server, and then asks the next. */
 const upstreamTimeout: Millis = 5_000
 const nextUpstreamAfter: Millis = 2_000
 const idleTimeout: Millis = 10_000
@@ -68,7 +68,7 @@ export class NameListener {
     return { udp: this.#sockets.udp.address().port, tcp: (this.#sockets.tcp.address() as AddressInfo).port }
   }
 
-  /** To be called when the rules lead here. From then on it renews the lease by itself. */
+  /** To be called when the rules lead here. From then on the listener renews the lease by itself. */
   holdLease(): void {
     this.#setLease('+')
     this.#renewal ??= setInterval(() => this.#setLease('+'), renewEvery)
@@ -101,7 +101,7 @@ export class NameListener {
       for (let packet = takeMessage(received); packet !== undefined; packet = takeMessage(received)) {
         received = received.subarray(2 + packet.length)
         const sent = this.#reply(packet, socket.remoteAddress ?? '', 'tcp').then((reply) => {
-          // The second is a client that does not read.
+          // `writableNeedDrain` means a client that does not read.
           if (reply === undefined || socket.writableNeedDrain) socket.destroy()
           else socket.write(framed(reply))
         })
@@ -123,12 +123,12 @@ export class NameListener {
       for (const upstream of upstreams) {
         const isLast = upstream === upstreams.at(-1)
         const reply = await exchange(packet, upstream, transport, isLast ? upstreamTimeout : nextUpstreamAfter)
-        // Silence of the last is passed on as silence.
+        // Silence of the last server is passed on as silence.
         if (reply !== 'away' && (reply !== undefined || isLast)) return reply
       }
       return encode(replyTo(query, rcodes.SERVFAIL))
     } catch {
-      // A question that cannot be written again.
+      // The question cannot be encoded again.
       return undefined
     } finally {
       this.#pending--
@@ -161,7 +161,7 @@ function answer(query: Message, addresses: readonly string[], transport: Transpo
   return fits ? whole : encode({ ...empty, truncated: true })
 }
 
-/** Undefined: no reply in time. */
+/** Undefined if there is no reply in time. */
 function exchange(
   packet: Buffer,
   { address, port }: { address: string; port: number },

@@ -35,7 +35,7 @@ export class Neighbourhood {
     return this.#askers.has(address)
   }
 
-  /** Whether the address is of a network that is not the project's own. */
+  /** Whether the address belongs to a network that is not the project's own. */
   isShared(address: string): boolean {
     return this.#shared.has(address)
   }

@@ -1,4 +1,4 @@
-/** Asks Docker for the containers and networks of projects, and hears when they change. This file is a door. */
+/** Asks Docker for the containers and networks of projects, and hears when they change. */
 import type { IncomingMessage } from 'node:http'
 import type Docker from 'dockerode'
 import type { Millis } from 'registry/model'
@@ -57,7 +57,7 @@ export class ProjectDocker {
     return { containers: [...inspected.values()].map(({ container }) => container), networks }
   }
 
-  /** Undefined: it was removed a moment ago. */
+  /** Undefined if the container was removed a moment ago. */
   async #inspect(id: string): Promise<InspectedContainer | undefined> {
     try {
       const abortSignal = AbortSignal.timeout(answerWithin)
@@ -65,7 +65,7 @@ export class ProjectDocker {
         .getContainer(id)
         .inspect({ abortSignal })) as InspectedContainer
       const { Dns = null, DnsOptions = null, DnsSearch = null } = HostConfig
-      // The rest has the environment, with its secrets.
+      // Keeps only these fields: the rest has the environment, with its secrets.
       return {
         Id,
         Name,

@@ -82,7 +82,7 @@ export function projectRules(
       rules.source.push(`-s ${address}/32 -j SNAT --to-source ${container.address}`)
     }
     rules.target.push(`-d ${container.address}/32 -j DNAT --to-destination ${target.address}`)
-    // Its answers would leave through another network than the one through which it was asked.
+    // The container's answers would leave through another network than the one through which it was asked.
     if (target !== endpoints[0]) rules.source.push(`-d ${target.address}/32 -j MASQUERADE`)
   }
   // Open connections of TCP pass two rules. Datagrams are checked each: their receiver may have changed.

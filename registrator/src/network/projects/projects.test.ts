@@ -241,7 +241,7 @@ describe('the projects that a host has named', () => {
 })
 
 describe('the chains of projects', () => {
-  /** What iptables has after these lines. Like iptables, it refuses a jump to nothing. */
+  /** The rules of iptables after these lines. Like iptables, it refuses a jump to nothing. */
   function after(rules: KernelState['rules'], lines: readonly string[]): KernelState['rules'] {
     const next = { filter: [...rules.filter], nat: [...rules.nat] }
     let table: Table = 'nat'

@@ -1,6 +1,6 @@
 /**
- * The Compose projects that this host has named: their containers here and on the other hosts, and what follows from these for the
- * kernel, for the host's entry and for names. `PrivateNetwork` asks for it in each round, and at once when Docker has news.
+ * The Compose projects that this host has named: their containers here and on the other hosts, and their effect on the
+ * kernel, the host's entry and names. `PrivateNetwork` asks for it in each round, and at once when Docker has news.
  */
 import type { Millis } from 'registry/model'
 import { nameFaultTexts } from 'registry/project-words'
@@ -32,7 +32,7 @@ interface ProjectsOptions {
   dns: { address: string; port: number }
   /** The file with the addresses that containers have had. */
   memory: string
-  /** Docker has news: `goal` has another answer. */
+  /** Called when Docker has news, so that `goal` has another answer. */
   onChange: () => void
   /** Resolves when a question has waited long enough for news of Docker. */
   patience: () => Promise<void>
@@ -58,7 +58,7 @@ export class Projects implements NameSource {
   #resolver: ResolverSettings | undefined
   #places: Places | undefined
   #docker: LocalState | undefined
-  /** The goal, and what it was made of. */
+  /** The last goal, and its inputs. */
   #last: { docker: LocalState; facts: string; goal: ProjectGoal } | undefined
   #rereadAt: Millis = Number.NEGATIVE_INFINITY
   #hasNews = true
@@ -86,7 +86,7 @@ export class Projects implements NameSource {
     return [...lease, ...this.#troubles]
   }
 
-  /** Call `applied` when the kernel has it. @throws Error when Docker has never answered, or the listener gets no port */
+  /** Call `applied` when the kernel has the goal. @throws Error if Docker never answered, or the listener gets no port */
   async goal(
     own: HostEntry,
     others: readonly HostEntry[],
@@ -129,7 +129,7 @@ export class Projects implements NameSource {
       placed.toSorted((one, other) => Number(other.isRunning) - Number(one.isRunning)),
     )
     this.meta = meta
-    // As other hosts read it, so that both compare the same names.
+    // Read back as other hosts read it, so that both compare the same names.
     const published = new Map(readProjects(own.host, meta).containers.map((each) => [each.name, each]))
     const local = containers.flatMap(({ name, endpoints }) =>
       published.has(name) ? { ...(published.get(name) as ProjectContainer), endpoints } : [],
@@ -172,7 +172,7 @@ export class Projects implements NameSource {
     if (!this.#applied.hasRemote(name)) return undefined
     // A program may ask in its first millisecond, before Docker has told of its container.
     let patience: Promise<'over'> | undefined
-    // In a network that projects share, its address may have been another project's a moment ago.
+    // In a network that projects share, the asker's address may have been another project's a moment ago.
     const isInDoubt = () => this.#applied.isShared(asker) && (this.#hasNews || this.#isApplying)
     while (!this.#applied.hasAsker(asker) || isInDoubt()) {
       patience ??= this.#options.patience().then(() => 'over')
@@ -241,7 +241,7 @@ export class Projects implements NameSource {
   }
 }
 
-/** A damaged file is none: containers get new addresses. */
+/** A damaged file counts as none: containers get new addresses. */
 function readPlaces(text: string): Places {
   const places = JSON.parse(text) as Places
   const numbers = places.map(([, place]) => place).sort((one, other) => one - other)

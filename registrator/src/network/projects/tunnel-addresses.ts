@@ -7,7 +7,7 @@
  */
 import { addressIn, pool, type Subnet } from '../subnet.ts'
 
-/** Behind `pool`, and twice its size. */
+/** The addresses for projects: right after `pool`, and twice its size. */
 export const projectPool: Subnet = { first: 0x0ad4_0000, bits: 14 }
 
 /** The number of addresses in the block of one host. */
@@ -17,7 +17,7 @@ export function blockOf(subnet: Subnet): Subnet {
   return { first: projectPool.first + 2 * (subnet.first - pool.first), bits: subnet.bits - 1 }
 }
 
-/** Names with their places in the block, the one that was not in use for longest first. */
+/** Names with their places in the block, the least recently used first. */
 export type Places = readonly (readonly [name: string, place: number])[]
 
 /** Containers beyond `addressCount` get none. */

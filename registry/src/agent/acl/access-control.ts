@@ -1,6 +1,6 @@
 /**
- * Finds out what the sender of a request may do. Every agent has the tokens (by the hash of their secrets), policies and roles in
- * its own store, so this never waits and goes on while no server is reached; `down_policy` can say otherwise.
+ * Determines the permissions of a request's sender. Every agent has the tokens (by the hash of their secrets), policies
+ * and roles in its own store, so this never waits and goes on while no server is reached; `down_policy` can say otherwise.
  */
 import type { Authorizer } from '../../acl/access.ts'
 import { type AclToken, type AclView, anonymousAccessor } from '../../acl/model.ts'
@@ -16,27 +16,27 @@ import { type SecurityStage, securityStages } from '../../store/cluster-security
 import type { AclSurface, TokenAccess, TokenOrigin } from '../surface.ts'
 import { type AgentTokenKind, AgentTokens, tokenOptions } from './agent-tokens.ts'
 
-/** `default_policy`: what counts where no rule does. */
+/** `default_policy`: the decision where no rule matches. */
 export type DefaultPolicy = 'allow' | 'deny'
 
 export interface AclSettings {
   enabled: boolean
   defaultPolicy: DefaultPolicy
   datacenter: string
-  /** What counts while this agent, which is no server, reaches none. Default: its copy of the state, for as long as it takes. */
+  /** The policy while a non-server agent reaches no server. Default: use its copy of the state, without a time limit. */
   downPolicy?: 'extend-cache' | 'async-cache' | 'allow' | 'deny'
-  /** Without a server for longer than this, `downPolicy` counts. */
+  /** `downPolicy` applies after this time without contact to a server. */
   tokenTtl?: Millis
   /** `enable_key_list_policy`. */
   keyListPolicy?: boolean
   /** The datacenter from which policies and roles are copied; '' or this one: none. */
   primaryDatacenter?: string
-  /** Tokens are copied from there, too. */
+  /** Tokens are copied from the primary datacenter, too. */
   tokenReplication?: boolean
 }
 
 export interface AccessControlOptions {
-  /** As they are now: access control can be switched on while agents run. */
+  /** The current settings: access control can be switched on while agents run. */
   settings: () => AclSettings
   node: NodeName
   view: () => AclView
@@ -45,31 +45,31 @@ export interface AccessControlOptions {
   tokens?: AgentTokens
   /** How long ago this agent heard from the servers; 0 on a server, which has the state itself. Infinite: never. */
   lastContact?: () => Millis
-  /** Whether a token that is not in the view does not exist. Absent: it does not. */
+  /** Whether the view is current, so that a token missing from it does not exist. Default: true. */
   isCurrent?: () => boolean
-  /** Whether the state lacks what the first leader of a cluster writes. */
+  /** Whether the first leader of the cluster has yet to write its initial state. */
   isNewCluster?: () => boolean
-  /** Why others do not let this agent in; undefined: none refuses it. */
+  /** Why other agents do not let this one join; undefined: none refuses it. */
   refusal?: () => string | undefined
 }
 
 const accessesMax = 1000
-/** Of the recovery token, which is no row of the state. */
+/** The accessor of the recovery token, which has no row in the state. */
 const recoveryAccessor = 'agent-recovery'
 const nothing: Authorizer = new RuleAuthorizer([], false)
-/** But changes of tokens and policies, as for `default_policy`. */
+/** Allows everything but `acl`, as `default_policy` does. */
 const everything: Authorizer = new RuleAuthorizer([], true)
 
-/** What was looked up in one state of access control: clients send the same few tokens again and again. */
+/** A cache of look-ups, valid for one state of access control: clients send the same few tokens again and again. */
 class AccessMemory {
   readonly #view: AclView
   readonly #index: Index
   readonly #defaultPolicy: DefaultPolicy
-  /** By secret. A `Map` compares texts only when their hashes are the same, so its time tells nothing about a secret. */
+  /** Access by secret. A `Map` compares texts only when their hashes match, so its timing reveals nothing about a secret. */
   readonly requests = new BoundedCache<string, TokenAccess>(accessesMax)
-  /** By key. */
+  /** Access by sign-in key. */
   readonly forwarded = new BoundedCache<string, TokenAccess>(accessesMax)
-  /** By accessor. */
+  /** Authorizers by accessor. */
   readonly authorizers = new BoundedCache<string, Authorizer>(accessesMax)
 
   constructor(view: AclView, defaultPolicy: DefaultPolicy) {
@@ -86,15 +86,15 @@ class AccessMemory {
 
 export class AccessControl implements AclSurface {
   readonly #options: AccessControlOptions
-  /** Of a cluster that protects itself. */
+  /** The security stage of a cluster that protects itself; 0 for others. */
   #stage: SecurityStage | 0 = 0
   readonly tokens: AgentTokens
   #memory: AccessMemory | undefined
   readonly digest: (text: string) => string
   readonly #recovery: Authorizer
-  /** Its host's own token may have this agent leave: whoever reads that on the disk can end the agent anyway. */
+  /** Lets the host's own token make this agent leave: a user who can read it on the disk can end the agent anyway. */
   readonly #ownAgent: Rule
-  /** Whether somebody has made a token, as of this index. */
+  /** Whether a user has created a token, as of this index. */
   #inUse = { index: -1, value: false }
 
   constructor(options: AccessControlOptions) {
@@ -126,7 +126,7 @@ export class AccessControl implements AclSurface {
     this.#stage = stage
   }
 
-  /** What is configured here stays as strict as it is. */
+  /** The effective settings: never less strict than the configured ones. */
   get #settings(): AclSettings {
     const settings = this.#options.settings()
     if (this.#stage < securityStages.tokens) return settings
@@ -188,12 +188,12 @@ export class AccessControl implements AclSurface {
     return kind === 'default' ? this.#access('', 'anonymous') : this.agentAccess('default')
   }
 
-  /** The access of a token that another agent passes on: the tokens of this one do not count. @throws AclNotFound */
+  /** The access of a token forwarded by another agent; this agent's own tokens do not apply. @throws AclNotFound */
   forwardedAccess(key: string): TokenAccess {
     return this.#remembered('forwarded', key, () => this.#access(key, key === '' ? 'anonymous' : 'request'))
   }
 
-  /** Only of tokens that exist. What they may do is looked up each time all the same. */
+  /** Caches the look-ups of tokens that exist. Their permissions are still looked up each time. */
   #remembered(kind: 'requests' | 'forwarded', name: string, find: () => TokenAccess): TokenAccess {
     const known = this.#currentMemory[kind].get(name)
     if (known !== undefined) return known
@@ -214,7 +214,7 @@ export class AccessControl implements AclSurface {
     return tokenHash === undefined ? this.access(token) : this.#accessByHash(tokenHash, '', 'request')
   }
 
-  /** For the log: the public name of the token with this key. */
+  /** The accessor of the token with this key, for the log. */
   accessorOf(key: string): string {
     if (key === '') return anonymousAccessor
     return this.#options.view().tokenByHash(this.#hashOf(key))?.accessor ?? 'unknown'
@@ -243,7 +243,7 @@ export class AccessControl implements AclSurface {
     const { view } = this.#options
     const recovery = this.tokens.get('recovery')
     const token = hash === '' ? undefined : view().tokenByHash(hash)
-    // Hashes, since how long it takes to compare secrets tells how much of them is right.
+    // Compare hashes: the time to compare secrets would reveal how much of them is right.
     const isRecovery = recovery !== '' && hash === this.digest(recovery)
     if (isRecovery && token === undefined) {
       const authorizer = this.#recovery
@@ -251,13 +251,13 @@ export class AccessControl implements AclSurface {
     }
     if (hash !== '' && token === undefined) {
       const isOwn = origin !== 'request' && origin !== 'anonymous'
-      // Others without a token may do as much; and left-over options must not close an agent when the first token is made.
+      // Anonymous clients may do as much; and left-over options must not lock an agent when the first token is created.
       if (!(isOwn && this.#settings.defaultPolicy === 'allow') && !this.#toleratesUnknown())
         throw this.#notFound(origin)
       return this.forwardedAccess('')
     }
     const { accessor, description, name = '' } = token ?? view().token(anonymousAccessor)!
-    // Some give the recovery token and a token of the cluster the same secret: then it may do what the latter may, as in Consul.
+    // If the recovery token has the secret of a cluster token, it gets that token's permissions, as in Consul.
     const authorizer = () =>
       isRecovery && this.#downAuthorizer() === nothing ? this.#recovery : this.#authorizerOf(accessor, origin)
     return {
@@ -272,9 +272,9 @@ export class AccessControl implements AclSurface {
   }
 
   /**
-   * Before anybody has made a token, an unknown one counts as none where the default policy allows: files written for a Consul
-   * have such tokens, and clients that went on working with them must not fail once there is access control. The same holds while a
-   * cluster becomes protected: it has tokens of its own by then.
+   * Until the first token is created, an unknown one counts as none where the default policy allows: files written for
+   * a Consul have such tokens, and clients that went on working with them must not fail once there is access control.
+   * The same holds while a cluster becomes protected: it has tokens of its own by then.
    */
   #toleratesUnknown(): boolean {
     if (this.#stage === securityStages.tokens && !this.#options.settings().enabled) return true
@@ -300,7 +300,7 @@ export class AccessControl implements AclSurface {
     return new AclNotFound(`ACL not found: there is no token with the secret in ${tokenOptions[origin]} of this agent`)
   }
 
-  /** Undefined: the copy of the state counts. */
+  /** The authorizer that `down_policy` demands; undefined: the copy of the state decides. */
   #downAuthorizer(): Authorizer | undefined {
     const { lastContact = () => 0 } = this.#options
     const { downPolicy, tokenTtl = 30_000 } = this.#settings

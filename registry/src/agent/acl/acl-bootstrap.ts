@@ -1,7 +1,7 @@
 /**
- * Makes the first management token, at the leader. For an administrator who has lost it there is a second time: the file
- * `acl-bootstrap-reset` in the leader's data directory has to contain the number that the refusal names. The file is looked at
- * here and nowhere else, so that only access to the leader's disk permits it.
+ * Makes the first management token, at the leader. An administrator who has lost it can bootstrap again: the file
+ * `acl-bootstrap-reset` in the leader's data directory has to contain the number that the refusal names. The file is
+ * looked at here and nowhere else, so that only access to the leader's disk permits it.
  */
 import type { AclTokenDefinition } from '../../acl/model.ts'
 import { Refused } from '../../errors.ts'
@@ -55,7 +55,7 @@ export class AclBootstrap {
     await io.disk.remove(file)
   }
 
-  /** The number in the file. */
+  /** The number in the reset file. */
   async #permitted(): Promise<Index | undefined> {
     const { disk, log } = this.#options.io
     const bytes = await disk.read(file)
@@ -67,7 +67,7 @@ export class AclBootstrap {
       // Refused like every other text.
     }
     if (/^\d{1,15}$/.test(text)) return Number(text)
-    // Without what is there: it may be a secret, in the wrong place.
+    // The log omits the file's content: it may be a misplaced secret.
     log('error', 'acl', `expected a number and nothing else in the file ${file} of the data directory`)
     return undefined
   }

@@ -1,6 +1,6 @@
 /**
- * The tokens that this agent itself uses: those of its configuration, which a reload replaces, and in their place those set over
- * HTTP. With `enable_token_persistence` the latter are in the data directory and survive a restart.
+ * The tokens that this agent itself uses: those of its configuration, which a reload replaces, and those set over HTTP,
+ * which take precedence. With `enable_token_persistence` the latter are in the data directory and survive a restart.
  */
 import type { Disk, Log } from '../../io/io.ts'
 import { loadJson, saveJson } from '../storage/json-file.ts'
@@ -11,10 +11,10 @@ import { loadJson, saveJson } from '../storage/json-file.ts'
  */
 const agentTokenKinds = ['default', 'agent', 'recovery', 'replication', 'dns', 'files'] as const
 export type AgentTokenKind = (typeof agentTokenKinds)[number]
-/** Secrets; '' or absent: none. */
+/** Secrets by kind; '' or absent: none. */
 export type AgentTokenSecrets = Partial<Record<AgentTokenKind, string>>
 
-/** Options as users know them, for messages. */
+/** The option names that users know, for messages. */
 export const tokenOptions: Readonly<Record<AgentTokenKind, string>> = {
   default: 'acl.tokens.default',
   agent: 'acl.tokens.agent',
@@ -25,24 +25,24 @@ export const tokenOptions: Readonly<Record<AgentTokenKind, string>> = {
 }
 
 interface AgentTokenOptions {
-  /** Those of the configuration. */
+  /** The tokens of the configuration. */
   configured?: AgentTokenSecrets | undefined
   management?: string
 }
 
 const file = 'acl-tokens.json'
 
-/** What the agent does by itself. Questions to DNS carry no token. */
+/** Whether this kind of token is for the agent's own work. DNS queries carry no token, so they count as such. */
 const isOfAgent = (kind: AgentTokenKind) => kind === 'agent' || kind === 'files' || kind === 'dns'
 
 export class AgentTokens {
   readonly #log: Log
-  /** Undefined: tokens set over HTTP are not kept. */
+  /** The disk for tokens set over HTTP; undefined: they are not persisted. */
   readonly #disk: Disk | undefined
   #configured: AgentTokenSecrets
   #setOverHttp: AgentTokenSecrets
   #hostToken = ''
-  /** On a server with `acl.tokens.initial_management`, that; else ''. */
+  /** The secret of `acl.tokens.initial_management` on a server; else ''. */
   readonly management: string
   readonly #listeners = new Set<() => void>()
 
@@ -55,7 +55,7 @@ export class AgentTokens {
     if (disk !== undefined) this.#warnOfBoth()
   }
 
-  /** For agents that keep nothing. */
+  /** Tokens for an agent that persists nothing. */
   static inMemory(log: Log, options: AgentTokenOptions = {}): AgentTokens {
     return new AgentTokens(log, undefined, options, {})
   }
@@ -74,14 +74,14 @@ export class AgentTokens {
     return this.#setOverHttp[kind] ?? (this.#configured[kind] || (isOfAgent(kind) ? this.#hostToken : ''))
   }
 
-  /** The token that a protected cluster gives to each of its agents, for where nothing else is configured. */
+  /** Sets the token that a protected cluster gives to each agent. It is used where no other is configured. */
   useHostToken(secret: string): void {
     if (secret === this.#hostToken) return
     this.#hostToken = secret
     this.#changed()
   }
 
-  /** '' in a cluster that does not protect itself. */
+  /** The token that the cluster gave to this agent; '' in a cluster that does not protect itself. */
   get hostToken(): string {
     return this.#hostToken
   }
@@ -92,8 +92,8 @@ export class AgentTokens {
   }
 
   /**
-   * The secret with which the agent reads the jobs of `exec`, and writes their output. Never the one that may do everything: whoever
-   * sends a job chooses the keys where it stands.
+   * The secret with which the agent reads the jobs of `exec`, and writes their output. Never the management token: the
+   * sender of a job chooses its keys.
    */
   get forRemoteExecution(): string {
     return this.get('agent') || this.get('default')
@@ -107,7 +107,7 @@ export class AgentTokens {
     this.#changed()
   }
 
-  /** Replaces the tokens of the configuration. One that is new there counts, unless the one set over HTTP is kept. */
+  /** Replaces the configured tokens. A new one replaces the one set over HTTP, unless that is persisted. */
   configure(configured: AgentTokenSecrets): void {
     if (this.#disk === undefined) {
       const unchanged = agentTokenKinds.filter((kind) => (configured[kind] ?? '') === (this.#configured[kind] ?? ''))

@@ -19,7 +19,7 @@ export function checkCommand(command: Command, tokenKey: string, acl: AccessCont
     command.type === 'txn'
       ? refusedOperations(command.operations, view, access.authorizer)[0]?.missing
       : missingPermission(command, view, access.authorizer)
-  // The message alone reaches the other agent.
+  // Only the message reaches the other agent.
   if (missing !== undefined) throw new PermissionDenied(refusalMessage(missing, access), missing)
   if (acl.primary !== undefined && isShared(command, view, acl.primary.hasTokens)) {
     const where = acl.primary.datacenter
@@ -35,7 +35,7 @@ function isLogout(command: Command, tokenKey: string, acl: AccessControl, view: 
   return view.acl.token(command.accessor)?.authMethod !== undefined
 }
 
-/** Whether the command changes what is copied from the primary datacenter, which would undo it. */
+/** Whether the command changes rows that are copied from the primary datacenter; the next copy would undo it. */
 function isShared(command: Command, { acl }: StoreView, hasTokens: boolean): boolean {
   switch (command.type) {
     case 'acl.policy.set':

@@ -1,6 +1,6 @@
 /**
- * What writing a command takes, in Consul's terms. `restricted-surface.ts` asks for every command of a client, and the server that
- * proposes a command for another agent asks again. A command that no client may write takes `operator:write`.
+ * The permissions that each command needs, in Consul's terms. `restricted-surface.ts` checks every command of a client, and the
+ * server that proposes a command for another agent checks again. A command that no client may write needs `operator:write`.
  */
 
 import type { Access, Authorizer, Need, Resource } from '../../acl/access.ts'
@@ -23,7 +23,7 @@ import { missingForEntry } from './config-permissions.ts'
 
 type Question = Pick<Authorizer, 'allows' | 'allowsAllBelow'>
 
-/** An agent that leaves removes what the cluster gave to its host: its token may write that node alone. */
+/** Whether the cluster gave this token to a host that `token` may write: an agent that leaves removes its host's tokens. */
 function isOfOwnHost(accessor: string, { acl }: StoreView, token: Question): boolean {
   const known = acl.token(accessor)
   const host = known && hostOf(known, acl)
@@ -86,7 +86,7 @@ export function missingPermission(
     case 'acl.token.delete':
       return isOfOwnHost(command.accessor, view, token) ? undefined : first(need('acl', 'write'))
     case 'acl.bootstrap':
-      // Another time is permitted by a file, which the leader looks at itself (`acl-bootstrap.ts`).
+      // A reset is permitted by a file, which the leader checks itself (`acl-bootstrap.ts`).
       return command.reset === undefined ? undefined : first(need('acl', 'write'))
     case 'config.set':
       return missingForEntry(command.entry, 'write', token)
@@ -168,7 +168,7 @@ function missingBelow(token: Question, prefix: string): Need | undefined {
   return token.allowsAllBelow('key', 'write', prefix) ? undefined : need('key', 'write', prefix)
 }
 
-/** The store finds a node whatever the case of its name, rules do not: the name that it has counts as well. */
+/** The store finds a node in any case of its name, but rules are case-sensitive: the stored name is checked as well. */
 function nodeNeeds(resource: 'node' | 'session', name: NodeName, view: CatalogReads): Need[] {
   const known = view.node(name).value?.node.name ?? name
   return [...new Set([name, known])].map((each) => lookedUp(need(resource, 'write', each), name))
@@ -193,7 +193,7 @@ function registrationOn(
   return { type: 'catalog.register', node, skipNodeUpdate: true, ...what }
 }
 
-/** A service on a node that stays as it is takes the service's permission alone. */
+/** Registering a service on an unchanged node needs only the service's permission. */
 function registrationNeeds({ node, service, checks, skipNodeUpdate }: Registration, view: StoreView): Need[] {
   const known = view.node(node.name).value
   const needs: Need[] = []
@@ -201,13 +201,13 @@ function registrationNeeds({ node, service, checks, skipNodeUpdate }: Registrati
   if (isChanged) needs.push(...nodeNeeds('node', node.name, view))
   const nameOf = (id: ServiceId) => known?.services.find((each) => each.id === id)?.name
   if (service !== undefined) {
-    // One that replaces an instance of another service takes both.
+    // Replacing an instance of another service needs the permission on both.
     const replaced = nameOf(service.id)
     needs.push(need('service', 'write', service.name))
     if (replaced !== undefined && replaced !== service.name) {
       needs.push(lookedUp(need('service', 'write', replaced), service.id))
     }
-    // It has the key with which other hosts send to this one: a program of another host shall not replace it.
+    // This service has the key that other hosts use to send to this one: a program on another host must not replace it.
     if (service.name === privateNetworkService) needs.push(...nodeNeeds('node', node.name, view))
   }
   const ofNode = lookedUp(need('node', 'write', known?.node.name ?? node.name), node.name)
@@ -219,8 +219,8 @@ function registrationNeeds({ node, service, checks, skipNodeUpdate }: Registrati
 }
 
 /**
- * A check that takes the place of another one, by its id, takes the permission on that as well: a service could otherwise end the
- * health check of its node. Asked of clients alone: an agent decides what is on its own node, and has asked them.
+ * A check that replaces another one by its id also needs the permission on that one; otherwise a service could end its
+ * node's health check. Checked for clients only: an agent owns its node, and has checked its clients.
  */
 export function missingForReplacedChecks(
   { node, checks }: Pick<Registration, 'node' | 'checks'>,
@@ -266,7 +266,7 @@ function deregistrationNeed(
     : lookedUp(need('service', 'write', name), serviceId ?? checkId ?? '')
 }
 
-/** For a refused deregistration: what is not there has no permission that could be missing. @throws Refused in Consul's words */
+/** Called for a refused deregistration: a missing row needs no permission. @throws Refused in Consul's words */
 export function expectKnown({ node, serviceId, checkId }: Deregistration, view: CatalogReads): void {
   const { services = [], checks = [] } = view.node(node).value ?? {}
   if (serviceId !== undefined) {
@@ -276,13 +276,13 @@ export function expectKnown({ node, serviceId, checkId }: Deregistration, view: 
   }
 }
 
-/** Undefined: there is no such session. */
+/** The permission that a session needs; undefined: there is no such session. */
 export function sessionNeed(id: SessionId, view: SessionReads, access: Access = 'write'): Need | undefined {
   const session = view.session(normalizedId(id)).value
   return session && lookedUp(need('session', access, session.node), id)
 }
 
-/** A query without a name belongs to its session. Undefined: nobody's, since the session is gone. */
+/** A query without a name belongs to its session. Undefined: it has no owner, since the session is gone. */
 function queryNeed(
   { name, session, template }: { name: string; session: string; template: { type: string } },
   view: SessionReads,
@@ -292,7 +292,7 @@ function queryNeed(
   return session === '' ? undefined : sessionNeed(session, view, access)
 }
 
-/** For a query that was found by its id. */
+/** The permission for a query that was found by its id. */
 export function storedQueryNeed(query: PreparedQuery, view: SessionReads, access: Access): Need | undefined {
   const needed = queryNeed(query, view, access)
   return needed && lookedUp(needed, query.id)

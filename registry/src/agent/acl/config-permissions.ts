@@ -1,11 +1,11 @@
-/** The kinds of configuration entries, and the permissions that each takes. */
+/** The kinds of configuration entries, and the permissions that each needs. */
 import type { Access, Authorizer, Need } from '../../acl/access.ts'
 import type { ConfigEntry } from '../../model.ts'
 
 type Guard = 'service' | 'intention' | 'mesh'
 type EntryName = Pick<ConfigEntry, 'kind' | 'name'>
 
-/** Those of Consul's community edition. Without `read`, everybody may. */
+/** The kinds of Consul's community edition. A kind without `read` is readable by every token. */
 export const configKinds: ReadonlyMap<string, { read?: Guard; write: Guard }> = new Map([
   ['api-gateway', { read: 'service', write: 'mesh' }],
   ['exported-services', { read: 'mesh', write: 'mesh' }],
@@ -25,7 +25,7 @@ export const configKinds: ReadonlyMap<string, { read?: Guard; write: Guard }> = 
   ['terminating-gateway', { read: 'service', write: 'mesh' }],
 ])
 
-/** Undefined: the token may. A kind that only newer builds know takes `mesh`. */
+/** The missing permission; undefined: none. A kind that only newer builds know needs `mesh`. */
 export function missingForEntry(
   { kind, name }: EntryName,
   access: Exclude<Access, 'list'>,

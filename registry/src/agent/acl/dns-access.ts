@@ -1,5 +1,5 @@
 /**
- * The agent as DNS may use it: names are answered from what the agent's token for DNS may read, since questions carry none. Follows
+ * The agent as DNS sees it. Queries carry no token, so the agent's DNS token decides what they may read. Follows
  * changes of that token and of its policies, and warns while DNS can see nothing.
  */
 
@@ -21,10 +21,10 @@ interface DnsAgent extends AgentSurface {
   readonly lastContactAtTick: Millis
 }
 
-/** How often it is looked at whether DNS can see anything, and how soon after the start. */
+/** The interval between checks that DNS can see anything, and the delay of the first check. */
 const visibilityInterval: Millis = 5_000
 
-/** What DNS may use now. */
+/** The parts of the agent that DNS may use now. */
 interface Allowed {
   access: TokenAccess
   surface: AgentSurface
@@ -40,10 +40,10 @@ export class DnsAccess {
   readonly datacenters: Pick<DatacentersSurface, 'knows' | 'lookUp' | 'executeQuery'>
   #allowed: Allowed | undefined
   readonly #withoutToken: Allowed
-  /** Of access control, when `#allowed` was looked up; -1: to be looked up. */
+  /** The ACL index at which `#allowed` was looked up; -1: look it up again. */
   #index: Index = -1
   #nextLook: Millis = Number.NEGATIVE_INFINITY
-  /** What the last warning was about. */
+  /** The subject of the last warning. */
   #warned = ''
 
   constructor(agent: DnsAgent, log: Log) {
@@ -85,7 +85,7 @@ export class DnsAccess {
     return this.#agent.acl.enabled ? this.#current.surface.view : this.#agent.view
   }
 
-  /** There is no token with the secret that DNS is to use: what DNS does not find may exist. */
+  /** The DNS token does not exist, so names that DNS does not find may exist. */
   get lacksToken(): boolean {
     return this.#agent.acl.enabled && this.#current === this.#withoutToken
   }
@@ -101,7 +101,7 @@ export class DnsAccess {
   waitForChange: AgentSurface['waitForChange'] = (topics, wait, signal) =>
     this.#agent.waitForChange(topics, wait, signal)
 
-  /** Warns once when DNS cannot see anything of what there is, and says when it can again. */
+  /** Warns once when DNS cannot see any of the catalog, and logs when it can again. */
   tick(now: Millis): void {
     // An agent that has never reached a server has no tokens yet, nor has a cluster that starts.
     const { acl, lastContactAtTick, view } = this.#agent
@@ -143,7 +143,7 @@ export class DnsAccess {
         }
         this.#index = view.acl.index
       }
-      // Throws once the token has ended.
+      // `authorizer` throws once the token has expired or was deleted.
       return this.#allowed?.access.authorizer === undefined ? this.#withoutToken : this.#allowed
     } catch (error) {
       if (!(error instanceof AclNotFound)) throw error

@@ -1,6 +1,6 @@
 /**
- * An agent for trying what a request would do: it can be read, and each change ends with `DryRun` in its place. What is not listed
- * here counts as a change, so a new method of the surface is safe until somebody adds it.
+ * An agent for dry runs of requests: reads work, and each change throws `DryRun` instead. Methods that are not listed
+ * here count as changes, so a new method of the surface is safe by default.
  */
 import type { AgentSurface } from '../surface.ts'
 
@@ -43,7 +43,7 @@ function guarded<T extends object>(target: T, path: string): T {
   return new Proxy(target, {
     get(_target, name) {
       const member = `${path}${String(name)}`
-      // Not of the proxy, which has none of the private fields.
+      // Read from the target: the proxy has none of the private fields.
       const value: unknown = Reflect.get(target, name)
       if (readable[path]?.includes(String(name))) return typeof value === 'function' ? value.bind(target) : value
       if (typeof value === 'object' && value !== null) return guarded(value, `${member}.`)

@@ -1,7 +1,7 @@
 /**
- * The keys with which one auth method verifies tokens. Those of a URL are fetched at the first login, when no known key fits, and when
- * they are old. Logins need no token, so they share one fetch, and fetches are as rare as wrong secrets may be. While the URL does not
- * answer, known keys go on working.
+ * The keys with which one auth method verifies tokens. Those of a URL are fetched at the first login, when no known key
+ * fits, and when they are old. Logins need no token, so they share one fetch, and fetches have the rate limit of wrong
+ * secrets. While the URL does not answer, known keys go on working.
  */
 import { invalidMethod, isObject, type JwtConfig } from '../../acl/jwt-config.ts'
 import { Refused } from '../../errors.ts'
@@ -20,7 +20,7 @@ export class IssuerKeys {
   #keys: PublicJwk[]
   #fetchedAt: Millis = Number.NEGATIVE_INFINITY
   #fetch: Promise<void> | undefined
-  /** Of the last fetch. */
+  /** The error of the last fetch. */
   #failure: string | undefined
 
   /** @throws Refused for keys or certificates that cannot be read */
@@ -48,7 +48,7 @@ export class IssuerKeys {
     if (this.#failure !== undefined) throw invalidMethod(`error checking ${field}: ${this.#failure}`)
   }
 
-  /** @param keyId `kid` of its header @throws Refused */
+  /** @param keyId the `kid` in the JWT's header @throws Refused */
   async expectSigned(jwt: string, keyId: unknown): Promise<void> {
     const isOld = this.#io.clock.now() - this.#fetchedAt > keysLifetime
     if (!isOld && (await this.#isSigned(jwt, keyId))) return
@@ -109,7 +109,7 @@ export class IssuerKeys {
     try {
       return { ...JSON.parse(text) }
     } catch {
-      // Without the parser's message, which quotes what the server can read and the client perhaps cannot.
+      // The parser's message is left out: it quotes a document that the client may not be able to read.
       throw new Error(`expected JSON at ${url}`)
     }
   }

@@ -46,12 +46,12 @@ interface LoginsOptions {
   rpc: Pick<RpcChannel, 'register'>
 }
 
-/** Every agent keeps it for as long as the token lives. */
+/** The size limit of a login's meta: every agent keeps it for as long as the token lives. */
 const metaLengthMax = 4096
 
 export class Logins implements LoginsSurface {
   readonly #options: LoginsOptions
-  /** By the row: a method that is written again forgets its keys. */
+  /** The keys of each method, by row: writing a method again drops its keys. */
   readonly #keys = new WeakMap<AuthMethodDefinition, IssuerKeys>()
 
   constructor(options: LoginsOptions) {
@@ -99,7 +99,7 @@ export class Logins implements LoginsSurface {
     else if (store.acl.token(accessor)?.hash !== acl.digest(secret)) throw new Refused(result.error)
   }
 
-  /** @param claims of a JWT whose signature was verified */
+  /** @param claims the claims of a JWT whose signature was verified */
   #token(
     { meta, accessor, secret }: LoginRequest,
     method: AuthMethod,

@@ -1,7 +1,7 @@
 /**
- * Makes the policies, roles and tokens of this datacenter those of the primary one, command by command. What others refer to is
- * written first and deleted last. Local tokens are left alone, here and there. Below `newerApiLevel` rows are copied
- * as `formerRow` makes them, and again in full when the level has risen.
+ * Makes the policies, roles and tokens of this datacenter those of the primary one, command by command. Rows that
+ * others refer to are written first and deleted last. Local tokens are left alone, here and there. Below
+ * `newerApiLevel` rows are copied as `formerRow` makes them, and again in full when the level has risen.
  */
 
 import { policyHash, roleHash, tokenHash } from '../../acl/content-hash.ts'
@@ -25,11 +25,10 @@ import type { PrimaryReader } from './primary-reader.ts'
 import { grantsOf, policyOf, roleOf, tokenOf, wallTime } from './primary-rows.ts'
 import { rowDifferences } from './row-differences.ts'
 
-/** The lists of the primary datacenter. */
 interface PrimaryLists {
   policies: AclPolicyShape[]
   roles: AclRoleShape[]
-  /** Undefined: tokens are not copied. */
+  /** The primary's tokens; undefined: tokens are not copied. */
   tokens: AclTokenShape[] | undefined
 }
 
@@ -83,7 +82,7 @@ export class PrimaryCopy {
       for (const role of roles) if (changedRoles.has(role.ID)) await this.#setRole(roleOf(role))
       await this.#forEach(tokenChanges?.changed ?? [], (id) => this.#readToken(id, goneTokens, signal))
     } finally {
-      // Also if the primary was lost halfway: what was revoked there must not go on here.
+      // Also if the primary was lost halfway: tokens revoked there must not stay valid here.
       for (const accessor of goneTokens) await this.#write({ type: 'acl.token.delete', accessor }, accessor)
       for (const { id } of roleChanges.gone) await this.#write({ type: 'acl.role.delete', id }, id)
       // A primary of a lower level lacks a built-in policy.
@@ -126,14 +125,14 @@ export class PrimaryCopy {
       .tokens()
       .filter((token) => isListed(token) || !(token.local || token.accessor === anonymousAccessor))
       .map((token) => ({ token, id: token.accessor, name: token.accessor }))
-    // One that was made anew under the same accessor has another time, and another secret.
+    // A token that was recreated under the same accessor has another time, and another secret.
     const theirs = tokens.map(({ AccessorID, Hash, CreateTime }) => {
       return { id: AccessorID, name: AccessorID, hash: `${Hash} ${wallTime(CreateTime)}` }
     })
     return rowDifferences(theirs, ours, ({ token }) => `${tokenHash(token, digest)} ${token.created}`)
   }
 
-  /** Reads several at a time, and writes them one after the other. @param read resolves to how to write it */
+  /** Reads several rows at a time, and writes them in order. @param read resolves to a function that writes the row */
   async #forEach(ids: readonly string[], read: (id: string) => Promise<(() => Promise<void>) | undefined>) {
     for (let at = 0; at < ids.length; at += readsMax) {
       for (const write of await Promise.all(ids.slice(at, at + readsMax).map(read))) await write?.()
@@ -165,7 +164,7 @@ export class PrimaryCopy {
     await this.#write({ type: 'acl.role.set', role, create: known === undefined }, `role ${JSON.stringify(role.name)}`)
   }
 
-  /** The lists are not of the same moment: what was made after the first one comes with the next run. */
+  /** The lists are read at different moments: policies created after the first list come with the next run. */
   #knownPolicies({ policies }: Grants): string[] {
     return policies.filter((id) => this.#options.view().policy(id) !== undefined)
   }
@@ -190,7 +189,7 @@ export class PrimaryCopy {
     const known = acl.token(token.accessor)
     const isSame = known !== undefined && isSameToken(known, token)
     if (isSame && tokenHash(known, digest) === tokenHash(token, digest)) return
-    // Some gave tokens of several datacenters the same secret: theirs takes the place of ours without a gap.
+    // Tokens of several datacenters may share a secret: the primary's replaces ours without a gap.
     const namesake = acl.tokenByHash(token.hash)
     const replaced = [isSame ? undefined : known, namesake && gone.has(namesake.accessor) ? namesake : undefined]
     for (const old of replaced) {
@@ -208,7 +207,7 @@ export class PrimaryCopy {
 
 const listedRow = ({ ID, Name, Hash }: AclPolicyShape | AclRoleShape) => ({ id: ID, name: Name, hash: Hash })
 
-/** Everything that a token keeps for good. */
+/** Compares the fields of a token that never change. */
 function isSameToken(known: AclToken, token: AclTokenDefinition): boolean {
   if (known.accessor === anonymousAccessor) return true
   return known.hash === token.hash && known.local === token.local && known.created === token.created

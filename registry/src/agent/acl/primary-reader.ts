@@ -1,18 +1,17 @@
-/** Reads from the HTTP API of the primary datacenter, with the replication token: the rules there say what this may be. */
+/** Reads from the HTTP API of the primary datacenter, with the replication token, whose rules there limit what is read. */
 import type { Index, Millis } from '../../model.ts'
 import type { DatacentersSurface } from '../surface.ts'
 
 interface PrimaryReaderOptions {
-  /** The primary datacenter. */
   datacenter: string
-  /** This agent. */
+  /** The name of this agent. */
   node: string
-  /** Secret of the replication token as it is now. */
+  /** The current secret of the replication token. */
   token: () => string
   http: DatacentersSurface['http']
 }
 
-/** How long the primary may hold a list that has not changed. It adds up to a sixteenth. */
+/** The wait time of a blocking list request. The primary adds up to a sixteenth. */
 const listWait: Millis = 60_000
 
 export class PrimaryReader {
@@ -34,7 +33,7 @@ export class PrimaryReader {
     return { rows: JSON.parse(text) as Row[], index: Number(index ?? 0) }
   }
 
-  /** Undefined: it was deleted after the list was read. @throws as `list` */
+  /** One row; undefined if it was deleted after the list was read. @throws as `list` */
   async row<Row>(table: 'policy' | 'token', id: string, signal: AbortSignal): Promise<Row | undefined> {
     const { status, text } = await this.#get(`/v1/acl/${table}/${id}`, '', signal)
     if (status === 403 && text === 'ACL not found') return undefined

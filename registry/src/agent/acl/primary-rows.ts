@@ -1,4 +1,4 @@
-/** Tokens, policies and roles as the HTTP API of the primary datacenter tells them, in the form of this datacenter's state. */
+/** Tokens, policies and roles from the primary datacenter's HTTP API, converted to rows of this datacenter's state. */
 
 import { type Digest, tokenHash } from '../../acl/content-hash.ts'
 import type { AclPolicyDefinition, AclRoleDefinition, AclTokenDefinition, Grants } from '../../acl/model.ts'
@@ -33,7 +33,7 @@ export function grantsOf({ Policies, ServiceIdentities, NodeIdentities, Template
   }
 }
 
-/** @param secret that of the token */
+/** @param secret the token's secret */
 export function tokenOf(json: AclTokenShape, secret: string, digest: Digest): AclTokenDefinition {
   const token: AclTokenDefinition = {
     accessor: json.AccessorID,
@@ -48,14 +48,14 @@ export function tokenOf(json: AclTokenShape, secret: string, digest: Digest): Ac
     ...(json.Name && { name: json.Name }),
     ...(json.AuthMethod && { authMethod: json.AuthMethod, isCopy: true }),
   }
-  // The API does not tell of which kind a token of before Consul 1.4 is; the hash of its content does.
+  // The API does not give the type of a token from before Consul 1.4; the hash of its content does.
   const rules = json.Rules ?? ''
   const legacy = (['management', 'client'] as const).map((type) => ({ ...token, legacy: { type, rules } }))
   const found = [token, ...legacy].find((each) => tokenHash(each, digest) === json.Hash)
   return found ?? (rules === '' ? token : legacy[1]!)
 }
 
-/** 0 for Go's zero time. */
+/** Parses a time; 0 for Go's zero time. */
 export function wallTime(text: string | undefined): number {
   return text === undefined || text.startsWith('0001-') ? 0 : (parseRfc3339(text) ?? 0)
 }

@@ -1,10 +1,10 @@
-/** What a token finds with prepared queries: no permission on the query counts, only those on nodes and services. */
+/** The results of prepared queries that a token may see. Permissions on nodes and services count, none on the query. */
 import type { AclSurface, QueryRights, TokenAccess } from '../surface.ts'
 import { RowAccess } from './row-access.ts'
 
 export function queryRights(acl: Pick<AclSurface, 'capturedAccess'>, access: TokenAccess): QueryRights {
   return (query) => {
-    // The token that the query was made with, if any, decides for everybody.
+    // The token that the query was created with, if any, decides for all clients.
     const hasOwn = query.token !== '' || query.tokenHash !== undefined
     const deciding = hasOwn ? acl.capturedAccess(query) : access
     const rows = new RowAccess(deciding)

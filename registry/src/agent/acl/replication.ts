@@ -1,6 +1,6 @@
 /**
- * The leader of a secondary datacenter copies access control from the primary one: policies and roles always, tokens if they are to
- * count here. Waits there for changes, so they arrive within moments. While the primary is lost the copy goes on counting.
+ * The leader of a secondary datacenter copies access control from the primary one: policies and roles always, tokens if they
+ * are to count here. Waits there for changes, so they arrive within moments. While the primary is lost the copy stays valid.
  */
 
 import type { AclPolicyShape, AclRoleShape, AclTokenShape } from '../../api/acl-shapes.ts'
@@ -21,7 +21,7 @@ interface AclReplicationOptions {
   io: Pick<Io, 'clock' | 'random' | 'log'>
   datacenter: string
   node: string
-  /** '' or `datacenter`: this datacenter copies nothing. */
+  /** The primary datacenter; '' or `datacenter`: this datacenter copies nothing. */
   primary: string
   copiesTokens: boolean
   view: Pick<StoreView, 'acl' | 'level'>
@@ -32,7 +32,7 @@ interface AclReplicationOptions {
   propose: (command: AclCommand) => Promise<{ result: Result }>
 }
 
-/** Between the starts of two runs, however often the primary changes. */
+/** The least time between the starts of two runs, however often the primary changes. */
 const runInterval: Millis = 1_000
 const backOffMax: Millis = 60_000
 
@@ -44,9 +44,9 @@ export class AclReplication {
   readonly #copy: PrimaryCopy
   readonly #reconciler: Reconciler
   #progress = nothingCopied
-  /** The state of the primary that was copied; 0: look without waiting. */
+  /** The primary's index that was copied; 0: read without waiting. */
   #index: Index = 0
-  /** Of the term in which this server leads. */
+  /** Aborted when this server's leadership ends. */
   #term: AbortController | undefined
   #hasToldOfLevel = false
 
@@ -164,7 +164,7 @@ export class AclReplication {
     if (error instanceof NotLeader || this.#term === undefined) return
     const { io } = this.#options
     const { message } = error
-    // Once for each reason: the primary may be away for days.
+    // Warn once for each reason: the primary may be away for days.
     const level = message === this.#progress.error ? 'debug' : 'warn'
     io.log(level, 'acl', 'ACL replication error (will retry if still leader)', { error: message })
     this.#progress = { ...this.#progress, lastError: io.clock.wall(), error: message }

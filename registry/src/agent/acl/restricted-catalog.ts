@@ -20,7 +20,7 @@ export function restrictedCatalog(catalog: CatalogView, rows: RowAccess): Catalo
     everyInstance: function* () {
       for (const instances of catalog.everyInstance()) {
         const some = instances.filter((instance) => rows.location(instance))
-        // The list itself where nothing is left out: what is cached for it stays valid.
+        // Return the list itself if nothing is left out, so that caches for it stay valid.
         if (some.length > 0) yield some.length === instances.length ? instances : some
       }
     },
@@ -31,7 +31,7 @@ function* readableNames(all: Iterable<readonly TaggedName[]>, rows: RowAccess): 
   for (const named of all) yield named.filter(([name]) => rows.may('service', name))
 }
 
-/** Ends at the first hidden name. */
+/** Whether any name is hidden; stops at the first. */
 function hidesNames(catalog: CatalogView, rows: RowAccess): boolean {
   if (rows.readsAll('service')) return false
   for (const names of catalog.taggedNames().value) if (names.some(([name]) => !rows.may('service', name))) return true

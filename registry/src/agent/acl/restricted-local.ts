@@ -18,7 +18,7 @@ export function restrictedLocal(local: LocalSurface, node: NodeName, access: Tok
       throw new PermissionDenied(undefined, needed)
     }
   }
-  /** Undefined: there is no such service. @param given the id that the client gave */
+  /** The permission for a service; undefined: there is no such service. @param given the id that the client gave */
   const serviceNeed = (id: ServiceId, given = id) => {
     const name = serviceName(id)
     return name === undefined ? undefined : lookedUp(need('service', 'write', name), given)
@@ -34,7 +34,7 @@ export function restrictedLocal(local: LocalSurface, node: NodeName, access: Tok
         const service = serviceId === '' ? undefined : serviceName(serviceId)
         return service === undefined ? rows.may('node', node) : rows.may('service', service)
       }),
-    // Whoever may read a service may know how it is, as in Consul.
+    // A token that may read a service may read its health, as in Consul.
     healthChecks(id) {
       const name = serviceName(id)
       return name !== undefined && rows.may('service', name) ? local.healthChecks(id) : []

@@ -1,7 +1,7 @@
 /**
- * An agent as one token may use it. Everything that answers clients gets such a surface while access control is on, so that no
- * endpoint or page can show or change more than the token may, whatever it asks for. What an endpoint needs as a whole stands in
- * its row of the table (`http/permissions.ts`).
+ * An agent as one token may use it. Everything that answers clients gets such a surface while access control is on, so
+ * that no endpoint or page can show or change more than the token may, whatever it asks for. The permissions of an
+ * endpoint as a whole are in its row of the table (`http/permissions.ts`).
  */
 
 import type { Access, Resource } from '../../acl/access.ts'
@@ -33,7 +33,7 @@ export function restrictedSurface(agent: AgentSurface, access: TokenAccess): Age
   const expect = (resource: Resource, needed: Access, name = '') => {
     if (!rows.may(resource, name, needed)) throw new PermissionDenied(undefined, need(resource, needed, name))
   }
-  // Agents of older builds do not know of it.
+  // Agents of older builds do not know the accessor field.
   const signed = (command: Command) => (agent.view.level < aclLevel ? command : attributed(command, access.accessor))
   const write = async (command: Command) => {
     if (command.type === 'txn') {
@@ -261,7 +261,7 @@ function restrictedSecurity(
       expect('acl', 'write')
       return security.addJoinToken(terms)
     },
-    // Its own token lets a host in.
+    // The join token authorizes the host.
     admit: (request) => security.admit(request),
   }
 }

@@ -50,10 +50,10 @@ import { restrictedCatalog } from './restricted-catalog.ts'
 import { filtered, type NodeContents, RowAccess } from './row-access.ts'
 
 interface RestrictedTransaction<Each extends Operation> {
-  /** The answer when the token lacks a permission: nothing is done. */
+  /** The answer if the token lacks a permission; then nothing is done. */
   refused: Applied | undefined
   readable: Each[]
-  /** What the token gets of the outcome of `readable`. */
+  /** Filters the outcome of `readable` down to the results that the token may read. */
   readableResults<Done extends Applied>(done: Done): Done
 }
 
@@ -105,7 +105,7 @@ export class RestrictedView implements StoreView {
 
   kv(key: string): Indexed<KvPair | undefined> {
     const found = this.#view.kv(key)
-    // Also for a key that does not exist, so that nobody learns which keys do.
+    // Also for a missing key, so that the token cannot learn which keys exist.
     return this.#rows.may('key', key) ? found : { index: found.index, value: undefined, leftOut: true }
   }
 
@@ -222,7 +222,7 @@ export class RestrictedView implements StoreView {
     return this.#ofNodes(this.#view.nodeCoordinates(node), (each) => each.node)
   }
 
-  /** A query without a name is listed for those alone who may write ACLs. */
+  /** A query without a name is listed only for tokens with `acl:write`. */
   queries(): Indexed<PreparedQuery[]> {
     const {
       index,
@@ -245,7 +245,7 @@ export class RestrictedView implements StoreView {
     return { index, value: this.#shown(value) }
   }
 
-  /** To execute a query takes no permission on it, only on what it finds. */
+  /** Executing a query needs no permission on the query, only on its results. */
   resolveQuery(name: string): PreparedQuery | undefined {
     return this.#view.resolveQuery(name)
   }
@@ -262,7 +262,7 @@ export class RestrictedView implements StoreView {
     return this.#view.configEntry(kind, name)
   }
 
-  /** The permission on either end shows an intention, and that on a service all that can count for it. @throws PermissionDenied */
+  /** A permission on either end shows an intention; one on a service shows all that can apply to it. @throws PermissionDenied */
   intentions(query: IntentionQuery): Indexed<Intention[]> {
     const found = this.#view.intentions(query)
     const may = (name: string) => this.#rows.may('intention', name)

@@ -1,4 +1,4 @@
-/** Which rows of the store one token may read. The rights are looked up at each question, so they are always the present ones. */
+/** Which rows of the store one token may read. The rights are looked up for each check, so they are always current. */
 
 import type { Access, Authorizer, Resource } from '../../acl/access.ts'
 import type { Check, ClusterEvent, Node, Service } from '../../model.ts'
@@ -24,7 +24,7 @@ export class RowAccess {
     return this.#access.authorizer.allows(resource, access, name)
   }
 
-  /** Every name that there is or may be. Asked for each list, so the answer is remembered for as long as the token may do the same. */
+  /** Whether every possible name may be read. Called for each list, so cached while the token's rights stay the same. */
   readsAll(resource: Resource, prefix = ''): boolean {
     const { authorizer } = this.#access
     if (prefix !== '') return authorizer.allowsAllBelow(resource, 'read', prefix)
@@ -58,7 +58,7 @@ export class RowAccess {
     return (service === '' || this.may('service', service)) && (node === '' || this.may('node', node))
   }
 
-  /** The answer itself where every row may be read: texts that are cached for it stay valid. */
+  /** Filters rows. Returns the answer itself if every row may be read, so that its cached texts stay valid. */
   some<Row>(found: Indexed<Row[]>, keep: (row: Row) => boolean): Indexed<Row[]> {
     const value = found.value.filter(keep)
     return value.length === found.value.length ? found : { index: found.index, value, leftOut: true }

@@ -4,7 +4,7 @@ import { folded } from '../../store/table.ts'
 /** A row of the other datacenter's list. */
 interface ListedRow {
   id: string
-  /** Unique, whatever its capitals. */
+  /** The row's name; unique, ignoring case. */
   name: string
   hash: string
 }

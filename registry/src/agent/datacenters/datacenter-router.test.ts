@@ -259,7 +259,7 @@ describe('another datacenter', () => {
 
   it('whose address now belongs to a third datacenter does not execute the request', async () => {
     const { router, network, answered } = world({ dc2: 1, dc3: 1 })
-    // What was 10.0.2.1 is a server of dc3 now.
+    // The former 10.0.2.1 is a server of dc3 now.
     const { io, deadlines, rpc } = network.endpoint({ host: '10.0.2.1', port: 8300 })
     new DatacenterRouter({
       io,

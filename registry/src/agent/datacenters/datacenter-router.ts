@@ -57,19 +57,19 @@ interface DatacenterRouterOptions {
   /** How long a server holds a request while there is no leader. */
   hold: Millis
   queries(): Queries
-  /** Absent: other datacenters may find everything. */
+  /** Access control; absent: other datacenters may find everything. */
   acl?: Pick<AccessControl, 'enabled' | 'capturedAccess' | 'forwardedAccess'>
   /** Distance to a datacenter in any unit; undefined if it is unknown. */
   distance?(datacenter: string): number | undefined
 }
 
-/** In flight to one datacenter. */
+/** The most requests in flight to one datacenter. */
 const requestsMax = 1024
 /** Pause before an unresponsive server is probed; doubles from the first value to the second. */
 const probePauseMin: Millis = 500
 const probePauseMax: Millis = 5_000
 const probeTimeout: Millis = 2_500
-/** No further server is tried after this. */
+/** No further server is tried after this time. */
 const tryingTimeout: Millis = 4_000
 /** How long an agent that is not a server caches that a datacenter is lost. */
 const lostTtl: Millis = 1_000
@@ -88,9 +88,9 @@ interface DatacenterRequest {
   datacenter: string
   method: 'http' | 'find' | 'query'
   body: unknown
-  /** It can be sent to another server if the first one did not answer. */
+  /** The request can be sent to another server if the first one did not answer. */
   repeatable: boolean
-  /** Timeout. */
+  /** The timeout of the request. */
   within: Millis
 }
 
@@ -152,7 +152,7 @@ export class DatacenterRouter implements DatacentersSurface {
     })
   }
 
-  /** Undefined: nothing is restricted. @throws AclNotFound */
+  /** The access of a forwarded token; undefined: nothing is restricted. @throws AclNotFound */
   #accessOf({ tokenKey }: { tokenKey?: unknown }): TokenAccess | undefined {
     const { acl } = this.#options
     return acl?.enabled === true ? acl.forwardedAccess(typeof tokenKey === 'string' ? tokenKey : '') : undefined
@@ -198,7 +198,7 @@ export class DatacenterRouter implements DatacentersSurface {
     return decodeQueryResult(await this.#send({ datacenter, method: 'query', body, repeatable: true, within: timeout }))
   }
 
-  /** Directly from a server, through a server from any other agent. */
+  /** Sends directly from a server, and through a server from any other agent. */
   async #send(request: DatacenterRequest, signal?: AbortSignal): Promise<unknown> {
     const { server, datacenter } = this.#options
     if (server) return this.#limited(request.datacenter, () => this.#forward(request, signal))
@@ -209,7 +209,7 @@ export class DatacenterRouter implements DatacentersSurface {
     )
   }
 
-  /** For what only servers can answer. */
+  /** Sends a request that only servers can answer. */
   #askOwnServer({ datacenter, method, body, repeatable, within }: DatacenterRequest, signal?: AbortSignal) {
     return this.#requestInTurn(this.#ownServers(), datacenter, repeatable, (to) =>
       this.#requests.request(to, method, body, within, signal),
@@ -229,7 +229,7 @@ export class DatacenterRouter implements DatacentersSurface {
     }
   }
 
-  /** Spares the servers clients that retry in a loop. @throws DatacenterLost */
+  /** Protects the servers from clients that retry in a loop. @throws DatacenterLost */
   #expectNotLost(datacenter: string): void {
     const lost = this.#lost.get(datacenter)
     if (lost === undefined) return
@@ -337,7 +337,7 @@ export class DatacenterRouter implements DatacentersSurface {
     }
   }
 
-  /** This datacenter first, then by distance; those of unknown distance last, and equals by name. */
+  /** The datacenters: this one first, then by distance, unknown distances last; ties by name. */
   #names(): string[] {
     const { datacenter, wan, distance } = this.#options
     const names = new Set<string>()

@@ -7,7 +7,7 @@ import { askedInstances } from '../../port-names.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { LookupQuery, LookupResult } from '../surface.ts'
 
-/** More than any DNS response can hold. */
+/** The most instances in a reply: more than any DNS response can hold. */
 const instancesMax = 2000
 
 /** @param query may come from another agent. @throws BadRequest if it is malformed */

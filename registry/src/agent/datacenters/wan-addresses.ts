@@ -3,7 +3,7 @@
 interface WanAddresses {
   ipv4: string
   ipv6: string
-  /** For callers that accept both families. In Consul's order, so a tagged address of one family takes precedence over `wan`. */
+  /** The address for callers that accept both families. As in Consul, a family's tagged address precedes `wan`. */
   any: string
 }
 

@@ -7,7 +7,7 @@ import { EncryptedChannel, type EncryptionRules } from './encrypted-channel.ts'
 import { Keyring } from './keyring.ts'
 
 const [first, second] = [1, 2].map((fill) => Buffer.alloc(32, fill).toString('base64')) as [string, string]
-/** Of the last test. */
+/** The number of inputs of the last test. */
 const inputs = Number(process.env.INPUTS ?? 20_000)
 const packet = Buffer.from('RG what members say')
 const text = (bytes: Uint8Array) => Buffer.from(bytes).toString()

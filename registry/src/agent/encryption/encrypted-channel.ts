@@ -20,11 +20,11 @@ import type { Address, Millis } from '../../model.ts'
 import { frameKind } from '../rpc/rpc-channel.ts'
 import type { Keyring } from './keyring.ts'
 
-/** For introducing encryption in a running pool: first the key on all agents, then `verifyOutgoing`, then `verifyIncoming`. */
+/** To encrypt a running pool: first the key on all agents, then `verifyOutgoing`, then `verifyIncoming`. */
 export interface EncryptionRules {
-  /** Drop what is not encrypted. */
+  /** Drop unencrypted packets. */
   verifyIncoming: boolean
-  /** Encrypt what is sent. */
+  /** Encrypt outgoing packets. */
   verifyOutgoing: boolean
 }
 
@@ -63,7 +63,7 @@ type Refusal = 0 | 1 | 2
 const refusalTimeout: Millis = 15_000
 const sentFramesMax = 1_024
 
-/** A pool pings each of its failed members about once a second. */
+/** How long an encrypted packet counts as recent. A pool pings each of its failed members about once a second. */
 const encryptedPoolMemory: Millis = 60_000
 
 interface SentFrame {
@@ -105,12 +105,12 @@ export class EncryptedChannel implements Network {
     return this.#io.clock.now() - this.#unreadableAt < encryptedPoolMemory
   }
 
-  /** Undefined when encryption is not configured. */
+  /** The keyring; undefined when encryption is not configured. */
   get keyring(): Keyring | undefined {
     return this.#keyring
   }
 
-  /** From now on. */
+  /** Sets the keyring and the rules, with immediate effect. */
   protect(keyring: Keyring | undefined, rules: EncryptionRules): void {
     this.#keyring = keyring
     this.#rules = rules

@@ -1,6 +1,6 @@
 /**
- * Turns on the encryption of gossip while the agent runs. In a pool that lives this takes three steps, each at all agents before the
- * next one: the key with both rules off, then `verifyOutgoing`, then `verifyIncoming`.
+ * Turns on the encryption of gossip while the agent runs. In a running pool this takes three steps, each at all agents
+ * before the next one: the key with both rules off, then `verifyOutgoing`, then `verifyIncoming`.
  */
 import type { Io } from '../../io/io.ts'
 import type { AgentOptions } from '../agent-options.ts'

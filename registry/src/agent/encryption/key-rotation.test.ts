@@ -19,7 +19,7 @@ const list = { type: 'list', localOnly: false } as const
 /** One datacenter. */
 const pool = (keyrings: readonly (readonly string[] | undefined)[]) => keyPools({ dc1: keyrings })
 
-/** Somebody who has the keys and asks what it likes. */
+/** A stranger that has the keys and sends arbitrary requests. */
 function stranger(wires: Wires, channel: 'lan' | 'wan') {
   const { io } = wires.station('10.200.0.1', channel)
   const sealed = new EncryptedChannel(io, channel, new Keyring([first, second]), {
@@ -361,7 +361,7 @@ describe('concurrent key changes on an unreliable network, with random seeds', (
         const any = random.pick(nodes) as KeyNode
         const luck = random.fraction()
         if (luck < 0.02) {
-          // What contradicts each other, at the same time: who is fast may be done before the other has looked.
+          // Contradicting operations at the same time: a fast one may finish before the other has prepared.
           const key = random.pick([first, second, third]) as string
           for (const type of random.shuffle(['use', 'remove', 'install'] as const).slice(0, 2)) begin(type, key)
         } else if (luck < 0.03) {

@@ -23,7 +23,7 @@ interface KeyRotationOptions {
   deadlines: Deadlines
   datacenter: string
   lan: KeyedPool
-  /** On servers only. */
+  /** The WAN pool; on servers only. */
   wan: KeyedPool | undefined
 }
 
@@ -76,7 +76,7 @@ export class KeyRotation implements KeysSurface {
   }
 }
 
-/** For the pools of an agent. */
+/** Sets up key rotation for the pools of an agent. */
 export function openKeyRotation(parts: {
   io: Io
   deadlines: Deadlines

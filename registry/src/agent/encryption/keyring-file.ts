@@ -17,7 +17,7 @@ export interface StoredKeyring {
   change(change: KeyChange, key: string): Promise<void>
 }
 
-/** Undefined for a pool without encryption. */
+/** The keyring of each pool; undefined for a pool without encryption. */
 export type Keyrings = Record<Pool, StoredKeyring | undefined>
 
 /**

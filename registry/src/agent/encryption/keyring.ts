@@ -9,14 +9,14 @@ import type { Millis } from '../../model.ts'
 import type { KeyChange } from '../surface.ts'
 
 interface Key {
-  /** Base64, as displayed and stored. */
+  /** The key in Base64, as displayed and stored. */
   readonly text: string
   readonly bytes: Uint8Array
 }
 
-/** An invalid packet costs one attempt per key. */
+/** The most keys in a keyring: an invalid packet costs one attempt per key. */
 const keysMax = 16
-/** Longer than a packet is under way: a frame may wait in a connection for as long as a peer may be silent. */
+/** How long a removed key still decrypts. A frame may wait in a connection for as long as a peer may be silent. */
 const retiredKeyTtl: Millis = 5_000
 
 export class Keyring {
@@ -29,7 +29,7 @@ export class Keyring {
     this.#keys = texts.map(parseKey)
   }
 
-  /** Base64, the primary first. */
+  /** The keys in Base64, the primary first. */
   get texts(): string[] {
     return this.#keys.map(({ text }) => text)
   }
@@ -38,7 +38,7 @@ export class Keyring {
     return cipher.seal((this.#keys[0] as Key).bytes, plain, context)
   }
 
-  /** Undefined when no key decrypts it. */
+  /** Decrypts a packet; undefined when no key fits. */
   open(cipher: Cipher, sealed: Uint8Array, context: Uint8Array, now: Millis): Uint8Array | undefined {
     for (const { bytes } of this.#keys) {
       const plain = cipher.open(bytes, sealed, context)

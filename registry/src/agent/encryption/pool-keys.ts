@@ -30,7 +30,7 @@ export interface KeyedPool {
   name: string
   members(): Member[]
   channel: EncryptedChannel
-  /** Encryption may begin while the agent runs. */
+  /** The current keyring; encryption may begin while the agent runs. */
   readonly stored: StoredKeyring | undefined
 }
 
@@ -44,7 +44,7 @@ interface Request {
 }
 
 interface MemberKeys {
-  /** The primary first. */
+  /** The member's keys, the primary first. */
   keys: string[]
   token: string
 }
@@ -112,7 +112,7 @@ export class PoolKeys {
     }
   }
 
-  /** Without members. */
+  /** A report without members. */
   emptyReport(error: string): KeyReport {
     const { datacenter, wan } = { datacenter: this.#datacenter, wan: this.#kind === 'wan' }
     return { wan, datacenter, keys: {}, primaryKeys: {}, members: 0, error, failures: [] }
@@ -160,7 +160,7 @@ export class PoolKeys {
     return report
   }
 
-  /** In the order of `members`. */
+  /** Sends a request to each member; the outcomes are in the order of `members`. */
   async #requestAll(members: readonly Member[], request: (member: Member) => Request): Promise<Outcome[]> {
     const outcomes: Outcome[] = []
     let next = 0

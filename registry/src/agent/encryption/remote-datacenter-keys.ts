@@ -10,7 +10,7 @@ import type { PoolKeys, PreparedKeyChange } from './pool-keys.ts'
 import { SingleUseToken } from './single-use-token.ts'
 
 const method = 'keys.lan'
-/** More than the five seconds that the members there have to answer. */
+/** The timeout of a request: more than the five seconds that the members there have to answer. */
 const requestTimeout: Millis = 8_000
 const serversTried = 2
 
@@ -42,7 +42,7 @@ export class RemoteDatacenterKeys {
     })
   }
 
-  /** For each other datacenter, by name. */
+  /** Prepares the operation in each other datacenter, in name order. */
   prepare(operation: KeyOperation): Promise<PreparedKeyChange[]> {
     const servers = new Map<string, Member[]>()
     for (const member of this.#wan.members()) {

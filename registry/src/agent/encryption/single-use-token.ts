@@ -13,7 +13,7 @@ export class SingleUseToken<T> {
     this.#io = io
   }
 
-  /** Revokes the token before. */
+  /** Issues a token, and revokes the one before. */
   issue(value: T): string {
     const token = newSecret(this.#io.cipher.randomBytes)
     this.#issued = { token, until: this.#io.clock.now() + tokenTtl, value }

@@ -11,7 +11,7 @@ import type { Deadlines } from '../deadlines.ts'
 import type { EventsSurface, LocalService, UserEventDraft } from '../surface.ts'
 import { eventSizeError } from './event-size.ts'
 
-/** As in Consul. */
+/** The most events in the list, as in Consul. */
 const listedMax = 256
 /** The event that `consul exec` sends. It is not listed. */
 const remoteExecution = '_rexec'
@@ -64,7 +64,7 @@ export class Events implements EventsSurface {
     return deadlines.untilEvent(io.clock.now() + wait, subscribe, signal)
   }
 
-  /** Sets what handles the events of `consul exec` for this node; until then they are ignored. */
+  /** Sets the handler for events of `consul exec` for this node; until then they are ignored. */
   onExecution(execute: (event: UserEvent) => void): void {
     this.#execute = execute
   }

@@ -1,6 +1,6 @@
 /**
- * Keeps the catalog in line with the gossip members: a node for each with its `serfHealth` check, and the `consul` service for
- * servers. Compares all members with all nodes. What agents register themselves is not touched.
+ * Keeps the catalog in line with the gossip members: a node for each with its `serfHealth` check, and the `consul`
+ * service for servers. Compares all members with all nodes. Rows that agents register themselves are not touched.
  */
 
 import {
@@ -27,9 +27,9 @@ export interface CatalogSituation extends Pick<ServerSituation, 'configuration' 
   self: NodeId
   members: readonly Member[]
   view: StoreView
-  /** Gossip has not known this node for long enough to deregister it. */
+  /** Whether this node has been missing from gossip long enough to be deregistered. */
   gone: (name: NodeName) => boolean
-  /** This member has not been able to write for long enough to take its instances out of DNS (`members/sync-faults.ts`). */
+  /** Whether this member has been unable to write long enough to take its instances out of DNS (`members/sync-faults.ts`). */
   isCutOff: (name: NodeName) => boolean
   /** The member that first got no answer from this one; '' if that is not known. */
   accuser: (name: NodeName) => NodeName
@@ -196,7 +196,7 @@ function register(member: Member, healthy: boolean, known: NodeDefinition | unde
   }
 }
 
-/** From the member's own tag, `1.14.11:commit`: so leaders of all builds write the same. */
+/** The version from the member's own tag (`1.14.11:commit`), so that leaders of all builds write the same. */
 const version = (member: Member) => (member.tags.build ?? '').replace(/:.*$/, '')
 
 function consulService(port: number, version: string): ServiceDefinition {

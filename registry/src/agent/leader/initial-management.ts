@@ -5,7 +5,7 @@ import type { Command } from '../../store/command.ts'
 
 interface InitialManagement {
   secret: string
-  /** Of the secret. */
+  /** The hash of the secret. */
   hash: string
   acl: AclView
   uuid: () => string

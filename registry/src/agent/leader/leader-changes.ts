@@ -1,6 +1,6 @@
 /**
- * Watches who is the leader. Logs, in Consul's words, when this server gains or loses leadership and when the cluster has a new
- * leader, and calls what depends on it. Relies on being told of every change of the replication.
+ * Watches changes of the leader. Logs, in Consul's words, when this server gains or loses leadership and when the
+ * cluster has a new leader, and calls what depends on it. Relies on being told of every change of the replication.
  */
 import type { Io } from '../../io/io.ts'
 import type { Member, NodeId } from '../../model.ts'
@@ -9,11 +9,11 @@ import type { Replication } from '../rpc/replication.ts'
 
 interface LeaderChangesOptions {
   io: Pick<Io, 'log'>
-  /** Of the LAN pool. */
+  /** The members of the LAN pool. */
   members(): Member[]
   /** This server has become the leader. */
   onElected(): void
-  /** Another leader than before; '' while none is known. */
+  /** Called when the leader changes; '' while none is known. */
   onLeader(leader: NodeId | ''): void
 }
 

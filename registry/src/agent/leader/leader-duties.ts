@@ -16,7 +16,7 @@ import { type CatalogSituation, catalogDuties } from './catalog-duties.ts'
 type Duty = { log: string } & ({ command: Command } | { change: ServerChange } | { forceLeave: NodeName })
 
 export interface Situation extends CatalogSituation, ServerSituation {
-  /** From this server's options; written when the store has no autopilot configuration yet. */
+  /** The autopilot configuration from this server's options; written when the store has none yet. */
   initial: AutopilotConfiguration
   /** The level to raise the cluster to (`level-rise.ts`), if it is time. */
   nextLevel: Level | undefined
@@ -24,7 +24,7 @@ export interface Situation extends CatalogSituation, ServerSituation {
   managementToken: Command | undefined
 }
 
-/** What is to be done, in this order. Changes of the Raft configuration go one at a time, so only the first is listed. */
+/** The duties, in order. Changes of the Raft configuration go one at a time, so only the first is listed. */
 export function duties(situation: Situation): Duty[] {
   const change = serverDuty(situation).duty
   const first: Duty[] = situation.view.autopilot() === undefined ? [initialAutopilot(situation.initial)] : []

@@ -1,4 +1,4 @@
-/** What the leader adds to the log of events, and the causes that it gives for changes of members. */
+/** The events that the leader adds to the log, and the causes that it gives for changes of members. */
 import assert from 'node:assert/strict'
 import { member, situation } from '../../../test/agent/leader-situation.ts'
 import { EventLog, service } from '../../../test/store/samples.ts'

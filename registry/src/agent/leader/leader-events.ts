@@ -1,7 +1,7 @@
 /**
- * What the log of events tells although no command changes the state with it: that this server was elected, and which servers
- * the Raft configuration gained and lost since. Looks at the whole configuration, so it does not matter who changed it. A change
- * that a former leader made in its last moments is not told.
+ * Writes the events that no command causes: this server's election, and the servers that the Raft configuration gained
+ * and lost since. Looks at the whole configuration, so the origin of a change does not matter. A change that a former
+ * leader made in its last moments is not reported.
  */
 import type { Member, NodeName, Term } from '../../model.ts'
 import type { Configuration, ServerId } from '../../raft/message.ts'
@@ -16,7 +16,7 @@ interface Leadership {
   electedBy: readonly ServerId[]
   predecessor?: Predecessor | undefined
   configuration: Pick<Configuration, 'servers'>
-  /** Of the LAN pool. */
+  /** The members of the LAN pool. */
   members: readonly Member[]
   view: Pick<StoreView, 'level'>
 }
@@ -25,15 +25,15 @@ type Happening = Extract<Command, { type: 'event.add' }>
 
 export class LeaderEvents {
   #term: Term = 0
-  /** The names of the servers in the configuration that was told last, by id. */
+  /** The names of the servers in the last reported configuration, by id. */
   #servers: ReadonlyMap<ServerId, NodeName> = new Map()
 
   /**
-   * Writes what happened since the last call, in order. What could not be written is told by the next call.
+   * Writes the events since the last call, in order. The next call retries those that could not be written.
    * @throws as `write`
    */
   async tell(leadership: Leadership, write: (command: Command) => Promise<unknown>): Promise<void> {
-    // Until then there is no log of events.
+    // Below this level there is no event log.
     if (leadership.view.level < eventsLevel) return
     const { term, configuration } = leadership
     const names = new Map(configuration.servers.map(({ id, address }) => [id, nameOf(id, leadership) ?? address]))

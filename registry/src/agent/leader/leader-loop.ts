@@ -1,7 +1,7 @@
 /**
- * What a server does while it is the leader, beyond Raft. Runs the duties (`leader-duties.ts`) when something changes and at
- * least once a minute, checks the health of the servers, removes servers on request, reaps tombstones, and drops abandoned
- * restores and expired tokens. Everything that it measures begins anew when the server is elected.
+ * The leader's work beyond Raft. Runs the duties (`leader-duties.ts`) when something changes and at least once a
+ * minute, checks the health of the servers, removes servers on request, reaps tombstones, and drops abandoned restores
+ * and expired tokens. Everything that it measures begins anew when the server is elected.
  */
 import { secretHash } from '../../acl/secret-hash.ts'
 import { LeadershipLost, NotLeader, Refused } from '../../errors.ts'
@@ -38,7 +38,7 @@ import { Tombstones } from './tombstones.ts'
 
 /** The duties run at least this often. */
 const dutiesInterval: Millis = 60_000
-/** How often they run while a server is to be promoted. Grows to a tenth of the time that this lasts, up to the maximum. */
+/** The interval of the duties while a server awaits promotion. Grows to a tenth of the wait, up to the maximum. */
 const promotionIntervalMin: Millis = 500
 const promotionIntervalMax: Millis = 5_000
 /** How long a server that leaves is not added again. */
@@ -46,7 +46,7 @@ const leavingTimeout: Millis = 30_000
 /** A server that an operator removed is added again after about this time, if it is alive. */
 const readmissionDelay: Millis = 10_000
 const healthInterval: Millis = 1_000
-/** Between two looks for deletions to forget, restores that were given up, tokens that have expired, and missing hosts. */
+/** The interval between checks for old tombstones, abandoned restores, expired tokens and missing hosts. */
 const removalInterval: Millis = 500
 /** How long an operator's request to raise the level may take. */
 const levelTimeout: Millis = 5_000
@@ -66,7 +66,7 @@ interface LeaderLoopOptions {
   self: NodeId
   datacenter: string
   heartbeatInterval: Millis
-  /** The initial configuration, used until one is set. */
+  /** The initial autopilot configuration, used until one is set. */
   autopilot: AutopilotConfiguration
   access: {
     /** Every request needs permissions, so the cluster must not wait for the level at which it has tokens. */
@@ -92,17 +92,17 @@ export class LeaderLoop {
   readonly #tokenExpiry = new TokenExpiry()
   readonly #levelRise = new LevelRise()
   readonly #events = new LeaderEvents()
-  /** For each member that was suspected, the one that got no answer from it first. */
+  /** For each suspected member, the member that suspected it first. */
   readonly #accusers = new Map<NodeName, NodeName>()
   #healthCheckedAt: Millis = Number.NEGATIVE_INFINITY
   #tickedAt: Millis = Number.NEGATIVE_INFINITY
-  /** When to look again for what is outdated. */
+  /** When the next check for outdated rows is due. */
   #nextRemoval: Millis = Number.NEGATIVE_INFINITY
   /** When this process bootstrapped the cluster, if it did. */
   #bootstrappedAt: Millis = Number.NEGATIVE_INFINITY
   /** The last change of a member or of the Raft configuration. */
   #changedAt: Millis = Number.NEGATIVE_INFINITY
-  /** An additional run of the duties is scheduled for then. */
+  /** The time of an additional scheduled run of the duties. */
   #nextRunAt: Millis = Number.POSITIVE_INFINITY
 
   constructor(options: LeaderLoopOptions) {
@@ -231,7 +231,7 @@ export class LeaderLoop {
     const { io, deadlines, view } = this.#options
     if (!this.#isLeader) throw new NotLeader()
     const before = view.level
-    // The agent that asks has not seen yet that it rose, or asks again after a lost answer.
+    // The requesting agent has not seen the rise yet, or is retrying after a lost answer.
     const agents = this.#agentLevels()
     if (agents.every(({ level }) => level <= before)) return
     const next = Math.max(commonLevel(agents), before + 1)
@@ -257,7 +257,7 @@ export class LeaderLoop {
     const { member } = event
     const server = serverOf(member, this.#options.datacenter)
     this.#changedAt = this.#options.io.clock.now()
-    // It left and came back.
+    // The server left and came back.
     if (event.type === 'join' && server !== undefined) this.#leaving.delete(server.id)
     if (event.type === 'join' || event.type === 'reap') this.#accusers.delete(member.name)
     if (event.type === 'reap') {
@@ -277,7 +277,7 @@ export class LeaderLoop {
     this.#leaving.set(id, io.clock.now() + leavingTimeout)
     const isCancelled = () => !this.#leaving.has(id)
     await removeServer(id, { io, deadlines, replica, waitForMajority: true, isCancelled })
-    // It may be back already.
+    // The server may be back already.
     this.wake()
   }
 
@@ -358,7 +358,7 @@ export class LeaderLoop {
 
   #nextLevel(isHealthy: boolean): Level | undefined {
     const { io, replica, view, access } = this.#options
-    // Such a server may be of an older build.
+    // A removed server may be of an older build.
     if (replica.hasRemovedFollowers) return undefined
     if (access.denies && view.level < aclLevel) this.#levelRise.request()
     return this.#levelRise.due({
@@ -400,7 +400,7 @@ export class LeaderLoop {
     const { pools, replica, view } = this.#options
     const hosts = pools.unheard().filter(({ name, tags }) => view.node(name).value?.node.id === tags.id)
     if (hosts.length === 0) return
-    // Otherwise it is the gossip of this server that does not work, and the others may know better.
+    // Otherwise this server's own gossip is at fault, and the others may know better.
     const voters = replica.status.configuration.servers.filter(({ voter }) => voter)
     const heard = pools.servers().filter(({ id }) => voters.some((voter) => voter.id === id))
     const names = heard.length >= majority(voters.length) ? hosts.map(({ name }) => name) : []

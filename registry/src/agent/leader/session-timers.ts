@@ -9,9 +9,9 @@
 import type { Index, Millis, Session, SessionId, Term } from '../../model.ts'
 import type { LockDelay } from '../../store/locks.ts'
 
-/** As Consul: a client that renews once per TTL may be late by another TTL. */
+/** A session expires after this multiple of its TTL, as in Consul: a client may renew one TTL late. */
 const ttlMultiplier = 2
-/** The most that a gap between two ticks counts. */
+/** The most that a gap between two ticks counts for. */
 const stepMax: Millis = 500
 /** The pause before an expiry is retried after a failed write. */
 const retryPause: Millis = 1_000
@@ -71,8 +71,8 @@ export class SessionTimers {
 
   /**
    * The sessions and lock-delays that have expired. Must be called often, also while this server is not the leader.
-   * @param term that this server leads; undefined when it is not the leader
-   * @param rows the current ones; called only when they may have changed
+   * @param term the term that this server leads; undefined when it is not the leader
+   * @param rows the current rows; called only when they may have changed
    */
   tick(now: Millis, term: Term | undefined, rows: () => SessionRows): Expired {
     this.#awake += Math.min(stepMax, Math.max(0, now - (this.#lastTick ?? now)))

@@ -1,4 +1,4 @@
-/** What a session's end means for whoever waits for its keys, in whole agents. */
+/** The effect of a session's end on clients that wait for its keys, in whole agents. */
 import assert from 'node:assert/strict'
 import { simulatedCluster } from '../../../test/agent/simulated-cluster.ts'
 

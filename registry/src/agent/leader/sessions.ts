@@ -9,12 +9,12 @@ import type { Store } from '../../store/store.ts'
 import type { Forward } from '../rpc/forward.ts'
 import { SessionTimers } from './session-timers.ts'
 
-/** Request to the leader. */
+/** A request to the leader to renew a session. */
 export interface RenewRequest {
   cluster: string
   id: SessionId
 }
-/** Null when the session does not exist. */
+/** The leader's reply; its session is null when it does not exist. */
 export interface RenewReply {
   session: Session | null
 }
@@ -98,8 +98,8 @@ export class Sessions {
   }
 
   /**
-   * Ends them before any client can learn that the key is free, so that its attempt to lock comes later in the log. If the write
-   * fails, the timers end them.
+   * Ends brief lock-delays before any client can learn that the key is free, so that its attempt to lock comes later in
+   * the log. If the write fails, the timers end them.
    */
   #endBriefDelays(): void {
     const { replica, store } = this.#options

@@ -1,15 +1,15 @@
 /**
- * Decides on the leader when expired tokens are removed. Nobody may use one from its time on, removed or not: `AccessControl` looks
- * at the time itself. Looks through the tokens only after they have changed.
+ * Decides on the leader when expired tokens are removed. An expired token is unusable, removed or not: `AccessControl`
+ * looks at the time itself. Looks through the tokens only after they have changed.
  */
 import type { AclView } from '../../acl/model.ts'
 import type { Index, Millis } from '../../model.ts'
 
-/** The command may get lost. */
+/** The delay before a retry: the command may get lost. */
 const retryAfter: Millis = 5_000
 
 export class TokenExpiry {
-  /** Of the state in which `#next` was found. */
+  /** The ACL index at which `#next` was computed. */
   #index: Index = 0
   /** When the first token expires, or is tried again. */
   #next: Millis = Number.POSITIVE_INFINITY

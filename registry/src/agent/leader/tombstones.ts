@@ -4,7 +4,7 @@
  */
 import type { Index, Millis } from '../../model.ts'
 
-/** As in Consul. */
+/** How long tombstones are kept, as in Consul. */
 const tombstoneTtl: Millis = 15 * 60_000
 const tombstoneStep: Millis = 60_000
 

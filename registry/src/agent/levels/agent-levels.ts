@@ -1,6 +1,6 @@
 /**
- * Which build each agent of this datacenter runs, which level (`levels.ts`) it knows, and which agents keep the cluster from a
- * higher one. An agent tells both by its gossip tags; those of release 0.1.0 tell neither.
+ * Which build each agent of this datacenter runs, which level (`levels.ts`) it knows, and which agents keep the cluster
+ * from a higher one. An agent announces build and level in its gossip tags; release 0.1.0 announces neither.
  */
 import { firstLevel, type Level } from '../../levels.ts'
 import type { Member } from '../../model.ts'
@@ -53,7 +53,7 @@ export function obstacle({ name, status, build, level: known }: AgentLevel, leve
 
 /**
  * Why an agent must not join: it could not read what the others write. Each side logs it.
- * @param level that of the cluster
+ * @param level the level of the cluster
  */
 export function levelRefusal(name: string, tags: Member['tags'], level: Level, build: string): string | undefined {
   const { build: theirs, level: known } = buildOf(tags)

@@ -12,7 +12,7 @@ const trialPeriod: Millis = 24 * 60 * 60 * 1000
 
 interface LevelSituation {
   now: Millis
-  /** That of the cluster. */
+  /** The level of the cluster. */
   level: Level
   agents: readonly AgentLevel[]
   /** No leader has done its duties in this cluster yet. */
@@ -36,7 +36,7 @@ export class LevelRise {
     this.#requested = false
   }
 
-  /** The level to raise the cluster to now. To be called often: the time in which all are well is counted between the calls. */
+  /** The level to raise the cluster to now. Call it often: healthy time is counted between the calls. */
   due({ now, level, agents, isNew, isHealthy }: LevelSituation): Level | undefined {
     const next = commonLevel(agents)
     if (next <= level || agents.some((agent) => obstacle(agent, next) !== undefined)) {

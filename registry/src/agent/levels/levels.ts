@@ -1,4 +1,4 @@
-/** What an agent knows of the cluster's level, and how an operator raises it. Any agent forwards that to the leader. */
+/** The status of the cluster's level, and an operator's request to raise it, which any agent forwards to the leader. */
 import { Refused } from '../../errors.ts'
 import type { Level } from '../../levels.ts'
 import type { Member } from '../../model.ts'

@@ -1,7 +1,7 @@
 /**
- * The services and node checks of this agent that the leader has accepted, each as a digest of what it was then. The agent's own token
- * stands in for one that has ended for these alone, so a token without the right gets nothing into the catalog by ending. Saved over
- * restarts: the catalog loses the rows when the agent leaves, or a snapshot is restored.
+ * The services and node checks of this agent that the leader has accepted, each as a digest of the accepted form. Only
+ * for these does the agent's own token replace an expired or deleted one, so a token without permission gains nothing
+ * by expiring. Saved over restarts: the catalog loses the rows when the agent leaves, or a snapshot is restored.
  */
 import type { Io } from '../../io/io.ts'
 import type { Millis } from '../../model.ts'
@@ -20,7 +20,7 @@ export class AcceptedRegistrations {
     this.#file = new WriteBehindFile(io, file, 'the list of accepted registrations', () => [...this.#digests])
   }
 
-  /** Reads the file at the first call. Forgets what is not registered in this form any more. @throws TooNew */
+  /** Reads the file at the first call. Drops digests that no registration has any more. @throws TooNew */
   async keepOnly(present: ReadonlySet<string>): Promise<void> {
     if (!this.#isLoaded) {
       const loaded = await WriteBehindFile.load(this.#io, file, 'services that the catalog lacks need their own tokens')

@@ -21,9 +21,9 @@ import type { RefusedWrite } from './registration-tokens.ts'
 
 /** Full comparison at least this often (Consul's anti-entropy). */
 const fullSyncInterval: Millis = 60_000
-/** Pause before lost rows are written again: the client that removed them may have more to remove. */
+/** The pause before lost rows are written again: the client that removed them may have more to remove. */
 const lostRowsPause: Millis = 1_000
-/** A registration that the catalog does not have by then is answered all the same. */
+/** The longest wait of a registration for the catalog; then it is answered anyway. */
 const syncTimeout: Millis = 1_000
 /** How long an agent that leaves waits for its last write: the news of its leave must get out, too. */
 const leaveTimeout: Millis = 500
@@ -56,7 +56,7 @@ export class AntiEntropy {
   #isCutOff = true
   /** Callers of `sync`, each with the number of the first run that may resolve it. */
   readonly #waiters = new Set<{ run: number; resolve(): void }>()
-  /** When the catalog first had what is registered here, since this agent started. */
+  /** When the catalog first had all local registrations, since this agent started. */
   firstSyncAt: Millis | undefined
   #runs = 0
   /** The revision of the local state at the last check. */
@@ -112,7 +112,7 @@ export class AntiEntropy {
   begin(): void {
     const { view, node } = this.#options
     view.watch({ kind: 'node', node: node.name }, () => this.#onOwnRows())
-    // Either may allow what was blocked.
+    // A change of the ACLs or of the agent's tokens may allow a blocked write.
     view.watch({ kind: 'acl' }, () => this.#reconciler.wake())
     this.#options.acl.tokens.subscribe(() => this.#reconciler.wake())
     // A restored snapshot may hold old rows of this node.

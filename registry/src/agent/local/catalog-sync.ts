@@ -1,10 +1,10 @@
 /**
- * One run of anti-entropy: makes the catalog's rows of this node the same as what is registered here (Consul §6.1: an agent is
- * authoritative for its own node). `differences` is pure and returns the commands; `CatalogSync.run` writes them. Rows that
- * belong to the leader (the check `serfHealth`, on servers the service `consul`) are not touched.
+ * One run of anti-entropy: makes the catalog's rows of this node match the local registrations (Consul §6.1: an agent
+ * is authoritative for its own node). `differences` is pure and returns the commands; `CatalogSync.run` writes them.
+ * Rows that belong to the leader (the check `serfHealth`, on servers the service `consul`) are not touched.
  *
- * When the token of a registration has ended, the agent's own writes what the leader had accepted (`accepted-registrations.ts`). It
- * never stands in for a token that exists and is denied.
+ * When the token of a registration has ended, the agent's own token writes the registrations that the leader had
+ * accepted (`accepted-registrations.ts`). It never stands in for a token that exists and is denied.
  */
 
 import { notAnsweredYetOutput, startingOutput } from '../../container-marks.ts'
@@ -52,7 +52,7 @@ interface Difference {
 export interface LocalNode {
   node: NodeDefinition
   server: boolean
-  /** Of the cluster. Fields that its rows do not have yet are no difference. */
+  /** The level of the cluster. Fields that its rows do not have yet do not count as differences. */
   level: Level
   services: ServiceDefinition[]
   checks: CheckResult[]
@@ -63,7 +63,7 @@ export interface LocalNode {
   syncedTags: Pick<SyncedTags, 'differ' | 'record'>
 }
 
-/** Undefined: the catalog does not have the node. */
+/** This node's rows in the catalog; undefined: the catalog does not have the node. */
 type CatalogNode = { node: NodeDefinition; services: Service[]; checks: Check[] } | undefined
 
 const concurrentWritesMax = 64
@@ -113,7 +113,7 @@ function serviceDifference(
     if (tagsAreNew) syncedTags.record(service)
     return undefined
   }
-  // With its checks in the same command: a service without checks would count as healthy.
+  // Register the checks in the same command: a service without checks would count as healthy.
   const own = checks.filter(({ serviceId }) => serviceId === service.id)
   const step: Difference = {
     command: { type: 'catalog.register', node, skipNodeUpdate: true, service: wanted, checks: own },
@@ -141,7 +141,7 @@ function checkDifferences(
     rows.delete(check.id)
     if (belongsToLeader(check) || written.has(check.id)) continue
     if (row !== undefined && same(checkFields(check, local.level), checkFields(row, local.level))) {
-      // The first output says why the check is as it is, that of a default check whether it counts, and Docker's whether a start has failed.
+      // Urgent outputs: the first one explains the status, a default check's says whether it counts, Docker's whether a start failed.
       const isUrgent =
         row.output === '' ||
         [row, check].some(({ output }) => output === notAnsweredYetOutput || output === startingOutput)
@@ -221,7 +221,7 @@ function isEmpty(value: unknown): boolean {
   return true
 }
 
-/** What a command of `differences` is about; undefined for the node. */
+/** The registration that a command of `differences` is about; undefined for the node. */
 function subjectOf(command: Command): Registered | undefined {
   if (command.type === 'catalog.deregister') {
     return command.serviceId === undefined ? { check: command.checkId ?? '' } : { service: command.serviceId }
@@ -250,7 +250,7 @@ function hiddenFailure(command: Command, catalog: CatalogNode): ServiceId | unde
   return isShown ? undefined : catalog?.services.find(({ id }) => id === failed)?.id
 }
 
-/** Why the catalog differs although no client wanted it to: after a restart, or after somebody else has changed it. */
+/** The cause of a difference that no client asked for: a restart, or a change by another writer. */
 function causeOf(command: Command, catalog: CatalogNode): string {
   if (command.type === 'catalog.deregister' && command.serviceId !== undefined) return 'its agent does not have it'
   if (command.type !== 'catalog.register' || command.service === undefined) return ''
@@ -264,7 +264,7 @@ interface CatalogSyncOptions {
   local: LocalSurface & Pick<LocalState, 'resumeChecks' | 'causes'> & RegisteredTokens
   syncedTags: SyncedTags
   accepted: AcceptedRegistrations
-  /** At least as new as this agent's last acknowledged write, or the next run would undo that. */
+  /** A view at least as new as this agent's last acknowledged write; otherwise the next run would undo that write. */
   view: () => Promise<StoreView>
   /** @param tokenKey '' for the anonymous token @throws PermissionDenied, AclNotFound */
   write: (command: Command, tokenKey: string) => Promise<unknown>
@@ -277,17 +277,17 @@ interface CatalogSyncOptions {
 
 export class CatalogSync {
   readonly #options: CatalogSyncOptions
-  /** At `#level`. */
+  /** The cache of `LocalNode.matched`, valid at `#level`. */
   #matched = new WeakMap<ServiceDefinition, Service>()
   #level: Level | undefined
   #saidWhatWaits = false
   readonly #digests = new WeakMap<ServiceDefinition, string>()
   readonly #outputDue = new Map<string, Millis>()
-  /** What no token may write, and when the log said so. */
+  /** The writes that no token may do, and when that was logged. */
   readonly #blocked = new Map<string | undefined, Millis>()
   #consulSeen = false
   #lacksToken = false
-  /** As of the last comparison that came to its end. */
+  /** The writes that were refused in the last complete comparison. */
   refusedWrites: readonly RefusedWrite[] = []
 
   constructor(options: CatalogSyncOptions) {
@@ -409,7 +409,7 @@ export class CatalogSync {
     const own = acl.ownKey('work')
     const digest = digests.get(digestKeyOf(command))
     const refusal = await this.#attempt(command, key)
-    // The time in which no token was needed ends like a token.
+    // A registration from the time when no token was needed is treated like one whose token has ended.
     const hasEnded = refusal instanceof AclNotFound || (refusal !== undefined && key === '')
     // A refused check says nothing about its service, which may have another token.
     const isOfServiceCheck =
@@ -423,7 +423,7 @@ export class CatalogSync {
       return undefined
     }
     this.#logBlocked(command, key, hasEnded)
-    // A removal is the agent's own business.
+    // For a removal, report the agent's own token.
     if (command.type === 'catalog.deregister') return this.#refusedWrite(command, own, lastRefusal)
     return this.#refusedWrite(command, key, refusal)
   }
@@ -469,7 +469,7 @@ export class CatalogSync {
     return isDone
   }
 
-  /** Not for the times of checks, which nearly every agent has. */
+  /** Warns once of fields that wait for a higher level. Not of the times of checks, which nearly every agent has. */
   #logWhatWaits({ level, services }: LocalNode): void {
     if (level >= newerApiLevel || this.#saidWhatWaits) return
     const waiting = services.find(({ ports, socketPath, locality }) => ports ?? socketPath ?? locality)

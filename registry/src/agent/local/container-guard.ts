@@ -1,17 +1,17 @@
 /**
  * Keeps the names of containers from leading to a neighbour after a reboot or a restart of Docker, which hands out ports and addresses anew.
  *
- * The agent loads its registrations from disk before the registrator has looked at Docker. Unless it knows that it was restarted
- * alone, it marks each service of a container as unconfirmed: the service's Docker check is critical until the registrator sets or
- * removes it. Three more measures cover the time until that mark is in the catalog:
+ * The agent loads its registrations from disk before the registrator has looked at Docker. Unless it knows that it was restarted alone, it
+ * marks each service of a container as unconfirmed: the service's Docker check is critical until the registrator sets or removes it. Three
+ * more measures cover the time until that mark is in the catalog:
  *
  * - The agent has a gossip tag until then, and the leader leaves a failed host failed while it has the tag.
- * - DNS on this host doubts what its own store says of containers, since the store is from before the reboot.
+ * - DNS on this host distrusts its own store's container addresses, since the store is from before the reboot.
  * - When Docker stops, the registrator sets the marks, and an agent that stops at the same moment waits for them.
  *
  * On a busy host the registrator may be too late for that, and the agent takes itself for restarted alone. So it has the tag then, too,
- * until a registrator says that it has seen the containers. That costs nothing unless the host had failed meanwhile. DNS on this host
- * waits for the same word before it answers with this host's containers, where a registrator has given it in the last run.
+ * until a registrator says that it has seen the containers. That costs nothing unless the host had failed meanwhile. DNS on this host waits
+ * for the same word before it answers with this host's containers, where a registrator has given it in the last run.
  */
 
 import { dockerCheckHours, dockerCheckId, isUnconfirmed, markOf, unconfirmedOutput } from '../../container-marks.ts'
@@ -36,25 +36,25 @@ import type { LocalState } from './local-state.ts'
 /** The gossip tag of an agent whose marks are not in the catalog yet. */
 export const unconfirmedTag = 'unconfirmed'
 
-/** In the data directory. Former builds neither write nor read it. */
+/** The file in the data directory. Former builds neither write nor read it. */
 const file = 'last-run.json'
 interface LastRun {
   bootId: string
-  /** Wall clock. Absent while the agent runs, after a crash, and when it stopped with Docker. */
+  /** The wall-clock time of the stop. Absent while the agent runs, after a crash, and when it stopped with Docker. */
   stoppedAt?: Millis
   /** A registrator has said that it has seen the containers. Those of former builds never do. */
   hasRegistrator?: boolean
 }
 
-/** Docker may have been restarted while an agent was off for longer. */
+/** The longest downtime that counts as a restart of the agent alone. After a longer one Docker may have restarted. */
 const restartMax: Millis = 30_000
 /** How long an agent that stops waits for the registrator, which gets its stop signal at the same moment when Docker stops. */
 const registratorTimeout: Millis = 1_500
 /** A host whose registrator does not come back has its services again after this time. */
 const holdMax: Millis = 30_000
-/** An agent that starts has found a leader by then, if there is one. */
+/** How long a starting agent needs at most to find a leader, if there is one. */
 const leaderTimeout: Millis = 5_000
-/** After the first comparison with the catalog, the leader needs some seconds to find out which hosts did not boot. */
+/** How long doubts last after the first comparison with the catalog: the leader needs seconds to find hosts that did not boot. */
 const doubtPeriod: Millis = 30_000
 
 interface ContainerGuardOptions {
@@ -63,19 +63,19 @@ interface ContainerGuardOptions {
   local: LocalState
   antiEntropy: Pick<AntiEntropy, 'firstSyncAt' | 'sync'>
   node: NodeName
-  /** Differs after each boot. Undefined: the agent keeps nothing over a restart. */
+  /** An id that differs after each boot. Undefined: the agent keeps nothing over a restart. */
   bootId: string | undefined
   lan: Pick<GossipPool, 'gossip' | 'isLive' | 'setTag'>
   replication: Pick<Replication, 'leader'>
 }
 
 /**
- * `first`: a new data directory, or the first start after an upgrade. `reboot`: containers may have other addresses. `alone`: they seem to
- * have kept them. `uncertain`: the same, and a registrator is going to tell.
+ * `first`: a new data directory, or the first start after an upgrade. `reboot`: containers may have other addresses.
+ * `alone`: they seem to have kept them. `uncertain`: as `alone`, but a registrator has yet to confirm it.
  */
 type StartKind = 'first' | 'alone' | 'uncertain' | 'reboot'
 
-/** Also records that the agent runs now. */
+/** Determines the kind of this start, and records that the agent runs now. */
 export async function startKind(io: Io, bootId: string | undefined): Promise<StartKind> {
   if (bootId === undefined) return 'first'
   const last = (await loadJson(io.disk, file).catch(() => ({}))) as Partial<LastRun> | undefined
@@ -95,7 +95,7 @@ export class ContainerGuard {
   readonly #startedAt: Millis
   #hasDoubts = false
   #hasTag = false
-  /** After a restart alone: the tag stays until then, or until a registrator has seen the containers. */
+  /** After a restart of the agent alone, the tag stays until this time, or until a registrator has seen the containers. */
   #heldUntil: Millis = 0
   #isUncertain = false
   #hasRegistrator = false
@@ -140,7 +140,7 @@ export class ContainerGuard {
     this.#heldUntil = 0
   }
 
-  /** Says of an instance in this agent's store whether its address may be another container's by now. Undefined: of none. */
+  /** Tests whether an instance's address in the store may be another container's by now. Undefined: none is in doubt. */
   get doubts(): ((instance: Instance) => boolean) | undefined {
     return this.#hasDoubts || this.#doubtsOwn ? (instance) => this.#isInDoubt(instance) : undefined
   }

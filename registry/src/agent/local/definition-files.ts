@@ -8,10 +8,10 @@ import type { Disk } from '../../io/io.ts'
 import { loadWithSecret, saveJson } from '../storage/json-file.ts'
 
 interface Entry<T> {
-  /** Undefined: defined by the configuration. */
+  /** The number of the definition's file; undefined: defined by the configuration. */
   file: number | undefined
   definition: T
-  /** '' for none. */
+  /** The key of the registering token; '' for none. */
   tokenKey: string
 }
 
@@ -50,7 +50,7 @@ export class DefinitionFiles<T extends { id: string }> {
     return files
   }
 
-  /** In the order of their registration. */
+  /** The definitions, in the order of their registration. */
   list(): T[] {
     return [...this.#entries.values()].map(({ definition }) => definition)
   }
@@ -59,7 +59,7 @@ export class DefinitionFiles<T extends { id: string }> {
     return this.#entries.get(id)?.definition
   }
 
-  /** Of the token that it was registered with; '' for none. */
+  /** The key of the token that the definition was registered with; '' for none. */
   tokenKeyOf(id: string): string {
     return this.#entries.get(id)?.tokenKey ?? ''
   }

@@ -6,7 +6,7 @@ export interface Definitions {
   services: { service: ServiceDefinition; checks: CheckDefinition[] }[]
   /** Checks of the node, of a service above, or of a service registered over HTTP. */
   checks: CheckDefinition[]
-  /** Secrets of those that have a token of their own, by id. */
+  /** The token secrets of definitions that have their own, by id. */
   tokens?: { services: ReadonlyMap<ServiceId, string>; checks: ReadonlyMap<CheckId, string> }
 }
 
@@ -14,9 +14,9 @@ export const noDefinitions: Definitions = { services: [], checks: [] }
 
 /** Which checks may run programs. */
 export interface ScriptRules {
-  /** Those of configuration files. */
+  /** Checks from configuration files may run programs. */
   files: boolean
-  /** Those registered over HTTP. */
+  /** Checks registered over HTTP may run programs. */
   remote: boolean
 }
 export const noScripts: ScriptRules = { files: false, remote: false }

@@ -65,7 +65,7 @@ function node(files = new Map<string, string>(), fails = (_file: string) => fals
   return { files, clock, io, lateFailure, open }
 }
 
-/** A function that ends once it was called so many times. */
+/** A function that resolves once it was called `calls` times. */
 function barrier(calls: number): () => Promise<void> {
   const { promise, resolve } = Promise.withResolvers<void>()
   return () => {

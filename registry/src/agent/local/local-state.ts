@@ -28,16 +28,16 @@ export interface LocalStateOptions {
   definitions?: Definitions
   scripts?: ScriptRules
   outputs?: OutputLimits
-  /** For alias checks: the name of this node, and how to find a node in the catalog. */
+  /** The name of this node, for alias checks. */
   node?: NodeName
   catalog?: AliasSources['node']
   /** The data directory is new. */
   isFresh?: boolean
 }
 
-/** Alias checks may refer to alias checks. So many links are followed at once, the rest with the next tick. */
+/** The most links of a chain of alias checks that are followed at once; the rest follows with the next tick. */
 const aliasLinksMax = 8
-/** Characters of a check's output in the log; the catalog has all of it. */
+/** The most characters of a check's output in the log; the catalog has all of it. */
 const loggedOutputMax = 300
 /** Time between two searches for services whose check has been critical for too long (Consul's reaper: 30 s). */
 const expiryInterval: Millis = 30_000
@@ -56,9 +56,9 @@ export class LocalState implements LocalSurface {
   readonly #aliases: AliasChecks
   readonly #ttlStatuses: TtlStatuses
   readonly syncedTags: SyncedTags
-  /** Why it was registered, changed or removed. */
+  /** Why each service or check was registered, changed or removed. */
   readonly causes = new RegistrationNotes()
-  /** Keys of the tokens with which something was removed. */
+  /** The keys of the tokens that removed services and checks. */
   readonly #removers = new RegistrationNotes()
   readonly #logThrottle: LogThrottle
   /** Grows with every change that the catalog may not have. */
@@ -67,7 +67,7 @@ export class LocalState implements LocalSurface {
   onActivity = () => {}
   /** Services or checks were added or removed since alias checks were updated. */
   #definitionsChanged = true
-  /** Everything that was registered before this start has been read, and then, what the catalog has of it. */
+  /** The registrations from before this start have been read. `#isResumed`: their statuses in the catalog, too. */
   #isOpen = false
   #isResumed = false
   #nextExpiry: Millis
@@ -135,7 +135,7 @@ export class LocalState implements LocalSurface {
   applyDefinitions({ services, checks, tokens }: Definitions): Promise<void> {
     const keyOf = (secret = '') => (secret === '' ? '' : signInKey(this.#io.cipher.sha256, secret))
     return this.#change(async () => {
-      // Of several with the same id the last one counts, as in Consul.
+      // Among definitions with the same id the last one counts, as in Consul.
       const newServices = new Map(services.map(({ service }) => [service.id, service]))
       const newChecks = new Map([...services.flatMap((each) => each.checks), ...checks].map((each) => [each.id, each]))
       for (const id of newServices.keys()) this.#expectNotReserved(id)
@@ -356,7 +356,7 @@ export class LocalState implements LocalSurface {
     await Promise.all([this.#ttlStatuses.flush(), this.syncedTags.flush()])
   }
 
-  /** As they were given; a default timeout is absent, as in Consul. */
+  /** The times of a check as they were given; a default timeout is absent, as in Consul. */
   #timesOf(how: CheckKind): CheckTimes | undefined {
     if (!('interval' in how)) return undefined
     if (!this.#times.has(how)) {

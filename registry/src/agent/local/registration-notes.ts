@@ -1,14 +1,14 @@
 /**
- * A text for each service and check that was registered here, changed or removed, until the catalog has the change: why it was made,
- * and which token removed it. Not on disk: what a restart finds missing in the catalog has another note.
+ * A text for each service and check that was registered here, changed or removed, until the catalog has the change: why
+ * it was made, and which token removed it. Not on disk: differences found after a restart get another note.
  */
 import { BoundedCache } from '../../bounded-cache.ts'
 import type { CheckId, ServiceId } from '../../model.ts'
 
-/** A registration that changes nothing in the catalog leaves its note here. */
+/** The size limit of all notes: a registration that changes nothing in the catalog leaves its note here. */
 const charactersMax = 256 * 1024
 
-/** What somebody has registered at this agent. */
+/** A service or a check that is registered at this agent. */
 export type Registered = { service: ServiceId } | { check: CheckId }
 
 export class RegistrationNotes {

@@ -34,7 +34,7 @@ describe('tokens of registrations', () => {
   /** The writes that were tried: what, and with which token. */
   const asked: string[] = []
   const logged: [string, Record<string, unknown> | undefined][] = []
-  /** What each token may not do. */
+  /** The refusal that each token gets. */
   let refusals: Record<string, 'denied' | 'gone'>
 
   async function start(own: AgentTokenSecrets = {}, definitions: Definitions = noDefinitions) {

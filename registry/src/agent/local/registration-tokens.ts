@@ -7,7 +7,7 @@ import type { AccessControl } from '../acl/access-control.ts'
 import type { Registered } from './registration-notes.ts'
 
 export interface RegisteredTokens {
-  /** Of the token that it was registered with, or removed with; '' for none. */
+  /** The key of the token that registered or removed it; '' for none. */
   tokenKeyOf(registered: Registered): string
   /** Whether the configuration defines it. */
   isConfigured(registered: Registered): boolean
@@ -26,7 +26,7 @@ export function registrationKey(
 
 export const nodeRemedy = 'acl.tokens.agent needs a token with a node identity of this node'
 
-/** What lets the registration into the catalog. @param hasEnded its token does not exist */
+/** Advice on how to get the registration into the catalog. @param hasEnded its token does not exist */
 export function registrationRemedy(registered: Registered, local: RegisteredTokens, hasEnded: boolean): string {
   const kind = 'service' in registered ? 'service' : 'check'
   if (local.tokenKeyOf(registered) !== '') {
@@ -41,7 +41,7 @@ export function registrationRemedy(registered: Registered, local: RegisteredToke
 
 /** A write to the catalog that no token of this agent may do. Field names and values are the facts of a notice. */
 export interface RefusedWrite {
-  /** `service web1`, `check disk`, or `node` for the node itself and for what is to be removed from it. */
+  /** `service web1`, `check disk`, or `node` for the node itself and for removals from it. */
   subject: string
   /** The name of the service that it is about; '' for the node and its checks. */
   service: ServiceName
@@ -49,6 +49,6 @@ export interface RefusedWrite {
   origin: 'file' | 'request' | 'agent'
   /** `none`: only the anonymous or the default token was there, which stand for every client. */
   token: 'none' | 'ended' | 'denied'
-  /** Of a token that is denied. */
+  /** The accessor of the token, if it was denied. */
   accessor: string
 }

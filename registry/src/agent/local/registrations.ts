@@ -14,7 +14,7 @@ export class Registrations implements LocalSurface {
   readonly #state: LocalState
   readonly #antiEntropy: AntiEntropy
   readonly #acl: Pick<AccessControl, 'ownKey'>
-  /** Of the checks whose reported status is on its way to the catalog. */
+  /** The pending catalog writes of reported check statuses, by check. */
   readonly #statusSyncs = new Map<CheckId, Promise<void>>()
 
   constructor(state: LocalState, antiEntropy: AntiEntropy, acl: Pick<AccessControl, 'ownKey'>) {
@@ -74,7 +74,7 @@ export class Registrations implements LocalSurface {
     return this.#state.healthChecks(service)
   }
 
-  /** '' for the default token, which may be another one by the time the catalog is written. */
+  /** The token key to store: '' for the default token, which may change before the catalog is written. */
   #kept(tokenKey = ''): string {
     return tokenKey === this.#acl.ownKey('default') ? '' : tokenKey
   }

@@ -15,7 +15,7 @@ import { WriteBehindFile } from '../storage/write-behind-file.ts'
 interface StoredStatus {
   status: CheckStatus
   output: string
-  /** By the wall clock. */
+  /** The time of the report, by the wall clock. */
   at: number
 }
 

@@ -6,9 +6,9 @@
 import type { Millis, NodeName } from '../../model.ts'
 
 const absenceTimeout: Millis = 60_000
-/** Shorter for servers: a dead voter is missing from every majority, and a live one is easily added again. */
+/** The timeout for servers is shorter: a dead voter is missing from every majority, and a live one is easily re-added. */
 export const serverAbsenceTimeout: Millis = 20_000
-/** For a member from before this server's start: by then it has answered if it runs. Gossip takes as long to find a failure. */
+/** How long a member from before this server's start has to answer. Gossip takes as long to find a failure. */
 export const unheardTimeout: Millis = 5_000
 
 export class AbsenceTimeouts {

@@ -4,7 +4,7 @@ import type { Address } from '../../model.ts'
 const isLoopback = ({ host }: Address) => host.startsWith('127.') || host === '::1'
 const isWide = ({ host }: Address) => host.includes(':')
 
-/** For the log of `self`; undefined: nothing speaks against it. */
+/** A warning for the log of `self`; undefined: the addresses look compatible. */
 export function addressMismatch(self: Address, other: Address, name: string): string | undefined {
   if (isLoopback(other) && !isLoopback(self)) {
     return (

@@ -7,7 +7,7 @@ import type { Millis } from '../../model.ts'
 import type { NodeFile } from '../storage/node-file.ts'
 import type { Refusal } from './refusals.ts'
 
-/** A third agent may mean this one under its former name and address. By then gossip has declared that member as failed. */
+/** How long a third agent's refusal must last: it may mean this agent's former name, which gossip declares failed by then. */
 const failureTimeout: Millis = 120_000
 
 /** Whether another agent with this one's id is certainly alive. The message is made in `gossip/state-exchange.ts`. */

@@ -5,7 +5,7 @@ import type { Millis, NodeName } from '../../model.ts'
 import type { Deadlines } from '../deadlines.ts'
 import type { Pools } from './pools.ts'
 
-/** A live member nearly always answers a ping within this. If it answers later, only the log reports it. */
+/** How long to wait for the member's answer to a ping. If it answers later, only the log reports it. */
 const answerWait: Millis = 500
 
 export class ForcedLeaves {

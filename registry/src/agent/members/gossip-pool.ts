@@ -99,7 +99,7 @@ export class GossipPool {
     return member !== undefined && isLive(member)
   }
 
-  /** Undefined removes the tag. Sends nothing unless it changes. */
+  /** Sets a tag; undefined removes it. Sends nothing unless it changes. */
   setTag(name: string, value: string | undefined): void {
     if (this.gossip.self.tags[name] === value) return
     const { [name]: _former, ...others } = this.gossip.self.tags

@@ -28,7 +28,7 @@ export function namesakeRefusal(ours: readonly Server[], theirs: readonly Server
 }
 
 /**
- * For each name that two clusters in the pool have, a server of both.
+ * A server of both clusters, for each name that two clusters in the pool have.
  * @param isStranger whether this server has the name of our datacenter, and is none of its members
  */
 export function namesakes(

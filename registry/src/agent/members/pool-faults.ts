@@ -1,4 +1,4 @@
-/** Obstacles between this agent and others, as it finds them: for the web page and for commands. */
+/** Network problems between this agent and others, for the web page and for commands. */
 import { addressText } from '../../io/address.ts'
 import { isLive, type Member } from '../../model.ts'
 import type { PoolFaults } from '../surface.ts'
@@ -29,7 +29,7 @@ export function poolFaults(pools: Pools): PoolFaults {
   return {
     isolation: gossip.isolation(),
     withoutDatagrams: live.filter((member) => gossip.losesDatagrams(member)),
-    // The other one may have got a name of its own since.
+    // The other process may have got a name of its own since.
     nameConflicts: gossip.nameConflicts().flatMap(({ member, other }) => {
       const [address, own] = [addressText(other), addressOf(member)]
       if (present.has(address) || !isLive(member)) return []

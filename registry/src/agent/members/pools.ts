@@ -40,7 +40,7 @@ interface PoolsOptions {
   /** The level of the cluster. */
   level(): Level
   replication: Pick<Replication, 'cluster' | 'leader' | 'peers'>
-  /** The process has to start again. */
+  /** Asks the process to restart. */
   restart(): void
   /** Called after the event was logged. */
   onEvent(pool: Pool, event: GossipEvent): void
@@ -48,12 +48,12 @@ interface PoolsOptions {
 
 const savedMembersMax = 64
 const savedHostsMax = 1_000
-/** Collects changes, so that a hundred joins at once are one write to the disk. */
+/** The pause before members are saved, so that a hundred joins at once are one write to the disk. */
 const savePause: Millis = 5_000
-/** By then gossip has declared a dead member as failed, even if few are left to confirm it. */
+/** How long a rejoin is retried. By then gossip has declared a dead member as failed, even with few to confirm it. */
 const rejoinPeriod: Millis = 120_000
 const rejoinInterval: Millis = 5_000
-/** While there is a leader, certificates that do not fit for a shorter time are being replaced. */
+/** While there is a leader, shorter TLS refusals are not reported: certificates are being replaced. */
 const tlsPatience: Millis = 10_000
 /** A member that is refused asks again within this time, if its agent still runs. */
 const retryPeriod: Millis = 120_000
@@ -63,7 +63,7 @@ export class Pools {
   readonly attempts: JoinAttempts
   readonly #log: GossipLog
   readonly lan: GossipPool
-  /** On servers only. */
+  /** The WAN pool; on servers only. */
   readonly wan: GossipPool | undefined
   /** The network channels of the pools. */
   readonly channels: { readonly lan: EncryptedChannel; readonly wan: EncryptedChannel | undefined }
@@ -191,7 +191,7 @@ export class Pools {
     return joined
   }
 
-  /** The agents that keep this one out of its cluster, by gossip or by TLS. Inside of a cluster, the fault of gossip is on their side. */
+  /** The agents that keep this one out of its cluster, by gossip or by TLS. Within a cluster, a gossip refusal is their fault. */
   refusals(): PoolFaults['refusals'] {
     const { io, replication } = this.#options
     const { leader, peers } = replication
@@ -208,7 +208,7 @@ export class Pools {
     return [...absent.map((each) => ({ ...each, channel: 'lan' as const })), ...tls]
   }
 
-  /** The first of them, for the error of a request. */
+  /** The first refusal in words, for the error of a request. */
   refusalText(): string | undefined {
     const [first] = this.refusals()
     return first && `this agent is not let in at ${first.address}: ${first.reason}`
@@ -266,12 +266,12 @@ export class Pools {
     }
   }
 
-  /** On a server: the members from before this start that gossip does not know. After a power cut of all, nobody else tells of them. */
+  /** On a server: members from before this start that gossip does not know, as after a power cut of all hosts. */
   unheard(): KnownHost[] {
     return [...this.#unheard.values()].filter(({ name }) => this.lan.gossip.get(name) === undefined)
   }
 
-  /** Makes failed members of these. Others learn of such members only by an exchange of states. */
+  /** Adds these hosts as failed members. Other agents learn of them only by a state exchange. */
   declareFailed(hosts: readonly KnownHost[]): void {
     for (const host of hosts) {
       this.#unheard.delete(host.name)
@@ -366,7 +366,7 @@ export class Pools {
     }
   }
 
-  /** Without the current address of this agent: it may have belonged to another one, and joining itself would count as success. */
+  /** The saved addresses but this agent's own, which may have been another's: a self-join would count as success. */
   #savedAddresses(): string[] {
     const { nodeFile, agent } = this.#options
     return nodeFile.members.filter((address) => address !== addressText(agent.advertise.lan))

@@ -6,11 +6,11 @@ export interface Refusal {
   /** `host:port` of the other agent. */
   address: string
   reason: string
-  /** From the first attempt that ended with this reason to the latest one. */
+  /** The time from the first attempt that ended with this reason to the latest one. */
   duration: Millis
 }
 
-/** Joins are repeated more often. An older refusal is that of a join which somebody typed once. */
+/** How long a refusal counts as recent. Automatic joins repeat sooner; an older refusal is from a manual join. */
 const recentPeriod: Millis = 120_000
 
 export class Refusals {
@@ -31,7 +31,7 @@ export class Refusals {
     this.#latest.delete(addressText(from))
   }
 
-  /** However old it is. */
+  /** The reason of the latest refusal from this address, however old. */
   reasonOf(from: Address): string | undefined {
     return this.#latest.get(addressText(from))?.reason
   }

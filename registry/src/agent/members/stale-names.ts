@@ -4,10 +4,10 @@
  */
 import { isLive, type Member, type MemberStatus, type NodeId } from '../../model.ts'
 
-/** Prefers live members, then failed ones, which may come back. */
+/** The rank of a status: live members first, then failed ones, which may come back. */
 const weight = (status: MemberStatus) => (isLive({ status }) ? 2 : status === 'failed' ? 1 : 0)
 
-/** Of the members with one node id, only those with the highest rank. */
+/** Keeps, among members with the same node id, only those with the highest rank. */
 export function withoutStaleNames(members: readonly Member[]): Member[] {
   const best = new Map<NodeId, number>()
   for (const { status, tags } of members) {

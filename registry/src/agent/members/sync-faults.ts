@@ -1,7 +1,7 @@
 /**
- * An agent that is alive in gossip and cannot write says nothing about its services any more. Only that agent knows it, and gossip is
- * the way that it has left: it sets the tag `sync`. The leader then gives its node a critical check, which takes its instances out of
- * DNS. Anti-entropy removes that check like any row that the agent does not have. Agents of older builds set no tag, and get no check.
+ * An agent that is alive in gossip but cannot write cannot report on its services. Only that agent knows it, so it sets
+ * the gossip tag `sync`. The leader then gives its node a critical check, which takes its instances out of DNS.
+ * Anti-entropy removes that check like any row that the agent does not have. Older builds set no tag, and get no check.
  */
 import { type CheckResult, isLive, type Member, type Millis } from '../../model.ts'
 
@@ -13,21 +13,21 @@ const faultWords = {
 export type SyncFault = keyof typeof faultWords
 
 export const cutOffCheckId = '_agent_cut_off'
-/** The agent waits this long before it tells of a fault, and the leader as long again within its own term: elections do not count. */
+/** The agent waits this long before it reports a fault, and the leader as long again within its own term: elections do not count. */
 export const syncFaultDelay: Millis = 30_000
 
-/** The fault of which a live member tells, with its words. */
+/** The fault that a live member reports, with its description. */
 export function syncFaultOf(member: Member): { kind: SyncFault; words: string } | undefined {
   const kind = member.tags.sync as SyncFault
   return isLive(member) && Object.hasOwn(faultWords, kind) ? { kind, words: faultWords[kind] } : undefined
 }
 
-/** Whether this member says that it reaches the leader. No tag says nothing: the agent may just have started. */
+/** Whether this member says that it reaches the leader. A missing tag proves nothing: the agent may just have started. */
 export const reachesLeader = ({ tags }: Member) => tags.sync === 'ok' || tags.sync === 'token'
 
 /**
- * The members that are cut off by a fault on their own side. When several agents that are no servers reach none, and they are half of
- * them or more, the fault is probably the servers': their instances stay.
+ * The members that are cut off by a fault on their own side. When several non-server agents reach no server, and they
+ * are half of them or more, the fault is probably the servers': their instances stay.
  */
 export function cutOffMembers(members: readonly Member[]): Member[] {
   const clients = members.filter((member) => isLive(member) && member.tags.role !== 'consul')
@@ -42,11 +42,11 @@ export function cutOffCheck(output: string): CheckResult {
 }
 
 interface SyncReportOptions {
-  /** As it is now. */
+  /** The current fault. */
   fault(): SyncFault | undefined
   /** Whether the catalog has the leader's check for this node. */
   isMarked(): boolean
-  /** Undefined removes the tag. */
+  /** Sets the tag; undefined removes it. */
   tell(tag: string | undefined): void
 }
 

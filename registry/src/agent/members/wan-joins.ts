@@ -37,7 +37,7 @@ const floodPauseMax: Millis = 10_000
 const rejoinMin: Millis = 1_000
 const rejoinMax: Millis = 60_000
 const savedMax = 64
-/** A server may join the WAN pool before the LAN pool. */
+/** The delay before names are checked: a server may join the WAN pool before the LAN pool. */
 const nameCheckDelay: Millis = 30_000
 
 export class WanJoins {
@@ -70,7 +70,7 @@ export class WanJoins {
     this.#checkDatacenterNames()
   }
 
-  /** For each datacenter name that two clusters in the pool have, a server of both. */
+  /** A server of both clusters, for each datacenter name that two clusters in the pool have. */
   namesakes(): [Member, Member][] {
     return this.#namesakesNow().filter(([{ tags }]) => this.#reported.has(tags.dc))
   }

@@ -23,10 +23,10 @@ interface MetricSources {
   rpc: RpcChannel
   pools: Pools
   store: Store
-  /** Reads since the start, and blocking queries that wait now. */
+  /** The number of reads since the start. `parked` counts the blocking queries that wait now. */
   reads: number
   parked: number
-  /** On servers only, like `replica` and `sessions`. */
+  /** Present on servers only, like `replica` and `sessions`. */
   leaderLoop: LeaderLoop | undefined
   replica: Replica | undefined
   sessions: Sessions | undefined

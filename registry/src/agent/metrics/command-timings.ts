@@ -4,7 +4,7 @@ import { Tally } from '../../counters.ts'
 import type { Millis } from '../../model.ts'
 import type { Command } from '../../store/command.ts'
 
-/** Other commands are internal to the leader. */
+/** The metric name of each command type. Other commands are internal to the leader. */
 const names: Partial<Record<Command['type'], string>> = {
   'acl.token.set': 'acl.apply',
   'acl.token.delete': 'acl.apply',
@@ -28,7 +28,7 @@ const names: Partial<Record<Command['type'], string>> = {
 }
 
 export class CommandTimings {
-  /** By Consul's name. All exist from the start, so that a rate includes the first command. */
+  /** The tallies by Consul's name. All exist from the start, so that a rate includes the first command. */
   readonly tallies: ReadonlyMap<string, Tally> = new Map(Object.values(names).map((name) => [name, new Tally()]))
 
   add(type: Command['type'], took: Millis): void {

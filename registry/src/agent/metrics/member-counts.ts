@@ -12,7 +12,7 @@ export class MemberCounts {
   failed = 0
   update = 0
   flap = 0
-  /** Suspicions, and those that were refuted. */
+  /** The number of suspicions. `refuted` counts those that were refuted. */
   suspect = 0
   refuted = 0
   /** User events by name. */

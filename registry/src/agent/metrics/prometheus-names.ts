@@ -3,11 +3,11 @@
  * Prometheus recommends. Several may be one metric with different labels. Those of the process are there under Prometheus' own names.
  */
 interface PrometheusName {
-  /** Without the prefix `rollcall_`. */
+  /** The metric's name without the prefix `rollcall_`. */
   name: string
   help: string
   labels?: Readonly<Record<string, string>>
-  /** To the base unit. Default: 1, and for durations from milliseconds. */
+  /** The factor to the base unit. Default: 1; durations are converted from milliseconds. */
   factor?: number
 }
 

@@ -7,7 +7,7 @@ import type { Tally } from '../../counters.ts'
 import type { Millis } from '../../model.ts'
 
 const slowAbove: Millis = 500
-/** Lower, so that a disk near the limit does not come and go. */
+/** A slow disk counts as healthy again below this write time; the gap to `slowAbove` prevents flapping. */
 const wellBelow: Millis = 250
 const slowPeriodsMin = 4
 const periodMin: Millis = 30_000
@@ -19,7 +19,7 @@ export class SlowDisk {
   readonly #writes: readonly Pick<Tally, 'count' | 'sum'>[]
   #start: { at: Millis; count: number; sum: Millis }
   #slowPeriods = 0
-  /** What a write takes; undefined while the disk is not slow. Follows large changes only, since all hosts hear of each. */
+  /** The time of a write; undefined while the disk is not slow. Follows large changes only, since all hosts hear of each. */
   writeTime: Millis | undefined
 
   constructor(writes: readonly Pick<Tally, 'count' | 'sum'>[], now: Millis) {

@@ -24,9 +24,8 @@ interface Named {
 /** Aggregates of several values. */
 export type ValueSummary = Pick<Histogram, 'count' | 'sum' | 'min' | 'max' | 'mean' | 'deviation'>
 
-/** The metrics of one interval. */
 export interface MetricInterval {
-  /** Its start by the wall clock. */
+  /** The start of the interval, by the wall clock. */
   at: Millis
   gauges: (Named & { value: number })[]
   counters: (Named & { spread: ValueSummary })[]

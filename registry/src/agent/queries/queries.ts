@@ -26,7 +26,7 @@ interface QueriesOptions {
   io: { random: Random; clock: Clock; log: Log }
   datacenter: string
   datacenters: Pick<DatacentersSurface, 'names' | 'executeQuery'>
-  /** Absent: everything may be found. */
+  /** The client's rights; absent: everything may be found. */
   rights?: QueryRights
 }
 
@@ -133,7 +133,7 @@ export class Queries implements QueriesSurface {
     return this.failOver(query, parameters, local, timeout)
   }
 
-  /** For a query of another datacenter that has no instances there: returns those of this one, in random order. */
+  /** Serves the failover of another datacenter's query: returns the instances of this one, in random order. */
   executeForFailover(service: PreparedQueryService, limit: number, connect: boolean): QueryResult {
     const { io, view, datacenter } = this.#options
     const chosen = io.random.shuffle(this.#allowed({ token: '' }, instancesOf(view(), service, connect)))

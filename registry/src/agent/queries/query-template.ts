@@ -1,7 +1,7 @@
 /**
- * Query templates: prepared queries whose strings contain `${…}`, which is filled in from the requested name. Of Consul's
- * template language (HIL) this supports variables, strings, numbers and `match(N)`, and no arithmetic. Error messages are
- * Consul's.
+ * Query templates: prepared queries whose strings contain `${…}`, which is filled in from the requested name. This
+ * subset of Consul's template language (HIL) supports variables, strings, numbers and `match(N)`, and no arithmetic.
+ * Error messages are Consul's.
  */
 import { Refused } from '../../errors.ts'
 import type { PreparedQueryDefinition, PreparedQueryService } from '../../model.ts'
@@ -15,7 +15,7 @@ type Expression =
   | { type: 'variable'; name: string; at: number }
   | { type: 'call'; name: string; arguments: Expression[]; at: number }
 
-/** Protects the stack from malicious templates. */
+/** The deepest nesting; protects the stack from malicious templates. */
 const depthMax = 50
 
 export class QueryTemplate<Query extends PreparedQueryDefinition> {
@@ -134,7 +134,7 @@ function evaluated(expression: Expression, scope: Scope): string {
   }
 }
 
-/** Undefined for a syntax error. */
+/** Parses a template string; undefined for a syntax error. */
 function parse(text: string): Text | undefined {
   const reader = new Reader(text)
   const parts = reader.text(false)

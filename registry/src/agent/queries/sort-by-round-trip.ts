@@ -5,7 +5,7 @@ import type { Millis, NodeName } from '../../model.ts'
 import { folded } from '../../store/table.ts'
 import type { CoordinateReads, StoreView } from '../../store/view.ts'
 
-/** Keeps the order of nodes without coordinates, and of all rows if `self` has none. */
+/** Sorts by round trip. Keeps the order of nodes without coordinates, and of all rows if `self` has none. */
 export function sortByRoundTrip<Row>(
   view: StoreView,
   self: NodeName,

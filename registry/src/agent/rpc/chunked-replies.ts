@@ -28,12 +28,12 @@ interface ChunkRequest {
   from: number
 }
 
-/** Takes about a second on a slow connection. */
+/** The size of a chunk, which takes about a second on a slow connection. */
 export const chunkBytes = 128 * 1024
 /** A body is dropped when its next chunk was not requested for this long. */
 const bufferTimeout: Millis = 15_000
 const chunkTimeout: Millis = 10_000
-/** Of all bodies together. */
+/** The size limit of all buffered bodies together. */
 const bufferedBytesMax = 256 * 1024 * 1024
 
 export class ChunkedReplies {
@@ -57,7 +57,7 @@ export class ChunkedReplies {
     if (!(body instanceof Uint8Array) || body.length <= chunkBytes) return result
     if (this.#bufferedBytes + body.length > bufferedBytesMax)
       throw new Busy('too many long answers are on their way already')
-    // Whoever has it gets the body, which may be an archive with all secrets.
+    // The token is a secret: it fetches the body, which may be an archive with all secrets.
     const token = newSecret(this.#options.io.cipher.randomBytes)
     this.#bufferedBytes += body.length
     this.#buffered.set(token, { body, cancel: this.#expireLater(token) })

@@ -37,7 +37,7 @@ function trial(
 ) {
   const deadlines = new Deadlines()
   const asked: string[] = []
-  /** Who the writes that were sent say they are from. */
+  /** The write ids of the writes that were sent. */
   const sent: (WriteId | undefined)[] = []
   const abandoned: Address[] = []
   let now = 0
@@ -236,7 +236,7 @@ describe('forwarding', () => {
       [origin, 1, 0],
       [origin, 1, 0],
     ])
-    // What was answered needs no memory of it any more.
+    // An answered write need not be remembered any more.
     await forward.write(put)
     assert.deepEqual(sent[3], [origin, 2, 1])
   })

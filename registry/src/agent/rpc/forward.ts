@@ -56,12 +56,12 @@ import type { RpcChannel } from './rpc-channel.ts'
 export interface WriteRequest {
   cluster: string
   data: Uint8Array
-  /** Sign-in key of the token that asks for it; absent for the anonymous one. */
+  /** The sign-in key of the requesting token; absent for the anonymous one. */
   tokenKey?: string
 }
 export interface WriteReply {
   index: Index
-  /** As `writtenResult` returns it. */
+  /** The result as `writtenResult` returns it. */
   result: unknown
 }
 export interface ReadRequest {
@@ -89,7 +89,7 @@ interface ForwardOptions {
   authorize: (command: Command, tokenKey: string) => void
   /** How long to wait for a leader. Consul's `rpc_hold_timeout`: 7 s. */
   holdTimeout: Millis
-  /** Why others do not let this agent in; undefined: none refuses it. */
+  /** Why other agents do not let this one join; undefined: none refuses it. */
   refusal?: () => string | undefined
 }
 
@@ -98,22 +98,22 @@ const applyTimeout: Millis = 1_000
 const retryPause: Millis = 100
 /** How long requests are still retried when this agent is about to stop. */
 const lastRetries: Millis = 500
-/** After this the request is sent again: the connection may be dead, or the reply lost. */
+/** The timeout of one attempt. Then the request is sent again: the connection may be dead, or the reply lost. */
 const attemptTimeout: Millis = 2_000
-/** Far above what the HTTP API accepts, and far below the longest frame, which has to carry the entry to the followers. */
+/** The size limit of a command: far above what HTTP accepts, far below the longest frame, which carries it to followers. */
 const commandBytesMax = 4 * 1024 * 1024
 
 export class Forward {
   readonly #options: ForwardOptions
   readonly commandTimings = new CommandTimings()
-  /** By `consistent`: the running request for a read index, and the next one, which callers that arrive meanwhile share. */
+  /** The running request for a read index, and the next one, which later callers share; keyed by `consistent`. */
   readonly #rounds = new Map<boolean, { running: Promise<Index>; next: Promise<Index> | undefined }>()
 
   /** Identifies this process in the numbers of its writes. */
   readonly #origin: string
   #sequence = 0
   #retriesEndAt: Millis = Number.POSITIVE_INFINITY
-  /** Sequence numbers, the oldest first. */
+  /** The sequence numbers of pending writes, oldest first. */
   readonly #pendingWrites = new Set<number>()
 
   constructor(options: ForwardOptions) {
@@ -130,9 +130,9 @@ export class Forward {
   }
 
   /**
-   * Resolves when the command is committed. @throws Refused when the store rejects it, LeadershipLost when the outcome is
-   * unknown; as `proposeAsLeader`
-   * @param tokenKey of the token that asks for it; the leader checks what that may do
+   * Resolves when the command is committed. @throws Refused when the store rejects it, LeadershipLost when the outcome
+   * is unknown; as `proposeAsLeader`
+   * @param tokenKey the key of the requesting token, whose permissions the leader checks
    */
   async write(command: Command, tokenKey = ''): Promise<WriteResult> {
     const { replication, io } = this.#options
@@ -185,10 +185,10 @@ export class Forward {
   }
 
   /**
-   * As the leader: appends a command of this agent or of another one to the log. An invalid command must not get into the log:
-   * every server would halt when it applies it, and again at each start.
-   * @param asked `command`: `data` decoded, if the caller has it; `tokenKey`: of the client that asks for it, undefined for a duty of
-   * the leader itself
+   * As the leader: appends a command of this agent or of another one to the log. An invalid command must not get into
+   * the log: every server would halt when it applies it, and again at each start.
+   * @param asked `command`: `data` decoded, if the caller has it; `tokenKey`: the key of the client's token, undefined
+   * for a duty of the leader itself
    * @throws BadRequest, Refused, TooLarge, NotLeader, PermissionDenied, AclNotFound; see `Replica.propose`
    */
   async proposeAsLeader(
@@ -366,7 +366,7 @@ export class Forward {
     return new NoLeader(refusal && `No cluster leader: ${refusal}`, options)
   }
 
-  /** '' while no leader is known. */
+  /** The leader as text; '' while none is known. */
   #leaderText(): string {
     const { leaderAddress } = this.#options.replication
     return leaderAddress === undefined ? '' : addressText(leaderAddress)

@@ -22,7 +22,7 @@ export function serverExpectation({
   }
 }
 
-/** @param replica of a server */
+/** @param replica present on a server */
 export function frameReceiver(
   rpc: Pick<RpcChannel, 'receive'>,
   replica: { receive(bytes: Uint8Array): void } | undefined,

@@ -39,7 +39,7 @@ const keepaliveInterval: Millis = 1_000
 const keepaliveTimeout: Millis = 2_500
 /** A request that no keep-alive has listed for this long is cancelled. */
 const cancelAfter: Millis = 10_000
-/** Requests of other agents that may run at the same time. */
+/** The most requests of other agents that run at the same time. */
 const runningMax = 4096
 
 interface RunningRequest {

@@ -267,7 +267,7 @@ describe('an observer', () => {
     answers.b = () => reply({ leader: '', leaderAddress: '', lastContact: 90_000 })
     await pass(5_000)
     assert.ok(observer.lastContact < 9_000, `${observer.lastContact} ms`)
-    // Of another cluster, and the only one there is.
+    // A server of another cluster, and the only one there is.
     const other = { cluster: 'd', leader: '', leaderAddress: '', lastContact: 90_000 }
     answers.a = answers.b = (method) =>
       method === 'state'

@@ -56,7 +56,7 @@ export interface FollowReply {
 /** Asks for the next chunk of a snapshot. `token` identifies the transfer; 0 starts one. */
 export interface StateRequest {
   token: number
-  /** As in `FollowRequest`. */
+  /** The highest level that the observer knows; absent: 1. */
   level?: Level
 }
 export interface StateReply {
@@ -80,15 +80,15 @@ interface ObserverOptions {
   beginRestore(): { add(chunk: Uint8Array): void; finish(): void }
 }
 
-/** A server without new entries replies after this, and up to one tick. */
+/** The wait time of a poll: a server without new entries replies after this, and up to one tick. */
 const pollWait: Millis = 300
-/** Without a reply by then, another server is polled as well. */
+/** After this time without a reply, another server is polled as well. */
 const hedgeDelay: Millis = 600
-/** Doubles with each failure, since the network may be slow. */
+/** The first timeout of a poll. It doubles with each failure, since the network may be slow. */
 const pollTimeoutMin: Millis = 1_500
 const pollTimeoutMax: Millis = 6_000
 const retryPause: Millis = 500
-/** A source is replaced after a random time between these two, so that servers that came back get their share of observers. */
+/** The shortest random lifetime of a source. Replacing it gives servers that came back their share of observers. */
 const sourceTtlMin: Millis = 120_000
 const sourceTtlMax: Millis = 240_000
 /**
@@ -112,7 +112,7 @@ export class Observer implements Replication {
   leader: NodeId | '' = ''
   leaderAddress: Address | undefined
   peers: string[] = []
-  /** Of the servers, which count for clients of this agent, too: it has a copy of everything. Undefined: no access control. */
+  /** The servers' default policy, which binds this agent's clients, too: it has a copy of everything. Undefined: no ACLs. */
   accessPolicy: DefaultPolicy | undefined
   /** When this store was last known to be as new as the leader's. A source without a leader may be far behind. */
   #leaderContactAt: Millis = Number.NEGATIVE_INFINITY
@@ -140,7 +140,7 @@ export class Observer implements Replication {
     return this.#options.io.clock.now() - this.#leaderContactAt
   }
 
-  /** What requests say about this agent. The first level is not mentioned. */
+  /** The level that requests state for this agent. The first level is left out. */
   get #formats(): Pick<FollowRequest, 'level'> {
     const { level = newestLevel } = this.#options
     return level === firstLevel ? {} : { level }
@@ -191,7 +191,7 @@ export class Observer implements Replication {
     const { server, reply } = await this.#poll()
     if (this.#stopped) return
     if (this.#source !== server) this.#useSource(server)
-    // Before the first entry can be read here.
+    // Set before the first entry can be read here.
     this.accessPolicy = reply.accessPolicy
     if (reply.entries === undefined) await this.#restoreState(server)
     else {
@@ -291,7 +291,7 @@ export class Observer implements Replication {
     return this.#options.servers().every((each) => this.#foreignServers.has(addressText(each)))
   }
 
-  /** In time slices, so that client requests and gossip are handled in between. */
+  /** Applies entries in time slices, so that client requests and gossip are handled in between. */
   async #apply(entries: NonNullable<FollowReply['entries']>): Promise<void> {
     const { io } = this.#options
     const slice = new TimeSlice(io, sliceLength)

@@ -34,7 +34,7 @@ export interface ReplicationFeedOptions {
 /** Most bytes of entries in a reply; a single entry may be longer. Each observer that reads slowly costs this much memory. */
 const replyBytesMax = 256 * 1024
 const waitMax: Millis = 10_000
-/** Polls that are woken in one turn of the event loop. */
+/** The most polls that are woken in one turn of the event loop. */
 const wakeBatch = 100
 /** How long a reply may be reused for equal requests: its `lastContact` grows old. */
 const cacheTtl: Millis = 5
@@ -53,7 +53,7 @@ export class ReplicationFeed {
   readonly #waiters = new Set<() => void>()
   #wakeScheduled = false
   #lastSeen: { applied: Index; leader: NodeId | ''; cluster: string } = { applied: 0, leader: '', cluster: '' }
-  /** Entries that can have secrets, as they are sent: observers at different indexes get them one after the other. */
+  /** A cache of entries with their secrets removed: observers at different indexes get them one after the other. */
   readonly #withoutSecrets = new WeakMap<Uint8Array, Uint8Array>()
   #cachedReply: { key: string; at: Millis; reply: PackedReply } | undefined
 
@@ -98,13 +98,13 @@ export class ReplicationFeed {
     }
   }
 
-  /** Undefined: there is nothing new yet. */
+  /** The reply to a poll; undefined: there is nothing new yet. */
   #replyTo({ index, term, leader }: FollowRequest, isOver: boolean): PackedReply | undefined {
     const { io, replica, replication } = this.#options
     const key = `${index} ${term} ${replica.status.applied} ${replication.leader} ${replication.cluster}`
     const now = io.clock.now()
-    // That there is no leader is no news until the poll is over: usually there is another one in a moment, and until then the
-    // observer is no better off without the former.
+    // The loss of the leader is not reported until the poll is over: usually there is another one in a moment, and
+    // until then the observer is no better off without the former.
     const isNews = isOver || (replication.leader !== leader && replication.leader !== '')
     if (this.#cachedReply?.key === key && now - this.#cachedReply.at <= cacheTtl) {
       if (index < replica.status.applied || isNews) return this.#cachedReply.reply

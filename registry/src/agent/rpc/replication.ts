@@ -10,7 +10,7 @@ export interface Replication {
   /** Term of the entry at `applied`. */
   readonly term: Term
   readonly isLeader: boolean
-  /** '' while no leader is known. */
+  /** The id of the leader; '' while none is known. */
   readonly leader: NodeId | ''
   /** Where writes are forwarded to; undefined while no leader is known. */
   readonly leaderAddress: Address | undefined
@@ -22,6 +22,6 @@ export interface Replication {
   readonly lastContact: Millis
   /** Resolves once the store holds `index`. */
   waitApplied(index: Index): Promise<void>
-  /** Called when any of the above changed. */
+  /** Calls `onChange` when any property of the replication has changed. */
   subscribe(onChange: () => void): () => void
 }

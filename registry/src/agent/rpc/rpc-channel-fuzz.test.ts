@@ -1,4 +1,4 @@
-/** Frames that nobody should send, for requests between agents. `FUZZ=n` gives so many. */
+/** Invalid frames for requests between agents. `FUZZ=n` sets their number. */
 import assert from 'node:assert/strict'
 import { env } from 'node:process'
 import { Packr } from 'msgpackr/pack'
@@ -27,7 +27,7 @@ describe('fuzzed requests', () => {
       served++
       return body
     })
-    // What unpacks to anything, text that no text can be made of included.
+    // Arbitrary unpacked values, including some that cannot be converted to text.
     const values = [
       null,
       7,

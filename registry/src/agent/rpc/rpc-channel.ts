@@ -32,7 +32,7 @@ export class PackedReply {
 
 interface PendingRequest {
   to: string
-  /** It was sent to this agent as the leader. */
+  /** The request was sent to that agent as the leader. */
   toLeader: boolean
   resolve(body: unknown): void
   reject(reason: Error): void

@@ -5,7 +5,7 @@ import { Deadlines } from '../deadlines.ts'
 import type { StateReply } from './observer.ts'
 import { registerServerMethods, type ServerMethodsOptions } from './server-methods.ts'
 
-/** What a server with a state of so many bytes answers, in chunks of 1,000. */
+/** The answers of a server whose state has `bytes` bytes, in chunks of 1,000. */
 function trial(bytes: number, level = 1) {
   const deadlines = new Deadlines()
   const methods = new Map<string, (body: unknown) => unknown>()

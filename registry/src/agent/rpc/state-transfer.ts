@@ -21,7 +21,7 @@ interface StateTransferOptions {
   store: Pick<Store, 'level' | 'snapshotWithoutSecrets'>
 }
 
-/** Longer than an observer waits for a reply (`observer.ts`), but not much longer: expired transfers free places for others. */
+/** The idle timeout of a transfer: a little longer than an observer waits (`observer.ts`), so that places are freed soon. */
 const transferTimeout: Millis = 10_000
 const transfersMax = 16
 const stateChunkBytes = 128 * 1024
@@ -29,7 +29,7 @@ const stateChunkBytes = 128 * 1024
 interface Transfer {
   chunks: Iterator<Uint8Array>
   mark: Pick<StateReply, 'index' | 'term' | 'cluster'>
-  /** Cancels its expiry. */
+  /** Cancels the transfer's expiry. */
   cancel: () => void
 }
 

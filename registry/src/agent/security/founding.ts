@@ -1,6 +1,6 @@
 /**
- * What `registry secure init` gives to the first host of a new cluster: the first leader writes it into the state, and the file goes. So
- * the cluster is protected from its first moment on.
+ * The founding data that `registry secure init` gives to the first host of a new cluster. The first leader writes it
+ * into the state and removes the file. So the cluster is protected from its first moment on.
  */
 import type { CertificateAuthority } from '../../certificates/certificate-authority.ts'
 import type { Disk } from '../../io/io.ts'

@@ -1,7 +1,7 @@
 /**
- * What this host has of a protected cluster: its certificate and key, the cluster's authority, its agent's token, and how far it has
- * followed the cluster (`store/cluster-security.ts`). A file of the data directory, so that an agent speaks TLS from its first
- * connection on; `registry secure join` writes it before the first start.
+ * This host's identity in a protected cluster: its certificate and key, the cluster's authority, its agent's token, and
+ * how far it has followed the cluster (`store/cluster-security.ts`). A file of the data directory, so that an agent
+ * speaks TLS from its first connection on; `registry secure join` writes it before the first start.
  */
 import type { Disk } from '../../io/io.ts'
 import type { TlsIdentity } from '../../io/tls-settings.ts'
@@ -17,7 +17,7 @@ export interface HostIdentity {
 
 const file = 'security/identity.json'
 
-/** Undefined: the cluster is not protected, or not by itself. @throws Corrupt, TooNew */
+/** Returns undefined if the cluster does not protect itself. @throws Corrupt, TooNew */
 export async function loadIdentity(disk: Pick<Disk, 'read'>): Promise<HostIdentity | undefined> {
   const { document, secret } = await loadWithSecret(disk, file)
   if (document === undefined) return undefined
@@ -31,7 +31,7 @@ export function saveIdentity(disk: Disk, { stage, tls, agentToken }: HostIdentit
   return saveJson(disk, file, { stage, ...open }, JSON.stringify({ key, agentToken }))
 }
 
-/** What the connections of an agent use. */
+/** The TLS configuration of an agent's connections. */
 export interface ClusterTls {
   identity: TlsIdentity
   verifyIncoming: boolean
@@ -44,7 +44,7 @@ export function clusterTls({ stage, tls }: Pick<HostIdentity, 'stage' | 'tls'>):
   return { identity: { ...tls, certificate }, ...connectionRules(stage) }
 }
 
-/** How strict connections and gossip are. */
+/** The TLS and gossip rules of a stage. */
 export function connectionRules(stage: SecurityStage): { verifyIncoming: boolean; verifyOutgoing: boolean } {
   return { verifyOutgoing: stage >= securityStages.outgoing, verifyIncoming: stage >= securityStages.incoming }
 }

@@ -1,6 +1,6 @@
 /**
  * The tokens that a host of a protected cluster gets: one for its agent, and one with the least rights for each of our other programs.
- * Their secrets are files of the data directory, so that programs beside the agent can be given theirs without anybody typing it.
+ * Their secrets are files of the data directory, so that programs beside the agent can be given theirs without manual steps.
  */
 import type { AclPolicyDefinition, AclToken, AclView } from '../../acl/model.ts'
 import type { Disk } from '../../io/io.ts'
@@ -8,11 +8,11 @@ import type { NodeName } from '../../model.ts'
 import { writeFileAtomically } from '../storage/json-file.ts'
 
 export interface HostTokenPolicy {
-  /** The policy has this name with `rollcall-` before it. */
+  /** The policy's name without the prefix `rollcall-`. */
   name: string
   description: string
   rules: string
-  /** Rules that former releases gave it. Where it still has them, the leader brings it up to date. */
+  /** The policy's rules in former releases. Where it still has them, the leader updates it. */
   formerRules?: readonly string[]
 }
 
@@ -25,14 +25,14 @@ query_prefix "" { policy = "read" }
 agent_prefix "" { policy = "read" }
 operator = "read"
 `
-/** For scripts/upgrade.sh, as is the right to read `operator`. */
+/** Rules for scripts/upgrade.sh, which also needs to read `operator`. */
 const upgradeRules = `session_prefix "" { policy = "write" }
 key "rollcall/upgrade" { policy = "write" }
 `
-/** For messages about problems, which another agent than the leader may send. */
+/** Rules for notifications about problems, which an agent other than the leader may send. */
 const notifyRules = 'key_prefix "_rollcall/notify/" { policy = "write" }\n'
 
-/** Names are those of files, and stay. */
+/** The names are also file names, and must not change. */
 export const hostTokenPolicies: readonly HostTokenPolicy[] = [
   {
     name: 'agent',
@@ -58,7 +58,7 @@ export const hostTokenPolicies: readonly HostTokenPolicy[] = [
   },
 ]
 
-/** The policies of this cluster that a former release made, with the rules of this one. An operator may have changed others: they stay. */
+/** The host policies that a former release made, with this release's rules. Policies that an operator changed are left alone. */
 export function renewedHostPolicies(acl: Pick<AclView, 'policyByName'>): AclPolicyDefinition[] {
   return hostTokenPolicies.flatMap(({ name: program, rules, formerRules = [] }) => {
     const known = acl.policyByName(`rollcall-${program}`)
@@ -73,10 +73,10 @@ export type HostTokens = Readonly<Record<string, string>>
 
 const hostTokenFile = (name: string): string => `security/tokens/${name}`
 
-/** What the tokens of a host are called. Clusters have such tokens already, so it stays. */
+/** The description of a host's tokens. Existing clusters have such tokens, so it must not change. */
 export const hostTokenDescription = (policy: string, node: NodeName): string => `${policy} of ${node}`
 
-/** The host to which the cluster gave this token. Undefined: somebody made it, since it has another description or other policies. */
+/** The host to which the cluster gave this token. Undefined: a user made it, since it has another description or other policies. */
 export function hostOf({ description, policies }: AclToken, acl: Pick<AclView, 'policyByName'>): NodeName | undefined {
   const program = hostTokenPolicies.find(({ name }) => description.startsWith(hostTokenDescription(name, '')))?.name
   const policy = program && acl.policyByName(`rollcall-${program}`)
@@ -84,7 +84,7 @@ export function hostOf({ description, policies }: AclToken, acl: Pick<AclView, '
   return description.slice(hostTokenDescription(program, '').length)
 }
 
-/** The accessors of what the cluster gave to a host. The agent's own comes last: with it the agent removes the others. */
+/** The accessors of a host's tokens. The agent's own comes last: with it the agent removes the others. */
 export function hostTokenAccessors(node: NodeName, acl: AclView): string[] {
   const tokens = acl.tokens().filter((token) => hostOf(token, acl)?.toLowerCase() === node.toLowerCase())
   const isOfAgent = ({ nodeIdentities }: AclToken) => Number(nodeIdentities.length > 0)

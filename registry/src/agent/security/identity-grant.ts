@@ -1,4 +1,4 @@
-/** How a host asks a protected cluster for its certificate, and what it gets. */
+/** The request with which a host asks a protected cluster for its certificate, and the grant that it gets. */
 import type { NodeName } from '../../model.ts'
 import type { SecurityStage } from '../../store/cluster-security.ts'
 import type { HostTokens } from './host-tokens.ts'
@@ -8,13 +8,13 @@ export interface IdentityRequest {
   node: NodeName
   role: 'server' | 'client'
   publicKey: string
-  /** At which others reach the host. */
+  /** The addresses at which other agents reach the host. */
   addresses: string[]
   /** The host has no tokens yet, or lost ones. */
   withTokens: boolean
 }
 
-/** Of a host without a server whose certificate has ended. Sent between agents: field names must stay. */
+/** A non-server host's request to replace its expired certificate. Sent between agents: field names must stay. */
 export interface SuccessorRequest extends Pick<IdentityRequest, 'publicKey' | 'addresses'> {
   /** Sign-in key of the token that the cluster gave to its agent. That token ends when the host is removed. */
   tokenKey: string
@@ -25,8 +25,8 @@ export interface IdentityGrant {
   stage: SecurityStage
   authority: string
   certificate: string
-  /** The primary one first. */
+  /** The gossip keys, the primary one first. */
   gossipKeys: string[]
-  /** None if none were asked for. */
+  /** The host's tokens; empty unless they were requested. */
   tokens: HostTokens
 }

@@ -1,4 +1,4 @@
-/** What the leader gives to a host that belongs to the protected cluster: a certificate, the gossip keys, and tokens for its programs. */
+/** The leader's grants to a host of the protected cluster: a certificate, the gossip keys, and tokens for its programs. */
 
 import { newSecret, secretHash } from '../../acl/secret-hash.ts'
 import type { CertificateAuthority, CertificateRequest } from '../../certificates/certificate-authority.ts'
@@ -14,13 +14,13 @@ import type { IdentityGrant, IdentityRequest } from './identity-grant.ts'
 
 /** How certificates are made; the process has it, a simulation has none. */
 export interface CertificateMaker {
-  /** In PEM format. */
+  /** A new private key in PEM format. */
   newKey(): string
   /** The public part, in PEM format. */
   publicKey(key: string): string
   issue(authority: CertificateAuthority, request: CertificateRequest): Promise<string>
   newAuthority(): Promise<CertificateAuthority>
-  /** SHA-256 in hex. */
+  /** The SHA-256 of the certificate, in hex. */
   fingerprint(certificate: string): string
   /** The validity is in milliseconds since 1970. */
   facts(certificate: string): { from: number; until: number; names: readonly string[]; addresses: readonly string[] }
@@ -32,12 +32,12 @@ interface IdentityGrantOptions {
   forward: Pick<Forward, 'proposeOwn'>
   keyrings: Keyrings
   datacenter: string
-  /** Without a dot at its end. */
+  /** The DNS domain, without a final dot. */
   domain: string
   certificates: CertificateMaker
 }
 
-/** Long enough for a host that was off for a week; a certificate is renewed when half of this is over. */
+/** The validity of a certificate. It is renewed at half of this, so a host may be off for a week. */
 const certificateDays = 14
 
 export class IdentityGrants {
@@ -59,7 +59,7 @@ export class IdentityGrants {
     return { stage: security.stage, authority: security.authority.certificate, certificate, gossipKeys, tokens }
   }
 
-  /** On any server: all of them have the authority's key. */
+  /** Issues a certificate. Works on any server: all of them have the authority's key. */
   async certificateFor({ node, role, publicKey, addresses }: IdentityRequest): Promise<string> {
     const { io, view, datacenter, domain, certificates } = this.#options
     const { certificate = '', privateKey } = view.security.security?.authority ?? {}
@@ -79,7 +79,7 @@ export class IdentityGrants {
     )
   }
 
-  /** New ones each time, since secrets are not shown again; the former ones of this host go. */
+  /** Creates new tokens each time, since secrets are not shown again, and deletes the host's former ones. */
   async #hostTokens(node: NodeName): Promise<HostTokens> {
     const secrets: Record<string, string> = {}
     for (const policy of hostTokenPolicies) secrets[policy.name] = await this.#hostToken(node, policy)
@@ -115,7 +115,7 @@ export class IdentityGrants {
     return secret
   }
 
-  /** An operator may have changed its rules: they stay. */
+  /** The id of a program's policy. An existing one keeps its rules: an operator may have changed them. */
   async #policyId({ name: program, description, rules }: HostTokenPolicy): Promise<string> {
     const { io, view } = this.#options
     const name = `rollcall-${program}`
@@ -144,7 +144,7 @@ interface CertificateOwner {
   domain: string
 }
 
-/** Under which a host is asked, and by which it is known to other agents. */
+/** The names under which clients reach a host, and by which other agents know it. */
 export function certificateNames({ node, role, datacenter, domain }: CertificateOwner): string[] {
   const inDatacenter = `${role}.${datacenter}.${domain}`
   return [
@@ -152,7 +152,7 @@ export function certificateNames({ node, role, datacenter, domain }: Certificate
     `${node}.${inDatacenter}`,
     `${node}.node.${datacenter}.${domain}`,
     `${node}.node.${domain}`,
-    // As DNS names the servers.
+    // The names that DNS has for the servers.
     ...(role === 'server' ? [`consul.service.${datacenter}.${domain}`, `consul.service.${domain}`] : []),
     'localhost',
   ]

@@ -1,6 +1,6 @@
 /**
- * Follows the cluster from open to protected, and renews this host's certificate (`store/cluster-security.ts` has the stages). Looks
- * at the whole state each time, so it can be interrupted anywhere. What it reaches is on the disk before it counts.
+ * Follows the cluster from open to protected, and renews this host's certificate (`store/cluster-security.ts` has the stages).
+ * Looks at the whole state each time, so it can be interrupted anywhere. Each stage is on the disk before it takes effect.
  */
 import { secretHash, signInKeyHash } from '../../acl/secret-hash.ts'
 import { BadRequest, PermissionDenied, Refused } from '../../errors.ts'
@@ -35,10 +35,10 @@ import { joinTokenText } from './join-token.ts'
 import { type Arrival, StageProgress } from './stage-progress.ts'
 import { TokenlessClients } from './tokenless-clients.ts'
 
-/** What the process provides; a simulation has none of it, and stays open. */
+/** The parts that the process provides. A simulation has none, and stays open. */
 export interface ProtectionParts {
   certificates: CertificateMaker
-  /** As it was on the disk at the start. */
+  /** The identity that was on the disk at the start. */
   identity: HostIdentity | undefined
   founding: Founding | undefined
   useTls(tls: ClusterTls): void
@@ -68,11 +68,11 @@ interface ProtectionOptions extends ProtectionParts, AgentParts {
 }
 
 const interval: Millis = 2_000
-/** How often the leader looks whether the next stage can begin. */
+/** How often the leader checks whether the next stage can begin. */
 const progressInterval: Millis = 500
-/** Until then a host with an expired join token hears that it has expired. */
+/** How long an expired join token is kept, so that a host is told that it has expired. */
 const expiredTokenMemory: Millis = 86_400_000
-/** A server that has no leader says so before. */
+/** The timeout of a request for a new certificate. A server without a leader says so sooner. */
 const successorTimeout: Millis = 10_000
 
 export class Protection implements SecuritySurface {
@@ -85,14 +85,14 @@ export class Protection implements SecuritySurface {
   #applied: SecurityStage | 0 = 0
   #progressAt: Millis = 0
   #advancing = false
-  /** This host would ask for new tokens otherwise. */
+  /** Keeps a leaving host from asking for new tokens. */
   #isLeaving = false
   #term = 0
-  /** The term and the stage that the leader was last told of. */
+  /** The term and the stage that were last reported to the leader. */
   #told = ''
-  /** For a pool that has no keyring yet; others keep theirs. */
+  /** The gossip key for a pool that has no keyring yet; other pools keep theirs. */
   #gossipKey: string | undefined
-  /** Not yet in the state. */
+  /** Founding data that is not in the state yet. */
   #founding: Founding | undefined
 
   constructor(options: ProtectionOptions) {
@@ -101,7 +101,7 @@ export class Protection implements SecuritySurface {
     this.#founding = options.founding
     this.#grants = new IdentityGrants({ ...options, view: options.store })
     const { io, rpc, store, identity, acl } = options
-    // This agent is as strict as it was, before it has heard of the cluster.
+    // Until it hears from the cluster, this agent is as strict as before the restart.
     if (identity !== undefined) {
       acl.tokens.useHostToken(identity.agentToken)
       acl.useStage(identity.stage)
@@ -154,12 +154,12 @@ export class Protection implements SecuritySurface {
     return this.#reconciler.stop()
   }
 
-  /** The first management token is still to be made from what `registry secure init` has left: nobody else may make it. */
+  /** The first management token is still to be made from `registry secure init`'s data, so no client may bootstrap it. */
   get isFounding(): boolean {
     return this.#founding !== undefined
   }
 
-  /** Of an agent that is no server; a server makes its next one itself. */
+  /** Whether a non-server agent's certificate has expired; a server makes its next one itself. */
   get hasCertificateEnded(): boolean {
     const { io, certificates, server } = this.#options
     if (this.#identity === undefined || server) return false
@@ -257,20 +257,20 @@ export class Protection implements SecuritySurface {
       io.log('warn', 'security', `the tokens of this host stay, until "registry force-leave -prune ${node}": ${reason}`)
       return
     }
-    // Should it come back, it asks for new ones.
+    // If the host comes back, it asks for new tokens.
     await removeHostTokens(io.disk)
     if (this.#identity !== undefined) await saveIdentity(io.disk, { ...this.#identity, agentToken: '' })
     io.log('info', 'security', 'the tokens of this host are removed: it leaves the cluster')
   }
 
-  /** Otherwise nothing is protected, and the leader may be of a build that does not know these requests. */
+  /** Whether the cluster's level supports protection. Below it, the leader's build may not know these requests. */
   async #hasLevel(): Promise<boolean> {
     const { store, forward } = this.#options
     if (store.level < aclLevel) await forward.waitUntilFresh(false)
     return store.level >= aclLevel
   }
 
-  /** The state's answer. The leader writes these commands itself: who may ask for them was decided before. */
+  /** Returns the state's answer. The leader writes these commands itself: permissions were checked before. */
   async #write(command: SecurityCommand): Promise<boolean> {
     const { forward } = this.#options
     if (!(await this.#hasLevel())) throw this.#levelRefusal()
@@ -312,7 +312,7 @@ export class Protection implements SecuritySurface {
     await forward.proposeOwn({ type: 'security.advance', stage: next })
   }
 
-  /** As the first leader of a new cluster. May be interrupted anywhere, and is done again then. */
+  /** Founds the protection as the first leader of a new cluster. Safe to interrupt anywhere: it is then repeated. */
   async #found({ authority, gossipKey, managementToken: secret }: Founding): Promise<void> {
     const { store, forward, io } = this.#options
     if (store.security.security === undefined) {
@@ -372,7 +372,7 @@ export class Protection implements SecuritySurface {
     )
   }
 
-  /** A certificate alone, for the same name and role: no tokens and no gossip keys. */
+  /** Grants only a certificate, for the same name and role: no tokens and no gossip keys. */
   async #grantSuccessor(body: unknown, proof: PeerProof | undefined): Promise<string> {
     const { io, store, forward } = this.#options
     const fields = { publicKey: 'string', addresses: 'object', tokenKey: 'string' } as const
@@ -399,12 +399,12 @@ export class Protection implements SecuritySurface {
     io.log('info', 'security', 'this host has a new certificate of the cluster')
   }
 
-  /** Fetches a certificate or tokens where this host has none that count. */
+  /** Fetches a certificate or tokens where this host has no valid ones. */
   async #renewIdentity(security: ClusterSecurity): Promise<void> {
     const { io, certificates, node, server, addresses, forward } = this.#options
     const known = this.#identity
     const isExpired = known !== undefined && certificates.facts(known.tls.certificate).until <= io.clock.wall()
-    // Nobody would answer this server; it has the authority's key itself. Tokens can wait.
+    // No other server would answer this one; it has the authority's key itself. Tokens can wait.
     const isAlone = server && isExpired
     const withTokens = !isAlone && (await this.#lacksTokens())
     if (known !== undefined && !withTokens && this.#isCurrent(known, security)) return
@@ -429,7 +429,7 @@ export class Protection implements SecuritySurface {
     this.#gossipKey = grant.gossipKeys?.[0] ?? this.#gossipKey
   }
 
-  /** Of this authority, not half over, and for the name and the addresses that this host has now. */
+  /** Whether the certificate is from this authority, not half expired, and for this host's current name and addresses. */
   #isCurrent({ tls }: HostIdentity, { authority }: ClusterSecurity): boolean {
     const { io, certificates, node, server, addresses, datacenter, domain } = this.#options
     const { from, until, names, addresses: certified } = certificates.facts(tls.certificate)
@@ -438,13 +438,13 @@ export class Protection implements SecuritySurface {
     return (
       tls.authorities === authority.certificate &&
       io.clock.wall() < (from + until) / 2 &&
-      // The clock was set back: nobody would take it.
+      // If the clock was set back, no peer would accept the certificate.
       io.clock.wall() >= from &&
       [...wanted, ...addresses.map((address) => canonicalIp(address) ?? address)].every((name) => known.has(name))
     )
   }
 
-  /** Also after a snapshot was restored, which replaces the tokens of the cluster. */
+  /** Whether this host lacks tokens, as it also does after a snapshot restore, which replaces the cluster's tokens. */
   async #lacksTokens(): Promise<boolean> {
     const { store, forward, acl } = this.#options
     const secret = this.#identity?.agentToken ?? ''
@@ -478,7 +478,7 @@ export class Protection implements SecuritySurface {
     io.log('info', 'security', 'this host follows the cluster', { stage })
   }
 
-  /** While the cluster is open, everybody may have a certificate; afterwards only who shows one, and none of a server for a client. */
+  /** An open cluster gives any host a certificate. Later a host must show one, and a client cannot get a server's. */
   async #grantTo(request: IdentityRequest, proof: PeerProof | undefined): Promise<IdentityGrant> {
     this.#expectHost(proof, request.role)
     if (proof?.node !== undefined && !sameName(proof.node, request.node)) {

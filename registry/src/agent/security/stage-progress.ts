@@ -10,14 +10,14 @@ import type { TokenlessClient } from './tokenless-clients.ts'
 export interface Arrival {
   node: NodeName
   stage: SecurityStage
-  /** Absent before tokens count. */
+  /** The agent's clients without a token; absent before the stage that introduces tokens. */
   tokenless?: TokenlessClient[]
 }
 
 export class StageProgress {
   readonly #arrived = new Map<NodeName, Arrival>()
 
-  /** In a new term. */
+  /** Starts over, in a new term. */
   reset(): void {
     this.#arrived.clear()
   }
@@ -26,18 +26,18 @@ export class StageProgress {
     this.#arrived.set(arrival.node, arrival)
   }
 
-  /** Clients of all agents that come without a token. */
+  /** The clients of all agents that send requests without a token. */
   tokenless(): (TokenlessClient & { node: NodeName })[] {
     return [...this.#arrived.values()].flatMap(({ node, tokenless = [] }) =>
       tokenless.map((client) => ({ node, ...client })),
     )
   }
 
-  /** What keeps the cluster at its stage: a sentence for each agent. */
+  /** The obstacles to the next stage: a sentence for each agent. */
   obstacles({ stage, target }: ClusterSecurity, members: readonly Member[]): string[] {
     return members.flatMap(({ name, status }) => {
       if (status === 'left') return []
-      // After the last stage nothing waits for it: it follows when it is back.
+      // After the last stage nothing waits for an absent agent: it follows when it is back.
       if (status !== 'alive') return stage >= target ? [] : [`${name} is ${status}: start it, or force it to leave`]
       return (this.#arrived.get(name)?.stage ?? 0) >= stage ? [] : [`${name} has not followed yet`]
     })

@@ -1,21 +1,21 @@
-/** Clients of this agent that come without a token: the operator wants to know them before tokens are required. */
+/** Clients of this agent that send no token: the operator wants to know them before tokens are required. */
 import type { Millis } from '../../model.ts'
 
 /** Sent between agents: field names must stay. */
 export interface TokenlessClient {
   address: string
-  /** As it names itself in `User-Agent`; '' if it does not. */
+  /** The program's name in `User-Agent`; '' if there is none. */
   program: string
   requests: number
 }
 
-/** Whoever has not come for so long has a token by now, or is gone. */
+/** A client is forgotten after this time without a tokenless request: it has a token by now, or is gone. */
 const memory: Millis = 10 * 60_000
 const clientsMax = 200
 const programLengthMax = 60
 
 export class TokenlessClients {
-  /** By address, the one that came last at the end. */
+  /** The clients by address, the most recent last. */
   readonly #clients = new Map<string, TokenlessClient & { last: Millis }>()
 
   note(address: string, program: string, now: Millis): void {
@@ -27,7 +27,7 @@ export class TokenlessClients {
     if (this.#clients.size > clientsMax && oldest !== undefined) this.#clients.delete(oldest)
   }
 
-  /** The busiest first. */
+  /** The clients, busiest first. */
   list(now: Millis): TokenlessClient[] {
     return [...this.#clients.values()]
       .filter(({ last }) => now - last <= memory)

@@ -1,4 +1,4 @@
-/** For agents whose process cannot make certificates, such as simulated ones: the cluster stays as open as it is configured. */
+/** Security for agents that cannot make certificates, as in simulations: the cluster stays as open as configured. */
 import { Refused } from '../../errors.ts'
 import type { SecuritySurface } from '../surface.ts'
 

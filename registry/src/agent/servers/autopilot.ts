@@ -22,7 +22,7 @@ export interface GossipState {
 export interface HealthInputs {
   servers: readonly ServerState[]
   self: NodeId
-  /** Of the leader's own log. */
+  /** The last index of the leader's own log. */
   lastIndex: Index
   lastTerm: number
   gossip: ReadonlyMap<NodeId, GossipState>
@@ -77,7 +77,7 @@ export class ServerHealths {
     }
   }
 
-  /** It was healthy at every check for at least this long. */
+  /** Whether the server was healthy at every check for at least `lasts`. */
   isStable(id: NodeId, lasts: Millis, now: Millis): boolean {
     const since = this.#since.get(id)
     return since?.healthy === true && now - since.at >= lasts

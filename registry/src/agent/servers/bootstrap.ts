@@ -25,7 +25,7 @@ export interface BootstrapReply {
   hasState: boolean
 }
 
-/** Long enough for the bootstrap's first entries to arrive. */
+/** How long a promise holds: long enough for the bootstrap's first entries to arrive. */
 const promiseTimeout: Millis = 30_000
 const askTimeout: Millis = 2_000
 
@@ -49,7 +49,7 @@ export interface ServerMember {
   id: NodeId
   name: string
   rpcAddress: Address
-  /** From its tags: its `-bootstrap-expect`, 0 when not given. */
+  /** The server's `-bootstrap-expect`, from its tags; 0 when not given. */
   expect: number
   bootstrap: boolean
 }

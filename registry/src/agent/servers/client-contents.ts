@@ -13,7 +13,7 @@ import { agentKeysPrefix } from '../../notifications/notification-state.ts'
 import type { StoreView } from '../../store/view.ts'
 
 /**
- * Names the first thing that was found; undefined: nothing.
+ * Names the first data that would be lost; undefined: none.
  * @param own the node of the agent that asks, which keeps its registrations itself
  * @param initial autopilot's configuration from this agent's options
  */

@@ -11,7 +11,7 @@ interface Trial {
   merge: ClusterMerge
   store: Store
   cluster: string
-  /** What happened, in order. */
+  /** The steps that happened, in order. */
   steps: string[]
 }
 

@@ -2,9 +2,9 @@
  * Merges two clusters that meet in one gossip pool, where nothing is lost by it. They come about when the first host of an
  * installation loses its disk and begins a cluster while the others cannot reach it, or when two hosts began alone.
  *
- * A server that is alone in its cluster, and whose cluster holds nothing of a client, abandons that cluster: it sets its log aside and
- * starts again as a new server, which the other cluster takes in like any server with an empty disk. A cluster of several servers is
- * never abandoned, so a partition that heals costs nobody any data. Of two clusters that could both go, the one with the larger id does.
+ * A server that is alone in its cluster, and whose cluster holds nothing of a client, abandons that cluster: it sets its log aside
+ * and starts again as a new server, which the other cluster takes in like any server with an empty disk. A cluster of several
+ * servers is never abandoned, so a partition that heals loses no data. If both clusters could go, the one with the larger id does.
  *
  * Relies on nothing that another server promises: if both went all the same, because one of them lost its last key in that moment,
  * they would be two new servers that begin one cluster together.
@@ -32,7 +32,7 @@ interface ClusterMergeOptions {
   view: StoreView
   /** Live servers of this datacenter. */
   servers(): ServerMember[]
-  /** The process has to start again. */
+  /** Asks the process to restart. */
   restart(): void
 }
 
@@ -75,7 +75,7 @@ export class ClusterMerge {
     else if (await this.#hasLeader(staying)) await this.#abandon(other)
   }
 
-  /** It is the only server of its cluster. */
+  /** Whether this is the only server of its cluster. */
   get #isAlone(): boolean {
     const { replica, nodeFile } = this.#options
     const { role, configuration } = replica.status
@@ -98,7 +98,7 @@ export class ClusterMerge {
     return contents && `holds ${contents}`
   }
 
-  /** Whether these servers have a leader: without one, nobody could take this server in. One of an older build answers as the leader. */
+  /** Whether these servers have a leader: without one they could not add this server. An older build answers as the leader. */
   async #hasLeader(servers: readonly ForeignServer[]): Promise<boolean> {
     const { rpc } = this.#options
     if (servers.some(({ status }) => status.hasLeader)) return true
@@ -114,7 +114,7 @@ export class ClusterMerge {
 
   async #abandon({ name, status }: ForeignServer): Promise<void> {
     const { io, nodeFile, replica, restart } = this.#options
-    // A client may have written meanwhile. Between this look and the stop nothing can: neither waits.
+    // A client may have written meanwhile. No write fits between this check and the stop: neither waits.
     if (!this.isMergeable) return
     const stopped = replica.stop()
     const { cluster } = replica.status.configuration

@@ -28,7 +28,7 @@ const isElsewhere = (reason: string) => reason.startsWith('it is of datacenter '
 
 export class JoinAttempts {
   readonly #now: () => Millis
-  /** Of the latest attempt, by target: `host:port`, or a name that is not resolved yet. */
+  /** The outcome of the latest attempt, by target: `host:port`, or a name that is not resolved yet. */
   readonly #outcomes = new Map<string, Outcome>()
 
   constructor(now: () => Millis) {

@@ -34,7 +34,7 @@ interface HealthRequest {
 }
 interface TransferRequest {
   cluster: string
-  /** '': the most up-to-date voter. */
+  /** The new leader; '': the most up-to-date voter. */
   to: NodeId
 }
 

@@ -5,7 +5,7 @@ import { encodeCommand } from '../../store/command.ts'
 import { Store } from '../../store/store.ts'
 import { foreignServers, serverDuty } from './server-changes.ts'
 
-/** Without what was done to the catalog. */
+/** The log lines without those about the catalog. */
 const servers = (done: string[]) => done.filter((line) => !line.startsWith('member '))
 
 /** host1 to host3, as everybody knows them. */
@@ -154,7 +154,7 @@ describe('the configuration of servers', () => {
   })
 
   it('replaces it also at another address, and when it did not answer at first', () => {
-    // Of five, a dead one would stay (seed 500 of the agents' simulator).
+    // Among five servers a dead one would stay (seed 500 of the agents' simulator).
     const others = [1, 3, 4, 5].map((each) => member(`host${each}`))
     const store = new Store()
     const now = situation([...others, member('host2')])

@@ -23,11 +23,11 @@ import { serverOf } from './bootstrap.ts'
 
 export interface ServerStatus {
   applied: Index
-  /** '' while it belongs to no cluster. */
+  /** The server's cluster; '' while it belongs to none. */
   cluster: string
-  /** It has heard from a leader of its cluster just now. Older builds do not say it, nor the next. */
+  /** The server has just heard from a leader of its cluster. Older builds send neither this nor `mergeable`. */
   hasLeader?: boolean
-  /** It is alone in its cluster and would abandon it for ours (`cluster-merge.ts`). */
+  /** The server is alone in its cluster and would abandon it for ours (`cluster-merge.ts`). */
   mergeable?: boolean
 }
 
@@ -42,11 +42,11 @@ export interface ServerSituation {
   /** Replies of servers that do not vote yet or have moved (`server-status.ts`). */
   statuses: ReadonlyMap<NodeId, ServerStatus>
   autopilot: AutopilotConfiguration
-  /** It answered this leader recently. */
+  /** Whether the server answered this leader recently. */
   heard: (id: ServerId) => boolean
-  /** It has been healthy for long enough to vote. */
+  /** Whether the server has been healthy for long enough to vote. */
   stable: (id: ServerId) => boolean
-  /** For a while no member, or only a failed one, has had this id. */
+  /** Whether no member, or only a failed one, has had this id for a while. */
   dead: (id: ServerId) => boolean
 }
 
@@ -154,7 +154,7 @@ function* additions(situation: ServerSituation): Generator<ServerDuty> {
     if (listed?.address === address) continue
     // Another process with this id is alive at the configured address: a copied data directory, not a server that moved.
     if (listed !== undefined && isAliveAt(members, datacenter, listed)) continue
-    // It joined while the level of the cluster rose, and could not read the log.
+    // The server joined while the level of the cluster rose, and could not read the log.
     if (knownLevel(member.tags) < view.level) continue
     // Gossip may be outdated: add or move only a server that answers at this address with this id.
     const status = statuses.get(server.id)

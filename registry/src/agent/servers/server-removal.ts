@@ -21,7 +21,7 @@ interface RemovalRequestOptions {
   replication: Replication
 }
 
-/** Enough for an election and the new leader's first entry, and not too long for a process that is to end. */
+/** The timeout of a removal: enough for an election and its first entry, but short, as the process is to end. */
 const requestTimeout: Millis = 3_000
 const requestPause: Millis = 50
 const retryPause: Millis = 100

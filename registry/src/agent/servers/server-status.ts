@@ -12,7 +12,7 @@ import type { ServerStatus } from './server-changes.ts'
 
 export interface StatusReply extends ServerStatus {
   id: NodeId
-  /** Wall clock. Absent in replies of older builds. */
+  /** The server's wall-clock time. Absent in replies of older builds. */
   wall?: Millis
 }
 

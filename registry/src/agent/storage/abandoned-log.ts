@@ -7,7 +7,7 @@ import { quarantineLog } from '../../replica/quarantine.ts'
 import type { NodeFile } from './node-file.ts'
 
 const abandonedFolder = 'raft/abandoned'
-/** More than one, since a crash may spread the files of one log over two folders. */
+/** How many folders of abandoned logs are kept. A crash may spread the files of one log over two. */
 const foldersKept = 2
 
 /** Does nothing unless the log was abandoned. A crash anywhere in it is made good by the next start. */

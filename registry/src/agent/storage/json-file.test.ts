@@ -68,7 +68,7 @@ describe('a JSON file in the data directory', () => {
     const { disk, files } = memory()
     await saveJson(disk, 'a.json', document)
     const whole = files.get('a.json') as Uint8Array
-    // What ends with the last brace has everything.
+    // A file that ends with the last brace is complete.
     for (let length = 0; length < whole.length - 1; length++) {
       files.set('a.json', whole.subarray(0, length))
       await assert.rejects(loadJson(disk, 'a.json'), Corrupt, `${length} bytes`)

@@ -5,7 +5,7 @@
  * A file is `{ checksum, document }`, which is format 1. One that older builds must not read has a `format` as well, and its
  * checksum is that of `[format, document]`: release 0.1.0 does not look at the format, but refuses the checksum.
  *
- * A secret may stand beside the document, with a checksum of its own. Builds that do not know of it read the document alone.
+ * A secret may be stored beside the document, with a checksum of its own. Builds that do not know of it read the document alone.
  */
 import { crc32 } from 'node:zlib'
 import { Corrupt, TooNew } from '../../errors.ts'
@@ -21,7 +21,7 @@ export async function loadJson(disk: Pick<Disk, 'read'>, file: string): Promise<
   return (await loadWithSecret(disk, file)).document
 }
 
-/** The same, and the secret beside the document; '' for none. */
+/** As `loadJson`, and returns the secret beside the document; '' for none. */
 export async function loadWithSecret(
   disk: Pick<Disk, 'read'>,
   file: string,
@@ -32,7 +32,7 @@ export async function loadWithSecret(
   try {
     value = parseJsonText(decodeTextFile(bytes))
   } catch (error) {
-    // What stands there may be a secret.
+    // The received text may be a secret.
     const reason = (error as Error).message.replace(/, received .*/s, '')
     throw new Corrupt(`${file} in the data directory is not JSON: ${reason}; restore or remove it`, { cause: error })
   }

@@ -131,7 +131,7 @@ describe('the node file', () => {
       () => expectMatchingLog({ ...given, id: 'y', previousId: '' }, some),
       /-node-id gives y, which is none of .*i at a:1: give the former id/,
     )
-    // Without a word of who it was, one that was never told of itself is let in: it is in nobody's way.
+    // Without a previous id the server is let in: it conflicts with no other.
     expectMatchingLog({ ...given, previousId: '' }, { hasState: true, configuration: { cluster: '', servers: [] } })
   })
 })

@@ -1,5 +1,5 @@
 /**
- * `node.json` in the data directory: what an agent has to know when it starts. That is its node id, its cluster, and the last
+ * `node.json` in the data directory: the facts that an agent needs at its start: its node id, its cluster, and the last
  * addresses of other members.
  */
 import { Corrupt, TooNew } from '../../errors.ts'
@@ -185,7 +185,7 @@ class OpenNodeFile {
       voters: this.voters,
       former: this.damagedId,
       build: this.build,
-      // An older build drops it, and so goes on with the log.
+      // An older build drops this field, and so goes on with the log.
       abandoned: this.isLogAbandoned || undefined,
     })
   }

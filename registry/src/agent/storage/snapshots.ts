@@ -81,7 +81,7 @@ export class Snapshots implements SnapshotsSurface {
   }
 }
 
-/** Longer than the timeout of any write. */
+/** A restore counts as abandoned after this time without a part: longer than the timeout of any write. */
 const idleMax: Millis = 60_000
 
 /** On the leader: finds restores that were begun and never finished. */

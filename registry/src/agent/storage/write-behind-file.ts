@@ -12,7 +12,7 @@ const writeInterval: Millis = 1_000
 export class WriteBehindFile {
   readonly #io: Pick<Io, 'clock' | 'disk' | 'log'>
   readonly #file: string
-  /** Its content, for log messages. */
+  /** A description of the file's content, for log messages. */
   readonly #description: string
   readonly #document: () => unknown
   #changed = false

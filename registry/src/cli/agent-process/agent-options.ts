@@ -53,7 +53,7 @@ export function agentOptions(config: AgentConfig, io: NodeIo): AgentOptions {
   }
 }
 
-/** Linux has an id for it. Elsewhere the minute of the boot serves. */
+/** Identifies this boot of the host: Linux has an id, elsewhere the minute of the boot serves. */
 function bootId(): string {
   try {
     return readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()

@@ -1,6 +1,5 @@
 /**
  * The signals of an agent's process: SIGINT and SIGTERM end it, SIGHUP reloads the configuration, SIGUSR1 prints the metrics.
- * [door]
  */
 import inspector from 'node:inspector'
 import type { Agent } from '../../agent/agent.ts'
@@ -19,7 +18,7 @@ import { withTimeout } from './with-timeout.ts'
  */
 const stopTimeout: Millis = 5_000
 const leaveTimeout: Millis = 1_500
-/** What is left for closing, however long the leave took. */
+/** The least time that is left for closing, however long the leave took. */
 const closeTimeout: Millis = 500
 
 /** Listens from the very start: the first process of a container gets no signal that it does not handle. */
@@ -36,7 +35,7 @@ export class AgentSignals {
     this.#log = log
     process.on('SIGINT', () => this.#stop('SIGINT'))
     process.on('SIGTERM', () => this.#stop('SIGTERM'))
-    // By default it would end the process.
+    // By default SIGUSR2 would end the process.
     process.on('SIGUSR2', () => log('info', 'agent', 'Caught signal: SIGUSR2; it means nothing here'))
     // A SIGUSR1 that came before `main.ts` listened has opened the debugger, or is about to.
     setImmediate(() => {

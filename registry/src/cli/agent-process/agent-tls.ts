@@ -1,6 +1,6 @@
 /**
- * The certificates of this agent: from the files of its configuration, or given by the cluster. New connections use the present
- * ones. What cannot be used leaves everything as it was.
+ * The certificates of this agent: from the files of its configuration, or given by the cluster. New connections use the
+ * current ones. Unusable certificates change nothing.
  */
 import { type CertificateFacts, certificateFacts } from '../../certificates/certificate-facts.ts'
 import type { Metric } from '../../counters.ts'
@@ -11,7 +11,7 @@ import type { RpcTlsSettings, TlsFiles, TlsIdentity, TlsSettings } from '../../i
 import type { Millis } from '../../model.ts'
 import type { AgentConfig } from '../config/agent-config.ts'
 
-/** What the cluster gives to an agent that has no certificate files. Verification that is configured stays on in any case. */
+/** TLS settings from the cluster, for an agent without certificate files. Configured verification always stays on. */
 interface ClusterTls {
   identity: TlsIdentity
   /** Refuse plain connections of agents, and those without a certificate. */
@@ -21,12 +21,12 @@ interface ClusterTls {
 }
 
 interface PresentedCertificate {
-  /** Its file; undefined: the cluster has issued it. */
+  /** The certificate's file; undefined if the cluster has issued it. */
   file: string | undefined
   facts: CertificateFacts
 }
 
-/** One interface, with what was read for it. */
+/** The loaded credentials of one interface. */
 interface Loaded<Settings extends TlsSettings> {
   settings: Settings & TlsFiles
   identity: TlsIdentity
@@ -57,30 +57,30 @@ export class AgentTls {
     this.#apply(this.#loaded, undefined)
   }
 
-  /** Of the HTTPS listener; undefined: there is no TLS. */
+  /** The credentials of the HTTPS listener; undefined without TLS. */
   get https(): TlsCredentials | undefined {
     return this.#https
   }
 
-  /** Of connections between agents. */
+  /** The credentials for connections between agents. */
   get rpc(): TlsCredentials<RpcTlsSettings> | undefined {
     return this.#rpc
   }
 
-  /** Agents that connect have to prove who they are, and servers have certificates that name them. */
+  /** Whether agents that connect must prove their identity, and servers have certificates that name them. */
   get serversAreNamed(): boolean {
     const { verifyIncoming = false, verifyServerHostname = false } = this.#rpc?.settings ?? {}
     return verifyIncoming && verifyServerHostname
   }
 
-  /** Undefined: checks do without the certificate of this agent. */
+  /** The TLS settings of health checks; undefined if they do not use this agent's certificate. */
   checks(nodeName: string): CheckTls | undefined {
     const { checks } = this.#config
     if (checks === undefined || this.#rpc === undefined) return undefined
     return { context: this.#rpc.context, serverName: checks.serverName || nodeName }
   }
 
-  /** Paths of what was read. */
+  /** The paths of the loaded files. */
   files(): string[] {
     const paths = [this.#config.https, this.#config.rpc].flatMap((each) => [
       each.caFile || each.caPath,
@@ -90,7 +90,7 @@ export class AgentTls {
     return [...new Set(paths)].filter((path) => path !== '')
   }
 
-  /** What this agent presents to others: to agents first, then over HTTPS if that is another one. */
+  /** The certificates that this agent presents: to agents first, then over HTTPS if that is another one. */
   certificates(): PresentedCertificate[] {
     const { https, rpc } = this.#loaded
     const presented = [rpc, https].flatMap(({ settings, identity }): PresentedCertificate[] => {
@@ -101,7 +101,7 @@ export class AgentTls {
     return presented.filter(({ facts }, at) => at === 0 || facts.fingerprint !== presented[0]?.facts.fingerprint)
   }
 
-  /** As in Consul since 1.11: seconds until the certificate ends that other agents see. @param now milliseconds since 1970 */
+  /** Seconds until the certificate for other agents expires, as in Consul since 1.11. @param now wall clock */
   readings(now: Millis): Metric[] {
     const [first] = this.certificates()
     if (first === undefined) return []
@@ -126,7 +126,7 @@ export class AgentTls {
     }
   }
 
-  /** Counts where no files are configured, from the next connections on. @throws BadRequest, having changed nothing */
+  /** Uses the cluster's TLS for new connections unless files are configured. @throws BadRequest, changing nothing */
   useCluster(cluster: ClusterTls | undefined): void {
     this.#apply(this.#loaded, cluster)
     const isFirst = this.#cluster === undefined && cluster !== undefined
@@ -134,7 +134,7 @@ export class AgentTls {
     if (isFirst) this.#onCluster()
   }
 
-  /** Whether other agents may connect without TLS or a certificate: files of this host come before what the cluster says. */
+  /** Whether other agents may connect without TLS or a certificate: this host's files override the cluster. */
   get takesPlain(): boolean {
     return this.#rpc?.settings.verifyIncoming !== true
   }
@@ -144,12 +144,12 @@ export class AgentTls {
     return this.#cluster !== undefined
   }
 
-  /** Has `act` called when the cluster issues its first certificate. */
+  /** Calls `act` when the cluster issues its first certificate. */
   onFirstCluster(act: () => void): void {
     this.#onCluster = act
   }
 
-  /** Whatever is wrong is known now. */
+  /** Loads everything at once, so that errors show now. */
   #load({ https, rpc }: AgentConfig['tls']): LoadedTls {
     const verifies = https.verifyIncoming || rpc.verifyIncoming || rpc.verifyOutgoing
     const faults = new Set<string>()
@@ -190,7 +190,7 @@ export class AgentTls {
 
 const isEmpty = ({ authorities, certificate }: TlsIdentity) => authorities === '' && certificate === ''
 
-/** The same as before if nothing has changed: connections with former credentials are replaced. */
+/** Returns the former credentials if nothing has changed: new ones would make connections be replaced. */
 function renewed<Settings extends TlsSettings>(
   before: TlsCredentials<Settings> | undefined,
   settings: Settings,

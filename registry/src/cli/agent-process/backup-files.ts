@@ -1,6 +1,6 @@
 /**
  * The files in which a server keeps its backups. Their names say whose they are and when they were made, so that several servers may share
- * a folder. None touches a file of another cluster, or of another host that the cluster has. [door]
+ * a folder. None touches a file of another cluster, or of another host that the cluster has.
  */
 import { mkdir, open, readdir, rename, rm, unlink } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -12,7 +12,7 @@ import type { Millis } from '../../model.ts'
 interface BackupOwner {
   datacenter: string
   node: string
-  /** Its id: the backups of a cluster that was lost are not replaced by those of its successor. */
+  /** The cluster's id, so that the backups of a lost cluster are not replaced by those of its successor. */
   cluster: string
 }
 
@@ -50,7 +50,7 @@ export class BackupFiles {
     const unverified = join(this.#folder, `${this.#before}unverified${this.#after}.part`)
     await rm(unverified, { force: true })
     try {
-      // Only for the owner: a snapshot contains secrets.
+      // Readable only by the owner: a snapshot contains secrets.
       const written = await open(unverified, 'wx', 0o600)
       try {
         for await (const piece of pieces) await written.appendFile(piece)
@@ -117,7 +117,7 @@ function timeOf(name: string): Millis | undefined {
 
 const beginningOf = (datacenter: string, node: string) => `rollcall-${plain(datacenter)}-${plain(node)}-`
 
-/** Without what a file system or a shell reads as something else. */
+/** Replaces characters that a file system or a shell would interpret. */
 const plain = (name: string) => name.replaceAll(/[^\w.]/g, '_')
 
 async function* piecesOf(path: string): AsyncGenerator<Uint8Array> {

@@ -1,6 +1,6 @@
 /**
- * Saves a snapshot of the cluster every so often (`backup.interval`). Each server that is configured to does it for itself, so a lost host
- * takes no other's backups along, and no server depends on another one for them. [door]
+ * Saves a snapshot of the cluster at intervals (`backup.interval`). Each server that is configured to does it for
+ * itself, so a lost host takes no other's backups along, and no server depends on another one for them.
  */
 import type { Agent } from '../../agent/agent.ts'
 import type { Metric } from '../../counters.ts'
@@ -19,7 +19,7 @@ interface BackupsOptions {
 }
 
 const lookEvery: Millis = 5_000
-/** After an attempt that failed; each one after that waits twice as long. */
+/** Pause before the first retry of a failed backup; it doubles with each failure. */
 const retryPause: Millis = 60_000
 const retryPauseMax: Millis = 3_600_000
 
@@ -38,11 +38,11 @@ export class Backups {
     this.#timer = setInterval(() => void this.look(), lookEvery).unref()
   }
 
-  /** Undefined: no backups. */
+  /** Undefined turns backups off. */
   configure(config: BackupConfig | undefined): void {
     if (JSON.stringify(config) === JSON.stringify(this.#config)) return
     this.#config = config
-    // One that never ends, in a folder that does not answer, is overdue some day.
+    // A backup that hangs, in a folder that does not answer, becomes overdue some day.
     this.#state = config && { every: config.every, last: undefined, since: this.#wall, error: undefined }
     this.#failures = 0
     this.#notBefore = Number.NEGATIVE_INFINITY
@@ -96,7 +96,7 @@ export class Backups {
         state.last = at
         io.log('info', 'agent', 'backup saved', { folder: config.folder })
       }
-      // Not at every look: an old backup may have been put here to be restored.
+      // Does not prune at every check: an old backup may have been put here to be restored.
       if (isDue || state.undeleted !== undefined) {
         // A server that reboots may have left the catalog, and may keep its backups for longer than this one.
         const hosts = [...agent.view.nodes().value, ...agent.members('lan')].map(({ name }) => name)

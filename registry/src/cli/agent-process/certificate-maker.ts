@@ -1,4 +1,4 @@
-/** Makes the certificates of a cluster that protects itself. [door] */
+/** Makes the certificates of a cluster that protects itself. */
 import { createPublicKey } from 'node:crypto'
 import type { CertificateMaker } from '../../agent/security/identity-grants.ts'
 import {
@@ -8,7 +8,7 @@ import {
 } from '../../certificates/certificate-authority.ts'
 import { certificateFacts } from '../../certificates/certificate-facts.ts'
 
-/** The hosts of a cluster know its authority by heart: replacing it means joining them again. */
+/** Lifetime of the authority. Hosts pin it, so replacing it means joining them again. */
 const authorityDays = 3650
 
 export const certificateMaker: CertificateMaker = {

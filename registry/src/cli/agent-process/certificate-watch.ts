@@ -1,6 +1,6 @@
 /**
- * Looks at the certificates of this agent from time to time: takes new ones when their files change, and warns long before one ends.
- * An operator who renews them need not think of a reload. [door]
+ * Polls the certificates of this agent: loads new ones when their files change, and warns long before one expires. An
+ * operator who renews them need not think of a reload.
  */
 import { statSync } from 'node:fs'
 import type { Log } from '../../io/io.ts'
@@ -10,7 +10,7 @@ import type { AgentTls } from './agent-tls.ts'
 const lookEvery: Millis = 10_000
 const day: Millis = 86_400_000
 const warnEvery = day
-/** Before the end; of a certificate that lives shorter, a third of its life. */
+/** Warn this long before expiry; a short-lived certificate gets a third of its lifetime instead. */
 const warnBefore = 28 * day
 
 export class CertificateWatch {
@@ -18,10 +18,10 @@ export class CertificateWatch {
   readonly #log: Log
   readonly #wall: () => Millis
   readonly #timer: NodeJS.Timeout
-  /** Of the files that were read last, or could not be used. */
+  /** The times and sizes of the files that were last read, or could not be used. */
   #known: string
   #seen: string
-  /** By fingerprint, when it was last warned of. */
+  /** The time of the last warning, by fingerprint. */
   readonly #warned = new Map<string, Millis>()
 
   constructor(tls: AgentTls, log: Log, wall: () => Millis = Date.now) {
@@ -42,7 +42,7 @@ export class CertificateWatch {
     this.#warnOfEnds()
   }
 
-  /** At the second look that finds the same files: certificate and key are seldom replaced at the same moment. */
+  /** Reads changed files once two polls find them the same: certificate and key are seldom replaced together. */
   #readChanges(): void {
     const now = this.#state()
     const settled = now === this.#seen
@@ -52,7 +52,7 @@ export class CertificateWatch {
     const { https, rpc } = this.#tls
     try {
       this.#tls.prepareReload()()
-      // Not after a reload, which has read them already.
+      // A reload may have read the files already.
       if (this.#tls.https === https && this.#tls.rpc === rpc) return
       this.#log('info', 'agent', 'certificate files have changed; new connections use them')
     } catch (error) {

@@ -20,7 +20,7 @@ interface ConfigReloadOptions {
 /** The part of the configuration that a reload passes to the agent. */
 type ReloadedConfig = Pick<AgentConfig, 'definitions' | 'watches' | 'tokens' | 'tls' | 'notify' | 'backup'>
 
-/** Applied by a reload, or not options at all. */
+/** Keys that a reload applies, or that are no options at all. */
 const notOptions = new Set([
   ...['warnings', 'notes', 'offline', 'logLevel'],
   ...['definitions', 'watches', 'tokens', 'tls', 'notify', 'backup'],

@@ -1,6 +1,6 @@
 /**
  * Runs the `watches` of the configuration: each follows its target and passes every new state to its handler, one at a time.
- * A reload keeps watches that have not changed, so that no handler gets a state twice. [door]
+ * A reload keeps watches that have not changed, so that no handler gets a state twice.
  */
 import { setTimeout as pause } from 'node:timers/promises'
 import { type WatchResult, watch } from '../../client/watch.ts'
@@ -13,7 +13,7 @@ import type { ClientFactory } from '../in-process-clients.ts'
 interface ConfiguredWatchesOptions {
   inside: ClientFactory
   programs: ProcessRunner
-  /** For HTTP handlers. */
+  /** Sends the requests of HTTP handlers. */
   probe: Probe
   log: Log
 }
@@ -22,7 +22,7 @@ const outputMax = 4096
 
 export class ConfiguredWatches {
   readonly #options: ConfiguredWatchesOptions
-  /** By definition. A watch that is defined twice runs twice. */
+  /** The running watches by definition. A watch that is defined twice runs twice. */
   readonly #running = new Map<string, AbortController>()
 
   constructor(options: ConfiguredWatchesOptions) {

@@ -1,4 +1,4 @@
-/** Detects the data directory of a Consul agent. [door] */
+/** Detects the data directory of a Consul agent. */
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { BadRequest } from '../../errors.ts'

@@ -1,11 +1,11 @@
-/** Looks from time to time how much room is left where this agent keeps its data. [door] */
+/** Polls the free space on the disk of the data directory. */
 import { statfs } from 'node:fs/promises'
 import type { DiskSpace } from '../../diagnosis/own-facts.ts'
 import type { Millis } from '../../model.ts'
 
 const lookEvery: Millis = 30_000
 
-/** Of the disk that has the folder. @throws the error of the system */
+/** The space of the disk that holds the folder. @throws the error of the system */
 export async function diskSpace(folder: string): Promise<DiskSpace> {
   const { bsize, blocks, bavail } = await statfs(folder)
   return { free: bavail * bsize, size: blocks * bsize }
@@ -15,7 +15,7 @@ export class DiskSpaceWatch {
   readonly #folder: string
   readonly #timer: NodeJS.Timeout
   #isLooking = false
-  /** Undefined: not known. */
+  /** The last measurement; undefined while there is none. */
   space: DiskSpace | undefined
 
   constructor(folder: string) {

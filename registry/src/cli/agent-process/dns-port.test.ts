@@ -6,7 +6,7 @@ import { withUsableDnsPort } from './dns-port.ts'
 const image = fakeHost({ '/i.json': '{"data_dir":"/d","ports":{"dns_default":1}}' })
 
 describe('the port of DNS', () => {
-  // As the user that the image runs as; what root may do is nobody's question here.
+  // Runs as the image's user: root may bind any port.
   const root = process.geteuid?.() === 0
   before(() => root && process.seteuid?.(10001))
   after(() => root && process.seteuid?.(0))

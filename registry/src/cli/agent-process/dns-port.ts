@@ -1,4 +1,4 @@
-/** Chooses a DNS port that this process may use. [door] */
+/** Chooses a DNS port that this process may use. */
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import type { Log } from '../../io/io.ts'

@@ -1,11 +1,11 @@
-/** Joins other agents at the start: once (`-join`), or until one of them answers (`-retry-join`). [door] */
+/** Joins other agents at the start: once (`-join`), or until one of them answers (`-retry-join`). */
 import type { Agent } from '../../agent/agent.ts'
 import type { Log } from '../../io/io.ts'
 import { timerDelay } from '../../io/timer-delay.ts'
 import { isLive, type Millis } from '../../model.ts'
 import type { AgentConfig } from '../config/agent-config.ts'
 
-/** For `-join` and `-join-wan`. Resolves to exit code 1 when no address answers and no former member is known. */
+/** Runs `-join` and `-join-wan`. Resolves to exit code 1 when no address answers and no former member is known. */
 export async function joinAtStart(
   config: AgentConfig,
   agent: Agent,
@@ -49,7 +49,7 @@ export async function joinAtStart(
   return undefined
 }
 
-/** For `-retry-join` and `-retry-join-wan`. Each promise resolves only when its pool gives up, to exit code 1. */
+/** Runs `-retry-join` and `-retry-join-wan`. Each promise resolves only when its pool gives up, to exit code 1. */
 export function retryJoins(config: AgentConfig, agent: Agent, log: Log): Promise<number>[] {
   const { retryJoin, retryInterval, retryMax, retryJoinWan, retryIntervalWan, retryMaxWan } = config
   // Only a server with a cluster can be told from one of another cluster with its datacenter's name. One that may begin a cluster alone
@@ -74,7 +74,7 @@ interface RetryPolicy {
   pool: 'lan' | 'wan'
   addresses: string[]
   interval: Millis
-  /** 0: no limit. */
+  /** Limit of join attempts; 0: no limit. */
   attemptsMax: number
 }
 

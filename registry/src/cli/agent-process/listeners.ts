@@ -1,4 +1,4 @@
-/** Opens the listeners for clients: HTTP, the port of the command line, and DNS. [door] */
+/** Opens the listeners for clients: HTTP, the port of the command line, and DNS. */
 import type { Agent } from '../../agent/agent.ts'
 import type { Telemetry } from '../../agent/metrics/telemetry.ts'
 import type { OwnFacts } from '../../diagnosis/own-facts.ts'
@@ -40,7 +40,7 @@ export interface ListeningPorts {
 interface ListenerOptions {
   logger: Logger
   banner: (line: string) => void
-  /** Gets a function for each listener, which closes it. */
+  /** Collects a closing function for each listener. */
   closers: (() => Promise<unknown>)[]
   reload: ConfigReload
   telemetry: Telemetry
@@ -62,7 +62,7 @@ export async function openListeners(
   const shared = { log: logger.log, connections, headBytesMax: config.http.headBytesMax }
   agent.datacenters.setForwardHandler((request, signal) => dispatcher.dispatchForwarded(request, signal))
   const ports: ListeningPorts = { http: -1, https: -1, dns: -1, rpc: -1 }
-  // Closed last: names are found until the end.
+  // DNS is closed last, so that names resolve until the end.
   if (config.ports.dns >= 0) ports.dns = await openDns(config, agent, io, options)
   const web = webPage(config, agent, io, options)
   const served = { ...shared, web }
@@ -78,7 +78,7 @@ export async function openListeners(
   return ports
 }
 
-/** Where new hosts ask a cluster that protects itself for their certificate, and clients of other hosts come in. */
+/** The HTTPS port of a self-protecting cluster: new hosts get their certificates there, and remote clients connect. */
 const clusterHttpsPort = 8501
 
 /**
@@ -183,7 +183,7 @@ async function openHttp(
   return port
 }
 
-/** The HTTP API once more, at the port where the command line of Consuls before 0.8 looks for its agent. */
+/** The HTTP API once more, at the port that the command line of Consul before 0.8 uses. */
 async function openCommandLinePort(
   dispatcher: Dispatcher,
   shared: SharedServeOptions,

@@ -1,7 +1,7 @@
 /**
  * Log files with rotation by size and age, named as in Consul: `consul-<nanoseconds since 1970>.log`. Lines are written
  * synchronously, so that the last ones before a halt are not lost. A file that was moved, as by logrotate, or deleted is opened anew
- * at the next line. [door]
+ * at the next line.
  */
 import { closeSync, fstatSync, openSync, readdirSync, rmSync, statSync, writeSync } from 'node:fs'
 import { join, parse } from 'node:path'
@@ -16,7 +16,7 @@ interface LogFileOptions {
   every: Millis
   /** How many old files to keep; 0: all, below 0: none. */
   keep: number
-  /** Milliseconds since 1970. */
+  /** The wall clock, in milliseconds since 1970. */
   wall: () => number
 }
 
@@ -63,7 +63,7 @@ export class LogFile {
   }
 
   #nameOf(stamp: bigint): string {
-    // Also with a clock in 1970.
+    // Padding keeps names in order even with a clock in 1970.
     return `${this.#name}-${String(stamp).padStart(19, '0')}${this.#extension}`
   }
 

@@ -1,4 +1,4 @@
-/** Where the log goes beside standard output: files and syslog. [door] */
+/** The log's outputs beside standard output: files and syslog. */
 import type { AgentConfig } from '../config/agent-config.ts'
 import { LogFile } from './log-file.ts'
 import { openSyslog, type Syslog } from './syslog.ts'

@@ -7,14 +7,14 @@ import type { Log, LogLevel } from '../../io/io.ts'
 import { oneLine } from '../../one-line.ts'
 
 const ranks: Record<LogLevel, number> = { trace: 0, debug: 1, info: 2, warn: 3, error: 4 }
-/** How many entries are kept for those who ask later. */
+/** How many recent entries are kept for later readers. */
 const latestMax = 500
 const labels: Record<LogLevel, string> = { trace: 'TRACE', debug: 'DEBUG', info: 'INFO', warn: 'WARN', error: 'ERR' }
 
 interface LogOptions {
   level: LogLevel
   json: boolean
-  /** Milliseconds since 1970. */
+  /** The wall clock, in milliseconds since 1970. */
   wall: () => number
   write: (line: string, level: LogLevel) => void
 }
@@ -79,7 +79,7 @@ export function logger({ level: first, json, wall, write }: LogOptions): Logger 
   }
 }
 
-/** Without references, which would keep large objects alive. */
+/** Copies the fields without references, which would keep large objects alive. */
 function copied(fields: Record<string, unknown>): Record<string, unknown> {
   const copies = Object.entries(fields).map(([key, value]) => {
     if (value instanceof Error) return [key, value.message]

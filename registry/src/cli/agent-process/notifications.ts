@@ -1,8 +1,8 @@
 /**
- * Messages about problems (`notify`). The leader tells of those of the cluster, and notes in a key what it has told, for the next one. If
- * it does not, since it has no receiver or does not reach it, other agents do, one after the other. What only one agent knows, its
- * certificates and its disk, that agent tells itself; and while there is no leader, the living server with the smallest name says so.
- * `notifications/` decides what is news, and what is sent again. [door]
+ * Messages about problems (`notify`). The leader reports those of the cluster, and notes in a key what it has reported,
+ * for the next leader. If it has no receiver or does not reach it, other agents take over, one after the other. Each
+ * agent reports the problems that only it knows (its certificates, its disk); while there is no leader, the live server
+ * with the smallest name reports that. `notifications/` decides what is news, and what is sent again.
  */
 import type { Agent } from '../../agent/agent.ts'
 import type { ClusterState } from '../../diagnosis/cluster-state.ts'
@@ -33,12 +33,12 @@ interface NotificationsOptions {
 }
 
 const lookEvery: Millis = 2_000
-/** With ten thousand instances a look takes long: at most one part in so many of the time. */
+/** Looking for problems takes at most 1/`lookShare` of the time: with ten thousand instances it is slow. */
 const lookShare = 100
-/** On a busy host it may only seem so. */
+/** Longest pause between two looks: on a busy host a look may only seem slow. */
 const lookPauseMax: Millis = 20_000
 const sliceLength: Millis = 4
-/** A message waits so long for each agent that comes before this one. */
+/** This agent delays a message by this time for each agent that comes before it. */
 const takeoverAfter: Millis = 60_000
 const clusterKey = `${agentKeysPrefix}notify/cluster`
 
@@ -49,7 +49,7 @@ export class Notifications {
   #config: NotifyConfig | undefined
   #cluster: Notifier
   #own: Notifier
-  /** What this agent has told of itself. A copy is in a key, if it may write one, and is read after a restart. */
+  /** The state of this agent's own messages. A copy is in a key, if it may write one, and is read after a restart. */
   #ownState: NotificationState | undefined
   #savedState = emptyState
   #isSaving = false
@@ -66,7 +66,7 @@ export class Notifications {
     this.#timer = setInterval(() => void this.#look(), lookEvery).unref()
   }
 
-  /** Undefined: nothing is sent. Files that cannot be used are no reason for the agent to stay away. */
+  /** Without a configuration nothing is sent. Unusable files do not keep the agent from starting. */
   start(config: NotifyConfig | undefined): void {
     const { log } = this.#options.io
     this.#config = config
@@ -81,7 +81,7 @@ export class Notifications {
     }
   }
 
-  /** @returns what applies it @throws BadRequest if its files cannot be used */
+  /** @returns a function that applies the configuration @throws BadRequest if its files cannot be used */
   prepareReload(config: NotifyConfig | undefined): () => void {
     if (config !== undefined) readWebhookTarget(config)
     return () => {
@@ -92,7 +92,7 @@ export class Notifications {
     }
   }
 
-  /** As `OwnFacts.undelivered`. */
+  /** See `OwnFacts.undelivered`. */
   get undelivered() {
     return this.#config && this.#undelivered
   }
@@ -148,10 +148,10 @@ export class Notifications {
     const { agent, facts } = this.#options
     let began = this.#moment.now
     try {
-      // An agent without messages does not need them in memory.
+      // Loaded lazily: an agent without notifications does not need this code in memory.
       const { reportedProblems } = await import('../../diagnosis/problems/reported-problems.ts')
       await import('../../diagnosis/cluster-state.ts')
-      // Loading them takes long, and only once.
+      // The one-time import does not count as time spent looking.
       began = this.#moment.now
       const problems = reportedProblems(agent, await this.#clusterState(config), facts)
       const moment = this.#moment
@@ -166,7 +166,7 @@ export class Notifications {
         this.#tellOfOwn(config, { patience: 0, mayTell: (id) => id !== 'leader' || place === 0 }),
       )
     } catch (error) {
-      // No reason for the agent to end.
+      // A failure here must not end the agent.
       this.#options.io.log('error', 'agent', `cannot look for problems: ${(error as Error).message}`)
     } finally {
       this.#lookFrom = this.#moment.now + Math.min(lookPauseMax, lookShare * (this.#moment.now - began))
@@ -174,7 +174,7 @@ export class Notifications {
     }
   }
 
-  /** Other work goes on meanwhile. */
+  /** Builds the cluster's state in steps, so that other work goes on meanwhile. */
   async #clusterState({ withOutput }: NotifyConfig): Promise<ClusterState> {
     const { agent, io } = this.#options
     const { clusterStateSteps } = await import('../../diagnosis/cluster-state.ts')
@@ -192,7 +192,7 @@ export class Notifications {
     return { now: clock.now(), wall: clock.wall() }
   }
 
-  /** One message after the other. */
+  /** Sends one message at a time. */
   async #once(which: 'cluster' | 'own', act: () => Promise<void>): Promise<void> {
     if (this.#isBusy[which]) return
     this.#isBusy[which] = true
@@ -221,14 +221,14 @@ export class Notifications {
       const value = Buffer.from(JSON.stringify(next))
       const command = { type: 'kv.set', key: clusterKey, value, flags: '0', cas: index } as const
       const write = agent.isLeader ? agent.writeAsLeader(command) : agent.write(command, agent.acl.ownKey('work'))
-      // Another agent may have written it meanwhile: the next look finds what is left to tell.
+      // Another agent may have written the key meanwhile: the next look finds what is left to report.
       if (!(await write).value) return
     }
   }
 
   async #tellOfOwn(config: NotifyConfig, turn: Turn): Promise<void> {
     for (;;) {
-      // What it told before it started again.
+      // After a restart, the state comes from the key.
       const state = this.#ownState ?? this.#stateIn(this.#ownKey).state
       const next = this.#own.next(this.#moment, state, turn)
       if (next !== undefined) this.#ownState = next
@@ -271,7 +271,7 @@ export class Notifications {
     return `${agentKeysPrefix}notify/agents/${this.#self.node}`
   }
 
-  /** Its token may not be allowed to: then a restart repeats what still lasts. */
+  /** Saves the state of own messages. If the token may not, a restart repeats those about lasting problems. */
   async #saveOwn(): Promise<void> {
     const { agent } = this.#options
     const state = this.#ownState

@@ -1,15 +1,15 @@
-/** Says at the start what listens where, and who may use it; warns of HTTP that is open to all. */
+/** Logs at the start which ports are open, and to whom; warns of HTTP that is open to all. */
 import type { DefaultPolicy } from '../../agent/acl/access-control.ts'
 import type { AgentConfig } from '../config/agent-config.ts'
 import type { ListeningPorts } from './listeners.ts'
 
-/** What the agent demands of others now, apart from its configuration. */
+/** The agent's current security requirements, apart from its configuration. */
 interface Demands {
   /** The default policy of access control; undefined: there is none. */
   policy: DefaultPolicy | undefined
   /** Requests without a token get that of `acl.tokens.default`. */
   hasDefaultToken: boolean
-  /** Gossip is encrypted. */
+  /** Whether gossip is encrypted. */
   encrypted: boolean
 }
 
@@ -36,7 +36,7 @@ export function openPorts(
   return { lines, warning: openHttp(listen.http, ports.http, demands) }
 }
 
-/** Undefined: HTTP is off, for some clients only, or needs a token. */
+/** Undefined if HTTP is off, for some clients only, or needs a token. */
 function openHttp(hosts: readonly string[], port: number, { policy }: Pick<Demands, 'policy'>): string | undefined {
   if (policy !== undefined || port < 0 || !hosts.some(isWildcard)) return undefined
   return `everybody who reaches this host may read and change everything, over HTTP at port ${port}: "registry secure" protects the cluster while it works, -client=127.0.0.1 leaves HTTP to this host alone`

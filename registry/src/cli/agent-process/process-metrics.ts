@@ -1,4 +1,4 @@
-/** Metrics of the process: memory, garbage collection, processor time, delay of the event loop. [door] */
+/** Metrics of the process: memory, garbage collection, processor time, delay of the event loop. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { availableParallelism, cpus } from 'node:os'
 import { PerformanceObserver } from 'node:perf_hooks'

@@ -1,7 +1,7 @@
 /**
  * Runs the programs of `exec` on this node, in Consul's protocol. A user event names a session. The job is at
  * `PREFIX/SESSION/job`; the acknowledgement, the output in pieces and the exit code are written beside it, locked by that
- * session. When the session ends, the program and its children are ended, too. [door]
+ * session. When the session ends, the program and its children are ended, too.
  */
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -33,7 +33,7 @@ interface Job {
 }
 
 const pieceMax = 16_384
-/** For each program: its output is replicated through the Raft log. */
+/** Output limit of each program, in bytes: the output is replicated through the Raft log. */
 const outputMax = 1_048_576
 /** The minimum time between two writes of output. */
 const writeInterval: Millis = 200
@@ -81,7 +81,7 @@ class ResultWriter {
     this.#session = session
   }
 
-  /** Retries. @throws Error when the session has ended, or the servers cannot be reached */
+  /** Writes a result, with retries. @throws Error when the session has ended, or the servers cannot be reached */
   async write(name: string, value: string | Uint8Array<ArrayBuffer>): Promise<void> {
     for (let attempt = 1; ; attempt++) {
       try {
@@ -176,7 +176,7 @@ class OutputBuffer {
     if (this.#length >= this.#wanted) this.#wake()
   }
 
-  /** Resolves when so many bytes are buffered, at the end of the output, or after `limit`. */
+  /** Resolves when this many bytes are buffered, at the end of the output, or after `limit`. */
   async #has(bytes: number, limit: Millis): Promise<void> {
     if (this.#length >= bytes || this.#ended) return
     const timer = new AbortController()

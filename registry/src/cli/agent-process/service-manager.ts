@@ -1,6 +1,6 @@
 /**
  * Tells systemd, or whatever else set NOTIFY_SOCKET, when the agent is ready, reloads its configuration and stops: the protocol of
- * sd_notify(3), for units with `Type=notify`. [door]
+ * sd_notify(3), for units with `Type=notify`.
  *
  * Node cannot send to such a socket, and systemd listens to the main process of a service only, unless its unit says
  * `NotifyAccess=all`. So perl opens the socket at the start and becomes the agent again (exec), under the same process id. Where there is
@@ -35,7 +35,7 @@ function ownWords(): string[] {
   return isSea() ? [argv0, ...argv.slice(2)] : [argv0, ...execArgv, ...argv.slice(1)]
 }
 
-/** Has perl open the socket. Returns if that is not needed or not possible. */
+/** Makes perl open the socket. Returns if that is not needed or not possible. */
 export function openNotifySocket(): void {
   const { NOTIFY_SOCKET: address = '', ROLLCALL_NOTIFY: opened = '' } = process.env
   // Sockets of other kinds are left to systemd-notify. A child of an agent has the environment, but not its descriptor.

@@ -1,6 +1,6 @@
 /**
  * Sends metrics to statsd (UDP) or statsite (TCP) at the end of each interval. Counters are sent as increments. Times are
- * sent as a histogram, one line for each bucket with its sample rate (`|@`), accurate to 6 %. [door]
+ * sent as a histogram, one line for each bucket with its sample rate (`|@`), accurate to 6 %.
  */
 import { createSocket, type SocketOptions } from 'node:dgram'
 import { connect, isIPv6, type LookupFunction } from 'node:net'
@@ -9,7 +9,7 @@ import { addressText } from '../../io/address.ts'
 import type { Log } from '../../io/io.ts'
 import type { Address } from '../../model.ts'
 
-/** Bytes that fit into one packet on any network. */
+/** Size limit of a packet: this many bytes fit on any network. */
 const packetMax = 1_400
 
 /** Labels become parts of the name, as in Consul: statsd has no labels. */
@@ -54,7 +54,7 @@ export interface MetricsSink {
 export function statsd(to: Address, log: Log, lookup: LookupFunction): MetricsSink {
   const type = isIPv6(to.host) ? 'udp6' : 'udp4'
   const socket = createSocket({ type, lookup: lookup as SocketOptions['lookup'] })
-  // At DEBUG: an absent statsd would log six times a minute.
+  // Logged at DEBUG: an absent statsd would log six times a minute.
   const failed = (error: Error) => log('debug', 'agent', `metrics for ${addressText(to)} lost: ${error.message}`)
   socket.on('error', failed)
   socket.unref()

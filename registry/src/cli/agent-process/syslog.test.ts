@@ -13,7 +13,7 @@ describe('the log for syslog', () => {
   })
   after(() => rmSync(folder, { recursive: true }))
 
-  // Few test machines have a /dev/log: what `logger` is given is looked at.
+  // Few test machines have a /dev/log, so the test looks at the input of `logger`.
   it('has facility and severity of each line as numbers before it', async () => {
     const script = `#!/bin/sh\necho "$@" > ${folder}/words\ncat > ${folder}/lines.new\nmv ${folder}/lines.new ${folder}/lines\n`
     writeFileSync(join(folder, 'logger'), script)

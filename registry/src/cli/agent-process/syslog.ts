@@ -1,8 +1,8 @@
-/** Sends the log to syslog through `logger` of util-linux: Node cannot write to `/dev/log`. [door] */
+/** Sends the log to syslog through `logger` of util-linux: Node cannot write to `/dev/log`. */
 import { spawn } from 'node:child_process'
 import type { LogLevel } from '../../io/io.ts'
 
-/** Numbers of RFC 5424. */
+/** The facility numbers of RFC 5424. */
 export const facilities: ReadonlyMap<string, number> = new Map([
   ...['KERN', 'USER', 'MAIL', 'DAEMON', 'AUTH', 'SYSLOG', 'LPR', 'NEWS', 'UUCP', 'CRON', 'AUTHPRIV', 'FTP'].map(
     (name, number) => [name, number] as const,

@@ -45,7 +45,7 @@ export function isMetricAllowed(
   { filterDefault, prefixFilter }: Pick<TelemetryConfig, 'filterDefault' | 'prefixFilter'>,
 ): boolean {
   const fitting = prefixFilter.filter((rule) => name.startsWith(rule.slice(1)))
-  // The last of equally long ones.
+  // Among equally long rules, the last one wins.
   const decisive = fitting.reduce((longest, rule) => (rule.length >= longest.length ? rule : longest), '')
   return decisive === '' ? filterDefault : decisive.startsWith('+')
 }

@@ -1,4 +1,4 @@
-/** The timer that drives an agent: it fires for the ticks that the agent's schedule asks for, and sleeps through the others. [door] */
+/** The timer that drives an agent: it fires for the ticks that the agent's schedule asks for, and sleeps through the others. */
 import { type TickSchedule, tickInterval } from '../../agent/tick-schedule.ts'
 import type { Millis } from '../../model.ts'
 

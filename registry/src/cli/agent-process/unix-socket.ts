@@ -1,4 +1,4 @@
-/** The file of the Unix socket that HTTP listens on, and its permissions. [door] */
+/** The file of the Unix socket that HTTP listens on, and its permissions. */
 import { chmodSync, chownSync, lstatSync, readFileSync, rmSync } from 'node:fs'
 import { connect } from 'node:net'
 import type { AgentConfig } from '../config/agent-config.ts'

@@ -1,4 +1,4 @@
-/** Restarts an agent that started without a network: it advertises loopback, and cannot change that while it runs. [door] */
+/** Restarts an agent that started without a network: it advertises loopback, and cannot change that while it runs. */
 import type { Log } from '../../io/io.ts'
 import type { Millis } from '../../model.ts'
 import { reachableAddresses } from '../config/addresses/agent-addresses.ts'

@@ -1,11 +1,11 @@
-/** Reads the URL and the headers of the receiver of messages from their files. Errors name the files, never what is in them. [door] */
+/** Reads the URL and the headers of the receiver of messages from their files. Errors name the files, never what is in them. */
 import { readFileSync, statSync } from 'node:fs'
 import { BadRequest } from '../../errors.ts'
 import type { WebhookTarget } from '../../io/node-webhook.ts'
 import { decodeTextFile } from '../../text-file.ts'
 import type { NotifyConfig } from '../config/agent-config.ts'
 
-/** Read for each message, so that a new secret counts without a reload. @throws BadRequest */
+/** Reads the files; called for each message, so that a new secret needs no reload. @throws BadRequest */
 export function readWebhookTarget({
   urlFile,
   headersFile,
@@ -39,7 +39,7 @@ function headersIn(file: string): Record<string, string> {
   return headers
 }
 
-/** Those with something in them. */
+/** The non-empty lines of the file. */
 function linesOf(option: string, file: string): string[] {
   let bytes: Uint8Array
   try {
@@ -57,12 +57,12 @@ function textOf(bytes: Uint8Array, file: string): string {
   try {
     return decodeTextFile(bytes)
   } catch {
-    // Its message has a part of the text.
+    // The original error's message would reveal a part of the text.
     throw new BadRequest(`${file} is no text in UTF-8 or UTF-16`)
   }
 }
 
-/** For a warning: files with secrets that every user of this host can read. */
+/** The files with secrets that every user of this host can read, for a warning. */
 export function filesReadableByAll({ urlFile, headersFile }: NotifyConfig): string[] {
   return [urlFile, headersFile].filter((file): file is string => file !== undefined && isReadableByAll(file))
 }

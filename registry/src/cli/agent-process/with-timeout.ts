@@ -1,4 +1,4 @@
-/** Waits for a promise, but not for ever. [door] */
+/** Waits for a promise, with a timeout. */
 import { timerDelay } from '../../io/timer-delay.ts'
 import type { Millis } from '../../model.ts'
 

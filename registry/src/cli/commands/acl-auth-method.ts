@@ -1,4 +1,4 @@
-/** `acl auth-method create`, `read`, `update`, `list` and `delete`: which JSON web tokens are believed at a login. */
+/** `acl auth-method create`, `read`, `update`, `list` and `delete`: which JSON web tokens a login accepts. */
 import type { AuthMethodRequest, AuthMethodShape } from '../../api/login-shapes.ts'
 import { jsonText } from '../../client/client.ts'
 import { datacenterFlag, idleStaleFlag } from '../agent-connection.ts'

@@ -27,7 +27,7 @@ SECRET_FILE, or "-" for standard input, has the secret that the token gets, a UU
 const patience: Millis = 20_000
 const retryPause: Millis = 250
 
-/** A cluster that has just begun refuses for some seconds, which people take for a mistake of theirs. */
+/** Retries while a new cluster refuses for some seconds, which people would take for their own mistake. */
 async function whenReady<T>(ask: () => Promise<T>, { err }: Invocation): Promise<T> {
   const end = timing.now() + patience
   for (let isFirst = true; ; isFirst = false) {

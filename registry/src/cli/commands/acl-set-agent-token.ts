@@ -3,7 +3,7 @@ import { datacenterFlag, idleStaleFlag } from '../agent-connection.ts'
 import { type Command, during, type Invocation, WrongUsage } from '../command.ts'
 import { textOrFile } from './shared/acl-flags.ts'
 
-/** By the names that users type, those of the HTTP API. */
+/** The HTTP API's names of the kinds of tokens, by the names that users type. */
 const kinds: ReadonlyMap<string, string> = new Map([
   ['default', 'default'],
   ['agent', 'agent'],

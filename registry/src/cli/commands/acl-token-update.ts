@@ -16,7 +16,7 @@ import {
 import { accessorFlags, accessorGiven, tokenAccessor } from './shared/acl-names.ts'
 import { printToken } from './shared/acl-text.ts'
 
-/** What a token is made of, in the words of -merge-policies. */
+/** The parts of a token, in the words of -merge-policies. */
 const kinds = {
   Policies: 'policies',
   Roles: 'roles',
@@ -88,14 +88,14 @@ async function updatedGrants(call: Invocation, token: AclTokenShape): Promise<Gr
   if (both !== undefined) {
     throw new CommandFailed(`Expected ${kinds[both].replace('-', ' ')} either with "append" or without, received both`)
   }
-  // Options that add say that the token is to keep what it has.
+  // Options that append imply that the token keeps what it has.
   return {
     ...mergedGrants(token, appended),
     ...Object.fromEntries(allKinds.flatMap((kind) => (grants[kind].length > 0 ? [[kind, grants[kind]]] : []))),
   }
 }
 
-/** Asks, or warns, when the token would lose what no option mentions. */
+/** Asks, or warns, when the token would lose grants that no option mentions. */
 async function losesAsMeant(call: Invocation, token: AclTokenShape, grants: Grants): Promise<boolean> {
   const lost = allKinds.filter((kind) => (token[kind] ?? []).length > 0 && grants[kind].length === 0)
   if (lost.length === 0) return true

@@ -1,6 +1,6 @@
 /**
  * `agent`: reads the configuration, opens disk and network, starts the node and listens for clients; at the end closes all
- * of it in reverse. [door]
+ * of it in reverse.
  */
 import { rmSync, writeFileSync } from 'node:fs'
 import { flushCompileCache } from 'node:module'
@@ -183,7 +183,7 @@ async function run(config: AgentConfig, context: ProcessContext): Promise<Outcom
   if (config.pidFile !== undefined) writePidFile(config.pidFile, closers)
   closers.push(() => agent.prepareStop())
   const stopped = signals.listen(agent, telemetry)
-  // Otherwise only an orderly exit would write it. Without a cache this does nothing.
+  // Otherwise only an orderly exit would write the compile cache. Without a cache this does nothing.
   flushCompileCache()
 
   const joining = joinAtStart(config, agent, { log, banner })
@@ -287,7 +287,7 @@ function openOwnServices(
   return { facts, backups, notifications }
 }
 
-/** Starts what runs programs on this host: watches, which a reload replaces, and remote execution if it is allowed. */
+/** Starts the parts that run programs here: watches, which a reload replaces, and remote execution if allowed. */
 function openWatches(
   config: AgentConfig,
   agent: Agent,
@@ -346,7 +346,7 @@ async function agentLeft(agent: Agent): Promise<number> {
   return 0
 }
 
-/** The agent has abandoned its cluster to join another one, or has taken a new node id. */
+/** Resolves when the agent has abandoned its cluster to join another one, or has taken a new node id. */
 async function restartDue(agent: Agent): Promise<'restart'> {
   await agent.restartDue
   return 'restart'

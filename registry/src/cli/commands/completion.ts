@@ -1,6 +1,6 @@
 /**
  * `completion`: the code with which a shell completes commands, flags and names of the cluster. It calls this program with the line up to the
- * cursor in COMP_LINE. [door]
+ * cursor in COMP_LINE.
  */
 
 import type { Millis } from '../../model.ts'
@@ -77,7 +77,7 @@ export const completion = (table: CommandTable): Command => ({
   },
 })
 
-/** Nobody waits longer for a word. */
+/** Timeout for names from the cluster: nobody waits longer for a completion. */
 const patience: Millis = 250
 
 /** COMP_TYPE when bash shows all candidates, and inserts none: the code of `?`. */
@@ -89,7 +89,7 @@ interface BashRequest {
   isListed: boolean
 }
 
-/** Also for `complete -C`, which start-up files of release 0.4.0 and before have: bash passes the same arguments. */
+/** Also serves `complete -C`, which start-up files of release 0.4.0 and before have: bash passes the same arguments. */
 export function bashWord(
   { value, name }: Candidate,
   { raw, quote }: TypedLine,

@@ -1,6 +1,6 @@
 /**
  * `debug`: records the state, metrics and log of an agent into one archive, for remote support. Files are written at once,
- * so that an interruption loses nothing. Their names are Consul's. [door]
+ * so that an interruption loses nothing. Their names are Consul's.
  */
 import { existsSync } from 'node:fs'
 import { appendFile, mkdir, mkdtemp, open, readdir, readFile, rm, writeFile } from 'node:fs/promises'

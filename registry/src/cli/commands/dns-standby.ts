@@ -1,4 +1,4 @@
-/** `dns-standby`: answers DNS in place of an agent that is being replaced (scripts/upgrade.sh). [door] */
+/** `dns-standby`: answers DNS in place of an agent that is being replaced (scripts/upgrade.sh). */
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DnsStandby } from '../../agent/dns-standby.ts'
@@ -83,7 +83,7 @@ Where agents speak TLS to servers, it does so with -ca-file, -client-cert and -c
   },
 }
 
-/** What the agent says of itself and its cluster. @throws Error when it has no cluster */
+/** The agent's facts about itself and its cluster. @throws Error when it has no cluster */
 async function factsOf({ client, flagValues }: Invocation) {
   const { Config, DebugConfig, Stats } = (await client.agent.self()).value
   const servers = (await client.status.peers()).value.map((each) => parseAddress(each))
@@ -100,7 +100,7 @@ async function factsOf({ client, flagValues }: Invocation) {
   return { node, datacenter, servers, index: applied, dns, tls }
 }
 
-/** What a protected cluster has issued to the agent, which uses the directory; it may be mounted without the right to write. */
+/** The identity that a protected cluster issued to the agent, whose directory is in use and may be read-only. */
 async function clusterIdentity(dataDir: string | undefined): Promise<TlsIdentity | undefined> {
   if (dataDir === undefined) return undefined
   const read = (file: string) =>
@@ -122,7 +122,7 @@ function certificateFiles(flagValues: ReadonlyMap<string, string>) {
   }
 }
 
-/** As the agent speaks TLS to servers. @throws BadRequest */
+/** The TLS settings with which the agent reaches servers. @throws BadRequest */
 function serverTls(datacenter: string, domain: string, verifyServerHostname: boolean, identity: TlsIdentity): PeerTls {
   const settings: RpcTlsSettings = {
     minVersion: 'TLSv1.2',

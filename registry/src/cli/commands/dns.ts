@@ -1,4 +1,4 @@
-/** `dns [NAME [TYPE]]`: queries the agent like a resolver, and shows the response and the reasons for it; or lists missing names. [door] */
+/** `dns [NAME [TYPE]]`: queries the agent like a resolver, and shows the response and the reasons for it; or lists missing names. */
 import { env } from 'node:process'
 import { type DnsFacts, dnsFacts } from '../../agent/dns-facts.ts'
 import type { Client } from '../../client/client.ts'
@@ -58,7 +58,7 @@ Without a name, it lists the names that programs on all hosts asked for in the l
     const server = dnsServerOf(flagValues.get('dns-addr'), facts, socketPath === undefined ? base : undefined)
     const tcp = flagValues.get('tcp') === 'true'
     let { message, over } = await askDns(server, question, { tcp })
-    // Hosts with IPv6 alone.
+    // Some hosts have only IPv6 addresses.
     if (type === undefined && question.type === types.A && isEmpty(message)) {
       const six = { ...question, type: types.AAAA }
       const answer = await askDns(server, six, { tcp })

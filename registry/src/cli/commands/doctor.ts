@@ -59,7 +59,7 @@ Ends with 0 when all is well, 1 with warnings and 2 with errors.`,
   },
 }
 
-/** With the default connection if the given one is invalid: that is a finding, and no reason to look at nothing. */
+/** Falls back to the default connection if the given one is invalid: that is a finding, and no reason to stop. */
 function connectionFor(given: ReadonlyMap<string, string>): Omit<DoctorContext, 'agent'> {
   try {
     return { given, environment: env, client: connect(given, env, agentTimeout) }
@@ -76,13 +76,13 @@ function connectionFor(given: ReadonlyMap<string, string>): Omit<DoctorContext, 
 async function askAgent(client: Client): Promise<AgentAnswer> {
   try {
     const { value: self } = await client.agent.self()
-    // Any JSON would do until here.
+    // Up to here, any server that answers JSON would pass.
     if (typeof self?.Config?.NodeName === 'string') {
       return { kind: 'agent', self, status: await client.operator.status().catch(() => undefined) }
     }
     return { kind: 'stranger', reason: 'its answer is not that of an agent' }
   } catch (error) {
-    // The address is named beside it.
+    // The finding names the address already.
     const reason = (error as Error).message.replace(
       /^\S+ (?:cannot be reached: )?(?:dial \w+ \S+: (?:connect: )?)?/,
       '',

@@ -10,7 +10,7 @@ const event = (Kind: string, more: Partial<ClusterEventShape> = {}): ClusterEven
   ...{ Key: '', Status: '', Cause: '', Count: 1, Since: time, ...more },
 })
 
-/** What the command prints for these events, on standard error as well, and the path that it asked for. */
+/** The command's output for these events, standard error included, and the path that it asked for. */
 async function printed(list: ClusterEventShape[], flags: Record<string, string> = {}) {
   const lines: string[] = []
   const asked: string[] = []

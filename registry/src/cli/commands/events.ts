@@ -1,4 +1,4 @@
-/** `events`: what happened in the cluster. With -f it goes on, whatever becomes of the agent meanwhile. [door] */
+/** `events`: what happened in the cluster. With -f it goes on, even if the agent restarts. */
 import type { ClusterEventShape } from '../../api/shapes.ts'
 import { nextIndex, type QueryOptions, type ReadResult, UnexpectedAnswer } from '../../client/client.ts'
 import { startingOutput } from '../../container-marks.ts'
@@ -163,7 +163,7 @@ function happening(event: ClusterEventShape): string {
     logout: `logout with auth method ${ACLName}`,
     'events-skipped': `${Count} more, not kept`,
   }
-  // A newer agent may know more.
+  // A newer agent may know more kinds.
   return words[event.Kind as ClusterEventKind] ?? event.Kind
 }
 

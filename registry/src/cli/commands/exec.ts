@@ -1,4 +1,4 @@
-/** `exec`: has agents run a command, in Consul's protocol; `remote-execution.ts` is the agent's side. [door] */
+/** `exec`: makes agents run a command, in Consul's protocol; `remote-execution.ts` is the agent's side. */
 import { buffer } from 'node:stream/consumers'
 import { bytesOf, type Client, InvalidName, textOf } from '../../client/client.ts'
 import { isUnsafeInPath } from '../../client/path.ts'
@@ -105,7 +105,7 @@ interface FollowOptions {
 }
 
 interface NodeOutput {
-  /** Undefined while it runs. */
+  /** The exit code; undefined while the program runs. */
   code?: string
   /** An incomplete line. */
   rest: Uint8Array

@@ -1,4 +1,4 @@
-/** `intention create`, `check`, `match`, `get`, `list` and `delete`. Intentions are stored and have no effect, which each that shows one says. */
+/** `intention create`, `check`, `match`, `get`, `list` and `delete`. Intentions are stored and have no effect, as their output says. */
 import type { IntentionRequest } from '../../api/config-shapes.ts'
 import type { IntentionName } from '../../client/mesh.ts'
 import { JsonFields } from '../../http/decode-json.ts'

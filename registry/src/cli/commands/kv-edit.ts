@@ -1,6 +1,6 @@
 /**
- * `kv edit`: has the user change a value, or a tree of keys as text, in an editor. Writes only what was changed, and only where nobody
- * else has changed it meanwhile; else the user's text is kept.
+ * `kv edit`: lets the user change a value, or a tree of keys as text, in an editor. Writes only what was changed, and
+ * only where nobody else has changed it meanwhile; else the user's text is kept.
  */
 import type { KvPairShape } from '../../api/shapes.ts'
 import { type Client, isUnsafeInPath } from '../../client/client.ts'
@@ -66,7 +66,7 @@ async function valueAt(client: Client, key: string): Promise<KeyDocument> {
   return valueDocument(key, pair)
 }
 
-/** What is edited. */
+/** The content that is edited. */
 interface KeyDocument {
   fileName: string
   content: Buffer

@@ -73,7 +73,7 @@ standard input. Keys that are there are overwritten, others stay. When something
   },
 }
 
-/** What DATA says, one operation for each key. Undefined after mistakes, which are printed. */
+/** The operations in DATA, one for each key. Undefined after mistakes, which are printed. */
 async function operationsIn({ flagValues, args, err, readBytes }: Invocation): Promise<KvOperation[] | undefined> {
   const [data] = args
   if (data === undefined) throw new WrongUsage('Error! Missing DATA argument')
@@ -158,7 +158,7 @@ export function parseExport(text: string, prefix = ''): KeyOperations {
   return { operations, mistakes }
 }
 
-/** The message that configuration files get for the same error. */
+/** The message for invalid JSON, as configuration files get it. */
 function jsonMistake(text: string): string {
   try {
     parseJsonText(text)

@@ -1,4 +1,4 @@
-/** `lock`: runs a program while it holds a lock or a slot of a semaphore. [door] */
+/** `lock`: runs a program while it holds a lock or a slot of a semaphore. */
 import { acquire, type HeldLock } from '../../client/lock.ts'
 import { timerDelay } from '../../io/timer-delay.ts'
 import type { Millis } from '../../model.ts'
@@ -95,7 +95,7 @@ Exit codes: 0 the child ran, 1 it did not, or the lock was lost; with -child-exi
   },
 }
 
-/** Limits the wait for an agent that does not respond. */
+/** Timeout for releasing the lock at an agent that does not respond. */
 async function releaseTimeout(): Promise<never> {
   await timing.pause(releaseWithin)
   throw new Error(`the agent did not answer within ${releaseWithin / 1000}s`)
@@ -147,7 +147,7 @@ async function whileHeld(
 interface Settings {
   limit: number
   retries: number
-  /** Undefined: for ever. */
+  /** How long to wait for the lock; undefined: for ever. */
   timeout: Millis | undefined
 }
 

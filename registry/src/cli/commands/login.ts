@@ -1,4 +1,4 @@
-/** `login` exchanges a JSON web token for a token of the cluster, and `logout` ends that token. [door] */
+/** `login` exchanges a JSON web token for a token of the cluster, and `logout` ends that token. */
 import { mkdir, rename, rm, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { UnexpectedAnswer } from '../../client/request.ts'
@@ -79,7 +79,7 @@ function asked<T>(step: string, request: Promise<T>): Promise<T> {
   })
 }
 
-/** By a new file: one that is there may be readable for others, and a program may be reading it. */
+/** Writes a new file: an existing one may be readable for others, and a program may be reading it. */
 async function writeSecret(path: string, secret: string): Promise<void> {
   const temporary = `${path}.${process.pid}.tmp`
   await mkdir(dirname(path), { recursive: true, mode: 0o700 })

@@ -115,7 +115,7 @@ async function maintain(call: Invocation, enable: boolean, service: string): Pro
   return 0
 }
 
-/** On standard error, since scripts read the other one. The host keeps its vote and its locks. Older agents do not tell. */
+/** Prints the effect on services to stderr: scripts read stdout. Vote and locks stay. Older agents do not tell. */
 async function tellLostServices({ client, err, style }: Invocation): Promise<void> {
   const found = await client.operator.whatIf().catch(() => undefined)
   if (found === undefined || found.ResultsFilteredByACLs) return

@@ -1,4 +1,4 @@
-/** `monitor`: shows the last lines of the agent's log, and follows it until a signal or the end of the agent. [door] */
+/** `monitor`: shows the last lines of the agent's log, and follows it until a signal or the end of the agent. */
 import { type Command, type Invocation, WrongUsage } from '../command.ts'
 
 export const monitor: Command = {

@@ -46,7 +46,7 @@ function lines({ Level, NewestLevel, Obstacles, Agents }: LevelsShape): string[]
   const rows = Agents.map((agent) => [agent.Name, agent.Status, agent.Build || 'unknown', String(agent.Level)])
   const table = columns([['Node', 'Status', 'Rollcall', 'Level'], ...rows])
   const first = `The cluster is at level ${Level}`
-  // They joined while it rose.
+  // These agents joined while the level rose.
   const outdated = Agents.filter((agent) => agent.Level < Level && agent.Status === 'alive').map(
     ({ Name, Build, Level: known }) =>
       `  ${Name} runs Rollcall ${Build}, which knows level ${known}, and gets no data: upgrade it`,

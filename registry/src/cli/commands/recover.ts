@@ -1,6 +1,6 @@
 /**
  * `recover`: makes one server a cluster of its own when a majority is lost for good. Shows the changes to its data directory
- * and asks before it makes them. The agent must be stopped. [door]
+ * and asks before it makes them. The agent must be stopped.
  */
 import { createInterface } from 'node:readline/promises'
 import { openNodeFile } from '../../agent/storage/node-file.ts'

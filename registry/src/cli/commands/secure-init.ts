@@ -1,4 +1,4 @@
-/** `secure init`: a new cluster that is protected before anybody can reach it. [door] */
+/** `secure init`: a new cluster that is protected before anybody can reach it. */
 import { randomBytes, randomUUID } from 'node:crypto'
 import { saveFounding } from '../../agent/security/founding.ts'
 import { loadIdentity } from '../../agent/security/host-identity.ts'
@@ -10,7 +10,7 @@ import type { Command, Invocation } from '../command.ts'
 import { hostFlags, hostOf, saveHostSecurity, withDataDirectory } from './shared/host-security.ts'
 
 const gossipKeyBytes = 32
-/** The agent gets a longer one from the cluster as soon as that has begun. */
+/** Lifetime of the first certificate. The agent gets a longer one as soon as the cluster has begun. */
 const firstCertificateDays = 30
 
 export const secureInit: Command = {

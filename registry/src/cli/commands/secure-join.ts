@@ -1,4 +1,4 @@
-/** `secure join`: gets a certificate, the gossip keys and tokens for a host before its agent starts. [door] */
+/** `secure join`: gets a certificate, the gossip keys and tokens for a host before its agent starts. */
 import { parseJoinToken } from '../../agent/security/join-token.ts'
 import { decodeTextFile } from '../../text-file.ts'
 import { certificateMaker } from '../agent-process/certificate-maker.ts'

@@ -10,7 +10,7 @@ import { type Command, columns, type Invocation } from '../command.ts'
 import { timing } from '../command-timing.ts'
 
 const pollInterval: Millis = 300
-/** Stages take a second or two. */
+/** After this time in one stage, say what it waits for: stages take a second or two. */
 const impatience: Millis = 5_000
 const patience: Millis = 20_000
 
@@ -90,7 +90,7 @@ async function followStages(
 }
 
 /**
- * A cluster raises itself a day after an upgrade. Whoever protects it does not go back to the former release, so it need not wait.
+ * Raises the level now rather than a day after an upgrade: a protected cluster does not go back to the former release.
  * @throws Error that names the agents of older builds
  */
 async function reachLevel({ client: { operator }, out }: Invocation): Promise<void> {
@@ -109,7 +109,7 @@ async function reachLevel({ client: { operator }, out }: Invocation): Promise<vo
   }
 }
 
-/** @returns whether there was none */
+/** @returns whether there was no management token yet */
 async function makeManagementToken({ client, out }: Invocation): Promise<boolean> {
   try {
     // The agent that is asked may follow a moment later than the cluster.
@@ -123,7 +123,7 @@ async function makeManagementToken({ client, out }: Invocation): Promise<boolean
   }
 }
 
-/** Asks again while the answer is that error: hosts that are busy may lose their leader for a moment. */
+/** Retries while the error matches `passing`: busy hosts may lose their leader for a moment. */
 async function patiently<T>(ask: () => Promise<T>, passing = /No cluster leader/): Promise<T> {
   const end = timing.now() + patience
   for (;;) {

@@ -62,7 +62,7 @@ async function all(call: Invocation, search: readonly string[] = []): Promise<nu
   return exitCode
 }
 
-/** Undefined: nothing is searched for. Stale reads, since the list works without a leader. */
+/** The matching names; undefined without a search. Reads are stale, since the list works without a leader. */
 async function matchingNames({ catalog }: Client, search: readonly string[]): Promise<Set<string> | undefined> {
   const matches = instanceFilter(search.join(' '))
   if (matches === undefined) return undefined
@@ -121,7 +121,7 @@ function healthText(
   return `${words}${sinceText(Since, now)}${Reason === '' ? '' : `: ${oneLine(Reason)}`}`
 }
 
-/** Of other tools, for our subcommands. */
+/** Other tools' words for our subcommands. */
 const otherWords: ReadonlyMap<string, string> = new Map([
   ['add', 'register'],
   ['remove', 'deregister'],
@@ -129,7 +129,7 @@ const otherWords: ReadonlyMap<string, string> = new Map([
   ['unregister', 'deregister'],
 ])
 
-/** With what was probably meant: another service, or a command. */
+/** The message for an unknown service, with what was probably meant: another service, or a command. */
 function missing(found: ServiceInstancesShape, { args: [name = ''], calledAs }: Invocation): string[] {
   const { Headline, NearNames, ResultsFilteredByACLs } = found
   // The list would not have it either.

@@ -1,4 +1,4 @@
-/** `snapshot decode`: prints the records of a snapshot as lines of JSON. [door] */
+/** `snapshot decode`: prints the records of a snapshot as lines of JSON. */
 import { exact } from '../../http/encode-json.ts'
 import type { Command, Invocation } from '../command.ts'
 import { fileArgument, openSnapshot } from './shared/snapshot-file.ts'

@@ -1,4 +1,4 @@
-/** `snapshot inspect`: verifies a snapshot, and shows its metadata and what takes its space. [door] */
+/** `snapshot inspect`: verifies a snapshot, and shows its metadata and what takes its space. */
 import { oneLine } from '../../one-line.ts'
 import { type Command, columns, type Invocation, WrongUsage } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
@@ -49,7 +49,7 @@ export const inspectSnapshot: Command = {
   },
 }
 
-/** Records and their bytes, by a name. */
+/** Counts records and their bytes by name. */
 class SpaceTable {
   readonly #rows = new Map<string, { Name: string; Sum: number; Count: number }>()
   bytes = 0
@@ -60,7 +60,7 @@ class SpaceTable {
     this.bytes += bytes
   }
 
-  /** The largest first. */
+  /** The rows, the largest first. */
   rows() {
     return [...this.#rows.values()].sort((one, other) => other.Sum - one.Sum || (one.Name < other.Name ? -1 : 1))
   }
@@ -74,7 +74,7 @@ class SpaceTable {
   }
 }
 
-/** As Consul writes it: `559B`, `3KB`, `1.9KB`, in units of 1024. */
+/** A size as Consul writes it: `559B`, `3KB`, `1.9KB`, in units of 1024. */
 function binarySize(bytes: number): string {
   const power = Math.min(4, Math.floor(Math.log2(Math.max(1, bytes)) / 10))
   return `${Number((bytes / 1024 ** power).toFixed(1))}${['B', 'KB', 'MB', 'GB', 'TB'][power]}`

@@ -1,4 +1,4 @@
-/** `snapshot restore`: replaces the state of the cluster. [door] */
+/** `snapshot restore`: replaces the state of the cluster. */
 import { createReadStream } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { Readable } from 'node:stream'
@@ -13,7 +13,7 @@ import type { Command, Invocation } from '../command.ts'
 import { confirmedOrYes } from '../confirmation.ts'
 import { fileArgument, openSnapshot } from './shared/snapshot-file.ts'
 
-/** As the subject of a sentence. */
+/** The cluster's current content, as the subject of a sentence. */
 async function presentState({ kv, catalog }: Client): Promise<string> {
   try {
     const [keys, services, nodes] = await Promise.all([kv.keys(''), catalog.services(), catalog.nodes()])
@@ -27,7 +27,7 @@ async function presentState({ kv, catalog }: Client): Promise<string> {
   }
 }
 
-/** When it was taken. @throws Refused for a file that is damaged */
+/** When the snapshot was taken. @throws Refused for a file that is damaged */
 async function originOf(file: string): Promise<string> {
   const { ID, Index } = await readArchive(createReadStream(file), compression)
   const at = new Date(Number(ID.split('-').at(-1)))
@@ -41,14 +41,14 @@ const isUnknownNow = (client: Client) =>
     (error: Error) => error instanceof UnexpectedAnswer && error.text.includes('ACL not found'),
   )
 
-/** Undefined: the agent does not tell. */
+/** The cluster's naming scheme; undefined if the agent does not tell. */
 const namingOf = ({ operator }: Client) =>
   operator.names().then(
     ({ Scheme }) => Scheme,
     () => undefined,
   )
 
-/** Those with instances. None if the agent does not tell. */
+/** Hosts that have instances but no agent. None if the agent does not tell. */
 async function hostsWithoutAgent({ operator }: Client): Promise<string[]> {
   const { Hosts = [], Services = [] } = (await operator.status().catch(() => undefined)) ?? {}
   const used = new Set(Services.flatMap((service) => (service.Name === consulServiceId ? [] : service.Hosts)))

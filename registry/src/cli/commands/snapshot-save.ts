@@ -1,4 +1,4 @@
-/** `snapshot save`: writes the state of the cluster to a file. [door] */
+/** `snapshot save`: writes the state of the cluster to a file. */
 import { createReadStream } from 'node:fs'
 import { open, rename, rm, stat } from 'node:fs/promises'
 import { extname } from 'node:path'
@@ -50,7 +50,7 @@ export const saveSnapshot: Command = {
   },
 }
 
-/** For `-append-filename`. As in Consul, the order of the facts is fixed. */
+/** The file name for `-append-filename`. As in Consul, the order of the facts is fixed. */
 async function withFacts(
   file: string,
   flagValues: Invocation['flagValues'],
@@ -80,7 +80,7 @@ async function withFacts(
   return file.slice(0, file.length - extension.length) + added.join('') + extension
 }
 
-/** The file has its name when it is whole. */
+/** Saves the snapshot; the file gets its name only when it is complete. */
 async function savedAs(file: string, pieces: AsyncIterable<Uint8Array>): Promise<ArchiveMeta> {
   // The new file would take the place of /dev/null or of a pipe.
   if ((await stat(file).catch(() => undefined))?.isFile() === false) {
@@ -114,7 +114,7 @@ async function* copiedTo(pieces: AsyncIterable<Uint8Array>, raw: Invocation['wri
 
 /** Resolves when the file is on disk. */
 async function writeDurably(file: string, pieces: AsyncIterable<Uint8Array>): Promise<void> {
-  // Only for the owner: a snapshot contains secrets.
+  // Readable only by the owner: a snapshot contains secrets.
   const written = await open(file, 'w', 0o600)
   try {
     for await (const piece of pieces) await written.appendFile(piece)

@@ -1,6 +1,6 @@
 /**
- * `status`: one screen about the cluster, in the words and the order of the web page. A few hosts and services are all listed; of many,
- * those that are well are counted.
+ * `status`: one screen about the cluster, in the words and the order of the web page. A few hosts and services are all
+ * listed; where there are many, the healthy ones are only counted.
  */
 import type { ClusterProblemShape, ClusterStatusShape, HostStatusShape } from '../../api/shapes.ts'
 import { oneLine } from '../../one-line.ts'
@@ -16,14 +16,14 @@ import { absence, leaderlessNote, sinceText } from './shared/known-servers.ts'
 import { namedColumns, serviceTable, tones } from './shared/service-table.ts'
 import { upgradeAdvice } from './shared/upgrade-advice.ts'
 
-/** Up to so many are all listed. */
+/** Up to this many hosts or services are all listed. */
 const allMax = { hosts: 12, services: 15 }
-/** Of more, so many that are not well. */
+/** In longer lists, at most this many unhealthy ones are shown. */
 const unwellMax = 10
 const width = 78
 const eventsMin = 2
 const blankLine = 1
-/** Of the summary; the line about the servers says it, too. */
+/** A sentence of the summary that the line about the servers repeats. */
 const spareSentence = / \w+ of the \d+ servers may fail\./
 
 export const status: Command = {
@@ -82,7 +82,7 @@ function exitCodeOf({ Problems, Hosts, ResultsFilteredByACLs }: ClusterStatusSha
 const isRefused = ({ Leader, Servers, Problems }: ClusterStatusShape): boolean =>
   (Leader === null || Servers.Spare < 0) && Problems.some(({ ID }) => ID.startsWith('refused-'))
 
-/** Who leads, and how many servers may be lost. */
+/** The line that names the leader, and how many servers may be lost. */
 function serversLine(found: ClusterStatusShape): string {
   const { Leader, Servers, Time } = found
   const { Voters, Spare } = Servers

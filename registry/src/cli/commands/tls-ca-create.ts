@@ -1,4 +1,4 @@
-/** `tls ca create`: a certificate authority for the TLS of a cluster. [door] */
+/** `tls ca create`: a certificate authority for the TLS of a cluster. */
 import { existsSync } from 'node:fs'
 import { createCertificateAuthority } from '../../certificates/certificate-authority.ts'
 import { type Command, type Invocation, RemediableError, WrongUsage } from '../command.ts'

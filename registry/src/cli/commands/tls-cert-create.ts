@@ -1,4 +1,4 @@
-/** `tls cert create`: a certificate for a server, another agent or a program that asks them. [door] */
+/** `tls cert create`: a certificate for a server, another agent or a program that asks them. */
 import { existsSync } from 'node:fs'
 import { type CertificateRequest, issueCertificate, newPrivateKey } from '../../certificates/certificate-authority.ts'
 import { certificateFacts } from '../../certificates/certificate-facts.ts'

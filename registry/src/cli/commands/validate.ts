@@ -44,7 +44,7 @@ such as data_dir, has to stand in the files. Certificates and keys are read too;
   },
 }
 
-/** Also reads certificates, as the agent does at its start. */
+/** Mistakes and warnings; also reads certificates, as the agent does at its start. */
 function findingsOf(config: AgentConfig): { mistakes: string[]; warnings: string[] } {
   const warnings = [...config.warnings, ...checksWithoutService(config.definitions)]
   try {

@@ -1,4 +1,4 @@
-/** `version`: our version, that of the Consul whose API we speak, and which program this is. [door] */
+/** `version`: our version, that of the Consul whose API we speak, and which program this is. */
 import { noBuildDate } from '../../model.ts'
 import type { Command, Invocation } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'

@@ -1,6 +1,6 @@
 /**
- * `wait`: ends once services answer on any host. It reads what the leader knows, through blocking queries: after a restart, the catalog of
- * an agent without a leader may still list what is gone.
+ * `wait`: ends once services answer on any host. It reads what the leader knows, through blocking queries: after a
+ * restart, the catalog of an agent without a leader may still list instances that are gone.
  */
 import type { ServiceEntryShape } from '../../api/shapes.ts'
 import { type Client, nextIndex, type QueryOptions, UnexpectedAnswer } from '../../client/client.ts'
@@ -17,7 +17,7 @@ import { type Command, type Invocation, WrongUsage } from '../command.ts'
 import { durationFlag, timing } from '../command-timing.ts'
 import { abandonedText, type DoubtfulHosts, doubtfulHosts, reasonedInstance } from './shared/service-entries.ts'
 
-/** No query blocks until an agent is back, be it the one that is asked or that of an instance. */
+/** Longest pause between retries: no query can block until the asked agent, or an instance's, is back. */
 const retryMax: Millis = 2_000
 
 export const wait: Command = {
@@ -116,7 +116,7 @@ async function awaitAnswer(
 }
 
 interface Obstacle {
-  /** The same for texts that differ in details, such as the output of a check. */
+  /** The kind of obstacle: equal for texts that differ only in details, such as the output of a check. */
   kind: string
   text: string
 }

@@ -1,4 +1,4 @@
-/** `watch`: shows a state of the agent, or runs a program each time it changes. [door] */
+/** `watch`: shows a state of the agent, or runs a program each time it changes. */
 
 import { watch as follow, type WatchResult } from '../../client/watch.ts'
 import { watchTarget } from '../../client/watch-target.ts'

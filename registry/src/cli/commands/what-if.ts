@@ -1,4 +1,4 @@
-/** `what-if`: what the cluster would be without some hosts. It changes nothing. */
+/** `what-if`: the effect of losing some hosts. It changes nothing. */
 import type { WhatIfShape } from '../../api/what-if-shape.ts'
 import { oneLine } from '../../one-line.ts'
 import { listed } from '../../words/counts.ts'

@@ -1,4 +1,4 @@
-/** What the word at the cursor may become: a command, a flag, or a value. */
+/** Completions for the word at the cursor: a command, a flag, or a value. */
 import type { Millis } from '../../model.ts'
 import { connect, type Environment } from '../agent-connection.ts'
 import type { CommandEntry, CommandTable } from '../command-table.ts'
@@ -8,7 +8,7 @@ import { commandIn, subcommandsOf } from '../help.ts'
 import { argumentValues, type Candidate, flagValues, type ValueSource } from './value-sources.ts'
 
 interface Completion {
-  /** Whole words. */
+  /** The completions, as whole words. */
   candidates: readonly Candidate[]
   /** Names of files fit as well. */
   takesFiles: boolean

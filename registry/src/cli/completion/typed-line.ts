@@ -1,11 +1,11 @@
 /** A command line that is being typed, up to the cursor, as a shell reads it. */
 
 export interface TypedLine {
-  /** Whole words, without quotes; the name of the program first. */
+  /** The complete words, without quotes; the name of the program first. */
   words: string[]
   /** The word at the cursor, without quotes; it may be empty. */
   last: string
-  /** That word as it was typed. */
+  /** The word at the cursor as it was typed. */
   raw: string
   /** The quote that is open at the cursor. */
   quote: '' | '"' | "'"

@@ -1,14 +1,14 @@
-/** What the values of flags and arguments can be, as far as the agent knows: names of services, nodes, keys, policies, tokens. */
+/** Completions for flags and arguments, from the agent: names of services, nodes, keys, policies, tokens. */
 import type { Client } from '../../client/client.ts'
 
-/** One that may be meant. */
+/** A possible completion. */
 export interface Candidate {
   value: string
-  /** Shown beside it; an id is also found by the beginning of its name. */
+  /** The name that is shown beside the value; an id is also found by the beginning of its name. */
   name?: string
 }
 
-/** `files` stands for those of the file system, which the shell knows. */
+/** A source of completions; `files` stands for file names, which the shell knows. */
 export type ValueSource =
   | ((client: Client, typed: string) => Promise<readonly Candidate[]>)
   | readonly string[]
@@ -22,10 +22,10 @@ const members: ValueSource = async (client) => named((await client.agent.members
 const datacenters: ValueSource = async (client) => named((await client.catalog.datacenters()).value)
 const events: ValueSource = async (client) => named((await client.event.list()).value.map(({ Name }) => Name))
 
-/** Up to the next slash, so that a large tree is short. */
+/** Keys up to the next slash, so that a large tree gives a short list. */
 const keys: ValueSource = async (client, typed) => named((await client.kv.keys(typed, '/')).value)
 
-/** Of the agent that is asked, by id. */
+/** The services of the agent that is asked, by id. */
 const registrations: ValueSource = async (client) =>
   Object.entries((await client.agent.services()).value).map(([value, { Service: name }]) => ({ value, name }))
 
@@ -45,7 +45,7 @@ const serverIds: ValueSource = async (client) =>
 const serverAddresses: ValueSource = async (client) =>
   (await servers(client)).map(({ Address: value, Node: name }) => ({ value, name }))
 
-/** By the flag; with the command, or the beginning of its name, where that makes a difference. */
+/** Sources by flag; with the command, or the beginning of its name, where that makes a difference. */
 const ofFlags: Readonly<Record<string, ValueSource>> = {
   datacenter: datacenters,
   key: keys,
@@ -100,7 +100,7 @@ export function flagValues(command: string, flag: string): ValueSource | undefin
   return undefined
 }
 
-/** By the command: for the first argument and those behind it. */
+/** Sources by command: for the first argument and those behind it. */
 const ofArguments: Readonly<Record<string, readonly ValueSource[]>> = {
   'acl set-agent-token': [
     ['agent', 'default', 'dns', 'config_file_service_registration', 'recovery', 'replication'],
@@ -123,7 +123,7 @@ const ofArguments: Readonly<Record<string, readonly ValueSource[]>> = {
   wait: [services, services, services],
 }
 
-/** Undefined: it takes no names of the cluster; the shell completes files then. */
+/** Undefined if the argument takes no names of the cluster; the shell completes files then. */
 export function argumentValues(command: string, position: number): ValueSource | undefined {
   return Object.hasOwn(ofArguments, command) ? ofArguments[command]?.[position] : undefined
 }

@@ -11,13 +11,12 @@ import type { TableSettings } from './table-settings.ts'
 import type { PoolSettings } from './validation/validate-gossip.ts'
 import type { WatchDefinition } from './watch-definitions.ts'
 
-/** The web page. */
 export interface WebConfig {
-  /** Between slashes. */
+  /** The page's path, with a slash at both ends. */
   root: string
-  /** Of files that are served instead; undefined: our own page. */
+  /** A folder of files to serve instead of our own page. */
   folder: string | undefined
-  /** Names at which browsers may open it, besides its own. */
+  /** Host names at which browsers may open the page, besides the agent's own. */
   hostNames: string[]
   /** Address of a dashboard, with placeholders. */
   dashboard: string | undefined
@@ -29,7 +28,7 @@ export interface NotifyConfig {
   headersFile: string | undefined
   format: WebhookFormat
   pause: Millis
-  /** What checks say is in them. */
+  /** Whether messages include the output of checks. */
   withOutput: boolean
 }
 
@@ -49,9 +48,9 @@ export interface AgentConfig extends TableSettings {
   nodeMeta: Record<string, string>
   datacenter: string
   domain: string
-  /** '': none. */
+  /** A second DNS domain; '' for none. */
   alternateDomain: string
-  /** Undefined with -dev: nothing is kept. */
+  /** The data directory; undefined with -dev, where nothing is kept. */
   dataDir: string | undefined
   bind: string
   advertise: string
@@ -61,7 +60,7 @@ export interface AgentConfig extends TableSettings {
   /** `-client`: where HTTP and DNS listen unless they have addresses of their own. */
   clients: string[]
   listen: {
-    /** IP addresses and `unix:///path`. */
+    /** Where HTTP listens: IP addresses and `unix:///path`. */
     http: string[]
     https: string[]
     dns: string[]
@@ -70,7 +69,7 @@ export interface AgentConfig extends TableSettings {
   }
   /** Owner and mode of Unix sockets; undefined: the system's default. */
   sockets: { user: string | undefined; group: string | undefined; mode: number | undefined }
-  /** `key` undefined: none was given. */
+  /** Gossip encryption; `key` is undefined if none was given. */
   encrypt: { key: string | undefined; verifyIncoming: boolean; verifyOutgoing: boolean; keepFile: boolean }
   acl: {
     enabled: boolean
@@ -80,30 +79,30 @@ export interface AgentConfig extends TableSettings {
     keyListPolicy: boolean
     tokenPersistence: boolean
     tokenReplication: boolean
-    /** Secret; '' for none. */
+    /** The secret of the initial management token; '' for none. */
     initialManagement: string
   }
   /** The agent's own tokens; '' for none. */
   tokens: Record<AgentTokenKind, string>
-  /** '' for this one. */
+  /** The primary datacenter; '' if it is this one. */
   primaryDatacenter: string
   tls: {
     https: TlsSettings & TlsFiles
-    /** Between agents. */
+    /** TLS between agents. */
     rpc: RpcTlsSettings & TlsFiles
-    /** Undefined: checks trust the authorities of the machine, and present no certificate. */
+    /** TLS for health checks; undefined: they trust the authorities of the machine, and present no certificate. */
     checks: { serverName: string } | undefined
   }
   join: string[]
   joinWan: string[]
   retryJoin: string[]
   retryJoinWan: string[]
-  /** Undefined: no web page. */
+  /** The web page; undefined if it is off. */
   web: WebConfig | undefined
   recursors: string[]
   ports: {
     dns: number
-    /** For containers of the private network. */
+    /** The DNS port for containers of the private network. */
     dnsNetwork: number
     http: number
     https: number
@@ -116,36 +115,36 @@ export interface AgentConfig extends TableSettings {
   explicitPorts: { dns: boolean; https: boolean; rpc: boolean }
   logLevel: 'trace' | 'debug' | 'info' | 'warn' | 'error'
   logJson: boolean
-  /** Undefined: on standard output only. */
+  /** The log file; undefined if there is none. */
   logFile: { path: string; bytes: number; every: Millis; keep: number } | undefined
-  /** The facility; undefined: not to syslog. */
+  /** The syslog facility; undefined if the log does not go there. */
   syslog: string | undefined
   pidFile: string | undefined
   leaveOnTerminate: boolean
   skipLeaveOnInterrupt: boolean
-  /** The output of checks. */
+  /** Limits on the output of checks. */
   outputs: { max: number; discard: boolean }
   defaultIntentionPolicy?: 'allow' | 'deny'
-  /** Of blocking queries. */
+  /** Wait times of blocking queries. */
   waits: { default: Millis; max: Millis }
   http: {
     responseHeaders: Record<string, string>
     blockEndpoints: string[]
-    /** Networks; none: all clients may write. */
+    /** Networks whose clients may write; empty: all clients may. */
     writers: string[]
     useCache: boolean
-    /** Of the first line and the headers of a request. Undefined: the listener's default. */
+    /** Size limit of the request line and headers; undefined: the listener's default. */
     headBytesMax: number | undefined
-    /** 0: no limit. */
+    /** Limit of HTTP connections per client; 0: no limit. */
     connectionsPerClient: number
-    /** Undefined: requests are not counted. */
+    /** Rate limits; undefined: requests are not counted. */
     rates: RequestRates | undefined
-    /** Bytes of a value and of a transaction. */
+    /** Size limits of a value and of a transaction, in bytes. */
     bodies: { value: number; transaction: number }
   }
   raftMultiplier: number
   gossip: PoolSettings
-  /** Undefined: the other agents decide. */
+  /** The reconnect timeout that other agents use for this one; undefined: they decide. */
   advertiseReconnectTimeout: Millis | undefined
   autopilot: AutopilotConfiguration
   dns: {
@@ -157,14 +156,14 @@ export interface AgentConfig extends TableSettings {
     enableTruncate: boolean
     disableCompression: boolean
     nodeMetaTxt: boolean
-    /** False: every query asks the leader. */
+    /** Whether DNS may answer from stale data; if not, every query asks the leader. */
     allowStale: boolean
     maxStale: Millis
     soa: DnsOptions['soa']
     resolvFiles: string[]
     recursorStrategy: DnsOptions['recursorStrategy']
     recursorTimeout: Millis
-    /** A second, over UDP; 0: no limit. */
+    /** Limit of a client's UDP queries per second; 0: no limit. */
     queriesPerClient: number
   }
   telemetry: TelemetryConfig
@@ -179,6 +178,6 @@ export interface AgentConfig extends TableSettings {
   scripts: ScriptRules
   dev: boolean
   warnings: string[]
-  /** Logged at INFO: worth knowing, but mostly intended. */
+  /** Messages that are logged at INFO: worth knowing, but mostly intended. */
   notes: string[]
 }

@@ -13,7 +13,7 @@ node_meta { city = "Orléans" }
 retry_join = ["10.0.0.1", "10.0.0.2"]
 `
 
-/** What editors make of a text. */
+/** The encodings in which editors save a text. */
 const savings: [string, (text: string) => Uint8Array][] = [
   ['as UTF-8', (text) => Buffer.from(text)],
   ['with a byte-order mark', (text) => Buffer.from(`\ufeff${text}`)],

@@ -27,10 +27,10 @@ export type ConfigFormat = 'json' | 'hcl'
 /** How files are read. */
 interface FileReadOptions {
   host: HostSystem
-  /** Undefined: by the extension of a file. */
+  /** The format of the files; undefined: by each file's extension. */
   format: ConfigFormat | undefined
   mistakes: string[]
-  /** Gets what is ignored. */
+  /** Collects warnings about ignored input. */
   warnings?: string[]
 }
 
@@ -71,7 +71,7 @@ function readFolderInto(files: ParsedFiles, path: string, reading: FileReadOptio
 /** The mark of a copy in the name of a file: `web_old.json`, `web - Copy.json`, `web (1).json`. */
 const copyMark = /(?:[ ._-]+\(?(?:old|bak|orig|copy)[ _-]?\d*\)?| ?\(\d+\))(?=\.\w+$)/i
 
-/** By the extension, in any case. */
+/** The format by the extension, in any case. */
 function formatOf(name: string): ConfigFormat | undefined {
   return /\.(json|hcl)$/i.exec(name)?.[1]?.toLowerCase() as ConfigFormat | undefined
 }
@@ -102,7 +102,7 @@ function openFailed(path: string, { message }: Error): string {
 }
 
 interface Source {
-  /** Named in mistakes. */
+  /** The file's path, which mistakes name. */
   path: string
   text: string
   format: ConfigFormat

@@ -297,7 +297,7 @@ describe('configuration of the agent', () => {
     assert.match(found, /\/odd\.json: server: expected true or false, received "yes"/)
     assert.match(found, /\/odd\.json: invalid config key bogus/)
     assert.match(found, /\/odd\.json: invalid config key ports\.what/)
-    // What seems to be missing then may be in the file.
+    // Options that seem to be missing then may be in the file.
     assert.equal(mistakes('-config-file=/none.json', files).length, 1)
   })
 

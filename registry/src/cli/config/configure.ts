@@ -28,7 +28,7 @@ export type ConfigureResult = { config: AgentConfig } | { mistakes: string[]; wa
 
 const table: readonly AgentOption[] = optionTable
 
-/** By what they are for, as in the table of options. */
+/** Flags grouped by purpose, as in the table of options. */
 const flagGroups: readonly { title: string; flags: readonly Flag[] }[] = [
   { title: 'Configuration files, and an agent for trials', flags: specialFlags },
   ...optionGroups.map(({ title, options }) => ({ title, flags: flagsOf(options) })),
@@ -46,7 +46,7 @@ function flagsOf(options: readonly AgentOption[]): Flag[] {
   })
 }
 
-/** To try it; then the first host, and each other one. */
+/** Examples: to try the agent, for the first host, and for each other one. */
 const agentExamples = `      $ registry agent -dev
       $ registry agent -server -bootstrap-expect=3 -data-dir=/var/lib/rollcall -retry-join=10.0.0.1
       $ registry agent -data-dir=/var/lib/rollcall -retry-join=10.0.0.1`

@@ -110,7 +110,7 @@ function autopilotSettings({ autopilot }: AgentConfig): Record<string, unknown> 
   }
 }
 
-/** Without the key. */
+/** The TLS settings, without the key. */
 function tlsSettings({ listen, ports, tls }: AgentConfig): Record<string, unknown> {
   const { https, rpc, checks } = tls
   return {

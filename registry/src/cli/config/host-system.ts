@@ -1,9 +1,9 @@
-/** The files, the name and the addresses of this host. [door] */
+/** The files, the name and the addresses of this host. */
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { homedir, hostname } from 'node:os'
 import { type HostAddress, hostAddresses } from './addresses/host-addresses.ts'
 
-/** What the configuration needs of the host. An interface, so that tests can replace it. */
+/** The parts of the host that the configuration needs. An interface, so that tests can replace it. */
 export interface HostSystem {
   hostname(): string
   /** The home folder of the user. */
@@ -14,7 +14,7 @@ export interface HostSystem {
   readFolder(path: string): string[]
   /** False also for a path that does not exist. */
   isFolder(path: string): boolean
-  /** Of all interfaces that are up. */
+  /** The addresses of all interfaces that are up. */
   addresses(): HostAddress[]
 }
 

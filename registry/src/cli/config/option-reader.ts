@@ -32,7 +32,7 @@ export function optionReader(values: OptionValues, mistakes: string[]) {
     has: (key: OptionKey) => text(key) !== '',
     text,
     isTrue: (key: OptionKey) => values.get(key) === true,
-    /** Undefined: not given, and the default depends on other options. */
+    /** Undefined if not given; the default depends on other options. */
     optionalBoolean: (key: OptionKey) => values.get(key) as boolean | undefined,
     number: (key: OptionKey) => (values.get(key) as number | undefined) ?? 0,
     list: (key: OptionKey) => (values.get(key) as string[] | undefined) ?? [],

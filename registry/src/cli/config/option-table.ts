@@ -15,12 +15,12 @@ export interface AgentOption {
   key: string
   flag?: string
   kind: OptionKind
-  /** As in a configuration file. Absent if there is none, or if it depends on other options. */
+  /** The default, as in a configuration file. Absent if there is none, or if it depends on other options. */
   default?: boolean | string | number
   help: string
-  /** Shown in the help instead of `value`. */
+  /** The help's placeholder for the value. */
   value?: string
-  /** Never shown in messages. */
+  /** The value is never shown in messages. */
   isSecret?: boolean
   /**
    * The name of the value in the configuration, and in the options of the agent, of HTTP and of DNS (`table-settings.ts`). Not for
@@ -39,7 +39,7 @@ interface OptionGroup {
   options: readonly AgentOption[]
 }
 
-/** By what they are for; those that most agents need stand first. */
+/** Options grouped by purpose; those that most agents need stand first. */
 export const optionGroups = [
   {
     title: 'Node and data',

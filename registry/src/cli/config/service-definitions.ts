@@ -17,7 +17,7 @@ import { isProxyKind } from '../../http/service-fields.ts'
 import { type CheckId, consulServiceId, type ServiceId } from '../../model.ts'
 import { parseDuration } from '../../words/duration.ts'
 
-/** The value of one of these keys in a file, not validated. */
+/** The value of `service`, `services`, `check` or `checks` in a file, not validated. */
 export interface RawDefinition {
   path: string
   key: string
@@ -27,7 +27,7 @@ export interface RawDefinition {
 type Shape = 'text' | 'words' | 'number' | 'boolean' | 'duration' | 'texts' | 'map' | 'headers' | FieldShapes
 export type FieldShapes = { readonly [name: string]: Shape | readonly [FieldShapes] }
 
-/** For the message about an invalid duration: if it has a number, the unit is wrong or missing. */
+/** A hint for the message about an invalid duration: if it has a number, the unit is wrong or missing. */
 export const durationUnitsHint = (duration: string) =>
   /\d/.test(duration) ? '; units are ms, s, m and h, as in "1h30m"' : ''
 
@@ -44,7 +44,7 @@ const expected = {
 
 export const normalizedName = (name: string) => name.toLowerCase().replaceAll('_', '')
 
-/** By normalized name: lower case, without underscores. */
+/** The fields of a check by normalized name: lower case, without underscores. */
 const checkShapes: FieldShapes = {
   ...Object.fromEntries(Object.entries(checkFields).map(([name, shape]) => [normalizedName(name), shape])),
   id: 'text',

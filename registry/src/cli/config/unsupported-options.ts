@@ -10,7 +10,7 @@ interface UnsupportedOption {
   flag?: Pick<Flag, 'name' | 'takes'>
   /** 'silent': ignored, nothing is lost. 'warned': ignored with a warning. 'refused': the agent does not start. */
   handling: 'silent' | 'warned' | 'refused'
-  /** Always silent, like null, false, '' and lists and objects of these alone. */
+  /** Values that are ignored silently, as are null, false, '' and lists and objects of only such values. */
   harmlessValues?: readonly unknown[]
   why: string
 }
@@ -100,7 +100,7 @@ export const unsupportedOptions: readonly UnsupportedOption[] = [
   { key: 'tls.https.verify_server_hostname', handling: 'silent', why: 'the agent asks nobody over HTTPS' },
   { key: 'tls_prefer_server_cipher_suites', handling: 'silent', why: 'the order of the server always counts' },
   { key: 'auto_encrypt.tls', handling: 'refused', why: noAutoEncrypt },
-  // On servers, which most files for TLS have. Agents with a certificate of their own lose nothing.
+  // Most TLS configurations of servers have this. Agents with a certificate of their own lose nothing.
   { key: 'auto_encrypt.allow_tls', handling: 'warned', why: noAutoEncrypt },
   { key: 'auto_encrypt.dns_san', handling: 'silent', why: noAutoEncrypt },
   { key: 'auto_encrypt.ip_san', handling: 'silent', why: noAutoEncrypt },
@@ -247,7 +247,7 @@ export const unsupportedOptions: readonly UnsupportedOption[] = [
   { key: 'acl_enforce_version_8', handling: 'warned', why: 'rules count for services, nodes and agents in any case' },
 ]
 
-/** For parsing; the help does not list them. */
+/** Unsupported flags, for parsing; the help does not list them. */
 export const unsupportedFlags: readonly Flag[] = unsupportedOptions.flatMap(({ flag, why }) =>
   flag === undefined ? [] : [{ ...flag, help: `Consul's; not here: ${why}.` }],
 )

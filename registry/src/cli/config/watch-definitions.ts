@@ -5,7 +5,7 @@ import { parseDuration } from '../../words/duration.ts'
 import { type FieldShapes, normalizedName, type RawDefinition, validateFields } from './service-definitions.ts'
 
 export interface WatchDefinition {
-  /** For `watchTarget`. */
+  /** The parameters for `watchTarget`. */
   parameters: WatchParameters
   datacenter: string
   token: string
@@ -31,7 +31,7 @@ const httpFields: FieldShapes = {
   header: 'headers',
   tlsskipverify: 'boolean',
 }
-/** By normalized name. All other fields are parameters of the watch. */
+/** The fields by normalized name. All other fields are parameters of the watch. */
 const fields: FieldShapes = {
   datacenter: 'text',
   token: 'text',

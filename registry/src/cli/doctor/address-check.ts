@@ -1,4 +1,4 @@
-/** Do other agents reach this one where it says that it is? [door] */
+/** Do other agents reach this one where it says that it is? */
 
 import { reachableAddresses } from '../config/addresses/agent-addresses.ts'
 import { hostAddresses } from '../config/addresses/host-addresses.ts'
@@ -9,12 +9,12 @@ import { type DoctorCheck, type Finding, ok, skipped } from './finding.ts'
 
 interface AddressFacts {
   advertised: string
-  /** Of this host, or of the container that this process is in. */
+  /** The addresses of this host, or of the container that this process is in. */
   own: readonly string[]
   isContained: boolean
-  /** Those that other hosts may reach. */
+  /** The addresses that other hosts may reach. */
   candidates: readonly string[]
-  /** Another agent leads, and hears this one or not; undefined: no other one has tried. */
+  /** Whether another agent that leads hears this one; undefined if no other one has tried. */
   heard: boolean | undefined
   name: string
 }

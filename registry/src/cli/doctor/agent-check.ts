@@ -1,4 +1,4 @@
-/** Is there an agent where commands look for it, and is it the one of this host? [door] */
+/** Is there an agent where commands look for it, and is it the one of this host? */
 import { existsSync } from 'node:fs'
 import { addressText } from '../../io/address.ts'
 import { listed } from '../../words/counts.ts'
@@ -17,17 +17,17 @@ interface AgentFacts {
   answer: AgentAnswer
   /** Where commands look for the agent. */
   address: string
-  /** The option or variable that says so; undefined: it is the default. */
+  /** The option or variable that sets the address; undefined for the default. */
   source: '-http-addr' | 'CONSUL_HTTP_ADDR' | undefined
-  /** The address is of this host. */
+  /** The address belongs to this host. */
   isHere: boolean
   /** Where agents of this host listen for HTTP. */
   local: string[]
   /** The addresses that the agent at `address` is told to join, if its options can be read here. */
   retryJoin: string[]
-  /** Agents in containers of this host. */
+  /** The number of agents in containers of this host. */
   contained: number
-  /** systemd can start it. */
+  /** systemd can start the agent. */
   hasUnit: boolean
   version: string
 }
@@ -113,7 +113,7 @@ export function judgeAgent(facts: AgentFacts): Finding[] {
   }
 }
 
-/** The process is there. */
+/** The finding for an agent whose process runs but does not answer. */
 const hanging: Partial<Finding> = {
   advice:
     'An agent of this host has that address and hangs, or has only just been started. Start it again if it stays so.',

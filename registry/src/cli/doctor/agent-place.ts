@@ -1,13 +1,13 @@
-/** Where the agent runs that commands ask, as this process sees it. What can be looked at depends on that. [door] */
+/** Where the asked agent runs, as this process sees it. That decides what `doctor` can inspect. */
 import { agentAddress } from '../agent-connection.ts'
 import { hostAddresses } from '../config/addresses/host-addresses.ts'
 import type { DoctorContext } from './finding.ts'
 import { askedAgent, isAgent, type LocalAgent } from './local-agents.ts'
 
 type AgentPlace =
-  /** Its files, ports and addresses are those that this process sees. */
+  /** The agent's files, ports and addresses are those that this process sees. */
   | { kind: 'process'; agent: LocalAgent }
-  /** In a container of this host, which publishes its ports. */
+  /** The agent runs in a container of this host, which publishes its ports. */
   | { kind: 'container' }
   | { kind: 'elsewhere' }
 
@@ -17,7 +17,7 @@ export async function agentPlace(context: Pick<DoctorContext, 'agent' | 'given' 
   return isOwnAddress(context) ? { kind: 'container' } : { kind: 'elsewhere' }
 }
 
-/** Commands ask at an address or socket of this host. */
+/** Whether commands ask at an address or socket of this host. */
 export function isOwnAddress({ given, environment }: Pick<DoctorContext, 'given' | 'environment'>): boolean {
   const { base, socketPath } = agentAddress(given, environment)
   const host = new URL(base).hostname.replace(/^\[|\]$/g, '')
@@ -29,5 +29,5 @@ export function isOwnAddress({ given, environment }: Pick<DoctorContext, 'given'
   )
 }
 
-/** The container of the agent. Which ports its host publishes, and where, is not seen from inside. */
+/** Whether this process is in the agent's container. The ports that its host publishes are not seen from inside. */
 export const isInContainer = (): boolean => isAgent(1)

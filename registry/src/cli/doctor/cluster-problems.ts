@@ -2,7 +2,7 @@
 import type { ClusterProblemShape, ProblemTopic } from '../../api/shapes.ts'
 import { type AgentAnswer, type DoctorContext, type Finding, skipped } from './finding.ts'
 
-/** For agents of former builds, which send no topic: by the beginning of a problem's id. All others are about members. */
+/** Topics by the prefix of a problem's id, for agents of former builds, which send none. The default is members. */
 const formerTopics: readonly (readonly [RegExp, ProblemTopic])[] = [
   [/^(leader|spare)/, 'leader'],
   [/^(dead|failing|planned|warning)/, 'services'],
@@ -15,7 +15,7 @@ const topicOf = ({ Topic, ID }: ClusterProblemShape): ProblemTopic =>
 
 type AnsweringAgent = Extract<AgentAnswer, { kind: 'agent' }>
 
-/** For checks that need an agent. Only the check of the agent says what to do where there is none. */
+/** Wraps checks that need an agent. Only the check of the agent says what to do where there is none. */
 export async function withAgent(
   { agent }: Pick<DoctorContext, 'agent'>,
   judge: (answer: AnsweringAgent) => Finding[] | Promise<Finding[]>,

@@ -1,4 +1,4 @@
-/** Do the files of the agent have mistakes, and does the running agent have what they say? [door] */
+/** Do the files of the agent have mistakes, and does the running agent have what they say? */
 import { checksWithoutService } from '../commands/validate.ts'
 import { configure } from '../config/configure.ts'
 import { debugConfig } from '../config/debug-config.ts'
@@ -11,7 +11,7 @@ interface ConfigurationFacts {
   source: Pick<ConfigSource, 'words' | 'isRunning'>
   mistakes: readonly string[]
   warnings: readonly string[]
-  /** As the files give them now, and as the running agent has them; undefined: they cannot be compared. */
+  /** The options in the files now, and in the running agent; undefined if they cannot be compared. */
   options: { now: Record<string, unknown>; running: Record<string, unknown> } | undefined
 }
 
@@ -43,7 +43,7 @@ export const configurationCheck: DoctorCheck = {
   },
 }
 
-/** The agent chooses these itself, or a reload changes them. */
+/** Options that the agent chooses itself, or that a reload changes. */
 const notCompared = /^(?:NodeID|Version.*|DNSPort|DNSAddrs|HTTPS.*|Logging|Revision|.*File|.*Path|Verify.*|Encrypt.*)$/
 
 export function judgeConfiguration({ source, mistakes, warnings, options }: ConfigurationFacts): Finding[] {

@@ -1,4 +1,4 @@
-/** The data directory of an agent: is there room, and may the agent write everything in it? [door] */
+/** The data directory of an agent: is there room, and may the agent write everything in it? */
 import { accessSync, constants, existsSync, readdirSync, statSync } from 'node:fs'
 import { userInfo } from 'node:os'
 import { join, resolve } from 'node:path'
@@ -17,11 +17,11 @@ interface DataFolder {
   user: string
   /** The folder itself or something in it, where that user may not write. */
   barred: string | undefined
-  /** The number of its user. */
+  /** The uid of the owner of `barred`; -1 without one. */
   owner: number
 }
 
-/** Undefined: nobody says where it is, or it does not exist yet. */
+/** The data directory; undefined if its place is unknown, or it does not exist yet. */
 export async function dataFolderOf(context: DoctorContext): Promise<string | undefined> {
   const source = await configSource(context)
   if (source === undefined) return undefined
@@ -31,7 +31,7 @@ export async function dataFolderOf(context: DoctorContext): Promise<string | und
   return path !== undefined && existsSync(path) ? path : undefined
 }
 
-/** In the words of the agent, which looks every half a minute. */
+/** Findings about the disk, in the words of the agent, which looks every half a minute. */
 export async function diskFindings(agent: string, path: string): Promise<Finding[]> {
   const space = await diskSpace(path)
   return diskProblems(agent, { disk: () => space }).map(({ tone, title, detail, next }) => ({
@@ -42,9 +42,9 @@ export async function diskFindings(agent: string, path: string): Promise<Finding
   }))
 }
 
-/** Of an agent that does not run. */
+/** Findings about the ownership of the files, for an agent that does not run. */
 export async function ownerFindings(context: DoctorContext): Promise<Finding[]> {
-  // It may run as another user than this program, and would not run if it could not write.
+  // A running agent may have another user than this program, and would not run if it could not write.
   const { kind } = await context.agent
   if (kind === 'guarded' || kind === 'unserved' || (await configSource(context))?.isRunning)
     return [skipped('the agent runs, and does not tell about its host')]
@@ -81,7 +81,7 @@ export function judgeOwner({ path, user, barred, owner }: DataFolder): Finding[]
 
 function entriesOf(path: string): string[] {
   try {
-    // Sockets are of an agent that runs.
+    // Sockets belong to a running agent.
     return readdirSync(path, { withFileTypes: true }).flatMap((entry) =>
       entry.isSocket() ? [] : [join(path, entry.name)],
     )

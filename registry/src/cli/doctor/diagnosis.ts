@@ -1,8 +1,8 @@
-/** Makes all checks of `doctor` at once, and puts their findings into lines and JSON. [door] */
+/** Makes all checks of `doctor` at once, and puts their findings into lines and JSON. */
 import type { Millis } from '../../model.ts'
 import type { DoctorCheck, DoctorContext, Finding } from './finding.ts'
 
-/** Of one check. */
+/** Timeout of each single check. */
 const checkTimeout: Millis = 6_000
 
 interface CheckReport {
@@ -30,7 +30,7 @@ export function diagnose(
   }
 }
 
-/** A warning, since whatever prevents a check may be what is wrong. */
+/** A check that could not be made is a warning: its obstacle may be the very fault. */
 const notMade = (reason: string): Finding => ({ status: 'warning', text: `this check could not be made: ${reason}` })
 
 const ranks: Readonly<Record<Finding['status'], number>> = { ok: 0, skipped: 0, warning: 1, error: 2 }
@@ -40,7 +40,7 @@ export function exitCodeOf(reports: readonly CheckReport[]): number {
   return Math.max(0, ...reports.flatMap(({ findings }) => findings.map(({ status }) => ranks[status])))
 }
 
-/** The worst of its findings; `skipped` if nothing of it could be looked at. */
+/** The worst status of the check's findings; `skipped` if nothing could be inspected. */
 function statusOf({ findings }: CheckReport): Finding['status'] {
   for (const status of ['error', 'warning', 'ok'] as const) {
     if (findings.some((finding) => finding.status === status)) return status
@@ -66,7 +66,7 @@ export function diagnosisShape(reports: readonly CheckReport[]): unknown {
 }
 
 /**
- * The worst first, each with what to do. One line if all is well.
+ * The findings, the worst first, each with its remedy. One line if all is well.
  * @param verbose shows also what is well
  */
 export function diagnosisLines(reports: readonly CheckReport[], verbose: boolean): string[] {

@@ -1,4 +1,4 @@
-/** Do the agent, the resolvers of this host and the recursors of the agent answer? [door] */
+/** Do the agent, the resolvers of this host and the recursors of the agent answer? */
 import { dnsFacts } from '../../agent/dns-facts.ts'
 import { type Message, rcodes, types } from '../../dns/message.ts'
 import { nameFrom } from '../../dns/name.ts'
@@ -15,35 +15,34 @@ import { withAgent } from './cluster-problems.ts'
 import { type DoctorCheck, type Finding, ok, skipped } from './finding.ts'
 import { type ListeningSocket, listeningSockets } from './listening-sockets.ts'
 
-/** `unknown`: it answers and does not know the name. */
+/** `unknown`: the server answers, but does not know the name. */
 type Outcome = 'answers' | 'unknown' | 'silent'
 
 interface AskedServer {
   address: string
   outcome: Outcome
-  /** The addresses in its answer. */
+  /** The addresses in the server's answer. */
   found?: readonly string[]
 }
 
 interface DnsServers {
-  /** Of a server, which every cluster has. */
+  /** The name that is asked for: that of a server, which every cluster has. */
   name: string
-  /** Undefined: it serves no DNS. */
+  /** The agent's answer; undefined if it serves no DNS. */
   agent: AskedServer | undefined
-  /** Requests need tokens. */
   needsTokens: boolean
-  /** Of /etc/resolv.conf, asked for the same. */
+  /** The resolvers of /etc/resolv.conf, asked for the same name. */
   resolvers: AskedServer[]
   /** The address at which containers find this host; undefined: there is no Docker. */
   docker: AskedServer | undefined
-  /** Asked for the root of all names, since they know none of the cluster. Undefined: only the agent's host reaches them. */
+  /** Recursors, asked for the root as they know no cluster names; undefined if only the agent's host reaches them. */
   recursors: AskedServer[] | undefined
-  /** It asks the name servers of its host, and gets no answer. */
+  /** The agent asks the name servers of its host, and gets no answer. */
   failsOutside?: boolean
 }
 
 const timeout: Millis = 1_500
-/** Docker's own, in a container: no resolver of the host. */
+/** Docker's embedded resolver in a container, which is no resolver of the host. */
 const dockerResolver = '127.0.0.11:53'
 
 export const dnsCheck: DoctorCheck = {
@@ -103,7 +102,7 @@ async function outcomeOf(server: Address, name: string, type: number): Promise<A
   }
 }
 
-/** With time for the agent to try several servers. */
+/** Whether outside names fail, with time for the agent to try several servers. */
 async function failsOutside(agent: string): Promise<boolean> {
   const asked = askDns(parseAddress(agent), { name: [], type: types.NS, class: 1 }, { timeout: 4 * timeout })
   return asked.then(
@@ -160,9 +159,9 @@ export function judgeDns(servers: DnsServers): Finding[] {
     })
   }
   const dead = (recursors ?? []).filter(({ outcome }) => outcome === 'silent')
-  // The agent asks them in their order, and silent ones last: without the first, names take longer.
+  // The agent asks recursors in order, and silent ones last: without the first, names take longer.
   if (recursors?.[0]?.outcome === 'silent') {
-    // One that finds our names is the agent, or asks it.
+    // A resolver that finds our names is the agent, or asks it.
     const others = resolvers
       .filter(({ outcome }) => outcome === 'unknown')
       .map(({ address }) => address.replace(/:53$/, ''))

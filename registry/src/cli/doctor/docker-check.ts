@@ -1,4 +1,4 @@
-/** Are the containers of this host registered, and does the registrator run? [door] */
+/** Are the containers of this host registered, and does the registrator run? */
 import { readdirSync, statSync } from 'node:fs'
 import type { AgentServiceShape } from '../../client/client.ts'
 import type { Millis } from '../../model.ts'
@@ -23,7 +23,7 @@ interface ContainerFacts {
   name: string
   image: string
   isRunning: boolean
-  /** At an address that other hosts may reach, and not for other containers in its network, as a VPN does. */
+  /** A port is published where other hosts may reach it, and not for other containers in its network, as by a VPN. */
   isPublished: boolean
   /** Names of the SERVICE_ variables and labels that have a value; known of running containers without a service. */
   settings: readonly string[]
@@ -31,15 +31,15 @@ interface ContainerFacts {
 
 interface RegistratorProcess {
   pid: number
-  /** Its groups and user allow it to use Docker's socket. */
+  /** The registrator's user and groups allow it to use Docker's socket. */
   mayUseSocket: boolean
-  /** Its options leave out containers that others register, or give the variables other names. */
+  /** The registrator's options leave out containers that others register, or rename the variables. */
   hasOwnRules: boolean
 }
 
 interface DockerFacts {
   socket: { path: string; group: number }
-  /** Why Docker does not tell; undefined: it does. */
+  /** Why Docker could not be asked; undefined if it answered. */
   failure: string | undefined
   containers: readonly ContainerFacts[]
   registrators: readonly RegistratorProcess[]
@@ -129,7 +129,7 @@ async function ask(path: string, request: string): Promise<unknown> {
   return JSON.parse(await answer.text())
 }
 
-/** Processes of this host, in containers or not. */
+/** The registrator processes of this host, in containers or not. */
 function registrators({ group, user, mode }: SocketFile): RegistratorProcess[] {
   return readdirSync('/proc').flatMap((name): RegistratorProcess[] => {
     const command = /^\d+$/.test(name) ? readableText(`/proc/${name}/cmdline`).split('\0').slice(0, -1) : []
@@ -150,13 +150,13 @@ function registrators({ group, user, mode }: SocketFile): RegistratorProcess[] {
   })
 }
 
-/** Not a proxy over TCP, as far as this user may see. */
+/** Whether the process uses Docker's socket and not a TCP proxy, as far as this user may see. */
 function usesSocket(pid: string): boolean {
   const environment = readableText(`/proc/${pid}/environ`)
   return environment !== '' && !/(?:^|\0)DOCKER_HOST=(?!unix:|\0)/.test(environment)
 }
 
-/** Not one of its commands that end by themselves, and not the shell that started it. */
+/** Whether this is the running registrator, not one of its one-shot commands or the shell that started it. */
 export function isRegistrator(command: readonly string[]): boolean {
   const at = command.findIndex((word) =>
     /(?:^|\/)registrator(?:\.m?js)?$|(?:^|\/)registrator\/src\/main\.ts$/.test(word),

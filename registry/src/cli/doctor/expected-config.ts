@@ -1,9 +1,9 @@
-/** The configuration that the agent of this host has, or would have if it were started. [door] */
+/** The configuration that the agent of this host has, or would have if it were started. */
 import { existsSync } from 'node:fs'
 import type { DoctorContext } from './finding.ts'
 import { askedAgent, folderOf, localAgents } from './local-agents.ts'
 
-/** Of the Debian package. */
+/** The configuration folder of the Debian package. */
 const debianFolder = '/etc/rollcall'
 
 export interface ConfigSource {
@@ -11,13 +11,13 @@ export interface ConfigSource {
   words: string[]
   /** Where relative paths begin. */
   folder: string
-  /** They belong to another user, and this one is not root. */
+  /** The files belong to another user, and this one is not root. */
   isHidden: boolean
   /** The files are those of the agent that runs. */
   isRunning: boolean
 }
 
-/** Undefined: nothing says where its files are. */
+/** Undefined if the place of the agent's files is unknown. */
 export async function configSource(context: DoctorContext): Promise<ConfigSource | undefined> {
   const given = context.given.get('config-dir')
   if (given !== undefined)

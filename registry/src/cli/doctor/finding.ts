@@ -3,7 +3,7 @@ import type { Client, ClusterStatusShape, SelfShape } from '../../client/client.
 import type { Environment } from '../agent-connection.ts'
 
 export interface Finding {
-  /** `skipped`: it could not be looked at, and the text says why; that alone is no fault. */
+  /** `skipped`: it could not be inspected, and the text says why; that alone is no fault. */
   status: 'ok' | 'skipped' | 'warning' | 'error'
   /** A sentence without a full stop. */
   text: string
@@ -13,34 +13,34 @@ export interface Finding {
   command?: string
 }
 
-/** The answer where commands find their agent. */
+/** The answer at the address where commands look for their agent. */
 export type AgentAnswer =
   | {
       kind: 'agent'
       self: SelfShape
-      /** Undefined: it is Consul, a first release, or needs another token. */
+      /** The cluster's status; undefined for Consul, the first release, or if another token is needed. */
       status: ClusterStatusShape | undefined
     }
-  /** An agent that does not tell without a token that may read it. */
+  /** An agent that answers only to a token that may read it. */
   | { kind: 'guarded'; reason: string }
   /** An agent that can check no token, since it has reached no server. */
   | { kind: 'unserved'; reason: string }
-  /** Something answers, and not as an agent. */
+  /** Something answers, but not as an agent. */
   | { kind: 'stranger'; reason: string }
   | { kind: 'silent'; reason: string }
 
 export interface DoctorContext {
-  /** Why the options or variables for the connection cannot be used. The others here are without them then. */
+  /** Why the connection's options or variables are unusable; the other fields ignore them then. */
   connectionMistake?: string | undefined
   given: ReadonlyMap<string, string>
   environment: Environment
-  /** Its time-out is short. */
+  /** A client with a short timeout. */
   client: Client
-  /** Asked once for all checks. Never rejects. */
+  /** The agent's answer, asked once for all checks. Never rejects. */
   agent: Promise<AgentAnswer>
 }
 
-/** Not Consul, which has other options and answers less. */
+/** Whether the agent is ours and not Consul, which has other options and answers less. */
 export const isRollcall = ({ Stats }: SelfShape): boolean => Stats.runtime?.version?.startsWith('node') === true
 
 export interface DoctorCheck {

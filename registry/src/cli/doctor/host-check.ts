@@ -1,4 +1,4 @@
-/** Disk, files, clock, backups, and who reaches the API of the agent. [door] */
+/** Disk, files, clock, backups, and the exposure of the agent's API. */
 import type { ClockShape } from '../../client/client.ts'
 import { agentAddress } from '../agent-connection.ts'
 import { networksByRfc, within } from '../config/addresses/address-filters.ts'
@@ -51,7 +51,7 @@ export const hostCheck: DoctorCheck = {
   },
 }
 
-/** Seconds. Tokens, certificates and the log of events go by the clock. */
+/** Largest tolerated clock difference, in seconds. Tokens, certificates and the log of events go by the clock. */
 const clockDifferenceMax = 5
 
 export function judgeClocks(clocks: readonly ClockShape[]): Finding[] {
@@ -81,7 +81,7 @@ function durationText(seconds: number): string {
       : `${Math.round(seconds / 3600)} h`
 }
 
-/** Each client and each check takes one for a while. */
+/** Lowest sufficient limit of open files: each client and each check takes one for a while. */
 const openFilesMin = 4096
 
 function openFilesLimit(pid: number): number | undefined {
@@ -113,16 +113,15 @@ function httpSocket({ given, environment }: Pick<DoctorContext, 'given' | 'envir
   return { port, hosts: sockets.map(({ host }) => host) }
 }
 
-/** Those of the interfaces, and the advertised one: behind address translation it may be the only public one. */
+/** The addresses of the interfaces, and the advertised one, which behind NAT may be the only public one. */
 const ownAddresses = ({ AdvertiseAddrLAN, AdvertiseAddrWAN }: Record<string, unknown>): string[] => [
   ...hostAddresses().map(({ address }) => address),
   ...[AdvertiseAddrLAN, AdvertiseAddrWAN].filter((each) => typeof each === 'string'),
 ]
 
 interface Protection {
-  /** Requests need tokens. */
   needsTokens: boolean
-  /** From 0, open, to 5, where requests need tokens; undefined: another build, or no leader. */
+  /** The stage of protection, from 0 (open) to 5 (tokens needed); undefined for another build, or without a leader. */
   stage: number | undefined
 }
 

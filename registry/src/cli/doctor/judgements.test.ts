@@ -92,7 +92,7 @@ describe('the checks of doctor', () => {
     assert.match(judgeSpeed({ health, delay: 900 })[0]?.text ?? '', /^host2 hardly .* 3s ago, 800 entries/)
     assert.match(judgeSpeed({ health, delay: 900 })[1]?.text ?? '', /900 ms late/)
     assert.deepEqual(statuses(judgeSpeed({ health: undefined, delay: 1 })), ['skipped'])
-    // Of Consul, right after its start.
+    // Consul answers null right after its start.
     const unknown = { ...health, Servers: null as unknown as [] }
     assert.deepEqual(statuses(judgeSpeed({ health: unknown, delay: 1 })), ['skipped'])
   })

@@ -10,7 +10,7 @@ export const leaderCheck: DoctorCheck = {
       const { status } = answer
       const servers = status?.Leader === null ? await aboutServers(client) : undefined
       const found = problemsAbout('leader', answer, {
-        // With a host, the problem has the cause already.
+        // A problem that names a host has the cause already.
         remedy: ({ ID, Node, Detail, Next }) =>
           ID === 'leader' && !Node && Next.Node === ''
             ? { advice: `${Detail} ${sentence(servers?.reason)}${servers?.remedy ?? ''}`.trim() }

@@ -1,4 +1,4 @@
-/** Ports of this host that are taken, and by which process: from /proc, without a connection to anything. [door] */
+/** Ports of this host that are taken, and by which process: from /proc, without a connection to anything. */
 import { readdirSync, readlinkSync } from 'node:fs'
 import { basename } from 'node:path'
 import { formatIp } from '../../ip.ts'
@@ -10,7 +10,7 @@ export interface ListeningSocket extends Address {
   inode: string
 }
 
-/** As the kernel names them: `0A` listens, `07` is a datagram socket that is bound and not connected. */
+/** The kernel's socket states: `0A` listens, `07` is a datagram socket that is bound and not connected. */
 const listeningStates = { tcp: '0A', udp: '07' } as const
 
 export function listeningSockets(read: (path: string) => string = readableText): ListeningSocket[] {
@@ -36,7 +36,7 @@ function addressOf(text: string): Address {
 
 export interface SocketOwner {
   pid: number
-  /** Of its program. */
+  /** The name of the owner's program. */
   name: string
 }
 

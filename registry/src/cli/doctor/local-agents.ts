@@ -1,4 +1,4 @@
-/** Agents that run as processes of this host, found in /proc, with the configuration that their options and files give now. [door] */
+/** Agents that run as processes of this host, found in /proc, with the configuration that their options and files give now. */
 import { readdirSync, readlinkSync } from 'node:fs'
 import { resolve } from 'node:path'
 import type { AgentConfig } from '../config/agent-config.ts'
@@ -11,7 +11,7 @@ export interface LocalAgent {
   pid: number
   /** Options, as the process was given them. */
   words: string[]
-  /** It runs in a container: its files and ports are not those that this process sees. */
+  /** The agent runs in a container: its files and ports are not those that this process sees. */
   isContained: boolean
 }
 
@@ -55,10 +55,10 @@ function isContained(pid: number): boolean {
   return there !== undefined && there !== here
 }
 
-/** Where its relative paths begin; undefined for the agent of another user. */
+/** The agent's working directory; undefined for the agent of another user. */
 export const folderOf = ({ pid }: Pick<LocalAgent, 'pid'>): string | undefined => link(`/proc/${pid}/cwd`)
 
-/** Reads its files again. Undefined when they have a mistake by now, or cannot be read. */
+/** Reads the agent's files again. Undefined when they have a mistake by now, or cannot be read. */
 export function configOf(agent: Pick<LocalAgent, 'pid' | 'words'>): AgentConfig | undefined {
   const configured = configure(agent.words, systemIn(folderOf(agent) ?? '/'), false)
   return 'config' in configured ? configured.config : undefined

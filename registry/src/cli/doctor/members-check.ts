@@ -8,7 +8,7 @@ export const membersCheck: DoctorCheck = {
   run: ({ agent, client }) =>
     withAgent({ agent }, async (answer) => {
       const isEncrypted = answer.self.Stats.serf_lan?.encrypted === 'true' && answer.self.Config.Server
-      // Its problem is one of the leader, or of the token.
+      // A failure here is a problem of the leader, or of the token.
       const keys = isEncrypted ? await client.keyring.list({ localOnly: true }).catch(() => []) : []
       const found = [...problemsAbout('members', answer), ...judgeKeys(keys)]
       return found.length > 0 ? found : [ok(`every member is alive: ${answer.self.Stats.serf_lan?.members}`)]

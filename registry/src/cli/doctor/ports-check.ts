@@ -1,4 +1,4 @@
-/** Are the ports of the agent free, or taken by it? [door] */
+/** Are the ports of the agent free, or taken by it? */
 
 import { addressText } from '../../io/address.ts'
 import type { Address } from '../../model.ts'
@@ -12,23 +12,23 @@ import { localAgents, systemIn } from './local-agents.ts'
 
 interface WantedPort extends Address {
   protocol: 'tcp' | 'udp'
-  /** Option that chooses another one. */
+  /** The option that chooses another port. */
   option: string
 }
 
 interface TakenPort {
   port: WantedPort
-  /** Undefined: the process belongs to another user. */
+  /** The socket's owner; undefined if the process belongs to another user. */
   owner: SocketOwner | undefined
 }
 
 export const portsCheck: DoctorCheck = {
   name: 'ports',
   async run(context) {
-    // A running agent has all of them: it does not start without.
+    // A running agent has all its ports: it does not start without.
     const [agent] = localAgents()
     if (agent !== undefined) return [ok(`the agent (process ${agent.pid}) has its ports`)]
-    // Its process may be hidden, or have another name.
+    // The agent's process may be hidden, or have another name.
     if (!['silent', 'stranger'].includes((await context.agent).kind) && isOwnAddress(context)) {
       return [ok('the agent that answers has its ports')]
     }
@@ -60,7 +60,7 @@ function wantedPorts({ bind, listen, ports }: Pick<AgentConfig, 'bind' | 'listen
 }
 
 const loopback = '127.0.0.1'
-/** For files with mistakes. */
+/** The ports to check if the configuration has mistakes. */
 const defaultPorts = wantedPorts({
   bind: '0.0.0.0',
   listen: { http: [loopback], https: [], dns: [loopback], serfLan: '0.0.0.0', serfWan: '0.0.0.0' },

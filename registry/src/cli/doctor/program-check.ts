@@ -1,4 +1,4 @@
-/** Is the program that runs when somebody types `registry` this one? [door] */
+/** Is the program that runs when somebody types `registry` this one? */
 import { execFile } from 'node:child_process'
 import { accessSync, constants, existsSync, realpathSync } from 'node:fs'
 import { basename, delimiter, dirname, join } from 'node:path'
@@ -8,9 +8,9 @@ import { rollcallVersion } from '../versions.ts'
 import { type DoctorCheck, type Finding, ok } from './finding.ts'
 
 interface InstalledProgram {
-  /** As PATH leads to it. */
+  /** The program's path, as PATH leads to it. */
   path: string
-  /** Of Rollcall; undefined for another program, such as Docker's registry. */
+  /** The version of Rollcall; undefined for another program, such as Docker's registry. */
   version: string | undefined
   /** The file that runs; '' when it does not tell. */
   program: string
@@ -21,7 +21,7 @@ interface ProgramFacts {
   /** The file that runs. */
   program: string
   node: string
-  /** All that are called `registry`, in the order of PATH. */
+  /** All programs called `registry`, in the order of PATH. */
   installed: InstalledProgram[]
   /** A folder with this program, under the name `registry`. */
   folder: string | undefined
@@ -61,7 +61,7 @@ export function judgeProgram({ version, program, node, installed, folder }: Prog
   ]
 }
 
-/** All that are called `registry`, one path for each file. */
+/** All executables called `registry`, one path for each file. */
 function executables(path: string): string[] {
   const found = new Map<string, string>()
   for (const folder of path.split(delimiter).filter((each) => each !== '')) {
@@ -83,7 +83,7 @@ function isExecutable(file: string): boolean {
 const versionTimeout: Millis = 4_000
 
 /**
- * Undefined: it does not tell in time, as on a busy host, and may be this program.
+ * Undefined if the program does not answer in time, as on a busy host; it may be this one.
  * @param own the launcher of this program: it need not be asked
  */
 export async function identify(

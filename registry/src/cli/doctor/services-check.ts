@@ -25,7 +25,7 @@ export const servicesCheck: DoctorCheck = {
     }),
 }
 
-/** For a service that is registered at this agent. @param url of the agent, as curl takes it */
+/** The remedy for a service that is registered at this agent. @param url of the agent, as curl takes it */
 export function remedyFor(
   { ID, Detail }: Pick<ClusterProblemShape, 'ID' | 'Detail'>,
   checks: readonly CheckShape[],
@@ -57,7 +57,7 @@ export function judgeNames(names: readonly string[]): Finding[] {
     }))
 }
 
-/** Of the services that are registered at this agent. */
+/** Judges the addresses of the services that are registered at this agent. */
 export function judgeAddresses(services: readonly { ID: string; Address: string }[]): Finding[] {
   return services
     .flatMap(({ ID, Address }) => addressWarnings(ID, Address))

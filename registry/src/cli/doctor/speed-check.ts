@@ -4,13 +4,13 @@ import { withAgent } from './cluster-problems.ts'
 import { type DoctorCheck, type Finding, ok, skipped } from './finding.ts'
 
 interface SpeedFacts {
-  /** Undefined: there is no leader that could tell, or the token may not ask. */
+  /** The servers' health; undefined without a leader, or if the token may not ask. */
   health: AutopilotHealthShape | undefined
-  /** How late the agent acts, on average of the last seconds, in milliseconds. */
+  /** The agent's average delay over the last seconds, in milliseconds. */
   delay: number | undefined
 }
 
-/** The agent acts every 100 ms. */
+/** Largest tolerated delay, in milliseconds; the agent ticks every 100 ms. */
 const delayMax = 500
 
 export const speedCheck: DoctorCheck = {

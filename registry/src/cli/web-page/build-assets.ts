@@ -1,6 +1,6 @@
 /**
- * Builds what browsers load: the page's scripts and its style. `scripts/bundle.ts` puts the result into the images' bundle; an agent
- * that runs from the sources builds it at the first request. [door]
+ * Builds the page's scripts and its style. `scripts/bundle.ts` puts the result into the images' bundle; an agent that
+ * runs from the sources builds it at the first request.
  */
 import { createHash } from 'node:crypto'
 import { fileURLToPath } from 'node:url'
@@ -16,7 +16,7 @@ const types: Readonly<Record<string, string>> = {
   '.css': 'text/css; charset=utf-8',
 }
 
-/** In this order: the page's script, its worker, its style. @throws when esbuild is not installed */
+/** Returns the page's script, its worker and its style, in this order. @throws when esbuild is not installed */
 export async function buildAssets(): Promise<WebAsset[]> {
   const { build } = await import('esbuild')
   const { outputFiles } = await build({

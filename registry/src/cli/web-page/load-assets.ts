@@ -1,4 +1,4 @@
-/** For an agent that runs from its sources; `scripts/bundle.ts` puts a module with the finished files in place of this one. [door] */
+/** Loads the page's files when run from source; `scripts/bundle.ts` replaces it with the finished files. */
 import type { WebAsset } from '../../web/web-options.ts'
 import { buildAssets } from './build-assets.ts'
 

@@ -1,4 +1,4 @@
-/** DNS for questions that people ask on the web page, with the settings of the port, whether that is open or not. [door] */
+/** DNS for questions that people ask on the web page, with the settings of the port, whether that is open or not. */
 import type { Agent } from '../../agent/agent.ts'
 import { dnsSettings } from '../../dns/dns-options.ts'
 import type { Inquiries } from '../../dns/inquiries.ts'

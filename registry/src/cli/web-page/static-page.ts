@@ -1,4 +1,4 @@
-/** The page of `ui_dir`: files of a folder, as Consul serves them. Unknown paths get its `index.html`, whose script knows them. [door] */
+/** The page of `ui_dir`: files of a folder, as Consul serves them. Unknown paths get its `index.html`, whose script knows them. */
 import { serveStatic } from '@hono/node-server/serve-static'
 import { Hono } from 'hono'
 import type { Mount } from '../../http/mount.ts'

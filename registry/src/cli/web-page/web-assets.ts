@@ -1,12 +1,12 @@
 /**
  * The files that browsers load. `scripts/bundle.ts` replaces `loadAssets` by the files themselves, so that images need no
- * compiler. [door]
+ * compiler.
  */
 import type { Log } from '../../io/io.ts'
 import type { WebAssets } from '../../web/web-options.ts'
 import { loadAssets } from './load-assets.ts'
 
-/** Builds them at the first call. */
+/** The files are built at the first call. */
 export function webAssets(log: Log): () => Promise<WebAssets | undefined> {
   let loaded: Promise<WebAssets | undefined> | undefined
   const load = async () => {

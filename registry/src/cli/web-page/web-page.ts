@@ -1,4 +1,4 @@
-/** Puts the web page together for the HTTP listener. [door] */
+/** Puts the web page together for the HTTP listener. */
 import { existsSync } from 'node:fs'
 import { hostname } from 'node:os'
 import type { Agent } from '../../agent/agent.ts'
@@ -15,14 +15,14 @@ import { rollcallVersion } from '../versions.ts'
 interface PageProcess {
   logger: { log: Log }
   facts: OwnFacts
-  /** Gets functions that end what the page began. */
+  /** Collects functions that close the page's resources. */
   closers: (() => Promise<unknown>)[]
 }
 
 /** Answers requests below the page's root. */
 type Respond = Mount['respond']
 
-/** Undefined: the page is turned off. */
+/** Undefined if the page is turned off. */
 export function webPage(config: AgentConfig, agent: Agent, io: NodeIo, process: PageProcess): Mount | undefined {
   const { web } = config
   if (web === undefined) return undefined
@@ -76,12 +76,12 @@ async function ownPage(
   return (request, client) => app.fetch(request, client)
 }
 
-/** Those that this agent shows to others. */
+/** The certificates that this agent presents to others. */
 export function presentedCertificates(tls: Pick<AgentTls, 'certificates'>): PresentedCertificate[] {
   return tls.certificates().map(({ file, facts: { notBefore, notAfter } }) => ({ file, notBefore, notAfter }))
 }
 
-/** Of this host, and those that our DNS has for it. */
+/** The names of this host, and those that our DNS has for it. */
 function ownNames({ nodeName, domain, alternateDomain, datacenter }: AgentConfig): string[] {
   const names = [`${nodeName}.node`, `${nodeName}.node.${datacenter}`, 'consul.service', `consul.service.${datacenter}`]
   const domains = [domain, alternateDomain].filter((each) => each !== '')

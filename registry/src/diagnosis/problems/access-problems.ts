@@ -1,6 +1,6 @@
 /**
- * Doors that stand open although there is access control. A protection that was begun and not finished is a problem of the cluster. The
- * others are shown on the page Access alone: some are open on purpose, and nothing fails because of them.
+ * Gaps that remain although there is access control. A protection that was begun and not finished is a problem of the
+ * cluster. The others are shown on the page Access alone: some are open on purpose, and nothing fails because of them.
  */
 import { anonymousAccessor } from '../../acl/model.ts'
 import { tokenRules } from '../../acl/token-authorizer.ts'

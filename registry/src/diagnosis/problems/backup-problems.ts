@@ -6,7 +6,7 @@ import type { OwnFacts, UndeletedFile } from '../own-facts.ts'
 import { phrase, time } from '../phrase.ts'
 import type { Problem } from './problem.ts'
 
-/** The cluster may be without a leader for a while. */
+/** A backup may be this late before it is a problem: the cluster may be without a leader for a while. */
 const delayMax: Millis = 3_600_000
 
 export function backupProblems(agent: string, { backup, clock }: Pick<OwnFacts, 'backup' | 'clock'>): Problem[] {

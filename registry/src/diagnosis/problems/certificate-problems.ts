@@ -1,4 +1,4 @@
-/** Certificates of this agent that end soon, have ended, or have not begun: connections are then refused. */
+/** Certificates of this agent that expire soon, have expired, or are not valid yet: connections are then refused. */
 
 import { rfc3339Time } from '../../go-time.ts'
 import type { Millis } from '../../model.ts'
@@ -19,7 +19,7 @@ export function certificateProblems(
   })
 }
 
-/** Of a certificate that lives for days, in the last third of its life. */
+/** Whether the certificate expires soon; one that lives only for days does so in the last third of its life. */
 function endsSoon({ notBefore, notAfter }: PresentedCertificate, now: Millis): boolean {
   return notAfter - now < Math.min(warnBefore, (notAfter - notBefore) / 3)
 }

@@ -9,7 +9,7 @@ import type { Problem } from './problem.ts'
 
 const seeServers = { address: 'cluster', label: 'See the servers' }
 
-/** One problem for all reasons for which nothing can be written here. It has a host where the reason lies with this one. */
+/** One problem for all reasons for which nothing can be written here. It names this host if the reason lies with it. */
 export function leaderProblems(state: ClusterState): Problem[] {
   if (state.hasLeader && !state.isolation?.isHeard) return []
   const { voters, answering } = state.servers
@@ -41,7 +41,7 @@ const blockedNetwork =
 /** A host that refuses a connection has been reached. */
 const isSilence = (reason: string) => /no connection to|no route|unreachable/.test(reason)
 
-/** The parts of the problem that differ when this agent knows more than that there is no leader. @param detail the general one */
+/** The parts of the problem that differ if this agent knows why it has no leader. @param detail the general one */
 function ownCause(own: HostState, state: ClusterState, detail: string): Partial<Problem> {
   const { isolation, hosts, ownAddress, servers } = state
   const { name: host, address: formerAddress } = own.node
@@ -98,7 +98,7 @@ export function serverProblems({
   hosts,
 }: ClusterState): Problem[] {
   if (!hasLeader || isolation?.isHeard || voters < 2 || spare > 0) return []
-  // The problem of that host says it.
+  // The problem of the silent host covers this.
   if (answering < voters && hosts.some(({ isSilent, role }) => isSilent && role !== 'agent')) return []
   const title = 'The cluster can lose no server'
   const detail =

@@ -21,7 +21,7 @@ export function containerProblems({ hosts, services }: ClusterState): Problem[] 
   const present = new Set([...services.keys()].map(folded))
   const loops = ofKind('crashLoop')
   const crashes = ofKind('crash').filter(({ service }) => !present.has(folded(service)))
-  // Of the containers of one service, the last one counts.
+  // The last container of each service counts.
   const last = new Map(
     crashes.sort((one, other) => one.since - other.since).map((each) => [folded(each.service), each]),
   )

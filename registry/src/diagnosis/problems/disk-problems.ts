@@ -6,7 +6,7 @@ import type { DiskSpace, OwnFacts } from '../own-facts.ts'
 import type { Problem } from './problem.ts'
 
 const giga = 1e9
-/** Of a small disk it is the share that counts. */
+/** On a small disk, the free share counts rather than the bytes. */
 const isNearlyFull = ({ free, size }: DiskSpace) => free < Math.min(size / 10, 5 * giga)
 const isFull = ({ free, size }: DiskSpace) => free < Math.min(size / 50, giga / 4)
 
@@ -28,7 +28,7 @@ export function diskProblems(agent: string, { disk }: Pick<OwnFacts, 'disk'>): P
   ]
 }
 
-/** Servers alone measure it (`agent/metrics/slow-disk.ts`), so there are few. */
+/** Slow disks. Only servers measure theirs (`agent/metrics/slow-disk.ts`), so there are few. */
 export function slowDisks({ hosts, servers }: ClusterState): Problem[] {
   const slow = hosts.flatMap(({ node: { name }, notices }) =>
     notices.filter(({ kind }) => kind === 'slow-disk').map(({ since, facts }) => ({ name, since, facts })),

@@ -20,7 +20,7 @@ interface FaultWords extends Pick<Problem, 'topic' | 'tone'> {
 const cutOff =
   'Its agent and its containers reach no other host. If the others seem to be away from there, they are not: recover nothing.'
 
-/** By the kind of the notice. */
+/** The words for each kind of notice. */
 const faults: Readonly<Record<string, FaultWords>> = {
   'forwarding-off': {
     topic: 'docker',

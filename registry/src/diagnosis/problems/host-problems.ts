@@ -12,7 +12,7 @@ import { phrase, time } from '../phrase.ts'
 import { foldedAbove, type NextStep, type Problem } from './problem.ts'
 
 export function silentHosts(state: ClusterState, times: ChangeTimes): Problem[] {
-  // The others run, and the problem of the leader says so.
+  // The other hosts run, and the problem about the leader says so.
   if (state.isolation?.isHeard) return []
   const silent = state.hosts.filter(({ isSilent, isOwn }) => isSilent && !isOwn)
   const each = (host: HostState): Problem => {
@@ -36,7 +36,7 @@ export function silentHosts(state: ClusterState, times: ChangeTimes): Problem[] 
     detail: phrase`${namesOf(silent)}. ${consequences(silent, state)}`,
     next: { address: address('hosts', { health: 'silent' }), label: 'See the hosts' },
   }))
-  // Without a leader the catalog says what was so before.
+  // Without a leader, the catalog is outdated.
   const own = state.hosts.filter(({ isSilent, isOwn }) => isSilent && isOwn && state.hasLeader)
   const unheard = (host: HostState): Problem => ({
     ...each(host),
@@ -46,7 +46,7 @@ export function silentHosts(state: ClusterState, times: ChangeTimes): Problem[] 
   return [...own.map(unheard), ...others]
 }
 
-/** What follows when hosts are lost. */
+/** The consequences of losing these hosts. */
 export function consequences(hosts: readonly HostState[], state: ClusterState): string {
   const whose = hosts.length === 1 ? 'Its' : 'Their'
   const instances = hosts.flatMap((host) => host.instances)
@@ -114,7 +114,7 @@ export function unsyncedHosts({ hosts, hasLeader }: ClusterState): Problem[] {
 
 const isCutOff = ({ health }: HostState) => health.cause?.id === cutOffCheckId
 
-/** Hosts that are there, with a check of their own that does not pass. */
+/** Live hosts with a check of their own that does not pass. */
 export function unwellHosts({ hosts }: ClusterState): Problem[] {
   const unwell = hosts.filter((host) => !host.isSilent && host.health.tone !== 'good' && !isCutOff(host))
   return foldedAbove(unwell, unwellHost, () => ({

@@ -1,7 +1,7 @@
 /**
- * Instances that do not pass, by service: none answers, some are out of DNS, are being stopped, in maintenance, or have a warning.
- * What is wrong with a whole host or its registrator is one problem there, and its instances do not appear here. Neither does a
- * container that waits for its first health check, unless that takes very long.
+ * Instances that do not pass, by service: none answers, some are out of DNS, are being stopped, in maintenance, or have
+ * a warning. A fault of a whole host or its registrator is one problem there, and its instances do not appear here.
+ * Neither does a container that waits for its first health check, unless that takes very long.
  */
 
 import { isStarting, isUnconfirmed } from '../../container-marks.ts'
@@ -19,7 +19,7 @@ import { foldedAbove, type Problem } from './problem.ts'
 interface Unwell {
   host: HostState
   instance: InstanceState
-  /** By its own checks. */
+  /** The instance's health by its own checks. */
   health: Health
 }
 
@@ -32,15 +32,15 @@ interface Group {
 
 interface InstanceProblems {
   registrators: Problem[]
-  /** Services of which nothing answers. */
+  /** Problems of services without an answering instance. */
   services: Problem[]
   instances: Problem[]
-  /** On purpose. */
+  /** Problems of instances that are out on purpose. */
   planned: Problem[]
   warnings: Problem[]
 }
 
-/** Docker ends most starts sooner, but a registrator that is gone does not tell. */
+/** A longer start is a problem. Docker ends most starts sooner, but a registrator that is gone does not report it. */
 const startMax: Millis = 10 * 60_000
 
 /** @param now wall clock */
@@ -100,10 +100,10 @@ function groupsOf(unwell: readonly Unwell[], { services }: ClusterState): Group[
   return [...groups.values()]
 }
 
-/** Where a problem of one service is, since when, and where to look. */
+/** The place, start time and link of one service's problem. */
 function about(kind: string, { service, unwell }: Group, times: ChangeTimes, label = 'See the check') {
   const [{ host, health }] = unwell as [Unwell]
-  // A service may be called as an option or a subcommand is.
+  // A service may have the name of an option or a subcommand.
   const argument = `${/^(-.*|register|deregister|help)$/s.test(service) ? '-- ' : ''}${shellWord(service)}`
   return {
     id: `${kind}/${serviceAddress(service)}`,
@@ -115,7 +115,7 @@ function about(kind: string, { service, unwell }: Group, times: ChangeTimes, lab
   }
 }
 
-/** As the page of all services filters by it. */
+/** The filter of the page Services for each kind of problem. */
 const filters = { dead: 'down', failing: 'partly', planned: 'partly', warnings: 'warning' } as const
 
 function manyServices(groups: readonly Group[], kind: keyof typeof filters, what: string): Problem {

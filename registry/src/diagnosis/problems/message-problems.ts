@@ -1,10 +1,10 @@
-/** Messages about problems that do not arrive. Nobody would notice without the page: these tell of everything else. */
+/** Notifications that do not arrive. Only the page can show this, since every other problem is reported by them. */
 import type { Millis } from '../../model.ts'
 import type { OwnFacts } from '../own-facts.ts'
 import { phrase, time } from '../phrase.ts'
 import type { Problem } from './problem.ts'
 
-/** A receiver may be away for a moment. */
+/** Delivery may fail this long before it is a problem: a receiver may be away for a moment. */
 const patience: Millis = 120_000
 
 export function messageProblems(agent: string, { undelivered, clock }: OwnFacts): Problem[] {

@@ -1,4 +1,4 @@
-/** Names that may lead to another application than the one that a program means, and programs that still ask for former names. */
+/** Names that may lead to the wrong application, and programs that still ask for former names. */
 import { markOf } from '../../container-marks.ts'
 import type { Service } from '../../model.ts'
 import { count, shortened } from '../../words/counts.ts'
@@ -26,7 +26,7 @@ export function nameProblems(state: ClusterState): Problem[] {
       if (alias !== undefined) aliases.set(`${service.node} ${alias}`, service)
     }
   }
-  // A name that somebody chose for another image may be one that a container has by itself.
+  // A name chosen for another image may collide with a container's default name.
   for (const { service } of isByImage ? [] : state.hosts.flatMap(({ instances }) => instances)) {
     const known = markOf(service, 'application') === undefined ? applications.get(service.name) : undefined
     const image = imageOf(service)

@@ -9,7 +9,7 @@ import type { Problem } from './problem.ts'
 const seeHosts = { address: 'hosts', label: 'See the hosts' }
 const seeDatacenters = { address: 'cluster', label: 'See the servers', command: 'registry members -wan' }
 
-/** These, and the others that the overview shows. */
+/** The given problems, plus those of the gossip pool, as the overview shows them. */
 export function withPoolProblems(surface: ClusterSurface, others: readonly Problem[]): Problem[] {
   const faults = surface.poolFaults()
   // The other hosts are silent to an agent that is kept out, and it has no leader, for that one reason.
@@ -40,14 +40,14 @@ interface Remedy {
   reason: RegExp
   advice: string
   command: string
-  /** The command is for the host that refuses. */
+  /** The command must run on the host that refuses. */
   isThere?: true
 }
 
 const rejoinProtected =
   'In a cluster that protects itself, "registry secure join-token" on a server lets a host join again.'
 
-/** The first that matches counts. Reasons arrive as text, also from older builds. */
+/** Remedies for refusals; the first match counts. Reasons arrive as text, also from older builds. */
 const remedies: readonly Remedy[] = [
   {
     reason: /^x509: /,
@@ -88,7 +88,7 @@ const remedies: readonly Remedy[] = [
   },
   { reason: /^two clusters/, advice: '', command: 'registry members -wan', isThere: true },
 ]
-/** The other reasons say themselves what to do. */
+/** The fallback for reasons that contain their own advice. */
 const plainRemedy: Remedy = { reason: /(?:)/, advice: '', command: 'registry members', isThere: true }
 
 const remedyFor = (reason: string): Remedy => remedies.find((each) => each.reason.test(reason)) ?? plainRemedy

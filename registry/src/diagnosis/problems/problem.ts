@@ -1,13 +1,13 @@
 /**
- * One thing that needs attention, in the words of a colleague: what is wrong, where, since when, what follows, and what to type. The
- * page, `registry status`, `registry doctor` and messages show it, and know nothing about any single problem.
+ * One thing that needs attention: what is wrong, where, since when, what follows, and what to type. The page, `registry
+ * status`, `registry doctor` and messages show it, and know nothing about any single problem.
  */
 import type { ProblemTopic } from '../../api/shapes.ts'
 import type { Millis, NodeName, ServiceName } from '../../model.ts'
 import type { Phrase } from '../phrase.ts'
 
 export interface Problem {
-  /** The same for as long as the problem lasts, and in every build: agents store which problems they have reported. */
+  /** Stays the same as long as the problem lasts, and in every build: agents store the ids that they have reported. */
   id: string
   topic: ProblemTopic
   tone: 'warn' | 'bad'
@@ -37,7 +37,7 @@ export interface NextStep {
   on?: NodeName
 }
 
-/** Up to this many problems of a kind have rows of their own; more are one row. */
+/** Up to this many problems of a kind have rows of their own; more are folded into one row. */
 const rowsMax = 4
 
 /** @param folded makes one problem of all */

@@ -6,7 +6,7 @@ import type { Member } from '../../model.ts'
 
 const failing = { id: 'docker', status: 'critical', output: 'connection refused' }
 
-/** What the overview says needs attention. */
+/** The problems that the overview lists. */
 async function attention(reader: PageReader): Promise<string> {
   const text = await reader.read('')
   return text.slice(0, text.indexOf(' Where everything runs'))

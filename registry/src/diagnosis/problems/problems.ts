@@ -17,12 +17,12 @@ import { nameProblems } from './name-problems.ts'
 import type { Problem } from './problem.ts'
 import { registrationProblems } from './registration-problems.ts'
 
-/** Those of the cluster, and of this agent alone. */
+/** The problems of the cluster, and those of this agent alone. */
 export function allProblems(agent: string, state: ClusterState, times: ChangeTimes, facts: OwnFacts): Problem[] {
   return [...ownProblems(agent, facts), ...clusterProblems(state, times, facts.clock.wall())]
 }
 
-/** Those that only this agent knows. */
+/** The problems that only this agent knows. */
 export function ownProblems(agent: string, facts: OwnFacts): Problem[] {
   return [
     ...diskProblems(agent, facts),
@@ -32,11 +32,11 @@ export function ownProblems(agent: string, facts: OwnFacts): Problem[] {
   ]
 }
 
-/** The worst first. @param now wall clock */
+/** The cluster's problems, the worst first. @param now wall clock */
 export function clusterProblems(state: ClusterState, times: ChangeTimes, now: number): Problem[] {
   const { registrators, services, instances, planned, warnings } = instanceProblems(state, times, now)
   const problems = [
-    // First: on a host that they cut off, the leader and the other hosts only seem to be lost.
+    // These come first: on a host that they cut off, the leader and the other hosts only seem to be lost.
     ...dockerHostProblems(state),
     ...leaderProblems(state),
     ...silentHosts(state, times),

@@ -1,4 +1,4 @@
-/** What agents may not write to the catalog, and tokens of their own that do not exist (`agent/own-notices.ts`). */
+/** Catalog writes that are refused to agents, and agent tokens that do not exist (`agent/own-notices.ts`). */
 import { tokenOptions } from '../../agent/acl/agent-tokens.ts'
 import type { RefusedWrite } from '../../agent/local/registration-tokens.ts'
 import type { WatchedToken } from '../../agent/own-notices.ts'
@@ -14,7 +14,7 @@ export function registrationProblems({ hosts }: ClusterState): Problem[] {
   const ofKind = (wanted: string, problem: (host: HostState, notice: Notice) => Problem) =>
     hosts.flatMap((host) => host.notices.filter(({ kind }) => kind === wanted).map((notice) => problem(host, notice)))
   const missing = ofKind('missing-token', missingToken)
-  // `unsyncedHosts` tells of the agent's token already where it keeps a dead instance in DNS.
+  // `unsyncedHosts` already reports the agent's token where it keeps a dead instance in DNS.
   const unsynced = new Set(hosts.filter(({ syncFault }) => syncFault?.kind === 'token').map(({ node }) => node.name))
   const refused = ofKind('refused-write', refusedWrite).filter(
     ({ tone, host = '' }) => tone === 'bad' || !unsynced.has(host),
@@ -71,7 +71,7 @@ function missingToken({ node: { name } }: HostState, { facts, since }: Notice): 
   }
 }
 
-/** Other names need a policy. */
+/** Names that a service identity can have; others need a policy. */
 const identityName = /^[a-z0-9]([a-z0-9_-]*[a-z0-9])?$/
 
 function refusedWrite({ node }: HostState, { subject, service, facts, since }: Notice): Problem {

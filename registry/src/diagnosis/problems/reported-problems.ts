@@ -14,19 +14,19 @@ import type { Problem } from './problem.ts'
 import { clusterProblems, ownProblems } from './problems.ts'
 
 interface ReportedProblems {
-  /** Those that every agent sees while there is a leader. */
+  /** The problems that every agent sees while there is a leader. */
   cluster: ReportedProblem[]
-  /** Whether one of these that is not listed may be there all the same. */
+  /** Whether a cluster problem that is not listed may only be hidden behind another one. */
   isCovered(id: string): boolean
-  /** Those that only this agent knows, and that it has no leader. */
+  /** The problems that only this agent knows, including that it has no leader. */
   own: ReportedProblem[]
-  /** Names of the agents that are there, in the order in which they speak for all: the leader, servers, others. */
+  /** Names of the live agents, in the order in which they report for the cluster: the leader, servers, others. */
   speakers: string[]
 }
 
 const leaderId = 'leader'
 
-/** @param state without what checks say, unless that may be told */
+/** @param state without the output of checks, unless that may be sent */
 export function reportedProblems(surface: ClusterSurface, state: ClusterState, facts: OwnFacts): ReportedProblems {
   const { name } = surface.identity
   const speakers = speakersOf(state)
@@ -40,7 +40,7 @@ export function reportedProblems(surface: ClusterSurface, state: ClusterState, f
   // An agent that has never found a cluster is being set up.
   const leaderless =
     state.servers.voters === 0 || isKeptOut(surface, faults) ? [] : all.filter(({ id }) => id === leaderId)
-  // Nobody tells of them while there is no leader.
+  // Nobody else reports lost hosts while there is no leader.
   const lost = state.hosts.filter(({ isSilent, isOwn }) => isSilent && !isOwn).map(({ node }) => node.name)
   if (lost.length > 0) for (const problem of leaderless) problem.detail += ` Not heard from: ${shortened(lost)}.`
   const isFirst = state.hasLeader && folded(speakers[0] ?? '') === folded(name)
@@ -51,7 +51,7 @@ export function reportedProblems(surface: ClusterSurface, state: ClusterState, f
     // Agents find different faults in the pool, so the leader alone tells of them.
     cluster: [...all.filter(({ id }) => id !== leaderId), ...(isFirst ? pool.filter((each) => !isOwn(each)) : [])],
     isCovered: (id) => (/^(name|datagrams|namesakes|datacenter)-/.test(id) ? !isFirst : isCovered(id)),
-    // That messages do not arrive would arrive when it is over.
+    // A message about undelivered messages would only arrive when the problem is over.
     own: [
       ...ownProblems(name, { ...facts, undelivered: () => undefined }).flatMap(reported),
       ...pool.filter(isOwn),
@@ -62,7 +62,7 @@ export function reportedProblems(surface: ClusterSurface, state: ClusterState, f
   }
 }
 
-/** Without the notices of this host that the others lack: an agent whose token is gone cannot write that it is. */
+/** The state without notices that only this host has: an agent whose token is gone cannot write that to the catalog. */
 function sharedState({ view, identity }: ClusterSurface, state: ClusterState): ClusterState {
   const stored = view.notices
     .filter(({ node }) => folded(node) === folded(identity.name))
@@ -111,7 +111,7 @@ function coveredIn({ hosts, services, servers, hasLeader }: ClusterState): (id: 
     if (answering === 0) dead.add(serviceAddress(name))
   }
   return (id) => {
-    // Nobody writes what happens into the catalog.
+    // Without a leader, changes do not reach the catalog.
     if (!hasLeader) return true
     if (id === 'spare') return servers.voters > 1 && servers.spare <= 0
     const [, kind = '', subject = ''] = /^([\w-]+)\/(.*)$/s.exec(id) ?? []

@@ -1,11 +1,11 @@
 /**
- * The fast lane for plain GETs and PUTs. Clients that read or write small things again and again keep a connection for it; Node's
- * parser and its two streams for each request cost as much as a write does, and several times what a read does. So each connection begins here: a request that can be
- * read in one way only (`plain-request.ts`) and that is for a hot endpoint is answered here. At the
- * first other request the connection, with those bytes, is Node's for good.
+ * The fast lane for plain GETs and PUTs. Clients that read or write small things again and again keep a connection for
+ * it; Node's parser and its two streams for each request cost as much as a write does, and several times what a read
+ * does. So each connection begins here: a request that can be read in one way only (`plain-request.ts`) and that is for
+ * a hot endpoint is answered here. At the first other request the connection, with those bytes, is Node's for good.
  *
- * What holds for connections in Node's hands must hold here: one request at a time, timeouts, backpressure, half-closed
- * connections, and response headers in the same form. [door]
+ * The rules for Node's connections must hold here: one request at a time, timeouts, backpressure, half-closed
+ * connections, and response headers in the same form.
  */
 import { STATUS_CODES } from 'node:http'
 import type { Socket } from 'node:net'
@@ -17,23 +17,23 @@ import { clientClosedRequest, type HttpResponse } from '../response.ts'
 import { PlainRequestParser } from './plain-request.ts'
 
 interface FastLaneOptions {
-  /** Undefined: the request is not for the fast lane. */
+  /** Undefined if the request is not for the fast lane. */
   dispatch(request: HttpRequest): Dispatched | undefined
   /** Gives a connection to Node's parser. */
   parse(socket: Socket): void
   timeouts: {
-    /** For the first request. */
+    /** Timeout for the first request of a connection. */
     headers: Millis
-    /** For each one after it. */
+    /** Timeout for each later request. */
     keepAlive: Millis
-    /** How often these two are checked. */
+    /** The interval at which `headers` and `keepAlive` are checked. */
     every: Millis
-    /** For a client to take any more of a response. */
+    /** Timeout for a client that reads nothing more of a response. */
     write: Millis
   }
 }
 
-/** Bytes that come during a response are kept, so that we notice when the client disconnects; but no more than this. */
+/** Limit of bytes buffered during a response. Reading goes on meanwhile, so that a disconnect is noticed. */
 const pendingBytesMax = 64 * 1024
 
 export class FastLane {
@@ -77,7 +77,7 @@ export class FastLane {
     for (const connection of this.#connections) connection.close()
   }
 
-  /** At once. */
+  /** Ends all connections at once. */
   closeAll(): void {
     for (const connection of this.#connections) connection.destroy()
   }
@@ -90,7 +90,7 @@ class Connection implements HttpClient {
   #busy = false
   /** The request is a write: it is carried out and answered although the client has closed its side. */
   #isWrite = false
-  /** What came meanwhile. */
+  /** Bytes that arrived during a response. */
   #pending: Buffer[] = []
   #pendingBytes = 0
   #halfClosed = false
@@ -121,7 +121,7 @@ class Connection implements HttpClient {
 
   get signal(): AbortSignal {
     this.#disconnected ??= new AbortController()
-    // Without a reason: each would be an error with its own stack.
+    // Aborts with null: the default reason is an error with its own stack.
     if (this.#isGone()) this.#disconnected.abort(null)
     return this.#disconnected.signal
   }
@@ -131,7 +131,7 @@ class Connection implements HttpClient {
     if (this.#isGone()) act()
   }
 
-  /** For the present request. */
+  /** Whether the client counts as gone for the current request. */
   #isGone(): boolean {
     return this.#socket.destroyed || (this.#halfClosed && !this.#isWrite)
   }
@@ -246,7 +246,7 @@ class Connection implements HttpClient {
     }
   }
 
-  /** A stream, no faster than the client takes it. */
+  /** Sends a stream, no faster than the client reads it. */
   async #send(response: HttpResponse, stream: ReadableStream<Uint8Array>): Promise<void> {
     const socket = this.#socket
     const { serializer, options } = this.#lane
@@ -254,7 +254,7 @@ class Connection implements HttpClient {
       yield serializer.head(response, 'Transfer-Encoding: chunked')
       for await (const chunk of stream) {
         socket.setTimeout(options.timeouts.write)
-        // An empty one would be the end (RFC 9112 §7.1).
+        // An empty chunk would end the body (RFC 9112 §7.1).
         if (chunk.length > 0) yield Buffer.concat([Buffer.from(`${chunk.length.toString(16)}\r\n`), chunk, lineEnd])
       }
       yield '0\r\n\r\n'

@@ -1,6 +1,6 @@
 /**
  * TLS under the HTTP API. After the handshake a connection is like any other, so everything that holds for HTTP holds here. HTTP/2
- * is not offered: clients take HTTP/1.1, and its fast lane answers several times as many requests. [door]
+ * is not offered: clients take HTTP/1.1, and its fast lane answers several times as many requests.
  */
 import type { Socket } from 'node:net'
 import type { TLSSocket } from 'node:tls'
@@ -23,9 +23,9 @@ export function httpsAcceptor(
   }
   return new TlsAcceptor({
     credentials,
-    // A browser would ask its user for one.
+    // A browser would ask its user for a certificate.
     requestCertificate: false,
-    // As Consul: programs recognize `tls: certificate required`.
+    // As in Consul: programs recognize `tls: certificate required`.
     alertWithoutCertificate: true,
     protocols: ['http/1.1'],
     onSecure: (socket, { settings }) => {
@@ -35,7 +35,7 @@ export function httpsAcceptor(
       refuseClient(socket, problem)
     },
     onPlain: (socket, first) => {
-      // As Go's server answers.
+      // The answer of Go's server to plain HTTP.
       const answer = 'HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n'
       refuseConnection(socket, /^[A-Z]+(?: |$)/.test(first.toString('latin1', 0, 8)) ? answer : '')
     },
@@ -48,7 +48,7 @@ export function httpsAcceptor(
   })
 }
 
-/** In words: no alert can be sent after the handshake, and the client would see a broken connection. */
+/** Refuses with a message: no alert can be sent after the handshake, and the client would see a broken connection. */
 function refuseClient(socket: TLSSocket, problem: string): void {
   const body = `${problem}, and this agent takes only clients that have one (verify_incoming_https)\n`
   const head = ['HTTP/1.1 400 Bad Request', 'Content-Type: text/plain; charset=utf-8', `Content-Length: ${body.length}`]

@@ -32,7 +32,7 @@ export function recoverableHead({ code, rawPacket, bytesParsed = 0 }: ParseError
 
 /** The connection from this request on, for a new parser. @param begun the received part of the request */
 export function reparsedSocket(socket: Connection, begun: Buffer): Connection {
-  // They belong to the old parser, which loses the connection when a listener for data is added.
+  // These listeners belong to the old parser, which loses the connection when a listener for data is added.
   for (const event of ['data', 'end']) socket.removeAllListeners(event)
   socket.setTimeout(0)
   const head = new HeadNormalizer()
@@ -53,7 +53,7 @@ export function reparsedSocket(socket: Connection, begun: Buffer): Connection {
   })
 }
 
-/** A longer head is passed on as it is. */
+/** Size limit for normalizing: a longer head is passed on as it is. */
 const bytesMax = 64 * 1024
 
 class HeadNormalizer extends Transform {

@@ -1,6 +1,6 @@
 /**
  * The listener under the HTTP API: sockets, limits, and an orderly end. A new connection begins in the fast lane, which reads
- * plain GETs and PUTs itself; at the first other request Node's parser takes it over. [door]
+ * plain GETs and PUTs itself; at the first other request Node's parser takes it over.
  */
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http'
@@ -27,8 +27,8 @@ export interface HttpListener {
   /** The port that was bound, also when 0 was asked for. */
   port: number
   /**
-   * Accepts no more connections. Requests that arrive on open ones in the next moment are answered, each as the last of its
-   * connection; then idle connections close, and a little later whatever is left. Resolves when every socket is closed.
+   * Accepts no more connections. Requests that arrive on open ones in the next moment are answered, each as the last of
+   * its connection; then idle connections close, and a little later the rest. Resolves when every socket is closed.
    */
   close(): Promise<void>
 }
@@ -36,42 +36,41 @@ export interface HttpListener {
 export interface ServeOptions {
   /** An IPv4 or IPv6 address (without brackets), a host name, or the absolute path of a Unix socket. */
   host: string
-  /** Without effect for a Unix socket. */
+  /** The port; without effect for a Unix socket. */
   port: number
   /** The option that chose the port, for the error when it is taken. */
   flag?: string
   log?: Log
-  /** Absent: a client may have any number. */
+  /** The limit of connections per client; absent: no limit. */
   connections?: ConnectionLimit
-  /** Of the first line and the headers of a request. Above 4096, which the fast lane reads without this check. */
+  /** Size limit of the request line and headers. Must be above 4096, which the fast lane reads without this check. */
   headBytesMax?: number | undefined
-  /** For clients that send slowly. */
+  /** Timeouts for clients that send slowly. */
   timeouts?: Timeouts
-  /** The web page. */
   web?: Mount | undefined
-  /** The present credentials: clients speak TLS. */
+  /** The current TLS credentials; with this option, clients must speak TLS. */
   tls?: () => TlsCredentials | undefined
 }
 
 interface Timeouts {
-  /** From the connection, or from the first byte of the next request, to the end of the headers. */
+  /** Timeout from the connection, or from the first byte of the next request, to the end of the headers. */
   headers: Millis
-  /** To the end of the body. Waiting for a response is not limited here. */
+  /** Timeout for the whole request, with its body. Waiting for a response is not limited here. */
   request: Millis
-  /** How often they are checked. */
+  /** The interval at which the timeouts are checked. */
   every: Millis
 }
 
 const timeoutsDefault: Timeouts = { headers: 20_000, request: 60_000, every: 10_000 }
-/** As Go's server has it. */
+/** Default size limit of the request line and headers, as in Go's server. */
 const headBytesDefault = 1024 * 1024
-/** A client may have sent a request before it learns that its idle connection closes. */
+/** Grace period for idle connections on closing: a client may have sent a request already. */
 const idleGrace: Millis = 100
 /** Turns of the event loop in which a closing listener still accepts connections, if any wait. */
 const lastTurns = 100
-/** For responses that are under way when the listener closes. */
+/** Grace period for responses that are under way when the listener closes. */
 const responseGrace: Millis = 1_000
-/** Clients keep pools: closing early would race with their next request. */
+/** Idle timeout of connections. Clients keep pools: closing early would race with their next request. */
 const keepAliveMillis = 120_000
 
 /** @throws Error that names the address, the port and the option when it cannot listen */
@@ -83,7 +82,7 @@ export async function serve(dispatcher: Dispatcher, options: ServeOptions): Prom
   const server = createServer(
     {
       maxHeaderSize: options.headBytesMax ?? headBytesDefault,
-      // `responder` refuses these, in words and with a length.
+      // `responder` refuses requests without a Host header, with a message and a length.
       requireHostHeader: false,
       headersTimeout: timeouts.headers,
       requestTimeout: timeouts.request,
@@ -124,7 +123,7 @@ export async function serve(dispatcher: Dispatcher, options: ServeOptions): Prom
   handleParseErrors(server, { latest, parse, pauseMax: timeouts.request, bringsArchive })
   handleExpectations(server, transactionLimit(dispatcher.context.settings).bytes, bringsArchive)
   await listen(server, options)
-  // Such as no file descriptors left: open connections are still served.
+  // After errors such as running out of file descriptors, open connections are still served.
   server.on('error', (error) => log?.('error', 'http', `accept failed: ${error.message}`))
   const bound = server.address() as AddressInfo | string
   return {
@@ -138,7 +137,7 @@ export async function serve(dispatcher: Dispatcher, options: ServeOptions): Prom
   }
 }
 
-/** Has a request that Node's parser has read dispatched, and writes the response. @param isClosing it is the connection's last */
+/** Dispatches a request from Node's parser, and writes the response. @param isClosing it is the connection's last */
 function responder(
   dispatcher: Dispatcher,
   web: Mount | undefined,
@@ -189,8 +188,8 @@ function isHost(host: string): boolean {
 }
 
 /**
- * What the server does with a new connection, taken from it so that the fast lane comes first. The documentation of the event
- * `connection` allows to emit it for a connection at any time.
+ * The server's listener for new connections, removed from it so that the fast lane comes first. The documentation of
+ * the event `connection` allows to emit it for a connection at any time.
  */
 function nodeParser(server: Server, latest: WeakMap<Duplex, LatestRequest>): (socket: Socket) => void {
   const [parse] = server.listeners('connection')
@@ -201,10 +200,10 @@ function nodeParser(server: Server, latest: WeakMap<Duplex, LatestRequest>): (so
   }
 }
 
-/** False: the client has too many connections, and this one is closed. */
+/** False if the client has too many connections; this one is closed then. */
 function isAdmitted(connections: ConnectionLimit, socket: Socket): boolean {
   const address = socket.remoteAddress
-  // Closed already.
+  // The socket is closed already.
   if (address === undefined) return true
   if (connections.open(address)) {
     socket.once('close', () => connections.close(address))
@@ -244,7 +243,7 @@ async function closeServer(server: Server, fastLane: FastLane, onClosing: () => 
       fastLane.closeAll()
     }
   }
-  // After the requests that are there already were read.
+  // `setImmediate` lets requests that have already arrived be read first.
   const closing = setInterval(() => setImmediate(closeSome), idleGrace)
   // `close` of the HTTP server would end idle connections at once.
   const closed = new Promise<void>((resolve) => NetServer.prototype.close.call(server, () => resolve()))
@@ -253,7 +252,7 @@ async function closeServer(server: Server, fastLane: FastLane, onClosing: () => 
   fastLane.close()
   await closed
   clearInterval(closing)
-  // Ends its other timers.
+  // Ends the server's other timers.
   server.close()
 }
 

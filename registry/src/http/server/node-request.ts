@@ -1,4 +1,4 @@
-/** Requests and responses of Node's HTTP server as those of the dispatcher. [door] */
+/** Requests and responses of Node's HTTP server as those of the dispatcher. */
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { pipeline } from 'node:stream'
 import type { HttpClient, HttpRequest, RequestHeaders } from '../request.ts'
@@ -40,7 +40,7 @@ class NodeClient implements HttpClient {
     if (this.#disconnected === undefined) {
       const disconnected = new AbortController()
       this.#disconnected = disconnected
-      // Without a reason: each would be an error with its own stack.
+      // Aborts with null: the default reason is an error with its own stack.
       this.onDisconnect(() => disconnected.abort(null))
     }
     return this.#disconnected.signal

@@ -1,4 +1,4 @@
-/** Passes requests of Node's server to the web page, which is a Hono application. Loaded with the first of them. [door] */
+/** Passes requests of Node's server to the web page, which is a Hono application. Loaded with the first of them. */
 
 import { type IncomingMessage, type ServerResponse, STATUS_CODES } from 'node:http'
 import { getRequestListener, RequestError } from '@hono/node-server'
@@ -28,7 +28,7 @@ export function pageListener(web: Mount, log: Log, isClosing: () => boolean): No
     {
       // HTTP/1.0 requests without a Host header are fine, as health checks of load balancers send them.
       hostname: 'localhost',
-      // For a target of which no URL can be made.
+      // Called for a target that is no valid URL.
       errorHandler: (error) => {
         const status = error instanceof RequestError ? 400 : 500
         return new Response(`${status} ${STATUS_CODES[status]}`, {
@@ -40,7 +40,7 @@ export function pageListener(web: Mount, log: Log, isClosing: () => boolean): No
   )
 }
 
-/** The listener replaces the parsed header. */
+/** The Host header as it was sent; the listener replaces the parsed one. */
 function sentHost({ rawHeaders }: IncomingMessage): string | undefined {
   const at = rawHeaders.findIndex((text, index) => index % 2 === 0 && text.toLowerCase() === 'host')
   return at < 0 ? undefined : rawHeaders[at + 1]

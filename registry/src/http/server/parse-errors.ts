@@ -1,5 +1,5 @@
 /**
- * What becomes of bytes that Node's parser gives up: a spelling that only lenient servers read is parsed again, all else is
+ * Handles bytes that Node's parser rejects: a spelling that only lenient servers read is parsed again, all else is
  * refused with 400, 408 or 431, after the responses that are still due.
  */
 import { type IncomingMessage, type Server, type ServerResponse, STATUS_CODES } from 'node:http'
@@ -22,7 +22,7 @@ interface ParseErrorOptions {
   parse(socket: Socket): void
   /** How long an archive may pause while it is sent. */
   pauseMax: Millis
-  /** An archive is as large as the state, and takes as long as it takes, if only more of it comes. */
+  /** Whether the request uploads an archive, which may take any time as long as more of it arrives. */
   bringsArchive(incoming: IncomingMessage): boolean
 }
 
@@ -36,7 +36,7 @@ export function handleParseErrors(server: Server, options: ParseErrorOptions): v
       socket.destroy()
       return
     }
-    // The parser may complain again of what comes after.
+    // The parser may report more errors for the bytes that follow.
     if (refused.has(socket)) return
     const { incoming } = latest.get(socket) ?? {}
     if (error.code === requestTimeout && incoming?.complete === false && bringsArchive(incoming)) {

@@ -14,10 +14,10 @@ interface PlainRequest {
 
 const letterG = 0x47
 const letterP = 0x50
-/** Longer heads do not come from such clients. */
+/** Size limit of a plain request's head: clients that poll do not send longer ones. */
 const headBytesMax = 4096
 const headEnd = Buffer.from('\r\n\r\n')
-/** Header sections in the cache: each client sends the same one again. */
+/** Limit of cached header sections: each client sends the same one again. */
 const sectionsMax = 256
 
 const targets = /^\/[!"$-~]*$/

@@ -1,6 +1,6 @@
 /**
  * Closes connections whose client takes nothing more of its response: Node's parser would keep the response for it forever. A client
- * that reads slowly may take as long as it takes, as in the fast lane. [door]
+ * that reads slowly may take as long as it takes, as in the fast lane.
  */
 import type { Socket } from 'node:net'
 import type { Millis } from '../../model.ts'
@@ -8,7 +8,7 @@ import type { Millis } from '../../model.ts'
 export class StalledResponses {
   readonly #stallMax: Millis
   readonly #sockets = new Set<Socket>()
-  /** With a time-out from here; Node's server sets others, for idle connections and for archives. */
+  /** Sockets with a timeout from this class; Node's server sets others, for idle connections and for archives. */
   readonly #limited = new WeakSet<Socket>()
   readonly #check: NodeJS.Timeout
 
@@ -29,7 +29,7 @@ export class StalledResponses {
     clearInterval(this.#check)
   }
 
-  /** The time-out of a socket does not fire while its client takes something; then Node's server closes it. */
+  /** The timeout of a socket does not fire while its client takes something; then Node's server closes it. */
   #limit(socket: Socket): void {
     if (socket.writableLength > 0) {
       if (socket.timeout) return

@@ -1,7 +1,7 @@
-/** Says that the agent does not answer, and greys what it said last, with its age. */
+/** Shows a notice while the agent does not answer, and greys out the page's content, with its age. */
 import { ageText } from '../../words/age.ts'
 
-/** As long as the next page may take. After that, the browser only saved a file, or somebody chose to stay. */
+/** Longest wait for the next page. After that, the browser only saved a file, or the user chose to stay. */
 const leavingMax = 2_000
 
 export class ConnectionNotice {
@@ -11,7 +11,7 @@ export class ConnectionNotice {
   #leftAt = Number.NEGATIVE_INFINITY
 
   constructor() {
-    // The stream ends when the page does; that is no news.
+    // Leaving the page ends the stream; that is not a lost connection.
     addEventListener('beforeunload', () => {
       this.#leftAt = Date.now()
     })

@@ -26,7 +26,7 @@ export function listenForFilters(show: (next: Document) => void): void {
       (field): field is [string, string] => typeof field[1] === 'string' && field[1] !== '' && field[0] !== 'go',
     )
     url.search = new URLSearchParams(fields.map(([name, value]) => [name, momentOf(form, name) ?? value])).toString()
-    // Back leads to the page where somebody began to search, not through each letter.
+    // Back leads to the page where the user began to search, not through each letter.
     if (url.pathname === location.pathname) history.replaceState(null, '', url)
     else history.pushState(null, '', url)
     await visit(url)
@@ -35,7 +35,7 @@ export function listenForFilters(show: (next: Document) => void): void {
     const form = target instanceof Element ? target.closest<HTMLFormElement>('form[data-live]') : null
     if (form === null) return
     clearTimeout(timer)
-    // Another page would replace what somebody has half written here. Enter goes there, and Back brings it back.
+    // Another page would discard the user's unsent text. Enter goes there, and Back restores it.
     if (new URL(form.action).pathname !== location.pathname && hasBegunForm()) return
     timer = setTimeout(() => void apply(form), typingPause)
   })
@@ -55,7 +55,7 @@ export function listenForFilters(show: (next: Document) => void): void {
 
 const pageOf = ({ pathname, search }: URL | Location) => pathname + search
 
-/** A local time, as a moment: whoever gets the link may be in another time zone. */
+/** A local time as an absolute moment: the link may be opened in another time zone. */
 function momentOf(form: HTMLFormElement, name: string): string | undefined {
   const field = form.elements.namedItem(name)
   if (!(field instanceof HTMLInputElement) || field.type !== 'datetime-local') return undefined

@@ -8,7 +8,7 @@ export class LiveConnection {
   readonly #send: (message: TabMessage) => void
 
   constructor(workerUrl: string, receive: (message: LiveMessage) => void) {
-    // Some mobile browsers have none. There, only one tab is visible at a time.
+    // Some mobile browsers have no shared workers. There, only one tab is visible at a time.
     if ('SharedWorker' in globalThis) {
       const { port } = new SharedWorker(workerUrl, { type: 'module', name: 'rollcall' })
       port.onmessage = ({ data }: MessageEvent<LiveMessage>) => receive(data)
@@ -28,7 +28,7 @@ export class LiveConnection {
     this.#send(subscription)
   }
 
-  /** Nobody looks at this tab. */
+  /** Stops the updates while the tab is not viewed. */
   unsubscribe(): void {
     this.#send('leave')
   }

@@ -1,13 +1,13 @@
 /**
  * The document as the server last sent it, and how the visible one follows. Elements stay the same elements, so that focus,
- * selection, scroll position and what somebody is typing survive. `data-own` marks elements that belong to the browser's scripts.
+ * selection, scroll position and typed text survive. `data-own` marks elements that belong to the browser's scripts.
  */
 import morphdom from 'morphdom'
 import type { PageUpdate } from '../live/page-update.ts'
 
-/** Lists whose rows must not move while somebody points at them. */
+/** Lists whose rows must not move under the pointer. */
 const lists = 'tbody, ul, ol'
-/** A pointer that rests longer is not about to click. */
+/** Rows stay in place this long after the pointer last moved: a pointer at rest is not about to click. */
 const pointingTime = 8_000
 
 export class LiveDocument {
@@ -30,7 +30,7 @@ export class LiveDocument {
     setInterval(() => this.#isHeld && this.#render(), 500)
   }
 
-  /** False: a row is missing here that the agent took for known. */
+  /** Returns false if the update refers to a row that this page lacks. */
   update({ title, body }: PageUpdate): boolean {
     const next = new DOMParser().parseFromString(body, 'text/html').body
     const known = new Map([...this.#sent.querySelectorAll('[id]')].map((element) => [element.id, element]))
@@ -43,7 +43,7 @@ export class LiveDocument {
     return true
   }
 
-  /** @param isAsked by the person who looks at it, so rows may move */
+  /** @param isAsked the user asked for this page, so rows may move */
   replace(title: string, body: HTMLElement, isAsked = false): void {
     this.#sent = body
     document.title = title
@@ -71,7 +71,7 @@ export class LiveDocument {
     return Date.now() - this.#pointedAt < pointingTime
   }
 
-  /** Rows keep their places; new ones wait. False: no row moves, so nothing has to wait. */
+  /** Updates rows without moving them; new ones wait. Returns false if no row would move anyway. */
   #updateInPlace(list: Element, next: Element): boolean {
     const rows = [...list.children]
     const nextIds = [...next.children].map(({ id }) => id)
@@ -88,7 +88,7 @@ export class LiveDocument {
 
 const isOwn = (node: Node) => node instanceof HTMLElement && node.dataset.own !== undefined
 
-/** The text of a time is ours (`times.ts`). */
+/** The text of a time is written in the browser (`times.ts`). */
 const isSameMoment = (shown: HTMLElement, next: HTMLElement) =>
   shown instanceof HTMLTimeElement && next instanceof HTMLTimeElement && shown.dateTime === next.dateTime
 
@@ -96,7 +96,7 @@ type Field = HTMLInputElement | HTMLTextAreaElement | HTMLSelectElement
 
 const isField = (element: Element): element is Field => element.matches('input, textarea, select')
 
-/** Somebody types in it, or has typed. */
+/** Whether the user is typing in the field, or has typed in it. */
 function isTouched(field: Field): boolean {
   // The editor of a key has the focus from the beginning.
   if (field === document.activeElement && !(field instanceof HTMLTextAreaElement)) return true
@@ -110,15 +110,15 @@ function isTouched(field: Field): boolean {
 }
 
 /**
- * A form that sends data, and that somebody has begun to fill in. It stays as a whole: the text that was typed belongs to the version
- * of the key that the form names.
+ * A form that sends data, and that the user has begun to fill in. It stays as a whole: the text that was typed belongs
+ * to the version of the key that the form names.
  */
 const isBegun = (form: HTMLFormElement) =>
   form.method === 'post' && [...form.elements].some((element) => isField(element) && isTouched(element))
 
 export const hasBegunForm = () => [...document.forms].some(isBegun)
 
-/** What somebody typed, chose or opened stays. False: the element is not touched at all. */
+/** Keeps what the user typed, chose or opened. Returns false if the element must not be touched at all. */
 function keepState(shown: HTMLElement, next: HTMLElement): boolean {
   if (shown instanceof HTMLFormElement) return !isBegun(shown)
   if (isField(shown)) return !isTouched(shown)

@@ -6,23 +6,23 @@ import { formAnswer, type PageUpdate, type Subscription } from '../live/page-upd
 
 export type LiveMessage =
   | { type: 'page'; update: PageUpdate }
-  /** @param wall of the agent */
+  /** @param wall the agent's wall clock */
   | { type: 'alive'; wall: number }
   | { type: 'lost' }
 
 interface Subscriber {
   subscription: Subscription
   notify(message: LiveMessage): void
-  /** How often in a row it did not say that it is there. */
+  /** How often in a row the tab missed its keep-alive message. */
   misses: number
 }
 
-/** The agent says that it lives every second. */
+/** Timeout for the agent's `alive` event, which comes every second. */
 const silenceMax = 1_900
 const retryInterval = 1_000
-/** Tabs that open or change together share one new stream. */
+/** Delay before the stream is opened, so that tabs that open or change together share it. */
 const openDelay = 30
-/** Tabs say at this interval that they are there. One that crashed does not. */
+/** Interval of the tabs' keep-alive messages, which a crashed tab no longer sends. */
 export const keepInterval = 20_000
 const missesMax = 3
 
@@ -41,13 +41,13 @@ export class LiveSource {
   }
 
   subscribe(subscriber: object, subscription: Subscription, notify: (message: LiveMessage) => void): void {
-    // Somebody may have signed in or out on the way to this page, and the stream is still that of before.
+    // The user may have signed in or out on the way to this page, while the stream has the old sign-in.
     this.#close()
     this.#subscribers.set(subscriber, { subscription, notify, misses: 0 })
     this.#openSoon(openDelay)
   }
 
-  /** The tab still shows its page. */
+  /** Keep-alive: the tab still shows its page. */
   keep(subscriber: object): void {
     const known = this.#subscribers.get(subscriber)
     if (known !== undefined) known.misses = 0

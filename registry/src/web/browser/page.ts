@@ -1,4 +1,4 @@
-/** What a page does in the browser. Everything on it can be read, and every form sent, without this. */
+/** The script of every page. Pages can be read, and their forms sent, without it. */
 import { ConnectionNotice } from './connection-notice.ts'
 import { listenForCopies } from './copy.ts'
 import { listenForFilters } from './filters.ts'
@@ -10,7 +10,7 @@ import { listenForSnapshots } from './snapshot-download.ts'
 import { tellTimeZone, writeTimes } from './times.ts'
 
 const stateInterval = 1_000
-/** Behind one name there may be agents of two builds: a page must not load again and again. */
+/** Least time between reloads: behind one name there may be agents of two builds. */
 const reloadPause = 60_000
 
 const buildOf = (root: ParentNode) => root.querySelector<HTMLElement>('#live')?.dataset.build
@@ -21,7 +21,7 @@ class LivePage {
   readonly #document = new LiveDocument(() => this.#writeState())
   readonly #connection: LiveConnection
   #version = document.documentElement.dataset.version ?? ''
-  /** What the agent's clock is ahead of this browser's. */
+  /** How far the agent's clock is ahead of this browser's. */
   #clockOffset = 0
 
   constructor(workerUrl: string) {
@@ -51,7 +51,7 @@ class LivePage {
         this.#notice.restore()
         return
       case 'page':
-        // It was on its way while somebody went on to another page.
+        // The update is for a page that the user has left since.
         if (message.update.from !== this.#version) return
         this.#version = this.#document.update(message.update) ? message.update.version : ''
         // Without a version the whole page comes.

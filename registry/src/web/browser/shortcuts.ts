@@ -43,12 +43,12 @@ function go(letter: string): void {
   links.find(({ textContent }) => textContent?.toLowerCase().startsWith(letter))?.click()
 }
 
-/** To the first link of the next row. */
+/** Moves the focus to the first link of the next row. */
 function move(by: number): void {
   const rows = [...document.querySelectorAll<HTMLElement>('main :is(tbody tr, li[id])')].filter((row) =>
     row.querySelector('a'),
   )
-  // The innermost: the row of a host contains those of its instances.
+  // The innermost row: that of a host contains those of its instances.
   const at = rows.findLastIndex((row) => row.contains(document.activeElement))
   rows[at < 0 && by < 0 ? rows.length - 1 : at + by]?.querySelector('a')?.focus()
 }

@@ -14,7 +14,7 @@ function clockText(at: Date, now: Date): string {
   return (age < 6 * 86_400_000 ? day : date).format(at).replace(',', '')
 }
 
-/** For the server, which tells events by their day, and for the reader. */
+/** Tells the server the user's time zone, so that it groups events by the user's days. */
 export function tellTimeZone(): void {
   const { timeZone } = exact.resolvedOptions()
   document.getElementById('zone')?.append(`Times are those of this browser: ${timeZone}.`)
@@ -23,7 +23,7 @@ export function tellTimeZone(): void {
   document.cookie = `${timeZoneCookie}=${encodeURIComponent(timeZone)};path=${path};samesite=strict;max-age=31536000`
 }
 
-/** @param offset what the agent's clock is ahead of this one */
+/** @param offset how far the agent's clock is ahead of this one */
 export function writeTimes(offset: number): void {
   const now = new Date(Date.now() + offset)
   for (const element of document.querySelectorAll('time')) {

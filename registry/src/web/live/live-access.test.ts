@@ -9,7 +9,7 @@ import type { PageUpdate } from './page-update.ts'
 
 const keys = (prefix: string) => `key_prefix "${prefix}" { policy = "read" }`
 
-/** What the stream sends of the page Keys to a browser that is signed in with this secret. */
+/** The stream of the page Keys for a browser that is signed in with this secret. */
 function openStream({ node }: ReturnType<typeof guardedPage>, secret: string) {
   const { clock, log } = node.options
   const renderer = new PageRenderer(node.surface, { clock, log, build: '', valueBytesMax: 1000, dns: pageDns(node) })

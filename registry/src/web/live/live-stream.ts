@@ -22,11 +22,11 @@ interface LiveEvent {
 }
 
 const aliveInterval: Millis = 1_000
-/** Changes come in bursts: a page is rendered at most this often. */
+/** Least time between renderings of a page: changes come in bursts. */
 const renderInterval: Millis = 200
-/** In a row, before a page is sent that lacks an answer of another agent. Such pages are polled every second. */
+/** Incomplete renderings in a row, one a second, before a page is sent without another agent's answer. */
 const incompletePagesMax = 5
-/** More than a browser shows at once. */
+/** Limit of pages per stream; more than a browser shows at once. */
 export const subscriptionsMax = 32
 
 export const versionOf = (body: string) => crc32(body).toString(36)
@@ -55,7 +55,7 @@ class PageFeed {
     return this.#isChanged
   }
 
-  /** Wall clock: the page changes then, also if none of its topics does. */
+  /** When the page changes even if none of its topics does; wall clock. */
   get outdatedAt(): number {
     return this.#outdatedAt
   }
@@ -69,7 +69,7 @@ class PageFeed {
     this.#isChanged = true
   }
 
-  /** Undefined: the browser has the present page. */
+  /** The next update; undefined if the browser has the current page. */
   async update(renderer: PageRenderer): Promise<PageUpdate | undefined> {
     if (!this.#isChanged) return undefined
     this.#isChanged = false
@@ -77,7 +77,7 @@ class PageFeed {
     const { index } = view
     const { address } = this.#subscription
     const page = await renderer.render(address, this.#client)
-    // A file, or a page that leads to another one: nobody looks at it.
+    // Files and redirects are never on display.
     if (!('body' in page)) return undefined
     this.#outdatedAt = page.polled ? 0 : (page.outdatedAt ?? Number.POSITIVE_INFINITY)
     // The rights of the browser's token decide what is on the page.

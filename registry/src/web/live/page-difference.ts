@@ -1,6 +1,6 @@
 /**
- * What a browser needs to turn the page that it shows into the present one: the present one, in which each row that is the same is
- * only a placeholder. A row is a `<tr>`, `<li>`, `<section>` or `<article>` with an id; rows may contain rows.
+ * The update that turns a browser's page into the current one: the current page, with placeholders for unchanged rows.
+ * A row is a `<tr>`, `<li>`, `<section>` or `<article>` with an id; rows may contain rows.
  *
  * Reads HTML that `html` made: there, `<` and `>` are always those of a tag.
  */
@@ -20,7 +20,7 @@ interface Row {
   end: number
 }
 
-/** In the order of their ends: a row comes after those that it contains. */
+/** The rows in the order of their ends: a row comes after those that it contains. */
 function rowsIn(page: string): Row[] {
   const open: OpenRow[] = []
   const rows: Row[] = []
@@ -47,7 +47,7 @@ export function pageDifference(known: Rows, page: string): string {
   let result = ''
   let at = 0
   for (const { id, start, end } of same) {
-    // Within a row that is the same itself.
+    // Skips rows within an unchanged row.
     if (start < at) continue
     const name = /^<(\w+)/.exec(page.slice(start, start + 10))?.[1]
     result += `${page.slice(at, start)}<${name} id="${id}" data-same></${name}>`

@@ -1,24 +1,24 @@
 /** The messages of the live stream, as server and browser have them. */
 
-/** For the event `page`: a page changed. The event `alive` comes every second; its data is the agent's wall clock. */
+/** The data of the event `page`. The event `alive` comes every second; its data is the agent's wall clock. */
 export interface PageUpdate {
-  /** Below the root, with its query. */
+  /** The page's address below the root, with its query. */
   address: string
   title: string
-  /** For browsers that have this version of the page. */
+  /** The version of the page that this update applies to. */
   from: string
   version: string
   /** The content of `<body>`, see `page-difference.ts`. */
   body: string
 }
 
-/** The version of a page that answers a form: it stays as it is, with what somebody typed. */
+/** The version of a page that answers a form: it stays as it is, with the user's input. */
 export const formAnswer = 'answer'
 
-/** In which a browser tells the time zone of its user, so that events of a night are those of that night. */
+/** The cookie with the user's time zone, by which events are grouped into days. */
 export const timeZoneCookie = 'rollcall-zone'
 
-/** What a browser has of a page. */
+/** A page that a browser shows, and its version. */
 export interface Subscription {
   address: string
   version: string

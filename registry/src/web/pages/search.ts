@@ -1,4 +1,4 @@
-/** One search for everything; Enter goes straight to a thing that is called like that. */
+/** One search for everything; Enter goes straight to an exact match. */
 
 import { address } from '../../diagnosis/links.ts'
 import { count } from '../../words/counts.ts'
@@ -34,7 +34,7 @@ function nothing(words: string, nearest: string | undefined): Html {
 <p class="sub">${nearest === undefined ? 'Part of a name is enough; values of keys and output of checks are not searched.' : html`Did you mean <a href="${address('search', { q: nearest, go: 1 })}">${nearest}</a>?`}</p>`
 }
 
-/** @param only to which Enter leads */
+/** @param only the result to which Enter leads */
 function found(words: string, groups: readonly SearchGroup[], only: SearchResult | undefined): Html {
   const all = groups.reduce((sum, group) => sum + group.count, 0)
   const isPartial = groups.some((group) => group.isPartial)

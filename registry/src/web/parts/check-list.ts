@@ -13,9 +13,9 @@ const checksMax = 100
 interface CheckListOptions {
   /** The subject of the check, beside its name. */
   placeOf(check: Check): Content
-  /** When it turned, if that is known. */
+  /** When the check's status changed, if that is known. */
   sinceOf?(check: Check): Content
-  /** The page has told why they fail: several are folded, too. */
+  /** The page has already explained the failures, so several failing checks are folded, too. */
   isExplained?: boolean
 }
 

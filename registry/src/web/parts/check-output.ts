@@ -1,4 +1,4 @@
-/** What a check said. */
+/** The output of a check. */
 
 import { outputLine, plainOutput } from '../../diagnosis/output-line.ts'
 import { type Html, html } from '../html.ts'
@@ -6,7 +6,7 @@ import { type Html, html } from '../html.ts'
 const linesMax = 12
 const lengthMax = 1_500
 
-/** In full; a long one opens with a click. */
+/** The whole output; a long one opens with a click. */
 export function checkOutput(output: string): Html | undefined {
   const text = plainOutput(output)
   if (text === '') return undefined

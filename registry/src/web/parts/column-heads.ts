@@ -3,11 +3,11 @@ import { type Html, html } from '../html.ts'
 
 export interface ColumnHead {
   title: string
-  /** The rows with most come first. */
+  /** Sort the largest values first. */
   isDescending?: boolean
-  /** Left out on a phone. */
+  /** The column is left out on a phone. */
   isWide?: boolean
-  /** A click does not sort by it. */
+  /** The column cannot be sorted. */
   isFixed?: boolean
 }
 

@@ -6,7 +6,7 @@ import { addressText } from '../../io/address.ts'
 function httpHosts(surface: Pick<AgentSurface, 'configuration'>): string[] {
   const { HTTPAddrs } = surface.configuration()
   const addresses = Array.isArray(HTTPAddrs) ? HTTPAddrs.map(String) : []
-  // IPv6 has no brackets there.
+  // Drops the brackets of IPv6 addresses.
   return addresses.flatMap((each) => /^tcp:\/\/\[?(.*?)\]?:\d+$/.exec(each)?.[1] ?? [])
 }
 
@@ -23,7 +23,7 @@ export function agentUrl(surface: Pick<AgentSurface, 'configuration'>): string {
   return `http://${addressText({ host: reached, port: Number(HTTPPort) || 8500 })}`
 }
 
-/** The program with the token that the API needs, if any: people have it in the variable that Consul's command reads. */
+/** The `curl` command, with the token if the API needs one, from the variable that Consul's command reads. */
 export function curl({ acl }: Pick<AgentSurface, 'acl'>): string {
   return acl.enabled ? 'curl -H "X-Consul-Token: $CONSUL_HTTP_TOKEN"' : 'curl'
 }

@@ -14,5 +14,5 @@ export function duration(millis: Millis): string {
   return count(millis, 'millisecond')
 }
 
-/** Of a round trip. In whole milliseconds, since estimates change all the time. */
+/** A round-trip time in whole milliseconds, since estimates change all the time. */
 export const roundTripText = (millis: Millis) => (millis < 1 ? 'under 1 ms' : `${Math.round(millis)} ms`)

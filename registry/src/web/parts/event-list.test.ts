@@ -13,7 +13,7 @@ const none = {
 const event = (kind: string, more: Partial<ClusterEvent> = {}): ClusterEvent =>
   ({ ...none, id: 1, index: 9, at, since: at, count: 1, kind, ...more }) as ClusterEvent
 
-/** What a person reads of one event, without its time and mark. */
+/** The visible text of one event, without its time and mark. */
 function told(one: ClusterEvent, about?: 'service' | 'host'): string {
   const text = `${eventList([one], { limit: 1, ...(about && { about }) })}`.replace(/^.*?<\/time><span.*?<\/span>/, '')
   return text.replaceAll(/<[^>]*>/g, '').replaceAll('&quot;', '"')

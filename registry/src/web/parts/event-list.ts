@@ -11,9 +11,9 @@ interface EventListOptions {
   limit: number
   /** The list is on the page of one service or host, so rows do not repeat its name. */
   about?: 'service' | 'host'
-  /** Writes the time of a day that is in a heading above. */
+  /** Formats a time without its day, which is in a heading above. */
   clock?: (at: number) => string
-  /** For readers who may know the names of tokens. */
+  /** Links to tokens, for readers who may know their names. */
   tokenLink?: TokenLink
 }
 
@@ -33,5 +33,5 @@ function row(event: ClusterEvent, { about, clock, tokenLink }: EventListOptions)
   return html`<li id="event-${id}">${clock === undefined ? time(at) : html`<time datetime="${rfc3339Time(at)}" data-style="time">${clock(at)}</time>`}${tone === undefined ? neutral : mark(tone)}<span>${eventSentence(event, tokenLink, about)}</span></li>`
 }
 
-/** For what is neither good nor bad. */
+/** The mark of events that are neither good nor bad. */
 const neutral = html`<span class="mark soft" aria-hidden="true">·</span>`

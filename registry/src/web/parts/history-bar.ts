@@ -7,7 +7,7 @@ import type { Millis } from '../../model.ts'
 import { count, listed } from '../../words/counts.ts'
 import { type Html, html } from '../html.ts'
 
-/** In a cell with several, the later one shows: a failure of a second is seen in a bar of a month. */
+/** Where a cell has several conditions, the one listed later shows: a short failure is seen in a month's bar. */
 const conditionWords = {
   answered: 'answered',
   unknown: 'not known',
@@ -19,10 +19,10 @@ const conditions = Object.keys(conditionWords) as Condition[]
 
 const cellMin: Millis = 8_000
 
-/** Wall clock. */
+/** The time axis of the bar; wall clock. */
 export interface TimeScale {
   from: Millis
-  /** The end of the cell that has the present. */
+  /** The end of the cell that contains the present. */
   to: Millis
   cell: Millis
 }
@@ -41,7 +41,7 @@ export function historyBar(periods: readonly Period[], { from, to, cell }: TimeS
   const began = beginning(periods)
   for (const [at, { from: start, condition }] of periods.entries()) {
     const [left, right] = [place(start), place(periods[at + 1]?.from ?? Infinity)]
-    // These are no news, and get only the cells of which they have the greater part.
+    // Uneventful periods get only the cells of which they cover the greater part.
     const isQuiet = condition === 'unknown' || at < began
     const [first, end] = isQuiet ? [Math.round(left), Math.round(right)] : [Math.floor(left), Math.ceil(right)]
     for (let each = first; each < end; each++) {
@@ -60,7 +60,7 @@ export function historyBar(periods: readonly Period[], { from, to, cell }: TimeS
 
 const line = (condition: Condition, from: number, to: number) => html`<path class="${condition}" d="M${from} 1H${to}"/>`
 
-/** Of the conditions that these periods have; without them, of all. */
+/** The legend for the conditions of these periods; without periods, for all conditions. */
 export function legend(periods?: readonly Period[]): Html[] {
   const shown = conditions.filter((each) => periods?.some(({ condition }) => condition === each) ?? true)
   return shown.map((each) => html` <span>${conditionSample(each)}</span>`)
@@ -71,7 +71,7 @@ export function conditionSample(condition: Condition): Html {
   return html`<svg class="history" viewBox="0 0 2 2" preserveAspectRatio="none" aria-hidden="true">${line(condition, 0, 2)}</svg> ${conditionWords[condition]}`
 }
 
-/** Before this period it had no instance yet, or nothing is known; -1: that is so for all. */
+/** The index of the first period in which the service is known to have had an instance; -1 without one. */
 const beginning = (periods: readonly Period[]) =>
   periods.findIndex(({ condition }) => condition !== 'absent' && condition !== 'unknown')
 

@@ -4,7 +4,7 @@ import { type Html, html } from '../html.ts'
 
 const marks: Readonly<Record<Tone, string>> = { good: '✓', warn: '!', bad: '✕' }
 
-/** For screen readers the mark is silent: a word beside it has to say the same. */
+/** Screen readers skip the mark: a word beside it has to say the same. */
 export const mark = (tone: Tone): Html => html`<span class="mark ${tone}" aria-hidden="true">${marks[tone]}</span>`
 
 /** Neither green nor a warning: nothing is known. */

@@ -1,4 +1,4 @@
-/** In place of a list of services or hosts in which the reader may see no row: there may well be some. */
+/** Shown instead of a list of services or hosts of which the reader may see none, although some may exist. */
 import { nothingToSeeWords } from '../../diagnosis/headline.ts'
 import { html } from '../html.ts'
 import type { Page } from '../page.ts'

@@ -9,7 +9,7 @@ import type { Page } from '../page.ts'
 import type { PageAccess } from '../page-access.ts'
 import { copyButton } from './copy.ts'
 
-/** As people know it; those without a description by their public name. */
+/** The token's description, or else its public name. */
 export const tokenName = (token: Pick<TokenAccess, 'accessor' | 'description'> & { name?: string }): string =>
   token.description || token.name || token.accessor
 
@@ -27,32 +27,32 @@ function refusalReason(need: Need, { token }: PageAccess): Content {
   return html`<code>${rule}</code> of ${source ?? ''} decides.`
 }
 
-/** What would help. */
+/** How the reader can get the permission. */
 function refusalRemedy(need: Need, { signIn }: PageAccess): Html {
   const rule = copyButton(allowingRule(need))
   if (signIn !== 'present') return html`<p><a href="sign-in">Sign in</a> with a token that has this rule: ${rule}</p>`
   return html`<p>Somebody who may change policies can give it this rule: ${rule}</p>`
 }
 
-/** A sentence in place of a button; undefined: it is allowed. */
+/** A sentence in place of a button; undefined if the action is allowed. */
 export function hindrance(need: Need, access: PageAccess): string | undefined {
   const isAllowed = access.token?.authorizer.allows(need.resource, need.access, need.name) ?? true
   return isAllowed ? undefined : `${refusalHeadline(need, access)}.`
 }
 
-/** Undefined also where it has a name that the reader may not learn. */
+/** The missing permission; undefined also if it contains a name that the reader may not learn. */
 function shownNeed({ need }: PermissionDenied, { token }: PageAccess): Need | undefined {
   return need && token && isNameSecret(need, token.authorizer) ? undefined : need
 }
 
-/** For a form that stays as it is. */
+/** The refusal as text, for a form that keeps its content. */
 export function refusalText(error: PermissionDenied, access: PageAccess): Content {
   const need = shownNeed(error, access)
   if (need === undefined) return `${error.message}.`
   return [`${refusalHeadline(need, access)}. `, refusalReason(need, access), ' What you typed is still here.']
 }
 
-/** In place of a page, or after a form, that the token has no permission for. */
+/** The answer to a page request or a form that the token has no permission for. */
 export function deniedPage(error: PermissionDenied, access: PageAccess): Page {
   const need = shownNeed(error, access)
   const title = need === undefined ? error.message : refusalHeadline(need, access)

@@ -1,15 +1,15 @@
-/** Compares what somebody typed with names, in any case. */
+/** Matches search words against names, ignoring case. */
 
 /** How well a thing matches; the best first. */
 export const ranks = ['exact', 'beginning', 'word', 'part', 'other'] as const
 export type Rank = (typeof ranks)[number]
 
 export class NameMatcher {
-  /** As they were typed, without blanks around them. */
+  /** The search words as typed, trimmed. */
   readonly text: string
   readonly #lower: string
   readonly #words: readonly string[]
-  /** Tags and settings are the same for many instances. */
+  /** Cache of `isIn`: tags and settings are the same for many instances. */
   readonly #known = new Map<string, boolean>()
 
   constructor(text: string) {
@@ -22,7 +22,7 @@ export class NameMatcher {
     return this.text === ''
   }
 
-  /** Of a name. Undefined: it does not have all the words. */
+  /** How well the name matches; undefined if it lacks one of the words. */
   rank(name: string): Rank | undefined {
     const lower = name.toLowerCase()
     if (!this.#words.every((word) => lower.includes(word))) return undefined
@@ -32,7 +32,7 @@ export class NameMatcher {
     return at > 0 && /[^\p{L}\p{N}]/u.test(lower.charAt(at - 1)) ? 'word' : 'part'
   }
 
-  /** For texts that occur often. */
+  /** Whether the text matches. Cached, for texts that occur often. */
   isIn(text: string): boolean {
     let known = this.#known.get(text)
     if (known === undefined) {

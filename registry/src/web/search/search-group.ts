@@ -1,30 +1,30 @@
-/** What a search found of one sort: the best results, and how many there are. */
+/** The search results of one kind: the best ones, and how many there are. */
 import type { Tone } from '../../diagnosis/health.ts'
 import { type Rank, ranks } from './name-matcher.ts'
 
 export interface SearchResult {
-  /** Unique among all results. */
+  /** The result's address, unique among all results. */
   address: string
   title: string
   detail: string
-  /** Its health; undefined for what has none. */
+  /** The result's health, if it has one. */
   tone?: Tone
   rank: Rank
 }
 
 export interface SearchGroup {
   title: 'Services' | 'Hosts' | 'Instances' | 'Keys' | 'Checks' | 'Sessions' | 'Pages'
-  /** The best of them. */
+  /** The best of the matches. */
   results: readonly SearchResult[]
-  /** Of all that match. */
+  /** The number of all matches. */
   count: number
-  /** The search ended before it had seen all. */
+  /** The search ended before it had seen everything. */
   isPartial: boolean
-  /** Where all of them are listed. */
+  /** The address of the page that lists all matches. */
   all: string | undefined
 }
 
-/** Of a group. */
+/** At most this many results are shown per group. */
 export const resultsMax = 8
 
 /** Keeps the best results and counts the others. */

@@ -1,4 +1,4 @@
-/** What the search finds, in which order, and where Enter leads. */
+/** The search: its results, their order, and where Enter leads. */
 import assert from 'node:assert/strict'
 import { session } from '../../../test/store/samples.ts'
 import { PageClient } from '../../../test/web/page-client.ts'

@@ -68,7 +68,7 @@ function* everyInstance(catalog: CatalogView): Generator<Instance> {
 
 const bestRank = ({ results }: SearchGroup) => ranks.indexOf(results[0]?.rank ?? 'other')
 
-/** The one thing that is called exactly like this, or the only thing that was found. */
+/** The one exact match, or the only result. */
 export function onlyMatch(groups: readonly SearchGroup[]): SearchResult | undefined {
   const all = groups.flatMap(({ results }) => results)
   const exact = all.filter(({ rank }) => rank === 'exact')
@@ -135,7 +135,7 @@ interface InstanceMatch {
   setting?: string
 }
 
-/** Undefined also where the name of the service matches: it is found, and leads to its instances. */
+/** Undefined also if the service's name matches: the service is found then, and leads to its instances. */
 function matchInstance(matcher: NameMatcher, service: Service): InstanceMatch | undefined {
   const { id, name, address, port, meta } = service
   const own = instanceName(id)
@@ -160,14 +160,14 @@ function instanceResult({ id, name, node, address, port }: Service, { setting }:
   }
 }
 
-/** Of these, the ones that fit best are shown. */
+/** Limit of matching keys, of which the best are shown. */
 const keysMax = 1_000
 
 function keyGroup(view: StoreView, matcher: NameMatcher): ResultCollector {
   const { text } = matcher
   const group = new ResultCollector('Keys', address('keys', { q: text }))
   const beginning: string[] = []
-  // These are neighbours, so they are found in any number of keys.
+  // Keys with this prefix are adjacent, so they are found however many keys there are.
   for (const key of view.keysFrom(text)) {
     if (!key.startsWith(text) || beginning.length === resultsMax) break
     beginning.push(key)
@@ -190,7 +190,7 @@ function checkGroup(matcher: NameMatcher, checks: Iterable<Check>): ResultCollec
     const key = `${title}\0${serviceName === '' ? '' : 's'}${owner}`
     if (seen.has(key)) continue
     seen.add(key)
-    // Many things have a check of the same name: none of them is exactly what was asked for.
+    // Many things have a check of the same name, so none is an exact match.
     group.add('other', () => ({
       address: serviceName === '' ? hostAddress(node) : serviceAddress(serviceName),
       title,

@@ -2,7 +2,7 @@ import type { LaterRule } from './later-answers.ts'
 
 const anywhere = /^/
 
-/** What follows `Permission denied`, in a text or in a string of JSON. */
+/** The reason after `Permission denied`, in a text or in a string of JSON. */
 export const refusalReason =
   /(?<=Permission denied): (?:anonymous token|token with AccessorID '[\w-]+') lacks permission '\w+:\w+'(?: on \\?"[^"\\]*\\?"| for a name that it may not read)?(?:\. The anonymous token is used implicitly when a request does not specify a token\.)?/g
 
@@ -39,7 +39,7 @@ export const errorRules: readonly LaterRule[] = [
   [/^\/v1\/catalog\/gateway-services\//, /^\[\]$/, 'null'],
 ]
 
-/** For the texts of 1.8.7. */
+/** Rules that shorten the texts of 1.8.7. */
 export const errorOmissions: readonly LaterRule[] = [
   [anywhere, /^Bad request: /, ''],
   [/^\/v1\/agent\//, /(?<=^Permission denied): Missing \w+:write on .*/, ''],

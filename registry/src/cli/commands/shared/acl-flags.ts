@@ -5,7 +5,7 @@ import type { Invocation } from '../../command.ts'
 import type { Flag } from '../../flags.ts'
 import { formatFlag } from '../../format-flag.ts'
 
-/** Of commands that print a token, a policy or a role. */
+/** The flags of commands that print a token, a policy or a role. */
 export const aclFlags: readonly Flag[] = [
   datacenterFlag,
   staleFlag,

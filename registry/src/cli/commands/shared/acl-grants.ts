@@ -45,7 +45,7 @@ export const variableFlag: Flag = {
 
 export const grantFlags: readonly Flag[] = [...kindFlags, variableFlag]
 
-/** Of commands that change a token or a role. */
+/** A flag of commands that change a token or a role. */
 export const replaceTemplateFlag: Flag = {
   name: 'replace-templated-policy',
   takes: 'value',
@@ -58,14 +58,14 @@ export const roleFlags: readonly Flag[] = [
   { name: 'role-name', takes: 'value', value: 'name', help: `A role. ${more}` },
 ]
 
-/** As in newer Consuls: what is given is added to what the token has. */
+/** Flags that add to a token's grants, as in newer Consuls. */
 export const appendFlags: readonly Flag[] = [...kindFlags, ...roleFlags].map((flag) => ({
   ...flag,
   name: `append-${flag.name}`,
   help: `As -${flag.name}, and it keeps what it has of the kind.`,
 }))
 
-/** Names are resolved by the servers. */
+/** The given grants; the servers resolve their names. */
 export interface Grants {
   Policies: AclLink[]
   Roles: AclLink[]
@@ -134,7 +134,7 @@ function malformed(flag: string, text: string): CommandFailed {
   return new CommandFailed(`Malformed -${flag} argument: "${text}"; expected ${form}`)
 }
 
-/** What a token or role has, and what is added. Another identity of the same service replaces the first. */
+/** The grants of a token or role plus the added ones. Another identity of the same service replaces the first. */
 export function mergedGrants(has: AclGrantsShape & Pick<AclTokenRequest, 'Roles'>, added: Grants): Grants {
   const links = (old: readonly AclLink[] | null = [], fresh: readonly AclLink[]) => {
     const isKnown = ({ ID, Name }: AclLink) => (old ?? []).some((link) => (ID ? link.ID === ID : link.Name === Name))

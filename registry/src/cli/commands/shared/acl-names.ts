@@ -35,7 +35,7 @@ export async function idWith(
   return found
 }
 
-/** By -id or -name, whichever is given. @throws Error in Consul's words */
+/** The policy that -id or -name names. @throws Error in Consul's words */
 export async function policyNamed(client: AclClient, { id, name }: { id: string; name: string }): Promise<string> {
   return id !== '' ? policyId(client, id) : idNamed(name, 'policy', await client.policy.list())
 }
@@ -61,13 +61,13 @@ export const rowFlags = (kind: 'policy' | 'role'): readonly Flag[] => [
   { name: 'name', takes: 'value', value: 'name', help: `Name of the ${kind}.` },
 ]
 
-/** Undefined: neither is given. */
+/** The values of -id and -name; undefined if neither is given. */
 export function namedBy(flagValues: ReadonlyMap<string, string>): { id: string; name: string } | undefined {
   const [id = '', name = ''] = [flagValues.get('id'), flagValues.get('name')]
   return id === '' && name === '' ? undefined : { id, name }
 }
 
-/** Of tokens, in the spelling of Consul 1.8 and that of later ones. */
+/** The flags for a token's accessor, in the spelling of Consul 1.8 and that of later ones. */
 export const accessorFlags: readonly Flag[] = [
   { name: 'id', takes: 'value', value: 'accessor', help: 'Accessor ID of the token; a unique beginning is enough.' },
   {

@@ -22,7 +22,7 @@ export const policyFlags: readonly Flag[] = [
   },
 ]
 
-/** Those of -rules or -from-token; '' without either. */
+/** The rules of -rules or -from-token; '' without either. */
 export async function rulesGiven(call: Invocation): Promise<string> {
   const { client, flagValues } = call
   const [rules = '', token = ''] = ['rules', 'from-token'].map((flag) => flagValues.get(flag))

@@ -23,11 +23,11 @@ export const fields = (rows: readonly [label: string, text: string][], width: nu
 
 export const isWithMeta = ({ flagValues }: Pick<Invocation, 'flagValues'>): boolean => flagValues.get('meta') === 'true'
 
-/** With `-meta`, of rows without a hash. */
+/** The index rows that `-meta` adds for entries without a hash. */
 export const indexRows = (call: Invocation, row: Row): [string, string][] =>
   isWithMeta(call) ? metaOf(row).slice(1) : []
 
-/** With the fields in Consul's order. */
+/** A token with the fields in Consul's order. */
 const tokenJson = ({ CreateIndex, ModifyIndex, ...token }: AclTokenShape) => ({ CreateIndex, ModifyIndex, ...token })
 
 export function printToken(call: Invocation, token: AclTokenShape): void {

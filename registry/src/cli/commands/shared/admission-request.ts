@@ -1,6 +1,6 @@
 /**
  * Asks a protected cluster to let this host in. The secret of the join token is sent only after the server has shown the authority whose
- * fingerprint is in the token, and a server's certificate of it. [door]
+ * fingerprint is in the token, and a server's certificate of it.
  */
 import { X509Certificate } from 'node:crypto'
 import { connect, createSecureContext, type DetailedPeerCertificate, type PeerCertificate } from 'node:tls'
@@ -11,10 +11,10 @@ import type { Millis } from '../../../model.ts'
 import { transport } from '../../transport.ts'
 
 interface AdmissionRequest {
-  /** With a port or without. */
+  /** The server's address, with a port or without. */
   address: string
   secret: string
-  /** Of the cluster's authority: SHA-256 in hex. */
+  /** The fingerprint of the cluster's authority: SHA-256 in hex. */
   fingerprint: string
   node: string
   publicKey: string
@@ -78,11 +78,11 @@ async function shownAuthority(host: string, port: number, where: string, fingerp
   )
 }
 
-/** In PEM format, the server's own first. */
+/** The certificate chain in PEM format, the server's own first. */
 function certificatesOf(first: DetailedPeerCertificate): string[] {
   const certificates = new Map<string, string>()
   let next: DetailedPeerCertificate | undefined = first
-  // The last one has issued itself.
+  // The last certificate is self-signed.
   while (next?.raw !== undefined && !certificates.has(next.fingerprint256)) {
     certificates.set(next.fingerprint256, new X509Certificate(next.raw).toString())
     next = next.issuerCertificate
@@ -91,8 +91,8 @@ function certificatesOf(first: DetailedPeerCertificate): string[] {
 }
 
 /**
- * Every host has a certificate of the authority; a token for servers is for servers to know. The address may be any. The other names of
- * a certificate begin with that of its host, which may be "server".
+ * Every host has a certificate of the authority; only servers may learn a token for servers. The address may be any.
+ * The other names of a certificate begin with that of its host, which may be "server".
  */
 function expectServer(_: string, { subject }: PeerCertificate): Error | undefined {
   if (String(subject.CN).toLowerCase().startsWith('server.')) return undefined

@@ -1,4 +1,4 @@
-/** Files of certificates and their private keys. They are never overwritten: nobody can make a lost key again. [door] */
+/** Files of certificates and their private keys. They are never overwritten: nobody can make a lost key again. */
 
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { pemBlocks } from '../../../certificates/pem.ts'

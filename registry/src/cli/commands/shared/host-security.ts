@@ -1,4 +1,4 @@
-/** The data directory of a host that is to be protected, before its first start. [door] */
+/** The data directory of a host that is to be protected, before its first start. */
 import type { Keyrings } from '../../../agent/encryption/keyring-file.ts'
 import { openKeyrings } from '../../../agent/encryption/keyring-file.ts'
 import { type HostIdentity, saveIdentity } from '../../../agent/security/host-identity.ts'

@@ -1,4 +1,4 @@
-/** What a tree of keys would become: the differences between the keys there are and those of a file or an editor. */
+/** The differences between the existing keys and those of a file or an editor. */
 import type { KvOperation, KvPairShape } from '../../../api/shapes.ts'
 import { valueSummary } from './key-text.ts'
 
@@ -9,7 +9,7 @@ export interface KeyChange {
   after: KvOperation | undefined
 }
 
-/** In the order of the keys there are, new ones last. */
+/** The changes in the order of the existing keys, new ones last. */
 export function keyChanges(present: readonly KvPairShape[], wanted: readonly KvOperation[]): KeyChange[] {
   const after = new Map(wanted.map((operation) => [operation.Key, operation]))
   const known = new Set(present.map(({ Key }) => Key))
@@ -49,7 +49,6 @@ export function changeCounts(changes: readonly KeyChange[]): string {
   return told.length === 0 ? 'no difference' : told.map(([what, count]) => `${count} ${what}`).join(', ')
 }
 
-/** What all keys begin with. */
 export function commonPrefix(keys: readonly string[]): string {
   let [common = ''] = keys
   for (const key of keys) while (!key.startsWith(common)) common = common.slice(0, -1)

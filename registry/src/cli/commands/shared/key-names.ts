@@ -1,7 +1,7 @@
 /** Which names a key may have. */
 import { parsePath } from '../../../http/request-target.ts'
 
-/** An error message for what is no name of a key. */
+/** An error message if the text is no valid key. */
 export function keyMistake(key: string): string | undefined {
   if (key.startsWith('/')) return `Invalid key. Key must not begin with a '/': ${key}`
   if (key === '') return 'Invalid key. Expected a name, received ""'

@@ -11,7 +11,7 @@ export const keyTextRules = `# One key a line: KEY = VALUE. What follows the "="
 # Lines like this one are comments.
 `
 
-/** With a line end after each line. */
+/** The pairs as text, with a line end after each line. */
 export function keyText(pairs: readonly Pick<KvPairShape, 'Key' | 'Value' | 'Flags'>[]): string {
   return pairs.map(({ Key, Value, Flags }) => `${keyName(Key)}${flagsText(Flags)} = ${valueText(Value)}\n`).join('')
 }
@@ -35,7 +35,7 @@ function valueText(base64: string | null): string {
   return `<<${mark}\n${text}\n${mark}`
 }
 
-/** What a value is, in one short line. */
+/** A summary of a value in one short line. */
 export function valueSummary(base64: string | null, longest = 60): string {
   const bytes = Buffer.from(base64 ?? '', 'base64')
   const text = textIn(bytes)
@@ -55,7 +55,7 @@ function textIn(bytes: Uint8Array): string | undefined {
   }
 }
 
-/** What editors change, hide or take for the end of a line. A tab is text. */
+/** Characters that editors change, hide or take for the end of a line. A tab is text. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are the ones
 const control = /[\u0000-\u0008\u000a-\u001f\u007f-\u009f\u061c\u200b-\u200f\u2028-\u202e\u2060-\u2069\ufeff]/
 

@@ -38,7 +38,7 @@ export async function watchKeys(
   for await (const state of states) {
     isAway = false
     const pairs = [state ?? []].flat()
-    // Another one was probably meant.
+    // Another key was probably meant.
     if (shown === undefined && pairs.length === 0 && isUnaddressable) throw new InvalidName(key)
     if (shown === undefined && pairs.length === 0) err(`No key exists at: ${key}; waiting for it`)
     const present = new Map(pairs.map((pair) => [pair.Key, printed(pair)]))

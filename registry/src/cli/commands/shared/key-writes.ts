@@ -9,23 +9,23 @@ import { timing } from '../../command-timing.ts'
 import { isAddressable } from './key-names.ts'
 
 interface FailedWrite {
-  /** Or the first and the last of a transaction: `a to b`. */
+  /** The key, or the first and last key of a transaction: `a to b`. */
   key: string
   reason: string
 }
 
 interface WriteOptions {
-  /** How many transactions are on their way. With 1 they are written in order, and none after one that fails. Default: 8. */
+  /** How many transactions may be in flight. With 1 they are written in order, and none after a failure. Default: 8. */
   parallel?: number
   /** Called in the order of the operations. */
   onWritten?: (batch: readonly KvOperation[]) => void
-  /** Before a transaction is sent again that an agent with a limit of requests has refused. */
+  /** Waits before the retry of a transaction that an agent's rate limit has refused. */
   pause?: (wait: Millis) => Promise<unknown>
 }
 
 const limitInterval: Millis = 1_000
 
-/** Ends with the first that fails. @param operations may name no key twice @returns what failed @throws Unreachable */
+/** Stops at the first failure. @param operations may name no key twice @returns what failed @throws Unreachable */
 export async function writeKeys(
   client: Client,
   operations: readonly KvOperation[],
@@ -112,7 +112,7 @@ async function writeOnce(client: Client, batch: readonly KvOperation[]): Promise
   return answer.errors.map(({ OpIndex, What }) => ({ key: batch[OpIndex]?.Key ?? '', reason: What }))
 }
 
-/** As in the errors of transactions. */
+/** The reason that a transaction gives for a failed check-and-set. */
 const staleIndex = 'index is stale'
 
 /** Whether somebody else has changed the key since it was read. */

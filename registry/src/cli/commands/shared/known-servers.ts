@@ -1,4 +1,4 @@
-/** What commands say about the leader and the servers, also while there is none. */
+/** The words of commands for the leader and the servers, also while there is no leader. */
 import type { KnownServersShape } from '../../../api/shapes.ts'
 import { ageText } from '../../../words/age.ts'
 import { allOf, capitalized } from '../../../words/counts.ts'

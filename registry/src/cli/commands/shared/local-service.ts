@@ -1,4 +1,4 @@
-/** Finds services of the agent by what people call them. */
+/** Finds services of the agent by id or name. */
 import type { AgentServiceShape } from '../../../api/shapes.ts'
 
 /** The id itself if there is such a service, or else the ids of all instances with this name. */

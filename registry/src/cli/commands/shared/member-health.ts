@@ -14,22 +14,22 @@ import { columns, type Invocation } from '../../command.ts'
 import { printedAsJson } from '../../format-flag.ts'
 import { coordinatesBySegment } from './coordinates.ts'
 
-/** With the names of the HTTP API, for `-format=json`. */
+/** A member's health, with the names of the HTTP API, for `-format=json`. */
 interface MemberHealth {
   Name: string
   Type: 'leader' | 'server' | 'client'
   /** `well`, `slow`, `behind`, or what gossip says: `failed`, `left`. */
   Health: string
-  /** A duration of Go. Null for members that are no servers, and without a leader, like the next one. */
+  /** A duration of Go. Null for members that are no servers, and without a leader. */
   LastContact: string | null
   EntriesBehind: number | null
-  /** Median to the other members, in milliseconds. */
+  /** The median round trip to the other members, in milliseconds. */
   RoundTrip: Millis | null
 }
 
 const statuses = ['none', 'alive', 'leaving', 'left', 'failed']
 
-/** @param members to show */
+/** @param members the members to show */
 export async function showMemberHealth(call: Invocation, members: readonly MemberShape[]): Promise<void> {
   const { client, out, err, style } = call
   const [state, coordinates] = await Promise.all([serverState(client, err), coordinatesOf(client)])
@@ -60,7 +60,7 @@ async function serverState(client: Client, err: Invocation['err']): Promise<Auto
 
 type Coordinates = ReadonlyMap<string, ReadonlyMap<string, Coordinate>>
 
-/** By name, in lower case. None on an agent that has found no cluster yet. */
+/** Coordinates by node name in lower case. None on an agent that has found no cluster yet. */
 async function coordinatesOf(client: Client): Promise<Coordinates> {
   const { value } = await client.coordinate.nodes({ stale: true }).catch((error: unknown) => {
     if (!(error instanceof UnexpectedAnswer)) throw error
@@ -85,11 +85,11 @@ function medianDistances(members: readonly MemberShape[], coordinates: Coordinat
   return found
 }
 
-/** Of two in the middle the smaller one: with three members, one slow one must not make the others slow. */
+/** The lower median: with three members, a slow one must not make the others slow. */
 const lowerMedian = (numbers: readonly number[]): number | undefined =>
   numbers.toSorted((one, other) => one - other)[Math.floor((numbers.length - 1) / 2)]
 
-/** A round trip is slow when it takes so many times as long as is usual in this cluster, and so long at least. */
+/** A round trip is slow if it exceeds both the cluster's usual one by this factor and `slowMin`. */
 const slowFactor = 3
 const slowMin: Millis = 10
 

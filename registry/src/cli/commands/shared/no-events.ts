@@ -4,7 +4,7 @@ import { nearNames } from '../../../diagnosis/near-names.ts'
 import { oneLine } from '../../../one-line.ts'
 import type { Invocation } from '../../command.ts'
 
-/** With the name that was probably meant. Older agents do not tell. */
+/** The message, with the name that was probably meant; older agents do not tell that. */
 export async function noEventsText({ client: { operator }, flagValues }: Invocation): Promise<string> {
   const { service, node } = Object.fromEntries(flagValues)
   const { Services = [], Hosts = [] } = ((service || node) && (await operator.status().catch(() => undefined))) || {}

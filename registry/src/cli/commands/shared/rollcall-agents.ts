@@ -1,7 +1,7 @@
 import type { LevelsShape } from '../../../api/shapes.ts'
 import { type Client, UnexpectedAnswer } from '../../../client/client.ts'
 
-/** Version of Rollcall and gossip's word on each agent, by name. Empty when the one that is asked does not tell: it may be of the first release. */
+/** Each agent's version and gossip status, by name. Empty if the asked agent does not tell, as in the first release. */
 export async function rollcallAgents(client: Client): Promise<Map<string, LevelsShape['Agents'][number]>> {
   try {
     const { Agents } = await client.operator.levels({ stale: true })

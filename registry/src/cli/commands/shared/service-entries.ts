@@ -30,11 +30,11 @@ export function reasonedInstance({ Node, Service, Checks }: ServiceEntryShape): 
 
 const alive = 1
 
-/** Hosts that are well in the catalog, and of which gossip knows better. */
+/** Hosts that are healthy in the catalog, but not by gossip. */
 export interface DoubtfulHosts {
-  /** Their agent is no live member: those of a restored snapshot, and those that stay off after a power cut. */
+  /** Hosts whose agent is no live member: from a restored snapshot, or still off after a power cut. */
   abandoned: ReadonlySet<string>
-  /** Their agent has restarted, and the catalog may have their containers as they were before (`agent/local/container-guard.ts`). */
+  /** Hosts whose agent has restarted, so their containers may be outdated (`agent/local/container-guard.ts`). */
   unconfirmed: ReadonlySet<string>
 }
 

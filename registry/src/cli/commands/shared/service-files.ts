@@ -7,13 +7,13 @@ import { systemWithInput } from '../../config/host-system.ts'
 import { asRegistration, readDefinitions } from '../../config/service-definitions.ts'
 import type { Flag } from '../../flags.ts'
 
-/** Accepted as in Consul, without effect: the request is about the agent itself. */
+/** Flags accepted without effect, as in Consul: the request is about the agent itself. */
 export const ignoredFlags: readonly Flag[] = [datacenterFlag, staleFlag].map((flag) => ({
   ...flag,
   help: 'Without effect here.',
 }))
 
-/** In the spelling of files, which agents accept, too. Undefined after mistakes, which are printed. */
+/** The services in the spelling of files, which agents accept, too. Undefined after mistakes, which are printed. */
 export async function servicesInFiles({
   args,
   err,

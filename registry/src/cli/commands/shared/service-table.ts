@@ -11,7 +11,7 @@ export const tones: Readonly<Record<StatusWord, Tone>> = { passing: 'good', warn
 
 const cellMax = 64
 
-/** For names of users, one of which may be very long. */
+/** Columns for user-chosen names, one of which may be very long. */
 export const namedColumns = (rows: readonly (readonly string[])[]) => columns(rows, 2, cellMax)
 
 const titles = ['Service', 'Instances', 'Passing', 'Warning', 'Critical', 'Hosts']
@@ -27,13 +27,13 @@ export function serviceTable(services: readonly ServiceStatusShape[], { health }
   ]
 }
 
-/** For below the table, in which they count as passing. */
+/** Notes on unchecked instances, for below the table, in which they count as passing. */
 export function uncheckedLines(services: readonly ServiceStatusShape[]): string[] {
   const names = services.filter(({ Unchecked = 0 }) => Unchecked > 0).map(({ Name }) => oneLine(Name))
   return names.length === 0 ? [] : [`Running, but not checked: ${shortened(names)}.`]
 }
 
-/** What is left of 80 columns. */
+/** Width of the hosts column: the rest of 80 columns. */
 const placesMax = 28
 
 /** `host1, host2 and 8 more` */

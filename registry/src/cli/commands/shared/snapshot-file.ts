@@ -1,4 +1,4 @@
-/** The FILE argument of the snapshot commands, and its bytes. [door] */
+/** The FILE argument of the snapshot commands, and its bytes. */
 import { type FileHandle, open } from 'node:fs/promises'
 import type { Readable } from 'node:stream'
 import { tooManyArguments, WrongUsage } from '../../command.ts'
@@ -30,7 +30,7 @@ export async function openSnapshot(file: string, err: (line: string) => void): P
   }
 }
 
-/** Files that are taken for snapshots, by their first bytes. */
+/** An error for kinds of files that are mistaken for snapshots, recognized by their first bytes. */
 function otherKind(file: string, start: string): Error | undefined {
   if (start.startsWith('\xff\xfe')) {
     return new Error(`${file} is UTF-16, as PowerShell's ">" writes it: its bytes are lost; have "save" write the file`)

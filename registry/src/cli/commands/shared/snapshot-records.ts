@@ -4,7 +4,7 @@ import { MessagePackDecoder } from '../../../http/message-pack-decoder.ts'
 import { compression } from '../../../io/node-compression.ts'
 
 interface SnapshotRecord {
-  /** Consul's name for its kind, or `SnapshotHeader`. */
+  /** Consul's name for the record's kind, or `SnapshotHeader`. */
   type: string
   data: unknown
   bytes: number
@@ -28,10 +28,10 @@ export async function readRecords(
   onRecord: (record: SnapshotRecord) => unknown,
 ): Promise<{ meta: ArchiveMeta; fault: string | undefined }> {
   const decoder = new MessagePackDecoder()
-  /** Of the next value; undefined: that value is a kind. */
+  /** The type of the next value; undefined if that value is itself a kind. */
   let type: string | undefined = 'SnapshotHeader'
   let fault: string | undefined
-  /** Added since the end of the last record. */
+  /** Bytes added since the end of the last record. */
   let bytes = 0
   const next = () => {
     try {

@@ -1,4 +1,4 @@
-/** For endpoints that agents of former releases do not have. */
+/** Advice for endpoints that agents of former releases do not have. */
 import { UnexpectedAnswer } from '../../../client/client.ts'
 
 /** @throws Error that names the upgrade in place of an answer 404 */

@@ -105,7 +105,7 @@ export function filterBy(by: string, value: string): (at: HostAddress) => boolea
       return (at) => pattern.matches(at.interface)
     }
     case 'network':
-      // As in Consul, the whole network.
+      // As in Consul, the whole network must be within.
       return within(values, 'whole')
     case 'rfc':
     case 'rfcs':

@@ -13,7 +13,7 @@ const addresses = hostAddresses([
 ]).map((at) => ({ ...at, isDefault: at.interface === 'eth7' }))
 const fill = (text: string) => expandTemplates(text, addresses)
 
-/** What Consul 1.8.7 made of them on a host with these addresses. */
+/** The results of Consul 1.8.7 for these templates on a host with these addresses. */
 const recorded: [template: string, found: string][] = [
   ['{{ GetPrivateIP }}', '10.1.2.3'],
   ['{{ GetPrivateIPs }}', '172.17.0.1 10.1.2.3 10.1.2.50 fd00::7'],

@@ -157,7 +157,7 @@ const calls = new Map<string, Call>([
 const addressIn = ([first]: HostAddress[]) => first?.address ?? ''
 const addressesIn = (found: HostAddress[]) => found.map(({ address }) => address).join(' ')
 
-/** By exact name; if there is none, by the name as a pattern, which Consul always does. */
+/** The addresses of an interface by exact name; failing that, by the name as a pattern, which Consul always does. */
 function ofInterface(name: string, all: HostAddress[]): HostAddress[] {
   const exactly = all.filter((at) => at.interface === name)
   return exactly.length > 0 ? exactly : all.filter(filterBy('name', name))

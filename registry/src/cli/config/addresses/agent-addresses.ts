@@ -100,7 +100,7 @@ export function unixSocketPath(address: string): string | undefined {
   return address.startsWith(socketScheme) ? address.slice(socketScheme.length) : undefined
 }
 
-/** As Linux allows, but without dots: those are mistyped addresses or host names. */
+/** Interface names as Linux allows them, but without dots: those are mistyped addresses or host names. */
 const interfaceName = /^[A-Za-z][\w-]{0,14}$/
 
 /**

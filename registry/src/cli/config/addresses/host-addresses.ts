@@ -1,4 +1,4 @@
-/** The addresses of this host with their interfaces, for address templates. [door] */
+/** The addresses of this host with their interfaces, for address templates. */
 import { networkInterfaces } from 'node:os'
 import { canonicalIp } from '../../../ip.ts'
 import { readableText } from '../../readable-text.ts'
@@ -11,9 +11,9 @@ export interface HostAddress {
   /** The length of the network prefix. */
   bits: number
   flags: readonly InterfaceFlag[]
-  /** The default route uses its interface. */
+  /** The default route uses this address's interface. */
   isDefault: boolean
-  /** Of IPv6's privacy extensions (RFC 8981): it is replaced within a day. */
+  /** A temporary address of IPv6's privacy extensions (RFC 8981): it is replaced within a day. */
   isTemporary?: boolean
 }
 
@@ -43,7 +43,7 @@ function defaultInterface(table: string): string | undefined {
     .sort((a, b) => Number(a[6]) - Number(b[6]))[0]?.[0]
 }
 
-/** Those with `IFA_F_TEMPORARY`, from /proc/net/if_inet6. */
+/** The addresses with `IFA_F_TEMPORARY`, from /proc/net/if_inet6. */
 export function temporaryAddresses(table: string): string[] {
   return table
     .split('\n')

@@ -4,7 +4,7 @@ import type { AgentConfig } from '../agent-config.ts'
 import type { OptionReader } from '../option-reader.ts'
 import type { ValidationContext } from './validation-context.ts'
 
-/** Each takes a copy of the whole state. */
+/** Shortest interval between backups: each takes a copy of the whole state. */
 const intervalMin: Millis = 60_000
 
 export function validateBackup(

@@ -9,7 +9,7 @@ export interface PoolSettings {
   wan: GossipConfig
 }
 
-/** Consul's documentation asks for this much; Consul 1.8 takes less. */
+/** The minimum in Consul's documentation; Consul 1.8 takes less. */
 const reconnectTimeoutMin: Millis = 8 * 3_600_000
 /** Agents tick every 100 ms, so shorter intervals are impossible. */
 const intervalMin: Millis = 100

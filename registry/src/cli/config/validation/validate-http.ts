@@ -36,7 +36,7 @@ export function validateHttp(
   }
   const headBytes = number('http_config.max_header_bytes')
   return {
-    // As in Go's server, which has a buffer on top, and its default for 0 and less.
+    // Like Go's server: it adds a buffer to the limit, and uses its default for 0 and less.
     headBytesMax: headBytes > 0 ? headBytes + 4096 : undefined,
     rates:
       isMode(mode) && mode !== 'disabled'

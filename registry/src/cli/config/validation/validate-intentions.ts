@@ -11,7 +11,7 @@ export function validateIntentions(
   if (given === 'deny')
     warnings.push('default_intention_policy = "deny" stops no connection: there is no service mesh here')
   if (given === 'allow' || given === 'deny') return { defaultIntentionPolicy: given }
-  // No mistake: agents have started with any word.
+  // Only a warning: agents have started with any word.
   if (given !== '')
     warnings.push(`default_intention_policy has no effect: expected "allow" or "deny", received "${given}"`)
   return {}

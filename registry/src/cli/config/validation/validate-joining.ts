@@ -35,7 +35,7 @@ function checkAddress(key: string, address: string, { mistakes, warnings }: Vali
   }
   try {
     const { host } = parseAddress(address, 1)
-    // No mistake: the agent may find its cluster by other addresses, or know it from before.
+    // Only a warning: the agent may find its cluster by other addresses, or know it from before.
     if (!isHost(host) && key !== 'recursors') warnings.push(`${key} ${hostMistake(host)}; no agent is found there`)
   } catch (error) {
     mistakes.push(`${key}: ${(error as BadRequest).message}`)

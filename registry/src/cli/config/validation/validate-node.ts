@@ -12,7 +12,7 @@ export function validateNode({ text, map }: OptionReader, { host, dev, mistakes,
   }
   const nodeName = text('node_name') || host.hostname()
   if (nodeName.trim() === '') mistakes.push('node_name cannot be empty')
-  // Unlike Consul, not about dots and underscores: DNS answers such names, and host names may be full domain names.
+  // Unlike Consul, no warning for dots and underscores: DNS answers such names, and host names may be full ones.
   if (!/^[a-zA-Z0-9_.-]+$/.test(nodeName)) {
     warnings.push(
       `Node name "${nodeName}" will not be discoverable via DNS due to invalid characters. Valid characters include all alpha-numerics, dashes, underscores and dots.`,

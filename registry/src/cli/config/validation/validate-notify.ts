@@ -24,7 +24,7 @@ export function validateNotify(
       )
     return undefined
   }
-  // Paths are shown by the agent, and these may be secrets.
+  // The agent shows paths, so a secret URL or header must not be given in place of one.
   if (/^\w+:\/\//.test(text('notify.url_file')))
     mistakes.push('notify.url_file: expected the path of a file with the URL in it, received the URL itself')
   if (/^[\w-]+:\s/.test(text('notify.headers_file')))

@@ -52,7 +52,7 @@ export function validateTls(
   mistakes.push(...new Set([...found, ...mistakesOf(config)]))
   const servesHttps = number('ports.https') > 0 || text('addresses.https').includes('unix://')
   if (servesHttps && config.https.certFile === '') {
-    // No mistake: agents of 0.1.0 start with such files, and the certificate may come later.
+    // Only a warning: agents of 0.1.0 start with such files, and the certificate may come later.
     warnings.push(
       'ports.https has no certificate, and nobody can connect there: give cert_file and key_file, or "registry secure" issues one',
     )
@@ -60,7 +60,7 @@ export function validateTls(
   return config
 }
 
-/** The first words are Consul's. */
+/** The messages begin with Consul's words. */
 function* mistakesOf({ https, rpc }: TlsConfig): Iterable<string> {
   for (const { caFile, caPath, certFile, keyFile, verifyIncoming } of [https, rpc]) {
     if ((certFile === '') !== (keyFile === '')) {
@@ -79,7 +79,7 @@ function* mistakesOf({ https, rpc }: TlsConfig): Iterable<string> {
   }
 }
 
-/** By Consul's names, before 1.12 and since. */
+/** TLS versions by Consul's names, before 1.12 and since. */
 const versions = new Map<string, TlsVersion>([
   ['', 'TLSv1.2'],
   ['tls10', 'TLSv1'],
@@ -103,7 +103,7 @@ function tlsVersion(given: string, mistakes: string[]): TlsVersion {
   return version ?? 'TLSv1.2'
 }
 
-/** With OpenSSL's names. Suites without forward secrecy are refused, as by Consul. */
+/** Cipher suites with OpenSSL's names. Suites without forward secrecy are refused, as by Consul. */
 const suites = new Map(
   ['ECDSA', 'RSA'].flatMap((key): [string, string][] => [
     [`TLS_ECDHE_${key}_WITH_AES_128_CBC_SHA`, `ECDHE-${key}-AES128-SHA`],

@@ -19,7 +19,7 @@ export function validateWeb(
   }
 }
 
-/** As browsers send them. One text may list several, and each may be an address copied from a browser. */
+/** Host names as browsers send them. One text may list several, and each may be an address copied from a browser. */
 function hostNames(given: string, warnings: string[]): string[] {
   return (typedText(given).match(/[^\s,;]+/g) ?? []).map((word) => {
     const name = hostIn(word)
@@ -28,7 +28,7 @@ function hostNames(given: string, warnings: string[]): string[] {
   })
 }
 
-/** Between slashes, as Consul takes it with and without them. */
+/** The path with a slash at both ends; Consul takes it with and without them. */
 function root(given: string, warnings: string[]): string {
   const path = `/${given.replace(/^\/+|\/+$/g, '')}/`
   if (path === '//') return rootDefault

@@ -1,4 +1,4 @@
-/** What validators know beside the values of options, and where they report. */
+/** The context of validators: facts beside the values of options, and where they report. */
 import type { Definitions, ScriptRules } from '../../../agent/local/definitions.ts'
 import type { AgentConfig } from '../agent-config.ts'
 import type { HostSystem } from '../host-system.ts'

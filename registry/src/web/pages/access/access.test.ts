@@ -7,7 +7,7 @@ import { readOnlyPolicyId } from '../../../acl/model.ts'
 
 const readsAcls = 'acl = "read"'
 
-/** Somebody who may read ACLs is signed in. */
+/** A reader who may read ACLs is signed in. */
 async function withAuditor(...acl: Parameters<typeof guardedPage>) {
   const page = guardedPage(...acl)
   await page.signIn(page.token('auditor', readsAcls))

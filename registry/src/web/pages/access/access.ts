@@ -1,4 +1,4 @@
-/** Who may do what: tokens, policies and roles, and the answer for any key, service or host. */
+/** The page Access: tokens, policies and roles, and the answer for any key, service or host. */
 import type { Need } from '../../../acl/access.ts'
 import { templateWords } from '../../../acl/implied-policies.ts'
 import {

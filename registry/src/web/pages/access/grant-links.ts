@@ -1,4 +1,4 @@
-/** What a token or a role is made of, each with a link to it. */
+/** The parts of a token or a role, each with a link. */
 import { templateWords } from '../../../acl/implied-policies.ts'
 import type { AclToken, AclView, Grants } from '../../../acl/model.ts'
 import { hostLink, policyLink, roleLink, serviceLink } from '../../../diagnosis/links.ts'
@@ -16,7 +16,7 @@ export function grantLinks(grants: Grants & Partial<Pick<AclToken, 'roles'>>, ac
   return html`${parts.length === 0 ? 'nothing' : parts.map((part, at) => [at > 0 && ', ', part])}`
 }
 
-/** Of a rule: `policy ops`, `service identity web`. */
+/** A link to the source of a rule: `policy ops`, `service identity web`. */
 export function sourceLink(source: string): Html | string {
   const name = /^policy (.*)$/s.exec(source)?.[1]
   return name === undefined ? source : html`policy ${policyLink(name)}`

@@ -1,4 +1,4 @@
-/** In place of a token, policy or role that is not there. */
+/** The page for a token, policy or role that does not exist. */
 import { type Html, html } from '../../html.ts'
 import type { Page } from '../../page.ts'
 

@@ -25,7 +25,7 @@ const subjects: Readonly<Record<Resource, string>> = {
   mesh: 'settings of a service mesh',
 }
 
-/** Undefined: nothing is asked. */
+/** The permission that the query asks about, if any. */
 export function askedNeed(query: URLSearchParams): Need | undefined {
   const resource = resources.find((each) => each === query.get('what')) ?? 'key'
   const access = (['list', 'write'] as const).find((each) => each === query.get('to')) ?? 'read'

@@ -10,7 +10,7 @@ import { copyButton } from '../../parts/copy.ts'
 import { duration } from '../../parts/durations.ts'
 import type { ServersState } from './servers.ts'
 
-/** Undefined: the token of the reader may not have one. */
+/** The section on snapshots; undefined if the reader's token may not take one. */
 export function backup(
   { hasLeader }: ServersState,
   { identity }: AgentSurface,
@@ -32,8 +32,8 @@ ${token !== undefined && download(address, file, isConfidential)}
 }
 
 /**
- * For `browser/snapshot-download.ts`. A snapshot has the secrets of all tokens, so the key of a sign-in must not be enough for one.
- * The field has no name: the form itself sends nothing.
+ * The form for `browser/snapshot-download.ts`. A snapshot has the secrets of all tokens, so the key of a sign-in must
+ * not be enough for one. The field has no name: the form itself sends nothing.
  */
 function download(address: string, file: string, isConfidential: boolean): Html {
   return html`<form class="tools scripted" id="snapshot" method="post" data-address="${address}" data-file="${file}"><input type="password" required placeholder="Secret of your token" aria-label="Secret of your token, once more" autocomplete="current-password"><button>Download a snapshot</button></form>

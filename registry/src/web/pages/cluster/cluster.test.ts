@@ -1,4 +1,4 @@
-/** What the page Cluster says in each state of the servers. */
+/** The page Cluster in each state of the servers. */
 import assert from 'node:assert/strict'
 import { PageReader } from '../../../../test/web/page-reader.ts'
 import type { LevelStatus, ServerHealth } from '../../../agent/surface.ts'
@@ -9,7 +9,7 @@ const noAnswer = async () => {
   throw new NoLeader()
 }
 
-/** Servers by what gossip says of them; their operator surface does not answer. */
+/** Servers with their gossip statuses; their operator surface does not answer. */
 function servers(statuses: Record<string, MemberStatus>, more = {}): PageReader {
   const reader = new PageReader()
   reader.setServers(statuses)

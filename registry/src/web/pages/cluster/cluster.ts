@@ -83,7 +83,7 @@ function tlsText(surface: SelfSurface, certificates: number): Html | string {
   return html`off: what agents send each other can be read on its way. <code>registry secure</code> turns it on`
 }
 
-/** Not among the problems of the overview: many clusters are open on purpose. */
+/** The state of access control. It is no problem on the overview: many clusters are open on purpose. */
 function accessText(surface: AgentSurface): Html | string {
   const { enabled, defaultPolicy } = surface.acl
   if (enabled && defaultPolicy === 'deny') return 'by token: what its rules allow'

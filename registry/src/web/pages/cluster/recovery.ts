@@ -1,4 +1,4 @@
-/** What to do when servers are lost, for the state in which the cluster is: the steps of `docs/upgrade-and-recover.md`. */
+/** Recovery from lost servers, for the cluster's current state: the steps of `docs/upgrade-and-recover.md`. */
 
 import { listed } from '../../../words/counts.ts'
 import { shellWord } from '../../../words/shell-word.ts'
@@ -27,7 +27,7 @@ export function recoverySteps(state: ServersState, agent: string, dataDirectory:
 
 const steps = (items: Html) => html`<h2>What to do</h2><ol class="steps">${items}</ol>`
 
-/** For a cluster that goes on. */
+/** Advice on lost servers for a cluster that still works. */
 export function lossAdvice({ servers }: ServersState): Html {
   const lost = servers.filter(({ isWell }) => !isWell).map(({ name }) => name)
   return html`<section><h2>${lost.length === 0 ? 'When a server is lost' : `What to do about ${listed(lost)}`}</h2><dl class="facts">

@@ -39,7 +39,7 @@ function healthOf({ isWell, report }: ServerState, now: number): Content {
   return html`not well <small>${reasonOf(report, now)}</small>`
 }
 
-/** Longer than a busy server takes. */
+/** A server counts as silent after this time, which is more than a busy server needs. */
 const silence: Millis = 2_000
 
 function reasonOf({ lastContact, serfStatus }: NonNullable<ServerState['report']>, now: number): Content {
@@ -48,7 +48,7 @@ function reasonOf({ lastContact, serfStatus }: NonNullable<ServerState['report']
   return serfStatus === 'alive' ? 'it answers late or is behind' : 'it answers the leader, but not the probes'
 }
 
-/** Entries that are on their way while something is written. */
+/** A lag of up to this many entries is normal during writes. */
 const inFlight = 10
 
 function logCells(leader: ServerState, view: StoreView): (server: ServerState) => Html {
@@ -59,7 +59,7 @@ function logCells(leader: ServerState, view: StoreView): (server: ServerState) =
     const distance = server === leader ? undefined : roundTripTo?.(name)
     const lag = newest - (report?.lastIndex ?? 0)
     const progress = lag <= (isWell ? inFlight : 0) ? 'up to date' : `${count(lag, 'entry', 'entries')} behind`
-    // The leader learns it with the first answer.
+    // The leader learns a server's index with its first answer.
     const isKnown = report !== undefined && (server === leader || report.lastContact !== undefined)
     return html`<td>${!isKnown ? 'not known' : html`${progress} <small class="wide">term ${report.lastTerm}, index ${report.lastIndex.toLocaleString('en-US')}</small>`}</td>
 <td class="wide">${distance !== undefined && roundTripText(distance)}</td>`

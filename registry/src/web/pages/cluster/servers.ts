@@ -6,21 +6,21 @@ import { majority } from '../../../raft/quorum.ts'
 import { answerOrUndefined } from '../../answer-or-undefined.ts'
 
 export interface ServerState {
-  /** Its address where gossip does not know it. */
+  /** The server's name, or its address if gossip does not know it. */
   name: string
   address: string
   leads: boolean
   votes: boolean
   isWell: boolean
-  /** What only the leader knows. */
+  /** The leader's report on this server. */
   report: HealthReport['servers'][number] | undefined
 }
 
 export interface ServersState {
-  /** In the order of their names. */
+  /** The servers, sorted by name. */
   servers: readonly ServerState[]
   voters: number
-  /** Voters that are well. */
+  /** The number of healthy voters. */
   agreeing: number
   /** How many voters are needed to write anything. */
   needed: number
@@ -31,7 +31,7 @@ export async function serversState(surface: AgentSurface): Promise<ServersState>
   const leader = surface.leader()
   const [known, health] = await Promise.all([
     answerOrUndefined(surface, surface.operator.servers(true)),
-    // Without a leader this would wait for one.
+    // Without a leader, the request would wait for one.
     leader === '' ? undefined : answerOrUndefined(surface, surface.operator.health()),
   ])
   const members = membersByRpcAddress(surface.members('lan'))

@@ -15,7 +15,7 @@ import { type Content, type Html, html } from '../../html.ts'
 import { copyButton } from '../../parts/copy.ts'
 import type { DnsAnswer, DnsSubject } from '../../web-dns.ts'
 
-/** Instances that are explained one by one. */
+/** At most this many instances are explained one by one. */
 const reasonsMax = 10
 
 interface Circumstances {
@@ -40,7 +40,7 @@ export function leftOutNotes({ instances }: Pick<DnsAnswer, 'instances'>, all: r
   return notes
 }
 
-/** All that helps to understand the answer. @param typed the name as somebody typed it */
+/** Notes that explain the answer. @param typed the name as the user typed it */
 export function answerNotes(typed: string, answer: DnsAnswer, circumstances: Circumstances): Html[] {
   const { about, response } = answer
   const { domain } = circumstances.facts
@@ -178,14 +178,14 @@ function outsideNotes(name: string, { view, facts: { domain, recursors, followsH
   ]
 }
 
-/** The name of ours that somebody left the end off. */
+/** The full name, if the user left off the domain. */
 function withDomain(name: string, view: CatalogReads, domain: string): string | undefined {
   if (/\.(service|node|query)$/.test(name)) return `${name}.${domain}`
   const service = name.slice(name.lastIndexOf('.') + 1)
   return view.instances(service).value.length > 0 ? `${name}.service.${domain}` : undefined
 }
 
-/** Names to ask for instead. */
+/** Suggests names to ask for instead. */
 function meant(names: readonly string[]): Content {
   return (
     names.length > 0 &&

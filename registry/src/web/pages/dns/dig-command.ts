@@ -8,7 +8,7 @@ export function digCommand(name: string, type: string, transport: 'udp' | 'tcp',
   return [...words, ...(transport === 'tcp' ? ['+tcp'] : [])].map(shellWord).join(' ')
 }
 
-/** Where containers of this host ask; docker0's address for an agent that listens everywhere. */
+/** The address that this host's containers ask; docker0's for an agent that listens everywhere. */
 export function dnsHost({ hosts }: DnsFacts): string {
   const host = hosts.find((each) => /^[\d.]+$|:/.test(each) && each !== '0.0.0.0' && each !== '::')
   return host ?? '172.17.0.1'

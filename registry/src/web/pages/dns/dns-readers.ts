@@ -1,6 +1,6 @@
 /**
- * Who may ask DNS on this page. The DNS port answers everybody who reaches it, with what the agent's token for DNS may read; others
- * may reach the page. So it tells each reader only what their own token may read, too.
+ * Access control for DNS questions on this page. The DNS port answers everybody who reaches it, with what the agent's
+ * token for DNS may read; others may reach the page. So it tells each reader only what their own token may read, too.
  */
 import type { Resource } from '../../../acl/access.ts'
 import { PermissionDenied } from '../../../errors.ts'
@@ -20,7 +20,7 @@ export function expectReader(about: DnsSubject, { access: { token }, view }: Pag
     expect('node', about.node)
   } else if (about.kind === 'service' && about.datacenter === undefined) {
     expect('service', about.service)
-    // It has instances on hosts of which the reader must not learn.
+    // The service has instances on hosts that the reader may not see.
     if (view.instances(about.service).leftOut === true) expect('node', '')
   } else {
     // The answer may be about anything.

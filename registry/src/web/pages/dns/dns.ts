@@ -17,7 +17,7 @@ import { unresolvedNames } from './unresolved-names.ts'
 
 export const dnsPage: PageDefinition = { path: 'dns', section: 'DNS', render: dns }
 
-/** The first is PTR for an address. */
+/** The record types on offer. For an address, the first one means PTR. */
 const recordTypes = ['A', 'AAAA', 'SRV', 'TXT', 'ANY', 'PTR']
 
 async function dns(context: PageContext): Promise<Page | Redirect> {
@@ -27,7 +27,7 @@ async function dns(context: PageContext): Promise<Page | Redirect> {
     type: query.get('type') === 'A' ? '' : (query.get('type') ?? ''),
     transport: query.get('over') === 'tcp' ? 'tcp' : 'udp',
   }
-  // Only Enter sends it: neither a letter typed nor a live update asks other servers.
+  // Only Enter sends `go`: neither typing nor a live update asks other servers.
   if (query.get('go') !== null) {
     const known = await services.dns.answer(inquiry)
     if (typeof known === 'object') expectReader(known.about, context)
@@ -61,7 +61,7 @@ function headline({ name, type, about, response, instances }: DnsAnswer): string
   const shown = name.replace(/\.$/, '')
   if (response === undefined) return `${shown} is for other servers to answer`
   const { rcode, records } = response
-  // For a resolver it does not exist; for a person who knows the service, that would say the wrong thing.
+  // The name does not exist for a resolver, but that would mislead a person who knows the service.
   if (rcode === 'NXDOMAIN' && instances.some(({ leftOutBy }) => leftOutBy === 'check'))
     return `${shown} leads to no instance now`
   if (rcode === 'NXDOMAIN') return `${shown} does not exist`
@@ -86,7 +86,7 @@ function introduction(answer: DnsAnswer | string | undefined, facts: DnsFacts): 
   return 'Answered from what this agent knows now, with the settings of its DNS port.'
 }
 
-/** Servers that know more. */
+/** The other servers that can answer the question. */
 function othersOf(about: DnsSubject, { recursors, followsHost }: DnsFacts): string {
   if ('datacenter' in about && about.datacenter !== undefined) return `the datacenter ${about.datacenter}`
   if (about.kind !== 'query' && followsHost) return 'the name servers of this host'

@@ -1,4 +1,4 @@
-/** The names that programs asked for and nobody has, in the words of `registry dns`. */
+/** The unknown names that programs asked for, in the words of `registry dns`. */
 import type { ClusterState } from '../../../diagnosis/cluster-state.ts'
 import { address } from '../../../diagnosis/links.ts'
 import { listedMissingNames } from '../../../diagnosis/missing-names.ts'

@@ -5,7 +5,7 @@ import { type Html, html } from '../../html.ts'
 import { copyButton } from '../../parts/copy.ts'
 import { digCommand, dnsHost } from './dig-command.ts'
 
-/** @param name that DNS answers, or would if all were well */
+/** @param name a name that DNS answers, or would if all were well */
 export function unresolvedNames(name: string, facts: DnsFacts): Html {
   return html`<h2>When a container does not find a name</h2>
 <ol class="problems">

@@ -1,4 +1,4 @@
-/** Events below the day on which they were, in the time zone of the reader. */
+/** Events grouped by day, in the reader's time zone. */
 
 import type { TokenLink } from '../../../diagnosis/event-sentence.ts'
 import { time } from '../../../diagnosis/phrase.ts'
@@ -7,7 +7,7 @@ import { type Html, html } from '../../html.ts'
 import { eventList } from '../../parts/event-list.ts'
 import type { TimeZone } from '../../time-zone.ts'
 
-/** @param moment that somebody asked for, and how many events come before it in the list */
+/** @param moment the moment that was asked for, and how many events come before it in the list */
 export function eventDays(
   events: readonly ClusterEvent[],
   { zone, tokenLink, heading = 'h2' }: { zone: TimeZone; tokenLink: TokenLink; heading?: 'h2' | 'h3' },

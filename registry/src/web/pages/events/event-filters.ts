@@ -1,4 +1,4 @@
-/** The form above the events: of which service or host, since when, at which moment, and of which kind. */
+/** The form that filters events by service, host, start time, moment and kind. */
 import type { ClusterEvent } from '../../../model.ts'
 import { type Html, html } from '../../html.ts'
 import type { TimeZone } from '../../time-zone.ts'
@@ -32,7 +32,7 @@ ${names('event-services', log, ({ service }) => service)}${names('event-hosts', 
 
 const namesMax = 100
 
-/** Proposals while somebody types: the names to which something happened last. */
+/** Suggestions for a field: the names with the latest events. */
 function names(id: string, log: readonly ClusterEvent[], nameOf: (event: ClusterEvent) => string): Html {
   const all = new Set<string>()
   for (const event of log) {

@@ -1,4 +1,4 @@
-/** Which events the address of the page asks for, and how the API and the command line are asked for the same. */
+/** The events that the page's address selects, and the same selection for the API and the command line. */
 
 import { startedCause, startingOutput } from '../../../container-marks.ts'
 import { isCrash, isStart } from '../../../diagnosis/event-sentence.ts'
@@ -13,11 +13,11 @@ import type { TimeZone } from '../../time-zone.ts'
 interface EventGroup {
   title: string
   kinds?: readonly ClusterEventKind[]
-  /** Of the API, for what kinds alone cannot say. */
+  /** An API filter expression, where kinds alone cannot select the group. */
   filter?: string
 }
 
-/** By their names in the address. */
+/** Groups of events, by their names in the address. */
 export const eventGroups = {
   '': { title: 'Everything' },
   failures: {
@@ -57,7 +57,7 @@ export const eventGroups = {
 
 export type EventGroupName = keyof typeof eventGroups
 
-/** Something went wrong, even if all is well again. */
+/** Whether the event tells of a failure, even one that is over. */
 export function isFailure(event: ClusterEvent): boolean {
   const { kind, status, count } = event
   if (isCrash(event)) return true
@@ -73,7 +73,7 @@ export interface EventSelection {
   since: string
   /** The moment to look at. */
   at: number | undefined
-  /** Only events with a lower id: the next page. */
+  /** Selects only events with a lower id: the next page. */
   before: number | undefined
 }
 
@@ -108,7 +108,7 @@ export function addressOf({ service, host, what, since, at, before }: EventSelec
   return address('events', { service, host, what, since, at: moment, before })
 }
 
-/** All but the place in the list. */
+/** Matches events by the whole selection, except for the position in the list. */
 export function matcherOf(selection: EventSelection, now: number): (event: ClusterEvent) => boolean {
   const { what } = selection
   const [service, host] = [folded(selection.service), folded(selection.host)]
@@ -121,13 +121,13 @@ export function matcherOf(selection: EventSelection, now: number): (event: Clust
     (what === 'failures' ? isFailure(event) : kinds === undefined || kinds.includes(event.kind))
 }
 
-/** The same events from the API, of this agent's copy. */
+/** The API address for the selected events, from this agent's copy. */
 export function apiAddress({ service, host, what, since }: EventSelection): string {
   const { kinds, filter }: EventGroup = eventGroups[what]
   return address('/v1/rollcall/events', { service, node: host, kind: kinds?.join(), filter, since, stale: 'true' })
 }
 
-/** The same events on the command line. */
+/** The command that lists the selected events. */
 export function commandOf({ service, host, what, since }: EventSelection): string {
   const { kinds, filter = '' }: EventGroup = eventGroups[what]
   const options = Object.entries({ since, service, node: host, kind: kinds?.join() ?? '', filter })

@@ -1,4 +1,4 @@
-/** What happened, the newest first: for "when did it last fail?", and for "what was at three in the night?". */
+/** The page Events, the newest first: for "when did it last fail?", and for "what was at three in the night?". */
 
 import { eventSentence, type TokenLink } from '../../../diagnosis/event-sentence.ts'
 import { time } from '../../../diagnosis/phrase.ts'
@@ -25,7 +25,7 @@ import {
 export const eventsPage: PageDefinition = { path: 'events', section: 'Events', render: events }
 
 const rowsMax = 200
-/** Rows above the moment that somebody asked for. */
+/** At most this many rows are shown above the moment that was asked for. */
 const laterMax = 10
 
 function events({ view, surface, access, query, timeZone, services: { clock } }: PageContext): Page {
@@ -57,7 +57,7 @@ function latestHeadline(about: readonly ClusterEvent[], { service, host }: Event
 
 const nearby = 60 * 60_000
 
-/** For an alarm: the failure that is nearest to it. */
+/** The headline for the moment of an alarm: the nearest failure. */
 function momentHeadline(about: readonly ClusterEvent[], at: number): Html {
   const distance = (event: ClusterEvent) => Math.abs(event.at - at)
   const failures = about.filter((event) => isFailure(event) && distance(event) <= nearby)

@@ -1,4 +1,4 @@
-/** What to do about a host that is silent, in maintenance, or without a working registrator. */
+/** Advice for a host that is silent, in maintenance, or without a working registrator. */
 import type { AgentSurface } from '../../../agent/surface.ts'
 import type { ClusterState, HostState } from '../../../diagnosis/cluster-state.ts'
 import { registratorFault } from '../../../diagnosis/health.ts'
@@ -7,7 +7,7 @@ import { type Html, html } from '../../html.ts'
 import { agentUrl, curl } from '../../parts/commands.ts'
 import { copyButton } from '../../parts/copy.ts'
 
-/** Undefined: nothing needs to be done here. Instances that fail have pages of their own. */
+/** Undefined if the host needs no action. Failing instances have pages of their own. */
 export function advice(host: HostState, state: ClusterState, surface: AgentSurface): Html | undefined {
   if (host.isSilent && host.isOwn) return undefined
   if (host.isSilent) return host.role === 'external' ? removal(host, surface) : silence(host, state)
@@ -24,7 +24,7 @@ function silence({ node, role }: HostState, { hasLeader }: ClusterState): Html {
 <li><b>It will not come back.</b> ${hasLeader ? html`Let it go, and its instances with it. After three days that happens by itself. ${outcome} ${copyButton(`registry force-leave ${shellWord(node.name)}`)}` : html`<a href="cluster">See how the others go on without it</a>: first they need a leader.`}</li>`)
 }
 
-/** Registered through the API, so nobody but its author knows whether it comes back. */
+/** How to remove a host that was registered through the API: only its author knows whether it comes back. */
 function removal({ node }: HostState, surface: AgentSurface): Html {
   const body = shellWord(JSON.stringify({ Node: node.name }))
   return steps(html`<li><b>No agent runs there.</b> The host was registered through the API, and the program that did so has to say that it is well again.</li>

@@ -1,4 +1,4 @@
-/** What is known of a host besides its health: its part in the cluster, its registrator, metadata, distances and sessions. */
+/** Facts about a host besides its health: its role, registrator, metadata, distances and sessions. */
 
 import { roundTripsFrom } from '../../../agent/queries/sort-by-round-trip.ts'
 import type { ChangeTimes, HostState } from '../../../diagnosis/cluster-state.ts'
@@ -30,7 +30,7 @@ export function facts(host: HostState, times: ChangeTimes): Html {
   return html`<dl class="facts">${rows.map(([name, value]) => html`<dt>${name}</dt><dd>${value}</dd>`)}</dl>`
 }
 
-/** In the metadata of each service that a registrator has registered. */
+/** The metadata key that marks each service that a registrator has registered. */
 const ownerKey = 'registrator-id'
 
 function registrator({ instances }: HostState, times: ChangeTimes): Content {
@@ -47,7 +47,7 @@ function registrator({ instances }: HostState, times: ChangeTimes): Content {
 
 const neighboursMax = 12
 
-/** Undefined while no distance is known. */
+/** The distances to other hosts; undefined while none is known. */
 export function distances(view: StoreView, { node }: HostState): Html | undefined {
   const roundTripTo = roundTripsFrom(view, node.name)
   const others = view
@@ -66,7 +66,7 @@ ${others.length > shown.length && html`<p class="soft">The nearest ${shown.lengt
 
 const sessionsMax = 10
 
-/** Undefined where there are none. */
+/** The host's sessions; undefined without any. */
 export function sessions(view: SessionReads, { node }: HostState): Html | undefined {
   const all = view.nodeSessions(node.name).value
   if (all.length === 0) return undefined

@@ -102,7 +102,7 @@ function summary({ role, instances }: HostState, { servers }: ClusterState): str
   return `${part[role]} ${runs} there.`
 }
 
-/** What DNS takes as a part of a name. */
+/** A valid DNS label. */
 const label = /^[a-z0-9_-]{1,63}$/i
 
 function names({ node }: HostState, domain: string): string[] {
@@ -116,7 +116,7 @@ function instanceTable({ node, instances: unsorted }: HostState): Html {
   if (instances.length === 0)
     return html`<p class="soft">None: no container with a published port runs here, and nothing was registered by hand.</p>`
   const row = ({ service, health }: InstanceState) => {
-    // That of the host is above.
+    // The host's own failure is shown above.
     const cause = health.cause?.serviceId === '' ? undefined : health.cause
     const isAtHost = service.address === '' || service.address === node.address
     return html`<tr id="instance-${service.id}"><td class="health">${healthMark(health)} ${health.word}${cause && html`<small>${cause.name || cause.id}</small>`}</td>

@@ -9,7 +9,7 @@ import { type ProjectOverview, placeText, projectOverviews } from '../../../word
 import { type Html, html } from '../../html.ts'
 import { checkList } from '../../parts/check-list.ts'
 
-/** Undefined while no host is in such a network. */
+/** The section on the private network; undefined while no host is in one. */
 export function networkWays(hosts: readonly HostState[]): Html | undefined {
   const members = hosts.flatMap((host) => {
     const instance = host.instances.find(({ service }) => service.name === privateNetworkService)
@@ -31,7 +31,7 @@ function projectPart({ project, hosts, notes }: ProjectOverview): Html {
   return html`<h3>Project ${project}</h3><ul>${items}</ul>${notes.map((note) => html`<p>${note}</p>`)}`
 }
 
-/** The id of the instance ends with it. */
+/** The instance's id ends with its subnet. */
 const subnetOf = ({ service }: InstanceState) => `${service.id.slice(privateNetworkService.length + 1)}/24`
 
 function headline(members: readonly { host: HostState; instance: InstanceState }[]): string {

@@ -22,13 +22,13 @@ const rowsMax = 200
 interface HostRow {
   host: HostState
   state: StateName
-  /** Instances that DNS leaves out. */
+  /** The number of instances that DNS leaves out. */
   out: number
-  /** From this agent; undefined while it is not known. */
+  /** The round-trip time from this agent; undefined while it is unknown. */
   roundTrip: Millis | undefined
 }
 
-/** In the order in which they need attention. */
+/** The states of hosts, the most urgent first. */
 const states = {
   silent: { tone: 'bad', words: 'silent' },
   unwell: { tone: 'warn', words: 'with problems' },
@@ -66,7 +66,7 @@ type ColumnName = keyof typeof columns
 
 const far = ({ roundTrip }: HostRow) => roundTrip ?? Number.MAX_VALUE
 
-/** What the address asks for. */
+/** The selection in the page's address. */
 interface Selection {
   search: string
   state: StateName | undefined
@@ -100,7 +100,7 @@ function selectionOf(query: URLSearchParams): Selection {
   }
 }
 
-/** Of the host itself: its instances have a column of their own. */
+/** The state of the host itself: its instances have a column of their own. */
 function stateOf({ isSilent, health }: HostState): StateName {
   if (isSilent) return 'silent'
   return health.tone === 'good' ? 'well' : 'unwell'

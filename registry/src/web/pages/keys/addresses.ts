@@ -1,7 +1,7 @@
 /** Addresses of the pages about keys. Keys are in the query: in a path, browsers would change `a//b` and `a/../b`. */
 import { address, keyAddress } from '../../../diagnosis/links.ts'
 
-/** What can be done with a key or a folder, beside looking at it. Each has a page, `keys/edit?key=…`. */
+/** Actions on a key or a folder. Each has a page, `keys/edit?key=…`. */
 export type KeyAction = 'value' | 'file' | 'new' | 'edit' | 'delete' | 'list'
 
 export const actionAddress = (action: KeyAction, key: string) => address(`keys/${action}`, { key })
@@ -15,5 +15,5 @@ export const valueAddress = (key: string) => (key.endsWith('/') ? actionAddress(
 /** `a/b/` for `a/b/c` and for `a/b/c/`, '' at the top. */
 export const folderOf = (key: string) => key.slice(0, key.slice(0, -1).lastIndexOf('/') + 1)
 
-/** Within its folder: `c/` for `a/b/c/`. */
+/** The name within its folder: `c/` for `a/b/c/`. */
 export const nameOf = (key: string) => key.slice(folderOf(key).length)

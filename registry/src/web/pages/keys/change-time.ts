@@ -1,6 +1,6 @@
 /**
- * When something happened of which only the place in the log is known. Keys have no times, but the events of the cluster have both: the
- * last one before and the first one after say it as well as it can be known.
+ * Estimates the time of a log index. Keys have no times, but cluster events have both an index and a time: the last
+ * event before the index and the first one after it are the bounds.
  */
 
 import { time } from '../../../diagnosis/phrase.ts'

@@ -1,5 +1,5 @@
 /**
- * What to do when a key was changed, deleted or created while somebody edited it: what it was, theirs and mine, place by place. The
+ * The page for a key that was changed, deleted or created during an edit: the original, theirs and mine, side by side. The
  * form keeps the version that the person began with and the one that is shown here, so a third change is noticed, too.
  */
 
@@ -17,7 +17,7 @@ import { type MergePart, mergeLines } from './line-merge.ts'
 /** Buttons of the form. */
 export type Resolution = 'merge' | 'edit' | 'mine' | 'rename'
 
-/** @param present undefined: it was deleted */
+/** @param present undefined if the key was deleted */
 export function conflictPage(draft: Draft, present: KvPair | undefined, note?: string): Page {
   const { key } = draft
   const parts = present && partsOf(draft, present)
@@ -33,7 +33,7 @@ export function conflictPage(draft: Draft, present: KvPair | undefined, note?: s
   }
 }
 
-/** Undefined: the present value is not text. */
+/** The parts of the merge; undefined if the current value is not text. */
 export function partsOf({ before, text }: Draft, present: KvPair): MergePart[] | undefined {
   const theirs = editableText(present.value)
   return theirs === undefined ? undefined : mergeLines({ before: before && editableText(before), theirs, mine: text })
@@ -56,7 +56,7 @@ function advice(parts: readonly MergePart[]): string {
 const button = (resolution: Resolution, label: string, attributes: Content = '') =>
   html`<button name="do" value="${resolution}" ${attributes}>${label}</button>`
 
-/** Where there is nothing to compare. */
+/** The choice between whole versions, where there is nothing to compare. */
 function wholeChoice({ key, text }: Draft, present: KvPair | undefined): Html {
   return html`<h2>Yours</h2><pre>
 ${text}</pre><div class="tools">${button('mine', present === undefined ? 'Create it again with your text' : 'Replace theirs with your text')}<a class="button" href="${
@@ -72,7 +72,7 @@ function placeChoices({ key, folder }: Draft, parts: readonly MergePart[]): Html
     line += theirLines(part)
     return shown
   })
-  // These take one version as a whole, whatever is chosen above.
+  // These buttons take one version as a whole, whatever is chosen above.
   const whole = html`formnovalidate`
   return html`${places}
 <div class="tools"><button class="main" name="do" value="merge">${collisions === 0 ? 'Save both changes' : 'Save what is chosen'}</button>${button('edit', 'Edit it first')}</div>

@@ -1,10 +1,10 @@
-/** The way from the top to a key. */
+/** Breadcrumbs: the folders above a key. */
 
 import { keyAddress } from '../../../diagnosis/links.ts'
 import { type Html, html } from '../../html.ts'
 import { folderOf, nameOf } from './addresses.ts'
 
-/** Links to the folders above a key or a folder; that itself is not in it. */
+/** Links to the folders above a key or a folder, without itself. */
 export function crumbs(key: string): Html {
   const folders: string[] = []
   for (let folder = folderOf(key); folder !== ''; folder = folderOf(folder)) folders.unshift(folder)
@@ -12,5 +12,5 @@ export function crumbs(key: string): Html {
   return html`<nav class="crumb" aria-label="Folders"><a href="keys">Keys</a>${links}</nav>`
 }
 
-/** Between two slashes, or before the first one, may be nothing. */
+/** A name can be empty: between two slashes, or before the first one. */
 const folderName = (folder: string) => nameOf(folder).slice(0, -1) || '“”'

@@ -98,12 +98,12 @@ export async function submitDeletion(request: FormRequest, key: string): Promise
   return { location: address('keys', { key: folder, deleted }) }
 }
 
-/** In one transaction. */
+/** At most this many keys are deleted in one transaction. */
 const deletedAtOnce = 500
 
 interface Outcome {
   deleted: number
-  /** They were changed while others were deleted. */
+  /** Keys that were changed while the others were being deleted. */
   changed: ListedKey[]
   failure?: string
 }

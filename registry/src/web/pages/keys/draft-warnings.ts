@@ -1,4 +1,4 @@
-/** Mistakes that a key or a value probably has. They are shown once; whoever insists can save it. */
+/** Probable mistakes in a key or a value. They are shown once; the user can then save anyway. */
 import type { Draft } from './draft.ts'
 import { isPath } from './key-commands.ts'
 

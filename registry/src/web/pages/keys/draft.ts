@@ -1,6 +1,6 @@
 /**
- * A value that somebody is editing. All of it is in the form, so nothing is kept here between two requests, and it does not matter
- * which agent gets the next one.
+ * A value that the user is editing. All of it is in the form, so nothing is kept here between two requests, and it does
+ * not matter which agent gets the next one.
  */
 import type { Index, KvPair } from '../../../model.ts'
 import { type Html, html } from '../../html.ts'
@@ -8,14 +8,14 @@ import { editableText, withLineFeeds } from './editable-text.ts'
 
 export interface Draft {
   key: string
-  /** Of a new key: the page shows it, and the person types the rest of the key. */
+  /** The folder of a new key; the user types the rest of the key. */
   folder?: string
-  /** What the key was when editing began; undefined for a new key. */
+  /** The value when editing began; undefined for a new key. */
   before: Uint8Array | undefined
-  /** Its modifyIndex then; 0 for a new key. */
+  /** The key's modifyIndex when editing began; 0 for a new key. */
   index: Index
   flags: string
-  /** As it is now, with LF. */
+  /** The current text, with LF line breaks. */
   text: string
 }
 
@@ -27,7 +27,7 @@ export function newDraft(folder: string, name = ''): Draft {
   return { key: folder + name, folder, before: undefined, index: 0, flags: '0', text: '' }
 }
 
-/** What is not in the fields that people see. */
+/** The parts of the draft that have no visible field. */
 export function hiddenFields({ folder, before, index, flags }: Draft): Html {
   return html`${folder !== undefined && html`<input type="hidden" name="folder" value="${folder}">`}${
     before !== undefined &&
@@ -35,7 +35,7 @@ export function hiddenFields({ folder, before, index, flags }: Draft): Html {
   }<input type="hidden" name="index" value="${index}"><input type="hidden" name="flags" value="${flags}">`
 }
 
-/** @param key of the page's address; a new key has its name in the form */
+/** @param key the key in the page's address; a new key has its name in the form */
 export function sentDraft(form: URLSearchParams, key: string): Draft {
   const before = form.get('before')
   const folder = form.get('folder') ?? undefined

@@ -5,14 +5,14 @@
 import { diffArrays } from 'diff'
 import { bytesOf, textOf } from './value-text.ts'
 
-/** What `html` makes of control characters. */
+/** The symbols that `html` shows for control characters. */
 const symbols = /[\u2400-\u241f\u2421]/g
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are looked for
 const controls = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f]/
-/** These have no symbols. */
+/** Control characters that have no symbols. */
 const otherControls = /[\x80-\x9f]/
 
-/** With LF. Undefined: the value would not come back as it was. */
+/** The value as text with LF; undefined if editing would not preserve it. */
 export function editableText(value: Uint8Array): string | undefined {
   const text = textOf(value)?.text
   if (text === undefined || otherControls.test(text)) return undefined
@@ -20,7 +20,7 @@ export function editableText(value: Uint8Array): string | undefined {
   return withLineFeeds(text)
 }
 
-/** What was typed, with line breaks as the browser sends them, as a new version of `before`. */
+/** The typed text, with line breaks as the browser sends them, as a new version of `before`. */
 export function editedValue(typed: string, before: Uint8Array | undefined): Uint8Array {
   const text = withLineFeeds(typed)
   const known = before && textOf(before)
@@ -34,7 +34,7 @@ export const withLineFeeds = (text: string) => text.replace(/\r\n?/g, '\n')
 const controlOf = (symbol: string) =>
   symbol === '\u2421' ? '\x7f' : String.fromCharCode(symbol.charCodeAt(0) - 0x2400)
 
-/** Different versions of a text with few lines in common are not compared to the end. */
+/** The comparison of two versions gives up after this many differences. */
 const differencesMax = 400
 
 /** Lines that are in both texts keep their breaks; new ones get the most frequent break. */

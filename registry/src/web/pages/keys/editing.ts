@@ -21,7 +21,7 @@ export function editPage({ view }: PageContext, key: string): Page {
   return editableText(pair.value) === undefined ? noTextPage(key) : editorPage(draftOf(pair))
 }
 
-/** A form would damage it. */
+/** The page for a value that a form would damage. */
 function noTextPage(key: string): Page {
   const content: Html = html`${crumbs(key)}<h1>${nameOf(key)} cannot be edited here</h1>
 <p class="sub">It is not text in UTF-8 or UTF-16, or has characters that a text field loses.</p>
@@ -41,7 +41,7 @@ export async function submitEdit(request: FormRequest, address: string): Promise
   return save(request, draft, editedValue(draft.text, draft.before))
 }
 
-/** Somebody else was faster, and this is what the person wants nevertheless. */
+/** Applies the user's decision after a conflicting change. */
 async function resolve(request: FormRequest, draft: Draft, resolution: Resolution): Promise<FormResult> {
   const present = request.view.kv(draft.key).value
   if (resolution === 'rename') return editorPage({ ...draft, before: undefined, index: 0, flags: '0' })

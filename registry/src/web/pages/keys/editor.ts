@@ -1,4 +1,4 @@
-/** The form for a value: of a key that there is, or of a new one. */
+/** The form for the value of an existing or a new key. */
 
 import { keyAddress } from '../../../diagnosis/links.ts'
 import { type Content, type Html, html } from '../../html.ts'
@@ -10,9 +10,9 @@ import { type Draft, hiddenFields } from './draft.ts'
 import { linesIn } from './value-description.ts'
 
 interface EditorNotes {
-  /** Why it was not saved. */
+  /** Why the value was not saved. */
   problem?: Content
-  /** Probable mistakes, with which it can be saved nevertheless. */
+  /** Probable mistakes, which do not prevent saving. */
   doubts?: readonly string[]
 }
 
@@ -32,7 +32,7 @@ ${text}</textarea>
 <div class="tools"><button class="main">Save</button>${
       notes.doubts && notes.doubts.length > 0 && html`<button name="insist" value="1">Save it as it is</button>`
     }<a class="button" href="${isNew ? keyAddress(folder) : valueAddress(key)}">Cancel</a><span class="soft scripted wide"><kbd>Ctrl</kbd> <kbd>Enter</kbd> saves</span></div></form>`,
-    // The form follows the key until somebody begins to type.
+    // The form follows the key until the user begins to type.
     topics: isNew ? [] : [{ kind: 'key', key }],
   }
 }

@@ -1,6 +1,6 @@
 /**
- * What is in a folder of keys, one level at a time. A folder below is one entry, and its keys are skipped without being read: the
- * cost depends on what is shown, not on how many keys there are.
+ * The content of a folder of keys, one level at a time. A folder below is one entry, and its keys are skipped without
+ * being read: the cost depends on what is shown, not on how many keys there are.
  */
 import type { StoreView } from '../../../store/view.ts'
 
@@ -29,10 +29,10 @@ export function* entriesOf(view: Keys, folder: string, from = folder): Generator
   }
 }
 
-/** Whatever begins with `a/` sorts before `a0`, the next character. */
+/** All keys that begin with `a/` sort before `a0`: `0` is the next character. */
 const afterFolder = (folder: string) => `${folder.slice(0, -1)}0`
 
-/** The number of keys that begin with this, and whether there are more. */
+/** The number of keys with this prefix, and whether there are more than `max`. */
 export function countKeys(view: Keys, prefix: string, max: number): { keys: number; isMore: boolean } {
   let keys = 0
   for (const key of view.keysFrom(prefix)) {

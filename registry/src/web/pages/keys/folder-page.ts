@@ -13,7 +13,7 @@ import { findKeys } from './key-search.ts'
 import { keyTable } from './key-table.ts'
 
 const rowsMax = 200
-/** Keys are counted up to this, in some 10 ms: a headline needs no more. */
+/** Limit for counting keys, which takes some 10 ms: a headline needs no more. */
 const countedMax = 100_000
 
 export function folderPage(context: PageContext, folder: string): Page {

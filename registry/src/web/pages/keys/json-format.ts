@@ -4,7 +4,7 @@
  */
 import { jsonTokens } from '../../../json-tokens.ts'
 
-/** Undefined: the text is not an object or a list in JSON. */
+/** Undefined if the text is not a JSON object or array. */
 export function formattedJson(text: string): string | undefined {
   if (!/^\s*[[{]/.test(text)) return undefined
   try {

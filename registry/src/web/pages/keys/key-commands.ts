@@ -11,7 +11,7 @@ export const readCommand = (key: string) => `registry kv get ${argumentOf(key)}`
 /** The shell reads the file: `registry` may run in a container. */
 export const writeCommand = (key: string, file: string) => `registry kv put ${argumentOf(key)} - <${shellWord(file)}`
 
-/** Undefined: no path can name the key, because `a//b` and `a/../b` become other ones. */
+/** The API call that reads the key; undefined if no path can name it, as with `a//b` and `a/../b`. */
 export function readCall(surface: Pick<AgentSurface, 'configuration' | 'acl'>, key: string): string | undefined {
   if (!isPath(key)) return undefined
   const path = key.split('/').map(encodeURIComponent).join('/')

@@ -1,4 +1,4 @@
-/** What is known of a key besides its value: its lock, when it changed, and how programs read it. */
+/** Facts about a key besides its value: its lock, when it changed, and how programs read it. */
 import type { AgentSurface } from '../../../agent/surface.ts'
 import { hostLink, keyAddress, sessionAddress } from '../../../diagnosis/links.ts'
 import type { KvPair, Session } from '../../../model.ts'
@@ -33,7 +33,7 @@ ${hasFolder && html`<dt>Folder</dt><dd><a href="${keyAddress(`${key}/`)}">${key}
 
 const small = (text: string) => html`<br><span class="soft">${text}</span>`
 
-/** Undefined: no session holds it, and any may. */
+/** The key's lock; undefined if no session holds it and any may. */
 export function lockFacts(view: StoreView, { key, session }: KvPair): Content {
   const holder = session && view.session(session).value
   if (holder) return html`<h2>Its lock</h2><p>${lockWords(view, holder)}</p>`

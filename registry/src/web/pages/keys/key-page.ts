@@ -17,9 +17,9 @@ import { keyFacts, lockFacts } from './key-facts.ts'
 import { linesIn } from './value-description.ts'
 import { textOf, type ValueText } from './value-text.ts'
 
-/** Of a value that is not text. */
+/** At most this many bytes of a binary value are shown. */
 const dumpedBytesMax = 4096
-/** A value that is short enough for the headline. */
+/** The length up to which a value is shown in the headline. */
 const headlineMax = 40
 
 export function keyPage({ surface, view, query, mayWrite, access }: PageContext, key: string): Page {

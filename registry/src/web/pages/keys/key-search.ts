@@ -1,14 +1,14 @@
-/** Finds keys by words in their names. Looks at so many keys at most that the agent is not busy with it for long. */
+/** Finds keys by words in their names. Each search examines a limited number of keys, so as not to block the agent. */
 import type { StoreView } from '../../../store/view.ts'
 
 const foundMax = 200
-/** In some 15 ms. */
+/** Limit of keys that one search examines, in some 15 ms. */
 const examinedMax = 100_000
 
 interface FoundKeys {
-  /** In key order. */
+  /** The keys found, in key order. */
   keys: string[]
-  /** Where to go on: the search ended before this key. Undefined: it saw all. */
+  /** The key with which to continue; undefined if the search saw all keys. */
   next: string | undefined
 }
 

@@ -9,11 +9,11 @@ import { countKeys } from './folder-listing.ts'
 import { excerptOf } from './value-text.ts'
 
 const excerptLength = 80
-/** Keys of a folder are counted up to this. */
+/** Limit for counting the keys of a folder. */
 const countedMax = 100
 
 interface Entry {
-  /** Whole, from the beginning. */
+  /** The full key. */
   key: string
   isFolder: boolean
 }

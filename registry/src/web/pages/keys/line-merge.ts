@@ -1,30 +1,30 @@
 /**
- * Two versions of a text that two people made of the same one, as parts in their order: lines that only one of them changed are
- * settled, and where both did, somebody has to choose.
+ * Three-way merge of a text, as a list of parts: lines that only one side changed are settled, and where both did, the
+ * user has to choose.
  */
 import { diffArrays } from 'diff'
 
 export type MergePart =
   | { kind: 'same'; lines: string[] }
-  /** Only one of them changed it, or both did the same. */
+  /** Only one side changed these lines, or both in the same way. */
   | { kind: 'settled'; by: 'theirs' | 'mine' | 'both'; before: string[]; lines: string[] }
   | { kind: 'collision'; before: string[]; theirs: string[]; mine: string[] }
 
 interface Versions {
-  /** Undefined: there was none, so each difference is a collision. */
+  /** The common original; undefined if there was none, so each difference is a collision. */
   before: string | undefined
   theirs: string
   mine: string
 }
 
-/** Lines of `before` from `start` to `end` became these. */
+/** Replaces the lines of `before` from `start` to `end`. */
 interface Change {
   start: number
   end: number
   lines: string[]
 }
 
-/** Finding more differences takes too long: then everything is one collision. */
+/** Limit of differences, since finding more takes too long: beyond it, everything is one collision. */
 const differencesMax = 400
 
 /** Line breaks are LF. */
@@ -121,7 +121,7 @@ function placesOf(
     string[],
   ]
   if (theirs.length !== old.length || mine.length !== old.length) return [partOf(old, theirs, mine)]
-  // No line came or went, so each is compared for itself.
+  // No line was added or removed, so lines are compared one by one.
   const parts: MergePart[] = []
   for (const [at, line] of old.entries()) {
     const part = partOf([line], theirs.slice(at, at + 1), mine.slice(at, at + 1))

@@ -1,4 +1,4 @@
-/** Saves a value, unless somebody else was faster. */
+/** Saves a value, unless the key was changed meanwhile. */
 
 import { keyAddress } from '../../../diagnosis/links.ts'
 import { BadRequest, Busy, LeadershipLost, NoLeader, PermissionDenied, Refused, TooLarge } from '../../../errors.ts'
@@ -10,7 +10,7 @@ import { conflictPage } from './conflict-page.ts'
 import type { Draft } from './draft.ts'
 import { editorPage } from './editor.ts'
 
-/** @param value of `draft`, as it is stored. Where it is not saved, the page that comes back has what was typed. */
+/** @param value the draft's value as it is stored. If it is not saved, the page that comes back has the typed text. */
 export async function save(
   { surface, services, access }: FormRequest,
   draft: Draft,
@@ -36,7 +36,7 @@ export async function save(
   }
 }
 
-/** What failed and what to do; undefined for errors that nobody can act on. */
+/** The failure and its remedy; undefined for errors that the user cannot act on. */
 function failureText(error: unknown): string | undefined {
   if (error instanceof NoLeader)
     return 'The cluster has no leader, so nothing can be written. What you typed is still here: save it when there is one again.'

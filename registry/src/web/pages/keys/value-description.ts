@@ -1,4 +1,4 @@
-/** What a value is, in words. */
+/** Describes a value in words. */
 import { count } from '../../../words/counts.ts'
 import type { ValueText } from './value-text.ts'
 

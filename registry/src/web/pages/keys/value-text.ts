@@ -1,12 +1,12 @@
 /**
- * Values as text. A value is bytes; most are UTF-8, and files that were saved on Windows may be UTF-16 or begin with a byte-order
- * mark. Whatever else there is, is not text: guessing an encoding would damage it with the next edit.
+ * Values as text. A value is bytes; most are UTF-8, and files that were saved on Windows may be UTF-16 or begin with a
+ * byte-order mark. Anything else is binary: guessing an encoding would damage it with the next edit.
  */
 
 type Encoding = 'UTF-8' | 'UTF-16 LE' | 'UTF-16 BE'
 
 export interface ValueText {
-  /** Without the byte-order mark. Line breaks are as they are stored. */
+  /** The text without the byte-order mark. Line breaks are as they are stored. */
   text: string
   encoding: Encoding
   hasMark: boolean
@@ -24,7 +24,7 @@ const labels: Readonly<Record<Encoding, string>> = {
   'UTF-16 BE': 'utf-16be',
 }
 
-/** Undefined: the bytes are not text. @param isCut the last character may be incomplete, and is then left out */
+/** Undefined if the bytes are not text. @param isCut the last character may be incomplete, and is then left out */
 export function textOf(value: Uint8Array, isCut = false): ValueText | undefined {
   const [encoding, mark] = marks.find(([, mark]) => mark.every((byte, at) => value[at] === byte)) ?? ['UTF-8', []]
   let text: string
@@ -45,7 +45,7 @@ export function bytesOf(text: string, { encoding, hasMark }: Omit<ValueText, 'te
   return encoding === 'UTF-16 BE' ? bytes.swap16() : bytes
 }
 
-/** All but tab and line breaks. */
+/** Control characters other than tab and line breaks. */
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are counted
 const controls = /[\0-\x08\x0b\x0c\x0e-\x1f\x7f-\x9f]/g
 

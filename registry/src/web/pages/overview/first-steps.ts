@@ -1,4 +1,4 @@
-/** In place of services while there are none: what is done, and the commands for what comes next. */
+/** Shown while there are no services: the steps that are done, and the commands for the next ones. */
 import type { AgentSurface } from '../../../agent/surface.ts'
 import type { ClusterState } from '../../../diagnosis/cluster-state.ts'
 import { count } from '../../../words/counts.ts'

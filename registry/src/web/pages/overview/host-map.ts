@@ -1,6 +1,6 @@
 /**
- * Where everything runs: each host at its place in the order of names, also while it is silent. A few hosts show their instances,
- * many show a number each. What does not answer is always shown; what answers is counted where there is no room for it.
+ * Where everything runs: each host at its place in the order of names, also while it is silent. A few hosts show their
+ * instances, many show a number each. Failing instances are always shown; healthy ones are only counted where there is no room.
  */
 
 import { byService, type ChangeTimes, type HostState, type InstanceState } from '../../../diagnosis/cluster-state.ts'
@@ -23,7 +23,7 @@ export function hostMap(hosts: readonly HostState[], times: ChangeTimes): Html {
 ${hosts.length > shown.length && html`<p class="soft">${shown.length} of ${count(hosts.length, 'host')}. <a href="hosts">Search all hosts</a></p>`}`
 }
 
-/** As many as there is room for, in their order: those that are not well, then the first of the others. */
+/** Up to `max` items, in their order: the unhealthy ones are chosen first, then the first of the others. */
 function chosen<Item>(items: readonly Item[], max: number, toneOf: (item: Item) => Tone): readonly Item[] {
   if (items.length <= max) return items
   const unwell = items.filter((item) => toneOf(item) !== 'good').slice(0, max)

@@ -1,4 +1,4 @@
-/** The way on from a container: its log, and what the registrator makes of it. Both are typed on its host. */
+/** Commands that show a container's log, and what the registrator makes of it. Both are typed on its host. */
 import { markOf } from '../../../container-marks.ts'
 import { instanceName } from '../../../diagnosis/instance-names.ts'
 import type { Service } from '../../../model.ts'
@@ -6,7 +6,7 @@ import { shellWord } from '../../../words/shell-word.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import { copyButton } from '../../parts/copy.ts'
 
-/** Its name, or its id where `SERVICE_ID` hides the name. Undefined: no registrator has registered the instance. */
+/** The container's name, or its id where `SERVICE_ID` hides the name; undefined if no registrator registered it. */
 export function containerOf(service: Service): string | undefined {
   const id = markOf(service, 'container')
   const name = instanceName(service.id)
@@ -20,7 +20,7 @@ export function containerCommands(container: string | undefined, hosts: string):
   return html`<p class="container"><span>On ${hosts}:</span> ${copyButton(`docker logs --tail 20 ${word}`)} ${copyButton(`registrator explain ${word}`)}</p>`
 }
 
-/** For a table: the name of an instance, which opens the commands if it is a container. */
+/** An instance's name in a table; it opens the commands if the instance is a container. */
 export function instanceTitle(title: string, service: Service, host: string): Content {
   const commands = containerCommands(containerOf(service), host)
   return commands === undefined ? title : html`<details><summary>${title}</summary>${commands}</details>`

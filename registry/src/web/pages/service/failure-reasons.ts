@@ -1,4 +1,4 @@
-/** Why instances of a service are not well: each reason once, however many instances have it, with the way on. */
+/** Why instances of a service are unhealthy: each reason once, however many instances have it, with the next step. */
 import { containerNotices } from '../../../container-marks.ts'
 import { eventTone } from '../../../diagnosis/event-sentence.ts'
 import { type Health, healthOf, maintenanceReason, quotedCheck } from '../../../diagnosis/health.ts'
@@ -13,11 +13,11 @@ import { type Content, type Html, html } from '../../html.ts'
 import { mark } from '../../parts/marks.ts'
 import { containerCommands, containerOf } from './container-commands.ts'
 
-/** The table has all instances. */
+/** At most this many reasons are listed; the table has all instances. */
 const reasonsMax = 5
 const placesMax = 3
 
-/** Undefined: all are well. @param notices of all hosts; they tell of containers that crashed, and are no instances */
+/** Undefined if all are healthy. @param notices of all hosts; they report crashed containers */
 export function reasons(
   name: string,
   instances: readonly Instance[],
@@ -72,7 +72,7 @@ function wordsOf({ word }: Health, check: Check): { reason: string; source: stri
   return { reason: gist(check.output) || 'the check gives no reason', source }
 }
 
-/** As among the problems: one crash is none while the service has another instance. */
+/** As for problems, one crash does not count while the service has another instance. */
 function crashes(name: string, lists: readonly NoticeList[], isGone: boolean): Html[] {
   return lists.flatMap(({ node, notices }) =>
     notices
@@ -92,16 +92,16 @@ function crashes(name: string, lists: readonly NoticeList[], isGone: boolean): H
 export const isCrashNotice = ({ kind }: { kind: string }) =>
   kind === containerNotices.crash || kind === containerNotices.crashLoop
 
-/** With these words the agent's probes begin: they name the address of the instance. */
+/** The beginning of a probe's output, which names the instance's address. */
 const target =
   /^(?:[A-Z][a-z]+ "[^"]*": |HTTP [A-Z]+ \S+: |TCP connect \S+: |(?:dial|read|write) (?:tcp|udp) \S+: |connect: |read: )+/
 
-/** What a check said, without the address: `connection refused`. */
+/** A check's output without the address: `connection refused`. */
 function gist(output: string): string {
   return outputLine(output.replace(target, '')).replace(/ Output:$/, '')
 }
 
-/** Failures have the gist of their cause, and not even that after one with the same. */
+/** Shortens the cause of each failure to its gist, and omits a gist that repeats the previous one. */
 export function withShortCauses(events: readonly ClusterEvent[]): ClusterEvent[] {
   let last = ''
   return events.map((event) => {

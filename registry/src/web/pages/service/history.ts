@@ -31,7 +31,7 @@ ${historyBar(periods, scale)}
 <p class="soft">In part: some instances failed, or one did on and off. Absent: none ran, or they were starting, stopping or in maintenance. Not known: the events do not tell.</p></details></section>`
 }
 
-/** Those whose beginning is known, the newest first; without a length where no end is known. */
+/** The periods with a known beginning, the newest first; without a length where no end is known. */
 function withLengths(periods: readonly Period[]): (Period & { length: string | undefined })[] {
   return periods
     .map((period, at) => {

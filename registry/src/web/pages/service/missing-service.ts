@@ -1,4 +1,4 @@
-/** In place of a service that has no instance: what became of it, names that are nearly the same, and how one is registered. */
+/** The page of a service without instances: what became of it, similar names, and how one is registered. */
 
 import { serviceLink } from '../../../diagnosis/links.ts'
 import { nearNames } from '../../../diagnosis/near-names.ts'

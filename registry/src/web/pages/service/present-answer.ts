@@ -1,4 +1,4 @@
-/** What DNS answers about a service now, and which healthy instances are left out of it. */
+/** The current DNS answer for a service, and the healthy instances that it leaves out. */
 import type { DnsFacts } from '../../../agent/dns-facts.ts'
 import { address } from '../../../diagnosis/links.ts'
 import type { Instance } from '../../../model.ts'
@@ -18,7 +18,7 @@ export async function presentAnswer(
   if (answer === undefined) return html``
   const { response, type } = answer
   const { records = [], lines = [] } = response ?? {}
-  // The page begins with the reasons of those that checks keep out.
+  // Instances that checks keep out are explained at the top of the page.
   const unexplained = answer.instances.filter(({ leftOutBy }) => leftOutBy !== 'check')
   const shown = records.length > 0 ? records : lines.slice(0, 1)
   return html`<h2>What a container gets when it asks</h2>

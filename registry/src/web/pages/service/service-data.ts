@@ -1,4 +1,4 @@
-/** The Meta of a service's instances, and all of it for programs. */
+/** The Meta of a service's instances, and their whole data for programs. */
 
 import type { AgentSurface } from '../../../agent/surface.ts'
 import { markOf } from '../../../container-marks.ts'

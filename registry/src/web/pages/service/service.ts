@@ -83,7 +83,7 @@ ${past}
   }
 }
 
-/** The newest first. */
+/** The service's events, the newest first. */
 function* eventsOf(view: EventReads, name: ServiceName, max: number): Generator<ClusterEvent> {
   const wanted = folded(name)
   let found = 0
@@ -106,7 +106,7 @@ function leftOutSentence(leftOut: readonly Instance[], all: number, changes: Las
   return phrase`${number} ${leftOut.length === 1 ? 'is' : 'are'} left out of DNS${at !== undefined && phrase` since ${time(at)}`}.`
 }
 
-/** All are in DNS; some may have a warning. */
+/** The sentence for instances that are all in DNS; some may have a warning. */
 function everywhere(instances: readonly Instance[]): string {
   const hosts = new Set(instances.map(({ node }) => node.name)).size
   const places = `${count(instances.length, 'instance')} on ${count(hosts, 'host')}.`
@@ -128,7 +128,7 @@ function checks(instances: readonly Instance[], times: ChangeTimes): Html {
   })
 }
 
-/** Of `ui_config.dashboard_url_templates`. */
+/** The link from a template of `ui_config.dashboard_url_templates`. */
 function dashboardLink(template: string, name: string, datacenter: string): Html {
   const address = template
     .replaceAll('{{Service.Name}}', () => encodeURIComponent(name))

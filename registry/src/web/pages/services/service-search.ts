@@ -7,7 +7,7 @@ import type { Node, Service } from '../../../model.ts'
 
 type Matches = (instance: { node: Pick<Node, 'name'>; service: Pick<Service, 'name' | 'tags' | 'meta'> }) => boolean
 
-/** Undefined: nothing is searched for. */
+/** Undefined for an empty search. */
 export function instanceFilter(text: string): Matches | undefined {
   const words = text.match(/(?:[^\s"]|"[^"]*"?)+/g) ?? []
   if (words.length === 0) return undefined

@@ -6,7 +6,7 @@ import { isHealthy, worstStatus } from '../../../health/worst-status.ts'
 import type { Instance, ServiceName } from '../../../model.ts'
 import { shownTag } from '../../../words/secrets.ts'
 
-/** The worst first. `down`: DNS has no instance, or its last container has crashed. `partly`: it leaves some out. `starting`: only those that start. */
+/** States, the worst first. `down`: none in DNS, or the last container crashed. `partly`: some left out. `starting`: only starting ones are. */
 export const states = ['down', 'partly', 'warning', 'starting', 'unchecked', 'passing'] as const
 
 export type ServiceState = (typeof states)[number]
@@ -15,10 +15,10 @@ export interface ServiceSummary {
   name: ServiceName
   state: ServiceState
   instances: readonly Instance[]
-  /** Instances that DNS returns. */
+  /** The number of instances that DNS returns. */
   answering: number
   hosts: number
-  /** In order. */
+  /** The tags, sorted. */
   tags: string[]
   /** When one of its instances last changed; wall clock. */
   since: number | undefined

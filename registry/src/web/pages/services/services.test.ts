@@ -1,4 +1,4 @@
-/** The page Services: what does not answer, and the search. */
+/** The page Services: failing services, and the search. */
 import assert from 'node:assert/strict'
 import { PageReader } from '../../../../test/web/page-reader.ts'
 import { startingOutput } from '../../../container-marks.ts'

@@ -51,7 +51,7 @@ const columns = {
 } satisfies Record<string, Column>
 type ColumnName = keyof typeof columns
 
-/** Services that are well stay in one alphabet, with checks or without. */
+/** Healthy services are sorted by name together, with checks or without. */
 const urgency = ({ state }: ServiceSummary) => Math.max(0, states.indexOf('unchecked') - states.indexOf(state))
 
 /** How each state shows: in a row, and after a number of services. */
@@ -64,7 +64,7 @@ const stateTexts = {
   passing: { mark: mark('good'), word: 'passing', ofServices: 'passing' },
 } satisfies Record<ServiceState, { mark: Html; word: string; ofServices: string }>
 
-/** What the address asks for. */
+/** The selection in the page's address. */
 interface Selection {
   search: string
   state: ServiceState | undefined
@@ -75,7 +75,7 @@ interface Catalog {
   services: ServiceSummary[]
   /** The service `consul`, of the servers themselves; absent on an agent that never saw a leader. */
   servers: ServiceSummary | undefined
-  /** Of `services`, those that are searched for. */
+  /** The services that match the search. */
   found: ServiceSummary[]
 }
 
@@ -138,7 +138,7 @@ function readCatalog(view: StoreView, search: string, onlyPassing: boolean): Cat
   return catalog
 }
 
-/** Their last container has crashed, so the catalog does not have them. */
+/** Services whose last container has crashed, so that the catalog does not have them. */
 function crashedServices(view: StoreView): ServiceSummary[] {
   const crashes = view.notices.flatMap(({ notices }) => notices.filter(isCrashNotice))
   const last = new Map(
@@ -157,7 +157,7 @@ function crashedServices(view: StoreView): ServiceSummary[] {
     }))
 }
 
-/** What is wrong, the worst first. */
+/** The headline: what is wrong, the worst first. */
 function headline(all: readonly ServiceSummary[]): string {
   if (all.length === 0) return 'No service is registered yet'
   const down = all.filter(({ state }) => state === 'down')
@@ -198,7 +198,7 @@ ${shown.length === 0 ? nothingFound(selection) : table(shown, selection, past)}
 ${sorted.length > rowsMax && html`<p class="soft">${rowsMax} of ${count(sorted.length, 'service')}: search for part of a name, a tag or a host to see others.</p>`}`
 }
 
-/** Links with the number of services in each state, of those that are searched for. */
+/** Links with the number of matching services in each state. */
 function healthFilter(found: readonly ServiceSummary[], selection: Selection): Html {
   const link = (state: ServiceState | undefined, label: Html | string) =>
     html`<li><a href="${addressOf({ ...selection, state })}" ${state === selection.state && html`aria-current="true"`}>${label}</a></li>`

@@ -1,4 +1,4 @@
-/** In place of services on an agent that has just been installed and has not reached a cluster. */
+/** Shown instead of services on a newly installed agent that has not reached a cluster. */
 import { html } from '../../html.ts'
 import type { Page } from '../../page.ts'
 

@@ -68,7 +68,7 @@ function consequence({ node, behavior, lockDelay }: Session, locks: number): str
   return `${which} ${outcome}.${delay} ${program}`
 }
 
-/** Of the locks that the page named. */
+/** A fingerprint of the locks that the page listed. */
 const fingerprint = (keys: readonly string[]) => `${keys.length}-${crc32(keys.join('\0')).toString(36)}`
 
 async function end(request: FormRequest): Promise<FormResult> {

@@ -1,4 +1,4 @@
-/** Whose sign-in this is: the token by its public names, and what it may do. Never its secret. */
+/** The token of the sign-in: its public names, and what it may do. Never its secret. */
 import { tokenRules } from '../../../acl/token-authorizer.ts'
 import type { TokenAccess } from '../../../agent/surface.ts'
 import { time } from '../../../diagnosis/phrase.ts'

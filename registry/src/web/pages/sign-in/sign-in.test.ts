@@ -1,4 +1,4 @@
-/** What is on the page with and without a sign-in, and how one signs in. */
+/** The page with and without a sign-in, and the sign-in itself. */
 import assert from 'node:assert/strict'
 import { guardedPage } from '../../../../test/web/guarded-page.ts'
 import { PageClient } from '../../../../test/web/page-client.ts'

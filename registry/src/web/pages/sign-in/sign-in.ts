@@ -1,4 +1,4 @@
-/** The sign-in with the secret of a token; once signed in, what that token may do and the way out. */
+/** The sign-in with the secret of a token; once signed in, what that token may do and the sign-out. */
 import type { TokenAccess } from '../../../agent/surface.ts'
 import { AclNotFound } from '../../../errors.ts'
 import { type Content, type Html, html } from '../../html.ts'
@@ -24,7 +24,7 @@ const unneeded: Page = {
   topics: [],
 }
 
-/** In place of another page, to which the sign-in then leads. */
+/** The sign-in in place of another page, to which it then leads. */
 export function signInPrompt(context: PageContext): Page {
   const { access, address } = context
   const page = access.signIn === 'present' && access.token ? ownToken(access.token, context) : form(context, address)
@@ -75,12 +75,12 @@ async function submit(request: FormRequest): Promise<FormResult> {
   return { location: isAddress(to) ? to : '', signInKey: surface.acl.signInKey(secret) }
 }
 
-/** Undefined: there is none. */
+/** The token with this secret, if there is one. */
 function tokenWith(secret: string, { surface: { acl } }: PageContext): TokenAccess | undefined {
   if (secret === '') return undefined
   try {
     const token = acl.access(secret)
-    // Expired ones are found as long as they are in the state.
+    // Expired tokens are found as long as they are in the state.
     return token.origin === 'request' && token.authorizer !== undefined ? token : undefined
   } catch (error) {
     if (error instanceof AclNotFound) return undefined
@@ -88,5 +88,5 @@ function tokenWith(secret: string, { surface: { acl } }: PageContext): TokenAcce
   }
 }
 
-/** What a URL can have behind its root. */
+/** Whether the text can follow the root in a URL. */
 const isAddress = (text: string) => /^[\x21-\x7e]*$/.test(text)
