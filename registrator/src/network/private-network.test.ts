@@ -5,6 +5,7 @@ import type { HostTools } from './host-tools.ts'
 import { type KernelState, readRules, readTunnel } from './kernel-state.ts'
 import type { Command } from './network-plan.ts'
 import { PrivateNetwork } from './private-network.ts'
+import { Projects } from './projects/projects.ts'
 
 const key = (letter: string) => `${letter.repeat(43)}=`
 
@@ -42,7 +43,7 @@ function lonelyHost(files: Record<string, string>, answersDns: boolean, projects
 
 describe('a host of the private network for which all is well', () => {
   /** A host alone in its cluster. Its kernel takes on the rules of the first plan; `calls` has what each round asks for. */
-  async function calmHost() {
+  async function calmHost(projects?: Projects) {
     const calls: string[] = []
     const noted = (name: string, value?: unknown) => async () => calls.push(name) && value
     const facts = '[{"mtu":1420,"flags":["UP"],"addr_info":[{"local":"10.210.1.1"}]}]'
@@ -72,7 +73,7 @@ describe('a host of the private network for which all is well', () => {
         keeper: { expect: nothing },
       } as never,
       tools: { state, recentState: state, execute, publicKey: async () => key('a'), write: nothing } as never,
-      ...{ log: () => {}, port: 51820, mtu: 1420, privateKeyFile: '/key', dns: undefined },
+      ...{ log: () => {}, port: 51820, mtu: 1420, privateKeyFile: '/key', dns: undefined, projects },
       ...{ now: () => world.now, timeText: String },
     })
     async function round(): Promise<string> {
@@ -97,6 +98,31 @@ describe('a host of the private network for which all is well', () => {
       cause()
       assert.deepEqual([await round(), await round()], ['full report', 'report'])
     }
+  })
+
+  it('asks Docker in each round until it has told the news of projects', async () => {
+    const docker = { isBusy: false, tell: () => {} }
+    const projects = new Projects({
+      names: ['blog'],
+      docker: {
+        async subscribe(onChange) {
+          docker.tell = onChange
+          return false
+        },
+        state: async () => (docker.isBusy ? assert.fail('timeout') : { containers: [], networks: [] }),
+      },
+      tools: { read: async () => '', write: async () => {} },
+      listenerFor: () => ({ listen: async () => ({ udp: 1, tcp: 2 }), holdLease() {}, close() {}, leaseFailure: '' }),
+      ...{ dns: { address: '172.17.0.1', port: 8654 }, memory: '', onChange() {}, now: () => 0 },
+      patience: async () => {},
+    })
+    const { network, round } = await calmHost(projects)
+    docker.isBusy = true
+    docker.tell()
+    network.hurry()
+    assert.deepEqual([await round(), await round()], ['full report', 'full report'])
+    docker.isBusy = false
+    assert.deepEqual([await round(), await round()], ['full report', 'report'])
   })
 })
 

@@ -106,7 +106,8 @@ export class PrivateNetwork {
 
   /** @returns false when a full round is needed */
   async #shortRound(): Promise<boolean> {
-    const { tools, now } = this.#options
+    const { tools, now, projects } = this.#options
+    if (projects?.isCurrent === false) return false
     const settled = this.#settled
     // The time of day may be set back.
     if (settled === undefined || Math.abs(now() - settled.at) >= fullRoundEvery) return false

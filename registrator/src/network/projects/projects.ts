@@ -86,6 +86,11 @@ export class Projects implements NameSource {
     return [...lease, ...this.#troubles]
   }
 
+  /** Docker has been read since its last news, and is not due to be read again. */
+  get isCurrent(): boolean {
+    return !this.#hasNews && this.#options.now() < this.#rereadAt
+  }
+
   /** Call `applied` when the kernel has the goal. @throws Error if Docker never answered, or the listener gets no port */
   async goal(
     own: HostEntry,
