@@ -5,8 +5,8 @@
 #   scripts/hosts.sh run HOST -- COMMAND    COMMAND on that host, with HOSTNAME and DOCKER_HOST set
 #   scripts/hosts.sh cut HOST               pulls its network cable;      heal HOST  plugs it in again
 #   scripts/hosts.sh kill HOST              cuts its power: all its processes end at once, without notice
-#   scripts/hosts.sh start HOST             powers it on again; what has a restart policy comes back by itself,
-#                                           what has none stays stopped, as on any machine
+#   scripts/hosts.sh start HOST             powers it on again; containers with a restart policy come back,
+#                                           the others stay stopped, as on any machine
 #   scripts/hosts.sh start HOST --late      the same, but its address comes later than its engine: with heal HOST
 #   scripts/hosts.sh restart HOST           its engine alone, as an update of Docker does it
 #   scripts/hosts.sh down                   everything gone, disks included
@@ -227,7 +227,7 @@ came_back() { # HOST
   done <"$folder/$1/restartable"
 }
 
-# Of all processes of a host, and of those that they have waited for. scripts/test.sh adds them up.
+# Prints the processor time of all processes of a host, and of their ended children. scripts/test.sh adds up the hosts.
 processor_seconds() { # INIT
   { cat /proc/"$1"/root/proc/[0-9]*/stat 2>/dev/null || true; } | awk '{ sub(/.*\) /, ""); ticks += $12 + $13 + $14 + $15 } END { print ticks / 100 }'
 }

@@ -2,7 +2,7 @@
 # Every test, with all of its own set-up.
 #
 #   scripts/test.sh                 installs what is missing (Node, npm packages, and as root Debian packages), then tests
-#   scripts/test.sh --no-install    leaves the system alone: what is missing is skipped, and says so
+#   scripts/test.sh --no-install    leaves the system alone: tests that lack a program are skipped, and say so
 #   scripts/test.sh --smoke         an answer in two minutes: types, lint, the tests beside the sources, the API, one cluster
 #   scripts/test.sh --quick         without the Docker tests
 #   scripts/test.sh --engine NAME   all Docker hosts run that engine: system, newest (28.5) or newest-containerd (the same with containerd's

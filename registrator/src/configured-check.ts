@@ -15,7 +15,7 @@ export interface CheckTarget {
   speaks(kind: 'tcp' | 'http' | 'https' | 'grpc'): boolean
 }
 
-/** @param key of the setting, without the prefix */
+/** @param key the key of the setting, without the prefix */
 type OnMistake = (key: string, mistake: string) => void
 
 const statuses = ['passing', 'warning', 'critical'] as const

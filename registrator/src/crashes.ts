@@ -117,7 +117,7 @@ export class Crashes {
 
   /**
    * A service that has instances again needs the crashed container no more, also when they are stopped some day.
-   * @param fetchNames of all services in the catalog
+   * @param fetchNames fetches the names of all services in the catalog
    */
   async dismissReplaced(fetchNames: () => Promise<string[]>): Promise<void> {
     const now = this.#clocks.clock()

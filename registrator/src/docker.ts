@@ -41,7 +41,7 @@ const events = {
 
 /**
  * @param host like DOCKER_HOST: `unix:///path` or `tcp://host:port`, with the docker command's TLS variables; undefined: a default socket
- * @param deadline of each request
+ * @param deadline the timeout of each request
  * @throws Error when `host` has another form, or a file of DOCKER_CERT_PATH cannot be read
  */
 export function dockerEngine(host: string | undefined, deadline: Millis = callDeadline): Engine {

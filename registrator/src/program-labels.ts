@@ -13,7 +13,7 @@ export interface LabelAdditions {
   attributes: ReadonlyMap<string, string>
 }
 
-/** @param ports of the container that are registered */
+/** @param ports the container's registered ports */
 export function additionsFromLabels(
   { labels }: Pick<Container, 'labels'>,
   ports: readonly RegisteredPort[],

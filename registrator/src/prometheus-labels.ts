@@ -15,7 +15,7 @@ interface PrometheusAttributes {
   warnings: string[]
 }
 
-/** @param ports of the container that are registered */
+/** @param ports the container's registered ports */
 export function prometheusAttributes(labels: Container['labels'], ports: readonly ExposedPort[]): PrometheusAttributes {
   const attributes = new Map<string, string>()
   let named = ''

@@ -364,7 +364,7 @@ export class ServiceSync {
   /**
    * Executes all steps, whichever of them fail.
    * @param isCurrent the engine has just shown these containers
-   * @param cause of all steps; undefined: the containers are
+   * @param cause the cause of all steps; undefined: each step is caused by its container
    * @throws one error that names all failures
    */
   async #applyDesired(

@@ -58,7 +58,7 @@ const elementPattern = /^traefik\.(http|tcp|udp)\.([^.]+)\.([^.]+)\.(.+)$/i
 export const hiddenTag = 'traefik.enable=false'
 
 /**
- * @param ports of the container that are registered
+ * @param ports the container's registered ports
  * @param namesServices routers without a service get one of their own. Otherwise Traefik gives them all instances of the catalog's
  * service, which may be those of other sites. All hosts of a cluster have to agree on it: Traefik drops a router that has two services
  */

@@ -1,6 +1,6 @@
 /**
- * Splits JSON into tokens, for those who need more than `JSON.parse` tells: where a mistake is, or how a value was typed. Their
- * order is the caller's business.
+ * Splits JSON into tokens, for callers that need more than `JSON.parse` tells: where a mistake is, or how a value was typed.
+ * The caller checks the order of the tokens.
  */
 
 export interface JsonToken {

@@ -1,6 +1,6 @@
 /**
  * `npm run bench`: this agent beside the real Consul 1.8.7, durable, on loopback: one server of each, and three. Every case
- * runs on both in turn, several rounds; what is printed is the median of each and the ratio of the rates (above 1: we are
+ * runs on both in turn, several rounds; the output is the median of each and the ratio of the rates (above 1: we are
  * faster). Absolute figures move with the machine, and the load shares its cores; ratios of one run are what to read.
  * "µs each" is the processor time of the servers for one answer, which the load hardly touches.
  *

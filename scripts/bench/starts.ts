@@ -1,5 +1,5 @@
 /**
- * What a start costs: `kv get` from start to end, and a single server until it answers a read, with its memory two seconds later.
+ * The cost of a start: `kv get` from start to end, and a single server until it answers a read, with its memory two seconds later.
  * Prints medians for the program as the images have it, for Consul, and for the least Node program that sends a request.
  *
  *   node scripts/bench/starts.ts [--runs 7] [--consul FILE] [PROGRAM...]

@@ -157,7 +157,7 @@ await_agent() {
     const [name, seconds, program, ...words] = process.argv.slice(1)
     const ask = (method, path, sent) => new Promise((resolve, reject) => {
       let token = process.env.CONSUL_HTTP_TOKEN
-      // Of a protected cluster.
+      // A protected cluster keeps the agent token in this file.
       if (!token) try { token = require("fs").readFileSync("/data/security/tokens/agent", "utf8").trim() } catch {}
       const headers = token ? { "X-Consul-Token": token } : {}
       const options = { host: "127.0.0.1", port: 8500, method, path, headers, signal: AbortSignal.timeout(10000) }

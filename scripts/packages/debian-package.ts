@@ -50,9 +50,9 @@ interface PackageOptions {
   compress?: boolean
 }
 
-// The package is made by those who use it.
+// A placeholder: users build the package themselves.
 const maintainer = 'Rollcall <rollcall@localhost>'
-/** How ELF files name them. */
+/** The number of each architecture in ELF headers. */
 const machines: Record<Architecture, number> = { amd64: 0x3e, arm64: 0xb7 }
 const licensesPath = 'usr/share/doc/rollcall/LICENSES.gz'
 const sources = join(root, 'scripts/packages/debian')

@@ -62,7 +62,7 @@ function endWithLeftovers(hasFailures) {
   process.exit()
 }
 
-/** A hook fails for all tests beside it. What ended or concerns a whole file is no test; its error names the file. */
+/** A hook fails for all tests beside it. A failure of a whole file has no test; its error names the file. */
 function commandOf(test, error) {
   const title = test.type === 'hook' ? test.parent.fullTitle() : test.type === 'test' ? test.fullTitle() : ''
   const quoted = title === '' ? '' : ` --title '${title.replaceAll("'", "'\\''")}'`

@@ -7,8 +7,8 @@
  * Without more the agents are started here, one configuration after the other, on loopback addresses of their own.
  * `--http` asks one that runs, for the profile it is configured for (`default` unless named): a fresh one, with the ports
  * and keys that `registry/test/conformance/agents.ts` has for it. `--consul` starts a real Consul instead
- * (`--consul $(scripts/peer-consul.sh)`). Both must answer everything as recorded. What ours answers
- * otherwise on purpose is printed as `differs: ID reason`. `--write` takes out what no longer differs, and makes
+ * (`--consul $(scripts/peer-consul.sh)`). Both must answer everything as recorded. An intended
+ * difference of ours is printed as `differs: ID reason`. `--write` takes out what no longer differs, and makes
  * the tables of docs/compatibility/ anew. The last line is
  *
  *   N passed, N failed

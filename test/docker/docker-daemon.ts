@@ -48,7 +48,7 @@ export class DockerDaemon {
   #engine: RunningProcess | undefined
 
   /**
-   * @param name of the host and of its control group
+   * @param name the name of the host and of its control group
    * @param engine unless `scripts/test.sh --engine` says otherwise
    */
   constructor(name: string, hostAddress = address, engine: 'system' | 'newest' = 'system') {

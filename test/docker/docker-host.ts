@@ -15,7 +15,7 @@ export class DockerHost {
   readonly #socket: string
   readonly #agentWords: string[]
 
-  /** @param set of the test; @param peers addresses of all servers, its own among them */
+  /** @param set the name of the test's hosts as a group; @param peers addresses of all servers, its own among them */
   constructor(set: string, name: string, address: string, peers: readonly string[]) {
     this.name = name
     this.engine = new DockerDaemon(`${set}-${name}`, address)

@@ -8,7 +8,7 @@ export class HostShell {
   #onOutput = () => {}
   #typed = 0
 
-  /** @param folder to begin in; what comes on standard error is kept beside it */
+  /** @param folder the first working directory; standard error is kept beside it */
   constructor(hosts: Hosts, host: HostName, folder: string) {
     const env = { ...hosts.environment, CI: '' }
     this.#process = spawn('scripts/hosts.sh', ['run', host, '--', 'bash', '--norc'], { cwd: root, env })

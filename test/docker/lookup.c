@@ -1,4 +1,4 @@
-/* What a program linked with musl gets from getaddrinfo: the IPv4 addresses of a name, or why there are none. */
+/* Prints the result of musl's getaddrinfo: the IPv4 addresses of a name, or why there are none. */
 #include <arpa/inet.h>
 #include <netdb.h>
 #include <stdio.h>

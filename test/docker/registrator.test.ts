@@ -170,7 +170,7 @@ describe('the registrator on a real engine', () => {
 
   describe('with our agent', () => {
     const many = (count: number, first: number) => Array.from({ length: count }, (_, index) => first + index)
-    /** Runs the containers at the same time. @param words of each, for its port */
+    /** Runs the containers at the same time. @param words the arguments of `docker run` for a port */
     const runAll = async (ports: readonly number[], words: (port: number) => readonly string[]) => {
       const runs = ports.map((port) => engine.run('docker', ['run', ...words(port)]))
       for (const each of runs) assert.equal(await each.ended, 0, each.output)

@@ -16,7 +16,7 @@ const isMachine = (pid: string) =>
 
 /**
  * Arguments: a folder to mount the machine's files at, its name, a folder that it sees as /packages, and a file to make in it. Its cgroups
- * are below one of its own, in each hierarchy there is. Of the services of this system it starts none.
+ * are below one of its own, in each hierarchy there is. It starts none of the services of this system.
  */
 const boot = `
 set -e
@@ -34,7 +34,7 @@ rm -rf $folder/root/etc/systemd/system/*.wants $folder/root/usr/sbin/policy-rc.d
 : >$folder/root$marker
 # Each installation would index all manual pages of this system.
 rm -f $folder/root/var/lib/man-db/auto-update
-# What systemd-nspawn notes there is gone with this process.
+# The files of systemd-nspawn in /run/systemd are gone with this process.
 mkdir -p /run/systemd
 mount -t tmpfs machine /run/systemd
 exec systemd-nspawn --quiet --directory=$folder/root --machine=$name --bind-ro=$packages:/packages --private-network \\

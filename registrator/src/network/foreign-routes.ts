@@ -1,7 +1,7 @@
 /**
  * Routes of this host that have nothing to do with the private network, and are in its way. Pure.
  *
- * Of two routes the kernel takes the narrower one. So a broad one, such as 10.0.0.0/8 into a company's VPN, does no
+ * The kernel takes the narrower of two routes. So a broad one, such as 10.0.0.0/8 into a company's VPN, does no
  * harm: only the subnets of the private network's hosts are taken from it.
  */
 import { bridge, type KernelState, type Route, tunnel } from './kernel-state.ts'

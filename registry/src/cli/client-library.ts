@@ -133,7 +133,7 @@ export interface Lock {
 /**
  * Waits for a lock, and holds it with a session that is renewed until `release`. `registry lock PREFIX` and Consul's clients compete for
  * the same one.
- * @param prefix of the lock's keys, without a slash at either end
+ * @param prefix the prefix of the lock's keys, without a slash at either end
  * @throws the reason of `signal`; LockConflict if others use these keys in another way; UnexpectedAnswer; Unreachable, if no agent is
  * there at the beginning: later the wait goes on
  */

@@ -63,7 +63,7 @@ const listedMax = 50
 /** The missing names as the page and `registry dns` list them. */
 export const listedMissingNames = (state: ClusterState): MissingName[] => missingNames(state).slice(0, listedMax)
 
-/** Undefined if the name exists by now, so the notice is outdated. @param instances of the service in the name */
+/** Undefined if the name exists by now, so the notice is outdated. @param instances the instances of the service in the name */
 function missingName(
   askings: readonly Asking[],
   instances: readonly PlacedInstance[],

@@ -58,8 +58,8 @@ function answersIn(packet: Uint8Array): number {
 
 /**
  * The message with as many of its first answers as the limits allow, and of the additional records only the addresses of their
- * targets. Undefined: there is no room even for the first one. Each record is encoded once: what follows the answers is written at the same
- * time, to a place of its own, so that it is known when the packet is full.
+ * targets. Undefined: there is no room even for the first one. Each record is encoded once: the records after the answers are written at the same
+ * time, to a place of their own, so that it is known when the packet is full.
  */
 function encodeFirstAnswers(message: Message, limits: ReplyLimits): Uint8Array | undefined {
   const writer = MessageWriter.message(limits.compress)

@@ -265,7 +265,7 @@ function unknownServiceError(
 
 type Register = Extract<Command, { type: 'catalog.register' }>
 
-/** @param datacenter of the node, whatever the registration names */
+/** @param datacenter the datacenter of the node, whatever the registration names */
 export function registerCommand(fields: JsonFields, datacenter: string): Register {
   const node: NodeDefinition = {
     id: fields.text('ID').toLowerCase(),

@@ -16,14 +16,14 @@ const defaults: Readonly<Record<string, EntryFields>> = {
   mesh: { TransparentProxy: { MeshDestinationsOnly: false } },
 }
 
-/** @param fields of `entryFields` @throws BadRequest in Consul's words */
+/** @param fields the result of `entryFields` @throws BadRequest in Consul's words */
 export function entryName({ Kind: kind, Name }: EntryFields): { kind: string; name: string } {
   if (typeof kind !== 'string') throw new BadRequest('Payload does not contain a kind/Kind key at the top level')
   if (!configKinds.has(kind)) throw new BadRequest(`invalid config entry kind: ${kind}`)
   return { kind, name: String(Name || (onlyNames[kind] ?? '')) }
 }
 
-/** @param fields of `entryFields` @throws as `entryName`; Refused in Consul's words */
+/** @param fields the result of `entryFields` @throws as `entryName`; Refused in Consul's words */
 export function entryDefinition(fields: EntryFields): ConfigEntryDefinition {
   const { kind, name } = entryName(fields)
   const { Kind, Name, CreateIndex, ModifyIndex, ...rest } = fields

@@ -57,7 +57,7 @@ const pieceBytes = 64 * 1024
 
 /**
  * The state in Consul's order: a record comes after those that it refers to.
- * @param digest of `AclSurface`
+ * @param digest the function `AclSurface.digest`
  */
 export function* statePieces(everything: StateExport, digest: Digest): Generator<Uint8Array> {
   const { index, naming, hasDefaultChecks } = everything
@@ -180,7 +180,7 @@ export class StateReader {
 
   /**
    * @param datacenter that all nodes belong to from now on
-   * @param digest of `AclSurface`
+   * @param digest the function `AclSurface.digest`
    */
   constructor(datacenter: string, digest: Digest) {
     this.#datacenter = datacenter

@@ -46,7 +46,7 @@ const channels = ['rpc', 'lan', 'wan'] as const
 const portFlags: Record<Channel, string> = { rpc: '-server-port', lan: '-serf-lan-port', wan: '-serf-wan-port' }
 const flushWait = 500
 const watchInterval = 500
-/** How long a retired connection stays open: a blocking query for another datacenter waits ten minutes at most. */
+/** How long a retired connection stays open after its last use: a blocking query for another datacenter waits ten minutes at most. */
 const retiredMax: Millis = 11 * 60_000
 /** How long a TLS refusal is remembered. Agents retry a server within seconds, for as long as they need it. */
 const tlsRefusalLifetime: Millis = 30_000

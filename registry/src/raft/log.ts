@@ -96,7 +96,7 @@ export class Log {
   /**
    * The last position at or before `index` whose term is at most `term`. Terms never fall along a log, so no later
    * position can match a log that has `term` at `index`. This lets leader and follower skip a whole term per refusal
-   * (Raft §5.3, last paragraph). Never below the start: what is there is committed, hence the same in both logs.
+   * (Raft §5.3, last paragraph). Never below the start: entries there are committed, hence the same in both logs.
    */
   findConflictByTerm(index: Index, term: Term): { index: Index; term: Term } {
     let low = this.#startIndex

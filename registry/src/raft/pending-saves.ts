@@ -45,8 +45,8 @@ export class PendingSaves {
   }
 
   /**
-   * @param index of the last entry that this Ready saves, or that was submitted before. Returns the number of the
-   * Ready.
+   * @param index the index of the last entry that this Ready saves, or that was submitted before
+   * @returns the number of the Ready
    */
   submit(hardState: HardState, index: Index): number {
     this.#ready++

@@ -32,7 +32,7 @@ interface ApplierCallbacks {
   /** Everything after `from` and up to `index` is applied. */
   reached(from: Index, index: Index): void
   restored(mark: SnapshotMark): void
-  /** Another slice of waiting entries is applied; what depends on them can go on. */
+  /** Another slice of waiting entries is applied; work that depends on them can go on. */
   resumed(): void
   /** The state machine threw an error, or the snapshot cannot be read. */
   failed(error: unknown): void

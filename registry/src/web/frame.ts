@@ -108,7 +108,7 @@ function staleness({ agent, leader, isFounding }: FrameState, section: Section |
   return html`<p class="notice warn" role="status">${mark('warn')} <span><strong>The cluster has no leader that ${agent} can reach.</strong> Shown is what ${agent} knew last. Names still resolve; nothing can be written. <a href="cluster">See the servers</a></span></p>`
 }
 
-/** @param version of the page's body, which live updates begin with */
+/** @param version the version of the page's body, which live updates begin with */
 export function htmlDocument(
   { title, body }: { title: string; body: Html },
   version: string,

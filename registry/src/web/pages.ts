@@ -18,7 +18,7 @@ import { sessionPage } from './pages/sessions/session.ts'
 import { sessionsPage } from './pages/sessions/sessions.ts'
 import { signInPage } from './pages/sign-in/sign-in.ts'
 
-/** The pages in the order of the navigation. */
+/** The pages, looked up by `path`. `sections` in `page.ts` orders the navigation. */
 export const pages: readonly PageDefinition[] = [
   overviewPage,
   servicesPage,

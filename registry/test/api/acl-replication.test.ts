@@ -16,7 +16,7 @@ import { addToken } from './token-with-rules.ts'
 const acl = { enabled: true, defaultPolicy: 'deny' } as const
 const place = { id: '38502396-82fb-bb58-6aeb-e90dac4376ea', name: 'golden2', host: '127.0.0.41', port: 8300 }
 
-/** @param rules of the replication token in dc1 */
+/** @param rules the rules of the replication token in dc1 */
 async function two({ copiesTokens = true, rules = 'acl = "write"', levels = [newestLevel, newestLevel] } = {}) {
   const primary = new SingleNode({ acl, level: levels[0]! })
   const secondary = new SingleNode({ acl, level: levels[1]!, identity: { ...place, datacenter: 'dc2' } })

@@ -139,7 +139,7 @@ export class TrialHost {
 
 /**
  * Starts hosts on one switch, host1 at 10.0.81.1 and so on.
- * @param options of each agent, besides name, address and folder; default: a server that is alone
+ * @param options the options of each agent, besides name, address and folder; default: a server that is alone
  */
 export async function trialHosts(
   count: number,

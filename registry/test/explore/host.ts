@@ -230,7 +230,7 @@ export class Hosts {
     return this.all[number] as Host
   }
 
-  /** Sending a message twice equals sending it once. Of two messages, the one that later steps depend on is kept. */
+  /** Sending a message twice equals sending it once. Keeps the copy that later steps depend on. */
   #once(envelopes: readonly Envelope[]): Envelope[] {
     const last = new Map<string, Envelope>()
     for (const envelope of envelopes) {

@@ -66,7 +66,7 @@ export class Backups {
       const input: KvInput =
         value === undefined
           ? { type: 'delete', key }
-          : // What has the same value is another version of it all the same.
+          : // A key with the same value is a new version all the same.
             {
               type: 'txn',
               operations: [

@@ -51,7 +51,7 @@ const jump = ({ name }: Chain): string => `-j ${name}`
 
 type Placed = ProjectContainer & { endpoints: readonly Endpoint[] }
 
-/** @param bridges of the projects' own networks */
+/** @param bridges the bridges of the projects' own networks */
 export function projectRules(
   local: readonly Placed[],
   remote: readonly ProjectContainer[],

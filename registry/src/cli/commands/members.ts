@@ -70,7 +70,7 @@ export const members: Command = {
 /** Servers first, as in Consul. */
 const rank = (member: MemberShape) => (member.Tags.role === 'consul' ? 0 : 1)
 
-/** @param builds of Rollcall, by node name; empty: no column for them */
+/** @param builds the versions of Rollcall, by node name; empty: no column for them */
 function plain(members: MemberShape[], builds: ReadonlyMap<string, string>): string[][] {
   const rows = members.map(({ Name, Addr, Port, Status, Tags, ProtocolCur }) => [
     Name,

@@ -25,7 +25,7 @@ export const servicesCheck: DoctorCheck = {
     }),
 }
 
-/** The remedy for a service that is registered at this agent. @param url of the agent, as curl takes it */
+/** The remedy for a service that is registered at this agent. @param url the URL of the agent, as curl takes it */
 export function remedyFor(
   { ID, Detail }: Pick<ClusterProblemShape, 'ID' | 'Detail'>,
   checks: readonly CheckShape[],

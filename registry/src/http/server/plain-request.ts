@@ -37,7 +37,7 @@ export class PlainRequestParser {
     return end < 0 ? undefined : this.#parse('PUT', bytes, end + headEnd.length)
   }
 
-  /** @param end of the head */
+  /** @param end the offset of the end of the head */
   #parse(method: PlainRequest['method'], bytes: Buffer, end: number): PlainRequest | undefined {
     if (end > headBytesMax) return undefined
     const text = bytes.toString('latin1', 0, end)

@@ -8,7 +8,7 @@ import type { ServersState } from './servers.ts'
 
 const container = 'rollcall-registry-1'
 
-/** @param dataDirectory of this agent */
+/** @param dataDirectory the data directory of this agent */
 export function recoverySteps(state: ServersState, agent: string, dataDirectory: string): Html {
   const { servers, voters, agreeing, needed } = state
   const lost = servers.filter(({ isWell, votes }) => votes && !isWell).map(({ name }) => name)

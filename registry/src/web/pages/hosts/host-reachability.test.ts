@@ -6,7 +6,7 @@ import { type ProjectContainer, projectMeta } from '../../../projects.ts'
 
 type Containers = Record<string, Partial<ProjectContainer>>
 
-/** @param containers of the project `blog`, by their service */
+/** @param containers the containers of the project `blog`, by their service */
 function join(reader: PageReader, host: string, projects: string[], containers: Containers = {}): void {
   const all = Object.entries(containers).map(([service, more]) => ({
     ...{ host, project: 'blog', name: `blog-${service}-1`, isRunning: true, address: '', nameFault: undefined },

@@ -17,7 +17,7 @@ import { containerCommands, containerOf } from './container-commands.ts'
 const reasonsMax = 5
 const placesMax = 3
 
-/** Undefined if all are healthy. @param notices of all hosts; they report crashed containers */
+/** Undefined if all are healthy. @param notices the notices of all hosts; they report crashed containers */
 export function reasons(
   name: string,
   instances: readonly Instance[],

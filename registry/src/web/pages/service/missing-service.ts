@@ -11,7 +11,7 @@ import { eventList } from '../../parts/event-list.ts'
 import { firstService } from '../services/first-service.ts'
 import { reasons } from './failure-reasons.ts'
 
-/** @param events of the service, the newest first */
+/** @param events the events of the service, the newest first */
 export function missingService(
   { name, view, surface }: PageContext,
   events: readonly ClusterEvent[],

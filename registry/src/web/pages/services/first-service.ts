@@ -5,7 +5,7 @@ import { type Html, html } from '../../html.ts'
 import { agentUrl, curl } from '../../parts/commands.ts'
 import { copyButton } from '../../parts/copy.ts'
 
-/** @param name of the service to register */
+/** @param name the name of the service to register */
 export function firstService(surface: Pick<AgentSurface, 'acl' | 'configuration'>, name = 'web'): Html {
   const body = JSON.stringify({ Name: name, Port: 8080 })
   const container = `docker run -d -p 8080:80 -e ${shellWord(`SERVICE_NAME=${name}`)} nginx`
