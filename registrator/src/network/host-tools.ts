@@ -172,6 +172,7 @@ async function run(program: string, words: readonly string[], input = ''): Promi
     Promise.all([text(child.stdout), text(child.stderr), ended]),
     failed,
   ])
-  if (code !== 0) throw new Error(`"${program} ${words.join(' ')}" failed: ${errors.trim() || `code ${code}`}`)
+  const subject = program === 'sh' ? 'reading routes, rules and tunnel' : `"${program} ${words.join(' ')}"`
+  if (code !== 0) throw new Error(`${subject} failed: ${errors.trim() || `code ${code}`}`)
   return output
 }

@@ -58,4 +58,15 @@ describe('the keeper of the network', () => {
     assert.deepEqual([world.starts, world.lookups], [2, 0])
     assert.deepEqual(world.logged, ['"docker network prune" may remove the network: No such image'])
   })
+
+  it('leaves an engine that is away to the round, which says so and tries again', async () => {
+    const away = Object.assign(new Error('connect ECONNREFUSED'), { syscall: 'connect' })
+    const keeper = { expect: () => Promise.reject(away), findsNames: async () => true }
+    const options = {
+      log: (_: string, words: string) => assert.fail(words),
+      now: () => 1,
+      registryFinds: async () => true,
+    }
+    await assert.rejects(new KeeperWatch(keeper, options).tend(pool), away)
+  })
 })

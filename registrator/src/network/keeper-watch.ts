@@ -34,14 +34,15 @@ export class KeeperWatch {
     return this.#misses >= missesMin
   }
 
-  /** To be called while the registry answers. Does not wait for a lookup. */
+  /** To be called while the registry answers. Does not wait for a lookup. @throws Error when Docker is away */
   async tend(subnet: Subnet): Promise<void> {
     const { log, now } = this.#options
     if (now() < this.#startAt) return
     try {
       await this.#keeper.expect(subnet)
     } catch (error) {
-      const { message } = error as Error
+      const { message, syscall } = error as NodeJS.ErrnoException
+      if (syscall === 'connect') throw error
       if (message !== this.#startFailure) log('warn', `"docker network prune" may remove the network: ${message}`)
       this.#startFailure = message
       this.#startAt = now() + startRetry
