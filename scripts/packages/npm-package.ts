@@ -5,8 +5,10 @@
  *   scripts/node.sh node scripts/packages/npm-package.ts [FOLDER]       FOLDER/rollcall-VERSION.tgz; by default in dist/release/
  *   scripts/node.sh node scripts/packages/npm-package.ts --unpacked     dist/package/, for npm that packs this repository
  */
+
 import { execFileSync } from 'node:child_process'
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { createHash } from 'node:crypto'
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { gunzipSync } from 'node:zlib'
@@ -43,8 +45,8 @@ async function build(folder: string): Promise<void> {
   rmSync(folder, { recursive: true, force: true })
   mkdirSync(folder, { recursive: true })
   const commands = Object.keys(programs)
-  const parts = join(folder, 'parts')
-  const metafile = await bundleParts(programs, parts)
+  const metafile = await bundleParts(programs, join(folder, 'parts'))
+  const parts = nameByContent(join(folder, 'parts'))
   for (const name of commands) await writeProgram(join(folder, 'programs', `${name}.js`), name, parts)
   // Readable, since people debug their programs with it. It contains no other package.
   await bundle({ entryPoints: { client: library }, outdir: folder })
@@ -61,6 +63,15 @@ async function build(folder: string): Promise<void> {
     bin: 'scripts/packages/bin',
   }
   for (const [name, from] of Object.entries(copies)) cpSync(join(root, from), join(folder, name), { recursive: true })
+}
+
+/** Renames the folder, so that an agent which runs on after `npm update` fails to load a part rather than load one of another build. */
+function nameByContent(folder: string): string {
+  const hash = createHash('sha256')
+  for (const name of readdirSync(folder).sort()) hash.update(readFileSync(join(folder, name)))
+  const named = `${folder}-${hash.digest('hex').slice(0, 8)}`
+  renameSync(folder, named)
+  return named
 }
 
 function manifest(commands: readonly string[]): object {

@@ -94,7 +94,8 @@ describe('the npm package', () => {
   })
 
   it('the agent goes on when its files are replaced, and says that it has to be restarted', async () => {
-    const parts = join(installed, 'node_modules/rollcall/parts')
+    const top = join(installed, 'node_modules/rollcall')
+    const parts = join(top, readdirSync(top).find((name) => /^parts-[\da-f]{8}$/.test(name))!)
     const page = async () => {
       const response = await fetch(`${url}/ui/`)
       return { status: response.status, text: await response.text() }
