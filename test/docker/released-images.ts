@@ -1,5 +1,5 @@
 /** Images of a released commit, from what test/released keeps of it. */
-import { copyFileSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { releasedAgent } from '../released/program.ts'
@@ -13,8 +13,11 @@ export function buildReleasedImages(hosts: Hosts, commit: string): string {
   const folder = mkdtempSync(join(tmpdir(), 'rollcall-released-images-'))
   try {
     hosts.must(['tar', '-xzf', join(root, 'test/released', commit, 'images.tar.gz'), '-C', folder])
-    mkdirSync(join(folder, 'dist/registry-parts'))
-    copyFileSync(releasedAgent(commit), join(folder, 'dist/registry.mjs'))
+    // The archive of the first release has no agent.
+    if (!existsSync(join(folder, 'dist/registry.mjs'))) {
+      mkdirSync(join(folder, 'dist/registry-parts'))
+      copyFileSync(releasedAgent(commit), join(folder, 'dist/registry.mjs'))
+    }
     for (const image of ['registry', 'registrator']) {
       const build = `docker build -q -f compose/Dockerfile --target ${image} -t rollcall/${image}:released`
       hosts.type('host1', `cd ${folder} && chmod -R a+rX . && tar -c . | DOCKER_BUILDKIT=0 ${build} - 2>&1`)

@@ -4,9 +4,11 @@
  *
  *   scripts/node.sh node test/released/record.ts COMMIT
  */
+
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { fileURLToPath } from 'node:url'
 import { answers, containersRegistered, settingsShown } from './behaviour.ts'
 import { packageTypes } from './package-types.ts'
 import { bundled } from './program.ts'
@@ -25,9 +27,9 @@ write('answers', await answers())
 writeFileSync(new URL('registry.mjs.gz', folder), await bundled('cli/main.ts'))
 writeFileSync(new URL('store.mjs.gz', folder), await bundled('store/store.ts'))
 writeFileSync(new URL('types.ts', folder), packageTypes())
-// The files from which `test/docker/released-images.ts` builds images, with the agent above.
+// The files from which `test/docker/released-images.ts` builds images.
 const root = join(import.meta.dirname, '../..')
-execFileSync(process.execPath, ['scripts/bundle.ts', 'registrator'], { cwd: root })
-const inImages = ['compose/Dockerfile', 'compose/compose.yml', 'compose/image', 'dist/registrator.mjs']
-execFileSync('tar', ['-czf', new URL('images.tar.gz', folder).pathname, ...inImages], { cwd: root })
+const pack = `"$0" scripts/bundle.ts && scripts/source-hash.sh >dist/sources &&
+  tar -czf "$1" compose/Dockerfile compose/compose.yml compose/image dist/sources dist/*.mjs dist/*-parts`
+execFileSync('sh', ['-c', pack, process.execPath, fileURLToPath(new URL('images.tar.gz', folder))], { cwd: root })
 process.exit(0)
