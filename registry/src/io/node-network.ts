@@ -74,6 +74,14 @@ interface Outgoing {
   onNotAnAgent: ((reason: Error) => void)[] | undefined
 }
 
+interface TlsRefusal {
+  reason: string
+  /** The credentials of the connection that was refused last. */
+  credentials: TlsCredentials | undefined
+  since: Millis
+  at: Millis
+}
+
 interface EarlyFrame {
   frame: Uint8Array
   reply: Reply
@@ -111,7 +119,7 @@ export class NodeNetwork implements Network {
   readonly #datagramReceivers = new Map<Channel, DatagramReceiver>()
   readonly #lostReceivers = new Map<Channel, LostReceiver>()
   /** The current TLS refusals, by server address. */
-  readonly #tlsRefusals = new Map<string, { reason: string; since: Millis; at: Millis }>()
+  readonly #tlsRefusals = new Map<string, TlsRefusal>()
   readonly #watchdog: NodeJS.Timeout
   readonly #tls: PeerTls | undefined
   readonly #acceptor: TlsAcceptor<RpcTlsSettings> | undefined
@@ -223,7 +231,11 @@ export class NodeNetwork implements Network {
   }
 
   tlsRefusals(): { address: string; reason: string; duration: Millis }[] {
-    return [...this.#tlsRefusals].map(([address, { reason, since, at }]) => ({ address, reason, duration: at - since }))
+    // Servers are retried one by one: after a reload, the reasons of the others would tell of a mistake that was corrected.
+    const all = [...this.#tlsRefusals]
+    const current = all.filter(([, { credentials }]) => credentials === this.#credentials('rpc'))
+    const shown = current.length > 0 ? current : all
+    return shown.map(([address, { reason, since, at }]) => ({ address, reason, duration: at - since }))
   }
 
   /** Stops listening, gives written data up to half a second to be sent, and closes all sockets. */
@@ -406,7 +418,7 @@ export class NodeNetwork implements Network {
     socket.on('close', () => {
       clearTimeout(timer)
       const reason = socket.errored as NodeJS.ErrnoException | null
-      if (channel === 'rpc' && reason !== null) this.#noteTlsRefusal(addressText(to), reason)
+      if (channel === 'rpc' && reason !== null) this.#noteTlsRefusal(addressText(to), connection, reason)
       const words = reason?.code === notAnAgentCode ? reason.message : 'the connection was closed without an answer'
       for (const failed of connection.onNotAnAgent ?? []) this.#fail(failed, notAnAgentError(words))
       connection.onNotAnAgent = undefined
@@ -440,12 +452,13 @@ export class NodeNetwork implements Network {
     return joiner
   }
 
-  #noteTlsRefusal(address: string, error: Error & { refusal?: string }): void {
+  #noteTlsRefusal(address: string, { credentials }: Outgoing, error: Error & { refusal?: string }): void {
     // Other errors of TLS come from a slow or broken connection.
     const reason = error.refusal ?? /^(?:x509: |remote error: ).*/.exec(tlsFailure(error) ?? '')?.[0]
     const at = performance.now()
+    const since = this.#tlsRefusals.get(address)?.since ?? at
     if (reason === undefined) this.#tlsRefusals.delete(address)
-    else this.#tlsRefusals.set(address, { reason, at, since: this.#tlsRefusals.get(address)?.since ?? at })
+    else this.#tlsRefusals.set(address, { reason, credentials, at, since })
   }
 
   #warnOfTls(to: Address, error: Error): void {

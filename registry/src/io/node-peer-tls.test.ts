@@ -185,6 +185,22 @@ describe('TLS between agents', () => {
     assert.deepEqual(await exchange(client, server), { role: 'client' })
   })
 
+  it('reports the refusals of former credentials only until the new ones are refused, too', async () => {
+    const settings = await ours.settings('server.dc1.consul', { verifyIncoming: true })
+    const [first, second] = [await open(settings), await open(settings)]
+    const client = await open(await others.settings(undefined, verified))
+    const reasons = () => client.network.tlsRefusals().map(({ reason }) => reason)
+    const unknown = 'x509: certificate signed by unknown authority'
+    for (const server of [first, second]) await exchange(client, server)
+    await until('both are noted', () => reasons().length === 2)
+
+    client.use(await ours.settings(undefined, verified))
+    assert.deepEqual(reasons(), [unknown, unknown])
+    await exchange(client, first)
+    await until('the new reason is noted', () => reasons()[0] !== unknown)
+    assert.deepEqual(reasons(), ["tls: client didn't provide a certificate"])
+  })
+
   it('from plain to TLS step by step loses no frame, and none travels on a former connection', async () => {
     const certificates = await ours.settings('server.dc1.consul')
     const [server, client] = [await open(), await open()]

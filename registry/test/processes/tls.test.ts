@@ -123,9 +123,12 @@ describe('TLS between processes', () => {
       )
       const status = async () => (await run(['status', `-http-addr=${address}:8500`])).output.replace(/\s+/g, ' ')
       const says = async (reason: RegExp) => {
-        await until(`${reason} in its status`, async () => reason.test(await status()))
+        const text = await until(`${reason} in its status`, async () => {
+          const seen = await status()
+          return reason.test(seen) && seen
+        })
         assert.match(
-          await status(),
+          text as string,
           /^One thing needs attention .* stranger has no TLS connection .* > registry reload /,
         )
       }
