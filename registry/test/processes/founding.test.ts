@@ -1,6 +1,7 @@
 /** A server that may begin a cluster alone, as real processes: it never begins one beside that of others it was told of. */
 import assert from 'node:assert/strict'
-import { rmSync } from 'node:fs'
+import { readFileSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
 import { Cluster, type Host, until } from './cluster.ts'
 
 const leads = (host: Host) => until(`a leader at ${host.name}`, async () => (await host.leader()) !== '')
@@ -64,6 +65,7 @@ describe('beginning a cluster alone', () => {
     one.start(`-join=${two.address}`)
     await leads(one)
     await two.put('kept', 'yes')
+    await until('the member on disk', () => readFileSync(join(one.dataDir, 'node.json'), 'utf8').includes(two.address))
     await kill([one, two])
     const agent = one.start('-server', '-bootstrap-expect=1')
     await agent.shows(waits)
