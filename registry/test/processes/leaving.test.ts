@@ -22,7 +22,7 @@ describe('what a signal does', () => {
     [
       'and answers for leave_drain_time more',
       true,
-      { leave_on_terminate: true, performance: { leave_drain_time: '1s' } },
+      { leave_on_terminate: true, performance: { leave_drain_time: '4s' } },
       'SIGTERM',
       true,
     ],
