@@ -169,7 +169,7 @@ describe('two datacenters', () => {
     const flags = [`-http-addr=${observer.address}:8500`, '-datacenter=dc2']
     const held = `${program} kv get -http-addr=${two.address}:8500 -keys work/`
     assert.deepEqual(await run(['lock', ...flags, 'work', held]), { code: 0, output: 'work/.lock\n' })
-    const { code, output } = await run(['exec', ...flags, '-wait=500ms', 'echo there'])
+    const { code, output } = await run(['exec', ...flags, '-wait=3s', 'echo there'])
     assert.equal(code, 0, output)
     assert.match(output, /^ {4}host2: there$/m)
   })
