@@ -198,6 +198,8 @@ describe('a data directory that is in trouble', () => {
     await leader.put('color', 'blue')
     const victim = cluster.hosts.find((host) => host !== leader)!
     const id = await victim.nodeId()
+    // The write needed only the two others. Without a later batch, a damaged first one counts as a torn write.
+    await until('the write on its disk', () => readFileSync(lastSegment(victim)).includes('blue'))
     await victim.process?.signal('SIGKILL')
     const bytes = readFileSync(firstSegment(victim))
     bytes[60]! ^= 1
