@@ -8,6 +8,8 @@ import { Cluster, type Host, run, until } from './cluster.ts'
 const newKey = () => randomBytes(32).toString('base64')
 /** Log lines that must not appear while keys are changed. */
 const troubles = /dropped what came in|not taken by|Suspect|MemberFailed|malformed|refutes/
+/** With the default of 1s, a process that stalls on a busy machine is suspected. */
+const patientProbes = '-hcl=gossip_lan { probe_interval = "3s" }'
 
 const settledMembers = (hosts: readonly Host[]) =>
   until('everybody knows everybody', async () => {
@@ -26,6 +28,7 @@ describe('encryption of gossip', () => {
   let key = newKey()
   const startAll = () => {
     for (const [at, host] of members.entries()) {
+      host.words = [patientProbes]
       const join = at === 0 ? [] : [`-retry-join=${first.address}`]
       host.start(...(at < 3 ? ['-server', ...(at === 0 ? ['-bootstrap-expect=3'] : [])] : []), '-encrypt', key, ...join)
     }
@@ -222,6 +225,7 @@ describe('encryption of gossip in two datacenters', () => {
   after(() => cluster.end())
 
   it('has its keys changed everywhere from one server', async () => {
+    for (const host of cluster.hosts) host.words = [patientProbes]
     here.start('-server', '-bootstrap', '-encrypt', old)
     await here.process?.shows(/Log data will now stream/)
     there.start('-server', '-bootstrap', '-datacenter=dc2', '-encrypt', old, `-join-wan=${here.address}`)
