@@ -120,6 +120,8 @@ export class NodeNetwork implements Network {
   readonly #lostReceivers = new Map<Channel, LostReceiver>()
   /** The current TLS refusals, by server address. */
   readonly #tlsRefusals = new Map<string, TlsRefusal>()
+  /** The newest credentials that a server has accepted or refused. */
+  #triedCredentials: TlsCredentials | undefined
   readonly #watchdog: NodeJS.Timeout
   readonly #tls: PeerTls | undefined
   readonly #acceptor: TlsAcceptor<RpcTlsSettings> | undefined
@@ -232,10 +234,9 @@ export class NodeNetwork implements Network {
 
   tlsRefusals(): { address: string; reason: string; duration: Millis }[] {
     // Servers are retried one by one: after a reload, the reasons of the others would tell of a mistake that was corrected.
-    const all = [...this.#tlsRefusals]
-    const current = all.filter(([, { credentials }]) => credentials === this.#credentials('rpc'))
-    const shown = current.length > 0 ? current : all
-    return shown.map(([address, { reason, since, at }]) => ({ address, reason, duration: at - since }))
+    return [...this.#tlsRefusals]
+      .filter(([, { credentials }]) => credentials === this.#triedCredentials)
+      .map(([address, { reason, since, at }]) => ({ address, reason, duration: at - since }))
   }
 
   /** Stops listening, gives written data up to half a second to be sent, and closes all sockets. */
@@ -409,7 +410,7 @@ export class NodeNetwork implements Network {
     if (tls !== undefined) socket.once('error', (error) => this.#warnOfTls(to, error))
     const reply: Reply = (bytes) => this.frame(channel, to, bytes)
     this.#read(channel, socket, (frame) => {
-      if (connection.onNotAnAgent !== undefined) this.#tlsRefusals.delete(addressText(to))
+      if (channel === 'rpc' && connection.onNotAnAgent !== undefined) this.#noteAcceptance(addressText(to), connection)
       connection.pingSentAt = undefined
       connection.usedAt = performance.now()
       connection.onNotAnAgent = undefined
@@ -452,13 +453,24 @@ export class NodeNetwork implements Network {
     return joiner
   }
 
+  #noteAcceptance(address: string, { credentials }: Outgoing): void {
+    if (credentials !== this.#credentials('rpc')) return
+    this.#triedCredentials = credentials
+    this.#tlsRefusals.delete(address)
+  }
+
   #noteTlsRefusal(address: string, { credentials }: Outgoing, error: Error & { refusal?: string }): void {
+    // A connection from before a reload may end after a newer one, and says nothing about the present credentials.
+    if (credentials !== this.#credentials('rpc')) return
     // Other errors of TLS come from a slow or broken connection.
     const reason = error.refusal ?? /^(?:x509: |remote error: ).*/.exec(tlsFailure(error) ?? '')?.[0]
     const at = performance.now()
     const since = this.#tlsRefusals.get(address)?.since ?? at
     if (reason === undefined) this.#tlsRefusals.delete(address)
-    else this.#tlsRefusals.set(address, { reason, credentials, at, since })
+    else {
+      this.#triedCredentials = credentials
+      this.#tlsRefusals.set(address, { reason, credentials, at, since })
+    }
   }
 
   #warnOfTls(to: Address, error: Error): void {

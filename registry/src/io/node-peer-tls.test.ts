@@ -201,6 +201,24 @@ describe('TLS between agents', () => {
     assert.deepEqual(reasons(), ["tls: client didn't provide a certificate"])
   })
 
+  it('reports no refusal again that a reload has corrected, and none once a server accepts the new credentials', async () => {
+    const settings = await ours.settings('server.dc1.consul', { verifyIncoming: true })
+    const [first, second] = [await open(settings), await open(settings)]
+    const client = await open(await others.settings(undefined, verified))
+    const reasons = () => client.network.tlsRefusals().map(({ reason }) => reason)
+    const missing = "tls: client didn't provide a certificate"
+    for (const server of [first, second]) await exchange(client, server)
+    await until('both are noted', () => reasons().length === 2)
+    client.use(await ours.settings(undefined, verified))
+    await exchange(client, first)
+    await until('the new reason is noted', () => reasons().includes(missing))
+
+    client.use(await ours.settings('client.dc1.consul', verified))
+    assert.deepEqual(reasons(), [missing])
+    assert.deepEqual(await exchange(client, first), { role: 'client' })
+    assert.deepEqual(reasons(), [])
+  })
+
   it('from plain to TLS step by step loses no frame, and none travels on a former connection', async () => {
     const certificates = await ours.settings('server.dc1.consul')
     const [server, client] = [await open(), await open()]
