@@ -85,7 +85,7 @@ export class LeaderLoop {
   readonly #serverAbsences = new AbsenceTimeouts(serverAbsenceTimeout)
   readonly #unheard = new AbsenceTimeouts(unheardTimeout)
   readonly #cutOff = new AbsenceTimeouts(syncFaultDelay)
-  /** Servers that leave, and until when they are not added again. */
+  /** Servers that leave or that an operator removed, and until when they are not added again. */
   readonly #leaving = new Map<NodeId, Millis>()
   readonly #healths = new ServerHealths()
   readonly #abandonedRestores = new AbandonedRestores()
@@ -220,7 +220,9 @@ export class LeaderLoop {
     const { io, deadlines, replica } = this.#options
     await removeServer(id, { io, deadlines, replica })
     // A living server is added again, but not at once: the operator may want to stop it first.
-    deadlines.at(io.clock.now() + readmissionDelay, () => this.wake())
+    const until = io.clock.now() + readmissionDelay
+    this.#leaving.set(id, until)
+    deadlines.at(until, () => this.wake())
   }
 
   /**
