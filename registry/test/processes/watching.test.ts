@@ -102,6 +102,7 @@ describe('programs that wait for the agent', () => {
     await json.shows(/"green"/)
     await host.http('DELETE', '/v1/kv/app/color')
     await values.shows(/^Deleted: app\/color$/m)
+    await json.shows(/"Deleted":true/)
     await host.put('app/none', 'some')
     await absent.shows(/^some$/m)
     await json.shows(/"Key":"app\/none"/)
