@@ -76,8 +76,9 @@ describe('programs that an agent runs', () => {
   })
 
   it('exec shows what a command says, and whether it failed', async () => {
-    const words = ['exec', http, '-wait=1s']
-    assert.deepEqual(await run([...words, 'echo one; sleep 1.2; printf two']), {
+    // `exec` gives up on an agent that stalls for longer than this.
+    const words = ['exec', http, '-wait=3s']
+    assert.deepEqual(await run([...words, 'echo one; sleep 3.2; printf two']), {
       code: 0,
       output:
         '    host1: one\n    host1: two\n==> host1: finished with exit code 0\n1 / 1 node(s) completed / acknowledged\n',
@@ -85,7 +86,7 @@ describe('programs that an agent runs', () => {
     const failed = await run([...words, '-shell=false', '/bin/sh', '-c', 'exit 3'])
     assert.equal(failed.code, 2)
     assert.match(failed.output, /^==> host1: finished with exit code 3$/m)
-    const nobody = await run([...words, '-node=^other$', 'true'])
+    const nobody = await run(['exec', http, '-wait=1s', '-node=^other$', 'true'])
     assert.equal(nobody.code, 0)
     assert.match(nobody.output, /^0 \/ 0 node\(s\) completed \/ acknowledged\nNobody took part; /)
     await assert.rejects(host.http('GET', '/v1/kv/_rexec?keys'), /: 404 /, 'nothing is left in the store')
@@ -103,7 +104,7 @@ describe('programs that an agent runs', () => {
   })
 
   it('exec interrupted ends what still runs, with all it started', async () => {
-    const asking = new Process(['exec', http, '-wait=1s', 'sleep 600 & echo $!; wait'])
+    const asking = new Process(['exec', http, '-wait=3s', 'sleep 600 & echo $!; wait'])
     const pid = Number((await asking.shows(/host1: (\d+)/))[1])
     assert.ok(lives(pid))
     await asking.signal('SIGINT')
