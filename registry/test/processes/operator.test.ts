@@ -30,7 +30,9 @@ describe('operators of three servers', () => {
     await first.process?.shows(/Log data will now stream/)
     for (const host of [second, third]) host.start('-server', `-join=${first.address}`)
     agent.start(`-join=${first.address}`)
-    for (const host of [...servers, agent]) await until('a leader', async () => (await host.leader()) !== '')
+    // The names of the servers come by gossip, which may be slower than the election.
+    for (const host of [...servers, agent]) await until('all members', async () => (await host.members()).length === 4)
+    await cluster.settled()
   })
 
   it('see the same servers from everywhere, stale or not', async () => {
@@ -129,13 +131,18 @@ describe('operators of three servers', () => {
     await until('it is found', async () => (await found()).join() === '1,1')
     await third.process?.signal('SIGKILL')
     await until('it is not found', async () => (await found()).join() === '0,0')
-    const health = await fetch(`http://${agent.address}:8500/v1/operator/autopilot/health`)
-    assert.equal(health.status, 429)
-    const { Healthy, FailureTolerance, Servers } = (await health.json()) as {
-      Healthy: boolean
-      FailureTolerance: number
-      Servers: { Name: string; SerfStatus: string; Healthy: boolean }[]
-    }
+    // A server that answers late for a moment is unhealthy, too.
+    const { status, Healthy, FailureTolerance, Servers } = await until('the others are healthy', async () => {
+      const response = await fetch(`http://${agent.address}:8500/v1/operator/autopilot/health`)
+      const health = (await response.json()) as {
+        Healthy: boolean
+        FailureTolerance: number
+        Servers: { Name: string; SerfStatus: string; Healthy: boolean }[]
+      }
+      const areHealthy = health.Servers.every((server) => server.Healthy || server.Name === third.name)
+      return areHealthy ? { status: response.status, ...health } : undefined
+    })
+    assert.equal(status, 429)
     assert.deepEqual([Healthy, FailureTolerance], [false, 0])
     assert.deepEqual(
       Servers.filter((server) => !server.Healthy).map(({ Name, SerfStatus }) => [Name, SerfStatus]),
