@@ -21,9 +21,11 @@ describe('doctor names what is wrong on a host, and how to cure it', () => {
 
   it('in one line where all is well: with an API for all of a private network, and the services of the demo', async () => {
     await host.run('start-agent -client=0.0.0.0; registry services register -name=distributed_app -port=80')
-    await expectWell(host, 'registry doctor')
-    const { code, output } = await host.run('registry doctor')
-    assert.deepEqual([code, output], [0, 'All is well: 12 checks\n'])
+    await until('all is well, and no check is skipped', async () => {
+      const { code, output } = await host.run('registry doctor')
+      assert.deepEqual([code, output], [0, 'All is well: 12 checks\n'])
+      return true
+    })
   })
 
   for (const fault of [...hostFaults, ...dockerFaults]) it(fault.title, () => expectCured(host, fault))
