@@ -87,7 +87,7 @@ describe('Traefik, with labels of containers on other hosts', () => {
     tell('start')
     const { http, tcp } = await until('both routes are there', async () => {
       const found = await configuration()
-      return 'office' in found.http.routers ? found : undefined
+      return 'shop' in found.http.routers && 'office' in found.http.routers ? found : undefined
     })
     const pageOf = async (name: string) => (await fetch(http.servers[name]?.[0] ?? '')).text()
     assert.deepEqual([await pageOf('shop'), await pageOf('office')], ['the shop', 'its office'])
