@@ -226,7 +226,7 @@ function shape(output: string): string[] {
   return output
     .replace(refusalReason, '')
     .replace(/\nUsage: [\s\S]*$/, '')
-    .replace(/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, (id) => (id.startsWith('0000') ? id : '<id>'))
+    .replace(/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, (id) => (id.startsWith('00000000-') ? id : '<id>'))
     .replace(/\d{4}-\d\d-\d\d[ T]\d\d:\d\d:\d\d(\.\d+)?/g, '<time>')
     .replace(/((?:Create|Modify) ?Index"?: +|reset index: )\d+/g, '$1<number>')
     .replace(/("?Hash"?: +)\S+/g, '$1<hash>')
