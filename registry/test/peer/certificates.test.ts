@@ -48,13 +48,14 @@ describe('certificates beside a real Consul', () => {
     }
     const files = readdirSync(join(folder, 'theirs'))
     assert.deepEqual(readdirSync(join(folder, 'ours')), files)
+    const now = Date.now()
     for (const file of files.filter((name) => !name.endsWith('key.pem'))) {
       const [ours, theirs] = ['ours', 'theirs'].map((at) => {
         const { subject, dnsNames, addresses, uris, isAuthority, notAfter } = certificateFacts(
           readFileSync(join(folder, at, file), 'utf8'),
         )
         const named = subject.replace(/\d{20,}$/, '<serial>')
-        return { named, dnsNames, addresses, uris, isAuthority, day: Math.round(notAfter / 86_400_000) }
+        return { named, dnsNames, addresses, uris, isAuthority, days: Math.round((notAfter - now) / 86_400_000) }
       })
       assert.deepEqual(ours, theirs, file)
     }
