@@ -24,8 +24,8 @@ test_requirements() {
     }
   fi
 
-  local needed=(dig:bind9-dnsutils kdig:knot-dnsutils redis-server:redis-server git:git python3:python3)
-  if ((EUID == 0)); then needed+=(curl:curl iptables:iptables wget:wget); fi
+  local needed=(curl:curl dig:bind9-dnsutils kdig:knot-dnsutils redis-server:redis-server git:git python3:python3)
+  if ((EUID == 0)); then needed+=(iptables:iptables wget:wget); fi
   if [[ -z $files || $files == *test/web/* ]]; then needed+=("${CHROMIUM:-chromium-headless-shell}:chromium-headless-shell"); fi
   if [[ -z $files || $files == *test/examples/* ]]; then
     needed+=(haproxy:haproxy promtool:prometheus caddy:caddy pg_lsclusters:postgresql patroni:'patroni python3-consul')

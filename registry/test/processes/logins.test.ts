@@ -1,5 +1,6 @@
 /** Logins at an agent that is no server, in a protected cluster of real processes; and the commands of docs/logins.md. */
 import assert from 'node:assert/strict'
+import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { stepsOf } from '../../../test/manual/manual-page.ts'
@@ -34,8 +35,13 @@ describe('logins in a protected cluster', () => {
     type(`login -method=ci -bearer-token-file=- -token-sink-file=${to}`, 'ignored', bearer)
   const loginTokens = async () => (await manage('acl token list')).match(/token created via login/g)?.length ?? 0
 
-  before(async () => {
+  before(async function () {
     await issuer.open()
+    // All tests use the method that the manual's commands make.
+    if (spawnSync('curl', ['--version']).error !== undefined) {
+      console.log('      skipped: the commands of docs/logins.md need curl')
+      return this.skip()
+    }
     const { output } = await run(['secure', 'init', `-data-dir=${first.dataDir}`, `-node=${first.name}`])
     management = /again: (\S+)/.exec(output)?.[1] ?? assert.fail(output)
     first.start('-server', '-bootstrap-expect=1', '-hcl=autopilot { server_stabilization_time = "1s" }')
