@@ -199,11 +199,15 @@ describe('a data directory that is in trouble', () => {
     const victim = cluster.hosts.find((host) => host !== leader)!
     const id = await victim.nodeId()
     // The write needed only the two others. Without a later batch, a damaged first one counts as a torn write.
-    await until('the write on its disk', () => readFileSync(lastSegment(victim)).includes('blue'))
+    // The level may rise before or after the write, which decides its segment and the encoding of its value.
+    const folder = dirname(firstSegment(victim))
+    await until('the write on its disk', () =>
+      readdirSync(folder).some((name) => readFileSync(join(folder, name)).includes('color')),
+    )
     await victim.process?.signal('SIGKILL')
     const bytes = readFileSync(firstSegment(victim))
     bytes[60]! ^= 1
-    const segments = readdirSync(dirname(firstSegment(victim)))
+    const segments = readdirSync(folder)
     writeFileSync(firstSegment(victim), bytes)
     victim.start('-server', `-join=${leader.advertised}`)
     await victim.process!.shows(/the log on the disk is damaged: raft\/wal\/0000000001\.wal: batch 1 at offset 32/)
