@@ -195,22 +195,24 @@ describe('a data directory that is in trouble', () => {
     cluster = new Cluster(3)
     await cluster.begin()
     const leader = await cluster.settled()
-    await leader.put('color', 'blue')
     const victim = cluster.hosts.find((host) => host !== leader)!
     const id = await victim.nodeId()
-    // The write needed only the two others. Without a later batch, a damaged first one counts as a torn write.
-    // The level may rise before or after the write, which decides its segment and the encoding of its value.
     const folder = dirname(firstSegment(victim))
-    await until('the write on its disk', () =>
-      readdirSync(folder).some((name) => readFileSync(join(folder, name)).includes('color')),
-    )
+    const read = (name: string) => readFileSync(join(folder, name))
+    // Two batches at least: a damaged last one counts as a torn write. The encoding of values depends on the level.
+    for (const key of ['color', 'second-color']) {
+      await leader.put(key, 'blue')
+      await until(`${key} on its disk`, () => readdirSync(folder).some((name) => read(name).includes(key)))
+    }
     await victim.process?.signal('SIGKILL')
-    const bytes = readFileSync(firstSegment(victim))
-    bytes[60]! ^= 1
     const segments = readdirSync(folder)
-    writeFileSync(firstSegment(victim), bytes)
+    // The first segment stays empty when the first batch needs a higher level.
+    const damaged = segments.toSorted().find((name) => read(name).readUInt32BE(32) > 0)!
+    const bytes = read(damaged)
+    bytes[60]! ^= 1
+    writeFileSync(join(folder, damaged), bytes)
     victim.start('-server', `-join=${leader.advertised}`)
-    await victim.process!.shows(/the log on the disk is damaged: raft\/wal\/0000000001\.wal: batch 1 at offset 32/)
+    await victim.process!.shows(new RegExp(`the log on the disk is damaged: raft/wal/${damaged}: batch 1 at offset 32`))
     const voters = async () => {
       const { Stats } = await leader.json<{ Stats: Record<string, Record<string, string>> }>('/v1/agent/self')
       return [...(Stats.raft?.latest_configuration ?? '').matchAll(/Suffrage:Voter ID:(\S+)/g)].map(([, each]) => each)
@@ -225,7 +227,7 @@ describe('a data directory that is in trouble', () => {
       readdirSync(kept).filter((name) => name !== 'commit'),
       segments,
     )
-    assert.deepEqual(readFileSync(join(kept, '0000000001.wal')), bytes)
+    assert.deepEqual(readFileSync(join(kept, damaged)), bytes)
     assert.ok(existsSync(firstSegment(victim)))
   })
 })
