@@ -206,13 +206,15 @@ describe('a data directory that is in trouble', () => {
     }
     await victim.process?.signal('SIGKILL')
     const segments = readdirSync(folder)
-    // The first segment stays empty when the first batch needs a higher level.
-    const damaged = segments.toSorted().find((name) => read(name).readUInt32BE(32) > 0)!
+    // Damage an entry: the first segment may have only a term, which the next one repeats, so that nothing would be lost.
+    const damaged = segments.toSorted().find((name) => read(name).includes('color'))!
     const bytes = read(damaged)
-    bytes[60]! ^= 1
+    bytes[bytes.indexOf('color')]! ^= 1
     writeFileSync(join(folder, damaged), bytes)
     victim.start('-server', `-join=${leader.advertised}`)
-    await victim.process!.shows(new RegExp(`the log on the disk is damaged: raft/wal/${damaged}: batch 1 at offset 32`))
+    await victim.process!.shows(
+      new RegExp(`the log on the disk is damaged: raft/wal/${damaged}: batch \\d+ at offset \\d+ fails its checksum`),
+    )
     const voters = async () => {
       const { Stats } = await leader.json<{ Stats: Record<string, Record<string, string>> }>('/v1/agent/self')
       return [...(Stats.raft?.latest_configuration ?? '').matchAll(/Suffrage:Voter ID:(\S+)/g)].map(([, each]) => each)
