@@ -185,7 +185,7 @@ describe('TLS between agents', () => {
     assert.deepEqual(await exchange(client, server), { role: 'client' })
   })
 
-  it('reports the refusals of former credentials only until the new ones are refused, too', async () => {
+  it('reports only refusals of the newest credentials that a server has accepted or refused', async () => {
     const settings = await ours.settings('server.dc1.consul', { verifyIncoming: true })
     const [first, second] = [await open(settings), await open(settings)]
     const client = await open(await others.settings(undefined, verified))
@@ -198,20 +198,8 @@ describe('TLS between agents', () => {
     assert.deepEqual(reasons(), [unknown, unknown])
     await exchange(client, first)
     await until('the new reason is noted', () => reasons()[0] !== unknown)
-    assert.deepEqual(reasons(), ["tls: client didn't provide a certificate"])
-  })
-
-  it('reports no refusal again that a reload has corrected, and none once a server accepts the new credentials', async () => {
-    const settings = await ours.settings('server.dc1.consul', { verifyIncoming: true })
-    const [first, second] = [await open(settings), await open(settings)]
-    const client = await open(await others.settings(undefined, verified))
-    const reasons = () => client.network.tlsRefusals().map(({ reason }) => reason)
     const missing = "tls: client didn't provide a certificate"
-    for (const server of [first, second]) await exchange(client, server)
-    await until('both are noted', () => reasons().length === 2)
-    client.use(await ours.settings(undefined, verified))
-    await exchange(client, first)
-    await until('the new reason is noted', () => reasons().includes(missing))
+    assert.deepEqual(reasons(), [missing])
 
     client.use(await ours.settings('client.dc1.consul', verified))
     assert.deepEqual(reasons(), [missing])
