@@ -7,6 +7,7 @@
  * quiet one is asked less often.
  */
 
+import { isDeepStrictEqual } from 'node:util'
 import type { Millis } from 'registry/model'
 import type { Container } from './container.ts'
 import { ExitedContainers, StoppingContainers } from './container-exits.ts'
@@ -68,6 +69,8 @@ export class ContainerWatch {
   #askedAt: Millis = 0
   /** Time of the last event, connection or late inspection. */
   #activeAt: Millis = 0
+  /** An event has arrived, and no list of the quiet engine has shown a change since. */
+  #trustsEvents = false
 
   constructor(options: WatchOptions) {
     this.#options = options
@@ -163,7 +166,7 @@ export class ContainerWatch {
   async refresh(): Promise<void> {
     const now = this.#options.clock()
     // An engine that never sent an event may be unable to, like Podman without a log of events.
-    const isKnown = this.isQuiet && this.#options.metrics.events > 0 && now - this.#listedAt < quietPauses.list
+    const isKnown = this.isQuiet && this.#trustsEvents && now - this.#listedAt < quietPauses.list
     if (isKnown && now - this.#askedAt < quietPauses.ping) return
     this.#askedAt = now
     try {
@@ -175,7 +178,10 @@ export class ContainerWatch {
       const dirty = this.#dirty
       this.#dirty = new Set()
       this.#needsFullScan = false
+      const before = this.#listed
       await this.#refreshContainers(dirty, all)
+      // The stream may be dead although the engine answers, for example behind a proxy.
+      if (this.isQuiet && !isDeepStrictEqual(before, this.#listed)) this.#trustsEvents = false
       await this.#refreshSwarmServices((id) => all || dirty.has(id))
       this.isDisconnected = this.#subscription === undefined && this.#options.onChange !== undefined
     } catch (error) {
@@ -210,6 +216,7 @@ export class ContainerWatch {
     this.#subscription = await engine.subscribe(
       (id, signal, exitCode, isStop) => {
         metrics.events++
+        this.#trustsEvents = true
         const known = this.#containers?.get(id)
         if (known === undefined || this.#dirty.has(id) || this.#inspections.isPending(id)) this.#dirty.add(id)
         // After a signal or an exit the engine delays its inspect response until the container has ended or is cleaned up.

@@ -183,6 +183,20 @@ describe('Registrator when others do not answer', () => {
     assert.match(bench.lines.at(-1) ?? '', /^error: trying again: Docker/)
   })
 
+  it('lists often again when the event stream has missed a change', async () => {
+    const bench = new Bench()
+    await bench.pass(1_000)
+    bench.engine.run('redis.0', 10_000)
+    await bench.pass(12_000)
+    bench.engine.goSilent()
+    bench.engine.run('redis.1', 10_001)
+    await bench.pass(80_000)
+    assert.equal(bench.registered.length, 2)
+    bench.engine.end('redis.1')
+    await bench.pass(3_100)
+    assert.deepEqual(bench.registered, [redis0])
+  })
+
   it('a container of which Docker does not tell keeps what it has, and holds up nobody; it is said, with its name', async () => {
     const agent = new AgentDouble()
     const first = new Bench({ agent })
