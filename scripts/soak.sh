@@ -18,6 +18,7 @@
 #   scripts/soak.sh go-library [CONSUL]  the tests of Consul's Go library against ours, or against that program (needs Go; TESTS=REGEX picks some)
 #   scripts/soak.sh waits [WRITES]     random writes beside blocking queries at a real Consul (or CONSUL=binary) and at ours (default 5,000)
 #   scripts/soak.sh processes [N]     the tests of whole processes, N times over (default 10)
+#   scripts/soak.sh slow-disk [FILE]   the tests of whole processes, or that file, with a slow disk at each of three hosts in turn
 #   scripts/soak.sh upgrades [ROUNDS]  every host of a cluster gets another build while clients use it: pauses and losses (default 100)
 #   scripts/soak.sh faults [SECONDS]   three processes with a fault proxy between them, their history checked (default 600)
 #   scripts/soak.sh cuts [N]           one of three Docker hosts cut off and healed, N times over (default 20; as root)
@@ -89,6 +90,12 @@ soak() {
         mocha --timeout 120000 'registry/test/processes/*.test.ts'
       done
       ;;
+    slow-disk)
+      for node in host1 host2 host3; do
+        echo "-- $node"
+        SLOW_NODE=$node NODE_OPTIONS="--require \"$PWD/scripts/soak/slow-disk.cjs\"" mocha "${count:-registry/test/processes/*.test.ts}"
+      done
+      ;;
     explore) EXPLORE=whole mocha registry/test/explore/explore.test.ts ;;
     seeded) node scripts/soak/seeded.ts ;;
     upgrades)
@@ -131,7 +138,7 @@ soak() {
       ;;
     all) for each in raft sim agents gossip processes faults properties; do soak "$each"; done ;;
     *)
-      echo "scripts/soak.sh: expected raft, sim, agents, gossip, swarm, fuzz-gossip, fuzz-rpc, fuzz-http, fuzz-dns, dns-saturation, dns-changes, idle, clients, peer, waits, go-library, processes, upgrades, faults, cuts, chaos, network, names, projects, five-commands, registrator, explore, seeded, properties or all, received \"$name\"" >&2
+      echo "scripts/soak.sh: expected raft, sim, agents, gossip, swarm, fuzz-gossip, fuzz-rpc, fuzz-http, fuzz-dns, dns-saturation, dns-changes, idle, clients, peer, waits, go-library, processes, slow-disk, upgrades, faults, cuts, chaos, network, names, projects, five-commands, registrator, explore, seeded, properties or all, received \"$name\"" >&2
       exit 2
       ;;
   esac

@@ -185,6 +185,22 @@ export class Cluster {
     )
   }
 
+  /**
+   * Every host is a voter, and has on its disk all that is committed by now. A read does not prove that: a server applies
+   * the entries that a majority has saved, also ahead of its own disk.
+   */
+  async savedEverywhere(): Promise<void> {
+    type Health = { Servers: { Voter: boolean; LastIndex: number }[] }
+    let newest: number | undefined
+    await until('the log on the disk of each server', async () => {
+      const { Servers } = await this.host(1).json<Health>('/v1/operator/autopilot/health')
+      const saved = Servers.filter(({ Voter }) => Voter).map(({ LastIndex }) => LastIndex)
+      if (saved.length < this.hosts.length) return false
+      newest ??= Math.max(...saved)
+      return Math.min(...saved) >= newest
+    })
+  }
+
   async end(): Promise<void> {
     await Promise.all(
       this.hosts.map(async ({ runs, process }) => {

@@ -11,7 +11,7 @@ describe('when a majority is lost for good', () => {
     await cluster.begin()
     const [first, second, third] = cluster.hosts as [Host, Host, Host]
     await first.put('kept', 'x')
-    await until('everybody has it', async () => (await third.get('kept', '&stale')) === 'x')
+    await cluster.savedEverywhere()
     for (const lost of [first, second]) {
       await lost.process?.signal('SIGKILL')
       rmSync(lost.dataDir, { recursive: true })
@@ -60,7 +60,7 @@ describe('raft/peers.json', () => {
   it('lets the servers in it go on with what they have, when two of three disks are lost', async () => {
     await cluster.begin()
     await first.put('kept', 'x')
-    await until('everybody has it', async () => (await third.get('kept', '&stale')) === 'x')
+    await cluster.savedEverywhere()
     const id = await third.nodeId()
     for (const { process } of [third, second, first]) await process?.signal('SIGKILL')
     for (const lost of [first, second]) rmSync(lost.dataDir, { recursive: true })
@@ -97,6 +97,7 @@ describe('raft/peers.json', () => {
   })
 
   it('of addresses alone, the same on two that are left: they elect one, and the third is not listened to', async () => {
+    await cluster.savedEverywhere()
     for (const { process } of cluster.hosts) await process?.signal('SIGTERM')
     const addresses = [second, third].map(({ address }) => `${address}:8300`)
     for (const host of [second, third]) write(host, addresses)
