@@ -47,7 +47,7 @@ describe('a host of the private network for which all is well', () => {
     const calls: string[] = []
     const noted = (name: string, value?: unknown) => async () => calls.push(name) && value
     const facts = '[{"mtu":1420,"flags":["UP"],"addr_info":[{"local":"10.210.1.1"}]}]'
-    const world = { now: 0, index: 7, rules: { filter: [], nat: [] } as KernelState['rules'] }
+    const world = { now: 0, index: 7, guests: [] as string[], rules: { filter: [], nat: [] } as KernelState['rules'] }
     const state = async () => ({
       tunnel: readTunnel(facts, `-\t${key('a')}\t51820\toff`),
       routes: [],
@@ -68,7 +68,7 @@ describe('a host of the private network for which all is well', () => {
       client: { catalog, agent } as unknown as Client,
       docker: {
         expect: nothing,
-        guests: async () => [],
+        guests: async () => world.guests,
         needsMasquerade: nothing,
         keeper: { expect: nothing },
       } as never,
@@ -90,6 +90,13 @@ describe('a host of the private network for which all is well', () => {
       world.rules = { filter: [], nat: [] }
       assert.equal(await round(), 'full execute report')
     }
+  })
+
+  it('lets a new address of the registry in with the next round', async () => {
+    const { world, round } = await calmHost()
+    world.guests = ['172.19.0.2']
+    assert.equal(await round(), 'full execute report')
+    assert.match(Object.values(world.rules).join(), /172\.19\.0\.2/)
   })
 
   it('looks at everything after news of the cluster or the host, and once a minute', async () => {

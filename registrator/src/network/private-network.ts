@@ -64,6 +64,8 @@ export class PrivateNetwork {
   #hosts: Hosts | undefined
   /** Where each host was in the last round. */
   #addresses = new Map<string, string>()
+  /** Addresses of the guests that the rules let in. */
+  #guests: readonly string[] = []
   #hearings: ReadonlyMap<string, Hearing> = new Map()
   #largest = new Map<string, number>()
   #probe: Promise<void> | undefined
@@ -106,11 +108,12 @@ export class PrivateNetwork {
 
   /** @returns false when a full round is needed */
   async #shortRound(): Promise<boolean> {
-    const { tools, now, projects } = this.#options
+    const { docker, tools, now, projects } = this.#options
     if (projects?.isCurrent === false) return false
     const settled = this.#settled
     // The time of day may be set back.
     if (settled === undefined || Math.abs(now() - settled.at) >= fullRoundEvery) return false
+    if (!isDeepStrictEqual(await docker.guests(), this.#guests)) return false
     const state = await tools.recentState()
     if (!isDeepStrictEqual(settingsOf(state), settled.settings)) return false
     await this.#report(settled.entry, state)
@@ -248,6 +251,7 @@ export class PrivateNetwork {
       await this.#execute(networkPlan(goal, { ...after, tunnel: after.tunnel ?? made }))
     }
     this.#addresses = addresses
+    this.#guests = guests
     return state
   }
 
