@@ -1,4 +1,23 @@
-// The health check of containers that a tool made anew from the settings of a container of an earlier release.
-import { spawnSync } from 'node:child_process'
+// The health check of containers that a tool made anew from the settings of a container of an earlier release: healthy if all given URLs
+// answer with a status below 500. Unlike `healthcheck`, it takes any form of URL.
+import { get } from 'node:http'
 
-process.exitCode = spawnSync('/usr/local/bin/healthcheck', process.argv.slice(2), { stdio: 'inherit' }).status ?? 1
+let waiting = process.argv.length - 2
+for (const address of process.argv.slice(2)) {
+  const request = get(address, { timeout: 2500 }, (response) => {
+    response.resume()
+    if (response.statusCode >= 500) {
+      console.log(`${address} answered ${response.statusCode}`)
+      process.exitCode = 1
+    }
+    response.on('end', () => {
+      waiting -= 1
+      if (waiting === 0) process.exit()
+    })
+  })
+  request.on('timeout', () => request.destroy(new Error('no answer within 2.5 s')))
+  request.on('error', (error) => {
+    console.log(`${address}: ${error.message}`)
+    process.exit(1)
+  })
+}

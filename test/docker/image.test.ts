@@ -43,6 +43,13 @@ describe('compose/image/healthcheck', () => {
     assert.deepEqual(await check(`${url}/200`, `${url}/404`, `${url}/301`), healthy)
   })
 
+  it('as healthcheck.mjs takes every URL that the released one took', async () => {
+    const codeOf = async (address: string) =>
+      (await once(spawn(process.execPath, [join(root, 'compose/image/healthcheck.mjs'), address]), 'exit'))[0]
+    const withUser = url.replace('//', '//user:secret@')
+    assert.deepEqual([await codeOf(`${withUser}/200`), await codeOf(`${withUser}/503`)], [0, 1])
+  })
+
   it('names the URL that is not well, and the reason', async () => {
     const ill = (output: string) => ({ code: 1, output: `${output}\n` })
     assert.deepEqual(await check(`${url}/200`, `${url}/503`), ill(`${url}/503 answered 503`))
