@@ -101,7 +101,7 @@ export class Crashes {
     }
   }
 
-  /** Also forgets the crashes that are over. */
+  /** Returns the notices of crashes, and forgets the crashes that are over. */
   notices(): Notice[] {
     if (this.#crashes.size === 0) return []
     const now = this.#lookedAt

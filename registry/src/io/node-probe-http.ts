@@ -136,7 +136,7 @@ function parseUrl(text: string, base?: URL): URL {
   return new URL(plain, base)
 }
 
-/** Also removes the brackets of IPv6. */
+/** Removes the port, and the brackets of IPv6. */
 const withoutPort = (host: string) => host.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1')
 
 /** Masks the password, as Go does in errors. */

@@ -28,7 +28,7 @@ export async function probe(
   }
 }
 
-function probed(request: ProbeRequest, programs: ProcessRunner, dialer: Dialer): Promise<ProbeOutcome> {
+async function probed(request: ProbeRequest, programs: ProcessRunner, dialer: Dialer): Promise<ProbeOutcome> {
   switch (request.kind) {
     case 'http':
       return probeHttp(request, dialer)

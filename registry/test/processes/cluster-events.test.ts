@@ -40,7 +40,7 @@ describe('events of a cluster', () => {
     const leader = await cluster.settled()
     const [asked, other] = cluster.hosts.filter((host) => host !== leader) as [Host, Host]
     follower = new Process(['events', '-f', '-format=json', '-limit=1', `-http-addr=${asked.address}:8500`])
-    // Of the events before its start it prints only the last.
+    // The command prints only the last event from before its start.
     await until('the first event', () => followed().length > 0)
     await register(other, 'web', '?reason=container%20web%20started')
     await until('the first service', () => followed().some(({ ServiceName }) => ServiceName === 'web'))

@@ -104,7 +104,7 @@ function description({ Headline, DNSNames, Instances, Time }: ServiceInstancesSh
   ]
 }
 
-/** Not every service has a port. */
+/** The instance's address and ports; without a port, its socket path or address. */
 function placeOf({ Address, Port, Ports, SocketPath }: InstanceStatusShape): string {
   if (Port === 0) return SocketPath ?? Address
   const named = Ports ? ` (${portsText(Ports.map(namedPort))})` : ''
