@@ -1,6 +1,4 @@
 import assert from 'node:assert/strict'
-import { writeFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { Cluster, type Host, until } from './cluster.ts'
 import { FaultProxy } from './proxy.ts'
 
@@ -25,9 +23,7 @@ describe('an agent that is no server, as a process', () => {
       server.words = ['-server', '-bootstrap-expect=3', `-retry-join=${one.advertised}`, '-retry-interval=1s']
       server.start()
     }
-    const file = join(cluster.folder, 'hold.json')
-    writeFileSync(file, JSON.stringify({ performance: { rpc_hold_timeout: '1s' } }))
-    observer.words = [`-config-file=${file}`, `-retry-join=${one.advertised}`, '-retry-interval=1s', '-log-level=debug']
+    observer.words = [`-retry-join=${one.advertised}`, '-retry-interval=1s', '-log-level=debug']
     observer.start()
     await cluster.settled()
   })
@@ -103,8 +99,10 @@ describe('an agent that is no server, as a process', () => {
     assert.equal(later.known, false)
     assert.equal(await observer.get('color', '&stale'), 'green')
     assert.equal(await observer.get('color', '&max_stale=10m'), 'green')
-    await assert.rejects(observer.get('color'), /No cluster leader/)
-    await assert.rejects(observer.get('color', '&max_stale=1ms'), /No cluster leader/)
+    await Promise.all([
+      assert.rejects(observer.get('color'), /No cluster leader/),
+      assert.rejects(observer.get('color', '&max_stale=1ms'), /No cluster leader/),
+    ])
     proxy.heal()
     await until('a known leader', async () => (await age(observer)).known)
     assert.equal(await until('a default read', () => observer.get('color')), 'green')
