@@ -79,11 +79,13 @@ export class IdentityGrants {
     )
   }
 
-  /** Creates new tokens each time, since secrets are not shown again, and deletes the host's former ones. */
+  /**
+   * Creates new tokens each time, since secrets are not shown again, and deletes the host's former ones. The writes share their
+   * commits: one by one, on a slow disk, they would outlast each attempt of a forwarded request.
+   */
   async #hostTokens(node: NodeName): Promise<HostTokens> {
-    const secrets: Record<string, string> = {}
-    for (const policy of hostTokenPolicies) secrets[policy.name] = await this.#hostToken(node, policy)
-    return secrets
+    const secrets = hostTokenPolicies.map(async (policy) => [policy.name, await this.#hostToken(node, policy)] as const)
+    return Object.fromEntries(await Promise.all(secrets))
   }
 
   async #hostToken(node: NodeName, policy: HostTokenPolicy): Promise<string> {
@@ -111,7 +113,7 @@ export class IdentityGrants {
         expires: 0,
       },
     })
-    for (const { accessor } of former) await this.#write({ type: 'acl.token.delete', accessor })
+    await Promise.all(former.map(({ accessor }) => this.#write({ type: 'acl.token.delete', accessor })))
     return secret
   }
 
