@@ -36,6 +36,8 @@ interface TransferRequest {
   cluster: string
   /** The new leader; '': the most up-to-date voter. */
   to: NodeId
+  /** The leader at the first attempt; older builds send none. */
+  from?: NodeId
 }
 
 interface OperatorOptions {
@@ -115,8 +117,9 @@ export class Operator implements OperatorSurface {
 
   async transferLeadership(to: NodeId = ''): Promise<void> {
     const { forward, replication } = this.#options
-    const request: TransferRequest = { cluster: replication.cluster, to }
-    await forward.requestLeader('transferLeadership', request, () => this.#transfer(to))
+    if (replication.leader === '') await forward.waitUntilFresh(false)
+    const request: TransferRequest = { cluster: replication.cluster, to, from: replication.leader }
+    await forward.requestLeader('transferLeadership', request, () => this.#transfer(request))
   }
 
   #registerMethods(rpc: RpcChannel): void {
@@ -146,9 +149,9 @@ export class Operator implements OperatorSurface {
     })
     rpc.register('transferLeadership', async (body, proof) => {
       expectServer(proof)
-      const { to } = expectCluster<TransferRequest>(body)
-      if (typeof to !== 'string') throw new BadRequest("expected the id of a server, or ''")
-      await this.#transfer(to)
+      const request = expectCluster<TransferRequest>(body)
+      if (typeof request.to !== 'string') throw new BadRequest("expected the id of a server, or ''")
+      await this.#transfer(request)
       return true
     })
   }
@@ -177,10 +180,12 @@ export class Operator implements OperatorSurface {
     await this.#lead(() => this.#options.leaderLoop?.remove(id))
   }
 
-  async #transfer(to: NodeId): Promise<void> {
+  async #transfer({ to, from = '' }: TransferRequest): Promise<void> {
     await this.#lead(async (replica) => {
-      // A repeated request: the first reply was lost.
-      if (to !== '' && to === replica.status.leader) return
+      // The sender repeats the request when a reply is lost, and when it sees the leader change.
+      const { leader } = replica.status
+      const isDone = to === '' ? from !== '' && from !== leader : to === leader
+      if (isDone) return
       if (await (to === '' ? replica.transferLeadership() : replica.transferLeadership(to))) return
       const { servers } = replica.status.configuration
       const known = to === '' || servers.some(({ id, voter }) => id === to && voter)
