@@ -43,7 +43,7 @@ describe('compose/image/healthcheck', () => {
     assert.deepEqual(await check(`${url}/200`, `${url}/404`, `${url}/301`), healthy)
   })
 
-  it('as healthcheck.mjs takes every URL that the released one took', async () => {
+  it('as healthcheck.mjs takes a URL with a user, like the released one', async () => {
     const codeOf = async (address: string) =>
       (await once(spawn(process.execPath, [join(root, 'compose/image/healthcheck.mjs'), address]), 'exit'))[0]
     const withUser = url.replace('//', '//user:secret@')

@@ -3,7 +3,8 @@
  * and keeps the Docker network, the tunnel, routes and rules as they have to be. Each round looks at the whole state, so it may be
  * killed at any moment, and what it left is right in the end.
  *
- * A round is short while all is well and neither the cluster, Docker nor the kernel has news: it reads the kernel, and reports.
+ * A round is short while all is well and neither the cluster, Docker nor the kernel has news: it reads the kernel and the
+ * addresses of the guests, and reports.
  */
 
 import { isDeepStrictEqual } from 'node:util'
