@@ -49,6 +49,8 @@ export class AclBootstrap {
       token,
       ...(reset !== undefined && { reset }),
     })
+    // An earlier copy of this request may have been committed meanwhile.
+    if ('error' in result && store.acl.token(token.accessor) !== undefined) return
     if ('error' in result) throw new Refused(result.error)
     if (reset === undefined) return
     io.log('warn', 'acl', 'access control was bootstrapped again; earlier management tokens stay valid', { file })

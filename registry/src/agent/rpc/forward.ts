@@ -46,6 +46,7 @@ import {
 } from '../../store/command.ts'
 import { bytesLevel, readResult, writtenResult } from '../../store/value-encoding.ts'
 import type { StoreView } from '../../store/view.ts'
+import type { WriteId } from '../../store/write-deduplication.ts'
 import type { Deadlines } from '../deadlines.ts'
 import { CommandTimings } from '../metrics/command-timings.ts'
 import type { WriteResult } from '../surface.ts'
@@ -185,6 +186,27 @@ export class Forward {
   }
 
   /**
+   * Like `requestLeader`, for a request `{ command }` whose command the leader proposes as its own. The command is numbered like a
+   * write, and so applied at most once. @throws as `write`
+   */
+  async requestProposal<C extends Command>(
+    method: string,
+    command: C,
+    lead: (command: C) => Promise<unknown>,
+  ): Promise<unknown> {
+    const sequence = ++this.#sequence
+    this.#pendingWrites.add(sequence)
+    try {
+      return await this.#retryUntilDeadline(() => {
+        const numbered = { ...command, from: this.#writeId(sequence) }
+        return this.#options.replication.isLeader ? lead(numbered) : this.#request(method, { command: numbered })
+      })
+    } finally {
+      this.#pendingWrites.delete(sequence)
+    }
+  }
+
+  /**
    * As the leader: appends a command of this agent or of another one to the log. An invalid command must not get into
    * the log: every server would halt when it applies it, and again at each start.
    * @param asked `command`: `data` decoded, if the caller has it; `tokenKey`: the key of the client's token, undefined
@@ -291,10 +313,14 @@ export class Forward {
     throw new Refused(`${reason}: "registry operator levels" says what it waits for`)
   }
 
+  #writeId(sequence: number): WriteId {
+    const [oldest = sequence] = this.#pendingWrites
+    return [this.#origin, sequence, oldest - 1]
+  }
+
   async #writeOnce(command: Command, sequence: number, tokenKey: string): Promise<Written> {
     const { replication } = this.#options
-    const [oldest = sequence] = this.#pendingWrites
-    const numbered: LoggedCommand = { ...command, from: [this.#origin, sequence, oldest - 1] }
+    const numbered: LoggedCommand = { ...command, from: this.#writeId(sequence) }
     const data = encodeCommand(numbered, undefined, this.#options.store.level)
     if (replication.isLeader) return this.proposeAsLeader(data, { command: asDecoded(numbered), tokenKey })
     const request: WriteRequest = { cluster: replication.cluster, data, ...(tokenKey !== '' && { tokenKey }) }

@@ -42,13 +42,25 @@ const certificateDays = 14
 
 export class IdentityGrants {
   readonly #options: IdentityGrantOptions
+  /** The grants that are under way, by their request. */
+  readonly #pending = new Map<string, Promise<IdentityGrant>>()
 
   constructor(options: IdentityGrantOptions) {
     this.#options = options
   }
 
-  /** As the leader. @throws Refused while the cluster has no authority; NotLeader */
-  async grant(request: IdentityRequest): Promise<IdentityGrant> {
+  /**
+   * As the leader. A retry shares the grant that is under way: a second one would take as long, and replace its tokens.
+   * @throws Refused while the cluster has no authority; NotLeader
+   */
+  grant(request: IdentityRequest): Promise<IdentityGrant> {
+    const key = JSON.stringify(request)
+    const grant = this.#pending.get(key) ?? this.#newGrant(request).finally(() => this.#pending.delete(key))
+    this.#pending.set(key, grant)
+    return grant
+  }
+
+  async #newGrant(request: IdentityRequest): Promise<IdentityGrant> {
     const { view, keyrings } = this.#options
     const { security } = view.security
     if (security === undefined)
@@ -81,7 +93,7 @@ export class IdentityGrants {
 
   /**
    * Creates new tokens each time, since secrets are not shown again, and deletes the host's former ones. The writes share their
-   * commits: one by one, on a slow disk, they would outlast each attempt of a forwarded request.
+   * commits: one by one, on a slow disk, they would outlast a forwarded request.
    */
   async #hostTokens(node: NodeName): Promise<HostTokens> {
     const secrets = hostTokenPolicies.map(async (policy) => [policy.name, await this.#hostToken(node, policy)] as const)

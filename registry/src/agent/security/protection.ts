@@ -223,7 +223,10 @@ export class Protection implements SecuritySurface {
   async admit({ secret, node, publicKey, addresses }: AdmissionRequest): Promise<Admission> {
     const { store, io, forward, node: ownName, datacenter, domain } = this.#options
     const hash = io.cipher.sha256(secret)
-    const token = store.security.joinTokens.find((each) => each.hash === hash)
+    const findToken = () => store.security.joinTokens.find((each) => each.hash === hash)
+    // This server may only be behind.
+    if (findToken() === undefined) await forward.waitUntilFresh(false)
+    const token = findToken()
     const refuse = (reason: string) => {
       io.log('warn', 'security', 'a host was not let in', { node, reason })
       return new PermissionDenied(`${reason}; "registry secure join-token" makes a new one`)
@@ -274,7 +277,7 @@ export class Protection implements SecuritySurface {
   async #write(command: SecurityCommand): Promise<boolean> {
     const { forward } = this.#options
     if (!(await this.#hasLevel())) throw this.#levelRefusal()
-    return forward.requestLeader('secure', { command }, () => this.#proposeSecurity(command)) as Promise<boolean>
+    return forward.requestProposal('secure', command, (numbered) => this.#proposeSecurity(numbered)) as Promise<boolean>
   }
 
   async #proposeSecurity(command: SecurityCommand): Promise<boolean> {
