@@ -200,7 +200,7 @@ describe('sending the own coordinate', () => {
     world.lan.others.set('n2', coordinate(0.1))
     world.apply({ type: 'coordinates.update', updates: [{ node: 'n2', segment: '', coordinate: coordinate(0.1) }] })
     world.lan.coordinate = { ...sure(0), error: 0.9 }
-    await world.run(60_000)
+    await world.run(150_000)
     world.lan.coordinate = { ...sure(0.045), error: 0.9 }
     await world.run(1_200_000)
     assert.deepEqual(world.told, [0])
@@ -215,7 +215,7 @@ describe('sending the own coordinate', () => {
     world.lan.others.set('n2', coordinate(0.1))
     world.apply({ type: 'coordinates.update', updates: [{ node: 'n2', segment: '', coordinate: coordinate(0.1) }] })
     world.lan.coordinate = sure(0)
-    await world.run(60_000)
+    await world.run(150_000)
     world.lan.coordinate = sure(0.03)
     await world.run(60_000)
     assert.deepEqual(world.told, [0], 'a third nearer than the catalog says')
@@ -224,6 +224,18 @@ describe('sending the own coordinate', () => {
     world.lan.coordinate = sure(0.095)
     await world.run(120_000)
     assert.deepEqual(world.told, [0, 0.03, 0.095], 'a fourteenth of what it says')
+  })
+
+  it('corrects the first reports at the next check, however unsure the agent is', async () => {
+    const world = new World()
+    world.register('n1', 'n2')
+    world.lan.others.set('n2', coordinate(0.1))
+    world.apply({ type: 'coordinates.update', updates: [{ node: 'n2', segment: '', coordinate: coordinate(0.1) }] })
+    for (const place of [0.08, 0, 0.04]) {
+      world.lan.coordinate = { ...coordinate(place), error: 1.5 }
+      await world.run(35_100)
+    }
+    assert.deepEqual(world.told, [0.08, 0, 0.04])
   })
 
   it('happens when the estimated error has become much smaller', async () => {

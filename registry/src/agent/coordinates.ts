@@ -69,6 +69,11 @@ const relativeErrorMax = 0.3
 /** Within this time of the last update, the limits are up to ten times higher: noise must not cause an update every few seconds. */
 const dampingPeriod: Millis = 300_000
 const dampingMax = 10
+/**
+ * For this time after the first update, neither damping nor the estimated error raises the limits. That update rests on a few round
+ * trips of a host that is busy starting, and can be so wrong that far nodes seem near.
+ */
+const settlingPeriod: Millis = 120_000
 /** A coordinate is always sent if its estimated error is smaller than the catalog's by this factor. */
 const improvementMin = 2
 const serverTimeout: Millis = 2_000
@@ -80,6 +85,7 @@ export class Coordinates implements CoordinatesSurface {
   #nextSendAt: Millis
   #isSending = false
   #sentAt: Millis = Number.NEGATIVE_INFINITY
+  #firstSentAt: Millis | undefined
   #stopped = false
 
   constructor(options: CoordinatesOptions) {
@@ -138,6 +144,7 @@ export class Coordinates implements CoordinatesSurface {
     if (this.#options.replication.leader === '' || !this.#hasMoved(now)) return
     this.#isSending = true
     this.#sentAt = now
+    this.#firstSentAt ??= now
     const { node, acl, io } = this.#options
     const tokenKey = acl.ownKey('work')
     this.update({ node, segment: '', coordinate: this.own }, tokenKey)
@@ -182,8 +189,10 @@ export class Coordinates implements CoordinatesSurface {
       roundTrips += roundTrip
       count++
     }
+    const limit = Math.max(count * errorMax, relativeErrorMax * roundTrips)
+    if (this.#firstSentAt !== undefined && now - this.#firstSentAt < settlingPeriod) return errors > limit
     const damping = Math.min(Math.max(dampingPeriod / (now - this.#sentAt), 1), dampingMax)
-    return errors > damping * Math.max(count * errorMax, Math.max(relativeErrorMax, own.error) * roundTrips)
+    return errors > damping * Math.max(limit, own.error * roundTrips)
   }
 
   /** On the leader: collects an update to be written. @throws NotLeader, BadRequest, Busy, PermissionDenied, AclNotFound */
