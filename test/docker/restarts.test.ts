@@ -107,6 +107,7 @@ describe('hosts that differ', () => {
   })
 
   it('come back by themselves when their address comes later than Docker', async () => {
+    await until('three voters', () => hosts.get<string[]>('host1', '/v1/status/peers').length === 3)
     for (const host of ['host2', 'host3'] as const) {
       hosts.hosts('kill', host)
       // These hosts can be back before the others have missed them; docs/reference/registrator.md has that limit.
