@@ -403,7 +403,7 @@ export class Agent implements AgentSurface {
     if (this.#protection?.isFounding)
       throw new Refused('the first management token is the one of "registry secure init"')
     const request: AclBootstrapRequest = { cluster: this.#replication.cluster, token }
-    await this.#forward.requestLeader('acl.bootstrap', request, async () => this.#server?.aclBootstrap.make(token))
+    await this.#forward.requestChange('acl.bootstrap', request, async () => this.#server?.aclBootstrap.make(token))
     await this.read('default')
   }
 

@@ -6,6 +6,7 @@ import type { ProtectionParts } from '../../src/agent/security/protection.ts'
 import { securityStages } from '../../src/store/cluster-security.ts'
 import { openScene } from './agent-scene.ts'
 
+const acl = { enabled: true, defaultPolicy: 'deny' }
 let keys = 0
 const protection: ProtectionParts = {
   certificates: {
@@ -74,7 +75,6 @@ async function protectedCluster() {
 
 describe('a request through a follower, on slow disks', () => {
   it('acl bootstrap returns the token that it made, and a second bootstrap is refused', async () => {
-    const acl = { enabled: true, defaultPolicy: 'deny' }
     const { agents, follower, stallDisks, settled } = await cluster({ acl })
     stallDisks()
     const bootstrap = () => settled(agents.request(follower, 'PUT', '/v1/acl/bootstrap', ''))
@@ -83,6 +83,13 @@ describe('a request through a follower, on slow disks', () => {
     const path = `/v1/acl/tokens?token=${JSON.parse(first.text).SecretID}`
     assert.equal((await settled(agents.request(follower, 'GET', path)))?.status, 200)
     assert.equal((await bootstrap())?.status, 403)
+  })
+
+  it('acl bootstrap says that it may have happened, when no attempt is answered', async () => {
+    const { agents, follower, slowDisks, settled } = await cluster({ acl })
+    slowDisks(4_500)
+    const answer = await settled(agents.request(follower, 'PUT', '/v1/acl/bootstrap', ''))
+    assert.match(answer?.text ?? '', /may or may not have happened/)
   })
 
   it('secure begins the protection', async () => {
@@ -104,21 +111,28 @@ describe('a request through a follower, on slow disks', () => {
     )
   })
 
-  it('a host that joins again has the tokens that it was told, and no others', async () => {
-    const { world, life, leader, slowDisks, settled, joinSecret, admit } = await protectedCluster()
-    const secret = await joinSecret(2)
-    await world.runFor(1_000)
-    await settled(admit(secret))
-    // One commit fits into an attempt, the commits of a grant do not.
-    slowDisks(600)
-    const { tokens } = await settled(admit(secret))
-    await world.runFor(20_000)
-    const { acl } = life(leader).store
-    const stored = hostTokenAccessors('host4', acl).map((accessor) => acl.token(accessor)?.secret)
-    assert.equal(stored.length, hostTokenPolicies.length)
-    assert.deepEqual(stored.sort(), Object.values(tokens).sort())
-    await assert.rejects(settled(admit(secret)), /used up/)
-  })
+  for (const { when, delay, cutAfter } of [
+    { when: 'its grant outlasts an attempt', delay: 600 },
+    { when: 'its grant ends between two attempts', delay: 515 },
+    { when: 'each commit outlasts an attempt', delay: 1_050 },
+    { when: 'the leader is cut off during its grant', delay: 100, cutAfter: 300 },
+  ]) {
+    it(`a host that joins again has the tokens that it was told and no others, when ${when}`, async () => {
+      const { world, life, leader, follower, other, slowDisks, settled, joinSecret, admit } = await protectedCluster()
+      const secret = await joinSecret(2)
+      await world.runFor(1_000)
+      await settled(admit(secret))
+      slowDisks(delay)
+      if (cutAfter !== undefined) world.after(cutAfter, () => world.network.partition([[leader], [follower, other]]))
+      const { tokens } = await settled(admit(secret))
+      await world.runFor(20_000)
+      const { acl } = life(other).store
+      const stored = hostTokenAccessors('host4', acl).map((accessor) => acl.token(accessor)?.secret)
+      assert.equal(stored.length, hostTokenPolicies.length)
+      assert.deepEqual(stored.sort(), Object.values(tokens).sort())
+      await assert.rejects(settled(admit(secret)), /used up/)
+    })
+  }
 
   it('of two hosts with one use of a token, one joins', async () => {
     const { world, stallDisks, settled, joinSecret, admit } = await protectedCluster()

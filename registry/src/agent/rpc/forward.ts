@@ -186,7 +186,22 @@ export class Forward {
   }
 
   /**
-   * Like `requestLeader`, for a request `{ command }` whose command the leader proposes as its own. The command is numbered like a
+   * Like `requestLeader`, for a change that its client cannot ask for again, such as the first token. A retry has the rest of the hold
+   * timeout, since it takes the leader as long as the first attempt did. @throws as `write`
+   */
+  requestChange(method: string, request: unknown, lead: () => Promise<unknown>): Promise<unknown> {
+    const { io, replication, holdTimeout } = this.#options
+    const began = io.clock.now()
+    return this.#retryUntilDeadline(() => {
+      if (replication.isLeader) return lead()
+      const waited = io.clock.now() - began
+      const timeout = waited < attemptTimeout ? attemptTimeout : Math.max(attemptTimeout, holdTimeout - waited)
+      return this.#request(method, request, timeout).catch((error) => this.#throwExplained(method, error))
+    })
+  }
+
+  /**
+   * Like `requestChange`, for a request `{ command }` whose command the leader proposes as its own. The command is numbered like a
    * write, and so applied at most once. @throws as `write`
    */
   async requestProposal<C extends Command>(
@@ -197,10 +212,8 @@ export class Forward {
     const sequence = ++this.#sequence
     this.#pendingWrites.add(sequence)
     try {
-      return await this.#retryUntilDeadline(() => {
-        const numbered = { ...command, from: this.#writeId(sequence) }
-        return this.#options.replication.isLeader ? lead(numbered) : this.#request(method, { command: numbered })
-      })
+      const numbered = { ...command, from: this.#writeId(sequence) }
+      return await this.requestChange(method, { command: numbered }, () => lead(numbered))
     } finally {
       this.#pendingWrites.delete(sequence)
     }
@@ -342,20 +355,22 @@ export class Forward {
     } catch (error) {
       if (error instanceof Unanswered || error instanceof LeadershipLost || error instanceof Stopped)
         throw new NotLeader()
-      if (error instanceof BadRequest && error.message.startsWith(`unknown request "${method}"`)) {
-        const { leaderAddress } = this.#options.replication
-        const where = leaderAddress === undefined ? '' : ` at ${addressText(leaderAddress)}`
-        throw new Refused(`the leader${where} runs an older release, which cannot do this: upgrade it first`)
-      }
-      throw error
+      this.#throwExplained(method, error)
     }
   }
 
-  #request(method: string, request: unknown): Promise<unknown> {
+  #throwExplained(method: string, error: unknown): never {
+    if (!(error instanceof BadRequest && error.message.startsWith(`unknown request "${method}"`))) throw error
+    const { leaderAddress } = this.#options.replication
+    const where = leaderAddress === undefined ? '' : ` at ${addressText(leaderAddress)}`
+    throw new Refused(`the leader${where} runs an older release, which cannot do this: upgrade it first`)
+  }
+
+  #request(method: string, request: unknown, timeout: Millis = attemptTimeout): Promise<unknown> {
     const { replication, rpc, holdTimeout } = this.#options
     const leader: Address | undefined = replication.leaderAddress
     if (leader === undefined) return Promise.reject(new NotLeader())
-    return rpc.requestLeader(leader, method, request, Math.min(attemptTimeout, holdTimeout))
+    return rpc.requestLeader(leader, method, request, Math.min(timeout, holdTimeout))
   }
 
   /** Repeats `act`, which must be idempotent, until it succeeds, fails for good, or the hold timeout is over. */

@@ -25,6 +25,7 @@ describe('the grant to a host that joins again', () => {
         acl: { tokens: () => former, policyByName: (id: string) => ({ id }) },
       },
       forward: {
+        waitUntilFresh: async () => {},
         proposeOwn: ({ type }: Command) =>
           new Promise((resolve) => proposals.push({ type, commit: () => resolve({ result: { value: true } }) })),
       },

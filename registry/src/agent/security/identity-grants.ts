@@ -29,7 +29,7 @@ export interface CertificateMaker {
 interface IdentityGrantOptions {
   io: Pick<Io, 'clock' | 'random' | 'cipher'>
   view: Pick<StoreView, 'security' | 'acl'>
-  forward: Pick<Forward, 'proposeOwn'>
+  forward: Pick<Forward, 'proposeOwn' | 'waitUntilFresh'>
   keyrings: Keyrings
   datacenter: string
   /** The DNS domain, without a final dot. */
@@ -96,6 +96,8 @@ export class IdentityGrants {
    * commits: one by one, on a slow disk, they would outlast a forwarded request.
    */
   async #hostTokens(node: NodeName): Promise<HostTokens> {
+    // A new leader may not have applied the tokens that its predecessor made for the same request.
+    await this.#options.forward.waitUntilFresh(false)
     const secrets = hostTokenPolicies.map(async (policy) => [policy.name, await this.#hostToken(node, policy)] as const)
     return Object.fromEntries(await Promise.all(secrets))
   }

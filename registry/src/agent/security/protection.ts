@@ -242,7 +242,7 @@ export class Protection implements SecuritySurface {
       throw refuse('this join token is used up')
     const { role } = token
     const request: IdentityRequest = { node, role, publicKey, addresses, withTokens: true }
-    const grant = (await forward.requestLeader('identity', request, () => this.#grants.grant(request))) as IdentityGrant
+    const grant = (await forward.requestChange('identity', request, () => this.#grants.grant(request))) as IdentityGrant
     io.log('info', 'security', 'a host was let in', { node, role })
     return { ...grant, role, datacenter, domain }
   }
