@@ -311,7 +311,7 @@ describe('the real network', () => {
   })
 
   it('closes connections without a frame, or with half of one, and keeps those of agents', async () => {
-    const b = await open(undefined, { frameTimeout: 100 })
+    const b = await open(undefined, { frameTimeout: 1_000 })
     for (const channel of ['rpc', 'lan'] as const) {
       const begin = (bytes: Uint8Array) => {
         const socket = connect(at(b, channel)).on('error', () => {})

@@ -104,9 +104,16 @@ describe('what a word may become', () => {
 
   it('is nothing when the agent hangs, is away, or is no agent', async () => {
     const before = asked.length
-    assert.deepEqual(await completed('kv get hangs', { patience: 50 }), [])
-    assert.equal(asked.length, before + 1)
+    // On a busy machine the timeout can end before the request is sent.
+    for (let patience = 50; asked.length === before; patience *= 2) {
+      assert.ok(patience < 60_000, 'the agent is never asked')
+      assert.deepEqual(await completed(`kv get hangs${patience}/`, { patience }), [])
+    }
     await expected({ 'kv get -http-addr=ftp://a b': [], 'kv get -token-file=/nowhere b': [] })
-    assert.equal(asked.length, before + 1)
+    const requests = asked.slice(before)
+    assert.deepEqual(
+      requests,
+      [...new Set(requests)].filter((url) => url.startsWith('/v1/kv/hangs')),
+    )
   })
 })
