@@ -186,8 +186,8 @@ export class Forward {
   }
 
   /**
-   * Like `requestLeader`, for a change that its client cannot ask for again, such as the first token. A retry has the rest of the hold
-   * timeout, since it takes the leader as long as the first attempt did. @throws as `write`
+   * Like `requestLeader`, for an idempotent request whose answer must not get lost, such as the first token. After a timeout, the next
+   * attempt waits for the rest of the hold timeout: a slow leader would miss every short one. @throws as `write`
    */
   requestChange(method: string, request: unknown, lead: () => Promise<unknown>): Promise<unknown> {
     const { io, replication, holdTimeout } = this.#options

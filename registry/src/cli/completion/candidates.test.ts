@@ -110,6 +110,7 @@ describe('what a word may become', () => {
       assert.deepEqual(await completed(`kv get hangs${patience}/`, { patience }), [])
     }
     await expected({ 'kv get -http-addr=ftp://a b': [], 'kv get -token-file=/nowhere b': [] })
+    // No request was repeated, and a wrong address or token file sent none.
     const requests = asked.slice(before)
     assert.deepEqual(
       requests,
