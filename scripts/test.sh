@@ -22,6 +22,7 @@ title=()
 while (($# > 0)); do
   case $1 in
     --no-install) install=no ;;
+    --update-snapshots) export ROLLCALL_UPDATE_SNAPSHOTS=1 ;;
     --quick) selection=quick ;;
     --smoke) selection=smoke ;;
     --engine)
