@@ -11,7 +11,7 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
-import { root } from './hosts.ts'
+import { root } from '../docker/hosts.ts'
 
 describe('compose/image/healthcheck', () => {
   let server: Server

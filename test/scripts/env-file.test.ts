@@ -6,7 +6,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parse } from 'yaml'
-import { composeProgram, root } from './hosts.ts'
+import { composeProgram, root } from '../docker/hosts.ts'
 
 /** Lines in different notations that both versions of Compose read alike, each for its own variable. */
 const alike: [text: string, key: string, value: string][] = [

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process'
 import { chmodSync, cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { root } from './hosts.ts'
+import { root } from '../docker/hosts.ts'
 
 /** Stand-in for docker: succeeds, and logs which containers to stop, remove and start. Cases in ANSWERS take precedence. */
 const docker = `#!/bin/bash
