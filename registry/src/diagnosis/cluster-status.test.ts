@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { PageReader } from '../../test/web/page-reader.ts'
 import type { ClusterStatusShape } from '../api/shapes.ts'
 import type { Member } from '../model.ts'
@@ -16,7 +17,7 @@ describe('the status of a cluster', () => {
     reader.register({ name: 'host1', services: [{ name: 'web', checks: critical }] })
     const { Headline, Summary, Problems } = statusOf(reader)
     const page = await reader.read('')
-    assert.equal(Headline, 'One thing needs attention')
+    assert.equal(Problems.length, 1)
     assert.ok(page.startsWith(`${Headline} ${Summary} ✕ ${Problems[0]?.Title}`), page)
   })
 
@@ -50,9 +51,10 @@ describe('the status of a cluster', () => {
       [['Web', 2, 1, ['host1', 'host2']]],
     )
     assert.deepEqual(
-      Problems.map(({ Title }) => Title),
-      ['Web on host1 is out of DNS'],
+      Problems.map(({ Service, Node }) => [Service, Node]),
+      [['Web', 'host1']],
     )
+    matchSnapshot(Problems[0]?.Title)
   })
 
   it('names the servers that are away, also without a leader', () => {
@@ -68,10 +70,11 @@ describe('the status of a cluster', () => {
   it('does not miss its own host, whatever the catalog says of it', () => {
     const reader = new PageReader()
     reader.register({ name: 'golden', serfHealth: 'critical' })
-    const told = () => statusOf(reader).Problems.map(({ Title, Next }) => `${Title} > ${Next.Command}`)
-    assert.deepEqual(told(), ['Other agents do not hear golden > registry events -node=golden'])
+    const told = () => statusOf(reader).Problems.map(({ Next }) => Next.Command)
+    assert.deepEqual(told(), ['registry events -node=golden'])
+    matchSnapshot(statusOf(reader).Problems[0]?.Title)
     Object.assign(reader.surface, { leader: () => '' })
-    assert.deepEqual(told(), ['The cluster has no leader > registry members -health'])
+    assert.deepEqual(told(), ['registry members -health'])
   })
 
   it('does not miss a server that came back under another name', () => {
@@ -95,7 +98,7 @@ describe('the status of a cluster', () => {
       name: 'host3',
       services: names.map((name) => ({ name, checks: [{ id: name, status: 'critical' }] })),
     })
-    const next = new Map(statusOf(reader).Problems.map(({ Title, Next }) => [Title.split(' ')[0], Next]))
+    const next = new Map(statusOf(reader).Problems.map(({ Service, Node, Next }) => [Service || Node, Next]))
     const commandOf = (subject: string) => [next.get(subject)?.Command, next.get(subject)?.Node]
     assert.deepEqual(commandOf('host1'), ['registry maint -disable', 'host1'])
     assert.deepEqual(commandOf('host2'), ['ping 10.0.0.9', ''])

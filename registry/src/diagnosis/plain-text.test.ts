@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { code, phrase, time } from './phrase.ts'
 import { plainText, plainTitle } from './plain-text.ts'
 
@@ -17,7 +19,7 @@ describe('plainText', () => {
 
   it('says times as a browser does, if it is told what time it is', () => {
     const lost = phrase`It is silent ${time(0, 'since')}, and ended ${time(0, 'ago')}`
-    assert.equal(plainText(lost, 240_000), 'It is silent for 4 minutes, and ended 4 minutes ago')
-    assert.match(plainText(lost), /^It is silent since 1970-01-01 00:00:00 UTC/)
+    matchSnapshot(plainText(lost, 240_000))
+    assertMentions(plainText(lost), '1970-01-01 00:00:00 UTC')
   })
 })

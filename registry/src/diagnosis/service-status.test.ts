@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { PageReader } from '../../test/web/page-reader.ts'
 import { startingOutput } from '../container-marks.ts'
 import { serviceStatus } from './service-status.ts'
@@ -13,7 +14,7 @@ describe('the instances of a service', () => {
     const failure = { id: 'up', name: 'answers', status: 'critical', output: 'refused' }
     reader.register({ name: 'host4', services: [{ name: 'web', checks: [failure] }] })
     const { Headline, DNSNames, Instances } = serviceStatus(reader.surface, 'WEB', 0)
-    assert.equal(Headline, 'web runs on 1 of 4 instances, not checked')
+    matchSnapshot(Headline)
     assert.equal(DNSNames[0], 'web.service.consul')
     assert.deepEqual(
       Instances.map(({ Node, Health, Reason, Answering }) => [Node, Health, Reason, Answering]),
@@ -47,15 +48,16 @@ describe('the instances of a service', () => {
     const reader = new PageReader()
     const db = (output: string) => [{ name: 'db', checks: [{ id: 'Docker', status: 'critical', output }] }]
     reader.register({ name: 'host1', services: db(startingOutput) })
-    assert.equal(serviceStatus(reader.surface, 'db', 0).Headline, 'db is starting')
+    matchSnapshot(serviceStatus(reader.surface, 'db', 0).Headline)
     reader.register({ name: 'host2', services: db('refused') })
-    assert.equal(serviceStatus(reader.surface, 'db', 0).Headline, 'db does not answer')
+    matchSnapshot(serviceStatus(reader.surface, 'db', 0).Headline)
   })
 
   it('are none of an unknown service, and others may have been meant', () => {
     const reader = new PageReader()
     reader.register({ name: 'host1', services: [{ name: 'postgres' }, { name: 'web' }] })
     const { Headline, Instances, NearNames } = serviceStatus(reader.surface, 'postgers', 0)
-    assert.deepEqual([Headline, Instances, NearNames], ['No service is called postgers', [], ['postgres']])
+    assert.deepEqual([Instances, NearNames], [[], ['postgres']])
+    matchSnapshot(Headline)
   })
 })

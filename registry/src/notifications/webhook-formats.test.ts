@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import type { NotificationMessage, ProblemNews } from './notification-state.ts'
 import { webhookPayload } from './webhook-formats.ts'
 
@@ -17,15 +19,17 @@ describe('formats of messages', () => {
   it('JSON has everything', () => {
     const { headers, body } = webhookPayload('json', message(over), sender)
     assert.deepEqual(headers, { 'Content-Type': 'application/json' })
-    assert.deepEqual(JSON.parse(body), {
+    const { Title, Text, ...fields } = JSON.parse(body)
+    assertMentions(Title, over.title)
+    assertMentions(Text, 14, 3)
+    matchSnapshot({ Title, Text })
+    assert.deepEqual(fields, {
       ID: '7c9e',
       Time: '2026-11-22T10:00:00Z',
       Datacenter: 'dc1',
       Agent: 'host1',
       Test: false,
       Status: 'passing',
-      Title: 'Over: redis does not answer',
-      Text: 'It lasted 14 minutes. It came 3 times.',
       Problems: [
         {
           ID: 'dead/services/redis',
@@ -52,37 +56,28 @@ describe('formats of messages', () => {
       Tags: 'rotating_light',
       'X-Sequence-ID': '7c9e',
     })
-    assert.equal(body, 'Its only instance, on host1, fails its check "docker".\ndc1, told by host1')
+    matchSnapshot(body)
     const long = webhookPayload('ntfy', message(...Array(40).fill(news({ detail: 'ä'.repeat(900) }))), sender)
     assert.ok(Buffer.byteLength(long.body) <= 4_096)
-    assert.match(long.body, /ä…\ndc1, told by host1$/)
+    assert.match(long.body, /ä…\n[^\n]*host1[^\n]*$/)
   })
 
   it('Slack and its relatives get a short text where they refuse a long one', () => {
     const long = message(...Array(40).fill(news({ detail: '<&>'.repeat(300) })))
     const { text } = JSON.parse(webhookPayload('slack', long, sender, { isShort: true }).body) as { text: string }
     assert.ok(text.length <= 2_000 && text.length > 1_000, `${text.length}`)
-    assert.match(text, /^🔴 40 things need attention\n.*…\ndc1, told by host1$/s)
+    assert.match(text, /^🔴 [^\n]*40[^\n]*\n.*…\n[^\n]*host1[^\n]*$/s)
   })
 
   it('Slack and its relatives get text that makes no links and mentions', () => {
     const output = '<!channel> @all see https://x.example/a or x.example at 10.0.0.1, [here](/login) & <https://y|z>'
     const { body } = webhookPayload('slack', message(news({ detail: output }), over), sender)
     const { text } = JSON.parse(body) as { text: string }
-    assert.equal(
-      text.replaceAll('\u200b', '|'),
-      [
-        '🔴 1 thing needs attention, 1 thing is over',
-        'redis does not answer',
-        '&lt;!channel&gt; @|all see https:|//x|.example/a or x|.example at 10.0.0.1, []|(/login) &amp; &lt;https:|//y|z&gt;'.replace(
-          '[]',
-          '[here]',
-        ),
-        '',
-        'Over: redis does not answer',
-        'It lasted 14 minutes. It came 3 times.',
-        'dc1, told by host1',
-      ].join('\n'),
+    const visible = text.replaceAll('\u200b', '|')
+    assertMentions(
+      visible,
+      '&lt;!channel&gt; @|all see https:|//x|.example/a or x|.example at 10.0.0.1, [here]|(/login) &amp; &lt;https:|//y|z&gt;',
     )
+    matchSnapshot(visible)
   })
 })

@@ -1,5 +1,7 @@
 /** Pages for tokens that may see a part: they neither show more, nor take what is hidden for a failure. */
+
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { check, service } from '../../test/store/samples.ts'
 import { guardedPage } from '../../test/web/guarded-page.ts'
 import { AclNotFound } from '../errors.ts'
@@ -13,22 +15,26 @@ async function withServices(rules: string) {
   for (const name of ['web', 'billing'])
     node.apply({ type: 'catalog.register', node: node.node, service: service(name), checks: [] })
   await page.signIn(page.token('reader', rules))
-  return { ...page, text: async (address: string) => (await client.open(address)).text }
+  return {
+    ...page,
+    open: (address: string) => client.open(address),
+    text: async (address: string) => (await client.open(address)).text,
+  }
 }
 
 describe('pages for a token that may see a part', () => {
   it('have the services of its rules only', async () => {
-    const { text } = await withServices(`${hosts} service "web" { policy = "read" }`)
+    const { text, open } = await withServices(`${hosts} service "web" { policy = "read" }`)
     for (const address of ['', 'services', 'hosts', 'hosts/golden', 'events', 'cluster'])
       assert.doesNotMatch(await text(address), /billing/, address)
-    assert.match(await text('search?q=billing'), /Nothing is called “billing”/)
+    matchSnapshot((await open('search?q=billing')).heading)
     assert.match(await text('services'), /web/)
-    assert.match(await text('services/billing'), /“reader” may not read the service billing/)
+    matchSnapshot((await open('services/billing')).heading)
   })
 
   it('have nothing of a hidden host in the history of a service', async () => {
     const historyFor = async (rules: string) => {
-      const { node, text } = await withServices(`${rules} service "web" { policy = "read" }`)
+      const { node, open } = await withServices(`${rules} service "web" { policy = "read" }`)
       Object.assign(node.options.clock, { wall: () => 1000 })
       const checks = [check('up', { serviceId: 'web', status: 'critical', output: 'refused' })]
       node.apply({
@@ -37,28 +43,30 @@ describe('pages for a token that may see a part', () => {
         service: service('web'),
         checks,
       })
-      return /History ([^.]*)/.exec(await text('services/web'))?.[1]
+      return (await open('services/web')).html
     }
-    assert.equal(await historyFor(hosts), 'Failed in part once')
-    assert.equal(await historyFor('node "golden" { policy = "read" }'), 'Answered without a failure')
+    assert.match(await historyFor(hosts), /class="partly"/)
+    const hidden = await historyFor('node "golden" { policy = "read" }')
+    assert.match(hidden, /class="answered"/)
+    assert.doesNotMatch(hidden, /class="(partly|failed)"/)
   })
 
   it('answer DNS questions about what it may read', async () => {
-    const { text } = await withServices(`${hosts} service "web" { policy = "read" }`)
-    assert.match(await text('dns?name=web.service.consul'), /web\.service\.consul leads to 1 instance/)
-    assert.match(await text('dns?name=billing.service.consul'), /“reader” may not read the service billing/)
-    assert.match(await text('dns?name=billing.service.consul&go=1'), /“reader” may not read the service billing/)
-    assert.match(await text('dns?name=10.0.0.1'), /“reader” may not read all services/)
+    const { open } = await withServices(`${hosts} service "web" { policy = "read" }`)
+    matchSnapshot((await open('dns?name=web.service.consul')).heading)
+    matchSnapshot((await open('dns?name=billing.service.consul')).heading)
+    matchSnapshot((await open('dns?name=billing.service.consul&go=1')).heading)
+    matchSnapshot((await open('dns?name=10.0.0.1')).heading)
     const blind = await withServices('service_prefix "" { policy = "read" }')
-    assert.match(await blind.text('dns?name=web.service.consul'), /“reader” may not read all hosts/)
-    assert.match(await blind.text('dns?name=golden.node.consul'), /“reader” may not read the host golden/)
+    matchSnapshot((await blind.open('dns?name=web.service.consul')).heading)
+    matchSnapshot((await blind.open('dns?name=golden.node.consul')).heading)
   })
 
   it('do not take servers that it may not see for lost ones', async () => {
-    const { text } = await withServices('key_prefix "" { policy = "read" }')
-    assert.match(await text('cluster'), /One server decides alone/)
-    assert.match(await text(''), /^ You may see no service here/)
-    assert.match(await text('services'), /^ You may see no service here/)
+    const { open } = await withServices('key_prefix "" { policy = "read" }')
+    matchSnapshot((await open('cluster')).heading)
+    matchSnapshot((await open('')).heading)
+    matchSnapshot((await open('services')).heading)
   })
 
   it('delete a folder only as a whole, and name the key that is in the way', async () => {
@@ -67,7 +75,7 @@ describe('pages for a token that may see a part', () => {
     )
     for (const key of ['apps/a', 'apps/root']) node.apply({ type: 'kv.set', key, value: Buffer.from('x'), flags: '0' })
     const refused = await client.submit(await client.open('keys/delete?key=apps/'))
-    assert.match(refused.text, /“reader” may not change the key apps\/root/)
+    matchSnapshot(refused.heading)
     assert.notEqual(node.store.kv('apps/a').value, undefined)
   })
 
@@ -85,6 +93,6 @@ describe('pages for a token that may see a part', () => {
     await signIn(token('reader', hosts))
     const page = await client.open('dns?name=x')
     assert.equal(page.status, 500)
-    assert.match(page.text, /That did not work ACL not found/)
+    matchSnapshot(page.lead)
   })
 })

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { check, service } from '../../test/store/samples.ts'
 import { guardedPage } from '../../test/web/guarded-page.ts'
 
@@ -38,6 +39,6 @@ describe('passwords in the catalog', () => {
       assert.doesNotMatch(text, /Zb7pQ2/, address)
     }
     assert.match((await client.open('events')).text, /basicauth\.users=…/)
-    assert.match((await client.open('services/web')).text, /region eu from a variable of the container/)
+    matchSnapshot((await client.open('services/web')).lines.filter((line) => /^eu\b|region/.test(line)))
   })
 })

@@ -36,7 +36,7 @@ const register = (node: SingleNode, id: string) =>
 describe('the web page', () => {
   it('has the notice of a lost agent in a landmark, where screen readers find it', async () => {
     const text = await (await page().request('')).text()
-    assert.match(text, /<aside [^>]*id="lost" aria-label="Connection".* does not answer\..*<\/aside>/)
+    assert.match(text, /<aside [^>]*id="lost".*role="alert">[^<]*golden.*<\/aside>/)
   })
 
   it('answers to addresses, localhost and its own names, and tells others how to allow theirs', async () => {

@@ -11,13 +11,16 @@ import { Cluster } from '../processes/cluster.ts'
 import { launchChromium } from './chromium.ts'
 import { faultsOn } from './page-faults.ts'
 import { hostileName, longName } from './sample-cluster.ts'
-import { urlOf, Visitor } from './visitor.ts'
+import { connected, urlOf, Visitor } from './visitor.ts'
 
 const management = randomUUID()
 const heading = (page: Page, name: string | RegExp) => page.getByRole('heading', { level: 1, name }).waitFor()
+const asksForToken = (page: Page) => page.locator('main:not(:has(#sign-out)) #secret').waitFor()
+const showsKeys = (page: Page) => page.locator('main').getByRole('link', { name: 'ann/' }).first().waitFor()
+const signOut = (page: Page) => page.locator('#sign-out button').click()
 
 async function signIn(page: Page, secret: string): Promise<void> {
-  await page.getByLabel('Secret of the token').fill(secret)
+  await page.locator('#secret').fill(secret)
   await page.keyboard.press('Enter')
 }
 
@@ -81,14 +84,14 @@ describe('the web page under access control', () => {
     for (const javaScriptEnabled of [true, false]) {
       const somebody = await Visitor.arrive(browser as Browser, { javaScriptEnabled })
       const page = await somebody.open(agent, 'keys?key=ann/one')
-      await heading(page, 'Sign in to dc1')
+      await asksForToken(page)
       await signIn(page, 'wrong')
-      await page.getByRole('alert').getByText('No token has this secret').waitFor()
+      await page.getByRole('alert').waitFor()
       await signIn(page, management)
-      await heading(page, 'one is ann/one')
+      await heading(page, 'ann/one')
       await page.getByRole('link', { name: 'Initial Management Token' }).click()
-      await page.getByRole('button', { name: 'Sign out' }).click()
-      await heading(page, 'Sign in to dc1')
+      await signOut(page)
+      await asksForToken(page)
       assert.deepEqual(somebody.complaints, [])
       await somebody.leave()
     }
@@ -98,11 +101,11 @@ describe('the web page under access control', () => {
     const page = await visitor.open(agent, 'cluster')
     await signIn(page, management)
     const ask = async (secret: string) => {
-      await page.getByLabel('Secret of your token').fill(secret)
-      await page.getByRole('button', { name: 'Download a snapshot' }).click()
+      await page.locator('#snapshot input').fill(secret)
+      await page.locator('#snapshot button').click()
     }
     await ask('wrong')
-    await page.getByText('There is no snapshot: ACL not found').waitFor()
+    await page.getByText('ACL not found').waitFor()
     await until('the refusal in the console', () => visitor.complaints.length > 0)
     assert.match(visitor.complaints.shift() ?? '', /status of 403/)
     const [download] = await Promise.all([page.waitForEvent('download'), ask(management)])
@@ -117,8 +120,8 @@ describe('the web page under access control', () => {
     const folder = (page: Page, name: string) => page.locator('main').getByRole('link', { name }).first()
     await Promise.all([one, two].map((page) => folder(page, 'ann/').waitFor()))
     await one.goto(urlOf(agent, 'sign-in'))
-    await one.getByRole('button', { name: 'Sign out' }).click()
-    await heading(two, 'Sign in to dc1')
+    await signOut(one)
+    await asksForToken(two)
     await signIn(one, bob.SecretID)
     await folder(two, 'bob/').waitFor()
     assert.equal(await folder(two, 'ann/').count(), 0)
@@ -129,22 +132,22 @@ describe('the web page under access control', () => {
     const { AccessorID, SecretID } = await token('carol', keys(''))
     const page = await visitor.open(agent, 'keys')
     await signIn(page, SecretID)
-    await page.getByText('Live ·').waitFor()
-    await heading(page, /folder/)
+    await connected(page)
+    await showsKeys(page)
     await call('DELETE', `acl/token/${AccessorID}`, '')
-    await heading(page, 'Your token is gone')
+    await page.locator('main:has(#sign-out) #secret').waitFor()
     assert.doesNotMatch(await page.content(), /ann\//)
-    await page.getByRole('button', { name: 'Go on without a token' }).click()
-    await heading(page, 'Sign in to dc1')
+    await signOut(page)
+    await asksForToken(page)
   })
 
   it('knows who comes by a link of another site, with which browsers send no cookie', async () => {
     const page = await visitor.open(agent, 'keys')
     await signIn(page, management)
-    await heading(page, /folder/)
+    await showsKeys(page)
     await page.goto(`data:text/html,<a href="${urlOf(agent, 'keys')}">See the keys</a>`)
     await page.getByText('See the keys').click()
-    await heading(page, /folder/)
+    await showsKeys(page)
   })
 
   it('has pages that can be read by everybody, in light and dark, by keyboard and on a phone', async () => {
@@ -156,7 +159,7 @@ describe('the web page under access control', () => {
     assert.deepEqual(signedOut, [])
     const page = await visitor.open(agent, 'sign-in')
     await signIn(page, SecretID)
-    await heading(page, /see/)
+    await page.getByRole('link', { name: 'dave', exact: true }).waitFor()
     const visits = ['access', `tokens/${AccessorID}?to=write&on=a`, 'policies/global-management', 'sign-in'].map(
       closely,
     )

@@ -5,10 +5,12 @@ import { until } from '../../../test/until.ts'
 import type { Host } from '../processes/cluster.ts'
 import { lookFaults } from './look-faults.ts'
 import type { Site } from './site.ts'
-import { Visitor } from './visitor.ts'
+import { connected, Visitor } from './visitor.ts'
 
-const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click()
-const heading = (page: Page, text: string) => page.getByRole('heading', { level: 1, name: text }).waitFor()
+const save = (page: Page) => page.locator('main button.main').click()
+const editor = (page: Page) => page.locator('main textarea')
+const showsKey = (page: Page) => page.waitForURL(/\/keys\?key=/)
+const showsConflict = (page: Page) => page.locator('button[name=do][value=merge]').waitFor()
 
 /** The key's value as this agent has it. */
 async function storedAt(host: Host, key: string): Promise<string> {
@@ -27,16 +29,16 @@ export function editors(site: () => Site): void {
       const [ann, bob] = (await Promise.all(
         [one, two].map((host, at) => visitors[at]?.open(host, `keys/edit?key=${key}`)),
       )) as [Page, Page]
-      await ann.getByLabel('Value').fill('color=red\nlimit=3\nname=web\n')
-      await bob.getByLabel('Value').fill('color=green\nlimit=3\nname=api\n')
-      await press(ann, 'Save')
-      await heading(ann, 'holds 3 lines')
-      await press(bob, 'Save')
-      await heading(bob, 'was changed while you edited it')
+      await editor(ann).fill('color=red\nlimit=3\nname=web\n')
+      await editor(bob).fill('color=green\nlimit=3\nname=api\n')
+      await save(ann)
+      await showsKey(ann)
+      await save(bob)
+      await showsConflict(bob)
       if (javaScriptEnabled) assert.deepEqual(await lookFaults(bob, false), [])
-      await bob.getByLabel('Theirs').check()
-      await press(bob, 'Save what is chosen')
-      await heading(bob, 'holds 3 lines')
+      await bob.locator('input[type=radio][value=theirs]').check()
+      await save(bob)
+      await showsKey(bob)
       assert.equal(await storedAt(two, key), 'color=red\r\nlimit=3\r\nname=api\r\n')
       for (const visitor of visitors) {
         assert.deepEqual(visitor.complaints, [])
@@ -52,11 +54,11 @@ export function editors(site: () => Site): void {
     const page = await visitor.open(agent, 'keys/edit?key=edited/quick')
     await page.locator('textarea:focus').waitFor()
     await agent.put('edited/quick', 'two')
-    await until('the form to follow', async () => (await page.getByLabel('Value').inputValue()) === 'two')
+    await until('the form to follow', async () => (await editor(page).inputValue()) === 'two')
     await page.keyboard.press('End')
     await page.keyboard.type(' get')
     await page.keyboard.press('Control+Enter')
-    await heading(page, 'quick is two get')
+    await page.getByRole('heading', { level: 1, name: 'two get' }).waitFor()
     assert.deepEqual(visitor.complaints, [])
     await visitor.leave()
   })
@@ -66,19 +68,19 @@ export function editors(site: () => Site): void {
     const visitor = await Visitor.arrive(browser)
     await agent.put('edited/kept', 'one\n')
     const page = await visitor.open(agent, 'keys/edit?key=edited/kept')
-    await page.getByText('Live ·').waitFor()
-    await page.getByLabel('Value').fill('mine\n')
-    await page.getByLabel('Search services, hosts').pressSequentially('web')
+    await connected(page)
+    await editor(page).fill('mine\n')
+    await page.getByRole('searchbox').pressSequentially('web')
     await page.keyboard.press('Enter')
     await page.waitForURL(/search|services/)
     await page.goBack()
-    assert.equal(await page.getByLabel('Value').inputValue(), 'mine\n')
+    assert.equal(await editor(page).inputValue(), 'mine\n')
     await agent.put('edited/kept', 'theirs\n')
-    await press(page, 'Save')
-    await heading(page, 'was changed while you edited it')
+    await save(page)
+    await showsConflict(page)
     await page.locator('.skip').press('Enter')
     await page.waitForURL(/#main$/)
-    await heading(page, 'was changed while you edited it')
+    await showsConflict(page)
     assert.deepEqual(visitor.complaints, [])
     await visitor.leave()
   })

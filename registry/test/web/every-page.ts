@@ -6,7 +6,7 @@ import { addressesIn } from './addresses.ts'
 import { fill } from './crowd.ts'
 import { faultsOn, type Visit } from './page-faults.ts'
 import type { Site } from './site.ts'
-import { Visitor } from './visitor.ts'
+import { connected, Visitor } from './visitor.ts'
 
 async function faultsAt({ browser }: Site, host: Host, visits: readonly Visit[]): Promise<string[]> {
   const visitor = await Visitor.arrive(browser)
@@ -69,13 +69,10 @@ export function withoutLeader(site: () => Site): void {
     for (const number of [2, 3]) {
       const host = sample.cluster.host(number)
       // A page that is open there must not keep an agent from ending.
-      await (await visitor.open(host, '')).getByText('Live ·').waitFor()
+      await connected(await visitor.open(host, ''))
       await host.process?.signal('SIGTERM')
     }
-    await open
-      .getByText(/The cluster has no leader/)
-      .first()
-      .waitFor()
+    await open.locator('[id="problem/leader"]').waitFor()
     await visitor.leave()
     const visits = pages.flatMap(({ path }) => addressesIn(sample)[path]?.[0] ?? [])
     assert.deepEqual(

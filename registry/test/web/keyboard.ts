@@ -42,7 +42,7 @@ export function keyboard(site: () => Site): void {
     await page.goto(urlOf(site().agent, 'services/web'))
     const button = page.locator('main [data-copy]').first()
     await button.press('Enter')
-    await page.locator('#said', { hasText: 'Copied web.service.consul' }).waitFor()
+    await page.locator('#said', { hasText: 'web.service.consul' }).waitFor()
     assert.equal(await focused(page).getAttribute('data-copy'), 'web.service.consul')
   })
 
@@ -65,10 +65,10 @@ export function keyboard(site: () => Site): void {
 
   it('"?" lists the keys, and a switch there turns them off until it is turned again', async () => {
     const page = await visitor.open(site().agent, '')
-    const help = page.getByRole('dialog', { name: 'Keys' })
+    const help = page.getByRole('dialog')
     const turn = async () => {
       await page.keyboard.press('?')
-      await help.getByLabel('Keys are on').press('Space')
+      await help.getByRole('checkbox').press('Space')
       await page.keyboard.press('Escape')
       await help.waitFor({ state: 'hidden' })
       await page.reload()

@@ -6,7 +6,7 @@ import { lookFaults } from './look-faults.ts'
 import { register } from './sample-cluster.ts'
 import type { Site } from './site.ts'
 import { StreamCounter } from './stream-counter.ts'
-import { urlOf, Visitor } from './visitor.ts'
+import { connected, urlOf, Visitor } from './visitor.ts'
 
 const print = (text: string) => console.log(`        ${text}`)
 
@@ -23,7 +23,7 @@ export function live(site: () => Site): void {
   it('shows a change as soon as the catalog has it', async () => {
     const { agent, sample } = site()
     const page = await visitor.open(agent, 'services')
-    await page.getByText('Live ·').waitFor()
+    await connected(page)
     const shown = shows(page, 'fresh').then(() => performance.now())
     const known = until('the catalog to have it', async () => {
       const found = await agent.json<unknown[]>('/v1/catalog/service/fresh?stale')
@@ -43,7 +43,7 @@ export function live(site: () => Site): void {
     await register(agent, { Name: 'while-selecting', Port: 5001 })
     await shows(page, 'while-selecting')
     assert.equal(await selected(), selection)
-    const filter = page.getByLabel('Search services', { exact: true })
+    const filter = page.locator('main input[name=q]')
     await filter.pressSequentially('while')
     await page.getByRole('row', { name: 'web' }).waitFor({ state: 'hidden' })
     await register(agent, { Name: 'while-typing', Port: 5002 })
@@ -55,7 +55,7 @@ export function live(site: () => Site): void {
   it('does not move the row under the pointer; a new one comes when the pointer has gone', async () => {
     const { agent } = site()
     const page = await visitor.open(agent, 'services')
-    await page.getByText('Live ·').waitFor()
+    await connected(page)
     // Services that fail stay above a new one.
     const row = page.locator(`tr[id="${await page.locator('tbody tr').last().getAttribute('id')}"]`)
     await row.hover()
@@ -73,16 +73,16 @@ export function live(site: () => Site): void {
   it('says when its agent is gone and how old the data is, and goes on by itself when the agent is back', async () => {
     const host = site().sample.cluster.host(3)
     const page = await visitor.open(host, 'services')
-    await page.getByText('Live ·').waitFor()
+    await connected(page)
     const greyness = () =>
       page.locator('main').evaluate((main) => main.ownerDocument.defaultView.getComputedStyle(main).filter)
     assert.equal(await greyness(), 'none')
     const killedAt = performance.now()
     await host.process?.signal('SIGKILL')
-    await page.getByRole('alert').getByText('host3 does not answer').waitFor()
+    await page.getByRole('alert').getByText('host3').waitFor()
     print(`said ${Math.round(performance.now() - killedAt)} ms after the agent was killed`)
     await until('the data to be grey', async () => (await greyness()) === 'grayscale(1)')
-    await page.getByText(/Shown is what it said [3-9] seconds ago/).waitFor()
+    await page.locator('#lost .age', { hasText: /^[3-9] / }).waitFor()
     assert.deepEqual(await lookFaults(page, true), [])
     host.start('-server')
     await page
@@ -92,7 +92,7 @@ export function live(site: () => Site): void {
         console.log(host.process?.output)
         throw e
       })
-    await page.getByText('Live ·').waitFor()
+    await connected(page)
     await site().sample.cluster.settled()
     await register(host, { Name: 'after-the-return', Port: 5005 })
     await shows(page, 'after-the-return')
@@ -123,13 +123,13 @@ export function live(site: () => Site): void {
   it('says it also after a file was saved, for which the browser announces that the page ends', async () => {
     const host = site().sample.cluster.host(3)
     const page = await visitor.open(host, 'keys?key=apps/web/bytes')
-    await page.getByText('Live ·').waitFor()
+    await connected(page)
     const saved = page.waitForEvent('download')
     await page.evaluate("location.href = 'keys/file?key=apps/web/bytes'")
     await saved
-    await page.getByText('Live ·').waitFor()
+    await connected(page)
     await host.process?.signal('SIGKILL')
-    await page.getByRole('alert').getByText('host3 does not answer').waitFor()
+    await page.getByRole('alert').getByText('host3').waitFor()
     host.start('-server')
     await site().sample.cluster.settled()
   })
@@ -139,11 +139,11 @@ export function live(site: () => Site): void {
     const page = await visitor.context.newPage()
     await page.addInitScript(holdUpdates)
     await page.goto(urlOf(agent, 'services?q=late'))
-    await page.getByText('Live ·').waitFor()
+    await connected(page)
     await page.evaluate('held = []')
     await register(agent, { Name: 'comes-late', Port: 5007 })
     await until('the update', () => page.evaluate('held.length > 0'))
-    await page.getByLabel('Search services', { exact: true }).fill('')
+    await page.locator('main input[name=q]').fill('')
     await shows(page, 'redis')
     await page.evaluate('release()')
     assert.equal(await page.getByRole('row', { name: 'redis' }).count(), 1)

@@ -4,8 +4,9 @@ import { webApp } from '../../src/web/web-app.ts'
 import type { WebOptions } from '../../src/web/web-options.ts'
 import { SingleNode } from '../api/single-node.ts'
 import { pageDns } from './page-dns.ts'
+import { type PageWords, pageWords, unescaped } from './page-words.ts'
 
-export interface ReadPage {
+export interface ReadPage extends PageWords {
   /** The page's address below the root. */
   address: string
   status: number
@@ -47,7 +48,7 @@ export class PageClient {
 
   /**
    * Sends the page's form.
-   * @param fields that the person changed @param button its label; default: the first one
+   * @param fields that the person changed @param button its name and value, as in `do=edit`; default: the first one
    */
   async submit(page: ReadPage, fields: Readonly<Record<string, string>> = {}, button?: string): Promise<ReadPage> {
     const form = /<form method="post".*?<\/form>/s.exec(page.html)?.[0]
@@ -56,7 +57,10 @@ export class PageClient {
     const sent = new URLSearchParams(fieldsOf(form))
     for (const [name, value] of Object.entries(fields)) sent.set(name, value.replace(/\r\n?|\n/g, '\r\n'))
     const buttons = [...form.matchAll(/<button([^>]*)>([^<]*)<\/button>/g)]
-    const pressed = buttons.find(([, , label]) => button === undefined || label === button)
+    const pressed = buttons.find(
+      ([, attributes = '']) =>
+        button === undefined || button === `${attribute(attributes, 'name')}=${attribute(attributes, 'value')}`,
+    )
     assert.ok(pressed !== undefined, `no button "${button}" in ${form}`)
     const [, attributes = ''] = pressed
     if (/ name="/.test(attributes)) sent.set(attribute(attributes, 'name') ?? '', attribute(attributes, 'value') ?? '')
@@ -114,7 +118,7 @@ async function readPage(response: Response, address: string): Promise<ReadPage> 
   const document = await response.text()
   const html = /<main[^>]*>(.*)<\/main>/s.exec(document)?.[1] ?? document
   const text = unescaped(html.replace(/<[^>]*>/g, ' ')).replace(/\s+/g, ' ')
-  return { address, status: response.status, html, text }
+  return { address, status: response.status, html, text, ...pageWords(html) }
 }
 
 /** The fields of a form as a browser sends them: each line break is CRLF. */
@@ -132,10 +136,4 @@ function fieldsOf(form: string): [string, string][] {
 function attribute(attributes: string, name: string): string | undefined {
   const value = new RegExp(` ${name}="([^"]*)"`).exec(attributes)?.[1]
   return value === undefined ? undefined : unescaped(value)
-}
-
-const characters: Readonly<Record<string, string>> = { lt: '<', gt: '>', amp: '&', quot: '"', '#39': "'" }
-
-function unescaped(html: string): string {
-  return html.replace(/&(lt|gt|amp|quot|#39);/g, (_, name) => characters[name] ?? '')
 }

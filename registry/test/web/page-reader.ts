@@ -8,6 +8,7 @@ import type { WebServices } from '../../src/web/web-options.ts'
 import { SingleNode } from '../api/single-node.ts'
 import { check as sampleCheck, service as sampleService } from '../store/samples.ts'
 import { pageDns } from './page-dns.ts'
+import { type PageWords, pageWords, plainText } from './page-words.ts'
 
 type RegisteredCheck = Partial<CheckResult> & Pick<CheckResult, 'id'>
 
@@ -70,17 +71,13 @@ export class PageReader {
 
   /** The text between the tags, with single spaces. */
   async read(address: string): Promise<string> {
+    return (await this.open(address)).text
+  }
+
+  async open(address: string): Promise<PageWords & { text: string }> {
     const { body } = await this.render(address)
-    const main = /<main[^>]*>([\s\S]*)<\/main>/.exec(String(body))?.[1] as string
-    const text = main.replaceAll(/<\/?(?:a|b|i|em|strong|span|time|code)\b[^>]*>/g, '').replaceAll(/<[^>]*>/g, ' ')
-    return text
-      .replaceAll('&lt;', '<')
-      .replaceAll('&gt;', '>')
-      .replaceAll('&quot;', '"')
-      .replaceAll('&#39;', "'")
-      .replaceAll('&amp;', '&')
-      .replaceAll(/\s+/g, ' ')
-      .trim()
+    const main = /<main[^>]*>(.*)<\/main>/s.exec(String(body))?.[1] as string
+    return { ...pageWords(main), text: plainText(main) }
   }
 
   async render(address: string): Promise<RenderedPage> {

@@ -7,6 +7,11 @@ const waitMax = 90_000
 
 export const urlOf = (host: Host, address: string) => `http://${host.address}:8500/ui/${address}`
 
+/** Resolves when the page receives live updates. */
+export async function connected(page: Page): Promise<void> {
+  await page.locator('body:has(#lost[hidden]) #connection:not(:empty)').waitFor()
+}
+
 export class Visitor {
   readonly context: BrowserContext
   /** Errors in the console, requests to others than the agent, dialogs: each with the address at which it came. */

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { addToken } from '../../../test/api/token-with-rules.ts'
 import { PageReader } from '../../../test/web/page-reader.ts'
 import type { AccessControl } from '../../agent/acl/access-control.ts'
@@ -11,8 +13,8 @@ describe('a cluster that has become protected', () => {
     const stage = securityStages.tokens
     reader.node.apply({ type: 'security.begin', security: { stage, target: stage, authority: { certificate: '' } } })
     acl.useStage(stage)
-    assert.match(await reader.read(''), /The cluster is still open: requests without a token succeed/)
-    assert.match(await reader.read('cluster'), /Access still open: .* registry secure -require-tokens closes it/)
+    matchSnapshot((await reader.open('')).lead)
+    assertMentions(await reader.read('cluster'), 'registry secure -require-tokens')
     reader.node.apply({ type: 'security.advance', stage: securityStages.deny })
     acl.useStage(securityStages.deny)
     addToken(
@@ -21,7 +23,8 @@ describe('a cluster that has become protected', () => {
       'node_prefix "" { policy = "read" } operator = "read" agent_prefix "" { policy = "read" }',
     )
     reader.client.signInKey = acl.signInKey('secret')
-    assert.doesNotMatch(await reader.read(''), /still open/)
-    assert.match(await reader.read('cluster'), /Access by token/)
+    assert.deepEqual((await reader.open('')).problemIds, [])
+    assert.doesNotMatch(await reader.read('cluster'), /-require-tokens/)
+    matchSnapshot((await reader.open('cluster')).lines)
   })
 })

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { PageReader } from '../../../test/web/page-reader.ts'
 import type { BackupState, DiskSpace } from '../own-facts.ts'
 
@@ -9,18 +10,15 @@ describe('what an agent knows of itself', () => {
   const withDisk = (space: DiskSpace | undefined) => {
     const reader = new PageReader()
     reader.services = { disk: () => space }
-    return reader.read('')
+    return reader.open('')
   }
 
   it('is a problem when its disk is nearly full, and a greater one when it is full', async () => {
-    assert.doesNotMatch(await withDisk(undefined), /disk/)
-    assert.doesNotMatch(await withDisk({ free: 3 * giga, size: 20 * giga }), /disk/)
-    assert.doesNotMatch(await withDisk({ free: 6 * giga, size: 4_000 * giga }), /disk/)
-    assert.match(
-      await withDisk({ free: 1.55 * giga, size: 20 * giga }),
-      /The disk of golden is nearly full 1\.5 GB of 20 GB are free where the agent keeps its data\. Make room there/,
-    )
-    assert.match(await withDisk({ free: 0, size: 20 * giga }), /✕ ?The disk of golden is full 0 kB of 20 GB are free/)
+    assert.deepEqual((await withDisk(undefined)).problemIds, [])
+    assert.deepEqual((await withDisk({ free: 3 * giga, size: 20 * giga })).problemIds, [])
+    assert.deepEqual((await withDisk({ free: 6 * giga, size: 4_000 * giga })).problemIds, [])
+    matchSnapshot((await withDisk({ free: 1.55 * giga, size: 20 * giga })).lead)
+    matchSnapshot((await withDisk({ free: 0, size: 20 * giga })).lead)
   })
 
   it('is a problem when a backup failed or did not come', async () => {
@@ -30,16 +28,13 @@ describe('what an agent knows of itself', () => {
       reader.services = {
         backup: () => ({ every: 24 * hour, last: undefined, since: 99 * hour, error: undefined, ...state }),
       }
-      return reader.read('')
+      return reader.open('')
     }
-    assert.doesNotMatch(await read({}), /backup/)
-    assert.doesNotMatch(await read({ last: 76 * hour }), /backup/)
-    assert.match(
-      await read({ last: 90 * hour, error: 'no space left on device' }),
-      /The backup of golden has failed The last attempt failed: no space left on device\. The last good one was made at 1970-01-04 18:00:00 UTC\./,
-    )
-    assert.match(await read({ last: 70 * hour }), /✕ ?The backup of golden is overdue The last good one was made at/)
-    assert.match(await read({ since: 10 * hour }), /The backup of golden is overdue There is none yet\./)
+    assert.deepEqual((await read({})).problemIds, [])
+    assert.deepEqual((await read({ last: 76 * hour })).problemIds, [])
+    matchSnapshot((await read({ last: 90 * hour, error: 'no space left on device' })).lead)
+    matchSnapshot((await read({ last: 70 * hour })).lead)
+    matchSnapshot((await read({ since: 10 * hour })).lead)
   })
 
   it('is a problem when messages do not arrive', async () => {
@@ -47,12 +42,9 @@ describe('what an agent knows of itself', () => {
       const reader = new PageReader()
       reader.node.options.clock.wall = () => 100 * hour
       reader.services = { undelivered: () => ({ since, reason: 'the receiver refuses connections' }) }
-      return reader.read('')
+      return reader.open('')
     }
-    assert.doesNotMatch(await read(100 * hour - 30_000), /Messages/)
-    assert.match(
-      await read(99 * hour),
-      /Messages of golden about problems do not arrive They have waited since 1970-01-05 03:00:00 UTC: the receiver refuses connections\./,
-    )
+    assert.deepEqual((await read(100 * hour - 30_000)).problemIds, [])
+    matchSnapshot((await read(99 * hour)).lead)
   })
 })

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { PageReader } from '../../../test/web/page-reader.ts'
 import { startingOutput } from '../../container-marks.ts'
 import { clusterState } from '../cluster-state.ts'
@@ -15,13 +17,11 @@ describe('problems for messages', () => {
     const reader = new PageReader()
     reader.register({ name: 'host1', services: [{ name: 'a&b', checks: [failing] }] })
     const [problem] = read(reader).cluster
-    assert.deepEqual(problem, {
-      id: 'dead/services/a%26b',
-      status: 'critical',
-      title: 'a&b does not answer',
-      detail: 'Its only instance, on host1, has failed its check "up" since 1970-01-01 00:00:00 UTC.',
-    })
-    assert.match(read(reader, true).cluster[0]?.detail ?? '', /UTC: row 7 of customers\.$/)
+    assert.deepEqual([problem?.id, problem?.status], ['dead/services/a%26b', 'critical'])
+    assertMentions(problem?.title, 'a&b')
+    assert.doesNotMatch(problem?.detail ?? '', /customers/)
+    matchSnapshot(problem)
+    assertMentions(read(reader, true).cluster[0]?.detail, failing.output)
   })
 
   it('do not include a container that waits for its first health check, for ten minutes', async () => {
@@ -29,9 +29,11 @@ describe('problems for messages', () => {
     const starting = { id: 'Docker', status: 'critical', output: startingOutput }
     reader.register({ name: 'host1', services: [{ name: 'db', checks: [failing, starting] }] })
     assert.deepEqual(read(reader).cluster, [])
-    assert.match(await reader.read(''), /^Everything runs .* ! ?db ?starting /)
+    const { problemIds, text } = await reader.open('')
+    assert.deepEqual(problemIds, [])
+    assert.match(text, /! ?db ?starting /)
     Object.assign(reader.node.options.clock, { wall: () => 10 * 60_000 })
-    assert.equal(read(reader).cluster[0]?.title, 'db does not answer')
+    assert.equal(read(reader).cluster[0]?.id, 'dead/services/db')
   })
 
   it('are each by itself where the page folds many into one', () => {
@@ -94,7 +96,8 @@ describe('problems for messages', () => {
       own.map(({ id }) => id),
       ['leader'],
     )
-    assert.match(own[0]?.detail ?? '', /nothing can be written\. Not heard from: host2 and host3\.$/)
+    assertMentions(own[0]?.detail, 'host2', 'host3')
+    matchSnapshot(own[0]?.detail)
     assert.ok(!cluster.some(({ id }) => id === 'leader'))
     assert.ok(isCovered('dead/services/web'))
   })

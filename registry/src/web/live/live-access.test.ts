@@ -1,5 +1,7 @@
 /** Pages that stay open follow the rights of the token with which somebody signed in. */
+
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../test/mentions.ts'
 import { guardedPage } from '../../../test/web/guarded-page.ts'
 import { pageDns } from '../../../test/web/page-dns.ts'
 import { samplePageClient } from '../../../test/web/page-reader.ts'
@@ -58,11 +60,11 @@ describe('the live stream under access control', () => {
     await page.node.advance(400)
     page.node.apply({ type: 'acl.token.delete', accessor: page.accessorOf('deleted') })
     await page.node.advance(200)
-    assert.match(deleted.sent.at(-1) ?? '', /Your token is gone/)
+    assertMentions(deleted.sent.at(-1), 'sign-out', 'password')
     assert.match(expiring.sent.at(-1) ?? '', /web\//)
     page.node.options.clock.wall = () => 6
     await page.node.advance(1000)
-    assert.match(expiring.sent.at(-1) ?? '', /Your token is gone/)
+    assertMentions(expiring.sent.at(-1), 'sign-out', 'password')
     const before = deleted.sent.length + expiring.sent.length
     put(page, 'web/second')
     await page.node.advance(1000)

@@ -1,5 +1,7 @@
 /** The sentences in which events are told. */
+
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { drainingOutput, startedCause, startingOutput } from '../../container-marks.ts'
 import type { ClusterEvent } from '../../model.ts'
 import { eventList } from './event-list.ts'
@@ -28,109 +30,64 @@ const noReason = 'Maintenance mode is enabled for this node, but no reason was p
 
 describe('event list', () => {
   it('tells each kind as a sentence with its cause', () => {
-    const sentences: [ClusterEvent, string][] = [
-      [event('service-registered', { ...web, cause: 'container web.1' }), 'web on host2 began — container web.1'],
-      [event('service-deregistered', { ...web, cause: 'it exited' }), 'web on host2 ended — it exited'],
-      [
-        event('check-changed', { ...check, status: 'critical', cause: 'connection refused' }),
-        'web on host2 fails its check "docker" — connection refused',
-      ],
-      [event('check-changed', { ...check, status: 'passing' }), 'web on host2 passes its check "docker" again'],
-      [event('check-changed', { ...check, status: 'warning' }), 'web on host2 has a warning from its check "docker"'],
-      [
-        event('check-changed', { ...check, status: 'odd' }),
-        'web on host2 has the status "odd" from its check "docker"',
-      ],
-      [event('check-changed', { node: 'host2', check: 'disk', status: 'critical' }), 'host2 fails its check "disk"'],
-      [
-        event('draining', { ...check, cause: drainingOutput }),
-        'web on host2 left DNS — its container is being stopped',
-      ],
-      [event('maintenance', { node: 'host2', cause: 'new disk' }), 'host2 went into maintenance — new disk'],
-      [event('maintenance', { node: 'host2', cause: noReason }), 'host2 went into maintenance'],
-      [
-        event('check-changed', { ...check, status: 'critical', cause: startingOutput }),
-        'web on host2 waits for its first health check',
-      ],
-      [
-        event('check-changed', { ...check, status: 'passing', cause: startedCause }),
-        'web on host2 passes its first health check',
-      ],
-      [
-        event('maintenance-ended', { ...web, cause: 'PUT /v1/agent/service/maintenance/host2%3Aweb from 127.0.0.1' }),
-        'web on host2 came back from maintenance — requested through the API from 127.0.0.1',
-      ],
-      [
-        event('service-changed', { ...web, cause: 'PUT /v1/txn; new port 1' }),
-        'web on host2 changed — written into the catalog; new port 1',
-      ],
-      [
-        event('check-changed', { ...ways, status: 'passing', cause: `${reached} ${reached.slice(0, 60)}…` }),
-        'rollcall-network on host2 passes its check "Ways" again',
-      ],
-      [
-        event('check-changed', { ...ways, status: 'warning', cause: `${reached} host3 (10.210.3.0/24) is silent` }),
-        'rollcall-network on host2 has a warning from its check "Ways" — host3 (10.210.3.0/24) is silent',
-      ],
-      [event('maintenance-ended', web), 'web on host2 came back from maintenance'],
-      [event('member-joined', { node: 'host3' }), 'host3 joined'],
-      [
-        event('member-failed', { node: 'host3', cause: 'no answer to 5 probes' }),
-        'host3 failed — no answer to 5 probes',
-      ],
-      [event('member-returned', { node: 'host3' }), 'host3 came back'],
-      [event('member-left', { node: 'host3' }), 'host3 left'],
-      [event('leader-elected', { node: 'host1', cause: 'elected in term 4' }), 'host1 leads — elected in term 4'],
-      [event('server-added', { node: 'host3' }), 'host3 became a server'],
-      [event('server-removed', { node: 'host3' }), 'host3 is no server any more'],
-      [event('lock-lost', { node: 'host1', key: 'jobs/a' }), 'host1 lost the lock jobs/a'],
-      [event('lock-lost', { node: 'host1', count: 3, cause: '3 more keys' }), 'host1 lost more locks — 3 more keys'],
-      [
-        event('policy-changed', { acl: 'id', aclName: 'ops', by: 'accessor' }),
-        'Policy ops was changed — by token accessor',
-      ],
-      [
-        event('token-created', { acl: 'new', cause: 'policies ops', by: 'old' }),
-        'Token new was created — policies ops, by token old',
-      ],
-      [event('role-deleted', { acl: 'id', aclName: 'ci' }), 'Role ci was deleted'],
-      [event('token-expired', { acl: 'id', aclName: 'for a day' }), 'Token for a day expired'],
-      [event('token-expired', { count: 3 }), 'Tokens expired — 3 tokens since 2026-11-22 14:02:11 UTC'],
-      [event('events-skipped', { count: 1500 }), 'More happened at once than the log keeps — 1,500 are not in it'],
-      [event('disk-full', { node: 'host1', cause: 'no room' }), 'host1 reported "disk full" — no room'],
+    const events = [
+      event('service-registered', { ...web, cause: 'container web.1' }),
+      event('service-deregistered', { ...web, cause: 'it exited' }),
+      event('check-changed', { ...check, status: 'critical', cause: 'connection refused' }),
+      event('check-changed', { ...check, status: 'passing' }),
+      event('check-changed', { ...check, status: 'warning' }),
+      event('check-changed', { ...check, status: 'odd' }),
+      event('check-changed', { node: 'host2', check: 'disk', status: 'critical' }),
+      event('draining', { ...check, cause: drainingOutput }),
+      event('maintenance', { node: 'host2', cause: 'new disk' }),
+      event('maintenance', { node: 'host2', cause: noReason }),
+      event('check-changed', { ...check, status: 'critical', cause: startingOutput }),
+      event('check-changed', { ...check, status: 'passing', cause: startedCause }),
+      event('maintenance-ended', { ...web, cause: 'PUT /v1/agent/service/maintenance/host2%3Aweb from 127.0.0.1' }),
+      event('service-changed', { ...web, cause: 'PUT /v1/txn; new port 1' }),
+      event('check-changed', { ...ways, status: 'passing', cause: `${reached} ${reached.slice(0, 60)}…` }),
+      event('check-changed', { ...ways, status: 'warning', cause: `${reached} host3 (10.210.3.0/24) is silent` }),
+      event('maintenance-ended', web),
+      event('member-joined', { node: 'host3' }),
+      event('member-failed', { node: 'host3', cause: 'no answer to 5 probes' }),
+      event('member-returned', { node: 'host3' }),
+      event('member-left', { node: 'host3' }),
+      event('leader-elected', { node: 'host1', cause: 'elected in term 4' }),
+      event('server-added', { node: 'host3' }),
+      event('server-removed', { node: 'host3' }),
+      event('lock-lost', { node: 'host1', key: 'jobs/a' }),
+      event('lock-lost', { node: 'host1', count: 3, cause: '3 more keys' }),
+      event('policy-changed', { acl: 'id', aclName: 'ops', by: 'accessor' }),
+      event('token-created', { acl: 'new', cause: 'policies ops', by: 'old' }),
+      event('role-deleted', { acl: 'id', aclName: 'ci' }),
+      event('token-expired', { acl: 'id', aclName: 'for a day' }),
+      event('token-expired', { count: 3 }),
+      event('events-skipped', { count: 1500 }),
+      event('disk-full', { node: 'host1', cause: 'no room' }),
     ]
-    for (const [one, sentence] of sentences) assert.equal(told(one), sentence)
+    for (const one of events) matchSnapshot(`${one.kind}: ${told(one)}`)
   })
 
   it('names the container, or else the instance, unless its service or the cause does', () => {
     const of = (instance: string, cause = '') => told(event('service-registered', { ...web, instance, cause }))
-    assert.equal(of('host2:web.1:8080', 'new port 1'), 'web on host2 began — web.1: new port 1')
-    assert.equal(of('host2:web.1:53:udp'), 'web on host2 began — web.1')
-    assert.equal(of('host2:web.1:8080', 'container web.1'), 'web on host2 began — container web.1')
-    assert.equal(of('web-b'), 'web on host2 began — web-b')
+    matchSnapshot(of('host2:web.1:8080', 'new port 1'))
+    matchSnapshot(of('host2:web.1:53:udp'))
+    matchSnapshot(of('host2:web.1:8080', 'container web.1'))
+    matchSnapshot(of('web-b'))
   })
 
   it('leaves out the name of the service or host that the page is about', () => {
     const began = event('service-registered', web)
-    assert.equal(told(began, 'service'), 'Began on host2')
-    assert.equal(
-      told(event('check-changed', { ...check, status: 'critical' }), 'service'),
-      'Fails its check "docker" on host2',
-    )
-    assert.equal(told(began, 'host'), 'web began')
-    assert.equal(told(event('member-failed', { node: 'host3' }), 'host'), 'Failed')
+    matchSnapshot(told(began, 'service'))
+    matchSnapshot(told(event('check-changed', { ...check, status: 'critical' }), 'service'))
+    matchSnapshot(told(began, 'host'))
+    matchSnapshot(told(event('member-failed', { node: 'host3' }), 'host'))
   })
 
   it('says how often something happened and since when, and the last failure also when all is well', () => {
     const turned = { ...check, count: 12, since: at - 60_000, cause: 'connection refused' }
-    assert.equal(
-      told(event('check-changed', { ...turned, status: 'critical' })),
-      'web on host2 fails its check "docker" — connection refused; turned 12 times since 2026-11-22 14:01:11 UTC',
-    )
-    assert.equal(
-      told(event('check-changed', { ...turned, status: 'passing' })),
-      'web on host2 failed its check "docker" and passes it again — connection refused; turned 12 times since 2026-11-22 14:01:11 UTC',
-    )
+    matchSnapshot(told(event('check-changed', { ...turned, status: 'critical' })))
+    matchSnapshot(told(event('check-changed', { ...turned, status: 'passing' })))
   })
 
   it('has at most as many rows as asked for, and reads no further', () => {

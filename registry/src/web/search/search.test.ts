@@ -1,5 +1,7 @@
 /** The search: its results, their order, and where Enter leads. */
+
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { session } from '../../../test/store/samples.ts'
 import { PageClient } from '../../../test/web/page-client.ts'
 import { PageReader } from '../../../test/web/page-reader.ts'
@@ -92,24 +94,23 @@ describe('the search', () => {
   })
 
   it('shows the health of services and hosts', async () => {
-    const text = await cluster().read('search?q=web')
-    assert.match(text, /✕ web no instance answers, blue/)
-    assert.match(text, /✓ web-admin 1 instance/)
+    const { lines } = await cluster().open('search?q=web')
+    matchSnapshot(lines)
   })
 
   it('counts what it does not show, and says where all of it is', async () => {
     const reader = cluster()
     const services = Array.from({ length: 40 }, (_, at) => ({ name: `job-${at}` }))
     reader.register({ name: 'host2', services })
-    const text = await reader.read('search?q=job')
-    assert.match(text, /^40 matches for “job”/)
-    assert.match(text, /All 40 in Services/)
+    const { heading } = await reader.open('search?q=job')
+    matchSnapshot(heading)
+    assert.match(String((await reader.render('search?q=job')).body), /href="services\?q=job">[^<]*40/)
   })
 
   it('proposes the nearest name when nothing is found', async () => {
     const reader = cluster()
-    assert.match(await reader.read('search?q=rediss'), /^Nothing is called “rediss” Did you mean redis\?/)
-    assert.match(await reader.read('search?q=%3Cimg%3E'), /^Nothing is called “<img>” Part of a name is enough/)
-    assert.match(await reader.read('search'), /^Search everything/)
+    matchSnapshot((await reader.open('search?q=rediss')).lead)
+    matchSnapshot((await reader.open('search?q=%3Cimg%3E')).lead)
+    matchSnapshot((await reader.open('search')).heading)
   })
 })

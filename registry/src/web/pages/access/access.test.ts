@@ -1,5 +1,8 @@
 /** The pages about tokens, policies and roles. */
+
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import { aclToken } from '../../../../test/store/samples.ts'
 import { guardedPage } from '../../../../test/web/guarded-page.ts'
 import { PageReader } from '../../../../test/web/page-reader.ts'
@@ -18,14 +21,14 @@ describe('the pages Access', () => {
   it('list tokens, policies and roles, and find them by name', async () => {
     const { client, token, accessorOf } = await withAuditor()
     token('deploy', 'key_prefix "apps/" { policy = "write" }')
-    const { text, html } = await client.open('access')
-    assert.match(text, /Nobody gets in without a token 3 tokens, 4 policies and 0 roles/)
-    assert.match(text, new RegExp(`deploy ${accessorOf('deploy')} deploy never`))
+    const { text, html, lead } = await client.open('access')
+    matchSnapshot(lead)
+    assertMentions(text, `deploy ${accessorOf('deploy')} deploy`)
     assert.doesNotMatch(html, /secret of/)
     const found = (await client.open('access?q=DEPL')).text
     assert.match(found, /deploy/)
     assert.doesNotMatch(found, /auditor/)
-    assert.match((await client.open('access?q=nobody')).text, /No token, policy or role has “nobody” in it/)
+    matchSnapshot((await client.open('access?q=nobody')).lines)
   })
 
   it('show the name and the templates of a token, and a policy with a slash in its name', async () => {
@@ -33,37 +36,31 @@ describe('the pages Access', () => {
     const templatedPolicies = [{ template: 'builtin/node', name: 'n1', datacenters: [] }]
     const token = aclToken(1, { name: '<job>', description: '', templatedPolicies, policies: [readOnlyPolicyId] })
     node.apply({ type: 'acl.token.set', token, create: true })
-    const { text, html } = await client.open(`tokens/${token.accessor}`)
-    assert.match(
-      text,
-      /It has builtin\/global-read-only , template builtin\/node n1 .* templated policy builtin\/node n1/,
-    )
-    assert.match(html, /<h1>&lt;job&gt; may change some things/)
+    const { html, lines } = await client.open(`tokens/${token.accessor}`)
+    matchSnapshot(lines)
+    assert.match(html, /<h1>[^<]*&lt;job&gt;/)
     const address = /href="(policies\/[^"]+)"/.exec(html)?.[1] ?? ''
-    assert.match((await client.open(address)).text, /builtin\/global-read-only lets a token read, and change nothing/)
+    matchSnapshot((await client.open(address)).heading)
   })
 
   it('answer which token may do something, and which rule decides', async () => {
     const { client, token, accessorOf } = await withAuditor()
     token('deploy', 'key_prefix "apps/" { policy = "write" } key "apps/root" { policy = "read" }')
-    const { text } = await client.open('access?to=write&what=key&on=apps/color')
-    assert.match(text, /1 token may change the key apps\/color/)
-    assert.match(text, /deploy ✓ yes key_prefix "apps\/" = "write" in policy deploy/)
-    assert.match(text, /auditor ✕ no no rule is about it; the default policy is deny/)
+    const { lines } = await client.open('access?to=write&what=key&on=apps/color')
+    matchSnapshot(lines)
     const own = await client.open(`tokens/${accessorOf('deploy')}?to=write&what=key&on=apps/root`)
-    assert.match(own.text, /✕ It may not change the key apps\/root : key "apps\/root" = "read" in policy deploy/)
+    matchSnapshot(own.lead)
   })
 
   it('say what a token may do in words, and who has a policy', async () => {
     const { client, token, accessorOf } = await withAuditor()
     token('deploy', 'service_prefix "" { policy = "read" } operator = "read"')
-    const { text } = await client.open(`tokens/${accessorOf('deploy')}`)
-    assert.match(text, /deploy may only read/)
-    assert.match(text, /All services read policy deploy .*The servers and their settings read/)
+    const { lines } = await client.open(`tokens/${accessorOf('deploy')}`)
+    matchSnapshot(lines)
     const policy = await client.open('policies/deploy')
-    assert.match(policy.text, /deploy lets a token read, and change nothing/)
     assert.match(policy.text, /service_prefix "" \{ policy = "read" \}/)
-    assert.match(policy.text, new RegExp(`Used by deploy ${accessorOf('deploy')}`))
+    assertMentions(policy.text, accessorOf('deploy'))
+    matchSnapshot(policy.lines)
     for (const address of ['tokens/no', 'policies/no', 'roles/no'])
       assert.equal((await client.open(address)).status, 404)
   })
@@ -72,7 +69,7 @@ describe('the pages Access', () => {
     const { client, node, accessorOf, token, signIn } = await withAuditor()
     const policy = { id: accessorOf('auditor'), name: 'ops', description: '', rules: '', datacenters: [] }
     node.apply({ type: 'acl.policy.set', policy, create: true, by: accessorOf('auditor') })
-    assert.match((await client.open('events?what=access')).text, /Policy ops was created — .*by auditor/)
+    assertMentions((await client.open('events?what=access')).text, 'ops', 'auditor')
     await client.submit(await client.open('sign-in'))
     await signIn(token('reader', 'key_prefix "" { policy = "read" }'))
     assert.doesNotMatch((await client.open('events')).text, /ops|auditor/)
@@ -84,28 +81,22 @@ describe('the pages Access', () => {
     for (const address of ['access', 'tokens/x', 'policies/deploy', 'roles/x']) {
       const page = await client.open(address)
       assert.equal(page.status, 403)
-      assert.match(page.text, /“deploy” may not read tokens, policies and roles/)
+      matchSnapshot(page.heading)
     }
-    assert.doesNotMatch(await client.document('keys'), />Access</)
+    assert.doesNotMatch(await client.document('keys'), /href="access"/)
   })
 
   it('name doors that stand open', async () => {
     const allowing = await withAuditor({}, { enabled: true, defaultPolicy: 'allow' })
-    assert.match((await allowing.client.open('access')).text, /Requests without a token may still change everything/)
+    matchSnapshot((await allowing.client.open('access')).lead)
     const { client, allowEverybody } = await withAuditor()
-    assert.doesNotMatch((await client.open('access')).text, /without a token may|Everybody may/)
+    matchSnapshot((await client.open('access')).lead)
     allowEverybody('key_prefix "shared/" { policy = "write" }')
-    assert.match(
-      (await client.open('access')).text,
-      /Everybody may change something without a token It is about keys that begin with shared\/, because of policy everybody/,
-    )
+    matchSnapshot((await client.open('access')).lead)
   })
 
   it('explain access control while it is off', async () => {
-    const text = await new PageReader().read('access')
-    assert.match(
-      text,
-      /Whoever reaches this agent may do everything .* registry secure .* registry secure -require-tokens/,
-    )
+    const { lead } = await new PageReader().open('access')
+    matchSnapshot(lead)
   })
 })

@@ -1,5 +1,7 @@
 /** The page DNS: a name as somebody types it, the answer, and the reasons. */
+
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import { PageReader } from '../../../../test/web/page-reader.ts'
 import { Store } from '../../../store/store.ts'
 
@@ -22,80 +24,74 @@ function cluster(): PageReader {
   return reader
 }
 
-const ask = (name: string, more = {}) => cluster().read(`dns?${new URLSearchParams({ name, ...more })}`)
+const ask = (name: string, more = {}) => cluster().open(`dns?${new URLSearchParams({ name, ...more })}`)
 
 describe('the page DNS', () => {
   it('shows the answer as dig prints it, and why each instance is missing', async () => {
-    const text = await ask('web.service.consul')
-    assert.match(text, /^web\.service\.consul leads to 1 of 2 instances/)
-    assert.match(text, /;; NOERROR, authoritative ;; ANSWER SECTION: web\.service\.consul\. 0 IN A 10\.0\.0\.1 Why/)
-    assert.match(text, /10\.0\.0\.2:8080 is left out: the check "up" on host1 is critical: connection refused/)
+    const { text, withoutLastSection } = await ask('web.service.consul')
+    matchSnapshot(withoutLastSection)
+    assert.match(text, /;; NOERROR, authoritative ;; ANSWER SECTION: web\.service\.consul\. 0 IN A 10\.0\.0\.1 /)
   })
 
   it('does not say that a name is missing while its instances are only left out', async () => {
     const reader = new PageReader()
     const checks = [{ id: 'up', status: 'critical' }]
     reader.register({ name: 'host1', services: [{ name: 'web', checks, tags: ['v1'] }] })
-    assert.match(
-      await reader.read('dns?name=v1.web.service.consul'),
-      /^v1\.web\.service\.consul leads to no instance now/,
-    )
-    assert.match(await reader.read('dns?name=v2.web.service.consul'), /^v2\.web\.service\.consul does not exist/)
+    matchSnapshot((await reader.open('dns?name=v1.web.service.consul')).heading)
+    matchSnapshot((await reader.open('dns?name=v2.web.service.consul')).heading)
   })
 
   it('takes a name without its end for a service, and says what a container needs for that', async () => {
-    const text = await ask('web')
-    assert.match(text, /^web\.service\.consul leads to .* asks for web alone needs --dns-search service\.consul/)
+    const { withoutLastSection } = await ask('web')
+    matchSnapshot(withoutLastSection)
   })
 
   it('says why there is no answer, and what may have been meant', async () => {
-    const reasons = {
-      'wep.service.consul':
-        /^wep\.service\.consul does not exist .* No service is called wep\. There is web\.service\.consul\./,
-      'v2.web.service.consul':
-        /No instance of web has the tag v2\. There are web\.service\.consul, v1\.web\.service\.consul\./,
-      '_web.service.consul': /two parts with an underscore: _web\._tcp\.service\.consul/,
-      'WEP.service.consul': /Capital letters are not the reason/,
-      'host2.node.consul': /No host is called host2\. There is host1\.node\.consul\./,
-      'web.service': /does not end in consul: this agent has no recursors .* There is web\.service\.consul\./,
-      'v1.web': /There is v1\.web\.service\.consul\./,
-      'example.com': /^example\.com gets no answer here/,
-      'web.service.dc9.consul': /No datacenter is called dc9\./,
-      'web.consul': /Below consul there are NAME\.service/,
-      'a..b': /Expected a name of labels of 1 to 63 octets, received "a\.\.b"\./,
-    }
-    for (const [name, reason] of Object.entries(reasons)) assert.match(await ask(name), reason, name)
+    const names = [
+      'wep.service.consul',
+      'v2.web.service.consul',
+      '_web.service.consul',
+      'WEP.service.consul',
+      'host2.node.consul',
+      'web.service',
+      'v1.web',
+      'example.com',
+      'web.service.dc9.consul',
+      'web.consul',
+      'a..b',
+    ]
+    for (const name of names) matchSnapshot((await ask(name)).withoutLastSection)
   })
 
   it('knows no names while it has not heard from a leader', async () => {
     const reader = cluster()
     reader.node.store = new Store()
-    const text = await reader.read('dns?name=web')
-    assert.match(text, /^web\.service\.consul cannot be answered now .* has not heard from a leader yet/)
+    const { withoutLastSection } = await reader.open('dns?name=web')
+    matchSnapshot(withoutLastSection)
   })
 
   it('asks for any type, over UDP or TCP, and for the name of an address', async () => {
-    assert.match(await ask('web', { type: 'SRV', over: 'tcp' }), /web\.service\.consul SRV \+tcp .* IN SRV 1 1 8080 /)
-    assert.match(await ask('10.0.0.9'), /9\.0\.0\.10\.in-addr\.arpa PTR .* PTR host1\.node\.dc1\.consul\./)
+    assert.match(
+      (await ask('web', { type: 'SRV', over: 'tcp' })).text,
+      /web\.service\.consul SRV \+tcp .* IN SRV 1 1 8080 /,
+    )
+    matchSnapshot((await ask('10.0.0.9')).withoutLastSection)
   })
 
   it("shows users' texts as text, and quotes them for a shell", async () => {
-    const text = await ask('$(id);<b>.service.consul')
+    const { text } = await ask('$(id);<b>.service.consul')
     assert.match(text, /dig @172\.17\.0\.1 -p 8600 '\$\(id\);<b>\.service\.consul'/)
   })
 
   it('has the questions that find most reasons, with their commands', async () => {
-    const text = await cluster().read('dns')
-    assert.match(
-      text,
-      /^What a container gets when it asks .* Does this agent answer\?.* dig @172\.17\.0\.1 -p 8600 web\.service\.consul/,
-    )
+    const { text, lines } = await cluster().open('dns')
+    matchSnapshot(lines)
     assert.match(text, /getent hosts web\.service\.consul .* docker exec CONTAINER cat \/etc\/resolv\.conf$/)
   })
 
   it('says that the DNS port is off, and answers all the same', async () => {
     const reader = cluster()
     setPort(reader, -1)
-    assert.match(await reader.read('dns?name=web'), /The DNS port of this agent is off.* IN A 10\.0\.0\.1/)
+    matchSnapshot((await reader.open('dns?name=web')).withoutLastSection)
   })
 })

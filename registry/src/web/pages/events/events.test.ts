@@ -1,6 +1,10 @@
 /** The page Events: its headline, its filters, days in the reader's time zone, and the way to a moment. */
+
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import { PageReader } from '../../../../test/web/page-reader.ts'
+import { plainText } from '../../../../test/web/page-words.ts'
 import { startingOutput } from '../../../container-marks.ts'
 import { eventGroups } from './event-selection.ts'
 
@@ -30,10 +34,9 @@ describe('the page Events', () => {
   it('begins with the last failure, of what it is asked about', async () => {
     const reader = night()
     reader.turn('host2', begin + 30 * minute, 'passing')
-    const all = await reader.read('events')
-    assert.match(all, /^The last failure was at 2026-11-22 02:40:00 UTC host1 fails its check "disk" — no room/)
-    assert.match(await reader.read('events?host=host1'), /^host1 last failed at 2026-11-22 02:40:00 UTC/)
-    assert.match(await reader.read('events?host=host2'), /^host2 has not failed since 2026-11-22 03:00:00 UTC/)
+    matchSnapshot((await reader.open('events')).lead)
+    matchSnapshot((await reader.open('events?host=host1')).heading)
+    matchSnapshot((await reader.open('events?host=host2')).heading)
   })
 
   it('counts no start of a container as a failure, however many there are', async () => {
@@ -42,42 +45,47 @@ describe('the page Events', () => {
       reader.turn('host1', at, 'critical', startingOutput)
       reader.turn('host1', at + 1000, 'passing')
     }
-    assert.match(await reader.read('events'), /^Nothing has failed [^✕]*$/)
+    const { heading, text } = await reader.open('events')
+    assert.doesNotMatch(text, /✕/)
+    matchSnapshot(heading)
   })
 
   it('shows what was around a moment, the nearest failure first', async () => {
-    const text = await night().read('events?at=2026-11-22T02:45:00Z')
-    assert.match(text, /^What happened around 2026-11-22 02:45:00 UTC The nearest failure, at 2026-11-22 02:40:00 UTC/)
-    const order = ['passes its check "disk" again', 'is the time you asked for', 'Sunday', 'fails its check', 'joined']
-    const list = text.slice(text.indexOf('Locks'))
-    const places = order.filter((words) => words !== 'Sunday').map((words) => list.indexOf(words))
-    assert.deepEqual(
-      places,
-      places.toSorted((one, other) => one - other),
-    )
-    assert.match(await night().read('events?at=2026-11-21T02:45:00Z'), /Nothing failed in the hour before it or after/)
+    const { text, lines } = await night().open('events?at=2026-11-22T02:45:00Z')
+    assert.match(text, /02:45:00 UTC.*02:40:00 UTC.*02:50.*02:45.*02:40.*02:30/)
+    matchSnapshot(lines)
+    matchSnapshot((await night().open('events?at=2026-11-21T02:45:00Z')).lead)
   })
 
   it('groups events by the day of the reader, whose times it understands', async () => {
     const reader = night()
-    assert.match(await reader.read('events'), /Sunday 22 November 2026, UTC 02:50/)
+    matchSnapshot((await reader.open('events')).lines)
     reader.client.timeZone = 'America/New_York'
-    assert.match(await reader.read('events'), /Saturday 21 November 2026, UTC-5 /)
-    assert.match(await reader.read('events?at=2026-11-21T21:45'), /^What happened around 2026-11-22 02:45:00 UTC/)
+    matchSnapshot((await reader.open('events')).lines)
+    assertMentions((await reader.open('events?at=2026-11-21T21:45')).heading, '2026-11-22 02:45:00 UTC')
   })
 
   it('shows failures, a service or host, a kind and a period, and the command for the same', async () => {
     const reader = night()
     const rows = async (query: string) => {
-      const text = await reader.read(`events?${query}`)
-      return text.slice(text.indexOf('Access') + 6)
+      const html = String((await reader.render(`events?${query}`)).body)
+      return (html.match(/<li [^>]*id="event-.*?<\/li>/gs) ?? []).map((row) =>
+        plainText(row)
+          .match(/\d\d:\d\d|[✓✕]/g)
+          ?.join(' '),
+      )
     }
-    assert.match(await rows('what=failures'), /^ Sunday [^✕]*✕host1 fails its check "disk" — no room The whole log/)
-    assert.match(await rows('what=hosts&host=HOST1'), /✓host1 joined The whole log/)
-    assert.match(await rows('what=hosts&host=HOST1'), /registry events -node=HOST1 -kind=member-joined,/)
-    assert.match(await rows('since=5m'), /^ Sunday [^✓]*✓host1 passes its check "disk" again The whole log/)
-    assert.match(await rows("service=it's"), /^ Nothing fits\./)
-    assert.match(await rows("service=it's"), /registry events '-service=it'\\''s'/)
+    assert.deepEqual(await rows('what=failures'), ['02:40 ✕'])
+    assert.deepEqual(await rows('what=hosts&host=HOST1'), ['02:30 ✓'])
+    assert.deepEqual(await rows('since=5m'), ['02:50 ✓'])
+    assert.deepEqual(await rows("service=it's"), [])
+    assertMentions(
+      await reader.read('events?what=hosts&host=HOST1'),
+      'registry events -node=HOST1 -kind=member-joined,',
+    )
+    const { text, lines } = await reader.open("events?service=it's")
+    assertMentions(text, `registry events '-service=it'\\''s'`)
+    matchSnapshot(lines)
   })
 
   it('offers the same events as JSON', async () => {
@@ -108,9 +116,10 @@ describe('the page Events', () => {
     const page = async (address: string) => {
       const { body } = (await reader.render(address)) as { body: unknown }
       const html: string = String(body).replaceAll('&amp;', '&')
-      const link = (words: string) => new RegExp(`href="([^"]*)">[\\d,]+ ${words} events?<`).exec(html)?.[1]
-      const hosts: string[] = html.match(/host\d+(?=<\/a> joined)/g) ?? []
-      return { hosts, earlier: link('earlier'), later: link('later') }
+      const link = (parameter: string) =>
+        new RegExp(`class="pages"><a href="(events\\?${parameter}=[^"]*)"`).exec(html)?.[1]
+      const hosts: string[] = html.match(/host\d+(?=<\/a>)/g) ?? []
+      return { hosts, earlier: link('before'), later: link('at') }
     }
     const first = await page('events')
     const second = await page(first.earlier ?? '')
@@ -125,6 +134,6 @@ describe('the page Events', () => {
     const reader = new PageReader()
     const view = { level: 2, clusterEvents: () => ({ index: 1, value: [] }) }
     Object.defineProperty(reader.surface, 'view', { value: view })
-    assert.match(await reader.read('events'), /remembers events from level 3 on, and it is at level 2/)
+    matchSnapshot((await reader.open('events')).heading)
   })
 })

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import { PageClient } from '../../../../test/web/page-client.ts'
 import { actionAddress, deletionAddress } from './addresses.ts'
 
@@ -15,9 +16,8 @@ describe('keys that somebody deletes', () => {
   it('are listed first, and nothing else goes: a folder is not what begins like it', async () => {
     for (const key of ['test', 'test/a', 'test/b/c', 'test2', 'test2/d']) set(key)
     const page = await client.open(actionAddress('delete', 'test/'))
-    assert.match(page.text, /Delete test\/ with 2 keys\?/)
-    assert.match(page.text, /test\/a test\/b\/c Delete these 2 keys/)
-    assert.match((await client.submit(page)).text, /✓ 2 keys were deleted\. 1 folder and 2 keys/)
+    matchSnapshot(page.lead)
+    matchSnapshot((await client.submit(page)).lead)
     assert.deepEqual(keys(), ['test', 'test2', 'test2/d'])
   })
 
@@ -33,8 +33,7 @@ describe('keys that somebody deletes', () => {
     set('a/2', 'changed')
     set('a/4')
     const kept = await client.submit(page)
-    assert.match(kept.text, /2 keys were not deleted/)
-    assert.match(kept.text, /2 other keys were deleted\. a\/2 a\/4/)
+    matchSnapshot(kept.lead)
     assert.deepEqual(keys(), ['a/2', 'a/4'])
   })
 
@@ -47,7 +46,7 @@ describe('keys that somebody deletes', () => {
       if (++writes === 2) set('a/600', 'changed')
       return write.call(client.node.surface, command)
     }
-    assert.match((await client.submit(page)).text, /1 key was not deleted .* 699 other keys were deleted\. a\/600/)
+    matchSnapshot((await client.submit(page)).lead)
     assert.deepEqual(keys(), ['a/600'])
   })
 
@@ -56,14 +55,14 @@ describe('keys that somebody deletes', () => {
     const session = (await client.node.request('PUT', '/v1/session/create', '{}')).json().ID
     await client.node.request('PUT', `/v1/kv/jobs/backup?acquire=${session}`, '')
     const page = await client.open(actionAddress('delete', 'jobs/'))
-    assert.match(page.text, /jobs\/backup is locked by golden/)
+    matchSnapshot(page.lead)
   })
 
   it('are still there without a leader, and the page says so', async () => {
     set('a')
     const page = await client.open(actionAddress('delete', 'a'))
     client.node.hasLeader = false
-    assert.match((await client.submit(page)).text, /The cluster has no leader\. Nothing was deleted/)
+    matchSnapshot((await client.submit(page)).lead)
     assert.deepEqual(keys(), ['a'])
   })
 })

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import { PageClient } from '../../../../test/web/page-client.ts'
 import { actionAddress } from './addresses.ts'
 
@@ -19,7 +20,7 @@ describe('a key that somebody edits', () => {
   it('is saved with what was typed, and keeps its flags', async () => {
     set('apps/motd', 'hello\n', '18446744073709551615')
     const saved = await client.submit(await edit('apps/motd'), { value: 'good\tmorning\n' })
-    assert.match(saved.text, /motd is good morning/)
+    matchSnapshot(saved.heading)
     assert.equal(textOf('apps/motd'), 'good\tmorning\n')
     assert.equal(client.node.store.kv('apps/motd').value?.flags, '18446744073709551615')
   })
@@ -78,7 +79,7 @@ describe('a key that somebody edits', () => {
     ]) {
       set('key', value)
       const page = await edit('key')
-      assert.match(page.text, /cannot be edited here/)
+      matchSnapshot(page.heading)
       assert.doesNotMatch(page.html, /<textarea/)
       assert.deepEqual(await client.download(actionAddress('file', 'key')), Buffer.from(value))
     }
@@ -89,10 +90,7 @@ describe('a key that somebody edits', () => {
     const mine = await edit('config')
     set('config', 'color=red\nlimit=3\nname=web\n')
     const conflict = await client.submit(mine, { value: 'color=blue\nlimit=3\nname=api\n' })
-    assert.match(conflict.text, /config was changed while you edited it/)
-    assert.match(conflict.text, /You changed other lines, so both fit together/)
-    assert.match(conflict.text, /They changed line 1 color=blue color=red/)
-    assert.match(conflict.text, /You changed line 3 name=web name=api/)
+    matchSnapshot(conflict.lines)
     assert.equal(textOf('config'), 'color=red\nlimit=3\nname=web\n')
     await client.submit(conflict)
     assert.equal(textOf('config'), 'color=red\nlimit=3\nname=api\n')
@@ -106,15 +104,14 @@ describe('a key that somebody edits', () => {
       return client.submit(mine, { value: 'color=green\nlimit=4' })
     }
     const conflict = await conflictOf()
-    assert.match(conflict.text, /Choose which version stays/)
-    assert.match(conflict.text, /Before color=blue Theirs color=red Yours color=green/)
-    assert.match((await client.submit(conflict)).text, /One choice is missing/)
+    matchSnapshot(conflict.lead)
+    matchSnapshot((await client.submit(conflict)).lead)
     assert.equal(textOf('config'), 'color=red\nlimit=3')
     await client.submit(conflict, { 'place-0': 'theirs' })
     assert.equal(textOf('config'), 'color=red\nlimit=4')
-    await client.submit(await conflictOf(), {}, 'Replace theirs with yours')
+    await client.submit(await conflictOf(), {}, 'do=mine')
     assert.equal(textOf('config'), 'color=green\nlimit=4')
-    const editor = await client.submit(await conflictOf(), { 'place-0': 'mine' }, 'Edit it first')
+    const editor = await client.submit(await conflictOf(), { 'place-0': 'mine' }, 'do=edit')
     assert.match(editor.html, /<textarea[^>]*>\ncolor=green\nlimit=4<\/textarea>/)
     await client.submit(editor, { value: 'color=teal\nlimit=4' })
     assert.equal(textOf('config'), 'color=teal\nlimit=4')
@@ -127,8 +124,7 @@ describe('a key that somebody edits', () => {
     const first = await client.submit(mine, { value: 'mine' })
     set('key', 'three')
     const second = await client.submit(first, { 'place-0': 'mine' })
-    assert.match(second.text, /It has changed once more/)
-    assert.match(second.text, /Theirs three Yours mine/)
+    matchSnapshot(second.lead)
     assert.equal(textOf('key'), 'three')
     await client.submit(second, { 'place-0': 'mine' })
     assert.equal(textOf('key'), 'mine')
@@ -139,7 +135,7 @@ describe('a key that somebody edits', () => {
     const mine = await edit('key')
     client.node.apply({ type: 'kv.delete', key: 'key' })
     const conflict = await client.submit(mine, { value: 'new' })
-    assert.match(conflict.text, /key was deleted while you edited it/)
+    matchSnapshot(conflict.heading)
     assert.equal(textOf('key'), undefined)
     await client.submit(conflict)
     assert.equal(textOf('key'), 'new')
@@ -157,23 +153,23 @@ describe('a new key', () => {
   })
 
   it('is created below the folder, and may be empty', async () => {
-    assert.match((await create('apps/web/', 'port', '80')).text, /port is 80/)
-    assert.match((await create('', 'flag')).text, /flag is empty/)
-    assert.match((await create('apps/', 'create')).text, /create is empty/)
-    assert.match((await create('apps/', 'db/')).text, /apps\/db\/ has 1 key/)
+    matchSnapshot((await create('apps/web/', 'port', '80')).heading)
+    matchSnapshot((await create('', 'flag')).heading)
+    matchSnapshot((await create('apps/', 'create')).heading)
+    matchSnapshot((await create('apps/', 'db/')).heading)
     assert.deepEqual(keys(), ['apps/create', 'apps/db/', 'apps/web/port', 'flag'])
   })
 
   it('needs a name', async () => {
-    assert.match((await create('apps/', '')).text, /needs a name/)
+    matchSnapshot((await create('apps/', '')).lead)
     assert.deepEqual(keys(), [])
   })
 
   it('never replaces one that is there', async () => {
     client.node.apply({ type: 'kv.set', key: 'apps/web', value: Buffer.from('theirs'), flags: '7' })
     const conflict = await create('apps/', 'web', 'mine')
-    assert.match(conflict.text, /There is a key apps\/web already/)
-    const renamed = await client.submit(conflict, {}, 'Choose another name')
+    matchSnapshot(conflict.heading)
+    const renamed = await client.submit(conflict, {}, 'do=rename')
     await client.submit(renamed, { name: 'web2' })
     assert.deepEqual(keys(), ['apps/web', 'apps/web2'])
     assert.equal(String(client.node.store.kv('apps/web').value?.value), 'theirs')
@@ -183,9 +179,9 @@ describe('a new key', () => {
   it('with a name that most programs cannot read is created when somebody insists', async () => {
     for (const name of ['/port', 'a//b', '../b', ' port', 'port ']) {
       const doubted = await create('apps/', name)
-      assert.match(doubted.text, /Not saved yet/, name)
+      matchSnapshot(doubted.lead)
       assert.deepEqual(keys(), [])
-      await client.submit(doubted, {}, 'Save it as it is')
+      await client.submit(doubted, {}, 'insist=1')
       assert.deepEqual(keys(), [`apps/${name}`])
       client.node.apply({ type: 'kv.delete', key: '', recurse: true })
     }
@@ -200,25 +196,25 @@ describe('a value that cannot be saved', () => {
 
   it('is still in the form: it is too long, or the cluster has no leader', async () => {
     const tooLong = await create('key', typed)
-    assert.match(tooLong.text, /The value has 101 bytes, and this agent takes 100 at most/)
+    matchSnapshot(tooLong.lead)
     assert.ok(tooLong.html.includes(typed))
     client.node.hasLeader = false
     const unled = await create('key', 'typed')
     client.node.hasLeader = true
-    assert.match(unled.text, /The cluster has no leader/)
-    assert.match((await client.submit(unled)).text, /key is typed/)
+    matchSnapshot(unled.lead)
+    matchSnapshot((await client.submit(unled)).heading)
   })
 
   it('has a mistake in JSON: its place is named, and it can be saved nevertheless', async () => {
     const json = await create('a.json', '{"a": 1,\n}')
-    assert.match(json.text, /This is not valid JSON: .* in line 2, column 1\./)
+    matchSnapshot(json.lead)
     assert.deepEqual(client.node.store.kvKeys('a').value, [])
-    await client.submit(json, {}, 'Save it as it is')
+    await client.submit(json, {}, 'insist=1')
     await create('a.yaml', '{"a": b}')
     assert.deepEqual(client.node.store.kvKeys('a').value, ['a.json', 'a.yaml'])
     client.node.apply({ type: 'kv.set', key: 'was-json', value: Buffer.from('[1]'), flags: '0' })
     const broken = await client.submit(await client.open('keys/edit?key=was-json'), { value: '[1' })
-    assert.match(broken.text, /This is not valid JSON/)
+    matchSnapshot(broken.lead)
   })
 })
 
@@ -227,7 +223,7 @@ it('a client that may not write reads keys, and is told why there is no form', a
   client.node.apply({ type: 'kv.set', key: 'key', value: Buffer.from('x'), flags: '0' })
   for (const address of ['keys', 'keys?key=key', 'keys/edit?key=key', 'keys/new', 'keys/delete?key=key']) {
     const page = await client.open(address)
-    assert.match(page.text, /From your address, keys can only be read/)
+    matchSnapshot(page.lines)
     assert.doesNotMatch(page.html, /method="post"|keys\/(edit|new|delete)/)
   }
 })

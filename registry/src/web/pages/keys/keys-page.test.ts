@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import { PageClient } from '../../../../test/web/page-client.ts'
 import { keyAddress } from '../../../diagnosis/links.ts'
 import { valueAddress } from './addresses.ts'
@@ -58,33 +60,33 @@ describe('the pages about keys', () => {
   it('say what is missing, and which folder has that name', async () => {
     const missing = await client.open(keyAddress('ключ'))
     assert.equal(missing.status, 404)
-    assert.match(missing.text, /There is no key ключ There is a folder of that name: ключ\//)
+    matchSnapshot(missing.lead)
     assert.equal((await client.open(keyAddress('none/'))).status, 404)
   })
 
   it('show the first keys of a long folder, the way to the next ones, and find the others', async () => {
     for (let number = 0; number < 450; number++) set(`long/key-${String(number).padStart(3, '0')}`, 'x')
     const first = await client.open(keyAddress('long/'))
-    assert.match(first.text, /long\/ has 450 keys/)
+    assertMentions(first.heading, 'long/', 450)
     assert.match(first.text, /key-199/)
     assert.doesNotMatch(first.text, /key-200/)
-    const [, next = ''] = /href="([^"]*)">Show the next ones/.exec(first.html) ?? []
+    const [, next = ''] = /href="([^"]*from=[^"]*)"/.exec(first.html) ?? []
     const second = await client.open(next.replaceAll('&amp;', '&'))
     assert.match(second.text, /key-200 .* key-399/)
     const found = await client.open('keys?key=long/&q=KEY+44')
-    assert.match(found.text, /14 keys in long\/ have “KEY 44” in the name/)
-    assert.match((await client.open('keys?q=none-such')).text, /No key has “none-such” in the name/)
+    matchSnapshot(found.heading)
+    matchSnapshot((await client.open('keys?q=none-such')).heading)
   })
 
   it('say who holds the lock of a key, until when, and where it can be taken away', async () => {
     const { ID } = (await node.request('PUT', '/v1/session/create', '{"Name":"backup","TTL":"30s"}')).json()
     await node.request('PUT', `/v1/kv/jobs/lock?acquire=${ID}`, 'host1')
     const held = await client.open(keyAddress('jobs/lock'))
-    assert.match(held.text, /Held by golden for “backup”.* ends when it is not renewed for 30 seconds/)
-    assert.ok(held.html.includes(`<a href="sessions/${ID}">Take the lock away</a>`))
-    assert.match((await client.open(keyAddress('jobs/'))).text, /lock locked by golden/)
+    matchSnapshot(held.lines)
+    assert.ok(held.html.includes(`<a href="sessions/${ID}">`))
+    matchSnapshot((await client.open(keyAddress('jobs/'))).lines)
     await node.request('PUT', `/v1/session/destroy/${ID}`)
-    assert.match((await client.open(keyAddress('jobs/lock'))).text, /nobody gets the lock for up to 15 seconds/)
+    matchSnapshot((await client.open(keyAddress('jobs/lock'))).lines)
   })
 
   it('give commands that read exactly this key', async () => {

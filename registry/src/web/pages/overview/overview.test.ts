@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import { PageReader } from '../../../../test/web/page-reader.ts'
 
 const services = (number: number) =>
@@ -6,20 +7,16 @@ const services = (number: number) =>
 
 describe('page Overview', () => {
   it('has the first steps with their commands while there is no service', async () => {
-    const text = await new PageReader().read('')
-    assert.match(text, /^Ready for the first service One host runs, and nothing is registered yet\. First steps/)
+    const { text, lines } = await new PageReader().open('')
+    matchSnapshot(lines)
     assert.match(text, /docker run -d --name registrator .* docker run -d -p 8080:80/)
   })
 
   it('shows on each host what runs there, and what happened last', async () => {
     const reader = new PageReader()
     reader.register({ name: 'host1', services: [{ name: 'web', port: 8080 }] })
-    const text = await reader.read('')
-    assert.match(text, /^Everything runs 1 service, 1 instance, 2 hosts\. 1 instance is not checked\./)
-    assert.match(
-      text,
-      /Where everything runs .* host1 10\.0\.0\.9 ○ ?web ?8080 What happened Thursday 1 January 1970, UTC .*web on host1 began/,
-    )
+    const { lines } = await reader.open('')
+    matchSnapshot(lines)
   })
 
   it('says once that there is no leader, as other pages do', async () => {
@@ -28,7 +25,9 @@ describe('page Overview', () => {
     Object.assign(reader.surface, { leader: () => '' })
     for (const address of ['', 'cluster', 'keys']) {
       const body = String((await reader.render(address)).body)
-      assert.equal(body.match(/no leader|No server leads/g)?.length, 1, address)
+      const inFrame = body.match(/class="notice warn" role="status"/g)?.length ?? 0
+      assert.equal(inFrame, address === 'keys' ? 1 : 0, address)
+      matchSnapshot((await reader.open(address)).lead)
     }
   })
 
@@ -36,14 +35,14 @@ describe('page Overview', () => {
     const reader = new PageReader()
     const failing = { name: 'z', checks: [{ id: 'z', status: 'critical' }] }
     reader.register({ name: 'host1', services: [...services(20), failing] })
-    const text = await reader.read('')
-    assert.match(text, /✕ ?z ?critical 13 more services in DNS/)
+    const { lines } = await reader.open('')
+    matchSnapshot(lines)
   })
 
   it('has a line for each of many hosts', async () => {
     const reader = new PageReader()
     for (let number = 1; number <= 20; number++) reader.register({ name: `host${number}`, services: services(2) })
     const text = await reader.read('')
-    assert.match(text, /✓ ?host1 ?2 instances ✓ ?host2 ?2 instances/)
+    assert.match(text, /✓ ?host1 ?2\D+✓ ?host2 ?2\D/)
   })
 })

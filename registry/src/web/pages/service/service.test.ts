@@ -1,6 +1,8 @@
 /** The page of a service: how many instances answer, why not all, and what DNS says. */
 
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import { PageReader } from '../../../../test/web/page-reader.ts'
 import { drainingOutput, startingOutput } from '../../../container-marks.ts'
 
@@ -19,13 +21,8 @@ describe('the page of a service', () => {
     const reader = new PageReader()
     reader.register({ name: 'host1', services: [web(1, { meta: { image: 'web:1.4' } })] })
     reader.register({ name: 'host2', services: [web(2, { checks: stopping })] })
-    const text = await reader.read('services/web')
-    assert.match(
-      text,
-      /^Services \/ web web runs on 1 of 2 instances, not checked One is left out of DNS since 1970-.* UTC\. ! 1 instance: being stopped On host2\./,
-    )
-    assert.match(text, /! stopping docker 10\.0\.0\.2:8080 host2 web\.2 tag v1/)
-    assert.match(text, /○ runs, not checked 10\.0\.0\.1:8080 host1 web\.1 web:1\.4, tag v1/)
+    const { lines } = await reader.open('services/web')
+    matchSnapshot(lines)
   })
 
   it('shows the answer of DNS now, and who is left out of it', async () => {
@@ -35,10 +32,9 @@ describe('the page of a service', () => {
       name: 'host2',
       services: [web(2, { checks: [{ id: 'up', status: 'critical', output: 'refused' }] })],
     })
-    const text = await reader.read('services/web')
-    assert.match(text, /\$ dig web\.service\.consul web\.service\.consul\. 0 IN A 10\.0\.0\.1 Ports/)
-    assert.match(text, /One is left out of DNS since .* ✕ 1 instance: refused The check "up" is critical on host2\./)
-    assert.match(text, /Ports are in SRV records: 8080 on every instance\./)
+    const { text, lines } = await reader.open('services/web')
+    assert.match(text, /\$ dig web\.service\.consul web\.service\.consul\. 0 IN A 10\.0\.0\.1 /)
+    matchSnapshot(lines)
   })
 
   it('tells equal reasons once, also where they name different addresses', async () => {
@@ -51,12 +47,8 @@ describe('the page of a service', () => {
     fail(4, 'HTTP GET http://10.0.0.4:8080/: 503 Service Unavailable Output: ')
     for (const at of [1, 2, 3])
       fail(at, `Get "http://10.0.0.${at}:8080/": dial tcp 10.0.0.${at}:8080: connect: connection refused`)
-    const text = await reader.read('services/web')
-    assert.match(
-      text,
-      /All are left out of DNS\. ✕ 3 instances: connection refused The check "up" is critical on host1, host2, host3\. ✕ 1 instance: 503 Service Unavailable The check/,
-    )
-    assert.match(text, /4 checks do not pass .*dial tcp 10\.0\.0\.2:8080/)
+    const { lines } = await reader.open('services/web')
+    matchSnapshot(lines)
     const unfolded = String((await reader.render('services/web')).body).replaceAll(/<details.*?<\/details>/gs, '')
     assert.equal(unfolded.match(/connection refused/g)?.length, 2, 'at the top, and in the newest event')
   })
@@ -69,11 +61,9 @@ describe('the page of a service', () => {
     const ids = ['own-id', "host3:$(it's):80", 'host3:--help:80']
     reader.register({ name: 'host3', services: [...ids.map((id) => web(3, { id, meta })), web(4)] })
     const text = await reader.read('services/web')
-    assert.match(text, /On host1 and host2: docker logs --tail 20 web\.1 registrator explain web\.1 /)
+    assert.match(text, /host1[^.:]*host2: docker logs --tail 20 web\.1 registrator explain web\.1 /)
     const commands = (page: string) =>
-      [...page.matchAll(/On host3: docker logs --tail 20 (\S+) registrator explain \1 /g)]
-        .map(([, word]) => word)
-        .sort()
+      [...page.matchAll(/host3: docker logs --tail 20 (\S+) registrator explain \1 /g)].map(([, word]) => word).sort()
     for (const page of [text, await reader.read('hosts/host3')])
       assert.deepEqual(commands(page), ["'$(it'\\''s)'", '0123456789ab'])
   })
@@ -90,12 +80,9 @@ describe('the page of a service', () => {
       facts: { exitCode: '1' },
     }
     reader.node.apply({ type: 'notices.set', node: 'host1', source: 'registrator', notices: [crash] })
-    assert.doesNotMatch(await reader.read('services/web'), /exited/)
+    assert.doesNotMatch(await reader.read('services/web'), /web\.0/)
     reader.node.apply({ type: 'catalog.deregister', node: 'host1', serviceId: web(1).id })
-    assert.match(
-      await reader.read('services/web'),
-      /✕ The container web\.0 exited with 1 On host1: docker logs --tail 20 web\.0 /,
-    )
+    matchSnapshot((await reader.open('services/web')).lead)
   })
 
   it('has its history in words, and in a bar in which a short failure of a long time shows', async () => {
@@ -112,13 +99,10 @@ describe('the page of a service', () => {
     for (const [at, status] of ['critical', 'critical', 'passing', 'passing'].entries())
       turn(10 * day + at * 1000, 1 + (at % 2), status)
     turn(30 * day, 1, 'passing')
-    assert.match(
-      await reader.read('services/web'),
-      /History Failed once\. The last failure began at 1970-01-11 00:00:00 UTC and lasted 3 seconds\. .* 5 periods answered 1970-01-11 00:00:03 UTC until now failed in part 1970-01-11 00:00:02 UTC 1 second failed /,
-    )
+    matchSnapshot((await reader.open('services/web')).lines)
     const { body, outdatedAt = 0 } = await reader.render('services')
     const [, label, lines = ''] = /role="img" aria-label="([^"]*)">(.*?)<\/svg>/.exec(String(body)) ?? []
-    assert.equal(label, 'failed once')
+    matchSnapshot(label)
     assert.deepEqual(lines.match(/\w+" d="[^"]*/g), [
       'answered" d="M0 1H13',
       'failed" d="M13 1H14',
@@ -145,16 +129,12 @@ describe('the page of a service', () => {
     const text = await reader.read('services/web')
     assert.match(
       text,
-      / web\.service\.consul v1\.web\.service\.consul x\.y\.web\.service\.consul _web\._tcp\.service\.consul Instances/,
+      / web\.service\.consul v1\.web\.service\.consul x\.y\.web\.service\.consul _web\._tcp\.service\.consul /,
     )
     for (const name of ['my.app', '<b>"&\'']) {
-      const other = await reader.read(`services/${encodeURIComponent(name)}`)
-      assert.ok(
-        other.startsWith(
-          `Services / ${name} ${name} runs, not checked 1 instance on 1 host. DNS cannot ask for this name.`,
-        ),
-        other,
-      )
+      const { text: other, heading, lead } = await reader.open(`services/${encodeURIComponent(name)}`)
+      assertMentions(heading, name)
+      matchSnapshot(lead)
       assert.doesNotMatch(other, /\.service\.consul/)
     }
   })
@@ -177,29 +157,23 @@ describe('the page of a service', () => {
     reader.register({ name: 'host1', services: [{ name: 'postgres' }, { name: 'redis' }] })
     const { status } = await reader.render('services/postgers')
     assert.equal(status, 404)
-    const text = await reader.read('services/postgers')
-    assert.match(text, /No service is called postgers There is postgres\. Register it .* SERVICE_NAME=postgers/)
+    const { lines } = await reader.open('services/postgers')
+    matchSnapshot(lines)
   })
 
   it('tells what became of a service whose last instance has gone', async () => {
     const reader = new PageReader()
     reader.register({ name: 'host1', services: [{ name: 'web' }] })
     reader.node.apply({ type: 'catalog.deregister', node: 'host1', serviceId: 'web' })
-    const text = await reader.read('services/web')
-    assert.match(
-      text,
-      /web has no instance any more The last one ended at 1970-.* What happened .*Ended on host1 .*Began on host1/,
-    )
+    const { lines } = await reader.open('services/web')
+    matchSnapshot(lines)
   })
 
   it('tells that the last instance went with its host', async () => {
     const reader = new PageReader()
     reader.register({ name: 'host1', services: [{ name: 'web' }] })
     reader.node.apply({ type: 'catalog.deregister', node: 'host1' })
-    assert.match(
-      await reader.read('services/web'),
-      /web has no instance any more The last one went with host1 at 1970-/,
-    )
+    matchSnapshot((await reader.open('services/web')).lead)
   })
 
   it('says that DNS answers with an instance that has a warning', async () => {
@@ -208,18 +182,17 @@ describe('the page of a service', () => {
       name: 'host1',
       services: [{ name: 'pg', checks: [{ id: 'disk', status: 'warning', output: '91 %' }] }],
     })
-    const text = await reader.read('services/pg')
-    assert.match(
-      text,
-      /pg answers 1 instance on 1 host\. A warning does not take an instance out of DNS\. ! 1 instance: 91 % The check "disk" has a warning on host1\./,
-    )
+    const { lead } = await reader.open('services/pg')
+    matchSnapshot(lead)
   })
 
   it('has no cross for a container that waits for its first health check', async () => {
     const reader = new PageReader()
     const checks = [{ id: 'Docker', status: 'critical', output: startingOutput }]
     reader.register({ name: 'host1', services: [{ name: 'db', checks }] })
-    assert.match(await reader.read('services/db'), /^Services \/ db db is starting [^✕]*$/)
+    const { text, heading } = await reader.open('services/db')
+    assert.doesNotMatch(text, /✕/)
+    matchSnapshot(heading)
   })
 
   it('leads to the dashboard that is configured', async () => {
@@ -234,7 +207,7 @@ describe('the page of a service', () => {
     const reader = new PageReader()
     Object.assign(reader.node.options.clock, { wall: () => reader.node.now })
     reader.register({ name: 'host1', services: [web(1)] })
-    const since = () => reader.read('services/web').then((text) => /web\.1 tag v1 (\S+ \S+ UTC)/.exec(text)?.[1])
+    const since = () => reader.read('services/web').then((text) => /web\.1 \D*v1 (\S+ \S+ UTC)/.exec(text)?.[1])
     const began = await since()
     assert.notEqual(began, undefined)
     await reader.node.advance(60_000)
@@ -251,11 +224,7 @@ describe('the page of a service', () => {
     Object.assign(reader.surface, { leader: () => '' })
     reader.register({ name: 'host1', services: [web(1)] })
     reader.register({ name: 'host2', services: [web(2)] })
-    const text = await reader.read('services/web')
-    assert.match(
-      text,
-      /web runs on 1 of 2 instances, not checked host1 has not been heard from\. Its instance stays in DNS until a leader takes note\./,
-    )
-    assert.match(text, /✕ host silent 10\.0\.0\.1:8080 host1/)
+    const { lines } = await reader.open('services/web')
+    matchSnapshot(lines)
   })
 })

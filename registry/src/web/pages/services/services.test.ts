@@ -1,5 +1,8 @@
 /** The page Services: failing services, and the search. */
+
 import assert from 'node:assert/strict'
+import { mentions } from '../../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import { PageReader } from '../../../../test/web/page-reader.ts'
 import { startingOutput } from '../../../container-marks.ts'
 import { Store } from '../../../store/store.ts'
@@ -28,12 +31,8 @@ async function found(reader: PageReader, query: string): Promise<string[]> {
 
 describe('the page Services', () => {
   it('says first what does not answer, and how many instances DNS leaves out', async () => {
-    const text = await cluster().read('services')
-    assert.match(text, /^redis does not answer 3 services with 4 instances on 3 hosts, 2 instances left out of DNS\./)
-    assert.match(
-      text,
-      /Tags ✕ no answer redis 0\/1 1 .* ! partly web 1\/2 2 1970-01-01 00:00:00 UTC blue, v1, v10 ! warning pg 1\/1 1 /,
-    )
+    const { lines } = await cluster().open('services')
+    matchSnapshot(lines)
   })
 
   it('has a service whose last container has crashed, among those that do not answer', async () => {
@@ -52,7 +51,7 @@ describe('the page Services', () => {
       source: 'registrator',
       notices: [crash('web'), crash('shop')],
     })
-    assert.match(await reader.read('services'), /^redis and shop do not answer .* ✕ crashed shop 0\/0 /)
+    matchSnapshot((await reader.open('services')).lines)
     assert.deepEqual(await found(reader, ''), ['redis', 'shop', 'web', 'pg'])
     assert.deepEqual(await found(reader, 'q=red'), ['redis'])
   })
@@ -61,8 +60,8 @@ describe('the page Services', () => {
     const reader = new PageReader()
     const checks = [{ id: 'docker', status: 'critical', output: startingOutput }]
     reader.register({ name: 'host1', services: [{ name: 'web', checks }] })
-    assert.match(await reader.read('services'), /^The one service runs .* ○ starting web 0\/1 /)
-    assert.match(await reader.read('services/web'), /1 instance: waiting for the first health check On host1\./)
+    matchSnapshot((await reader.open('services')).lines)
+    matchSnapshot((await reader.open('services/web')).lead)
   })
 
   it('keeps services that are well in one alphabet, with checks or without', async () => {
@@ -72,8 +71,8 @@ describe('the page Services', () => {
   })
 
   it('counts services by health, those that the search finds', async () => {
-    const text = await cluster().read('services?q=w')
-    assert.match(text, /1 service ! 1 answering partly/)
+    const { lead } = await cluster().open('services?q=w')
+    matchSnapshot(lead)
     assert.deepEqual(await found(cluster(), 'health=down'), ['redis'])
   })
 
@@ -122,21 +121,18 @@ describe('the page Services', () => {
     const services = Array.from({ length: 201 }, (_, at) => ({ name: `service-${at}` }))
     reader.register({ name: 'host1', services })
     assert.equal((await found(reader, '')).length, 200)
-    assert.match(await reader.read('services'), /^All 201 services run .* 200 of 201 services: search for part of/)
+    const { heading, lines } = await reader.open('services')
+    matchSnapshot([heading, lines.find((line) => mentions(line, 200, 201))])
   })
 
   it('does not take a cluster for empty of which it knows nothing', async () => {
     const reader = new PageReader()
     reader.node.store = new Store()
-    assert.match(
-      await reader.read('services'),
-      /^The services are not known yet This agent has not heard from a leader/,
-    )
+    matchSnapshot((await reader.open('services')).lead)
   })
 
   it('has the servers themselves aside, and the commands for a first service', async () => {
-    const text = await new PageReader().read('services')
-    assert.match(text, /^No service is registered yet .* docker run -d -p 8080:80 -e SERVICE_NAME=web nginx/)
-    assert.match(text, /The servers of this cluster are a service, too: consul, 1 instance, all answer\.$/)
+    const { lead } = await new PageReader().open('services')
+    matchSnapshot(lead)
   })
 })

@@ -1,5 +1,7 @@
 /** Sessions and the form that ends one. */
+
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import { session, sessionUuid } from '../../../../test/store/samples.ts'
 import { PageClient } from '../../../../test/web/page-client.ts'
 import type { SessionDefinition } from '../../../model.ts'
@@ -19,21 +21,19 @@ const lockField = (html: string) => ({ locks: /name="locks" value="([^"]*)"/.exe
 describe('the pages of sessions', () => {
   it('list who holds which locks, and find them by name, host or key', async () => {
     const { client, id } = withSession(['jobs/a', 'jobs/b', 'jobs/c', 'jobs/d'], { lasts: 90_000, ttl: '90s' })
-    const { text } = await client.open('sessions')
-    assert.match(text, /1 session holds 4 locks/)
-    assert.match(text, /backup .* golden jobs\/a jobs\/b jobs\/c and 1 more when it is not renewed for 90 seconds/)
+    const { lines } = await client.open('sessions')
+    matchSnapshot(lines)
     for (const words of ['BACK', 'gold', 'jobs/d', id])
       assert.match((await client.open(`sessions?q=${words}`)).text, /jobs\/a/)
-    assert.match((await client.open('sessions?q=nothing')).text, /No session has “nothing”/)
+    matchSnapshot((await client.open('sessions?q=nothing')).lead)
   })
 
   it('name the locks that are released, for how long, and what becomes of the keys', async () => {
     const released = withSession(['a', 'b'], { lockDelay: 15e9 })
-    const { text } = await released.client.open(`sessions/${released.id}`)
-    assert.match(text, /backup holds 2 locks/)
-    assert.match(text, /The 2 keys above are released and keep their values\. Others can lock them 15 seconds later/)
+    const { lines } = await released.client.open(`sessions/${released.id}`)
+    matchSnapshot(lines)
     const deleted = withSession(['a'], { behavior: 'delete' })
-    assert.match((await deleted.client.open(`sessions/${deleted.id}`)).text, /The key above is deleted with its value/)
+    matchSnapshot((await deleted.client.open(`sessions/${deleted.id}`)).lines)
   })
 
   it('end a session, but not when it holds other locks than the page named', async () => {
@@ -41,7 +41,7 @@ describe('the pages of sessions', () => {
     const seen = lockField((await client.open(`sessions/${id}`)).html)
     lock('b')
     const refused = await client.send(`sessions/${id}`, seen)
-    assert.match(refused.text, /Its locks have changed since you saw them/)
+    matchSnapshot(refused.lines)
     assert.deepEqual(client.node.store.lockedKeys(id), ['a', 'b'])
     const done = await client.send(`sessions/${id}`, lockField(refused.html))
     assert.equal(done.location, 'sessions')

@@ -1,7 +1,11 @@
 /** The page with and without a sign-in, and the sign-in itself. */
+
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import { guardedPage } from '../../../../test/web/guarded-page.ts'
 import { PageClient } from '../../../../test/web/page-client.ts'
+import { plainText } from '../../../../test/web/page-words.ts'
 
 const everything =
   'acl = "write" operator = "write" key_prefix "" { policy = "write" } node_prefix "" { policy = "write" } service_prefix "" { policy = "write" } session_prefix "" { policy = "write" }'
@@ -16,9 +20,9 @@ describe('the web page under access control', () => {
     const secret = token('ops', everything)
     const asked = await client.open('keys?key=apps/color')
     assert.equal(asked.status, 403)
-    assert.match(asked.text, /Sign in to dc1/)
+    matchSnapshot(asked.heading)
     assert.doesNotMatch(asked.text, /value of/)
-    assert.match((await client.submit(asked, { secret })).text, /color is value of apps\/color/)
+    matchSnapshot((await client.submit(asked, { secret })).heading)
   })
 
   it('shows without a sign-in what everybody may read, and says that there is more', async () => {
@@ -26,11 +30,11 @@ describe('the web page under access control', () => {
     allowEverybody('key_prefix "public/" { policy = "read" }')
     for (const key of ['public/a', 'private/b']) put(node, key)
     assert.match((await client.open('keys?key=public/a')).text, /value of public\/a/)
-    const document = (await client.document('keys')).replace(/<[^>]*>/g, '')
-    assert.match(document, /Shown is what everybody may read\. There may be more: sign in/)
-    assert.doesNotMatch(document, /private/)
+    const document = await client.document('keys')
+    matchSnapshot(plainText(/<aside class="notice soft".*?<\/aside>/s.exec(document)?.[0] ?? ''))
+    assert.doesNotMatch(plainText(document), /private/)
     for (const address of ['keys?key=private/b', 'search?q=private', 'keys?q=private'])
-      assert.doesNotMatch((await client.open(address)).text, /value of|1 match|1 key/, address)
+      assert.doesNotMatch((await client.open(address)).text, /value of|\b1 [a-z]/, address)
     assert.equal((await client.download('keys/file?key=private/b')).includes('value of'), false)
   })
 
@@ -50,7 +54,7 @@ describe('the web page under access control', () => {
     await signIn(token('ops', everything))
     const other = new PageClient({}, node)
     for (const [name, value] of client.cookies) other.cookies.set(name, value)
-    assert.match((await other.open('sign-in')).text, /You are “ops”/)
+    assertMentions((await other.open('sign-in')).heading, 'ops')
   })
 
   it('has a cookie of its own for HTTPS, also where a proxy speaks that, and signs out of both', async () => {
@@ -59,7 +63,7 @@ describe('the web page under access control', () => {
     const https = { Origin: 'https://localhost' }
     await client.send('sign-in', { secret: token('over https', everything) }, https)
     assert.match(client.setCookies[0] ?? '', /^__Secure-rollcall-sign-in=\w+; .*; Secure/)
-    assert.match((await client.open('sign-in')).text, /You are “over https”/)
+    assertMentions((await client.open('sign-in')).heading, 'over https')
     await client.send('sign-in', { 'sign-out': '1' }, https)
     assert.equal(client.cookies.size, 0)
   })
@@ -68,11 +72,10 @@ describe('the web page under access control', () => {
     const { client, token, signIn, accessorOf } = guardedPage()
     await signIn(token('deploy', 'key_prefix "apps/" { policy = "write" } key "apps/secret" { policy = "deny" }'))
     const own = await client.open('sign-in')
-    assert.match(own.text, /You are “deploy”/)
+    matchSnapshot(own.lines)
     assert.match(own.text, new RegExp(accessorOf('deploy')))
-    assert.match(own.text, /Keys that begin with apps\/ read and change policy deploy The key apps\/secret nothing/)
     assert.doesNotMatch(own.html, /secret of/)
-    assert.match((await client.submit(own)).text, /Sign in to dc1/)
+    assert.match((await client.submit(own)).html, /name="secret"/)
     assert.equal(client.cookies.size, 0)
   })
 
@@ -81,7 +84,7 @@ describe('the web page under access control', () => {
     const secret = token('ops', everything)
     token('old', everything, { expires: 1 })
     node.options.clock.wall = () => 2
-    const send = async (tried: string) => (await client.send('sign-in', { secret: tried })).text
+    const send = async (tried: string) => (await client.send('sign-in', { secret: tried })).lead.join('\n')
     const answers = new Set([
       await send('x'),
       await send('secret of old'),
@@ -90,8 +93,11 @@ describe('the web page under access control', () => {
       await send('y'),
     ])
     assert.deepEqual([...answers].slice(1), [])
-    assert.match([...answers][0] ?? '', /No token has this secret/)
-    assert.match(await send(secret), /Too many secrets from your address were wrong. Try again in 10 seconds/)
+    matchSnapshot([...answers][0])
+    const slowed = await send(secret)
+    assertMentions(slowed, 10)
+    matchSnapshot(slowed)
+    assert.equal(client.cookies.size, 0)
     await node.advance(10_000)
     assert.equal((await client.send('sign-in', { secret })).location, '')
     assert.equal(client.cookies.size, 1)
@@ -104,15 +110,18 @@ describe('the web page under access control', () => {
     assert.match((await client.open('keys?key=a')).text, /value of a/)
     node.apply({ type: 'acl.token.delete', accessor: accessorOf('ops') })
     const page = await client.open('keys?key=a')
-    assert.match(page.text, /Your token is gone/)
+    matchSnapshot(page.heading)
     assert.doesNotMatch(page.text, /value of a/)
   })
 
   it('warns of a secret that would cross the network in clear', async () => {
     const { client } = guardedPage()
-    assert.match((await client.open('sign-in')).text, /The secret can be read on its way/)
+    const inClear = (await client.open('sign-in')).lines
     client.headers = { 'Sec-Fetch-Site': 'none' }
-    assert.doesNotMatch((await client.open('sign-in')).text, /The secret can be read on its way/)
+    const confidential = (await client.open('sign-in')).lines
+    const warning = inClear.filter((line) => !confidential.includes(line))
+    assert.notDeepEqual(warning, [])
+    matchSnapshot(warning)
   })
 
   it('names the token, what it lacks and the rule that said no when a change is refused', async () => {
@@ -120,17 +129,15 @@ describe('the web page under access control', () => {
     put(node, 'apps/color')
     await signIn(token('reader', 'key_prefix "" { policy = "read" }'))
     const refused = await client.send('keys/edit?key=apps/color', { value: 'red' })
-    assert.match(refused.text, /“reader” may not change the key apps\/color/)
-    assert.match(refused.text, /key_prefix "" = "read" of policy reader decides/)
-    assert.match(refused.text, /What you typed is still here. Value red/)
+    matchSnapshot(refused.lead)
     const asked = await client.open('keys/edit?key=apps/color')
     assert.equal(asked.status, 403)
-    assert.match(asked.text, /can give it this rule: key "apps\/color" \{ policy = "write" \}/)
+    matchSnapshot(asked.lead)
   })
 
   it('needs no sign-in while access control is off', async () => {
     const client = new PageClient()
-    assert.match((await client.open('sign-in')).text, /No sign-in is needed/)
-    assert.doesNotMatch(await client.document(''), /Sign in/)
+    matchSnapshot((await client.open('sign-in')).heading)
+    assert.doesNotMatch(await client.document(''), /href="sign-in/)
   })
 })

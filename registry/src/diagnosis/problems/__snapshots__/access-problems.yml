@@ -1,0 +1,31 @@
+a cluster that has become protected says on its pages that it is still open, until it requires tokens:
+  - - One thing needs attention
+    - One host runs, and nothing is registered yet.
+    - "!"
+    - "The cluster is still open: requests without a token succeed"
+    - Its protection lacks the last step, which takes the management token in CONSUL_HTTP_TOKEN. registry secure lists the clients that need a token before.
+    - See who may do what
+  - - One server decides alone
+    - golden leads. If it is lost, nothing can be written until it is back. With three servers, one may fail.
+    - Servers
+    - Server Part Health Log Round trip to the leader
+    - golden 127.0.0.1:18300 leads ✓ well since 2026-11-22 10:05:39 UTC up to date term 2, index 133
+    - When a server is lost
+    - It comes back
+    - Start it again, also at another address. It goes on where it was.
+    - Its disk is gone
+    - Start it with an empty data directory and -retry-join. It gets everything, and votes when it has been well for a while.
+    - It stays away
+    - Start another server, which takes its place. Until then the lost one may stay in this list, which costs nothing.
+    - Versions
+    - The only agent runs Rollcall 0.2.0.
+    - What they store and send each other is at level 7, the highest that they know.
+    - Also in this cluster
+    - Sessions
+    - none, so no locks
+    - Datacenters
+    - dc1 only
+    - TLS
+    - "off: what agents send each other can be read on its way. registry secure turns it on"
+    - Access
+    - "by token: what its rules allow"

@@ -1,0 +1,26 @@
+certificates are a problem four weeks before their end, with the command that makes a new one:
+  - - One thing needs attention
+    - One host runs, and nothing is registered yet.
+    - "!"
+    - The certificate of golden ends on 2027-01-31
+    - "From then on, others refuse its connections. Make a new one with registry tls cert create and put it in place of /tls/agent.pem: the agent reads it by itself."
+    - See the cluster
+  - - One thing needs attention
+    - One host runs, and nothing is registered yet.
+    - ✕
+    - The certificate of golden ended on 2027-01-31
+    - "Others refuse its connections. Make a new one with registry tls cert create and put it in place of /tls/agent.pem: the agent reads it by itself."
+    - See the cluster
+  - - One thing needs attention
+    - One host runs, and nothing is registered yet.
+    - "!"
+    - The certificate of golden ends on 2027-01-31
+    - "From then on, others refuse its connections. The cluster should have renewed it: the log of the agent says why it did not."
+    - See the cluster
+certificates are a problem before they begin, which is what a host with a wrong clock sees:
+  - - One thing needs attention
+    - One host runs, and nothing is registered yet.
+    - ✕
+    - The certificate of golden is not valid yet
+    - It begins at 2026-01-31 00:00:00 UTC. Either the clock of this host is behind, or that of the host that made the certificate was ahead.
+    - See the cluster

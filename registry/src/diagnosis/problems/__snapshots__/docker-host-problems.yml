@@ -1,0 +1,37 @@
+faults of a Docker host are problems for as long as their notices last:
+  - - One thing needs attention
+    - 1 service, 1 instance, 1 host. 1 instance is not checked.
+    - ✕
+    - Forwarding of packets is off on golden since 1970-01-01 00:00:00 UTC
+    - "net.ipv4.ip_forward is 0. Its agent and its containers reach no other host. If the others seem to be away from there, they are not: recover nothing. Switch it on, and remove a line that says 0 from /etc/sysctl.conf and /etc/sysctl.d."
+    - See the host
+  - - One thing needs attention
+    - 1 service, 1 instance, 1 host. 1 instance is not checked.
+    - ✕
+    - Docker's firewall rules are gone on golden since 1970-01-01 00:00:00 UTC
+    - "A reload of the firewall removes them. Its agent and its containers reach no other host. If the others seem to be away from there, they are not: recover nothing. Docker makes them again when it is restarted, which restarts its containers, too."
+    - See the host
+  - - One thing needs attention
+    - 1 service, 1 instance, 1 host. 1 instance is not checked.
+    - ✕
+    - A firewall keeps containers from the registry on golden since 1970-01-01 00:00:00 UTC
+    - They get no answer from 172.17.0.1:53 and find no names there, and checks of published ports may fail. Let in what comes from Docker's networks. A rule of iptables lasts until the next boot; with ufw, type ufw allow in on $each in its place.
+    - See the host
+  - - One thing needs attention
+    - 1 service, 1 instance, 1 host. 1 instance is not checked.
+    - ✕
+    - The registrator cannot use Docker on golden since 1970-01-01 00:00:00 UTC
+    - "Containers that start or end go unnoticed. The reason: connect EACCES. With userns-remap it needs --userns=host, too. The command shows that, and the group of the socket."
+    - See the host
+  - - One thing needs attention
+    - 1 service, 1 instance, 1 host. 1 instance is not checked.
+    - "!"
+    - No name server answers the agent on golden since 1970-01-01 00:00:00 UTC
+    - Programs that ask it find the names of the cluster, and no others. It was told to ask 10.0.0.1. To follow the servers of its host, remove RECURSOR from compose/.env and run scripts/join.sh; without Docker, start it with -resolv-file=/etc/resolv.conf in place of its recursors.
+    - See the host
+  - - One thing needs attention
+    - 1 service, 1 instance, 1 host. 1 instance is not checked.
+    - "!"
+    - No name server answers the agent on golden since 1970-01-01 00:00:00 UTC
+    - "Programs that ask it find the names of the cluster, and no others. It asks those of its host (10.0.0.1): mend the host's network, or its /etc/resolv.conf."
+    - See the host

@@ -1,0 +1,239 @@
+the page Cluster says how many servers agree and how many may fail:
+  - - One server decides alone
+    - a leads. If it is lost, nothing can be written until it is back. With three servers, one may fail.
+  - - Two servers agree. None may fail.
+    - a leads. They agree only together. With a third server, any of them may fail.
+  - - Three servers agree. One may fail.
+    - a leads. A change counts when 2 of the 3 have it on disk.
+  - - Two of three servers agree. None may fail.
+    - a leads. A change counts when 2 of the 3 have it on disk.
+  - - Five servers agree. Two may fail.
+    - a leads. A change counts when 3 of the 5 have it on disk.
+the page Cluster says without a leader which servers to start, and how to go on when they are gone, and does not ask for one:
+  - - No server leads, so nothing can be written
+    - golden hears 1 of 3 servers, and 2 are needed. Names still resolve from what is known.
+    - What to do
+    - "Start b and c again. As soon as 2 of the 3 servers run, everything goes on where it was: nothing that was acknowledged is lost. If they run, and registry status there names a leader, the fault is on golden, and none of the following is needed."
+    - Meanwhile, save what golden knows. registry snapshot save -stale - >backup.snap
+    - "They cannot come back, since their disks are gone. If one server is left, let it go on alone: stop its agent, then run this, which shows what it will do and asks. registry recover -data-dir /data On a host of scripts/join.sh, these two do both: docker stop rollcall-registry-1 docker run --rm -it --volumes-from rollcall-registry-1 --entrypoint registry rollcall/registry recover -data-dir=/data Start the agent, and then others with empty data directories, which join it. What a lost server alone had acknowledged is lost with it."
+    - Several servers are left. Stop all of them and write the same raft/peers.json into their data directories; raft/peers.info beside it says how.
+    - Servers
+    - Server Part Health
+    - a 10.0.0.1:8300 votes ✓ is there
+    - b 10.0.0.2:8300 votes ✕ is silent
+    - c 10.0.0.3:8300 votes ✕ is silent
+    - Backup
+    - Download a snapshot of all keys with their values, services, sessions and prepared queries, as they are at one moment.
+    - Keep it as safe as the secrets in it.
+    - With backup.interval, servers save snapshots by themselves. golden does not.
+    - "This puts it back, on all servers at once, and what was written since is gone: registry snapshot restore - <rollcall-dc1.snap"
+    - Versions
+    - The only agent runs Rollcall 0.2.0.
+    - What they store and send each other is at level 7, the highest that they know.
+    - Also in this cluster
+    - Sessions
+    - none, so no locks
+    - Datacenters
+    - dc1 only
+    - TLS
+    - "off: what agents send each other can be read on its way. registry secure turns it on"
+    - Access
+    - "open: programs on this host may do everything. How to change that"
+the page Cluster waits for nobody when enough servers are there to elect a leader:
+  - - No server leads, so nothing can be written
+    - "golden hears 2 of 3 servers: they should elect a leader within seconds."
+    - What to do
+    - Wait some seconds. 2 of 3 servers answer, which is enough to elect a leader.
+    - "It takes longer. The servers do not reach each other at their server ports, or a disk is full: their logs say which. registry monitor"
+    - Servers
+    - Server Part Health
+    - a 10.0.0.1:8300 votes ✓ is there
+    - b 10.0.0.2:8300 votes ✓ is there
+    - c 10.0.0.3:8300 votes ✕ is silent
+    - Backup
+    - Download a snapshot of all keys with their values, services, sessions and prepared queries, as they are at one moment.
+    - Keep it as safe as the secrets in it.
+    - With backup.interval, servers save snapshots by themselves. golden does not.
+    - "This puts it back, on all servers at once, and what was written since is gone: registry snapshot restore - <rollcall-dc1.snap"
+    - Versions
+    - The only agent runs Rollcall 0.2.0.
+    - What they store and send each other is at level 7, the highest that they know.
+    - Also in this cluster
+    - Sessions
+    - none, so no locks
+    - Datacenters
+    - dc1 only
+    - TLS
+    - "off: what agents send each other can be read on its way. registry secure turns it on"
+    - Access
+    - "open: programs on this host may do everything. How to change that"
+the page Cluster says on an agent without a cluster how it finds one:
+  - golden has not found a cluster yet
+the page Cluster waits on the first host for as many servers as Overview does:
+  - - Waiting for two more servers
+    - golden is here. The cluster begins as soon as 3 servers have found each other.
+    - ✓
+    - golden
+    - 127.0.0.1
+    - +
+    - On each of the other hosts
+    - In a clone of the repository, or with an agent of its own.
+    - ./scripts/join.sh 127.0.0.1 registry agent -server -retry-join 127.0.0.1 -data-dir DIR
+the page Cluster shows of each server how far behind it is, since when it is well or when it last answered:
+  - - Two of three servers agree. None may fail.
+    - a leads. A change counts when 2 of the 3 have it on disk.
+    - Servers
+    - Server Part Health Log Round trip to the leader
+    - a 10.0.0.1:8300 leads ✓ well since 1970-01-01 00:00:00 UTC up to date term 4, index 1,000
+    - b 10.0.0.2:8300 votes ✓ well since 1970-01-01 00:00:00 UTC 600 entries behind term 4, index 400
+    - c 10.0.0.3:8300 votes ✕ not well last answer at 1970-01-01 00:59:00 UTC 1 entry behind term 4, index 999
+    - d 10.0.0.4:8300 learns it votes when it has been well for a while ✓ well since 1970-01-01 00:00:00 UTC up to date term 4, index 995
+    - What to do about c
+    - It comes back
+    - Start it again, also at another address. It goes on where it was.
+    - Its disk is gone
+    - Start it with an empty data directory and -retry-join. It gets everything, and votes when it has been well for a while.
+    - It stays away
+    - Start another server, which takes its place. Until then the lost one may stay in this list, which costs nothing.
+    - Backup
+    - Download a snapshot of all keys with their values, services, sessions and prepared queries, as they are at one moment.
+    - Keep it as safe as the secrets in it.
+    - With backup.interval, servers save snapshots by themselves. golden does not.
+    - "This puts it back, on all servers at once, and what was written since is gone: registry snapshot restore - <rollcall-dc1.snap"
+    - Versions
+    - The only agent runs Rollcall 0.2.0.
+    - What they store and send each other is at level 7, the highest that they know.
+    - Also in this cluster
+    - Sessions
+    - none, so no locks
+    - Datacenters
+    - dc1 only
+    - TLS
+    - "off: what agents send each other can be read on its way. registry secure turns it on"
+    - Access
+    - "open: programs on this host may do everything. How to change that"
+the page Cluster says which agents keep the cluster from a newer level, and how it rises:
+  - - One server decides alone
+    - a leads. If it is lost, nothing can be written until it is back. With three servers, one may fail.
+    - Servers
+    - Server Part Health
+    - a 10.0.0.1:8300 leads ✓ is there
+    - When a server is lost
+    - It comes back
+    - Start it again, also at another address. It goes on where it was.
+    - Its disk is gone
+    - Start it with an empty data directory and -retry-join. It gets everything, and votes when it has been well for a while.
+    - It stays away
+    - Start another server, which takes its place. Until then the lost one may stay in this list, which costs nothing.
+    - Backup
+    - Download a snapshot of all keys with their values, services, sessions and prepared queries, as they are at one moment.
+    - Keep it as safe as the secrets in it.
+    - With backup.interval, servers save snapshots by themselves. golden does not.
+    - "This puts it back, on all servers at once, and what was written since is gone: registry snapshot restore - <rollcall-dc1.snap"
+    - Versions
+    - 0.2.0
+    - "1 agent: a"
+    - 0.1.0
+    - "1 agent: b"
+    - "The cluster stays at level 1 of 3, so that all of them understand each other:"
+    - "b runs Rollcall 0.1.0: upgrade it"
+    - Also in this cluster
+    - Sessions
+    - none, so no locks
+    - Datacenters
+    - dc1 only
+    - TLS
+    - "off: what agents send each other can be read on its way. registry secure turns it on"
+    - Access
+    - "open: programs on this host may do everything. How to change that"
+the page Cluster says whether this agent saves snapshots by itself, and when it last did:
+  - - One server decides alone
+    - a leads. If it is lost, nothing can be written until it is back. With three servers, one may fail.
+    - Servers
+    - Server Part Health
+    - a 10.0.0.1:8300 leads ✓ is there
+    - When a server is lost
+    - It comes back
+    - Start it again, also at another address. It goes on where it was.
+    - Its disk is gone
+    - Start it with an empty data directory and -retry-join. It gets everything, and votes when it has been well for a while.
+    - It stays away
+    - Start another server, which takes its place. Until then the lost one may stay in this list, which costs nothing.
+    - Backup
+    - Download a snapshot of all keys with their values, services, sessions and prepared queries, as they are at one moment.
+    - Keep it as safe as the secrets in it.
+    - With backup.interval, servers save snapshots by themselves. golden does not.
+    - "This puts it back, on all servers at once, and what was written since is gone: registry snapshot restore - <rollcall-dc1.snap"
+    - Versions
+    - The only agent runs Rollcall 0.2.0.
+    - What they store and send each other is at level 7, the highest that they know.
+    - Also in this cluster
+    - Sessions
+    - none, so no locks
+    - Datacenters
+    - dc1 only
+    - TLS
+    - "off: what agents send each other can be read on its way. registry secure turns it on"
+    - Access
+    - "open: programs on this host may do everything. How to change that"
+  - - One server decides alone
+    - a leads. If it is lost, nothing can be written until it is back. With three servers, one may fail.
+    - Servers
+    - Server Part Health
+    - a 10.0.0.1:8300 leads ✓ is there
+    - When a server is lost
+    - It comes back
+    - Start it again, also at another address. It goes on where it was.
+    - Its disk is gone
+    - Start it with an empty data directory and -retry-join. It gets everything, and votes when it has been well for a while.
+    - It stays away
+    - Start another server, which takes its place. Until then the lost one may stay in this list, which costs nothing.
+    - Backup
+    - Download a snapshot of all keys with their values, services, sessions and prepared queries, as they are at one moment.
+    - Keep it as safe as the secrets in it.
+    - golden saves one every 24 hours by itself; the last one was made at 1970-01-01 00:00:00 UTC.
+    - "This puts it back, on all servers at once, and what was written since is gone: registry snapshot restore - <rollcall-dc1.snap"
+    - Versions
+    - The only agent runs Rollcall 0.2.0.
+    - What they store and send each other is at level 7, the highest that they know.
+    - Also in this cluster
+    - Sessions
+    - none, so no locks
+    - Datacenters
+    - dc1 only
+    - TLS
+    - "off: what agents send each other can be read on its way. registry secure turns it on"
+    - Access
+    - "open: programs on this host may do everything. How to change that"
+the page Cluster does not guess how much of the log a server has that has not answered this leader:
+  - - Two of three servers agree. None may fail.
+    - a leads. A change counts when 2 of the 3 have it on disk.
+    - Servers
+    - Server Part Health Log Round trip to the leader
+    - a 10.0.0.1:8300 leads ✓ well since 1970-01-01 00:00:00 UTC up to date term 4, index 1,000
+    - b 10.0.0.2:8300 votes ✓ well since 1970-01-01 00:00:00 UTC up to date term 4, index 1,000
+    - c 10.0.0.3:8300 votes ✕ not well it has not answered this leader not known
+    - What to do about c
+    - It comes back
+    - Start it again, also at another address. It goes on where it was.
+    - Its disk is gone
+    - Start it with an empty data directory and -retry-join. It gets everything, and votes when it has been well for a while.
+    - It stays away
+    - Start another server, which takes its place. Until then the lost one may stay in this list, which costs nothing.
+    - Backup
+    - Download a snapshot of all keys with their values, services, sessions and prepared queries, as they are at one moment.
+    - Keep it as safe as the secrets in it.
+    - With backup.interval, servers save snapshots by themselves. golden does not.
+    - "This puts it back, on all servers at once, and what was written since is gone: registry snapshot restore - <rollcall-dc1.snap"
+    - Versions
+    - The only agent runs Rollcall 0.2.0.
+    - What they store and send each other is at level 7, the highest that they know.
+    - Also in this cluster
+    - Sessions
+    - none, so no locks
+    - Datacenters
+    - dc1 only
+    - TLS
+    - "off: what agents send each other can be read on its way. registry secure turns it on"
+    - Access
+    - "open: programs on this host may do everything. How to change that"

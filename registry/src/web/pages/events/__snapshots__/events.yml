@@ -1,0 +1,107 @@
+the page Events begins with the last failure, of what it is asked about:
+  - - The last failure was at 2026-11-22 02:40:00 UTC
+    - host1 fails its check "disk" — no room
+    - Any time The last hour The last 8 hours The last day The last week Go to Show
+    - Everything
+    - Failures
+    - Services
+    - Checks
+    - Hosts
+    - Servers
+    - Locks
+    - Access
+  - host1 last failed at 2026-11-22 02:40:00 UTC
+  - host2 has not failed since 2026-11-22 03:00:00 UTC
+the page Events counts no start of a container as a failure, however many there are:
+  - Nothing has failed since 1970-01-01 00:00:00 UTC
+the page Events shows what was around a moment, the nearest failure first:
+  - - What happened around 2026-11-22 02:45:00 UTC
+    - 'The nearest failure, at 2026-11-22 02:40:00 UTC: host1 fails its check "disk" — no room'
+    - Any time The last hour The last 8 hours The last day The last week Go to Show
+    - Everything
+    - Failures
+    - Services
+    - Checks
+    - Hosts
+    - Servers
+    - Locks
+    - Access
+    - Sunday 22 November 2026, UTC
+    - 02:50:00✓host1 passes its check "disk" again
+    - 2026-11-22 02:45:00 UTC is the time you asked for
+    - 02:40:00✕host1 fails its check "disk" — no room
+    - 02:30:00✓host1 joined
+    - Thursday 1 January 1970, UTC
+    - 00:00:00✓golden joined
+    - The whole log
+    - 4 events since 1970-01-01 00:00:00 UTC; the latest 10,000 are kept. Download these as JSON
+    - "On any host: registry events"
+  - - What happened around 2026-11-21 02:45:00 UTC
+    - Nothing failed in the hour before it or after it.
+    - Any time The last hour The last 8 hours The last day The last week Go to Show
+    - Everything
+    - Failures
+    - Services
+    - Checks
+    - Hosts
+    - Servers
+    - Locks
+    - Access
+the page Events groups events by the day of the reader, whose times it understands:
+  - - The last failure was at 2026-11-22 02:40:00 UTC
+    - host1 fails its check "disk" — no room
+    - Any time The last hour The last 8 hours The last day The last week Go to Show
+    - Everything
+    - Failures
+    - Services
+    - Checks
+    - Hosts
+    - Servers
+    - Locks
+    - Access
+    - Sunday 22 November 2026, UTC
+    - 02:50:00✓host1 passes its check "disk" again
+    - 02:40:00✕host1 fails its check "disk" — no room
+    - 02:30:00✓host1 joined
+    - Thursday 1 January 1970, UTC
+    - 00:00:00✓golden joined
+    - The whole log
+    - 4 events since 1970-01-01 00:00:00 UTC; the latest 10,000 are kept. Download these as JSON
+    - "On any host: registry events"
+  - - The last failure was at 2026-11-22 02:40:00 UTC
+    - host1 fails its check "disk" — no room
+    - Any time The last hour The last 8 hours The last day The last week Go to Show
+    - Everything
+    - Failures
+    - Services
+    - Checks
+    - Hosts
+    - Servers
+    - Locks
+    - Access
+    - Saturday 21 November 2026, UTC-5
+    - 21:50:00✓host1 passes its check "disk" again
+    - 21:40:00✕host1 fails its check "disk" — no room
+    - 21:30:00✓host1 joined
+    - Wednesday 31 December 1969, UTC-5
+    - 19:00:00✓golden joined
+    - The whole log
+    - 4 events since 1970-01-01 00:00:00 UTC; the latest 10,000 are kept. Download these as JSON
+    - "On any host: registry events"
+the page Events shows failures, a service or host, a kind and a period, and the command for the same:
+  - - Nothing has happened to it's yet
+    - Any time The last hour The last 8 hours The last day The last week Go to Show
+    - Everything
+    - Failures
+    - Services
+    - Checks
+    - Hosts
+    - Servers
+    - Locks
+    - Access
+    - Nothing fits. Show everything
+    - The whole log
+    - 4 events since 1970-01-01 00:00:00 UTC; the latest 10,000 are kept. Download these as JSON
+    - "On any host: registry events '-service=it'\\''s'"
+the page Events says below the level of events what the cluster waits for:
+  - Nothing has happened yet

@@ -1,0 +1,130 @@
+page of a host says what follows when it is silent, and how to bring it back or let it go:
+  - - Hosts / host 3
+    - host 3 has not been heard from since 1970-01-01 00:00:00 UTC
+    - Its only instance is out of DNS. Nothing else answers for web.
+    - 10.0.0.9
+    - What to do
+    - See whether the host runs, and whether others reach it. ping 10.0.0.9
+    - "Start its agent again. It comes back with its instances, also at another address. On a host that scripts/join.sh has set up: ./scripts/join.sh"
+    - It will not come back. Let it go, and its instances with it. After three days that happens by itself. As a server it is counted until then, or until another one takes its place. registry force-leave 'host 3'
+    - Instances
+    - Health Service Port Instance
+    - ✕ host silent web 80 web
+    - Checks
+    - ✕
+    - Serf Health Status critical · of the host
+    - What happened
+    - 1970-01-01 00:00:00 UTC✕Failed
+    - 1970-01-01 00:00:00 UTC✓web began
+    - 1970-01-01 00:00:00 UTC✓Joined
+    - All events of host 3
+    - Data
+    - Role
+    - server
+    - Rollcall
+    - 0.1.0
+    - Registrator
+    - has registered nothing here
+    - curl 'http://127.0.0.1:8500/v1/health/node/host%203?pretty'
+    - Show the JSON
+page of a host shows each check with what it said as text, and a long output folded:
+  - - Hosts / host1
+    - host1 has a warning from its check "disk"
+    - It was registered through the API, without an agent. 1 instance runs there.
+    - 10.0.0.9
+    - host1.node.consul
+    - Instances
+    - Health Service Port Instance
+    - ✕ critical http web 80 web
+    - Checks
+    - "!"
+    - disk warning since 1970-01-01 00:00:00 UTC · of the host
+    - line · 100 lines
+    - line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line
+    - ✕
+    - http critical since 1970-01-01 00:00:00 UTC · web
+    - <b>refused</b>
+    - 1 check passes
+    - ✓
+    - Serf Health Status passing · of the host
+    - What happened
+    - 1970-01-01 00:00:00 UTC✕web fails its check "http" — <b>refused</b>
+    - 1970-01-01 00:00:00 UTC✓web began
+    - 1970-01-01 00:00:00 UTC!Has a warning from its check "disk" — line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line line…
+    - 1970-01-01 00:00:00 UTC✓Joined
+    - All events of host1
+    - Data
+    - Role
+    - "no agent: registered through the API"
+    - Rollcall
+    - not known
+    - Registrator
+    - has registered nothing here
+    - curl 'http://127.0.0.1:8500/v1/health/node/host1?pretty'
+    - Show the JSON
+page of a host shows whether its registrator reports:
+  - - Hosts / host1
+    - host1 answers
+    - It was registered through the API, without an agent. 1 instance runs there.
+    - 10.0.0.9
+    - host1.node.consul
+    - Instances
+    - Health Service Port Instance
+    - ○ runs, not checked web 80 web
+    - Checks
+    - 2 checks pass
+    - ✓
+    - Serf Health Status passing · of the host
+    - ✓
+    - service:web:heartbeat passing · web
+    - What happened
+    - 1970-01-01 00:00:00 UTC✓web began
+    - 1970-01-01 00:00:00 UTC✓Joined
+    - All events of host1
+    - Data
+    - Role
+    - "no agent: registered through the API"
+    - Rollcall
+    - not known
+    - Registrator
+    - reports
+    - curl 'http://127.0.0.1:8500/v1/health/node/host1?pretty'
+    - Show the JSON
+  - - Hosts / host1
+    - host1 answers, and none of its 1 instance do
+    - It was registered through the API, without an agent. 1 instance runs there.
+    - 10.0.0.9
+    - host1.node.consul
+    - What to do
+    - See what the registrator on host1 says. docker logs --tail 20 "$(docker ps -aqf name=registrator | head -1)"
+    - Start it again. It compares what runs with what is registered, and nothing has to be done by hand. docker restart "$(docker ps -aqf name=registrator | head -1)"
+    - Instances
+    - Health Service Port Instance
+    - ✕ critical service:web:heartbeat web 80 web
+    - Checks
+    - ✕
+    - service:web:heartbeat critical since 1970-01-01 00:00:00 UTC · web
+    - 1 check passes
+    - ✓
+    - Serf Health Status passing · of the host
+    - What happened
+    - 1970-01-01 00:00:00 UTC✕web fails its check "service:web:heartbeat"
+    - 1970-01-01 00:00:00 UTC✓web began
+    - 1970-01-01 00:00:00 UTC✓Joined
+    - All events of host1
+    - Data
+    - Role
+    - "no agent: registered through the API"
+    - Rollcall
+    - not known
+    - Registrator
+    - has not reported since 1970-01-01 00:00:00 UTC
+    - curl 'http://127.0.0.1:8500/v1/health/node/host1?pretty'
+    - Show the JSON
+page of a host has the nearest names for one that no host has, and news of a host that left:
+  - - Hosts / hots1
+    - No host is called hots1
+    - There is host1. Show all hosts
+  - - Hosts / host1
+    - host1 has left the cluster
+    - The last news of it came at 1970-01-01 00:00:00 UTC. See what happened. Show all hosts

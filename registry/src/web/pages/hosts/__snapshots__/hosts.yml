@@ -1,0 +1,68 @@
+page Hosts does not say of its own host that it has not been heard from:
+  - host10 has not been heard from
+  - Other agents do not hear golden
+page Hosts says first which host is silent, and keeps it at its place:
+  - - host10 has not been heard from
+    - 3 instances on 3 hosts, of which 3 are servers. None of them may fail.
+    - 3 hosts
+    - ✕ 1 silent
+    - ✓ 2 well
+    - Health Host Role Instances Rollcall Round trip
+    - ✓ answers golden 127.0.0.1 leader 0 0.1.0 this agent
+    - ✓ answers host2 10.0.0.9 server 2 0.1.0
+    - ✕ silent since 1970-01-01 00:00:00 UTC host10 10.0.0.9 server 1 all out of DNS 0.1.0
+page Hosts tells the health of a host from that of its instances:
+  - - All 2 hosts answer
+    - 1 instance on 2 hosts.
+    - 2 hosts
+    - ✓ 2 well
+    - Health Host Role Instances Rollcall Round trip
+    - ✓ answers golden 127.0.0.1 leader 0 0.1.0 this agent
+    - ✓ answers host1 10.0.0.9 no agent 1 ! all out of DNS
+  - - All 2 hosts answer, but host1 needs attention
+    - 1 instance on 2 hosts.
+    - 2 hosts
+    - "! 1 with problems"
+    - ✓ 1 well
+page Hosts is sorted and searched by its address:
+  - - host10 has not been heard from
+    - 3 instances on 3 hosts, of which 3 are servers. None of them may fail.
+    - 0 hosts
+    - No host matches nothing. Show all hosts
+page Hosts says how to see the others when there are too many:
+  - "200 of 205 hosts: search for part of a name, an address or a service to see others."
+page Hosts shows which hosts of the private network reach each other, and what one says that does not:
+  - - All 3 hosts answer
+    - 2 instances on 3 hosts.
+    - 3 hosts
+    - ✓ 3 well
+    - Health Host Role Instances Rollcall Round trip
+    - ✓ answers golden 127.0.0.1 leader 0 0.1.0 this agent
+    - ✓ answers host1 10.0.0.9 no agent 1
+    - ✓ answers host2 10.0.0.9 no agent 1
+    - Private network of containers
+    - Two hosts reach each other.
+    - 2 checks pass
+    - ✓
+    - ways-host1 passing · host1, containers in 10.210.1.0/24
+    - host2 at 10.0.0.2
+    - ✓
+    - ways-host2 passing · host2, containers in 10.210.2.0/24
+    - host1 at 10.0.0.1
+  - - All 3 hosts answer
+    - 2 instances on 3 hosts.
+    - 3 hosts
+    - ✓ 3 well
+    - Health Host Role Instances Rollcall Round trip
+    - ✓ answers golden 127.0.0.1 leader 0 0.1.0 this agent
+    - ✓ answers host1 10.0.0.9 no agent 1
+    - ✓ answers host2 10.0.0.9 no agent 1
+    - Private network of containers
+    - host2 does not reach all others.
+    - "!"
+    - ways-host2 warning · host2, containers in 10.210.2.0/24
+    - host1 is silent. Is UDP 51820 open?
+    - 1 check passes
+    - ✓
+    - ways-host1 passing · host1, containers in 10.210.1.0/24
+    - host2 at 10.0.0.2

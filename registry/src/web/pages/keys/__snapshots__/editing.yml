@@ -1,0 +1,182 @@
+a client that may not write reads keys, and is told why there is no form:
+  - - 1 key
+    - Settings and locks that applications share. Every agent has them.
+    - From your address, keys can only be read.
+    - Name Value Size
+    - key x 1 byte
+  - - Keys
+    - key is x
+    - 1 byte in 1 line. Nobody holds its lock.
+    - Save as a fileFrom your address, keys can only be read.
+    - Value
+    - x
+    - About it
+    - Key
+    - key
+    - Size
+    - 1 byte 1 line in UTF-8
+    - Changed
+    - after 1970-01-01 00:00:00 UTC index 6
+    - Read it
+    - registry kv get key curl 'http://127.0.0.1:8500/v1/kv/key?raw'
+  - - Keys
+    - From your address, keys can only be read
+    - "This agent lets others write: its setting allow_write_http_from says which addresses."
+  - - Keys
+    - From your address, keys can only be read
+    - "This agent lets others write: its setting allow_write_http_from says which addresses."
+  - - Keys
+    - From your address, keys can only be read
+    - "This agent lets others write: its setting allow_write_http_from says which addresses."
+a key that somebody edits is saved with what was typed, and keeps its flags:
+  - motd is good morning
+a key that somebody edits is not offered as text where that would damage it, and is a file with the same bytes:
+  - key cannot be edited here
+  - key cannot be edited here
+  - key cannot be edited here
+  - key cannot be edited here
+a key that somebody edits and that somebody else changed in other lines gets both changes:
+  - - Keys
+    - config was changed while you edited it
+    - Nothing of yours is lost, and nothing is saved yet. You changed other lines, so both fit together.
+    - They changed line 1
+    - color=blue color=red
+    - limit=3
+    - You changed line 3
+    - name=web name=api
+    - Save both changes Edit it first
+    - "Or take one version as a whole: Keep theirs Replace theirs with yours"
+a key that somebody edits and that somebody else changed in the same line waits for a choice:
+  - - Keys
+    - config was changed while you edited it
+    - Nothing of yours is lost, and nothing is saved yet. Choose which version stays.
+    - Line 1 differs
+    - Beforecolor=blue
+    - Theirscolor=red Yourscolor=green
+  - - Keys
+    - config was changed while you edited it
+    - One choice is missing. Nothing of yours is lost, and nothing is saved yet. Choose which version stays.
+    - Line 1 differs
+    - Beforecolor=blue
+    - Theirscolor=red Yourscolor=green
+a key that somebody edits and that changes once more while a person chooses is shown once more:
+  - - Keys
+    - key was changed while you edited it
+    - It has changed once more. Nothing of yours is lost, and nothing is saved yet. Choose which version stays.
+    - Line 1 differs
+    - Beforeone
+    - Theirsthree Yoursmine
+    - Save what is chosen Edit it first
+    - "Or take one version as a whole: Keep theirs Replace theirs with yours"
+a key that somebody edits and that somebody deleted meanwhile comes back only when asked for:
+  - key was deleted while you edited it
+a new key is created below the folder, and may be empty:
+  - port is 80
+  - flag is empty
+  - create is empty
+  - apps/db/ has 1 key
+a new key needs a name:
+  - - Keys / apps
+    - A new key
+    - It is there for all applications as soon as it is saved.
+    - ✕
+    - Not saved
+    - The key needs a name.
+    - Name apps/
+    - "A / begins a folder: web/port is the key port in the folder web/."
+    - Value
+    - Save Cancel Ctrl Enter saves
+a new key never replaces one that is there:
+  - There is a key apps/web already
+a new key with a name that most programs cannot read is created when somebody insists:
+  - - Keys / apps
+    - A new key
+    - It is there for all applications as soon as it is saved.
+    - "!"
+    - Not saved yet
+    - "Most programs cannot read a key of this name: in the path of a request, empty parts and parts of dots are dropped."
+    - Name apps/
+    - "A / begins a folder: web/port is the key port in the folder web/."
+    - Value
+    - Save Save it as it is Cancel Ctrl Enter saves
+  - - Keys / apps
+    - A new key
+    - It is there for all applications as soon as it is saved.
+    - "!"
+    - Not saved yet
+    - "Most programs cannot read a key of this name: in the path of a request, empty parts and parts of dots are dropped."
+    - Name apps/
+    - "A / begins a folder: web/port is the key port in the folder web/."
+    - Value
+    - Save Save it as it is Cancel Ctrl Enter saves
+  - - Keys / apps
+    - A new key
+    - It is there for all applications as soon as it is saved.
+    - "!"
+    - Not saved yet
+    - "Most programs cannot read a key of this name: in the path of a request, empty parts and parts of dots are dropped."
+    - Name apps/
+    - "A / begins a folder: web/port is the key port in the folder web/."
+    - Value
+    - Save Save it as it is Cancel Ctrl Enter saves
+  - - Keys / apps
+    - A new key
+    - It is there for all applications as soon as it is saved.
+    - "!"
+    - Not saved yet
+    - The name has a blank at the beginning or the end of a part.
+    - Name apps/
+    - "A / begins a folder: web/port is the key port in the folder web/."
+    - Value
+    - Save Save it as it is Cancel Ctrl Enter saves
+  - - Keys / apps
+    - A new key
+    - It is there for all applications as soon as it is saved.
+    - "!"
+    - Not saved yet
+    - The name has a blank at the beginning or the end of a part.
+    - Name apps/
+    - "A / begins a folder: web/port is the key port in the folder web/."
+    - Value
+    - Save Save it as it is Cancel Ctrl Enter saves
+"a value that cannot be saved is still in the form: it is too long, or the cluster has no leader":
+  - - Keys
+    - A new key
+    - It is there for all applications as soon as it is saved.
+    - ✕
+    - Not saved
+    - The value has 101 bytes, and this agent takes 100 at most (kv_max_value_size).
+    - Name
+    - "A / begins a folder: web/port is the key port in the folder web/."
+    - Value xxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxxx
+    - Save Cancel Ctrl Enter saves
+  - - Keys
+    - A new key
+    - It is there for all applications as soon as it is saved.
+    - ✕
+    - Not saved
+    - "The cluster has no leader, so nothing can be written. What you typed is still here: save it when there is one again."
+    - Name
+    - "A / begins a folder: web/port is the key port in the folder web/."
+    - Value typed
+    - Save Cancel Ctrl Enter saves
+  - key is typed
+"a value that cannot be saved has a mistake in JSON: its place is named, and it can be saved nevertheless":
+  - - Keys
+    - A new key
+    - It is there for all applications as soon as it is saved.
+    - "!"
+    - Not saved yet
+    - "This is not valid JSON: Expected double-quoted property name in line 2, column 1."
+    - Name
+    - "A / begins a folder: web/port is the key port in the folder web/."
+    - 'Value {"a": 1, }'
+    - Save Save it as it is Cancel Ctrl Enter saves
+  - - Keys
+    - Edit was-json
+    - Applications that watch the key get the new value as soon as it is saved.
+    - "!"
+    - Not saved yet
+    - "This is not valid JSON: Expected ',' or ']' after array element in line 1, column 3."
+    - Value [1
+    - Save Save it as it is Cancel Ctrl Enter saves

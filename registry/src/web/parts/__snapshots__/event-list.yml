@@ -1,0 +1,47 @@
+event list tells each kind as a sentence with its cause:
+  - "service-registered: web on host2 began — container web.1"
+  - "service-deregistered: web on host2 ended — it exited"
+  - 'check-changed: web on host2 fails its check "docker" — connection refused'
+  - 'check-changed: web on host2 passes its check "docker" again'
+  - 'check-changed: web on host2 has a warning from its check "docker"'
+  - 'check-changed: web on host2 has the status "odd" from its check "docker"'
+  - 'check-changed: host2 fails its check "disk"'
+  - "draining: web on host2 left DNS — its container is being stopped"
+  - "maintenance: host2 went into maintenance — new disk"
+  - "maintenance: host2 went into maintenance"
+  - "check-changed: web on host2 waits for its first health check"
+  - "check-changed: web on host2 passes its first health check"
+  - "maintenance-ended: web on host2 came back from maintenance — requested through the API from 127.0.0.1"
+  - "service-changed: web on host2 changed — written into the catalog; new port 1"
+  - 'check-changed: rollcall-network on host2 passes its check "Ways" again'
+  - 'check-changed: rollcall-network on host2 has a warning from its check "Ways" — host3 (10.210.3.0/24) is silent'
+  - "maintenance-ended: web on host2 came back from maintenance"
+  - "member-joined: host3 joined"
+  - "member-failed: host3 failed — no answer to 5 probes"
+  - "member-returned: host3 came back"
+  - "member-left: host3 left"
+  - "leader-elected: host1 leads — elected in term 4"
+  - "server-added: host3 became a server"
+  - "server-removed: host3 is no server any more"
+  - "lock-lost: host1 lost the lock jobs/a"
+  - "lock-lost: host1 lost more locks — 3 more keys"
+  - "policy-changed: Policy ops was changed — by token accessor"
+  - "token-created: Token new was created — policies ops, by token old"
+  - "role-deleted: Role ci was deleted"
+  - "token-expired: Token for a day expired"
+  - "token-expired: Tokens expired — 3 tokens since 2026-11-22 14:02:11 UTC"
+  - "events-skipped: More happened at once than the log keeps — 1,500 are not in it"
+  - 'disk-full: host1 reported "disk full" — no room'
+event list names the container, or else the instance, unless its service or the cause does:
+  - "web on host2 began — web.1: new port 1"
+  - web on host2 began — web.1
+  - web on host2 began — container web.1
+  - web on host2 began — web-b
+event list leaves out the name of the service or host that the page is about:
+  - Began on host2
+  - Fails its check "docker" on host2
+  - web began
+  - Failed
+event list says how often something happened and since when, and the last failure also when all is well:
+  - web on host2 fails its check "docker" — connection refused; turned 12 times since 2026-11-22 14:01:11 UTC
+  - web on host2 failed its check "docker" and passes it again — connection refused; turned 12 times since 2026-11-22 14:01:11 UTC
