@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { byEffort } from '../../../test/effort.ts'
 import { eventsOf, Pool, status, story } from '../../test/gossip/pool.ts'
 import { addressOf, alive, all, Wire } from '../../test/gossip/wire.ts'
 import { origin } from './coordinate.ts'
@@ -7,7 +8,7 @@ import { lanConfig } from './gossip.ts'
 const day = 86_400_000
 
 describe('failing and coming back', () => {
-  for (const size of [2, 3, 5, 20, 50]) {
+  for (const size of byEffort([2, 3, 5, 20], [2, 3, 5, 20, 50])) {
     it(`one of ${size} members is killed, and all others know within 15 s`, () => {
       const pool = new Pool(size)
       const started = pool.startJoined(size)
@@ -83,12 +84,13 @@ describe('failing and coming back', () => {
 
   it('the few that were cut off from many know all of them again as soon', () => {
     const pool = new Pool(7)
-    const all = pool.startJoined(40)
+    const size = byEffort(16, 40)
+    const all = pool.startJoined(size)
     pool.until(() => pool.converged(), 60_000)
     pool.partition(all.slice(0, 2), all.slice(2))
     // Two members that hear from no others have the worst local health, so they take long to declare the others failed.
     pool.run(15 * 60_000)
-    assert.deepEqual([status(all[0]!, 'm40'), status(all[39]!, 'm1')], ['failed', 'failed'])
+    assert.deepEqual([status(all[0]!, `m${size}`), status(all.at(-1)!, 'm1')], ['failed', 'failed'])
     pool.heal()
     const took = pool.until(() => pool.converged(), 60_000)
     assert.ok(took <= 20_000, `${took}`)

@@ -1,6 +1,7 @@
 /** `FUZZ=n` runs this many inputs, and prints the memory that they take. */
 import assert from 'node:assert/strict'
 import { env, memoryUsage } from 'node:process'
+import { byEffort } from '../../../test/effort.ts'
 import { Fuzz, fuzzGossip } from '../../test/gossip/fuzz.ts'
 import { decodePacket, Malformed } from './message.ts'
 
@@ -27,8 +28,9 @@ describe('fuzzed gossip', () => {
 
   it('a packet is understood as a whole or refused, with the reason, and understood the same once more', () => {
     const fuzz = new Fuzz(2)
+    const packets = Number(env.FUZZ ?? byEffort(6_000, inputs))
     let understood = 0
-    for (let one = 0; one < Math.min(inputs, 1_000_000); one++) {
+    for (let one = 0; one < Math.min(packets, 1_000_000); one++) {
       const bytes = fuzz.next()
       let first: unknown
       try {
@@ -40,6 +42,6 @@ describe('fuzzed gossip', () => {
       understood++
       if (one % 10 === 0) assert.deepEqual(decodePacket(bytes.slice()), first)
     }
-    assert.ok(understood > inputs / 50, `${understood}`)
+    assert.ok(understood > packets / 50, `${understood}`)
   })
 })

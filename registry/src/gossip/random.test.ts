@@ -1,8 +1,9 @@
 /** Random faults in gossip pools. A failure prints its seed; `SEED=n` runs only that one, `SEEDS=n` this many. */
 import { env } from 'node:process'
+import { byEffort } from '../../../test/effort.ts'
 import { runPool } from '../../test/gossip/trouble.ts'
 
-const count = Number(env.SEEDS ?? 60)
+const count = Number(env.SEEDS ?? byEffort(10, 60))
 const seeds = env.SEED === undefined ? Array.from({ length: count }, (_, seed) => seed + 1) : [Number(env.SEED)]
 
 describe('random gossip', () => {

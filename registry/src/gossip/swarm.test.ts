@@ -1,5 +1,6 @@
 /** A hundred members for minutes; `scripts/bench/swarm.ts` runs thousands for an hour. */
 import assert from 'node:assert/strict'
+import { byEffort } from '../../../test/effort.ts'
 import { crashBound, crashes, peace } from '../../test/gossip/swarm-runs.ts'
 import { lanConfig } from './config.ts'
 import { datagramLengthMax } from './message.ts'
@@ -23,7 +24,7 @@ describe('a swarm', () => {
       seed: 1,
       loss: 0.2,
       pauseMax: 2_000,
-      span: 240_000,
+      span: byEffort(120_000, 240_000),
     })
     assert.equal(falseDeaths, 0, first.join('\n'))
     assert.ok(pauses > 20 && suspicions > 1_000, `${pauses} ${suspicions}`)
@@ -31,7 +32,7 @@ describe('a swarm', () => {
   })
 
   it('costs each of its members the same, be it ten or two hundred', () => {
-    const [few, many] = [10, 200].map((nodes) => peace({ nodes, seed: 1, loss: 0.05, span: 90_000 }))
+    const [few, many] = [10, 200].map((nodes) => peace({ nodes, seed: 1, loss: 0.05, span: byEffort(30_000, 90_000) }))
     assert.ok(few !== undefined && many !== undefined)
     const ratio = (of: 'datagrams' | 'datagramBytes' | 'frames') => many[of] / few[of]
     assert.ok(ratio('datagrams') < 1.2, `${few.datagrams} ${many.datagrams}`)

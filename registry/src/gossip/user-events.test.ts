@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { byEffort } from '../../../test/effort.ts'
 import { fairWeather, Pool, type Process } from '../../test/gossip/pool.ts'
 import { addressOf, alive, all, record, Wire } from '../../test/gossip/wire.ts'
 import { BadRequest, Refused } from '../errors.ts'
@@ -183,7 +184,7 @@ describe('user events on the wire', () => {
 
 describe('user events in a pool', () => {
   it('fifty members and a fifth of all packets lost: each member reports each of 100 events once, and Lamport times keep causes before effects', () => {
-    for (const seed of [1, 2]) {
+    for (const seed of byEffort([1], [1, 2])) {
       const pool = new Pool(seed)
       const members = pool.startJoined(50)
       pool.until(() => pool.converged(), 60_000, 'one pool')

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { byEffort } from '../../../test/effort.ts'
 import { Random } from '../io/random.ts'
 import type { Coordinate, Millis } from '../model.ts'
 import { distance, origin } from './coordinate.ts'
@@ -94,7 +95,7 @@ describe('vivaldi', () => {
     }
   })
 
-  for (const seed of [1, 2, 3]) {
+  for (const seed of byEffort([1], [1, 2, 3])) {
     it(`finds the places of 40 members that are spread over a plane, seed ${seed}`, () => {
       const pool = new Simulated(40, planar(40, seed), seed)
       pool.rounds(20)

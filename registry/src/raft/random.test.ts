@@ -2,14 +2,15 @@
  *   SEED=17 npx mocha …/random.test.ts      that one world          SEEDS=5000 …      that many, from 1, or from SEED
  */
 import assert from 'node:assert/strict'
+import { byEffort } from '../../../test/effort.ts'
 import { runCores } from '../../test/sim/cores.ts'
 
 describe('random worlds', () => {
   const { SEED, SEEDS } = process.env
   const first = Number(SEED ?? 1)
-  const count = Number(SEEDS ?? (SEED === undefined ? 200 : 1))
+  const count = Number(SEEDS ?? (SEED === undefined ? byEffort(40, 200) : 1))
 
-  it(`keep every promise of Raft and recover, ${count} of them`, () => {
+  it('keep every promise of Raft and recover', () => {
     const totals = { entries: 0, elections: 0, simulated: 0 }
     for (let seed = first; seed < first + count; seed++) {
       const { failure, entries, elections, simulated } = runCores(seed)

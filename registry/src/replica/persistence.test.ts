@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { crc32 } from 'node:zlib'
+import { byEffort } from '../../../test/effort.ts'
 import { bytes, cluster, settled, until } from '../../test/sim/replicas.ts'
 import { Corrupt, TooNew } from '../errors.ts'
 import { newestLevel } from '../levels.ts'
@@ -166,7 +167,7 @@ describe('a replica and its disk', () => {
     })
 
     it('sends a snapshot to a follower that is too far behind, however often the connection breaks', async () => {
-      for (const breaks of [0, 1, 5]) {
+      for (const breaks of byEffort([5], [0, 1, 5])) {
         const { world, nodes, write, replica, level } = await cluster(
           ['a', 'b', 'c'],
           { snapshotEntries: 20, trailingEntries: 2 },
@@ -246,7 +247,7 @@ describe('a replica and its disk', () => {
     it('never says more than what is durable here, however slow this disk is', async () => {
       const { world, nodes, replica } = await cluster(['a', 'b', 'c'])
       world.nodes.get('b')!.diskFaults = { delayMin: 10, delayMax: 2000, failure: 0 }
-      for (let life = 0; life < 20; life++) {
+      for (let life = 0; life < byEffort(6, 20); life++) {
         for (let at = 0; at < 15 + life; at++) {
           replica('a')
             .propose(bytes(`w${life}.${at}`))

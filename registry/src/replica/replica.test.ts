@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { byEffort } from '../../../test/effort.ts'
 import { History } from '../../test/sim/checkers.ts'
 import { List } from '../../test/sim/cluster.ts'
 import { bytes, cluster, settled, until } from '../../test/sim/replicas.ts'
@@ -121,7 +122,7 @@ describe('a replica', () => {
     // The followers answer heartbeats, but their disks hang: the leader goes on leading.
     for (const name of ['b', 'c']) world.nodes.get(name)!.diskFaults = { ...quickDisk, delayMin: 1e7, delayMax: 1e7 }
     let refused = 0
-    for (let second = 0; second < 600; second++) {
+    for (let second = 0; second < byEffort(300, 600); second++) {
       for (let at = 0; at < 5; at++) {
         nodes
           .leader()

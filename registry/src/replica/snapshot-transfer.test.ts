@@ -1,5 +1,6 @@
 /** Snapshot transfers on a network that the test controls: every frame may be lost, late or repeated. */
 import assert from 'node:assert/strict'
+import { byEffort } from '../../../test/effort.ts'
 import { SimulatedDisk, type Turn } from '../../test/sim/disk.ts'
 import { Random } from '../io/random.ts'
 import type { Millis } from '../model.ts'
@@ -150,7 +151,7 @@ describe('a snapshot on its way', () => {
   })
 
   it('takes nothing twice and nothing out of order, whatever is repeated or late', async () => {
-    for (let seed = 1; seed <= 30; seed++) {
+    for (let seed = 1; seed <= byEffort(6, 30); seed++) {
       const random = new Random(seed)
       const one = await pair()
       await one.start(7)

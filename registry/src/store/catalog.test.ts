@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
+import { byEffort } from '../../../test/effort.ts'
 import { CatalogModel } from '../../test/store/catalog-model.ts'
 import { assertSizes, catalogCommand, check, Log, node, service } from '../../test/store/samples.ts'
 import { canonicalIp } from '../ip.ts'
@@ -414,7 +415,7 @@ describe('the catalog', () => {
         const after = new Set(log.store.instances('web').value)
         assert.ok(before.every((each) => after.has(each)))
       }),
-      { numRuns: 50 },
+      { numRuns: byEffort(10, 50) },
     )
   })
 
@@ -452,7 +453,7 @@ describe('the catalog', () => {
           }
         }
       }),
-      { numRuns: 200 },
+      { numRuns: byEffort(40, 200) },
     )
   })
 })

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
+import { byEffort } from '../../../test/effort.ts'
 import {
   anyLog,
   bytesOf,
@@ -99,6 +100,7 @@ describe('store', () => {
             assert.equal(seen.woken, 1, seen.what)
           })
         }),
+        { numRuns: byEffort(20, 100) },
       )
     })
 
@@ -109,6 +111,7 @@ describe('store', () => {
             if (seen.to > seen.from && !seen.quiet) assert.equal(seen.woken, 1, seen.what)
           })
         }),
+        { numRuns: byEffort(20, 100) },
       )
     })
 
@@ -119,6 +122,7 @@ describe('store', () => {
             if (seen.woken > 0 && !seen.shares) assert.ok(seen.changed || seen.to > seen.from, seen.what)
           })
         }),
+        { numRuns: byEffort(20, 100) },
       )
     })
 
@@ -130,6 +134,7 @@ describe('store', () => {
             else assert.equal(seen.changed, false, seen.what)
           })
         }),
+        { numRuns: byEffort(20, 100) },
       )
     })
 
@@ -140,6 +145,7 @@ describe('store', () => {
             if (seen.refused) assert.deepEqual([seen.changed, seen.to, seen.woken], [false, seen.from, 0], seen.what)
           })
         }),
+        { numRuns: byEffort(20, 100) },
       )
     })
   })
@@ -218,7 +224,7 @@ describe('store', () => {
           for (let turn = snapshot.next(); turn.done !== true; turn = snapshot.next()) chunks.push(turn.value)
           assert.deepEqual(Buffer.concat(chunks), expected)
         }),
-        { numRuns: 50 },
+        { numRuns: byEffort(10, 50) },
       )
     })
 

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
+import { byEffort } from '../../../test/effort.ts'
 import { byBytes, folded, sortKey, Table } from './table.ts'
 
 function tableOf(keys: string[], rows: number[]): Table<number> {
@@ -123,7 +124,7 @@ describe('tables', () => {
         }
         for (const [clone, rows] of clones) assert.deepEqual([...clone.rows()], rows)
       }),
-      { numRuns: 40 },
+      { numRuns: byEffort(8, 40) },
     )
   })
 })

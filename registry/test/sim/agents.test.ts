@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict'
+import { byEffort } from '../../../test/effort.ts'
 import { runAgents } from './agent-run.ts'
 
 // SEEDS=100 runs more of them, SEED=813 one alone; a failing run prints how to run it again.
 const one = process.env.SEED === undefined ? undefined : Number(process.env.SEED)
-const seeds = one === undefined ? Number(process.env.SEEDS ?? 10) : 1
+const seeds = one === undefined ? Number(process.env.SEEDS ?? byEffort(2, 10)) : 1
 const first = one ?? 1
 
 describe('whole agents under faults', () => {
-  it(`keep their promises in ${seeds === 1 ? `seed ${first}` : `seeds ${first} to ${first + seeds - 1}`}`, async () => {
+  it('keep their promises with every seed', async () => {
     let acknowledged = 0
     let reads = 0
     let dnsAnswers = 0

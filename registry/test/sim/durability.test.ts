@@ -3,6 +3,7 @@
  * client gets its answer, with disks that keep only what was synced.
  */
 import assert from 'node:assert/strict'
+import { byEffort } from '../../../test/effort.ts'
 import { History } from './checkers.ts'
 import { Cluster } from './cluster.ts'
 import { World } from './world.ts'
@@ -93,21 +94,23 @@ async function loseAllPower(seed: number, { lying = false }: Options = {}): Prom
 
 describe('an acknowledged write', () => {
   it('survives that all servers lose power in the moment of its acknowledgement', async () => {
+    const seeds = byEffort(12, 60)
     let writes = 0
-    for (let seed = 1; seed <= 60; seed++) {
+    for (let seed = 1; seed <= seeds; seed++) {
       try {
         writes += await loseAllPower(seed)
       } catch (error) {
         assert.fail(`seed ${seed}: ${(error as Error).stack}`)
       }
     }
-    assert.ok(writes > 60 * blackouts * 20, `${writes} writes`)
+    assert.ok(writes > seeds * blackouts * 20, `${writes} writes`)
   })
 
   it('is lost on disks that confirm syncs without doing them, and the test notices it', async () => {
+    const seeds = byEffort(4, 20)
     let noticed = 0
-    for (let seed = 1; seed <= 20; seed++) await loseAllPower(seed, { lying: true }).catch(() => noticed++)
+    for (let seed = 1; seed <= seeds; seed++) await loseAllPower(seed, { lying: true }).catch(() => noticed++)
     // The log usually detects the damage itself, and the servers refuse to start.
-    assert.ok(noticed >= 15, `noticed in ${noticed} of 20 seeds`)
+    assert.ok(noticed >= 0.75 * seeds, `noticed in ${noticed} of ${seeds} seeds`)
   })
 })

@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict'
+import { byEffort } from '../../../test/effort.ts'
 import { run } from './run.ts'
 
 // SEEDS=1000 runs more of them, SEED=813 one alone; a failing run prints how to run it again. Two simulated hours at least.
 const one = process.env.SEED === undefined ? undefined : Number(process.env.SEED)
-const seeds = one === undefined ? Number(process.env.SEEDS ?? 240) : 1
+const seeds = one === undefined ? Number(process.env.SEEDS ?? byEffort(24, 240)) : 1
 const first = one ?? 1
 
 describe('a cluster under faults', () => {
-  it(`keeps its promises in ${seeds === 1 ? `seed ${first}` : `seeds ${first} to ${first + seeds - 1}`}`, async () => {
+  it('keeps its promises with every seed', async () => {
     let writes = 0
     let reads = 0
     let simulated = 0

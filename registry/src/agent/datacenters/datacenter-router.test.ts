@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { byEffort } from '../../../../test/effort.ts'
 import { type RpcEndpoint, RpcNetwork, settle } from '../../../test/agent/rpc-network.ts'
 import { check, node, preparedQuery, service } from '../../../test/store/samples.ts'
 import { RuleAuthorizer } from '../../acl/rule-authorizer.ts'
@@ -327,7 +328,7 @@ describe('another datacenter', () => {
       return Object.fromEntries([...names, ...more].map((name) => [name, value(depth - 1)]))
     }
     const asking: Promise<unknown>[] = []
-    for (let n = 0; n < 3000; n++) {
+    for (let n = 0; n < byEffort(600, 3000); n++) {
       const method = random.pick(['long', 'long.wanted', 'long.end', 'long.part'])!
       const inner = random.pick(['http', 'find', 'relay', 'datacenters', 'no'])!
       const made = { asker: 'a', id: n, method: inner, body: value(3), ids: [n, value(1)] }

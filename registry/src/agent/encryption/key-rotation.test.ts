@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { byEffort } from '../../../../test/effort.ts'
 import { type KeyNode, keyPools } from '../../../test/gossip/key-pools.ts'
 import type { WiredStation, Wires } from '../../../test/gossip/wires.ts'
 import { Refused } from '../../errors.ts'
@@ -324,7 +325,7 @@ describe('the keys of several datacenters', () => {
 })
 
 describe('concurrent key changes on an unreliable network, with random seeds', () => {
-  const seeds = Number(process.env.SEEDS ?? 40)
+  const seeds = Number(process.env.SEEDS ?? byEffort(8, 40))
 
   it('leave all members able to decrypt each other, whatever is lost, late or changed at the same time', async () => {
     let done = 0
