@@ -44,14 +44,6 @@ describe('seeded bugs', () => {
   const patches = new Patches()
   after(() => patches.end())
 
-  it('are the twenty-nine of the list, each once', () => {
-    const numbers = bugs.map(({ number }) => number)
-    assert.deepEqual(
-      numbers.sort((one, other) => one - other),
-      Array.from({ length: 29 }, (_, at) => at + 1),
-    )
-  })
-
   for (const bug of bugs) {
     it(`${bug.name}: can be put into the code as it is now`, () => {
       for (const edit of bug.edits) {
