@@ -20,7 +20,7 @@ const { hosts } = network
 const projects = new NeighbourProjects(hosts)
 
 async function cutPower(...which: string[]): Promise<void> {
-  for (const host of which) hosts.hosts('kill', host)
+  hosts.hosts('kill', ...which)
   await pause(Number(values.off) * 1000)
   for (const host of which) hosts.hosts('start', host)
 }

@@ -104,7 +104,6 @@ describe('the demo on three Docker engines', () => {
   })
 
   it('its client goes on with host2 when host1 has no power', async () => {
-    await until('three voters', () => voters('host3').length === 3)
     hosts.hosts('kill', 'host1')
     const client = '$(docker ps -q --filter label=com.docker.compose.service=distributed_client)'
     const report = [

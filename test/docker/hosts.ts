@@ -41,6 +41,32 @@ export interface CommandResult {
   stdout: string
 }
 
+/** Timeout in seconds, long enough for a busy machine. */
+export const patience = 300
+
+/**
+ * Runs in an agent's container. A successful read does not prove that a server has saved an entry: a server applies the entries that a
+ * majority has saved, even ahead of its own disk.
+ */
+const votingAndSavedProgram = `
+  import { existsSync, readFileSync } from "node:fs"
+  const tokenFile = "/data/security/tokens/agent"
+  const headers = existsSync(tokenFile) ? { "X-Consul-Token": readFileSync(tokenFile, "utf8").trim() } : {}
+  const get = async (path) => (await fetch("http://127.0.0.1:8500/v1/" + path, { headers })).json()
+  let newest, state
+  setTimeout(() => process.exit(console.error(state) ?? 1), ${patience * 1000})
+  for (;; await new Promise((resolve) => setTimeout(resolve, 300))) {
+    try {
+      const members = (await get("agent/members")).filter(({ Status, Tags }) => Status === 1 && Tags.role === "consul")
+      const servers = (state = await get("operator/autopilot/health")).Servers
+      if (servers.length < members.length || !servers.every(({ Healthy, Voter }) => Healthy && Voter)) continue
+      newest ??= Math.max(...servers.map(({ LastIndex }) => LastIndex))
+      if (servers.every(({ LastIndex }) => LastIndex >= newest)) process.exit(0)
+    } catch (error) {
+      state = error
+    }
+  }`
+
 export class Hosts {
   /** Name of this set of hosts: differs between copies of the repository, and is stable within one. */
   readonly set: string
@@ -103,9 +129,30 @@ export class Hosts {
     this.must(['scripts/hosts.sh', 'up'], environment)
   }
 
-  /** Runs scripts/hosts.sh with these arguments. */
-  hosts(...words: string[]): string {
-    return this.must(['scripts/hosts.sh', ...words])
+  /**
+   * Runs scripts/hosts.sh with these arguments. `kill`, `cut` and `restart` first wait until the cluster can lose a server, and accept
+   * several hosts, which then fail together.
+   */
+  hosts(verb: string, ...words: string[]): string {
+    if (!['kill', 'cut', 'restart'].includes(verb)) return this.must(['scripts/hosts.sh', verb, ...words])
+    this.untilVotingAndSaved()
+    return words.map((host) => this.must(['scripts/hosts.sh', verb, host])).join('')
+  }
+
+  /**
+   * Waits until every server is healthy, has its vote and has saved the log. A new server gets its vote after ten healthy seconds; until
+   * then the other servers depend on each other. Returns at once if no host runs an agent in a container.
+   */
+  untilVotingAndSaved(): void {
+    for (const host of names) {
+      const list = 'docker ps -q --filter label=com.docker.compose.service=registry; docker ps -q --filter name=_agent$'
+      const [agent] = this.try(host, list).stdout.split('\n')
+      if (!agent) continue
+      const wait = `docker exec -u 10001 ${agent} node --input-type=module -e '${votingAndSavedProgram}'`
+      const { code, output } = this.try(host, wait)
+      assert.equal(code, 0, `expected every server to vote and to have saved the log; ${host} reports:\n${output}`)
+      return
+    }
   }
 
   /** Runs a shell command on that host, which must succeed. @returns its trimmed output */
@@ -188,9 +235,6 @@ export class Hosts {
     return this.hosts('status').match(new RegExp(`^${host} .* (unix:\\S+)$`, 'm'))?.[1] as string
   }
 }
-
-/** Timeout in seconds, long enough for a busy machine. */
-export const patience = 300
 
 /**
  * Like `../until.ts`, for a probe that starts processes: it has a longer pause after each, and more patience. `what` names the state in the failure. A

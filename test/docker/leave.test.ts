@@ -32,9 +32,6 @@ describe('scripts/leave.sh', () => {
     until(`the application on ${host}`, () =>
       registry('host1', 'catalog nodes -service=distributed_app').includes(host),
     )
-  /** A server that joins gets its vote after ten healthy seconds. Until then the other two need each other. */
-  const allVote = () =>
-    until('three voters', () => registry('host1', 'operator raft list-peers').match(/ true /g)?.length === 3)
 
   before(() => {
     hosts.up()
@@ -107,7 +104,7 @@ describe('scripts/leave.sh', () => {
     await appRunsOn('host3')
     assert.deepEqual(traces('host3'), everything)
     hosts.type('host3', 'docker run -d --name mine --entrypoint sleep rollcall/registry 1000')
-    await allVote()
+    hosts.untilVotingAndSaved()
     const end = client()
     assert.match(run('host3', 'leave.sh'), /2 of 3 servers remain/)
     assert.deepEqual(traces('host3'), nothing)
@@ -125,7 +122,6 @@ describe('scripts/leave.sh', () => {
   })
 
   it('removes from another host what the cluster has of a dead one', async () => {
-    await allVote()
     hosts.hosts('kill', 'host2')
     await until('its failure', () => /^host2 .* failed /m.test(registry('host1', 'members')))
     run('host1', 'leave.sh host2', `CONSUL_HTTP_TOKEN=${management}`)

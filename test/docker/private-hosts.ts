@@ -61,6 +61,7 @@ export class PrivateHosts {
       (['host2', 'host3'] as const).map((host) => this.type(host, this.script(host, `${words} ${more}`))),
     )
     writeFileSync(this.#tokenFile, this.#managementToken, { mode: 0o600 })
+    this.hosts.untilVotingAndSaved()
     return output
   }
 

@@ -99,7 +99,7 @@ describe('hosts that differ', () => {
     for (const project of ['blog', 'forum', 'shop']) projects.start('host2', project, 'published')
     for (const host of ['host1', 'host2'] as const) projects.startClient(host, 'published', 200)
     await projects.untilAllAnswer('at first')
-    for (const host of names) hosts.hosts('restart', host)
+    hosts.hosts('restart', ...names)
     // A container that is replaced shows whether the registrator sees the engine of now.
     hosts.type('host1', 'docker rm -f first')
     serve('host1', 'second')
@@ -107,7 +107,6 @@ describe('hosts that differ', () => {
   })
 
   it('come back by themselves when their address comes later than Docker', async () => {
-    await until('three voters', () => hosts.get<string[]>('host1', '/v1/status/peers').length === 3)
     for (const host of ['host2', 'host3'] as const) {
       hosts.hosts('kill', host)
       // These hosts can be back before the others have missed them; docs/reference/registrator.md has that limit.
