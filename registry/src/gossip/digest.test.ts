@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { Pool } from '../../test/gossip/pool.ts'
 import { addressOf, alive, all, record, Wire } from '../../test/gossip/wire.ts'
 import { emptyDigest } from './digest.ts'
@@ -121,7 +123,9 @@ describe('the periodic state exchange', () => {
     wire.hear({ ...request, from: 'b' })
     assert.deepEqual(wire.sent(), [])
     wire.run(11_000)
-    assert.ok(wire.events.some((event) => event.type === 'warning' && /state exchange .* no answer/.test(event.reason)))
+    const warnings = wire.events.flatMap((event) => (event.type === 'warning' ? [event.reason] : []))
+    assertMentions(warnings, addressOf('b').host)
+    matchSnapshot(warnings)
   })
 
   it('repairs what gossip lost, and then compares only digests again', () => {

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { eventsOf, Pool, story } from '../../test/gossip/pool.ts'
 import { addressOf, all, record, Wire } from '../../test/gossip/wire.ts'
 import { lanConfig } from './gossip.ts'
@@ -38,12 +39,10 @@ describe('joining a pool', () => {
     const a = pool.start('a')
     const attempt = pool.join(a, { host: '10.9.9.9', port: 8301 })
     pool.run(100)
-    assert.deepEqual(eventsOf(a, 'joinFailed')[0]?.event, {
-      type: 'joinFailed',
-      attempt,
-      address: { host: '10.9.9.9', port: 8301 },
-      reason: 'could not connect',
-    })
+    const event = eventsOf(a, 'joinFailed')[0]?.event
+    assert.ok(event?.type === 'joinFailed')
+    assert.deepEqual([event.attempt, event.address], [attempt, { host: '10.9.9.9', port: 8301 }])
+    matchSnapshot(event.reason)
   })
 
   it('fails after 10 s without an answer', () => {
@@ -52,12 +51,10 @@ describe('joining a pool', () => {
     wire.run(9_900)
     assert.deepEqual(wire.story, ['join me'])
     wire.run(200)
-    assert.deepEqual(wire.events.at(-1), {
-      type: 'joinFailed',
-      attempt: 3,
-      address: addressOf('b'),
-      reason: 'no answer within 10 s',
-    })
+    const event = wire.events.at(-1)
+    assert.ok(event?.type === 'joinFailed')
+    assert.deepEqual([event.attempt, event.address], [3, addressOf('b')])
+    matchSnapshot(event.reason)
   })
 
   it('a member of another datacenter is refused on both sides, with the reason', () => {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { addressOf, alive, Wire } from '../../test/gossip/wire.ts'
 import type { Coordinate, UserEvent } from '../model.ts'
 import {
@@ -207,46 +208,43 @@ describe('gossip messages', () => {
   })
 
   const good = encodeMessage(alive('b', 3))
-  const malformed: { title: string; bytes: Uint8Array; says: RegExp }[] = [
-    { title: 'nothing', bytes: new Uint8Array(), says: /expected at least 7 bytes, received 0/ },
-    { title: 'a stranger', bytes: new TextEncoder().encode('GET / HTTP/1.1\r\n'), says: /not a gossip packet/ },
-    { title: 'a later version', bytes: packet([good]).with(2, 3), says: /expected packet version 2, received 3/ },
-    { title: 'a flipped bit', bytes: packet([good]).with(9, 0xff), says: /checksum/ },
-    { title: 'a cut-off text', bytes: sealed(raw(4, [3, 5, 98])), says: /text of 5 bytes at byte 4 is cut off/ },
-    { title: 'a message without its length', bytes: sealed(good.subarray(0, 1)), says: /packet ends at byte 1/ },
+  const malformed: { title: string; bytes: Uint8Array }[] = [
+    { title: 'nothing', bytes: new Uint8Array() },
+    { title: 'a stranger', bytes: new TextEncoder().encode('GET / HTTP/1.1\r\n') },
+    { title: 'a later version', bytes: packet([good]).with(2, 3) },
+    { title: 'a flipped bit', bytes: packet([good]).with(9, 0xff) },
+    { title: 'a cut-off text', bytes: sealed(raw(4, [3, 5, 98])) },
+    { title: 'a message without its length', bytes: sealed(good.subarray(0, 1)) },
     {
       title: 'a cut-off message',
       bytes: sealed(good.subarray(0, 6)),
-      says: /message or record of \d+ bytes at byte 2/,
     },
-    { title: 'a cut-off message of an unknown kind', bytes: sealed(Uint8Array.of(99, 5, 1)), says: /is cut off/ },
-    { title: 'a message shorter than its fields', bytes: sealed(raw(2, [1])), says: /ends at byte 3, before its/ },
-    { title: 'a number without end', bytes: sealed(raw(2, new Array(20).fill(255))), says: /number/ },
-    { title: 'a length without end', bytes: sealed(new Uint8Array(20).fill(255)), says: /number/ },
-    { title: 'a name that is not UTF-8', bytes: sealed(raw(2, [1, 1, 0xff])), says: /not UTF-8/ },
-    { title: 'an empty name', bytes: sealed(raw(2, [1, 0])), says: /empty or has control characters/ },
-    { title: 'a name with a line break', bytes: sealed(raw(2, [1, 1, 10])), says: /control characters/ },
-    { title: 'a name of 300 bytes', bytes: sealed(raw(2, [1, 0xac, 2])), says: /above 255/ },
-    { title: 'a record of an unknown standing', bytes: sealed(raw(9, [1, 0, 1, 98, 1, 1, 9])), says: /standing/ },
-    { title: 'a record longer than its state', bytes: sealed(raw(9, [1, 0, 1, 98, 1, 9, 0])), says: /is cut off/ },
+    { title: 'a cut-off message of an unknown kind', bytes: sealed(Uint8Array.of(99, 5, 1)) },
+    { title: 'a message shorter than its fields', bytes: sealed(raw(2, [1])) },
+    { title: 'a number without end', bytes: sealed(raw(2, new Array(20).fill(255))) },
+    { title: 'a length without end', bytes: sealed(new Uint8Array(20).fill(255)) },
+    { title: 'a name that is not UTF-8', bytes: sealed(raw(2, [1, 1, 0xff])) },
+    { title: 'an empty name', bytes: sealed(raw(2, [1, 0])) },
+    { title: 'a name with a line break', bytes: sealed(raw(2, [1, 1, 10])) },
+    { title: 'a name of 300 bytes', bytes: sealed(raw(2, [1, 0xac, 2])) },
+    { title: 'a record of an unknown standing', bytes: sealed(raw(9, [1, 0, 1, 98, 1, 1, 9])) },
+    { title: 'a record longer than its state', bytes: sealed(raw(9, [1, 0, 1, 98, 1, 9, 0])) },
     {
       title: 'port 0',
       bytes: packet([encodeMessage(alive('b', 1, { address: { host: 'x', port: 0 } }))]),
-      says: /port before byte \d+ is 0/,
     },
     {
       title: 'more tags than a datagram holds',
       bytes: packet([
         encodeMessage(alive('b', 1, { tags: { a: 'x'.repeat(500), b: 'x'.repeat(500), c: 'x'.repeat(200) } })),
       ]),
-      says: new RegExp(`member of \\d+ bytes, at most ${recordLengthMax}`),
     },
   ]
-  for (const { title, bytes, says } of malformed) {
+  for (const { title, bytes } of malformed) {
     it(`${title} is refused`, () => {
       assert.throws(
         () => decodePacket(bytes),
-        (error) => error instanceof Malformed && says.test(error.message),
+        (error) => error instanceof Malformed && matchSnapshot(error),
       )
     })
   }
@@ -291,14 +289,11 @@ describe('gossip messages', () => {
   it('has a reason for each member that cannot be gossiped', () => {
     const fine = addressOf('b')
     assert.equal(unfitReason('b', fine, { role: 'consul' }), undefined)
-    assert.match(unfitReason('', fine, {}) ?? '', /empty/)
-    assert.match(unfitReason('a\nb', fine, {}) ?? '', /control characters/)
-    assert.match(unfitReason('b', { host: '', port: 1 }, {}) ?? '', /expected a host/)
-    assert.match(
-      unfitReason('b', { host: 'x', port: 70_000 }, {}) ?? '',
-      /expected a port to advertise, received 70000/,
-    )
-    assert.match(unfitReason('b', fine, { a: 'x'.repeat(513) }) ?? '', /tag "a" is longer/)
-    assert.match(unfitReason('b', fine, { a: 'x'.repeat(500), b: 'x'.repeat(500), c: 'x'.repeat(200) }) ?? '', /bytes/)
+    matchSnapshot(unfitReason('', fine, {}))
+    matchSnapshot(unfitReason('a\nb', fine, {}))
+    matchSnapshot(unfitReason('b', { host: '', port: 1 }, {}))
+    matchSnapshot(unfitReason('b', { host: 'x', port: 70_000 }, {}))
+    matchSnapshot(unfitReason('b', fine, { a: 'x'.repeat(513) }))
+    matchSnapshot(unfitReason('b', fine, { a: 'x'.repeat(500), b: 'x'.repeat(500), c: 'x'.repeat(200) }))
   })
 })

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { eventsOf, Pool, status, story } from '../../test/gossip/pool.ts'
 import { addressOf, alive, record, Wire } from '../../test/gossip/wire.ts'
 import { BadRequest } from '../errors.ts'
@@ -64,9 +66,10 @@ describe('names and tags', () => {
       eventsOf(twin, 'joinFailed').map(({ event }) => (event.type === 'joinFailed' ? event.reason : ''))
     pool.join(twin, c!)
     pool.run(1_000)
-    const both = `${addressText(c!.address)} has it and ${addressText(twin.address)} asks for it`
-    const taken = `the name "m3" is taken: ${both}; give one another with -node`
-    assert.deepEqual(reasons(), [taken], 'the first one says it itself')
+    const [taken] = reasons()
+    assert.equal(reasons().length, 1, 'the first one says it itself')
+    assertMentions(taken, 'm3', addressText(c!.address), addressText(twin.address), '-node')
+    matchSnapshot(taken)
     assert.ok(eventsOf(c!, 'conflict').length > 0, 'and both addresses are in its log')
     // This member knows the second process only from others, so it asks the first one.
     pool.join(twin, a!)
@@ -88,11 +91,13 @@ describe('names and tags', () => {
     const copy = pool.start('copy', { tags: { ...c!.gossip.self.tags } })
     const reasons = () =>
       eventsOf(copy, 'joinFailed').map(({ event }) => (event.type === 'joinFailed' ? event.reason : ''))
-    const words = `"copy" has the node id of "m3" at ${addressText(c!.address)}, which lives; was its data directory copied?`
     pool.join(copy, a!)
     pool.join(copy, c!)
     pool.run(1_000)
-    assert.deepEqual(reasons(), [words, words])
+    const [reason] = reasons()
+    assert.deepEqual(reasons(), [reason, reason])
+    assertMentions(reason, `has the node id of "m3" at ${addressText(c!.address)}, which lives`)
+    matchSnapshot(reason)
     assert.equal(a!.gossip.get('copy'), undefined)
     pool.stop(c!)
     pool.until(() => status(a!, 'm3') === 'failed', 60_000)

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions, mentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { eventsOf, Pool, status } from '../../test/gossip/pool.ts'
 import { addressOf, Wire } from '../../test/gossip/wire.ts'
 import { Random } from '../io/random.ts'
@@ -35,7 +37,7 @@ describe('a pool under strain', () => {
     pool.run(120_000)
     assert.ok(pool.running.every(({ gossip }) => gossip.members().every(({ status }) => status === 'alive')))
     const warnings = eventsOf(a!, 'warning').map(({ event }) => (event.type === 'warning' ? event.reason : ''))
-    assert.ok(warnings.some((reason) => reason.startsWith('m2 is reached over TCP but not over UDP')))
+    assert.ok(warnings.some((reason) => mentions(reason, 'm2', 'TCP', 'UDP')))
     assert.ok(warnings.length <= 4, `${warnings.length} warnings in two minutes`)
   })
 
@@ -45,11 +47,14 @@ describe('a pool under strain', () => {
       wire.gossip.receive(new TextEncoder().encode('GET / HTTP/1.1'), wire.now)
       wire.run(1_000)
     }
-    const reason = 'dropped a datagram: not a gossip packet'
-    assert.deepEqual(wire.events.slice(1), [
-      { type: 'warning', reason },
-      { type: 'warning', reason: `${reason}: 59 more within 60 s` },
-    ])
+    const warnings = wire.events.slice(1)
+    assert.deepEqual(
+      warnings.map(({ type }) => type),
+      ['warning', 'warning'],
+    )
+    const reasons = warnings.map((event) => event.type === 'warning' && event.reason)
+    assertMentions(reasons[1], 59)
+    matchSnapshot(reasons)
   })
 
   it('strangers get bare answers and no favours', () => {

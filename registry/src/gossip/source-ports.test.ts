@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { mentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { eventsOf, Pool, type Process, status } from '../../test/gossip/pool.ts'
 import type { Address, Millis } from '../model.ts'
 
@@ -88,9 +90,8 @@ describe('a member that no datagram reaches', () => {
     pool.drops = (_from, to) => to.host === b!.address.host
     pool.run(11 * 60_000)
     assert.ok(pool.converged())
-    const [first, second, ...more] = warnings(a!).filter(({ reason }) => reason.startsWith('m2'))
-    assert.match(first!.reason, /over TCP but not over UDP; this agent sends from another port/)
-    assert.match(second!.reason, /another port did not help: .* let UDP port 8301 through/)
+    const [first, second, ...more] = warnings(a!).filter(({ reason }) => mentions(reason, 'm2'))
+    matchSnapshot([first!.reason, second!.reason])
     assert.ok(more.length <= 3 && second!.at - first!.at >= 150_000)
   })
 })

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { byEffort } from '../../../test/effort.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { fairWeather, Pool, type Process } from '../../test/gossip/pool.ts'
 import { addressOf, alive, all, record, Wire } from '../../test/gossip/wire.ts'
 import { BadRequest, Refused } from '../errors.ts'
@@ -169,7 +170,7 @@ describe('user events on the wire', () => {
     wire.sent()
     const heard = wire.events.flatMap((each) => (each.type === 'userEvent' ? [each.event.id] : []))
     assert.deepEqual(heard, ['a'])
-    assert.ok(wire.events.some((each) => each.type === 'warning' && /too many events ago/.test(each.reason)))
+    matchSnapshot(wire.events.find((each) => each.type === 'warning')?.reason)
   })
 
   it('are sent to members only', () => {

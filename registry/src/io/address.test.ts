@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { addressText, parseAddress } from './address.ts'
 
 describe('an address', () => {
@@ -28,6 +29,5 @@ describe('an address', () => {
     it(`refuses "${text}"`, () => assert.throws(() => parseAddress(text, 8301), { name: 'BadRequest' }))
   }
 
-  it('needs a port when there is no default', () =>
-    assert.throws(() => parseAddress('host'), /expected an address as host:port/))
+  it('needs a port when there is no default', () => assert.throws(() => parseAddress('host'), matchSnapshot))
 })

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { FrameDecoder, frameHeader, frameLengthMax } from './frames.ts'
 import { Random } from './random.ts'
 
@@ -50,7 +51,7 @@ describe('frames', () => {
       [...frameHeader(Buffer.alloc(frameLengthMax)).subarray(0, 3), 0xff],
       [...Buffer.from('GET ')],
     ]) {
-      assert.throws(() => new FrameDecoder().push(Uint8Array.from(header)), /expected a frame of at most/)
+      assert.throws(() => new FrameDecoder().push(Uint8Array.from(header)), matchSnapshot)
     }
   })
 

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import type { Log } from './io.ts'
 import { LogThrottle } from './log-throttle.ts'
 
@@ -18,7 +20,9 @@ describe('repeated warnings', () => {
     repeats.tick(59_999)
     assert.equal(lines.length, 1)
     repeats.tick(60_000)
-    assert.deepEqual(lines.slice(1), ['warn network noise: 999 more within 60 s'])
+    assert.equal(lines.length, 2)
+    assertMentions(lines[1], 999)
+    matchSnapshot(lines[1])
     repeats.tick(600_000)
     assert.equal(lines.length, 2)
     repeats.warn('noise', 600_000, 'network', 'noise')
@@ -29,7 +33,7 @@ describe('repeated warnings', () => {
     const { repeats, lines } = build()
     for (let at = 0; at <= 300_000; at += 100) repeats.warn('noise', at, 'network', 'noise')
     assert.equal(lines.length, 6)
-    assert.equal(lines.at(-1), 'warn network noise: 600 more within 60 s')
+    assertMentions(lines.at(-1), /^warn network /, 'noise', 600)
   })
 
   it('of different kinds are logged separately, up to a hundred kinds', () => {
@@ -38,6 +42,6 @@ describe('repeated warnings', () => {
     assert.equal(lines.length, 101)
     repeats.tick(60_000)
     assert.equal(lines.length, 102)
-    assert.match(lines.at(-1) ?? '', /4899 more within 60 s/)
+    assertMentions(lines.at(-1), 4899)
   })
 })

@@ -6,6 +6,8 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createServer } from 'node:tls'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { CertificateFiles, readCredentials } from '../../test/certificates/certificate-files.ts'
 import { Dialer } from './node-dialer.ts'
 
@@ -44,9 +46,10 @@ describe('checks of servers with TLS', () => {
 
   it('report an unknown CA, and how to add it', () => {
     const { http, tcp, 'http, any name': any } = outcomesWith('/dev/null')
-    const reason = 'x509: certificate signed by unknown authority; CAs are those of this machine and of SSL_CERT_FILE'
-    assert.equal(http, `critical: Get "https://localhost:PORT/": ${reason}`)
-    assert.equal(tcp, `critical: ${reason}`)
+    const reason = 'x509: certificate signed by unknown authority'
+    assertMentions(tcp, `critical: ${reason}`, 'SSL_CERT_FILE')
+    assert.equal(http, tcp!.replace(reason, `Get "https://localhost:PORT/": ${reason}`))
+    matchSnapshot(tcp)
     assert.match(any!, /^passing/)
   })
 

@@ -1,11 +1,14 @@
 import assert from 'node:assert/strict'
-import { type ChildProcess, spawn } from 'node:child_process'
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { once } from 'node:events'
 import { chmod, mkdir, mkdtemp, readdir, rm, symlink, writeFile } from 'node:fs/promises'
 import { createServer } from 'node:net'
-import { tmpdir } from 'node:os'
+import { hostname, tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { assertMentions, mentioning } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
+import { BadRequest } from '../errors.ts'
 import { NodeDisk } from './node-disk.ts'
 
 const text = (bytes: Uint8Array | undefined) => bytes && Buffer.from(bytes).toString('utf8')
@@ -114,19 +117,26 @@ describe('the real disk', () => {
   it('creates the directory, and names it with the reason when it cannot be used', async () => {
     await (await open(join(folder, 'deep/er'))).write('file', 0, [bytes('x')])
     await writeFile(join(folder, 'plain'), '')
-    await assert.rejects(open(join(folder, 'plain')), {
-      name: 'BadRequest',
-      message: new RegExp(
-        `^expected the data directory ${join(folder, 'plain')} to be readable and writable by this user: .*`,
-      ),
-    })
+    await assert.rejects(
+      open(join(folder, 'plain')),
+      (error) =>
+        error instanceof BadRequest &&
+        matchSnapshot(error.message.replaceAll(folder, 'FOLDER').replace(/E[A-Z]+: .*/, 'CAUSE')),
+    )
     await assert.rejects(open(join(folder, 'plain/below')), /ENOTDIR/)
     await assert.rejects(open('/proc/no/such/folder'), /ENOENT/)
-    if (process.getuid?.() !== 0) {
-      await mkdir(join(folder, 'closed'))
-      await chmod(join(folder, 'closed'), 0o500)
-      await assert.rejects(open(join(folder, 'closed')), /EACCES/)
-    }
+  })
+
+  it('refuses a directory that the user may not write', async () => {
+    await chmod(folder, 0o755)
+    await mkdir(join(folder, 'closed'))
+    await chmod(join(folder, 'closed'), 0o555)
+    // Permissions do not apply to root, so a process of its own becomes the user nobody.
+    const script = `
+      const { NodeDisk } = await import(${JSON.stringify(new URL('./node-disk.ts', import.meta.url).href)})
+      if (process.getuid() === 0) process.setuid(65534)
+      await NodeDisk.open(${JSON.stringify(join(folder, 'closed'))}).catch((error) => console.log(error.message))`
+    assert.match(execFileSync(process.execPath, ['--input-type=module', '-e', script], { encoding: 'utf8' }), /EACCES/)
   })
 
   describe('its lock', () => {
@@ -163,11 +173,15 @@ describe('the real disk', () => {
     it('keeps another process out and names the holder, until that process dies', async () => {
       const holder = await hold()
       const disk = await open()
-      await assert.rejects(disk.lock(), {
-        name: 'BadRequest',
-        message: new RegExp(
-          `^the data directory ${folder} is in use by pid ${holder.pid} on .*; stop it first, or use another with -data-dir$`,
-        ),
+      await assert.rejects(disk.lock(), (error) => {
+        assert.ok(error instanceof BadRequest)
+        assertMentions(error, folder, holder.pid!, '-data-dir')
+        return matchSnapshot(
+          error.message
+            .replace(folder, 'FOLDER')
+            .replace(new RegExp(`\\b${hostname()}\\b(?!.*\\b${hostname()}\\b)`), 'HOST')
+            .replace(`${holder.pid}`, 'PID'),
+        )
       })
       await end(holder)
       const left = await readdir(folder)
@@ -181,7 +195,7 @@ describe('the real disk', () => {
     it('keeps another process out while its holder stands still', async () => {
       const holder = await hold()
       holder.kill('SIGSTOP')
-      await assert.rejects((await open()).lock(), /is in use by/)
+      await assert.rejects((await open()).lock(), { name: 'BadRequest', message: /-data-dir/ })
       holder.kill('SIGCONT')
     })
 
@@ -189,7 +203,7 @@ describe('the real disk', () => {
       const [one, other] = [await open(), await open()]
       await one.lock()
       await one.lock()
-      await assert.rejects(other.lock(), new RegExp(`is in use by pid ${process.pid} on`))
+      await assert.rejects(other.lock(), mentioning(process.pid, '-data-dir'))
       await one.close()
       assert.deepEqual(await readdir(folder), [])
       await other.lock()

@@ -3,6 +3,9 @@ import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
 import { Worker } from 'node:worker_threads'
+import { assertMentions, mentioning } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
+import { BadRequest } from '../errors.ts'
 import type { Address } from '../model.ts'
 import { frameHeader, frameLengthMax } from './frames.ts'
 import { type ListenAddresses, type NetworkLimits, NodeNetwork } from './node-network.ts'
@@ -198,14 +201,14 @@ describe('the real network', () => {
     assert.equal(reason.code, 'ECONNREFUSED')
   })
 
-  for (const [who, act, reason] of [
-    ['speaks HTTP', (socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n'), 'an HTTP server answered'],
-    ['speaks SSH', (socket) => socket.write('SSH-2.0-x\r\n'), 'an SSH server answered'],
-    ['speaks TLS', (socket) => socket.write(Buffer.of(0x15, 3, 1, 0, 2, 2, 40)), 'a TLS server answered'],
-    ['says something else', (socket) => socket.write('* OK \u0001\n'), 'the answer began with "* OK .."'],
-    ['hangs up', (socket) => socket.end(), 'the connection was closed without an answer'],
-    ['says nothing', () => {}, 'nothing was answered within 0.2 s'],
-  ] as [who: string, act: (socket: Socket) => void, reason: string][]) {
+  for (const [who, act] of [
+    ['speaks HTTP', (socket) => socket.end('HTTP/1.1 400 Bad Request\r\n\r\n')],
+    ['speaks SSH', (socket) => socket.write('SSH-2.0-x\r\n')],
+    ['speaks TLS', (socket) => socket.write(Buffer.of(0x15, 3, 1, 0, 2, 2, 40))],
+    ['says something else', (socket) => socket.write('* OK \u0001\n')],
+    ['hangs up', (socket) => socket.end()],
+    ['says nothing', () => {}],
+  ] as [who: string, act: (socket: Socket) => void][]) {
     it(`says of one who gossips with somebody who ${who} what that was; of a request nothing`, async () => {
       const sockets: Socket[] = []
       const strange = createServer((socket) => {
@@ -218,15 +221,14 @@ describe('the real network', () => {
       const network = await open({ rpc: loopback, lan: loopback }, { silenceMax: 200 })
       const reasons: string[] = []
       network.frame('rpc', to, Buffer.from('request'), (error) => reasons.push(error.message))
-      await new Promise<void>((resolve) => {
-        network.frame('lan', to, Buffer.from('gossip'), (error) => {
-          assert.equal(error.message, reason)
-          resolve()
-        })
-      })
-      assert.ok(!reasons.includes(reason), 'it left, and nobody knows what became of it')
+      const { message } = await new Promise<Error>((resolve) =>
+        network.frame('lan', to, Buffer.from('gossip'), resolve),
+      )
+      const isToldToRequest = reasons.includes(message)
       for (const socket of sockets) socket.destroy()
       await new Promise((resolve) => strange.close(resolve))
+      matchSnapshot(message)
+      assert.ok(!isToldToRequest, 'it left, and nobody knows what became of it')
     })
   }
 
@@ -250,9 +252,9 @@ describe('the real network', () => {
         a.frame('rpc', { host: '127.0.0.1', port }, Buffer.alloc(128 * 1024), resolve)
       }
     })
-    assert.match(reason.message, /too many bytes wait for 127\.0\.0\.1/)
     await a.close()
     await new Promise((resolve) => deaf.close(resolve))
+    matchSnapshot(reason.message.replace(`:${port}`, ':PORT'))
   })
 
   it('answers several pings received together with one frame', async () => {
@@ -372,9 +374,10 @@ describe('the real network', () => {
       ['wan', '-serf-wan-port'],
     ] as const) {
       const port = a.ports[channel]
-      await assert.rejects(open({ [channel]: { host: '127.0.0.1', port } }), {
-        name: 'BadRequest',
-        message: `cannot listen on 127.0.0.1:${port} (tcp) for ${channel}: the port is taken; stop what has it, or choose another with ${option}`,
+      await assert.rejects(open({ [channel]: { host: '127.0.0.1', port } }), (error) => {
+        assert.ok(error instanceof BadRequest)
+        assertMentions(error, `127.0.0.1:${port}`, channel, option)
+        return matchSnapshot(error.message.replace(`:${port}`, ':PORT'))
       })
     }
     const udp = createSocket('udp4')
@@ -382,12 +385,9 @@ describe('the real network', () => {
     const { port } = udp.address()
     await assert.rejects(
       open({ lan: { host: '127.0.0.1', port } }),
-      new RegExp(`127.0.0.1:${port} \\(udp\\) for lan: the port is taken`),
+      mentioning(`127.0.0.1:${port}`, /udp/i, '-serf-lan-port'),
     )
     udp.close()
-    await assert.rejects(
-      open({ rpc: { host: '192.0.2.1', port: 0 } }),
-      /no interface of this machine has that address; choose one with -bind/,
-    )
+    await assert.rejects(open({ rpc: { host: '192.0.2.1', port: 0 } }), matchSnapshot)
   })
 })

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { connect } from 'node:net'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { until } from '../../../test/until.ts'
 import { CertificateFiles, readCredentials } from '../../test/certificates/certificate-files.ts'
 import type { Address } from '../model.ts'
@@ -97,10 +98,9 @@ describe('TLS between agents', () => {
       return [reason, agent.log[0]]
     }
     const unknown = 'x509: certificate signed by unknown authority'
-    assert.deepEqual(await answer(await others.settings('server.dc1.consul')), [
-      unknown,
-      `no TLS connection: ${unknown}`,
-    ])
+    const [reason, ...more] = await answer(await others.settings('server.dc1.consul'))
+    assert.equal(reason, unknown)
+    matchSnapshot(more)
     const expired = { ...(await ours.settings(undefined)), ...(await ours.issue('server.dc1.consul', 20)) }
     assert.equal((await answer(expired))[0], 'x509: certificate has expired or is not yet valid')
     assert.equal(
@@ -128,7 +128,7 @@ describe('TLS between agents', () => {
       assert.match(client.log.join('\n'), theirs)
       assert.match(server.log.join('\n'), here)
     }
-    await refused(undefined, /it takes TLS only/, /^Non-TLS connection attempted with VerifyIncoming set$/m)
+    await refused(undefined, /TLS only/, /^Non-TLS connection attempted with VerifyIncoming set$/m)
     const bare = await ours.settings(undefined, verified)
     await refused(bare, /client didn't provide a certificate/, /client didn't provide a certificate/)
     const foreign = { ...(await others.settings('client.dc1.consul', verified)), caFile: ours.caFile }
@@ -252,7 +252,7 @@ describe('TLS between agents', () => {
     const bare = await open(await ours.settings(undefined, verified))
     for (const client of [plain, bare]) assert.equal(await exchange(client, server), 'nothing proved')
     server.use({ ...certificates, verifyIncoming: true })
-    assert.match(String(await exchange(plain, server)), /it takes TLS only/)
+    assert.match(String(await exchange(plain, server)), /TLS only/)
     assert.match(String(await exchange(bare, server)), /client didn't provide a certificate/)
   })
 

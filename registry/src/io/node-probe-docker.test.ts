@@ -3,6 +3,8 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { createServer, type Server } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { probe } from './node-probe.ts'
 import { ProcessRunner } from './node-process-runner.ts'
 
@@ -65,8 +67,8 @@ describe('a Docker check', () => {
     assert.equal(await said('still'), 'create exec failed since container still is paused or stopped: it is paused')
     assert.equal(await said('slow', 200), 'Timed out (0.2s) running check')
     process.env.DOCKER_HOST = `unix://${folder}/none.sock`
-    assert.match(await said('web'), /^exec failed for container web: .*ENOENT/)
+    assertMentions(await said('web'), 'exec failed', 'web', 'ENOENT')
     process.env.DOCKER_HOST = 'ssh://elsewhere'
-    assert.match(await said('web'), /DOCKER_HOST: expected unix:\/\/\/path or tcp:\/\/host:port, received "ssh:/)
+    matchSnapshot(await said('web'))
   })
 })

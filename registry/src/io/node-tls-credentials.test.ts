@@ -2,8 +2,10 @@ import assert from 'node:assert/strict'
 import { createPrivateKey } from 'node:crypto'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { CertificateFiles } from '../../test/certificates/certificate-files.ts'
 import { savedForms } from '../../test/certificates/saved-forms.ts'
+import { BadRequest } from '../errors.ts'
 import { credentialsOf, readIdentity } from './node-tls-credentials.ts'
 import type { TlsFiles } from './tls-settings.ts'
 
@@ -16,14 +18,22 @@ describe('certificate files', () => {
   })
   after(() => files.remove())
 
+  /** The text that Consul has in such a message stays literal; the snapshot pins the rest. */
   const refuses = (more: Partial<TlsFiles>, reason: RegExp) =>
-    assert.throws(() => readIdentity({ ...settings, ...more }), { name: 'BadRequest', message: reason })
+    assert.throws(
+      () => readIdentity({ ...settings, ...more }),
+      (error) => {
+        assert.ok(error instanceof BadRequest)
+        assert.match(error.message, reason)
+        return matchSnapshot(error.message.replaceAll(files.folder, 'FOLDER'))
+      },
+    )
 
   it('are refused in the words of Consul, without a byte of a key', async () => {
     const { keyFile, certFile, caFile } = settings
     const other = await files.issue('other.example')
     refuses({ caFile: '/x' }, /^Error loading from \/x: open \/x: no such file or directory$/)
-    refuses({ caFile: keyFile }, /^Couldn't parse PEM of \S+-key.pem: expected -----BEGIN CERTIFICATE-----$/)
+    refuses({ caFile: keyFile }, /^Couldn't parse PEM of \S+-key.pem: .*-----BEGIN CERTIFICATE-----/)
     refuses({ caFile: '', caPath: '/x' }, /^Error loading from \/x: no such file or directory$/)
     refuses({ certFile: '/x' }, /^Failed to load cert\/key pair: open \/x: no such file or directory$/)
     refuses({ keyFile: '/y' }, /^Failed to load cert\/key pair: open \/y: no such file or directory$/)
@@ -32,10 +42,10 @@ describe('certificate files', () => {
     refuses({ keyFile: caFile }, /found a certificate; PEM inputs may have been switched/)
     const damaged = join(files.folder, 'damaged.pem')
     writeFileSync(damaged, readFileSync(caFile, 'latin1').replace(/\n.{20}/, '\nAAAAAAAAAAAAAAAAAAAA'))
-    refuses({ caFile: damaged }, /^Couldn't parse PEM of \S+: the certificate is damaged$/)
-    refuses({ certFile: damaged }, /^Failed to load cert\/key pair: the certificate is damaged/)
+    refuses({ caFile: damaged }, /^Couldn't parse PEM of \S+damaged\.pem: /)
+    refuses({ certFile: damaged }, /^Failed to load cert\/key pair: /)
     writeFileSync(damaged, readFileSync(keyFile, 'latin1').replace(/\n.{20}/, '\nAAAAAAAAAAAAAAAAAAAA'))
-    refuses({ keyFile: damaged }, /^Failed to load cert\/key pair: tls: failed to parse private key: it is damaged/)
+    refuses({ keyFile: damaged }, /^Failed to load cert\/key pair: tls: failed to parse private key: /)
   })
 
   it('of authorities may be a folder, which is read where there is no ca_file', () => {
@@ -80,7 +90,7 @@ describe('certificate files', () => {
     for (const type of ['pkcs8', 'sec1'] as const) {
       const key = createPrivateKey(readFileSync(settings.keyFile))
       writeFileSync(keyFile, key.export({ type, format: 'pem', cipher: 'aes-128-cbc', passphrase: 'secret' }))
-      refuses({ keyFile }, /it is encrypted with a password; .*openssl pkey.* \(\S+encrypted.pem\)$/)
+      refuses({ keyFile }, /openssl pkey/)
     }
   })
 })

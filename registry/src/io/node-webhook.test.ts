@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { createServer, type RequestListener, type Server } from 'node:http'
 import { createServer as createHttps } from 'node:https'
 import type { AddressInfo } from 'node:net'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { WebhookSender } from './node-webhook.ts'
 
 const certificate = (name: string) => readFileSync(new URL(`../../test/certificates/${name}`, import.meta.url))
@@ -54,16 +55,18 @@ describe('a message to a URL', () => {
     const closing = await listen((request) => request.socket.destroy())
     const send = (port: number, scheme = 'http', timeout = 5_000) =>
       new WebhookSender().send({ url: new URL(`${scheme}://127.0.0.1:${port}/secret`), headers: {} }, payload, timeout)
-    await assert.rejects(send(silent, 'http', 200), { message: 'the receiver did not answer in time' })
-    await assert.rejects(send(closing), { message: 'the receiver closed the connection without an answer' })
+    await assert.rejects(send(silent, 'http', 200), matchSnapshot)
+    await assert.rejects(send(closing), matchSnapshot)
     const switched = 'HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: x\r\n\r\n'
     const upgrading = await listen((request) => request.socket.end(switched))
-    await assert.rejects(send(upgrading), { message: 'the receiver closed the connection without an answer' })
+    await assert.rejects(send(upgrading), matchSnapshot)
     const other = await listen((request) => request.socket.end('SSH-2.0-OpenSSH\r\n'))
-    await assert.rejects(send(other), { message: 'the receiver does not speak HTTP' })
-    await assert.rejects(send(closing, 'https'), { message: 'the receiver does not speak TLS' })
+    await assert.rejects(send(other), matchSnapshot)
+    await assert.rejects(send(closing, 'https'), matchSnapshot)
     const tls = { cert: certificate('server.pem'), key: certificate('server-key.pem') }
     const untrusted = await listen(() => {}, createHttps(tls) as unknown as Server)
-    await assert.rejects(send(untrusted, 'https'), /^Error: the certificate of the receiver is not valid here \(\w+\)$/)
+    await assert.rejects(send(untrusted, 'https'), (error: Error) =>
+      matchSnapshot(error.message.replace(/\b[A-Z]+(_[A-Z]+)+\b/, 'CODE')),
+    )
   })
 })

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import {
   decodeConfiguration,
   decodeMessage,
@@ -152,26 +153,25 @@ describe('the codec', () => {
   it('reports the reason', () => {
     // version 1 · kind 1 · 'a' 3 · term 8 · previous 8 + 8 · commit 8 · round 8 · count 4 · entry
     const count = 2 + 3 + 8 * 5
-    const table: [Uint8Array, RegExp][] = [
-      [new Uint8Array(0), /version: expected 1 bytes, 0 are left/],
-      [with_(0, 9), /version: expected 1, received 9/],
-      [with_(1, 6), /message kind: expected less than 6, received 6/],
-      [with_(2, 255, 255), /sender: expected 65535 bytes/],
-      [with_(4, 0xff), /sender: expected UTF-8/],
-      [with_(5, 0xff), /term: expected a number below 2\^53/],
-      [with_(count, 0x7f), /entries: 2130706433 of them need at least \d+ bytes, 23 are left/],
-      [with_(count + 4 + 7, 7), /entry: expected index 5, received 7/],
-      [with_(count + 4 + 15, 1), /entry 5: expected a term from 2 to 3, received 1/],
-      [with_(count + 4 + 15, 4), /entry 5: expected a term from 2 to 3, received 4/],
-      [with_(count + 4 + 16, 3), /entry kind: expected less than 3, received 3/],
-      [with_(count + 4 + 16, 1), /cluster/],
-      [with_(count + 4 + 17, 0x7f), /entry data: expected 2130706434 bytes, 2 are left/],
+    const damaged = [
+      new Uint8Array(0),
+      with_(0, 9),
+      with_(1, 6),
+      with_(2, 255, 255),
+      with_(4, 0xff),
+      with_(5, 0xff),
+      with_(count, 0x7f),
+      with_(count + 4 + 7, 7),
+      with_(count + 4 + 15, 1),
+      with_(count + 4 + 15, 4),
+      with_(count + 4 + 16, 3),
+      with_(count + 4 + 16, 1),
+      with_(count + 4 + 17, 0x7f),
     ]
-    for (const [damaged, expected] of table) {
+    for (const bytes of damaged) {
       assert.throws(
-        () => decodeMessage(damaged),
-        (error) => error instanceof Malformed && expected.test(error.message),
-        String(expected),
+        () => decodeMessage(bytes),
+        (error) => error instanceof Malformed && matchSnapshot(error),
       )
     }
   })
@@ -179,7 +179,7 @@ describe('the codec', () => {
   it('refuses a configuration that names a server twice or not at all', () => {
     const server = { id: 'a', address: 'a:1', voter: true }
     const twice = encodeConfiguration({ cluster: 'x', servers: [server, server] })
-    assert.throws(() => decodeConfiguration(twice), /server id: expected each once and not empty, received "a"/)
+    assert.throws(() => decodeConfiguration(twice), matchSnapshot)
     assert.throws(
       () => decodeConfiguration(encodeConfiguration({ cluster: 'x', servers: [{ ...server, id: '' }] })),
       Malformed,

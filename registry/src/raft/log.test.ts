@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { Log } from './log.ts'
 import type { Entry } from './message.ts'
 
@@ -30,8 +31,8 @@ describe('the log', () => {
 
   it('takes only the next entry, and no falling terms', () => {
     const log = logOf(1, 2)
-    assert.throws(() => log.append(entry(4, 2)), /entry 4 appended after 2/)
-    assert.throws(() => log.append(entry(3, 1)), /entry 3 of term 1 after one of term 2/)
+    assert.throws(() => log.append(entry(4, 2)), matchSnapshot)
+    assert.throws(() => log.append(entry(3, 1)), matchSnapshot)
   })
 
   it('truncates its end, but never beyond its start', () => {
@@ -41,7 +42,7 @@ describe('the log', () => {
     log.truncate(9)
     assert.equal(log.lastIndex, 1)
     log.compact(1)
-    assert.throws(() => log.truncate(1), /truncate from 1, but the log starts after 1/)
+    assert.throws(() => log.truncate(1), matchSnapshot)
   })
 
   it('knows its last term also when everything is compacted away', () => {

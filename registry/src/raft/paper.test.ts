@@ -3,6 +3,7 @@
  * Ongaro's thesis §3.10, §4, §6.2, §6.4, §9.6. Longer orders of events are in `registry/test/scenarios`.
  */
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { Cluster } from '../../test/scenarios/cluster.ts'
 import type { Index, Term } from '../model.ts'
 import type { Entry, Message, ServerId } from './message.ts'
@@ -295,10 +296,7 @@ describe('Raft §5.3: log replication', () => {
 
   it('a leader never overwrites its own log, and refuses to see another leader in its term', () => {
     const cluster = Cluster.led(['a', 'b', 'c'])
-    assert.throws(
-      () => answer(cluster, 'b', 'a', append({ term: 2, entries: entries(1, 2) })),
-      /b claims to lead in term 2, and so do we/,
-    )
+    assert.throws(() => answer(cluster, 'b', 'a', append({ term: 2, entries: entries(1, 2) })), matchSnapshot)
     assert.deepEqual(terms(cluster, 'a'), [1, 2])
   })
 })
@@ -491,19 +489,13 @@ describe('Raft §6 and thesis §4: membership', () => {
     const cluster = Cluster.led(['a', 'b'])
     const change = (change: Parameters<ReturnType<Cluster['raft']>['changeServers']>[0]) => () =>
       cluster.raft('a').changeServers(change)
-    assert.throws(change({ type: 'remove', id: 'x' }), /cannot remove server x: it is not in the configuration/)
-    assert.throws(change({ type: 'promote', id: 'x' }), /cannot promote server x/)
-    assert.throws(change({ type: 'promote', id: 'b' }), /server b is already a voter/)
-    assert.throws(
-      change({ type: 'add', id: 'b', address: 'b:8300', voter: true }),
-      /server b is already a voter at b:8300/,
-    )
-    assert.throws(
-      change({ type: 'add', id: 'x', address: 'b:8300', voter: true }),
-      /b:8300 belongs to server b; remove that one first/,
-    )
+    assert.throws(change({ type: 'remove', id: 'x' }), matchSnapshot)
+    assert.throws(change({ type: 'promote', id: 'x' }), matchSnapshot)
+    assert.throws(change({ type: 'promote', id: 'b' }), matchSnapshot)
+    assert.throws(change({ type: 'add', id: 'b', address: 'b:8300', voter: true }), matchSnapshot)
+    assert.throws(change({ type: 'add', id: 'x', address: 'b:8300', voter: true }), matchSnapshot)
     const alone = Cluster.led(['a'])
-    assert.throws(() => alone.raft('a').changeServers({ type: 'remove', id: 'a' }), /no voter would be left/)
+    assert.throws(() => alone.raft('a').changeServers({ type: 'remove', id: 'a' }), matchSnapshot)
   })
 })
 

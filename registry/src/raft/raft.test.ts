@@ -1,5 +1,6 @@
 /** Promises of this core that are not in the papers: when entries count as saved, the contents of a Ready, and flow control. */
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { Cluster } from '../../test/scenarios/cluster.ts'
 import { Random } from '../io/random.ts'
 import type { Index } from '../model.ts'
@@ -493,11 +494,11 @@ describe('who stands for election', () => {
   it('bootstrap is for a server without any state, and for a configuration that it votes in', () => {
     const servers = [{ id: 'a', address: 'a:8300', voter: true }]
     const found = (raft: Raft, configuration: Parameters<Raft['bootstrap']>[0]) => () => raft.bootstrap(configuration)
-    assert.throws(found(core({ hardState: { term: 1, vote: '' } }), { cluster: 'x', servers }), /this server has state/)
-    assert.throws(found(founded('a'), { cluster: 'x', servers }), /this server has state/)
-    assert.throws(found(core(), { cluster: '', servers }), /without a cluster id/)
-    assert.throws(found(core({}, 'b'), { cluster: 'x', servers }), /this server, b, is not among the voters/)
-    assert.throws(found(core(), { cluster: 'x', servers: [...servers, ...servers] }), /expected each server once/)
+    assert.throws(found(core({ hardState: { term: 1, vote: '' } }), { cluster: 'x', servers }), matchSnapshot)
+    assert.throws(found(founded('a'), { cluster: 'x', servers }), matchSnapshot)
+    assert.throws(found(core(), { cluster: '', servers }), matchSnapshot)
+    assert.throws(found(core({}, 'b'), { cluster: 'x', servers }), matchSnapshot)
+    assert.throws(found(core(), { cluster: 'x', servers: [...servers, ...servers] }), matchSnapshot)
   })
 
   it('entries of another cluster are not taken', () => {
@@ -520,10 +521,7 @@ describe('who stands for election', () => {
       commit: 0,
       round: 1,
     }
-    assert.throws(
-      () => cluster.act('b', (raft) => raft.step('x', message, 0)),
-      /entry 3 is of cluster xesx, but this server belongs to cluster test/,
-    )
+    assert.throws(() => cluster.act('b', (raft) => raft.step('x', message, 0)), matchSnapshot)
   })
 })
 

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { cluster, until } from '../../test/sim/replicas.ts'
 import { LeadershipLost, Refused } from '../errors.ts'
 
@@ -34,11 +36,10 @@ async function filled(names: string[], full: string[], room = 0) {
 describe('a full disk', () => {
   it('makes the only server refuse writes with the reason; everything else goes on, and writes do when there is room', async () => {
     const { world, nodes, replica, write, halts, makeRoom, writeUntilRefused } = await filled(['a'], ['a'])
+    const linesBefore = world.lines.length
     const refused = await writeUntilRefused()
-    assert.match(
-      refused?.error.message ?? '',
-      /the disk of the leader, 10\.0\.0\.1:8300, is full: nothing can be written/,
-    )
+    assertMentions(refused?.error, '10.0.0.1:8300')
+    matchSnapshot(refused?.error)
     await world.runFor(60_000)
     await assert.rejects(write('w'), Refused)
     // No acknowledged write is missing, and no refused one takes effect later.
@@ -52,8 +53,9 @@ describe('a full disk', () => {
     await write('again')
     assert.deepEqual(nodes.member('a').list.writes, [...before, 'again'])
     assert.deepEqual(halts, [])
-    const said = world.lines.filter((line) => /disk of the data directory/.test(line))
-    assert.equal(said.length, 2, said.join('\n'))
+    const logged = world.lines.slice(linesBefore).flatMap((line) => /\[(info|error)\] raft: .*/.exec(line)?.[0] ?? [])
+    assert.equal(logged.length, 2, logged.join('\n'))
+    matchSnapshot(logged)
   })
 
   it('of the leader makes another server lead, and no write is refused', async () => {
@@ -114,7 +116,7 @@ describe('a full disk', () => {
     await world.runFor(10_000)
     assert.equal(nodes.leader()?.name, 'a')
     assert.equal(replica('a').leaseIndex(), replica('a').status.commit)
-    assert.match((await writeUntilRefused())?.error.message ?? '', /the disk of the leader/)
+    assertMentions((await writeUntilRefused())?.error, '10.0.0.1:8300')
   })
 
   it('of all servers at the same entry: they refuse writes, can elect a leader, and go on when one has room', async () => {

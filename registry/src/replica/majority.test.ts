@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { MajorityUnheard } from '../errors.ts'
 import type { Configuration, ServerChange } from '../raft/message.ts'
 import { expectHeardMajority, unheardMajority } from './majority.ts'
@@ -46,10 +47,7 @@ describe('a change of the servers', () => {
   it('that waits names who is silent and what is needed', () => {
     assert.throws(
       () => expectHeardMajority(configuration('a b c'), remove('b'), (id) => id !== 'c', 1000),
-      (error: Error) =>
-        error instanceof MajorityUnheard &&
-        error.message ===
-          'cannot remove server 10.0.0.b:8300: 10.0.0.c:8300 did not answer within 1000 ms, so only 1 of the 2 that would vote then are there, and 2 are needed; nothing was changed',
+      (error) => error instanceof MajorityUnheard && matchSnapshot(error),
     )
   })
 })

@@ -1,10 +1,16 @@
 import assert from 'node:assert/strict'
 import { crc32 } from 'node:zlib'
 import { byEffort } from '../../../test/effort.ts'
+import { assertMentions, mentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { bytes, cluster, settled, until } from '../../test/sim/replicas.ts'
 import { Corrupt, TooNew } from '../errors.ts'
 import { newestLevel } from '../levels.ts'
 import { CommitFile, commitFilePath } from './commit-file.ts'
+
+const errorsIn = (lines: readonly string[]) => lines.flatMap((line) => line.split('[error] raft: ')[1] ?? [])
+/** Whether the line says that c has restored a snapshot of the leader: only that line has an index as its only field. */
+const isRestore = (line: string) => / c \[info\] raft: .* \{"index":\d+\}$/.test(line)
 
 describe('a replica and its disk', () => {
   describe('with snapshots', () => {
@@ -34,9 +40,7 @@ describe('a replica and its disk', () => {
       disk.poke(snapshots[1]!, damaged)
       nodes.start('a')
       await until(world, () => nodes.member('a').list.writes.length === 35)
-      assert.ok(
-        world.lines.some((line) => /damage on the disk: .*-\d+\.snapshot: .* offset \d+ .*nothing is lost/.test(line)),
-      )
+      matchSnapshot(errorsIn(world.lines))
       const kept = `raft/damaged/1/${snapshots[1]!.split('/').at(-1)}`
       assert.deepEqual(disk.peek(kept), damaged)
       assert.equal(disk.peek(snapshots[1]!), undefined)
@@ -59,7 +63,7 @@ describe('a replica and its disk', () => {
       disk.poke(snapshot!, damaged)
       nodes.start('a')
       await until(world, () => nodes.member('a').list.writes.length === 15)
-      assert.ok(world.lines.some((line) => /damage on the disk: .*\.snapshot: .*nothing is lost/.test(line)))
+      assertMentions(errorsIn(world.lines), snapshot!, 'raft/damaged/1')
     })
 
     it('starts without a damaged part of the log that a snapshot holds, and puts it aside', async () => {
@@ -105,7 +109,7 @@ describe('a replica and its disk', () => {
       nodes.start('a')
       await until(world, () => nodes.broken.has('a'))
       assert.ok(nodes.broken.get('a') instanceof TooNew)
-      assert.match(nodes.broken.get('a')!.message, /^raft\/snapshots\/\S+ has format 8, .* understands format 7: .*/)
+      assertMentions(nodes.broken.get('a'), file!, newestLevel + 1, newestLevel)
       assert.deepEqual(disk.peek(file!), newer)
     })
 
@@ -123,10 +127,7 @@ describe('a replica and its disk', () => {
       nodes.start('a')
       await until(world, () => nodes.broken.has('a'))
       assert.ok(nodes.broken.get('a') instanceof Corrupt)
-      assert.match(
-        nodes.broken.get('a')!.message,
-        /-\d+\.snapshot: ends at offset 7 .*; the log holds entries \d+ to \d+, and the newest whole snapshot ends at 0/,
-      )
+      matchSnapshot(nodes.broken.get('a'))
     })
 
     it('takes a new one when the one it sends turns out to be damaged', async () => {
@@ -147,7 +148,8 @@ describe('a replica and its disk', () => {
       assert.ok(replica('a').status.role === 'leader')
       await until(world, () => disk.peek(file) === undefined)
       assert.deepEqual(disk.peek(`raft/damaged/1/${file.split('/').at(-1)}`), damaged)
-      assert.ok(world.lines.some((line) => /damage on the disk: \S+\.snapshot: .* offset \d+/.test(line)))
+      assertMentions(errorsIn(world.lines), file)
+      matchSnapshot(errorsIn(world.lines))
     })
 
     it('keeps entries behind it for a follower that is a little behind, who needs none', async () => {
@@ -163,7 +165,7 @@ describe('a replica and its disk', () => {
       assert.ok(replica('a').status.snapshotIndex > 30)
       nodes.start('c')
       await until(world, () => nodes.member('c').list.writes.length === 50)
-      assert.ok(!world.lines.some((line) => line.includes('restored a snapshot of the leader')))
+      assert.ok(!world.lines.some(isRestore))
     })
 
     it('sends a snapshot to a follower that is too far behind, however often the connection breaks', async () => {
@@ -185,7 +187,7 @@ describe('a replica and its disk', () => {
         }
         await until(world, () => nodes.member('c').list.writes.length === 40, 60_000)
         await level()
-        assert.ok(world.lines.some((line) => line.includes(' c [info] raft: restored a snapshot of the leader')))
+        assert.ok(world.lines.some(isRestore))
         nodes.down('c', false)
         nodes.start('c')
         await until(world, () => nodes.member('c').list.writes.length === 40)
@@ -213,7 +215,7 @@ describe('a replica and its disk', () => {
     assert.deepEqual(digits('a', 'snapshots'), [2, 2])
     nodes.start('c')
     await until(world, () => nodes.member('c').list.writes.length === 86)
-    assert.ok(world.lines.some((line) => line.includes(' c [info] raft: restored a snapshot of the leader')))
+    assert.ok(world.lines.some(isRestore))
     assert.deepEqual([digits('c', 'wal').at(-1), digits('c', 'snapshots').at(-1)], [2, 2])
   })
 
@@ -276,7 +278,7 @@ describe('a replica and its disk', () => {
       nodes.start('b')
       await until(world, () => nodes.broken.has('b'))
       assert.ok(nodes.broken.get('b') instanceof Corrupt)
-      assert.match(nodes.broken.get('b')!.message, /raft\/wal: expected entry \d+ of term \d+, .*; the log ends at \d+/)
+      matchSnapshot(nodes.broken.get('b'))
     })
 
     it('is nothing that a start depends on: damaged it is written anew, and gone it is gone', async () => {
@@ -290,7 +292,7 @@ describe('a replica and its disk', () => {
         disk.poke(commitFilePath, damage)
         nodes.start('b')
         await until(world, () => nodes.member('b').list.writes.length === 5)
-        assert.ok(world.lines.some((line) => /raft\/commit is damaged; nothing is lost/.test(line)))
+        assert.ok(world.lines.some((line) => mentions(line, ' b [warn] raft: ', commitFilePath)))
         await write('on')
         await level()
         await world.runFor(2500)
@@ -311,9 +313,6 @@ describe('a replica and its disk', () => {
     nodes.start('a')
     await until(world, () => nodes.broken.has('a'))
     assert.ok(nodes.broken.get('a') instanceof Corrupt)
-    assert.match(
-      nodes.broken.get('a')!.message,
-      /raft\/wal\/0000000001\.wal: batch \d+ at offset \d+ fails its checksum/,
-    )
+    matchSnapshot(nodes.broken.get('a'))
   })
 })

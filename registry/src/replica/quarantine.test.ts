@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { mentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { SimulatedDisk } from '../../test/sim/disk.ts'
 import { bytes, cluster, until } from '../../test/sim/replicas.ts'
 import type { Io } from '../io/io.ts'
@@ -68,6 +70,6 @@ describe('a quarantined log', () => {
       assert.equal(disk.peek(`${walFolder}/${name}`), undefined)
       assert.ok(disk.files().some((file) => file.startsWith('raft/damaged/') && file.endsWith(name)))
     }
-    assert.ok(world.lines.some((line) => /0000000099\.wal: of another log, .*nothing is lost/.test(line)))
+    matchSnapshot(world.lines.find((line) => mentions(line, '[error] raft: ', '0000000099.wal'))?.split('raft: ')[1])
   })
 })

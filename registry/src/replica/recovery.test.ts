@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions, mentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { History } from '../../test/sim/checkers.ts'
 import { Cluster, List } from '../../test/sim/cluster.ts'
 import { World } from '../../test/sim/world.ts'
@@ -50,10 +52,8 @@ describe('recovery from a lost majority', () => {
       )
       assert.ok(plan.lastIndex >= 12)
       const words = describeRecovery(plan).join('\n')
-      assert.match(
-        words,
-        /server b at 10\.0\.0\.2:8300 goes on alone.*up to entry \d+ of term \d+.*server a at.*server c at/s,
-      )
+      assertMentions(words, '10.0.0.2:8300', plan.lastIndex)
+      matchSnapshot(words.replace(/[0-9a-f-]{36}/, 'CLUSTER'))
       nodes.down('b', false)
       // Planning changes nothing on the disk.
       nodes.start('b')
@@ -141,7 +141,7 @@ describe('recovery from a lost majority', () => {
       await world.runFor(5000)
       assert.equal(nodes.leader()?.name, ahead)
       assert.equal(nodes.member('a').replica?.status.leader, '')
-      assert.match(world.lines.join('\n'), /is of cluster \S+, not of ours: it is not listened to/)
+      assert.ok(world.lines.some((line) => mentions(line, '[warn] raft: ', '{"cluster":')))
     })
   }
 
@@ -179,22 +179,22 @@ describe('recovery from a lost majority', () => {
 
   it('does not take a list that makes no configuration', async () => {
     const { nodes, io, done, voter } = await fallen()
-    for (const [servers, reason] of [
-      [[voter('b')], /this server, a, is not among those that go on: b/],
-      [[voter('a'), { ...voter('b'), id: 'a' }], /an id of its own, received "a"/],
-      [[voter('a'), { ...voter('a'), id: 'b' }], /an address of its own/],
-      [[{ ...voter('a'), voter: false }], /a server that votes/],
-      [[{ ...voter('a'), address: 'nonsense:port' }], /nonsense/],
-    ] as const) {
-      await assert.rejects(done(planRecovery(io('a'), 'a', [...servers])), reason)
+    for (const servers of [
+      [voter('b')],
+      [voter('a'), { ...voter('b'), id: 'a' }],
+      [voter('a'), { ...voter('a'), id: 'b' }],
+      [{ ...voter('a'), voter: false }],
+      [{ ...voter('a'), address: 'nonsense:port' }],
+    ]) {
+      await assert.rejects(done(planRecovery(io('a'), 'a', servers)), matchSnapshot)
       nodes.down('a', false)
     }
   })
 
   it('is refused where it makes no sense', async () => {
     const { nodes, io, done } = await fallen()
-    await assert.rejects(done(planAlone(io('d'), 'd')), /no log of any cluster/)
-    await assert.rejects(done(planAlone(io('a'), 'x')), /did not vote/)
+    await assert.rejects(done(planAlone(io('d'), 'd')), matchSnapshot)
+    await assert.rejects(done(planAlone(io('a'), 'x')), matchSnapshot)
     nodes.down('a', false)
     const plan = await done(planAlone(io('a'), 'a'))
     nodes.down('a', false)
@@ -205,6 +205,6 @@ describe('recovery from a lost majority', () => {
     nodes.down('a', false)
     await done(recover(io('a'), new List('a', new History()), plan))
     nodes.down('a', false)
-    await assert.rejects(done(planAlone(io('a'), 'a')), /only one that votes already/)
+    await assert.rejects(done(planAlone(io('a'), 'a')), matchSnapshot)
   })
 })

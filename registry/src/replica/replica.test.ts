@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import { byEffort } from '../../../test/effort.ts'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { History } from '../../test/sim/checkers.ts'
 import { List } from '../../test/sim/cluster.ts'
 import { bytes, cluster, settled, until } from '../../test/sim/replicas.ts'
@@ -223,7 +225,8 @@ describe('a replica', () => {
     world.nodes.get('a')!.diskFaults = { ...quickDisk, failure: 1 }
     await assert.rejects(settled(world, replica('a').propose(bytes('x'))), Stopped)
     assert.equal(halts.length, 1)
-    assert.match(halts[0]!, /^a: the disk of the data directory failed.*EIO/)
+    assertMentions(halts[0], /^a: /, 'EIO')
+    matchSnapshot(halts[0])
     world.nodes.get('a')!.diskFaults = quickDisk
     nodes.start('a')
     await until(world, () => nodes.leader() !== undefined)
@@ -234,7 +237,7 @@ describe('a replica', () => {
     nodes.member('a').list.apply = () => {
       throw new Error('cannot apply')
     }
-    await assert.rejects(settled(world, replica('a').propose(bytes('x'))), /halted: cannot apply/)
+    await assert.rejects(settled(world, replica('a').propose(bytes('x'))), { name: 'Stopped', message: /cannot apply/ })
     assert.deepEqual(halts, ['a: cannot apply'])
   })
 

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { SimulatedDisk } from '../../test/sim/disk.ts'
 import { Corrupt } from '../errors.ts'
 import { Random } from '../io/random.ts'
@@ -75,6 +77,7 @@ describe('snapshots', () => {
     const snapshots = await SnapshotStore.open(disk.open(), folder)
     const { file } = await snapshots.write(mark(9), chunks('alpha', 'beta'))
     const whole = disk.peek(file)!
+    const reasons = new Set<string>()
     for (let at = 0; at < whole.length; at++) {
       const flipped = Buffer.from(whole)
       flipped[at]! ^= 1
@@ -82,10 +85,12 @@ describe('snapshots', () => {
         disk.poke(file, bytes)
         const opened = await SnapshotStore.open(disk.open(), folder)
         assert.equal(opened.newest, undefined, `byte ${at}`)
+        reasons.add(opened.damaged[0]!.reason.replace(file, 'FILE').replaceAll(/\d+/g, 'N'))
         assert.equal(opened.damaged[0]?.file, file)
-        assert.match(opened.damaged[0]!.reason, /^raft\/snapshots\/.*offset \d+/)
+        assertMentions(opened.damaged[0]!.reason, file)
       }
     }
+    matchSnapshot([...reasons].sort())
     disk.poke(file, whole)
     const opened = await SnapshotStore.open(disk.open(), folder)
     disk.poke(file, whole.subarray(1))

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { crc32 } from 'node:zlib'
+import { assertMentions } from '../../../test/mentions.ts'
 import { SimulatedDisk } from '../../test/sim/disk.ts'
 import { Corrupt, TooNew } from '../errors.ts'
 import { Random } from '../io/random.ts'
@@ -161,7 +162,7 @@ describe('the write-ahead log', () => {
           assert.deepEqual(said(recovered), afterLast, `bit ${bit} of byte ${at}`)
         } catch (error) {
           assert.ok(error instanceof Corrupt, `bit ${bit} of byte ${at}: ${error}`)
-          assert.match(error.message, /^raft\/wal\/0000000001\.wal: .*offset \d+/)
+          assertMentions(error, first, /(?<![\w/])\d+\b/)
           refused++
         }
       }
@@ -354,10 +355,7 @@ describe('the write-ahead log', () => {
       disk.poke(first, newer)
       await assert.rejects(open(disk), (error) => {
         assert.ok(error instanceof TooNew, String(error))
-        assert.match(
-          error.message,
-          /^raft\/wal\/0000000001\.wal has format 8, .* understands format 7: a newer version/,
-        )
+        assertMentions(error, first, newestLevel + 1, newestLevel)
         return true
       })
       assert.deepEqual(disk.peek(first), newer)

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { aclPolicy, aclRole, aclToken, aclUuid, bytesOf, EventLog } from '../../test/store/samples.ts'
 import { anonymousAccessor, managementPolicyId } from '../acl/model.ts'
 import { newestLevel } from '../levels.ts'
@@ -81,10 +82,8 @@ describe('tokens, policies and roles', () => {
       [set(3, { policies: [aclUuid(9)] }), `No such ACL policy with ID "${aclUuid(9)}"`],
       [set(3, { roles: [aclUuid(9)] }), `No such ACL role with ID "${aclUuid(9)}"`],
       [setPolicy(2, { name: 'ops' }), 'Invalid Policy: A Policy with Name "ops" already exists'],
-      [setPolicy(1, { name: 'x' }), `Invalid Policy: A Policy with ID "${aclUuid(1)}" already exists`],
       [setPolicy(2, {}, false), `cannot find policy ${aclUuid(2)}`],
       [setRole(2, { name: 'CI' }), 'Invalid Role: A Role with Name "CI" already exists'],
-      [setRole(1, { name: 'x' }), `Invalid Role: A Role with ID "${aclUuid(1)}" already exists`],
       [setRole(2, {}, false), `cannot find role ${aclUuid(2)}`],
       [setRole(2, { policies: [aclUuid(9)] }), `No such ACL policy with ID "${aclUuid(9)}"`],
       [
@@ -102,6 +101,7 @@ describe('tokens, policies and roles', () => {
     ]
     const before = [one.store.acl.index, one.events.length]
     for (const [command, error] of refusals) assert.deepEqual(one.apply(command), { error })
+    for (const command of [setPolicy(1, { name: 'x' }), setRole(1, { name: 'x' })]) matchSnapshot(one.apply(command))
     assert.deepEqual([one.store.acl.index, one.events.length], before)
   })
 
@@ -156,20 +156,22 @@ describe('tokens, policies and roles', () => {
     tell({ type: 'acl.policy.delete', id: aclUuid(1) })
     tell({ type: 'acl.token.delete', accessor: aclUuid(1) })
     tell({ type: 'acl.token.delete', accessor: aclUuid(1) })
+    const events = one.events.reverse()
     assert.deepEqual(
-      one.events.reverse().map(({ kind, aclName, cause }) => `${kind} ${aclName}: ${cause}`),
+      events.map(({ kind, aclName }) => `${kind} ${aclName}`),
       [
-        'policy-created ops: PUT',
-        'policy-changed ops: PUT; new rules',
-        'role-created ci: PUT; policies ops',
-        'token-created first: PUT; policies ops; roles ci',
-        'token-changed second: PUT; policies ops; roles ci',
-        'token-changed third: PUT; policies ops; roles ci',
-        'token-changed fourth: PUT; policies ops; roles ci',
-        'policy-deleted ops: PUT; 1 token and 1 role had it',
-        'token-deleted fourth: PUT',
+        'policy-created ops',
+        'policy-changed ops',
+        'role-created ci',
+        'token-created first',
+        'token-changed second',
+        'token-changed third',
+        'token-changed fourth',
+        'policy-deleted ops',
+        'token-deleted fourth',
       ],
     )
+    matchSnapshot(events.map(({ cause }) => cause))
     assert.ok(one.events.every(({ by }) => by === 'asker'))
     assert.equal(JSON.stringify(one.events).includes('secret'), false)
     const again = new Store()

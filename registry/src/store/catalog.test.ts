@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { byEffort } from '../../../test/effort.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { CatalogModel } from '../../test/store/catalog-model.ts'
 import { assertSizes, catalogCommand, check, Log, node, service } from '../../test/store/samples.ts'
 import { canonicalIp } from '../ip.ts'
@@ -261,8 +262,6 @@ describe('the catalog', () => {
         'failed inserting service: failed inserting service: object missing primary index',
       ],
       ['a node without a name', [node('')], 'failed inserting node: object missing primary index'],
-      ['a name with NUL in it', [node('a\0b')], 'names and ids must not hold the character NUL'],
-      ['an id with NUL in it', [node('a'), service('b\0', {})], 'names and ids must not hold the character NUL'],
     ]
     for (const [what, [on, it_, ...checks], error] of refused) {
       it(`${what} is refused in Consul's words, and nothing is registered`, () => {
@@ -270,6 +269,12 @@ describe('the catalog', () => {
         assert.deepEqual(log.store.nodes(), { index: 1, value: [] })
       })
     }
+
+    it('a name or an id with NUL in it is refused, and nothing is registered', () => {
+      matchSnapshot(log.register(node('a\0b')))
+      matchSnapshot(log.register(node('a'), service('b\0', {})))
+      assert.deepEqual(log.store.nodes(), { index: 1, value: [] })
+    })
 
     it('a check of a service that went with the renaming is refused, and the node keeps its name', () => {
       log.register(node('host', { id: 'id-1' }), service('web'))

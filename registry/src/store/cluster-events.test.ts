@@ -1,6 +1,8 @@
 /** The log of cluster events: what makes one, what it says, and how the log stays short. */
 import assert from 'node:assert/strict'
 import { pack } from 'msgpackr/pack'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { bytesOf, check, EventLog, Log, node, service, session, sessionUuid } from '../../test/store/samples.ts'
 import { startedCause, startingOutput } from '../container-marks.ts'
 import { newerApiLevel } from '../levels.ts'
@@ -87,7 +89,8 @@ describe('the log of cluster events', () => {
     const log = new EventLog()
     log.tell(register([], { service: web }))
     log.tell(register([], { service: { ...web, port: 8081, tags: ['blue'] } }))
-    assert.deepEqual([log.kinds[0], log.events[0]?.cause], ['service-changed', 'new port 8081; new tags blue'])
+    assert.equal(log.kinds[0], 'service-changed')
+    matchSnapshot(log.events[0]?.cause)
   })
 
   it('tells what becomes of a host, and counts what went with it', () => {
@@ -97,10 +100,12 @@ describe('the log of cluster events', () => {
     log.tell(register([serfHealth('critical')]), 'no answer')
     log.tell(register([serfHealth()]))
     log.tell({ type: 'catalog.deregister', node: 'host1' }, 'it left')
+    const events = log.events.filter(({ kind }) => kind.startsWith('member'))
     assert.deepEqual(
-      log.events.filter(({ kind }) => kind.startsWith('member')).map(({ kind, cause }) => [kind, cause]),
-      [['member-left', 'it left; 2 instances deregistered with it']],
+      events.map(({ kind }) => kind),
+      ['member-left'],
     )
+    assertMentions(events[0]?.cause, 'it left', 2, /deregistered with it$/)
     assert.equal(log.events[0]?.count, 4)
   })
 
@@ -157,12 +162,12 @@ describe('the log of cluster events', () => {
     hold(2, ['1', '2', '3', '4', '5', '6', '7'])
     log.tell({ type: 'catalog.deregister', node: 'n1' })
     const [rest, ...each] = log.events
-    assert.deepEqual([rest?.key, rest?.count, rest?.cause], ['', 3, '3 more keys; session job 2 ended: host n1 left'])
+    assert.deepEqual([rest?.key, rest?.count], ['', 3])
     assert.deepEqual(
       each.map(({ key }) => key),
       ['4', '3', '2', '1', 'a'],
     )
-    assert.equal(each.at(-1)?.cause, 'session job 1 ended: it was not renewed in time')
+    matchSnapshot([rest?.cause, each.at(-1)?.cause])
   })
 
   it('folds what happens to one subject from the third time within ten minutes on, and keeps the last failure', () => {

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import type { Command } from './command.ts'
 import { encodeCommand, Store } from './store.ts'
 
@@ -23,10 +24,10 @@ describe('the protection of a cluster', () => {
   })
 
   it('begins once, and never goes back', () => {
-    assert.match(JSON.stringify(apply({ type: 'security.advance', stage: 2 })), /no certificate authority yet/)
+    matchSnapshot(apply({ type: 'security.advance', stage: 2 }))
     const security = { stage: 1, target: 4, authority, gossipKey: 'k' } as const
     assert.deepEqual(apply({ type: 'security.begin', security }), { value: true })
-    assert.match(JSON.stringify(apply({ type: 'security.begin', security })), /has a certificate authority already/)
+    matchSnapshot(apply({ type: 'security.begin', security }))
     assert.deepEqual(apply({ type: 'security.advance', stage: 3 }), { value: true })
     assert.deepEqual(apply({ type: 'security.advance', stage: 2 }), { value: false })
     assert.equal(store.security.security?.stage, 3)

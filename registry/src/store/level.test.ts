@@ -1,5 +1,6 @@
 /** The level of the cluster, as part of the replicated state. */
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { Log, node } from '../../test/store/samples.ts'
 import { TooNew } from '../errors.ts'
 import { encodeCommand } from './command.ts'
@@ -52,7 +53,7 @@ describe('the level of the cluster', () => {
 
   it('is refused unless it is a number above 1', () => {
     for (const level of [1, 0, -2, 2.5, '2', undefined] as number[]) {
-      assert.throws(() => new Store().apply(1, raised(level)), /expected level to be above 1/)
+      assert.throws(() => new Store().apply(1, raised(level)), matchSnapshot)
     }
   })
 })

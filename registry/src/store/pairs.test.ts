@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import type { KvPair } from '../model.ts'
 import { PairReader, PairWriter } from './pair-bytes.ts'
 import { Pairs } from './pairs.ts'
@@ -169,13 +170,13 @@ describe('keys and values, packed', () => {
       Buffer.concat(keys.map((each) => new PairWriter().row(pairOf(each, 'a')).copy()))
     const pairs = new Pairs()
     pairs.appendPacked(bytes('a', 'b'))
-    assert.throws(() => pairs.appendPacked(bytes('b')), /expected a key after "b", received "b"/)
-    assert.throws(() => new Pairs().appendPacked(bytes('b', 'a')), /expected a key after "b", received "a"/)
+    assert.throws(() => pairs.appendPacked(bytes('b')), matchSnapshot)
+    assert.throws(() => new Pairs().appendPacked(bytes('b', 'a')), matchSnapshot)
     const whole = bytes('a')
     for (let length = 1; length < whole.length; length++) {
       assert.throws(() => new Pairs().appendPacked(whole.subarray(0, length)), { name: 'Corrupt' })
     }
-    assert.throws(() => new Pairs().append([pairOf('b'), pairOf('a')]), /expected a key after/)
+    assert.throws(() => new Pairs().append([pairOf('b'), pairOf('a')]), matchSnapshot)
   })
 
   it('find a key by its place, in the order of UTF-8', () => {

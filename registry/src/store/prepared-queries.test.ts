@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { Log, node, preparedQuery, session, sessionUuid } from '../../test/store/samples.ts'
 import type { PreparedQueryDefinition } from '../model.ts'
 import { Store } from './store.ts'
@@ -38,7 +39,7 @@ describe('prepared queries in the store', () => {
     assert.equal(refused(other('PLAIN')), "name 'PLAIN' aliases an existing query name")
     assert.equal(refused(other(first.id)), `name '${first.id}' aliases an existing query ID`)
     assert.equal(refused(other('x'), false), `Cannot modify non-existent prepared query: '${other('x').id}'`)
-    assert.match(refused(first), /exists already$/)
+    matchSnapshot(refused(first))
     made(log, { ...preparedQuery('one', { template }), name: '' })
     assert.equal(
       refused({ ...preparedQuery('two', { template }), name: '' }),

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { bytesOf, check, Log, node, preparedQuery, service, session, sessionUuid } from '../../test/store/samples.ts'
 import type { ReplacementPair, ReplacementRow } from './replacement.ts'
 import { Store } from './store.ts'
@@ -18,7 +19,8 @@ class Restoring extends Log {
 const register = (name: string): ReplacementRow => ({ type: 'catalog.register', node: node(name), checks: [] })
 const pair = (key: string, value = 'a', by = ''): ReplacementPair => [key, Buffer.from(value), '7', 3, by]
 const done = { value: true }
-const gone = { error: 'another restore has begun since, or this one was given up' }
+/** The refusal of a part of a restore that is not the current one. */
+const gone = new Restoring().take()
 
 describe('a state that takes the place of another', () => {
   it('comes in parts, and is there at one index', () => {
@@ -64,6 +66,8 @@ describe('a state that takes the place of another', () => {
     const log = new Restoring()
     log.set('old', 'a')
     log.add([], [pair('a')])
+    assert.ok('error' in gone)
+    matchSnapshot(gone.error)
     assert.deepEqual(log.take('x', 2), gone)
     assert.deepEqual(log.take('y'), gone)
     assert.deepEqual(log.apply({ type: 'replacement.add', id: 'x', part: 2, rows: [], pairs: [] }), gone)
@@ -77,19 +81,16 @@ describe('a state that takes the place of another', () => {
   })
 
   it('is refused, with a reason, when it could not have been written', () => {
-    const cases: [ReplacementRow[], ReplacementPair[], RegExp][] = [
-      [
-        [{ type: 'session.create', session: session(0) }],
-        [],
-        /^Missing node registration \(in a row of session.create\)$/,
-      ],
-      [[], [pair('a', '', sessionUuid(0))], /^key "a" is held by session .*, which is not there$/],
-      [[{ type: 'catalog.register', node: node(''), checks: [] }], [], /object missing primary index/],
+    const cases: [ReplacementRow[], ReplacementPair[]][] = [
+      [[{ type: 'session.create', session: session(0) }], []],
+      [[], [pair('a', '', sessionUuid(0))]],
+      [[{ type: 'catalog.register', node: node(''), checks: [] }], []],
     ]
-    for (const [rows, pairs, reason] of cases) {
+    for (const [rows, pairs] of cases) {
       const log = new Restoring()
       const result = log.add(rows, pairs)
-      assert.match('error' in result ? result.error : '', reason)
+      assert.ok('error' in result)
+      matchSnapshot(result.error)
       assert.deepEqual(log.take(), gone)
     }
   })

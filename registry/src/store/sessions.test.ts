@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { pack } from 'msgpackr/pack'
 import { unpack } from 'msgpackr/unpack'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { type LockCommand, LockModel } from '../../test/store/lock-model.ts'
 import {
   anyCommand,
@@ -44,7 +45,7 @@ describe('sessions', () => {
     assert.deepEqual(refused({ serviceChecks: ['bad'] }), { error: "Check 'bad' is in critical state" })
     assert.deepEqual(refused({ checks: ['bad'] }), { error: "Check 'bad' is in critical state" })
     assert.deepEqual(refused({ node: 'N1' }), { value: true })
-    assert.deepEqual(refused({}), { error: `session ${one} exists already` })
+    matchSnapshot(refused({}))
     assert.equal(log.store.session(one).value?.node, 'N1')
     assert.equal(log.store.nodeSessions('n1').value.length, 1)
   })

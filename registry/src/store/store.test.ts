@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { byEffort } from '../../../test/effort.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import {
   anyLog,
   bytesOf,
@@ -37,7 +38,7 @@ describe('store', () => {
     const log = new Log()
     log.set('a', 'a')
     const before = bytesOf(log.store.snapshot())
-    assert.throws(() => log.store.apply(2, encodeCommand({ type: 'kv.delete', key: 'a' })), /out of order/)
+    assert.throws(() => log.store.apply(2, encodeCommand({ type: 'kv.delete', key: 'a' })), matchSnapshot)
     assert.throws(() => log.store.apply(3, new Uint8Array()), BadRequest)
     assert.deepEqual(bytesOf(log.store.snapshot()), before)
   })

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { byEffort } from '../../../test/effort.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { byBytes, folded, sortKey, Table } from './table.ts'
 
 function tableOf(keys: string[], rows: number[]): Table<number> {
@@ -61,7 +62,7 @@ describe('tables', () => {
       assert.equal(before.size, keys.length)
       assert.equal(table.get('00004'), 4)
       assert.equal(table.get('00003'), undefined)
-      assert.throws(() => table.append(['09998'], [1]), /expected a key after "09998"/)
+      assert.throws(() => table.append(['09998'], [1]), matchSnapshot)
     }
   })
 

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { assertSizes, bytesOf, check, Log, node, service, txnCommand } from '../../test/store/samples.ts'
 import { TxnModel } from '../../test/store/txn-model.ts'
 import type { Applied } from './command.ts'
@@ -229,7 +231,7 @@ describe('transactions', () => {
     for (let each = 0; each < 8; each++) log.set(`big/${each}`, value)
     assert.ok(8 * value.length > (3 / 4) * resultCharactersMax)
     const failed = transact(set('a', 'a'), { type: 'kv.tree', key: 'big/' })
-    assert.match(whatOf(failed)?.[0]?.[1] ?? '', /^results of a transaction that writes must not exceed \d+ characters/)
+    matchSnapshot(whatOf(failed)?.[0]?.[1])
     assert.equal(log.store.kv('a').value, undefined)
     assert.equal(log.store.transaction([{ type: 'kv.tree', key: 'big/' }]).results?.length, 8)
   })
@@ -237,7 +239,7 @@ describe('transactions', () => {
   it('whose sets answer too much change nothing either', () => {
     const keys = Array.from({ length: 64 }, (_, n) => `${n}${'k'.repeat(resultCharactersMax / 60)}`)
     const failed = transact(...keys.map((key) => set(key, 'a')))
-    assert.match(whatOf(failed)?.[0]?.[1] ?? '', /^results of a transaction that writes must not exceed \d+ characters/)
+    assertMentions(whatOf(failed)?.[0]?.[1], resultCharactersMax)
     assert.deepEqual(log.store.kvKeys('').value, [])
   })
 

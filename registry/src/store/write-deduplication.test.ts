@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { encodeCommand } from './command.ts'
 import { Store } from './store.ts'
 import type { WriteId } from './write-deduplication.ts'
@@ -30,7 +31,7 @@ describe('writes that are sent twice', () => {
   it('are not applied when their sender has given them up, even if no copy came before', () => {
     const store = new Store()
     store.apply(1, put('new', ['life', 3, 2]))
-    assert.deepEqual(store.apply(2, put('old', ['life', 2, 1])), { error: 'its sender has given this write up' })
+    matchSnapshot(store.apply(2, put('old', ['life', 2, 1])))
     assert.deepEqual(store.kv('k').value?.value, Buffer.from('new'))
   })
 

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { mentioning } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { SingleNode } from '../../../test/api/single-node.ts'
 import type { AclTokenDefinition } from '../../acl/model.ts'
 import { secretHash } from '../../acl/secret-hash.ts'
@@ -75,7 +77,10 @@ describe('access control', () => {
     const own = access({}, { default: 'd', dns: 'n' })
     assert.deepEqual([own.agentAccess('dns').description, own.agentAccess('agent').description], ['n', 'd'])
     const wrong = access({}, { dns: 'gone' })
-    assert.throws(() => wrong.agentAccess('dns'), /^AclNotFound: ACL not found: .*acl\.tokens\.dns of this agent$/)
+    assert.throws(
+      () => wrong.agentAccess('dns'),
+      (error) => error instanceof AclNotFound && matchSnapshot(error),
+    )
   })
 
   it('can be switched on, and from allow to deny, while an agent runs', () => {
@@ -111,9 +116,9 @@ describe('access control', () => {
       [may('agent', 'read', 'x'), may('node', 'write', 'golden'), may('key', 'read', 'a')],
       [false, false, false],
     )
-    assert.throws(() => control.access('x'), /has not reached a server yet/)
+    assert.throws(() => control.access('x'), mentioning('has not reached a server'))
     refusal = 'other keys'
-    assert.throws(() => control.access('x'), /knows no tokens\. The reason: other keys$/)
+    assert.throws(() => control.access('x'), mentioning('knows no tokens', refusal))
     refusal = undefined
   })
 
@@ -158,7 +163,7 @@ describe('access control', () => {
     const own = { default: 'old', dns: 'older' }
     const control = access({ defaultPolicy: 'allow' }, own)
     assert.deepEqual([control.access('').origin, control.agentAccess('dns').origin], ['anonymous', 'anonymous'])
-    assert.throws(() => access({}, own).access(''), /acl\.tokens\.default of this agent/)
+    assert.throws(() => access({}, own).access(''), mentioning('acl.tokens.default'))
   })
 
   describe('without a server for longer than token_ttl', () => {

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { SimulatedDisk } from '../../../test/sim/disk.ts'
 import { managementPolicyId } from '../../acl/model.ts'
 import { Random } from '../../io/random.ts'
@@ -66,7 +67,7 @@ describe('the bootstrap of access control', () => {
     await bootstrap.make(token())
     await permit('my-secret')
     await assert.rejects(bootstrap.make(token()), /no longer allowed/)
-    assert.match(logged.join(), /expected a number/)
+    matchSnapshot(logged.join())
     assert.doesNotMatch(logged.join(), /my-secret/)
   })
 })

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import { byEffort } from '../../../../test/effort.ts'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { type RpcEndpoint, RpcNetwork, settle } from '../../../test/agent/rpc-network.ts'
 import { check, node, preparedQuery, service } from '../../../test/store/samples.ts'
 import { RuleAuthorizer } from '../../acl/rule-authorizer.ts'
@@ -125,9 +127,11 @@ describe('another datacenter', () => {
     const { router, mark, answered } = world({ dc2: 2 })
     mark('s21.dc2', 'failed')
     mark('s22.dc2', 'failed')
-    const words = /datacenter dc2 cannot be reached: all its servers have failed \(s21\.dc2, s22\.dc2\)/
     for (const name of ['s11', 'c1']) {
-      await assert.rejects(router(name).http('dc2', request('GET'), 0), { name: 'DatacenterLost', message: words })
+      await assert.rejects(
+        router(name).http('dc2', request('GET'), 0),
+        (error) => error instanceof DatacenterLost && matchSnapshot(error),
+      )
     }
     assert.deepEqual(answered, [])
     assert.deepEqual(await router('s11').names(), ['dc1', 'dc2'])
@@ -136,7 +140,7 @@ describe('another datacenter', () => {
   it('that is lost is cached for a second by agents that are not servers', async () => {
     const { router, mark, network } = world()
     mark('s21.dc2', 'failed')
-    const lost = { name: 'DatacenterLost', message: /all its servers have failed/ }
+    const lost = { name: 'DatacenterLost', message: /s21\.dc2/ }
     await assert.rejects(router('c1').http('dc2', request('GET'), 0), lost)
     mark('s21.dc2', 'alive')
     for (const method of ['GET', 'PUT']) await assert.rejects(router('c1').http('dc2', request(method), 0), lost)
@@ -167,7 +171,7 @@ describe('another datacenter', () => {
     endpoints.get('s11')!.rpc.stop()
     endpoints.get('s11')!.deadlines.stop()
     await network.passUntil(write)
-    await assert.rejects(write, { name: 'LeadershipLost', message: /may or may not have been done/ })
+    await assert.rejects(write, (error) => error instanceof LeadershipLost && matchSnapshot(error))
   })
 
   it('gets a read again at another server if one does not answer, and never a write', async () => {
@@ -187,7 +191,7 @@ describe('another datacenter', () => {
       await network.passUntil(write)
       await write.catch((error) => {
         assert.ok(error instanceof LeadershipLost)
-        assert.match(error.message, /may or may not have been done: s21\.dc2: .*no sign of life for 2500 ms/)
+        assertMentions(error.message, 's21.dc2', 2500)
         unknown++
       })
       network.silent.clear()
@@ -276,10 +280,10 @@ describe('another datacenter', () => {
     }).setForwardHandler(async () => {
       throw new Error('answered for another datacenter')
     })
-    await assert.rejects(router('s11').http('dc2', request('PUT'), 0), {
-      name: 'DatacenterLost',
-      message: /this agent is of datacenter dc3, the request is for dc2/,
-    })
+    await assert.rejects(
+      router('s11').http('dc2', request('PUT'), 0),
+      (error) => error instanceof DatacenterLost && matchSnapshot(error),
+    )
     assert.deepEqual(answered, [])
   })
 

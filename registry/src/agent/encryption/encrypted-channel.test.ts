@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { crc32 } from 'node:zlib'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { Wires } from '../../../test/gossip/wires.ts'
 import { frameKind } from '../rpc/rpc-channel.ts'
 import { EncryptedChannel, type EncryptionRules } from './encrypted-channel.ts'
@@ -140,49 +142,31 @@ describe('an encrypted channel', () => {
     })
   }
 
-  const strangers: [string, Parameters<typeof pair>, { sender: RegExp; receiver: RegExp }][] = [
-    [
-      'an agent without the key',
-      [{}, { keys: [first] }],
-      {
-        sender: /^Remote state is encrypted and encryption is not configured; start this agent with -encrypt/,
-        receiver: /received an unencrypted packet, and encrypt_verify_incoming is on/,
-      },
-    ],
+  // The last column is Consul's text, which the receiver logs.
+  const notEncrypted = 'Encryption is configured but remote state is not encrypted'
+  const strangers: [string, Parameters<typeof pair>, string][] = [
+    ['an agent without the key', [{}, { keys: [first] }], notEncrypted],
     [
       'an encrypted agent at one without',
       [{ keys: [first] }, {}],
-      {
-        sender: /^Encryption is configured but remote state is not encrypted: that agent has no key/,
-        receiver: /Remote state is encrypted and encryption is not configured/,
-      },
+      'Remote state is encrypted and encryption is not configured',
     ],
     [
       'an agent with another key',
       [{ keys: [second] }, { keys: [first] }],
-      {
-        sender: /^No installed keys could decrypt the message; that agent has other keys than this one/,
-        receiver: /No installed keys could decrypt the message/,
-      },
+      'No installed keys could decrypt the message',
     ],
-    [
-      'an agent that has the key and does not seal',
-      [{ keys: [first], rules: off }, { keys: [first] }],
-      {
-        sender: /^that agent takes only what is encrypted, and encrypt_verify_outgoing is off here/,
-        receiver: /received an unencrypted packet/,
-      },
-    ],
+    ['an agent that has the key and does not seal', [{ keys: [first], rules: off }, { keys: [first] }], notEncrypted],
   ]
-  for (const [what, [one, other], { sender, receiver }] of strangers) {
+  for (const [what, [one, other], reason] of strangers) {
     it(`keeps ${what} out, and both are told at once`, () => {
       const { left, right } = pair(one, other)
       left.say('frame')
       assert.deepEqual(right.heard, [])
       assert.equal(left.failed.length, 1)
-      assert.match(left.failed[0]!, sender)
-      assert.match(left.logged.join(), sender.source.startsWith('^') ? new RegExp(sender.source.slice(1)) : sender)
-      assert.match(right.logged.join('\n'), receiver)
+      assertMentions(left.logged, left.failed[0]!)
+      assertMentions(right.logged, reason)
+      matchSnapshot({ sender: left.logged, receiver: right.logged })
       assert.match(right.logged[0]!, /from=somewhere:1/)
     })
 
@@ -192,7 +176,7 @@ describe('an encrypted channel', () => {
       assert.equal(wires.sent.length, 1)
       assert.deepEqual(right.heard, [])
       assert.equal(right.channel.dropped, 1)
-      assert.match(right.logged.join('\n'), receiver)
+      assertMentions(right.logged, reason)
     })
   }
 
@@ -222,7 +206,7 @@ describe('an encrypted channel', () => {
     wires.now = 60_000
     right.channel.tick()
     assert.equal(right.logged.length, 4)
-    for (const line of right.logged.slice(2)) assert.match(line, /: 999 more within 60 s$/)
+    for (const line of right.logged.slice(2)) assertMentions(line, 999, 60)
   })
 
   it('accepts a notice only for a frame that was sent recently, and answers none', () => {
@@ -242,7 +226,8 @@ describe('an encrypted channel', () => {
     assert.deepEqual(left.failed, [])
     left.take(notice(9, crc32(sent), sent.length))
     left.take(notice(2, crc32(sent), sent.length))
-    assert.deepEqual(left.failed, ['that agent does not take what this one says; is it newer?'])
+    assert.equal(left.failed.length, 1)
+    matchSnapshot(left.failed[0])
     left.say('frame')
     const late = wires.sent.at(-2)!.bytes
     wires.now = 20_000
@@ -287,7 +272,8 @@ describe('an encrypted channel', () => {
     station.frame(answer!, () => {}, '10.0.0.2:8301')
     assert.deepEqual(right.heard, ['frame RG what members say'])
     assert.equal(failed.length, 1)
-    assert.match(failed[0]!, /^10\.0\.0\.2: its answer cannot be read: No installed keys could decrypt the message/)
+    assertMentions(failed[0], /^10\.0\.0\.2: /, 'No installed keys could decrypt the message')
+    matchSnapshot(failed[0])
   })
 
   it('drops unencrypted requests when there is a key, whatever the rules', () => {

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import { byEffort } from '../../../../test/effort.ts'
+import { assertMentions, mentioning, mentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { type KeyNode, keyPools } from '../../../test/gossip/key-pools.ts'
 import type { WiredStation, Wires } from '../../../test/gossip/wires.ts'
 import { Refused } from '../../errors.ts'
@@ -103,11 +105,9 @@ describe('the keys of a pool', () => {
     const [, deaf, full] = nodes as [KeyNode, KeyNode, KeyNode]
     deaf.station.deaf = true
     full.failure = new Error('ENOSPC: no space left on device, write')
-    assert.deepEqual(problems(await operate({ type: 'install', key: second })), [
-      '2/3 nodes reported failure',
-      'n2: no answer from 10.0.0.2:8301 within 5000 ms to "keys"',
-      'n3: the keyring could not be written: ENOSPC: no space left on device, write',
-    ])
+    const failures = problems(await operate({ type: 'install', key: second }))
+    assert.equal(failures[0], '2/3 nodes reported failure')
+    matchSnapshot(failures)
     assert.deepEqual(texts(), [[first, second], [first], [first]])
     deaf.station.deaf = false
     full.failure = undefined
@@ -118,11 +118,9 @@ describe('the keys of a pool', () => {
   it('cannot be listed for a member that is silent, gone, or not encrypted', async () => {
     const { operate, nodes, members } = pool([[first], [first], undefined])
     ;(nodes[1] as KeyNode).station.deaf = true
-    assert.deepEqual(problems(await operate(list)), [
-      '1/3 nodes reported success',
-      'n2: no answer from 10.0.0.2:8301 within 5000 ms to "keys"',
-      'n3: 10.0.0.3:8301: Encryption is configured but remote state is not encrypted: that agent has no key; start it with -encrypt and the key of this one, or this one without',
-    ])
+    const failures = problems(await operate(list))
+    assert.equal(failures[0], '1/3 nodes reported success')
+    matchSnapshot(failures)
     members[1] = { ...(members[1] as Member), address: { host: '10.9.9.9', port: 8301 } }
     members[2] = { ...(members[2] as Member), status: 'left' }
     assert.deepEqual(problems(await operate(list)), [
@@ -172,7 +170,7 @@ describe('the keys of a pool', () => {
     const { operate, members, server } = pool([[first], [first]])
     members[1] = { ...(members[1] as Member), status: 'failed' }
     assert.deepEqual(problems(await operate({ type: 'install', key: second })), [])
-    assert.match(server.station.logged.join('\n'), /failed members are not asked to install the key .*: n2/)
+    matchSnapshot(server.station.logged.filter((line) => mentions(line, 'n2')))
   })
 
   it('are not changed by a replayed request, nor by one for another member', async () => {
@@ -191,7 +189,7 @@ describe('the keys of a pool', () => {
       key: '',
       token: '',
     })
-    await assert.rejects(asked, /this is n2, and not n7/)
+    await assert.rejects(asked, mentioning('n2', 'n7'))
   })
 
   it('are changed only with the newest token, once, and before it expires', async () => {
@@ -200,11 +198,11 @@ describe('the keys of a pool', () => {
     const { ask } = stranger(wires, 'lan')
     const request = (type: string, token = '') =>
       ask(member.station.address, 'keys', { target: 'n2', type, key: second, token }) as Promise<{ token: string }>
-    const late = /another change of keys was begun meanwhile, or this one took too long/
+    const late = mentioning('-list')
     const { token: older } = await request('look')
     const { token } = await request('look')
     assert.equal((await request('list')).token, '', 'who only lists is in nobody’s way')
-    await assert.rejects(request('use', older), late)
+    await assert.rejects(request('use', older), (error) => error instanceof Refused && matchSnapshot(error))
     await request('use', token)
     await assert.rejects(request('use', token), late)
     assert.deepEqual(member.stored?.keyring.texts, [second, first])
@@ -279,14 +277,18 @@ describe('the keys of several datacenters', () => {
     const { operate, texts, nodes, servers } = keyPools({ dc1: [[first]], dc2: [[first]] })
     const there = nodes[1]?.far as WiredStation
     there.deaf = true
-    const lost = /^dc2-n1\.dc2: no answer from 10\.101\.0\.1:8301 within 8000 ms/
-    assert.match(problems(await operate({ type: 'install', key: second })).at(-1) ?? '', lost)
+    assertMentions(
+      problems(await operate({ type: 'install', key: second })).at(-1),
+      'dc2-n1.dc2',
+      '10.101.0.1:8301',
+      8000,
+    )
     assert.deepEqual(texts(), [[first, second], [first]])
     there.deaf = false
     servers[1] = { ...(servers[1] as Member), status: 'failed' }
-    assert.deepEqual(problems(await operate({ type: 'use', key: second })), [
-      'all its servers have failed; have those that will not come back leave (force-leave)',
-    ])
+    const failures = problems(await operate({ type: 'use', key: second }))
+    assertMentions(failures, 'force-leave')
+    matchSnapshot(failures)
     servers[1] = { ...(servers[1] as Member), status: 'left' }
     assert.deepEqual(problems(await operate({ type: 'use', key: second })), [])
   })

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { Corrupt, Refused } from '../../errors.ts'
 import type { Disk, Io } from '../../io/io.ts'
 import { openKeyrings } from './keyring-file.ts'
@@ -63,9 +65,8 @@ describe('keyring files', () => {
     const { io, logged } = world(kept)
     const given = await openKeyrings(io, { server: true, encrypt: { key: first } })
     assert.deepEqual([given.lan?.keyring.texts, given.wan?.keyring.texts], [[second], [second, first]])
-    assert.deepEqual(logged, [
-      'WARNING: LAN keyring exists but -encrypt given, using keyring: that key is not in it. To use it instead, delete serf/local.keyring in the data directory',
-    ])
+    assertMentions(logged, '-encrypt', 'serf/local.keyring')
+    matchSnapshot(logged)
     const same = world(kept)
     await openKeyrings(same.io, { server: true, encrypt: { key: second } })
     assert.deepEqual(same.logged, [], 'nothing was ignored')
@@ -92,8 +93,7 @@ describe('keyring files', () => {
     const { io } = world({ 'serf/local.keyring': key })
     await assert.rejects(openKeyrings(io, { server: false }), (error: Error) => {
       assert.ok(error instanceof Corrupt)
-      assert.match(error.message, /^serf\/local\.keyring in the data directory is not a JSON list of keys; restore it/)
-      assert.match(error.message, /; the mistake is in line 1$/)
+      matchSnapshot(error)
       assert.ok(!error.message.includes(key.slice(0, 4)), error.message)
       assert.equal(error.cause, undefined)
       return true
@@ -128,8 +128,8 @@ describe('keyring files', () => {
       const { io } = world({ 'serf/local.keyring': text })
       await assert.rejects(openKeyrings(io, { server: false }), (error: Error) => {
         assert.ok(error instanceof Corrupt)
-        assert.match(error.message, /serf\/local\.keyring in the data directory/)
-        assert.match(error.message, /restore/)
+        assertMentions(error, 'serf/local.keyring')
+        matchSnapshot(error)
         return true
       })
     })

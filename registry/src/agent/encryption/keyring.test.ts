@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { randomFillSync } from 'node:crypto'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { BadRequest, Refused } from '../../errors.ts'
 import { aesGcm } from '../../io/node-cipher.ts'
 import { Keyring, parseKey } from './keyring.ts'
@@ -72,7 +73,7 @@ describe('a keyring', () => {
 
   it('has a maximum number of keys', () => {
     const many = Array.from({ length: 16 }, (_, at) => Buffer.alloc(16, at).toString('base64'))
-    assert.throws(() => new Keyring(many).withChange('install', first), /16 keys installed already; remove/)
+    assert.throws(() => new Keyring(many).withChange('install', first), matchSnapshot)
     assert.deepEqual(new Keyring(many).withChange('install', many[3] as string), many)
   })
 

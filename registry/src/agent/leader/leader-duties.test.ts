@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { member, performDuties, situation } from '../../../test/agent/leader-situation.ts'
 import { Busy } from '../../errors.ts'
 import type { Io } from '../../io/io.ts'
@@ -42,8 +43,11 @@ describe('the leader', () => {
       performDuties(store, situation(members, { isCutOff: () => true }))
       return store.nodeChecks('host2').value.flatMap(({ status, output }) => (status === 'critical' ? [output] : []))
     }
-    const ended = ['Its certificate has ended, and the servers refuse it.']
-    assert.deepEqual([{}, { sync: 'certificate' }, {}, { sync: 'ok' }].map(outputsWith), [[], ended, ended, []])
+    const outputs = [{}, { sync: 'certificate' }, {}, { sync: 'ok' }].map(outputsWith)
+    const ended = outputs[1]
+    assert.equal(ended?.length, 1)
+    assert.deepEqual(outputs, [[], ended, ended, []])
+    matchSnapshot(ended)
   })
 
   it('takes the fault for that of the servers when half of the other agents reach none, unless they know better', () => {

@@ -1,5 +1,6 @@
 /** The events that the leader adds to the log, and the causes that it gives for changes of members. */
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { member, situation } from '../../../test/agent/leader-situation.ts'
 import { EventLog, service } from '../../../test/store/samples.ts'
 import { catalogDuties } from './catalog-duties.ts'
@@ -24,11 +25,10 @@ describe('the leader tells', () => {
     const write = async (command: object) => told.push(command)
     await events.tell(leadership, write)
     await events.tell(leadership, write)
-    assert.deepEqual(told, [
-      { type: 'event.add', kind: 'leader-elected', node: 'host1', cause: 'elected in term 4 by host3 and itself' },
-    ])
+    assert.partialDeepStrictEqual(told, [{ type: 'event.add', kind: 'leader-elected', node: 'host1' }])
+    assert.equal(told.length, 1)
     await events.tell({ ...leadership, term: 6, electedBy: ['id-host1'] }, write)
-    assert.equal((told[1] as { cause: string }).cause, 'elected in term 6')
+    matchSnapshot(told)
   })
 
   it('why the former leader does not lead any more', async () => {
@@ -37,10 +37,8 @@ describe('the leader tells', () => {
       const now = { ...leadership, predecessor: { id: 'id-host2', handedOver } }
       await new LeaderEvents().tell(now, async (command) => causes.push('cause' in command && command.cause))
     }
-    assert.deepEqual(causes, [
-      'host2 handed over; elected in term 4 by host3 and itself',
-      'host2 was no longer heard as the leader; elected in term 4 by host3 and itself',
-    ])
+    assert.notEqual(causes[0], causes[1])
+    matchSnapshot(causes)
   })
 
   it('which servers were added and removed since, and tries again what could not be written', async () => {
@@ -79,10 +77,11 @@ describe('the leader tells', () => {
       turn(status)
       log.now += 600_000
     }
-    const causes = log.events.filter(({ node }) => node === 'host2').map(({ kind, cause }) => `${kind}: ${cause}`)
-    assert.match(causes.pop() ?? '', /^member-joined: its agent answers at /)
-    assert.match(causes[1] ?? '', /^member-returned: its agent answers at /)
-    assert.equal(causes[2], 'member-failed: no answer to host1; its instance left DNS')
-    assert.equal(causes[0], 'member-left: its agent left the cluster; 1 instance deregistered with it')
+    const events = log.events.filter(({ node }) => node === 'host2')
+    assert.deepEqual(
+      events.map(({ kind }) => kind).filter((kind) => kind.startsWith('member')),
+      ['member-left', 'member-returned', 'member-failed', 'member-joined'],
+    )
+    matchSnapshot(events.map(({ kind, cause }) => `${kind}: ${cause}`))
   })
 })

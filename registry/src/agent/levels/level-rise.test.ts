@@ -1,5 +1,7 @@
 /** When the leader raises the level of the cluster. */
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import type { Member } from '../../model.ts'
 import { agentLevels, levelRefusal, levelTags } from './agent-levels.ts'
 import { LevelRise } from './level-rise.ts'
@@ -83,10 +85,9 @@ describe('the level of a cluster', () => {
 
 describe('an agent that knows less than the level of the cluster', () => {
   it('is refused with both builds', () => {
-    assert.match(
-      levelRefusal('host4', {}, 2, '0.2.0') ?? '',
-      /"host4" runs Rollcall 0\.1\.0.* level 1.* at level 2.* 0\.2\.0/,
-    )
+    const refusal = levelRefusal('host4', {}, 2, '0.2.0')
+    assertMentions(refusal, 'host4', '0.1.0', '0.2.0')
+    matchSnapshot(refusal)
     assert.equal(levelRefusal('host4', {}, 1, '0.2.0'), undefined)
     assert.equal(levelRefusal('host4', levelTags('0.2.0', 2), 2, '0.2.0'), undefined)
     const longest = levelRefusal('a-host-with-quite-a-long-name-of-its-own', levelTags('10.10.10', 10), 11, '10.11.10')

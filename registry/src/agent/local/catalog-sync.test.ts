@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { SimulatedDisk } from '../../../test/sim/disk.ts'
 import { service } from '../../../test/store/samples.ts'
 import { notAnsweredYetOutput, startingOutput } from '../../container-marks.ts'
@@ -121,8 +123,8 @@ describe('anti-entropy', () => {
     tell(1, 'passing')
     assert.equal(identityConflict(node, store), undefined)
     const other = { ...node, id: '22222222-2222-4222-8222-222222222222' }
-    assert.match(identityConflict(other, store) ?? '', /node name host1 is reserved by node 1111/)
-    assert.match(identityConflict({ ...node, name: 'host9' }, store) ?? '', /node id 1111.* is that of node host1/)
+    matchSnapshot(identityConflict(other, store) ?? '')
+    matchSnapshot(identityConflict({ ...node, name: 'host9' }, store) ?? '')
     tell(2, 'critical')
     assert.equal(identityConflict(other, store), undefined)
     assert.equal(identityConflict({ ...node, name: 'host9' }, store), undefined)
@@ -215,7 +217,8 @@ describe('the catalog while an agent restarts', () => {
     const { index } = store
     await run(0)
     assert.deepEqual([store.index, warnings.length], [index, 1])
-    assert.match(warnings.join(), /^Ports, SocketPath and Locality of services reach the catalog and DNS at level 7/)
+    assertMentions(warnings, 'SocketPath', newerApiLevel)
+    matchSnapshot(warnings)
     write({ type: 'level.set', level: newerApiLevel })
     await run(0)
     assert.equal(store.instances('web').value[0]?.service.socketPath, '/run/web.sock')
@@ -239,15 +242,11 @@ describe('the catalog while an agent restarts', () => {
     await compare()
     await local.deregisterService(web.id, 'container web exited')
     await compare()
-    assert.deepEqual(causes(), [
-      'service-deregistered: container web exited',
-      'service-deregistered: its agent does not have it',
-      'service-registered: its agent still has it',
-      'service-registered: ',
-      'service-deregistered: by mistake',
-      'service-changed: container web started again; new port 81',
-      'service-registered: container web started',
-    ])
+    assert.deepEqual(
+      [...store.clusterEvents().value].map(({ kind }) => kind.replace('service-', '')),
+      ['deregistered', 'deregistered', 'registered', 'registered', 'deregistered', 'changed', 'registered'],
+    )
+    matchSnapshot(causes())
   })
 
   it('keeps the status of each check until its first result, which comes soon', async () => {

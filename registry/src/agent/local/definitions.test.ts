@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { mapDisk } from '../../../test/agent/map-disk.ts'
 import { service as sampleService } from '../../../test/store/samples.ts'
 import { BadRequest } from '../../errors.ts'
@@ -131,14 +133,14 @@ describe('services and checks of the configuration', () => {
     const local = await open(web, { reserved: 'consul' })
     const before = seen(local)
     for (const [definitions, reason] of [
-      [{ services: [], checks: [check('a'), check('b', 'nobody')] }, /check "b": ServiceID "nobody" does not exist/],
-      [{ services: [{ service: service('consul'), checks: [] }], checks: [] }, /service id "consul"/],
-      [{ services: [], checks: [check('serfHealth')] }, /check id "serfHealth"/],
-      [{ services: [], checks: [check('b', 'web1')] }, /check "b": ServiceID "web1" does not exist/],
+      [{ services: [], checks: [check('a'), check('b', 'nobody')] }, /ServiceID "nobody" does not exist/],
+      [{ services: [{ service: service('consul'), checks: [] }], checks: [] }, /\bconsul\b/],
+      [{ services: [], checks: [check('serfHealth')] }, /serfHealth/],
+      [{ services: [], checks: [check('b', 'web1')] }, /ServiceID "web1" does not exist/],
     ] as const) {
       await assert.rejects(
         local.applyDefinitions(definitions as unknown as Definitions),
-        (error: Error) => error instanceof BadRequest && reason.test(error.message),
+        (error: Error) => error instanceof BadRequest && reason.test(error.message) && matchSnapshot(error),
       )
       assert.deepEqual(seen(local), before)
     }
@@ -212,12 +214,13 @@ describe('alias checks', () => {
     await local.registerCheck(check('d', '', { type: 'alias', node: 'n2', service: 'db' }))
     await pass(local, 1.2)
     const statuses = () => local.checks().map(({ result }) => `${result.status} ${result.output}`)
-    assert.deepEqual(statuses(), [
+    assert.deepEqual(statuses().toSpliced(2, 1), [
       'passing All checks passing.',
       'warning Aliased check "w" failing: hot',
-      'critical Node n3 could not be found',
       'critical Service db could not be found on node n2',
     ])
+    assertMentions(statuses()[2], /^critical /, 'n3')
+    matchSnapshot(statuses()[2])
     rows[0]!.status = 'critical'
     await pass(local, 1.2)
     assert.deepEqual(statuses().slice(0, 2), [

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../test/mentions.ts'
 import { checkRegistration } from '../../http/registration.ts'
 import type { Disk, Io, Log, ProbeOutcome } from '../../io/io.ts'
 import { Random } from '../../io/random.ts'
@@ -52,7 +53,8 @@ describe('the log of an agent', () => {
     await run('critical', 'refused once more')
     assert.equal(lines.length, 1)
     while (now < 70_000) await run('critical', 'refused')
-    assert.deepEqual(lines.slice(1), ['warn agent: Check is now critical: 1 more within 60 s'])
+    assert.equal(lines.length, 2)
+    assertMentions(lines[1], /^warn agent: /, 'Check is now critical', 1, 60)
   })
 
   it('does not grow with the number of checks that fail at once', async () => {

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { SimulatedDisk } from '../../../test/sim/disk.ts'
 import { service } from '../../../test/store/samples.ts'
 import { AclNotFound, PermissionDenied } from '../../errors.ts'
@@ -98,16 +99,10 @@ describe('tokens of registrations', () => {
     await local.registerService(service('other'), [], false)
     await sync.run()
     assert.deepEqual(asked, ['late x', 'other d'])
-    assert.deepEqual(logged, [
-      [
-        'Service registration blocked by ACLs',
-        {
-          service: 'late',
-          accessorID: 'accessor of x',
-          remedy: 'the token that registered this service needs the right to write it',
-        },
-      ],
+    assert.partialDeepStrictEqual(logged, [
+      ['Service registration blocked by ACLs', { service: 'late', accessorID: 'accessor of x' }],
     ])
+    matchSnapshot(logged)
     refusals = {}
     await sync.run()
     assert.deepEqual(asked, ['late x', 'other d', 'late x'])
@@ -141,10 +136,7 @@ describe('tokens of registrations', () => {
     const { local, sync } = await start({ agent: 'a' })
     await local.registerService(service('new'), [], false, '', 'y')
     await sync.run()
-    assert.equal(
-      logged[0]?.[1]?.remedy,
-      'the token of this service does not exist: register the service again with another one',
-    )
+    matchSnapshot(logged[0]?.[1]?.remedy)
     await local.deregisterService('new')
   })
 

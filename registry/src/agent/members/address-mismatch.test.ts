@@ -1,24 +1,21 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { addressMismatch } from './address-mismatch.ts'
 
 describe('a warning about addresses that cannot reach each other', () => {
-  for (const [own, other, expected] of [
-    ['10.0.0.1', '10.0.0.2', undefined],
-    ['127.0.0.1', '127.9.9.9', undefined],
-    ['fd00::1', 'fd00::2', undefined],
-    ['::1', '127.0.0.1', /an IPv4 and an IPv6 address/],
-    ['10.0.0.1', '127.0.0.1', /^b advertises the loopback address 127\.0\.0\.1, .*start it with another -advertise$/],
-    [
-      '127.0.0.1',
-      '10.0.0.2',
-      /^this agent advertises the loopback address 127\.0\.0\.1, .*start this one with another/,
-    ],
-    ['10.0.0.1', 'fd00::2', /^b advertises fd00::2 and this agent 10\.0\.0\.1: an IPv4 and an IPv6 address .*-bind=::/],
+  for (const [own, other, isMismatch] of [
+    ['10.0.0.1', '10.0.0.2', false],
+    ['127.0.0.1', '127.9.9.9', false],
+    ['fd00::1', 'fd00::2', false],
+    ['::1', '127.0.0.1', true],
+    ['10.0.0.1', '127.0.0.1', true],
+    ['127.0.0.1', '10.0.0.2', true],
+    ['10.0.0.1', 'fd00::2', true],
   ] as const) {
     it(`${own} and ${other}`, () => {
       const said = addressMismatch({ host: own, port: 8301 }, { host: other, port: 8301 }, 'b')
-      if (expected === undefined) assert.equal(said, undefined)
-      else assert.match(said ?? '', expected)
+      assert.equal(said !== undefined, isMismatch)
+      if (isMismatch) matchSnapshot(said)
     })
   }
 })

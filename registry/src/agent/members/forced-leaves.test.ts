@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { simulatedCluster } from '../../../test/agent/simulated-cluster.ts'
 
 describe('a member that is forced to leave', () => {
@@ -16,10 +17,13 @@ describe('a member that is forced to leave', () => {
     const { world, agents, given, stores } = await simulatedCluster(2, 1)
     const { agent } = agents.station('s1').life!
     const from = world.now
+    const linesBefore = world.lines.length
     assert.equal(await given('an answer', agent.forceLeave('c1', true)), 'stays')
     assert.equal(await given('an answer', agent.forceLeave('s1', true)), 'stays')
     assert.ok(world.now - from < 200, `${world.now - from} ms`)
-    assert.equal(world.lines.filter((line) => line.includes('was to leave by force, but it is alive')).length, 2)
+    const warnings = world.lines.slice(linesBefore).flatMap((line) => line.split('[warn] serf: ')[1] ?? [])
+    assert.equal(warnings.length, 2)
+    matchSnapshot(warnings)
     await world.runFor(10_000)
     assert.ok(stores().every((store) => store.node('c1').value !== undefined))
   })

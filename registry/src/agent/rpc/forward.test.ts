@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { mentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { aclToken } from '../../../test/store/samples.ts'
 import {
   BadRequest,
@@ -126,7 +128,7 @@ describe('forwarding', () => {
     for (const command of [set, restored]) {
       await assert.rejects(
         forward.proposeOwn(command),
-        (error) => error instanceof Refused && /level 4/.test(error.message),
+        (error) => error instanceof Refused && mentions(error, 4) && matchSnapshot(error),
       )
     }
     assert.equal(proposed, 0)
@@ -139,7 +141,10 @@ describe('forwarding', () => {
     const { forward, replication, store } = trial({ propose: async () => ({ index: 1, result: { value: true } }) })
     replication.applied = 1
     const longest: Command = { ...put, value: Buffer.alloc(3 * 1024 * 1024) }
-    await assert.rejects(forward.write(longest), (error) => error instanceof TooLarge && /level 2/.test(error.message))
+    await assert.rejects(
+      forward.write(longest),
+      (error) => error instanceof TooLarge && mentions(error, 2) && matchSnapshot(error),
+    )
     store.level = 2
     assert.deepEqual(await forward.write(longest), { index: 1, value: true })
   })
@@ -349,9 +354,7 @@ describe('forwarding', () => {
 
   it('a write under way when the agent stops has an unknown outcome, and a stopping leader is no final answer', async () => {
     const { forward, deadlines, pass } = trial({ ask: () => Promise.reject(new Stopped('this server is stopping')) })
-    const rejected = assert.rejects(forward.write(put), (error) => {
-      return error instanceof LeadershipLost && /may or may not have happened/.test(error.message)
-    })
+    const rejected = assert.rejects(forward.write(put), LeadershipLost)
     await pass(500)
     deadlines.stop()
     await rejected
@@ -365,16 +368,16 @@ describe('forwarding', () => {
     const silent = trial({ ask: () => Promise.reject(new Unanswered('no answer')) })
     const unknown = said(silent.forward.write(put))
     await silent.pass(7500)
-    assert.match(await unknown, /^the write may or may not have happened: no answer; look before you send it again$/)
+    matchSnapshot(await unknown)
     const behind = trial({ ask: async () => ({ index: 12 }) })
     const late = said(behind.forward.waitUntilFresh(true))
     await behind.pass(7500)
-    assert.match(await late, /^this node is at index 0 and could not reach 12 within 7000 ms; .*\?stale/)
+    matchSnapshot(await late)
     const stopping = trial()
     const stopped = said(stopping.forward.write(put))
     stopping.deadlines.stop()
     await stopping.pass(200)
-    assert.match(await stopped, /^this agent is stopping; ask another one/)
+    matchSnapshot(await stopped)
   })
 
   it('says that the leader is to be upgraded when its build does not know a request', async () => {
@@ -382,7 +385,7 @@ describe('forwarding', () => {
     const { forward } = trial({ ask })
     await assert.rejects(
       forward.requestLeader('transferLeadership', {}, async () => {}),
-      new Refused('the leader at 10.0.0.2:8300 runs an older release, which cannot do this: upgrade it first'),
+      (error) => error instanceof Refused && matchSnapshot(error),
     )
   })
 

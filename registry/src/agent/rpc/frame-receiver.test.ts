@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import type { PeerProof } from '../../io/io.ts'
 import { frameReceiver } from './frame-receiver.ts'
 
@@ -32,10 +33,7 @@ describe('messages of Raft', () => {
 
   it('are taken from servers of this datacenter alone where these have certificates that name them', () => {
     assert.deepEqual(received(() => true).taken, [true, false, false, false, false])
-    assert.match(
-      received(() => true).log.join('\n'),
-      /^dropped a message of Raft: .*not name a server of datacenter dc1$/,
-    )
+    matchSnapshot(received(() => true).log.join('\n'))
   })
 
   it('are taken from all others, too, where servers have none, but never with a certificate that has ended', () => {

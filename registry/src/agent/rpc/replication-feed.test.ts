@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { Busy, NoLeader, Refused, Stopped } from '../../errors.ts'
 import type { Index } from '../../model.ts'
 import { Deadlines } from '../deadlines.ts'
@@ -105,7 +106,7 @@ describe('polls of observers', () => {
     store.level = 2
     apply(1)
     await turn()
-    await assert.rejects(waiting, /knows the formats of level 1, and the cluster is at level 2/)
+    await assert.rejects(waiting, (error) => error instanceof Refused && matchSnapshot(error))
     await assert.rejects(ask(), Refused)
     assert.equal((await ask({ level: 2 })).entries?.length, 1)
   })

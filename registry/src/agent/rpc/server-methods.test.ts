@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { BadRequest, Busy } from '../../errors.ts'
 import { Random } from '../../io/random.ts'
 import { Deadlines } from '../deadlines.ts'
@@ -42,7 +43,7 @@ function trial(bytes: number, level = 1) {
 describe('the transfer of a snapshot to an observer', () => {
   it('is refused when the observer does not know the level of the cluster', async () => {
     const { state, made } = trial(300_000, 2)
-    await assert.rejects(state(), /start a newer build/)
+    await assert.rejects(state(), matchSnapshot)
     assert.equal(made(), 0)
   })
 

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { joinTokenText, parseJoinToken } from './join-token.ts'
 
 const parts = { role: 'server', secret: 'a-b_'.repeat(6), fingerprint: '0f'.repeat(32) } as const
@@ -12,7 +13,7 @@ describe('a join token', () => {
     for (const text of ['', 'server', joinTokenText(parts).slice(0, -3), joinTokenText(parts).replace('server', 'x')]) {
       assert.throws(
         () => parseJoinToken(text),
-        (error: Error) => /no join token/.test(error.message) && !error.message.includes(parts.secret),
+        (error: Error) => !error.message.includes(parts.secret) && matchSnapshot(error),
       )
     }
   })

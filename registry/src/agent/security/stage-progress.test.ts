@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import type { Member } from '../../model.ts'
 import { StageProgress } from './stage-progress.ts'
 
@@ -16,7 +17,7 @@ describe('the stages of a cluster that becomes protected', () => {
     const progress = new StageProgress()
     progress.onArrival({ node: 'a', stage: 1 })
     assert.equal(progress.next(security, [member('a'), member('b')]), undefined)
-    assert.deepEqual(progress.obstacles(security, [member('a'), member('b')]), ['b has not followed yet'])
+    matchSnapshot(progress.obstacles(security, [member('a'), member('b')]))
     progress.onArrival({ node: 'b', stage: 1 })
     assert.equal(progress.next(security, [member('a'), member('b')]), 2)
     assert.equal(progress.next({ ...security, stage: 4 }, []), undefined)
@@ -25,7 +26,7 @@ describe('the stages of a cluster that becomes protected', () => {
   it('a failed agent keeps it back, one that has left does not', () => {
     const progress = new StageProgress()
     progress.onArrival({ node: 'a', stage: 3 })
-    assert.match(String(progress.obstacles(security, [member('a'), member('b', 'failed')])), /b is failed/)
+    matchSnapshot(progress.obstacles(security, [member('a'), member('b', 'failed')]))
     assert.equal(progress.next(security, [member('a'), member('b', 'left')]), 2)
   })
 

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import type { Io } from '../../io/io.ts'
 import { Random } from '../../io/random.ts'
 import type { Member } from '../../model.ts'
@@ -121,10 +123,10 @@ describe('bootstrap', () => {
   it('logs and waits out a conflicting -bootstrap-expect, or a server with -bootstrap', async () => {
     const conflict = trial({ servers: [three[0] as ServerMember, candidate('b', { expect: 5 }), candidate('c')] })
     assert.equal(await conflict.bootstrap.run(), false)
-    assert.match(conflict.logged.join(), /host-b expects 5 servers and this one 3/)
+    matchSnapshot(conflict.logged)
     const mixed = trial({ servers: [three[0] as ServerMember, candidate('b', { bootstrap: true }), candidate('c')] })
     assert.equal(await mixed.bootstrap.run(), false)
-    assert.match(mixed.logged.join(), /host-b runs with -bootstrap/)
+    matchSnapshot(mixed.logged)
   })
 
   it('-bootstrap starts a cluster of one server, and never beside a second one or a live cluster', async () => {
@@ -152,7 +154,8 @@ describe('bootstrap', () => {
     const waits = trial({ expect: 1, servers: [self], obstacle: 'nobody answers at b yet' })
     assert.equal(await waits.bootstrap.run(), false)
     assert.equal(await waits.bootstrap.run(), false)
-    assert.deepEqual(waits.logged, ['not bootstrapping yet: nobody answers at b yet'])
+    assert.equal(waits.logged.length, 1)
+    assertMentions(waits.logged, 'nobody answers at b yet')
     const several = trial({ servers: three, obstacle: 'nobody answers at d yet' })
     assert.equal(await several.bootstrap.run(), true)
     assert.deepEqual([waits.begun.length, several.begun.length], [0, 1])
@@ -162,7 +165,8 @@ describe('bootstrap', () => {
     const self = candidate('a', { expect: 1 })
     const waits = trial({ expect: 1, servers: [self], encrypted: true })
     assert.equal(await waits.bootstrap.run(), false)
-    assert.match(waits.logged.join(), /members of an encrypted cluster know this address.*"registry secure join"/)
+    assertMentions(waits.logged, 'registry secure join')
+    matchSnapshot(waits.logged)
     const told = trial({ alone: true, expect: 0, servers: [candidate('a', { bootstrap: true })], encrypted: true })
     await told.bootstrap.run()
     assert.deepEqual([waits.begun.length, told.begun.length], [0, 1])

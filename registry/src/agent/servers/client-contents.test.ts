@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { member, performDuties, situation } from '../../../test/agent/leader-situation.ts'
 import { node, preparedQuery, service, session } from '../../../test/store/samples.ts'
 import { autopilotDefault, type ServiceDefinition } from '../../model.ts'
@@ -35,16 +36,16 @@ describe('the contents of a cluster that clients wrote', () => {
       ...(changes && { service: service('web', changes) }),
       checks: [],
     })
-    const cases: [string, Command][] = [
-      ['keys', { type: 'kv.set', key: 'a', value, flags: '0' }],
-      ['sessions', { type: 'session.create', session: session(1, { node: 'host1' }) }],
-      ['prepared queries', { type: 'query.set', query: preparedQuery('q'), create: true }],
-      ['autopilot settings', { type: 'autopilot.set', configuration: { ...autopilotDefault, minQuorum: 3 } }],
-      ['registrations of the node outside', register('outside')],
-      ['registrations of the node host2', register('host2', {})],
-      ['services with enableTagOverride', register('host1', { enableTagOverride: true })],
-      ['a restore in progress', { type: 'replacement.add', id: 'r', part: 0, rows: [], pairs: [] }],
+    const commands: Command[] = [
+      { type: 'kv.set', key: 'a', value, flags: '0' },
+      { type: 'session.create', session: session(1, { node: 'host1' }) },
+      { type: 'query.set', query: preparedQuery('q'), create: true },
+      { type: 'autopilot.set', configuration: { ...autopilotDefault, minQuorum: 3 } },
+      register('outside'),
+      register('host2', {}),
+      register('host1', { enableTagOverride: true }),
+      { type: 'replacement.add', id: 'r', part: 0, rows: [], pairs: [] },
     ]
-    for (const [expected, command] of cases) assert.equal(found(command), expected)
+    for (const command of commands) matchSnapshot(found(command))
   })
 })

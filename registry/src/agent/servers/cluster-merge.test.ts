@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { autopilotDefault, type NodeId } from '../../model.ts'
 import type { Replica } from '../../replica/replica.ts'
 import { encodeCommand } from '../../store/command.ts'
@@ -71,8 +73,9 @@ describe('servers that are alone in their clusters and meet', () => {
       for (const { merge } of Object.values(trials)) await merge.run()
       const [gone, ...others] = Object.values(trials).filter(goes)
       assert.deepEqual([gone?.cluster, others], ['c2', []])
-      const order = gone?.steps.filter((step) => !step.startsWith('this server abandons its cluster'))
-      assert.deepEqual(order, ['stopped', 'abandoned', 'restarts'])
+      const [first, warning, ...rest] = gone!.steps
+      matchSnapshot(warning)
+      assert.deepEqual([first, ...rest], ['stopped', 'abandoned', 'restarts'])
     }
   })
 
@@ -87,9 +90,7 @@ describe('servers that are alone in their clusters and meet', () => {
     await merge.run()
     await merge.run()
     assert.equal(steps.length, 1)
-    assert.match(
-      steps[0]!,
-      /^this server holds keys, so it stays .* beside that of host-a, c1.*kv export.*-retry-join=a,/,
-    )
+    assertMentions(steps, 'host-a', 'c1', 'registry kv export', '-retry-join=a')
+    matchSnapshot(steps)
   })
 })

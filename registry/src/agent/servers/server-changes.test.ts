@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { member, performDuties, situation } from '../../../test/agent/leader-situation.ts'
 import type { Member } from '../../model.ts'
 import { encodeCommand } from '../../store/command.ts'
 import { Store } from '../../store/store.ts'
 import { foreignServers, serverDuty } from './server-changes.ts'
 
-/** The log lines without those about the catalog. */
+/** The log lines without those about the health of members, which are Consul's. */
 const servers = (done: string[]) => done.filter((line) => !line.startsWith('member '))
 
 /** host1 to host3, as everybody knows them. */
@@ -43,7 +45,7 @@ describe('the configuration of servers', () => {
     performDuties(new Store(), { ...now, members })
     const stranger = { ...now, members, statuses: new Map([['id-host2', { applied: 5, cluster: 'other' }]]) }
     performDuties(new Store(), stranger)
-    assert.match(foreignServers({ ...stranger, view: new Store() }).join(), /^server host2 .* another cluster, other/)
+    matchSnapshot(foreignServers({ ...stranger, view: new Store() }))
     assert.deepEqual(foreignServers({ ...now, members, view: new Store() }), [])
     assert.equal(now.configuration.servers.length, 1)
   })
@@ -67,7 +69,7 @@ describe('the configuration of servers', () => {
     const now = situation(members, { dead })
     const left = members.filter(({ name }) => name !== 'host2')
     const done = performDuties(new Store(), { ...now, members: left })
-    assert.match(done.join('\n'), /removing server 10\.0\.0\.2:8300 \(id-host2\): no member has its id/)
+    matchSnapshot(servers(done))
     assert.deepEqual(
       now.configuration.servers.map(({ id }) => id),
       ['id-host1', 'id-host3', 'id-host4'],
@@ -84,12 +86,9 @@ describe('the configuration of servers', () => {
     now.members = [...now.members, member('host4')]
     now.statuses = new Map([['id-host4', { applied: 0, cluster: '' }]])
     const notYet = { ...now, stable: () => false }
-    assert.deepEqual(servers(performDuties(new Store(), notYet)), ['adding server host4 (Addr: 10.0.0.4:8300)'])
-    assert.deepEqual(servers(performDuties(new Store(), now)), [
-      'Attempting removal of failed server node host2',
-      'removing server host2: it left',
-      'server host4 has caught up, it votes now',
-    ])
+    matchSnapshot(servers(performDuties(new Store(), notYet)))
+    assert.deepEqual(now.configuration.servers.at(-1), { id: 'id-host4', address: '10.0.0.4:8300', voter: false })
+    matchSnapshot(servers(performDuties(new Store(), now)))
     assert.deepEqual(
       now.configuration.servers.map(({ id }) => id),
       ['id-host1', 'id-host3', 'id-host4'],
@@ -101,12 +100,12 @@ describe('the configuration of servers', () => {
     const now = situation(members, { leaving: new Set(['id-host2']), heard: (id) => /[123]$/.test(id) })
     const blocked = serverDuty({ ...now, view: new Store() })
     assert.equal(blocked.duty, undefined)
-    assert.match(blocked.waiting.join(), /removing server 10\.0\.0\.2:8300: it left: 2 of the 4 .*0\.0\.4:8300, 10/)
+    matchSnapshot(blocked.waiting)
     now.leaving = new Set(['id-host2', 'id-host5'])
-    assert.deepEqual(servers(performDuties(new Store(), now)), [
-      'removing server 10.0.0.5:8300: it left',
-      'removing server 10.0.0.2:8300: it left',
-    ])
+    const [first, second, ...more] = servers(performDuties(new Store(), now))
+    assertMentions(first, '10.0.0.5:8300')
+    assertMentions(second, '10.0.0.2:8300')
+    assert.deepEqual(more, [])
   })
 
   it('lets all servers leave, one after the other', () => {
@@ -149,7 +148,7 @@ describe('the configuration of servers', () => {
       ['id-host3', true],
       ['id-new', true],
     ])
-    assert.match(done.join('\n'), /removing server 10\.0\.0\.2:8300 \(id-host2\): host2 replaces it/)
+    matchSnapshot(servers(done))
     assert.equal(store.node('host2').value?.node.id, 'id-new')
   })
 
@@ -161,9 +160,7 @@ describe('the configuration of servers', () => {
     performDuties(store, now)
     const wiped = member('host2', { id: 'id-new', address: { host: '10.0.0.9', port: 8301 } })
     const unreached = { ...now, members: [...others, wiped] }
-    assert.deepEqual(performDuties(store, unreached), [
-      "member 'host2' is another agent now, critical until the former is no server any more",
-    ])
+    matchSnapshot(performDuties(store, unreached))
     assert.equal(now.configuration.servers.length, 5)
     performDuties(store, { ...unreached, statuses: new Map([['id-new', { applied: 0, cluster: '' }]]) })
     const ids = now.configuration.servers.map(({ id }) => id)

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { Ledger } from '../../../test/sim/agent-ledger.ts'
 import { Agents, votersOf } from '../../../test/sim/agents.ts'
 import { World } from '../../../test/sim/world.ts'
@@ -70,9 +72,7 @@ describe('a server whose log is damaged', () => {
     await until('its place', () => agents.station(victim).id !== id && allVote(), 30_000)
     await until('its state', () => get(victim, 'color') === 'blue', 5000)
     assert.deepEqual(world.nodes.get(victim)!.disk.peek('raft/damaged/1/0000000001.wal'), bytes)
-    assert.ok(
-      said(/the log on the disk is damaged: raft\/wal\/0000000001\.wal: batch 1 at offset 32 fails its checksum/),
-    )
+    assertMentions(said(/\[error\] raft: /), 'raft/wal/0000000001.wal', 32, 'raft/damaged/1')
     assert.deepEqual(failures, [])
 
     // And it stays: the next start finds a log that belongs to its id.
@@ -129,10 +129,8 @@ describe('a server whose log is damaged', () => {
     const bytes = damage('s1')
     agents.start('s1')
     await world.runFor(200)
-    assert.match(
-      failures[0]!.message,
-      /the data directory is damaged: raft\/wal\/\S+: batch 1 at offset 32 .*only server of its cluster.*Restore .*begin anew/,
-    )
+    assertMentions(failures[0], 'raft/wal/0000000001.wal', 32)
+    matchSnapshot(failures[0])
     assert.deepEqual(world.nodes.get('s1')!.disk.peek(fileOf('s1', '.wal')), bytes)
   })
 })

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import { crc32 } from 'node:zlib'
+import { mentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { Corrupt, TooNew } from '../../errors.ts'
 import type { Disk } from '../../io/io.ts'
 import { loadJson, saveJson } from './json-file.ts'
@@ -41,7 +43,7 @@ describe('a JSON file in the data directory', () => {
     files.set('a.json', Buffer.from(text.slice(0, text.indexOf('s3cr3t') + 5)))
     await assert.rejects(
       loadJson(disk, 'a.json'),
-      (error: Error) => /is not JSON: line/.test(error.message) && !/s3cr/.test(error.message),
+      (error: Error) => !/s3cr/.test(error.message) && matchSnapshot(error),
     )
   })
 
@@ -57,7 +59,7 @@ describe('a JSON file in the data directory', () => {
       try {
         assert.deepEqual(await loadJson(disk, 'a.json'), document, `bit ${bit}`)
       } catch (error) {
-        assert.ok(error instanceof Corrupt && error.message.startsWith('a.json in the data directory'), String(error))
+        assert.ok(error instanceof Corrupt && mentions(error, 'a.json'), String(error))
         refused++
       }
     }
@@ -85,7 +87,7 @@ describe('a JSON file in the data directory', () => {
     }
     write(2)
     await assert.rejects(loadJson(disk, 'a.json'), (error) => {
-      return error instanceof TooNew && /^a\.json .* has format 2, .* understands format 1/.test(error.message)
+      return error instanceof TooNew && error.found === 2 && error.understood === 1 && matchSnapshot(error)
     })
     write(3, 2)
     await assert.rejects(loadJson(disk, 'a.json'), Corrupt)
@@ -103,7 +105,7 @@ describe('a JSON file in the data directory', () => {
     await saveJson(disk, 'a.json', document)
     const text = new TextDecoder().decode(files.get('a.json')).replace('80', '81')
     files.set('a.json', new TextEncoder().encode(text))
-    await assert.rejects(loadJson(disk, 'a.json'), /a\.json .*fails its checksum.*changed it on purpose.*"document"/)
+    await assert.rejects(loadJson(disk, 'a.json'), matchSnapshot)
     const { document: changed } = JSON.parse(text) as Record<string, unknown>
     files.set('a.json', new TextEncoder().encode(JSON.stringify(changed)))
     assert.deepEqual(await loadJson(disk, 'a.json'), { ...document, port: 81 })

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { mentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { mapDisk } from '../../../test/agent/map-disk.ts'
 import { Corrupt } from '../../errors.ts'
 import type { Io } from '../../io/io.ts'
@@ -71,10 +73,7 @@ describe('the node file', () => {
     await second.saveCluster('c', 2)
     assert.equal((await openNodeFile(io, undefined)).build, '0.3.0')
     files.set('node.json', JSON.stringify({ format: 2, id: first.id, build: '0.4.0' }))
-    await assert.rejects(
-      openNodeFile(io, undefined),
-      /format 2, .* format 1: .* Start Rollcall 0\.4\.0 again, or a later/,
-    )
+    await assert.rejects(openNodeFile(io, undefined), (error) => mentions(error, '0.4.0') && matchSnapshot(error))
   })
 
   it('a damaged file does not make a new node', async () => {
@@ -100,7 +99,12 @@ describe('the node file', () => {
 
   it('a file of a newer version is refused with both versions', async () => {
     const { io } = world(new Map([['node.json', '{"format":2,"id":"x"}']]))
-    await assert.rejects(openNodeFile(io, undefined), /node\.json .* has format 2, .* understands format 1/)
+    await assert.rejects(openNodeFile(io, undefined), {
+      name: 'TooNew',
+      message: /node\.json/,
+      found: 2,
+      understood: 1,
+    })
   })
 
   const kept = { id: 'i', previousId: 'i', isIdGiven: false, isNew: false, cluster: '', damagedId: '' } as const
@@ -110,11 +114,8 @@ describe('the node file', () => {
     expectMatchingLog(kept, none)
     expectMatchingLog({ ...kept, cluster: 'c' }, some)
     expectMatchingLog({ ...kept, cluster: 'c', damagedId: 'x' }, none)
-    assert.throws(() => expectMatchingLog({ ...kept, cluster: 'c' }, none), /the log in the data directory .* is gone/)
-    assert.throws(
-      () => expectMatchingLog({ ...kept, previousId: '', isNew: true }, some),
-      /node\.json is missing.*i at a:1.*-node-id/s,
-    )
+    assert.throws(() => expectMatchingLog({ ...kept, cluster: 'c' }, none), matchSnapshot)
+    assert.throws(() => expectMatchingLog({ ...kept, previousId: '', isNew: true }, some), matchSnapshot)
   })
 
   it('a log is accepted only with the id that it was written under', () => {
@@ -123,14 +124,8 @@ describe('the node file', () => {
     expectMatchingLog({ ...given, previousId: '' }, some)
     // Nothing was promised under the former id.
     expectMatchingLog({ ...given, cluster: '', previousId: 'x' }, none)
-    assert.throws(
-      () => expectMatchingLog({ ...given, previousId: 'x' }, some),
-      /of server x, and -node-id gives i: .*without/,
-    )
-    assert.throws(
-      () => expectMatchingLog({ ...given, id: 'y', previousId: '' }, some),
-      /-node-id gives y, which is none of .*i at a:1: give the former id/,
-    )
+    assert.throws(() => expectMatchingLog({ ...given, previousId: 'x' }, some), matchSnapshot)
+    assert.throws(() => expectMatchingLog({ ...given, id: 'y', previousId: '' }, some), matchSnapshot)
     // Without a previous id the server is let in: it conflicts with no other.
     expectMatchingLog({ ...given, previousId: '' }, { hasState: true, configuration: { cluster: '', servers: [] } })
   })

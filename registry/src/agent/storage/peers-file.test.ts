@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { Refused } from '../../errors.ts'
 import { parsePeers } from './peers-file.ts'
 
@@ -26,31 +27,29 @@ describe('raft/peers.json', () => {
     assert.deepEqual(parsePeers(Buffer.from(`\ufeff${text}`, 'utf16le')), expected)
   })
 
-  for (const [text, reason] of [
-    ['', /^it is not JSON/],
-    ['[{]', /^it is not JSON/],
-    ['[\n"10.1.0.1:8300",\n]', /^it is not JSON: line 3: remove the comma before "]"$/],
-    ['{}', /expected a list of servers.*received \{\}/],
-    ['[]', /expected a list of servers.*received \[\]/],
-    ['[7]', /^server 1 of 1: expected an object with "id" and "address", or an address, received 7/],
-    [
-      `[{"id":"${id}","address":"10.1.0.1:8300"},{"address":"10.1.0.2:8300"}]`,
-      /^server 2 of 2: expected "id".*received nothing/,
-    ],
-    [`[{"id":"${id}"}]`, /expected "address" to be host:port, received nothing/],
-    [
-      `[{"id":"${id}","address":"10.1.0.1"}]`,
-      /^server 1 of 1: expected an address as host:port, received "10\.1\.0\.1"/,
-    ],
-    [`[{"id":"${id}","address":"10.1.0.1:0"}]`, /^server 1 of 1: expected a port from 1 on, received "10\.1\.0\.1:0"/],
-    ['["10.1.0.1:0"]', /^server 1 of 1: expected a port from 1 on/],
-    [`[{"id":"${id}","address":"10.1.0.1:8300","non_voter":"no"}]`, /"non_voter" to be true or false, received "no"/],
-    [`[{"id":"${id}","adress":"10.1.0.1:8300"}]`, /received "adress"/],
-  ] as const) {
+  for (const text of ['', '[{]']) {
+    it(`${text} is refused, with the reason of the JSON parser`, () => {
+      assert.throws(() => parse(text), { name: 'Refused', message: /JSON/ })
+    })
+  }
+
+  for (const text of [
+    '[\n"10.1.0.1:8300",\n]',
+    '{}',
+    '[]',
+    '[7]',
+    `[{"id":"${id}","address":"10.1.0.1:8300"},{"address":"10.1.0.2:8300"}]`,
+    `[{"id":"${id}"}]`,
+    `[{"id":"${id}","address":"10.1.0.1"}]`,
+    `[{"id":"${id}","address":"10.1.0.1:0"}]`,
+    '["10.1.0.1:0"]',
+    `[{"id":"${id}","address":"10.1.0.1:8300","non_voter":"no"}]`,
+    `[{"id":"${id}","adress":"10.1.0.1:8300"}]`,
+  ]) {
     it(`${text} is refused, with what is wrong and where`, () => {
       assert.throws(
         () => parse(text),
-        (error: Error) => error instanceof Refused && reason.test(error.message),
+        (error: Error) => error instanceof Refused && matchSnapshot(error),
       )
     })
   }

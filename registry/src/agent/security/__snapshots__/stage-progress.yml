@@ -1,0 +1,4 @@
+the stages of a cluster that becomes protected the next one begins when every agent has arrived, and none before:
+  - - b has not followed yet
+the stages of a cluster that becomes protected a failed agent keeps it back, one that has left does not:
+  - - "b is failed: start it, or force it to leave"

@@ -1,0 +1,2 @@
+a server whose log is damaged does not start when it is the only one, and says what can be done:
+  - "Corrupt: the data directory is damaged: raft/wal/0000000001.wal: batch 1 at offset 32 fails its checksum, and 255 holds a later one. This is the only server of its cluster, so nobody else has its data. Restore the data directory from a copy, if there is one; or keep what is left elsewhere, empty it, and begin anew: agents register their services again by themselves, keys are gone"
