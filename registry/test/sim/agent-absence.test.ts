@@ -1,6 +1,8 @@
 /** Hosts whose rows in the catalog nobody keeps true: they stay off after a power cut, or run and reach no server. */
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { ChangeTimes, clusterState } from '../../src/diagnosis/cluster-state.ts'
+import { hostAddress } from '../../src/diagnosis/links.ts'
 import { plainText } from '../../src/diagnosis/plain-text.ts'
 import { clusterProblems } from '../../src/diagnosis/problems/problems.ts'
 import { openScene } from './agent-scene.ts'
@@ -95,11 +97,10 @@ describe('an agent that runs and reaches no server', () => {
     assert.equal(inDns(), 'c1 s1 s2 s3')
     await until('its instance to leave', () => inDns() === 's1 s2 s3', 15_000)
     assert.deepEqual(
-      problems().map(({ title, detail }) => `${plainText(title)}: ${plainText(detail)}`),
-      [
-        'c1 runs, but cannot write to the catalog: It reaches no server that has a leader. DNS leaves out its 1 instance.',
-      ],
+      problems().map(({ id }) => id),
+      [`unsynced/${hostAddress('c1')}`],
     )
+    matchSnapshot(problems().map(({ title, detail }) => `${plainText(title)}: ${plainText(detail)}`))
     for (const name of ['c1', agents.leader()!.name]) {
       agents.down(name, true)
       agents.start(name)
@@ -122,12 +123,14 @@ describe('an agent that runs and reaches no server', () => {
   })
 
   it('stays in DNS when there was no leader for minutes', async () => {
-    const { world, until, said, problems, allFollow, cutOff } = await cluster()
+    const { world, until, agent, problems, allFollow, cutOff } = await cluster()
+    const checkIndexes = () => ['s1', 's2', 's3', 'c1'].map((name) => agent('s1').view.nodeChecks(name).index)
+    const before = checkIndexes()
     cutOff('s1', 's2', 's3')
     await world.runFor(100_000)
     cutOff()
     await until('a leader', allFollow, 10_000)
     await world.runFor(35_000)
-    assert.deepEqual([said(/cannot write/), problems()], [[], []])
+    assert.deepEqual([checkIndexes(), problems()], [before, []])
   })
 })

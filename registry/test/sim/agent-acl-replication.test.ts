@@ -1,5 +1,6 @@
 /** Whole agents of two datacenters, of which the second copies access control from the first. */
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { Random } from '../../src/io/random.ts'
 import { Ledger } from './agent-ledger.ts'
 import { Agents } from './agents.ts'
@@ -92,7 +93,8 @@ describe('access control of two datacenters', () => {
     assert.ok(status.ReplicatedIndex > 1)
     assert.equal(JSON.parse((await ask(one, 'ac', 'GET', '/v1/acl/replication')).text).Running, false)
     const bootstrapped = await ask(other, 'bc', 'PUT', '/v1/acl/bootstrap')
-    assert.match(bootstrapped.text, /tokens are copied from datacenter "dc1": bootstrap access control there/)
+    assert.equal(bootstrapped.status, 500)
+    matchSnapshot(bootstrapped.text)
     world.network.partition([[...one.stations.keys()], [...other.stations.keys()]])
     assert.equal((await ask(other, 'bc', 'GET', '/v1/acl/policy/name/ops')).status, 200)
     assert.equal((await ask(other, 'bc', 'PUT', '/v1/acl/policy', '{"Name":"lost"}')).status, 500)

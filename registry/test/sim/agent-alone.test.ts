@@ -1,5 +1,7 @@
 /** An isolated agent: `status` says why as far as the agent can know it, and its advice ends the problem. */
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import type { ClusterStatusShape } from '../../src/api/shapes.ts'
 import { clusterStatusSteps } from '../../src/diagnosis/cluster-status.ts'
 import { openScene } from './agent-scene.ts'
@@ -28,6 +30,11 @@ async function cluster() {
   return { ...scene, agent, status, told, untilWell, powerCut }
 }
 
+const silentHosts = ({ Problems }: ClusterStatusShape) =>
+  Problems.flatMap(({ ID, Node }) => (ID.startsWith('silent/') ? [Node] : []))
+/** Whether the status advises a look at the firewall of the agent's own host. */
+const isBlamed = ({ Problems }: ClusterStatusShape) => Problems.some(({ Next }) => Next.Command.startsWith('iptables'))
+
 describe('the status of an agent that is alone', () => {
   it('says that all hosts have new addresses, and one join ends it', async () => {
     const { agents, world, agent, status, told, untilWell, powerCut } = await cluster()
@@ -39,12 +46,12 @@ describe('the status of an agent that is alone', () => {
     }
     await world.runFor(10_000)
     assert.deepEqual(status('s1').Servers.Away, ['s2', 's3'])
-    assert.match(
-      told('s1')[0] ?? '',
-      /^The cluster has no leader\. 1 of 3 .* This host was 10\.0\.0\.1 and is 10\.0\.1\.1 now; the others are not at their former addresses either\. .* > : registry join ADDRESS$/,
-    )
-    assert.doesNotMatch(told('s1').join(), /s1 has not been heard|ping 10\.0\.[01]\.1\b/)
-    assert.match(told('c1')[0] ?? '', /It goes on trying 10\.0\.0\.1:8301, .* > : registry join ADDRESS$/)
+    assertMentions(told('s1')[0], '10.0.0.1', '10.0.1.1', / > : registry join ADDRESS$/)
+    matchSnapshot(told('s1')[0])
+    assert.ok(!silentHosts(status('s1')).includes('s1'))
+    assert.doesNotMatch(told('s1').join(), /ping 10\.0\.[01]\.1\b/)
+    assertMentions(told('c1')[0], '10.0.0.1:8301', / > : registry join ADDRESS$/)
+    matchSnapshot(told('c1')[0])
     void agent('s1').join(
       names.slice(1).map((name) => agents.station(name).host),
       'lan',
@@ -54,8 +61,7 @@ describe('the status of an agent that is alone', () => {
 
   it('names the hosts that stay off after a power cut, without a leader and with one', async () => {
     const { agents, world, until, status, untilWell, powerCut } = await cluster()
-    const unheard = () =>
-      status('s1').Problems.flatMap(({ Title }) => /^(\w+) has not been heard/.exec(Title)?.[1] ?? [])
+    const unheard = () => silentHosts(status('s1'))
     powerCut()
     agents.start('s1')
     await world.runFor(10_000)
@@ -75,12 +81,15 @@ describe('the status of an agent that is alone', () => {
   })
 
   it('blames its own host when the others reach it, though it knows a leader', async () => {
-    const { agents, world, until, told, untilWell } = await cluster()
+    const { agents, world, until, status, told, untilWell } = await cluster()
     const cut = servers.find((name) => name !== agents.leader()?.name) as string
     for (const name of names) world.network.cut(cut, name)
-    const blames = () => told(cut)[0]?.startsWith(`${cut} reaches no other agent, while they reach it`) === true
-    await until('the problem', blames, 30_000)
-    assert.doesNotMatch(told(cut).join(), /ping|recover/)
+    await until('the problem', () => isBlamed(status(cut)), 30_000)
+    assert.deepEqual(
+      status(cut).Problems.map(({ ID, Node, Next }) => [ID, Node, Next.Node]),
+      [['leader', cut, cut]],
+    )
+    matchSnapshot(told(cut).join().replaceAll(cut, 'HOST'))
     world.network.heal()
     await untilWell()
   })
@@ -89,21 +98,19 @@ describe('the status of an agent that is alone', () => {
     const { world, told, untilWell } = await cluster()
     world.network.partition([['s1'], ['s2', 's3', 'c1']])
     await world.runFor(90_000)
-    assert.match(
-      told('s1')[0] ?? '',
-      /s1 reaches no other host at all\..* probably on this one\..*systemctl restart docker.*ip_forward.* > s2: registry status$/,
-    )
-    assert.doesNotMatch(told('s2').join(), /probably/)
+    assertMentions(told('s1')[0], 'systemctl restart docker', 'ip_forward', / > s2: registry status$/)
+    matchSnapshot(told('s1')[0])
+    assert.doesNotMatch(told('s2').join(), /ip_forward/)
     world.network.heal()
     await untilWell()
   })
 
   it('does not blame its own host while others fail, are cut off and come back', async () => {
-    const { agents, world, told } = await cluster()
+    const { agents, world, status } = await cluster()
     const watch = async () => {
       for (let second = 0; second < 40; second++) {
         await world.runFor(1000)
-        for (const { name } of agents.running()) assert.doesNotMatch(told(name).join(), /while they reach it/)
+        for (const { name } of agents.running()) assert.ok(!isBlamed(status(name)), name)
       }
     }
     for (const name of names.slice(1)) agents.down(name, false)

@@ -1,4 +1,5 @@
 /** Shared code of the clients of simulated agents: choosing an agent, and judging answers. */
+import { LeadershipLost, NoLeader, Refused } from '../../src/errors.ts'
 import type { Random } from '../../src/io/random.ts'
 import type { Ledger } from './agent-ledger.ts'
 import { Violation } from './agent-ledger.ts'
@@ -26,24 +27,26 @@ export function randomAgent({ agents, random }: ClientsOptions): string | undefi
 
 /** Whether the answer shows that the write was not proposed. */
 export function isNotProposed(answer: AgentAnswer | undefined): boolean {
-  return answer?.status === 500 && /^No cluster leader($|: this agent is not let in at )/.test(answer.text)
+  return answer?.status === 500 && /^No cluster leader($|: this agent\b)/.test(answer.text)
 }
 
 /** Every failure must have a known reason; anything else is a bug. */
 export function expectKnownOutcome(answer: AgentAnswer | undefined, what: string): void {
   if (answer === undefined || answer.status === 503 || isNotProposed(answer)) return
-  if (answer.status === 500 && honest.some((pattern) => pattern.test(answer.text))) return
+  if (answer.status === 500 && hasKnownReason(answer)) return
   throw new Violation(`${what} was answered ${brief(answer)}`)
 }
 
-const honest = [
-  /may or may not have happened/,
-  /outcome (of this write )?is unknown/,
-  /could not reach \d+ within/,
-  /the disk of the leader, \S+, is full: nothing can be written/,
+function hasKnownReason({ error, text }: AgentAnswer): boolean {
+  // The outcome is unknown.
+  if (error instanceof LeadershipLost) return true
+  // The agent is behind the leader.
+  if (error instanceof NoLeader) return text.includes('?stale')
+  // The leader's disk is full; no other refusal of a write names a server's address.
+  if (error instanceof Refused) return text.includes(':8300')
   // Local registrations must be saved on the agent's disk.
-  /^(EIO|ENOSPC)/,
-]
+  return /^(EIO|ENOSPC)/.test(text)
+}
 
 export function brief(answer: AgentAnswer | undefined): string {
   return answer === undefined ? 'no answer' : `${answer.status} ${answer.text.slice(0, 80)}`

@@ -1,7 +1,10 @@
 /** Services of containers over reboots of their hosts, and the cluster's way from names of images to names of projects. */
 import assert from 'node:assert/strict'
-import type { NameClaimsShape, NamesShape } from '../../src/api/shapes.ts'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
+import type { ClusterStatusShape, NameClaimsShape, NamesShape } from '../../src/api/shapes.ts'
 import { dockerCheckId, unconfirmedOutput } from '../../src/container-marks.ts'
+import { hostAddress, serviceAddress } from '../../src/diagnosis/links.ts'
 import { newestLevel } from '../../src/levels.ts'
 import { namingLevel } from '../../src/store/naming.ts'
 import { cluster, servers } from './server-trio.ts'
@@ -18,7 +21,7 @@ describe('the service of a container', () => {
       reboot('s2')
       assert.deepEqual(await answersDuring('web', 40_000), ['NXDOMAIN', 'SERVFAIL'])
       assert.deepEqual([lookUp('s1', 'web'), lookUp('s1', 'program')], ['SERVFAIL', '1'])
-      assert.match((await problems()).join(), /^The registrator on s2 has not reported/)
+      assert.deepEqual(await problems(), [`registrator/${hostAddress('s2')}`])
       await register('s2', 'web', 32769)
       await until('the new port', () => servers.every((name) => lookUp(name, 'web') === '32769'))
     })
@@ -153,10 +156,11 @@ describe('the naming of containers', () => {
     })
     await get('s1', '/v1/catalog/services')
     assert.deepEqual(await problems(), [
-      'app-web stands for 2 applications',
-      'Two applications want the name app-web',
-      'db leads to containers of several projects on s3',
+      `mixed-name/${serviceAddress('app-web')}`,
+      `taken-name/${serviceAddress('app-web-1a2b3c')}`,
+      `shared-alias/${hostAddress('s3')}/db`,
     ])
+    matchSnapshot((await get<ClusterStatusShape>('s1', '/v1/rollcall/status')).Problems.map(({ Title }) => Title))
   })
 
   it('stays by image over an upgrade until somebody says so, and names the programs that ask for former names', async () => {
@@ -170,9 +174,10 @@ describe('the naming of containers', () => {
       agents.start(name)
       await during(() => true, 10_000)
     }
-    assert.match(
+    assertMentions(
       (await ask('s1', 'PUT', '/v1/rollcall/names?scheme=both')).text,
-      /need level 5 .* registry operator levels -raise/,
+      'need level 5',
+      'registry operator levels -raise',
     )
     await ask('s1', 'PUT', '/v1/rollcall/levels/raise')
     assert.deepEqual([agent('s1').view.level, (await names()).Scheme], [newestLevel, 'image'])
@@ -192,10 +197,11 @@ describe('the naming of containers', () => {
       await ask('s2', 'GET', '/v1/health/service/postgres')
       await during(() => true, 15_000)
       assert.deepEqual(
-        (await names()).Uses.map(({ Name, Node, Client }) => `${Name} ${Node} ${Client.split(' by ')[1]}`).sort(),
+        (await names()).Uses.map(({ Name, Node, Client }) => `${Name} ${Node} ${/DNS|HTTP/.exec(Client)}`).sort(),
         ['postgres s2 HTTP', 'postgres s3 DNS'],
       )
-      assert.deepEqual(await problems(), ['Programs still ask for former names: postgres'])
+      assert.deepEqual(await problems(), ['former-names'])
+      matchSnapshot((await get<ClusterStatusShape>('s1', '/v1/rollcall/status')).Problems[0]?.Title)
       await ask('s1', 'PUT', '/v1/rollcall/names?scheme=both')
       assert.deepEqual(await problems(), [])
     }

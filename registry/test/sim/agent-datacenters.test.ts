@@ -1,6 +1,8 @@
 /** Two datacenters in one world: agents forward requests to each other while the link between them is cut and healed. */
 import assert from 'node:assert/strict'
+import { assertMentions, mentions } from '../../../test/mentions.ts'
 import { rcodes } from '../../src/dns/message.ts'
+import { DatacenterLost } from '../../src/errors.ts'
 import { Random } from '../../src/io/random.ts'
 import type { Millis } from '../../src/model.ts'
 import { Ledger } from './agent-ledger.ts'
@@ -64,7 +66,7 @@ async function two(seed = 1) {
       over = true
     })
     await until(`${method} ${path} at ${name}`, () => over, patience + 1000)
-    return { status: answer?.status, text: answer?.text, took: world.now - began }
+    return { status: answer?.status, text: answer?.text, error: answer?.error, took: world.now - began }
   }
   const resolve = async (agents: Agents, name: string, question: string) => {
     const began = world.now
@@ -82,7 +84,8 @@ async function two(seed = 1) {
   return { world, one, other, until, settled, ask, resolve, cut, wanOf }
 }
 
-const lost = /datacenter dc2 cannot be reached/
+const assertLost = (error: Error | undefined) =>
+  assert.ok(error instanceof DatacenterLost && mentions(error, 'dc2'), String(error))
 
 describe('two datacenters, whole agents', () => {
   it('become one WAN pool by one join, and forward requests to each other', async () => {
@@ -120,16 +123,16 @@ describe('two datacenters, whole agents', () => {
       await ask(other, 'b2', 'PUT', '/v1/kv/watched', `for ${name}`)
       await until('its waking', () => woken === `for ${name}`, 2_000)
     }
-    const ended: (string | undefined)[] = []
+    const ended: (Error | undefined)[] = []
     const index = other.leader()!.life.store.kv('watched').index
     for (const name of ['a1', 'ac']) {
       const path = `/v1/kv/watched?dc=dc2&wait=5m&index=${index}`
-      void one.request(name, 'GET', path, '', 400_000).then((answer) => ended.push(answer?.text))
+      void one.request(name, 'GET', path, '', 400_000).then((answer) => ended.push(answer?.error))
     }
     await world.runFor(5_000)
     cut()
     await until('their end', () => ended.length === 2, 15_000)
-    for (const text of ended) assert.match(String(text), lost)
+    for (const error of ended) assertLost(error)
   })
 
   it('a cut link causes quick errors, does not affect local requests, and heals by itself', async () => {
@@ -141,9 +144,9 @@ describe('two datacenters, whole agents', () => {
     const late = () => wanOf(one).every((members) => members.filter(({ status }) => status === 'failed').length === 3)
     for (const phase of ['before', 'after'] as const) {
       for (const name of ['a1', 'a2', 'ac']) {
-        const { status, text, took } = await ask(one, name, 'GET', '/v1/kv/color?dc=dc2')
+        const { status, error, took } = await ask(one, name, 'GET', '/v1/kv/color?dc=dc2')
         assert.equal(status, 500)
-        assert.match(text ?? '', lost)
+        assertLost(error)
         assert.ok(took < 8_000, `${took} ms ${phase} gossip knew`)
         const there = await resolve(one, name, 'b1.node.dc2.consul')
         assert.equal(there.rcode, rcodes.SERVFAIL)
@@ -206,7 +209,7 @@ describe('two datacenters, whole agents', () => {
         void agents.request(name, 'PUT', `/v1/kv/${key}?dc=${dc}`, key, 30_000).then((answer) => {
           under--
           const { status, text = '' } = answer ?? {}
-          const refused = /cannot be reached|No path|No cluster leader|No known/.test(text)
+          const refused = answer?.error instanceof DatacenterLost || /No path|No cluster leader|No known/.test(text)
           const outcome =
             status === 200 && text === 'true' ? 'done' : status === 500 && refused ? 'not done' : 'unknown'
           outcomes.set(key, { outcome, there })
@@ -287,8 +290,8 @@ describe('two datacenters, whole agents', () => {
     third.add('x1', { server: true, expect: 1 })
     third.start('x1')
     const told = (name: string, of: string) =>
-      world.lines.filter(
-        (line) => line.includes(` ${name} `) && line.includes(`${name}.dc1 and ${of}.dc1 in the WAN pool are`),
+      world.lines.filter((line) =>
+        mentions(line, ` ${name} [warn] consul: `, `${name}.dc1`, `${of}.dc1`, '-datacenter'),
       ).length
     await until('the complaints', () => told('a2', 'x1') > 0 && told('x1', 'a1') > 0, 90_000)
     await world.runFor(120_000)
@@ -307,9 +310,9 @@ describe('two datacenters, whole agents', () => {
         reason = error.message
       })
     await until('the refusal', () => reason !== '', 15_000)
-    const both = /datacenter "dc2" and this pool of "dc1"/
-    assert.match(reason, both)
-    assert.ok(world.lines.some((line) => line.includes('a1') && both.test(line)))
+    const facts = ['it is of datacenter "dc2"', '-datacenter=dc1'] as const
+    assertMentions(reason, ...facts)
+    assert.ok(world.lines.some((line) => mentions(line, 'a1', ...facts)))
     assert.equal(one.station('a1').life!.agent.members('lan').length, 4)
   })
 })

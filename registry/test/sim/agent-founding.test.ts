@@ -1,5 +1,7 @@
 /** A server that may bootstrap alone, and others with its address: whatever the order of their starts, they form one cluster. */
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { openScene } from './agent-scene.ts'
 
 /** s1 bootstraps alone (`-bootstrap-expect=1`), the others join; each has `-retry-join` with all other servers. */
@@ -86,11 +88,9 @@ describe('the first server of a new cluster', () => {
     agents.start('s1')
     await world.runFor(55_000)
     assert.equal(follows('s1'), false)
-    const [line, ...more] = said(/not bootstrapping yet: this server was told of/)
-    assert.match(
-      line ?? '',
-      /10\.0\.0\.2:8301, 10\.0\.0\.3:8301, where nobody answers .* after 60 s .*without -join and -retry-join/,
-    )
+    const [line, ...more] = said(/ consul: .*-retry-join/)
+    assertMentions(line, '10.0.0.2:8301', '10.0.0.3:8301', 60)
+    matchSnapshot(line?.split(' consul: ')[1])
     assert.deepEqual(more, [])
     await until('a leader', () => follows('s1'), 15_000)
   })

@@ -83,7 +83,7 @@ async function pool(seed: number, encrypt: (name: string) => Encrypt) {
 
 /** Log lines that an operator must not see. */
 const troubles = (lines: readonly string[]) =>
-  lines.filter((line) => /dropped what came|not taken by|Suspect|MemberFailed|malformed|refutes/.test(line))
+  lines.filter((line) => /\[warn\] serf: |\[warn\].*\{"error":|Suspect|MemberFailed/.test(line))
 
 describe('gossip keys of whole agents', () => {
   for (const seed of [1, 2, 3]) {
@@ -130,7 +130,7 @@ describe('gossip keys of whole agents', () => {
     assert.ok(world.now < begun + 1000, 'the old key is gone while they are under way')
     await world.runFor(10_000)
     assert.deepEqual(
-      world.lines.filter((line) => /dropped what came/.test(line)),
+      world.lines.filter((line) => /\[warn\] serf: [lw]an: /.test(line)),
       [],
     )
   })
@@ -149,7 +149,7 @@ describe('gossip keys of whole agents', () => {
     assert.ok(whole())
     // A restarted agent does not answer for a moment.
     assert.deepEqual(
-      troubles(world.lines).filter((line) => !/Suspect|refutes/.test(line)),
+      troubles(world.lines).filter((line) => !/Suspect|-advertise/.test(line)),
       [],
     )
     assert.ok(writes.acknowledged > before + 50)
@@ -172,9 +172,9 @@ describe('gossip keys of whole agents', () => {
       assert.equal(alive('s1'), names.length)
     }
     const said = (pattern: RegExp) => assert.match(world.lines.join('\n'), pattern)
-    said(/ x1 \[warn\] serf: lan: not taken by the other side: Remote state is encrypted and encryption is not config/)
-    said(/ s\d \[warn\] serf: lan: dropped what came in: .*received an unencrypted packet/)
-    said(/ x2 \[warn\] serf: lan: not taken by the other side: No installed keys could decrypt the message/)
-    said(/ s\d \[warn\] serf: lan: dropped what came in: No installed keys could decrypt the message/)
+    said(/ x1 \[warn\] serf: lan: .*Remote state is encrypted and encryption is not configured/)
+    said(/ s\d \[warn\] serf: lan: .*Encryption is configured but remote state is not encrypted/)
+    said(/ x2 \[warn\] serf: lan: .*No installed keys could decrypt the message/)
+    said(/ s\d \[warn\] serf: lan: .*No installed keys could decrypt the message/)
   })
 })

@@ -1,5 +1,7 @@
 /** The fate of the tokens that a protected cluster gave to a host, when the host leaves or is removed. */
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { hostTokenAccessors } from '../../src/agent/security/host-tokens.ts'
 import type { ProtectionParts } from '../../src/agent/security/protection.ts'
 import type { CertificateRequest } from '../../src/certificates/certificate-authority.ts'
@@ -96,7 +98,9 @@ describe('the tokens of a host', () => {
   it('stay while it is away, and end when an operator has it forgotten', async () => {
     const { agents, until, ask, agent, tokensOf } = await protectedCluster()
     agents.down('s3', true)
-    assert.match(await ask('s1', 'PUT', '/v1/agent/force-leave/s3?prune'), /^200 s3 is not known to have failed yet/)
+    const early = await ask('s1', 'PUT', '/v1/agent/force-leave/s3?prune')
+    assertMentions(early, /^200 /, 's3')
+    matchSnapshot(early)
     const isMember = () =>
       agent('s1')
         .members('lan')

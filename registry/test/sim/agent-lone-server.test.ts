@@ -67,7 +67,7 @@ describe('the first server, its disk gone and nobody to join', () => {
       agents.start('s1')
       await until('a leader', () => follows('s1'), 10_000)
       world.network.heal()
-      await until('its decision', () => said(/s1.*abandons its cluster/).length > 0, 60_000)
+      await until('its decision', () => said(/ s1 .*\{"abandoned":/).length > 0, 60_000)
       for (let failures = 0; failures < 3; failures++) {
         await world.runFor(world.random.fraction() * 30)
         agents.down('s1', false)
@@ -86,11 +86,11 @@ describe('the first server, its disk gone and nobody to join', () => {
       await until('a leader', () => follows('s1'), 10_000)
       await put('own')
       world.network.heal()
-      await until('the advice', () => said(/s1.*holds keys.*registry kv export/).length === 1, 60_000)
+      await until('the advice', () => said(/ s1 .*registry kv export/).length === 1, 60_000)
       await world.runFor(60_000)
       assert.ok(has('s1', 'own') && has('s2', 'kept') && has('s3', 'kept'))
       assert.notEqual(clusterOf('s1'), clusterOf('s2'))
-      assert.equal(said(/s1.*holds keys/).length, 1)
+      assert.equal(said(/ s1 .*registry kv export/).length, 1)
     }
   })
 
@@ -148,7 +148,7 @@ describe('the first server of an encrypted cluster, its disk and its key gone', 
     agents.start('s1')
     await world.runFor(120_000)
     assert.equal(clusters().size, 1)
-    assert.equal(said(/s1.*members of an encrypted cluster know this address/).length, 1)
+    assert.equal(said(/ s1 .* consul: .*registry secure join/).length, 1)
   })
 })
 
@@ -170,7 +170,7 @@ describe('two servers that began alone and meet', () => {
     for (const seed of seeds) {
       const { until, allFollow, voters, said } = await two(seed, {})
       await until('one cluster', () => allFollow() && voters('s1') === 2 && voters('s2') === 2, 60_000)
-      assert.equal(said(/abandons its cluster/).length, 1)
+      assert.equal(said(/\{"abandoned":/).length, 1)
     }
   })
 

@@ -1,5 +1,6 @@
 /** Notices on their way from one host to all, and the upgrade to the level that has them. */
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import type { DefaultChecksShape, NameClaimsShape } from '../../src/api/shapes.ts'
 import { clusterState } from '../../src/diagnosis/cluster-state.ts'
 import { noticeLease } from '../../src/notices.ts'
@@ -62,7 +63,8 @@ describe('a notice', () => {
     const { ask, tell, untilSeen } = await noticeCluster()
     for (const body of [{}, [null], [{ Kind: 'x' }], [{ Kind: 1, Since: '2026-01-01T00:00:00Z' }]]) {
       const { status, text } = await ask('s2', 'PUT', '/v1/rollcall/notices/registrator', body)
-      assert.deepEqual([status, /expected a JSON list of notices/.test(text)], [400, true])
+      assert.equal(status, 400)
+      matchSnapshot(text)
     }
     await tell('x'.repeat(1000))
     await untilSeen(`s2:${'x'.repeat(400)}`)

@@ -4,7 +4,10 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import type { ClusterProblemShape } from '../../src/api/shapes.ts'
+import { hostAddress } from '../../src/diagnosis/links.ts'
 import type { Millis } from '../../src/model.ts'
 import { typed } from '../processes/typed.ts'
 import { service } from '../store/samples.ts'
@@ -84,9 +87,10 @@ describe('a registration that the catalog refuses', () => {
       const definitions = { services: [{ service: service(name), checks: [] }], checks: [] }
       await settled(agent('c1').applyDefinitions(definitions))
       assert.deepEqual(await problemsAfter(20_000), [])
-      const { Title, Detail, Service, Next } = await onlyProblem(untilTold)
-      assert.deepEqual([Title, Service], [`c1 may not write the service ${name} to the catalog`, name])
-      assert.match(Detail, /^It has no token\. .*into the definition as .?token.*registry reload.? on c1/)
+      const { ID, Title, Detail, Service, Next } = await onlyProblem(untilTold)
+      assert.deepEqual([ID, Service], [`unwritten/${hostAddress('c1')}/service ${name}`, name])
+      assertMentions(Detail, 'registry reload', 'c1')
+      matchSnapshot([Title, Detail])
       const tokens = { services: new Map([[name, (await token(Next.Command)).secret]]), checks: new Map() }
       await settled(agent('c1').applyDefinitions({ ...definitions, tokens }))
       assert.deepEqual(await problemsAfter(untilOver), [])
@@ -107,15 +111,16 @@ describe('a registration that the catalog refuses', () => {
     await type(`registry acl token update -id=${first.accessor} -service-identity=db`)
     await report('passing')
     const denied = (await problemsAfter(untilTold)).find(({ Topic }) => Topic === 'access')
-    assert.equal(denied?.Title, 'c1 may not write the check service:web of web to the catalog')
-    assert.match(denied.Detail, /^Its token lacks the rule .?service "web" \{ policy = "write" \}/)
+    assert.equal(denied?.ID, `unwritten/${hostAddress('c1')}/check service:web`)
+    assertMentions(denied.Detail, 'service "web" { policy = "write" }')
+    matchSnapshot([denied.Title, denied.Detail])
     await type(denied.Next.Command)
     assert.deepEqual(await problemsAfter(untilOver), [])
 
     await type(`registry acl token delete -id=${first.accessor}`)
     await report('warning')
     const ended = await onlyProblem(untilTold)
-    assert.match(ended.Detail, /^Its token does not exist any more\. Make one, and register it again/)
+    matchSnapshot(ended.Detail)
     await register((await token(ended.Next.Command)).secret)
     await report('passing')
     assert.deepEqual(await problemsAfter(untilOver), [])
@@ -125,7 +130,9 @@ describe('a registration that the catalog refuses', () => {
     const { agent, settled, type, token, onlyProblem } = await cluster()
     const services = [...'abcdef'].map((name) => ({ service: service(`hidden-${name}`), checks: [] }))
     await settled(agent('c1').applyDefinitions({ services, checks: [] }))
-    assert.equal((await onlyProblem(untilTold)).Title, '6 registrations may not be written to the catalog')
+    const { Title } = await onlyProblem(untilTold)
+    assertMentions(Title, 6)
+    matchSnapshot(Title)
     await type(`registry acl policy create -name=hosts -rules='node_prefix "" { policy = "read" }'`)
     const { secret } = await token('registry acl token create -policy-name=hosts')
     for (const on of ['s1', 'c1']) assert.doesNotMatch(await type('registry status', on, secret), /hidden-/)
@@ -140,9 +147,10 @@ describe('a token of an agent that does not exist any more', () => {
     await type(`registry acl set-agent-token dns ${secret}`, 'c1')
     assert.deepEqual(await problemsAfter(untilTold), [])
     await type(`registry acl token delete -id=${accessor}`)
-    const { Title, Detail, Next } = await onlyProblem(untilTold)
-    assert.equal(Title, 'c1 has a token that does not exist')
-    assert.match(Detail, /^DNS answers no names there\. The token in acl\.tokens\.dns was deleted/)
+    const { ID, Title, Detail, Next } = await onlyProblem(untilTold)
+    assert.equal(ID, `tokenless/${hostAddress('c1')}`)
+    assertMentions(Detail, 'acl.tokens.dns')
+    matchSnapshot([Title, Detail])
     await type(Next.Command.replace('SECRET', (await token(create)).secret), Next.Node)
     assert.deepEqual(await problemsAfter(untilOver), [])
     assert.equal(agents.ask('c1', 's1.node.consul.', 'A')?.answers.length, 1)
@@ -152,7 +160,7 @@ describe('a token of an agent that does not exist any more', () => {
     const { type, token, problemsAfter, onlyProblem, own } = await cluster()
     await type(`registry acl token delete -id=${own.accessor}`)
     const { Detail, Next } = await onlyProblem(untilTold, 'c1')
-    assert.match(Detail, /The token in acl\.tokens\.agent was deleted/)
+    assertMentions(Detail, 'acl.tokens.agent')
     const { secret } = await token('registry acl token create -node-identity=c1:dc1')
     await type(Next.Command.replace('SECRET', secret), Next.Node)
     assert.deepEqual(await problemsAfter(untilOver, 'c1'), [])
@@ -181,9 +189,9 @@ describe('the disk of one server of three', () => {
       assert.deepEqual(await problemsAfter(0), [])
     }
     await write(200_000, 750)
-    const { Title, Detail } = await onlyProblem(0, 'c1')
-    assert.match(Title, new RegExp(`^The disk of ${name} takes [01]\\.\\d s for each write$`))
-    assert.match(Detail, /^Changes in the cluster will wait for it when other servers fail/)
+    const { ID, Title, Detail } = await onlyProblem(0, 'c1')
+    assert.equal(ID, `slowdisk/${hostAddress(name)}`)
+    matchSnapshot([Title.replace(name, 'HOST').replace(/\b[01]\.\d\b/, 'TIME'), Detail])
     await write(75_000, 1)
     assert.deepEqual(await problemsAfter(0), [])
   })

@@ -1,5 +1,7 @@
 /** The protection of a cluster whose leader has a build that knows nothing of it, as happens in the middle of an upgrade. */
 import assert from 'node:assert/strict'
+import { mentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import type { ProtectionParts } from '../../src/agent/security/protection.ts'
 import { Random } from '../../src/io/random.ts'
 import { firstLevel } from '../../src/levels.ts'
@@ -48,7 +50,7 @@ describe('an agent whose leader has an older build', () => {
     assert.deepEqual([status.stage, status.target, status.obstacles], [0, 0, []])
     await assert.rejects(
       settled(agent()!.security.protect(securityStages.tokens)),
-      /the cluster is at level 1, and protection takes level 4/,
+      (error) => mentions(error, 1, 4, 'registry operator levels') && matchSnapshot(error),
     )
   })
 })

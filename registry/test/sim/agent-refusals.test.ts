@@ -1,8 +1,11 @@
 /** Agents that are kept out: `status` gives the true reason, and the problem ends when its advice is followed. */
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import type { Agent } from '../../src/agent/agent.ts'
 import type { ClusterStatusShape } from '../../src/api/shapes.ts'
 import { clusterStatusSteps } from '../../src/diagnosis/cluster-status.ts'
+import { hostAddress } from '../../src/diagnosis/links.ts'
 import { Random } from '../../src/io/random.ts'
 import { Ledger } from './agent-ledger.ts'
 import { openScene, type Scene } from './agent-scene.ts'
@@ -22,6 +25,10 @@ const problems = (agents: Agents, name: string): string =>
   status(agents, name)
     .Problems.map(({ Title, Detail, Next }) => `${Title} | ${Detail} | ${Next.Node}> ${Next.Command}`)
     .join('\n')
+
+/** The id and the next step of each problem. */
+const steps = (agents: Agents, name: string): string[] =>
+  status(agents, name).Problems.map(({ ID, Next }) => `${ID} ${Next.Node}> ${Next.Command}`)
 
 const untilSilent = ({ until }: Scene, ...all: Agents[]) =>
   until(
@@ -89,23 +96,25 @@ describe('a host that missed a change of the gossip key', () => {
     await world.runFor(500)
     const answer = agents.request('c1', 'GET', '/v1/kv/a')
     await world.runFor(8_000)
-    assert.match(
+    assertMentions(
       (await answer)?.text ?? '',
-      /^No cluster leader: this agent is not let in at 10\.0\.0\.\d:8301: No installed keys/,
+      /^No cluster leader: this agent\b/,
+      /10\.0\.0\.\d:8301/,
+      'No installed keys',
     )
     // These two let each other in.
     agents.start('s3')
     await world.runFor(2_000)
-    assert.equal(scene.said(/that key is not in it.* delete serf\/local.keyring and serf\/remote.keyring/).length, 1)
-    assert.match(
-      problems(agents, 's3'),
-      /^s3 is not let in by the agent at 10\.0\.0\.1:8301 \| It says: No installed keys .* delete serf\/\*\.keyring .* \| 10\.0\.0\.1> registry keyring -list$/,
-    )
-    const onOthers = /^s3 runs, but is not let in \| It has other gossip keys .* \| s3> registry status$/m
-    await until('the reason on the others', () => onOthers.test(problems(agents, 's1')), 300_000)
+    assert.equal(scene.said(/-encrypt.*serf\/local\.keyring.*serf\/remote\.keyring/).length, 1)
+    assert.deepEqual(steps(agents, 's3'), ['refused-10.0.0.1:8301 10.0.0.1> registry keyring -list'])
+    matchSnapshot(problems(agents, 's3'))
+    const isRefused = () => steps(agents, 's1').includes(`silent/${hostAddress('s3')} s3> registry status`)
+    const problemOfS3 = () => status(agents, 's1').Problems.find(({ ID }) => ID === `silent/${hostAddress('s3')}`)
+    await until('the reason on the others', isRefused, 300_000)
+    matchSnapshot([problemOfS3()?.Title, problemOfS3()?.Detail])
 
     for (const name of absent) agents.down(name, true)
-    await until('silence', () => problems(agents, 's1').includes('s3 has not been heard from'), 300_000)
+    await until('silence', () => problemOfS3() !== undefined && !isRefused(), 300_000)
     for (const name of absent) {
       const disk = world.nodes.get(name)!.disk.open()
       for (const file of ['local', 'remote']) await disk.remove(`serf/${file}.keyring`)
@@ -132,10 +141,16 @@ describe('a host with another datacenter', () => {
     await restart('home')
     await scene.world.runFor(2_000)
     // The first join may miss s1; the next one follows after five seconds.
-    await scene.until('a refusal by s1', () => scene.said(/s1 .*refused s4/).length > 0, 5_000)
-    const reason = 'it is of datacenter "home" and this pool of "dc1": start it with -datacenter=dc1'
-    assert.match(problems(other, 's4'), new RegExp(`^s4 is not let in by .* It says: ${reason}.*> registry members$`))
-    assert.match(problems(scene.agents, 's1'), new RegExp(`^s4 runs, but is not let in \\| The reason: ${reason}.*$`))
+    await scene.until(
+      'a refusal by s1',
+      () => scene.said(/ s1 \[warn\] serf: .*it is of datacenter "home"/).length > 0,
+      5_000,
+    )
+    assert.match(steps(other, 's4').join('\n'), /^refused-\S+ \S+> registry members$/)
+    assert.deepEqual(steps(scene.agents, 's1'), [`silent/${hostAddress('s4')} s4> registry status`])
+    const texts = [problems(other, 's4').replaceAll(/10\.0\.0\.\d/g, 'SERVER'), problems(scene.agents, 's1')]
+    for (const text of texts) assertMentions(text, 'it is of datacenter "home"', '-datacenter=dc1')
+    matchSnapshot(texts)
     await restart('dc1')
     await untilSilent(scene, scene.agents, other)
   })
@@ -145,8 +160,9 @@ describe('a host with another datacenter', () => {
     const other = loneServer(scene, 'x1', { datacenter: 'cd1', network: '10.1', wan: [] }, 3)
     await scene.world.runFor(100)
     await join(scene, agentOf(other, 'x1'), '10.0.0.1', 'lan')
-    assert.equal(status(other, 'x1').Headline, 'One thing needs attention')
-    assert.match(problems(other, 'x1'), /It says: it is of datacenter "cd1" .*> registry members$/)
+    assert.deepEqual(steps(other, 'x1'), ['refused-10.0.0.1:8301 10.0.0.1> registry members'])
+    matchSnapshot(status(other, 'x1').Headline)
+    assertMentions(problems(other, 'x1'), 'it is of datacenter "cd1"')
     assert.match(await join(scene, agentOf(scene.agents, 's1'), '10.1.0.1', 'lan'), /it is of datacenter/)
     assert.equal(problems(scene.agents, 's1'), '')
   })
@@ -179,10 +195,8 @@ describe('machines made from one image', () => {
     agents.start('s4')
     await world.runFor(150_000)
     assert.equal(agents.station('s4').id, agents.station('s3').id)
-    assert.match(
-      problems(agents, 's4'),
-      /^s4 is not let in .* was its data directory copied\? .* delete node\.json and raft\/ .*> registry members -detailed$/,
-    )
+    assert.match(steps(agents, 's4').join('\n'), /^refused-\S+ \S+> registry members -detailed$/)
+    assertMentions(problems(agents, 's4'), 'has the node id of "s3"', 'node.json', 'raft/')
     agents.down('s4', true)
     const { disk } = world.nodes.get('s4')!
     for (const file of disk.files().filter((each) => /^(node\.json|raft\/)/.test(each))) await disk.open().remove(file)
@@ -218,14 +232,12 @@ describe('datacenters', () => {
       [b1, '10.2.0.1'],
       [b1, '10.0.0.1'],
     ] as const) {
-      assert.match(
-        await join(scene, agent, address, 'wan'),
-        /two clusters are called "dc1": start .* another -datacenter/,
-      )
+      assertMentions(await join(scene, agent, address, 'wan'), 'two clusters', 'dc1', '-datacenter')
     }
     await scene.world.runFor(70_000)
     assert.deepEqual([wanOf(twin, 'b1'), wanOf(dc2, 'x1')], ['b1.dc1', 's1.dc1,s2.dc1,s3.dc1,x1.dc2'])
-    assert.match(problems(twin, 'b1'), /^b1 is not let in .* two clusters are called "dc1".*$/)
+    assert.match(steps(twin, 'b1').join('\n'), /^refused-\S+ \S+> registry members -wan$/)
+    assertMentions(problems(twin, 'b1'), 'two clusters', 'dc1')
     twin.down('b1', true)
     place.datacenter = 'dc3'
     twin.start('b1')
@@ -241,10 +253,18 @@ describe('datacenters', () => {
     await scene.world.runFor(100)
     await join(scene, agentOf(twin, 'b1'), '10.2.0.1', 'wan')
     await scene.world.runFor(40_000)
-    const named =
-      /^Two clusters are called dc1 \| b1\.dc1 at 10\.3\.0\.1:8302 and s\d\.dc1 at .*> registry members -wan$/
-    assert.match(problems(twin, 'b1'), named)
-    assert.match(problems(scene.agents, 's2'), named)
+    for (const [agents, name] of [
+      [twin, 'b1'],
+      [scene.agents, 's2'],
+    ] as const) {
+      assert.deepEqual(steps(agents, name), ['namesakes-dc1 > registry members -wan'])
+      assertMentions(problems(agents, name), 'b1.dc1', '10.3.0.1:8302', /s\d\.dc1/)
+    }
+    matchSnapshot(
+      problems(twin, 'b1')
+        .replace(/s\d\.dc1/, 'SERVER')
+        .replace(/10\.0\.0\.\d/, 'ADDRESS'),
+    )
     twin.down('b1', true)
     place.datacenter = 'dc3'
     twin.start('b1')
@@ -267,10 +287,11 @@ describe('datacenters', () => {
   it('one that cannot be reached is one problem, until it is back or forced to leave', async () => {
     const { scene, dc2 } = await two()
     const { agents, world, until } = scene
-    const isLost = () =>
-      /^The datacenter dc2 cannot be reached \| .*"registry force-leave x1\.dc2".*$/.test(problems(agents, 's1'))
+    const isLost = () => steps(agents, 's1').join() === 'datacenter-dc2 > registry members -wan'
     world.network.partition([['s1', 's2', 's3'], ['x1']])
     await until('the problem', isLost, 240_000)
+    assertMentions(problems(agents, 's1'), 'registry force-leave x1.dc2')
+    matchSnapshot(problems(agents, 's1'))
     world.network.heal()
     await untilSilent(scene, agents, dc2)
     dc2.down('x1', true)

@@ -1,8 +1,10 @@
 /** Requests that an agent forwards to the leader, while a commit takes longer than one attempt. The leader then gets each several times. */
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { hostTokenAccessors, hostTokenPolicies } from '../../src/agent/security/host-tokens.ts'
 import { parseJoinToken } from '../../src/agent/security/join-token.ts'
 import type { ProtectionParts } from '../../src/agent/security/protection.ts'
+import { LeadershipLost, PermissionDenied } from '../../src/errors.ts'
 import { securityStages } from '../../src/store/cluster-security.ts'
 import { openScene } from './agent-scene.ts'
 
@@ -89,7 +91,7 @@ describe('a request through a follower, on slow disks', () => {
     const { agents, follower, slowDisks, settled } = await cluster({ acl })
     slowDisks(4_500)
     const answer = await settled(agents.request(follower, 'PUT', '/v1/acl/bootstrap', ''))
-    assert.match(answer?.text ?? '', /may or may not have happened/)
+    assert.ok(answer?.error instanceof LeadershipLost, answer?.text)
   })
 
   it('secure begins the protection', async () => {
@@ -130,7 +132,7 @@ describe('a request through a follower, on slow disks', () => {
       const stored = hostTokenAccessors('host4', acl).map((accessor) => acl.token(accessor)?.secret)
       assert.equal(stored.length, hostTokenPolicies.length)
       assert.deepEqual(stored.sort(), Object.values(tokens).sort())
-      await assert.rejects(settled(admit(secret)), /used up/)
+      await assert.rejects(settled(admit(secret)), (error) => error instanceof PermissionDenied && matchSnapshot(error))
     })
   }
 

@@ -8,7 +8,7 @@
  */
 
 import { knownLevel } from '../../src/agent/levels/agent-levels.ts'
-import { TooNew } from '../../src/errors.ts'
+import { Refused, TooNew } from '../../src/errors.ts'
 import type { Random } from '../../src/io/random.ts'
 import { firstLevel, newestLevel } from '../../src/levels.ts'
 import type { Millis } from '../../src/model.ts'
@@ -259,7 +259,7 @@ export class Upgrades {
   async #raise(name: string): Promise<string> {
     const { world, agents, ledger } = this.#options
     const answer = await agents.request(name, 'PUT', '/v1/rollcall/levels/raise')
-    const isRefused = answer?.text.startsWith('the cluster stays at level') === true
+    const isRefused = answer?.error instanceof Refused
     if (answer?.status !== 200 && !isRefused) this.#unansweredUntil = world.now + raiseTimeout
     const said = answer === undefined ? 'no answer' : `${answer.status} ${answer.text}`
     world.note(`a higher level is asked for at ${name}: ${said}`)

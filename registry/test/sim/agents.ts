@@ -14,7 +14,7 @@ import type { StateMachine } from '../../src/replica/state-machine.ts'
 import type { Store } from '../../src/store/store.ts'
 import { dnsQuestion } from '../api/dns-question.ts'
 import { type Ledger, Violation } from './agent-ledger.ts'
-import { type AgentAnswer, answerOf } from './agent-requests.ts'
+import { type AgentAnswer, answerOf, recordErrors } from './agent-requests.ts'
 import { tickInterval } from './cluster.ts'
 import type { NodePlace, World } from './world.ts'
 
@@ -99,6 +99,7 @@ export class Agents {
   readonly #options: AgentsOptions
   readonly #world: World
   readonly #place: Place
+  readonly #errors = new Map<string, Error>()
   #moves = 0
   /** The number of HTTP requests. */
   requests = 0
@@ -177,6 +178,7 @@ export class Agents {
     Agent.open(io, { ...this.#agentOptions(station), bootId: this.#options.bootId?.(name) }).then(
       (agent) => {
         if (!current()) return
+        recordErrors(agent, this.#errors)
         const dispatcher = new Dispatcher(agent, io, { sessionTtlMin: 1000 })
         const life: Life = {
           agent,
@@ -287,7 +289,7 @@ export class Agents {
         const answer = async () => {
           const answer = await answerOf(life, method, path, bytes, abandoned.signal)
           answered = true
-          resolve(answer)
+          resolve({ ...answer, error: this.#errors.get(answer.text) })
         }
         answer().catch(this.#options.fail)
       })

@@ -63,8 +63,7 @@ export async function cluster(levelMax?: Level, seed = 1) {
     )
     return [...seen].sort()
   }
-  const problems = async () =>
-    (await get<ClusterStatusShape>('s1', '/v1/rollcall/status')).Problems.map(({ Title }) => Title)
+  const problems = async () => (await get<ClusterStatusShape>('s1', '/v1/rollcall/status')).Problems.map(({ ID }) => ID)
   const reboot = (name: string) => {
     boots.set(name, (boots.get(name) ?? 0) + 1)
     agents.start(name)
