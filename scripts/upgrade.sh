@@ -120,16 +120,20 @@ unlock_cluster() {
 }
 
 wait_for_turn() {
-  local began=$SECONDS obstacle waited next_word=0
+  local began=$SECONDS obstacle waited next_word=0 peers silent_since=''
   while true; do
-    case $(ask GET /v1/status/peers '' body.length) in
+    peers=$(ask GET /v1/status/peers '' body.length) || true
+    [[ -z $peers ]] || silent_since=''
+    case $peers in
       0) return 0 ;;
       1 | 2)
         say 'one or two servers cannot spare one: nothing can be written while this one is replaced'
         return
         ;;
       '')
-        ((SECONDS - began < 10)) || return 0
+        # A registry that stays silent is lost to the cluster already. One failed request does not show that.
+        silent_since=${silent_since:-$SECONDS}
+        ((SECONDS - silent_since < 10)) || return 0
         obstacle='the registry of this host does not answer'
         ;;
       *)

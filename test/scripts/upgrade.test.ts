@@ -1,0 +1,164 @@
+/** The safety of scripts/upgrade.sh: quorum guard, lock and rollback. Uses a stand-in for the docker command, no engine. */
+import assert from 'node:assert/strict'
+import { assertMentions } from '../mentions.ts'
+import { matchSnapshot } from '../snapshot.ts'
+import { Host, type Upgrade } from './upgrade/host.ts'
+
+const unlockedUpgrade = ['start registry-new', 'start registrator-new']
+const lockedUpgrade = ['lock host1', ...unlockedUpgrade, 'unlock']
+/** The script gives up after ten minutes, which are two pauses. */
+const timeout = ['wait', 'wait']
+
+function assertOutcome(
+  { code, events, stdout, stderr }: Upgrade,
+  expectedCode: number,
+  expectedEvents: string[],
+): void {
+  const message = `exit status ${code} after: ${events.join(', ')}\n${stdout}${stderr}`
+  assert.deepEqual({ code, events }, { code: expectedCode, events: expectedEvents }, message)
+}
+
+/** The last line on standard error, without the measured time. */
+const failureOf = ({ stderr }: Upgrade) =>
+  stderr
+    .trim()
+    .split('\n')
+    .at(-1)
+    ?.replace(/\b[67]\d\d\b/, '600')
+
+describe('scripts/upgrade.sh', () => {
+  let host: Host
+  beforeEach(() => {
+    host = new Host()
+  })
+  afterEach(() => host.close())
+
+  const runsNewRegistry = () => host.read('containers/registry') === 'registry-new'
+  const hasStandby = () => host.read('containers/rollcall-dns-standby') !== undefined
+
+  it('replaces the containers under the lock, changes nothing in a second run, and returns with --back', async () => {
+    assertOutcome(await host.upgrade(), 0, lockedUpgrade)
+    assert.deepEqual([await host.sessionCount(), hasStandby()], [0, false])
+    assertOutcome(await host.upgrade(), 0, [])
+    assertOutcome(await host.upgrade('--back'), 0, [
+      'lock host1',
+      'start registry-old',
+      'start registrator-old',
+      'unlock',
+    ])
+  })
+
+  it('refuses --back before the first upgrade', async () => {
+    const upgrade = await host.upgrade('--back')
+    assertOutcome(upgrade, 1, [])
+    matchSnapshot(upgrade.stderr)
+  })
+
+  it('changes nothing if the new image does not run', async () => {
+    host.write('image-fails', '')
+    assertOutcome(await host.upgrade(), 1, [])
+  })
+
+  it('skips the quorum guard and the lock with --now', async () => {
+    host.isHealthy = (server) => server !== 'host3'
+    await host.lock('host2')
+    assertOutcome(await host.upgrade('--now'), 0, unlockedUpgrade)
+    assert.equal(await host.lockHolder(), 'host2')
+  })
+
+  describe('quorum guard', () => {
+    it('refuses to replace a voter while the cluster can lose no server', async () => {
+      host.isHealthy = (server) => server !== 'host3'
+      const upgrade = await host.upgrade()
+      assertOutcome(upgrade, 1, timeout)
+      assertMentions(upgrade.stdout, 'host3')
+      assertMentions(upgrade.stderr, 'host3', '--now')
+      matchSnapshot(failureOf(upgrade))
+    })
+
+    it('waits until the cluster has a leader and can lose a server', async () => {
+      host.onRequest = () => {
+        host.hasLeader = host.waits > 0
+      }
+      host.isHealthy = (server) => server !== 'host3' || host.waits > 1
+      assertOutcome(await host.upgrade(), 0, ['wait', 'wait', ...lockedUpgrade])
+    })
+
+    it('keeps waiting after one request to the agent fails', async () => {
+      host.isHealthy = (server) => server !== 'host3'
+      host.answers = () => host.waits !== 1
+      assertOutcome(await host.upgrade(), 1, timeout)
+    })
+
+    it('replaces a registry that stays silent, without the lock', async () => {
+      host.isHealthy = (server) => server !== 'host1'
+      host.answers = runsNewRegistry
+      assertOutcome(await host.upgrade(), 0, ['wait', ...unlockedUpgrade])
+    })
+
+    it('does not wait in a cluster of two servers, which can never lose a server', async () => {
+      host.voters = ['host1', 'host2']
+      assertOutcome(await host.upgrade(), 0, unlockedUpgrade)
+    })
+  })
+
+  describe('lock', () => {
+    it('refuses while another host holds the lock, and leaves the lock to that host', async () => {
+      await host.lock('host2')
+      const upgrade = await host.upgrade()
+      assertOutcome(upgrade, 1, timeout)
+      assert.equal(await host.lockHolder(), 'host2')
+      assertMentions(upgrade.stderr, 'host2', '--now')
+      matchSnapshot(failureOf(upgrade))
+    })
+
+    it('waits for a host that takes the lock first', async () => {
+      let release: (() => Promise<unknown>) | undefined
+      host.onRequest = async ({ url }) => {
+        if (url?.includes('acquire=')) release ??= await host.lock('host2')
+        if (host.waits > 0) await release?.()
+      }
+      assertOutcome(await host.upgrade(), 0, ['wait', ...lockedUpgrade])
+      assert.equal(await host.sessionCount(), 0)
+    })
+
+    it('releases the lock that a killed run on this host has left', async () => {
+      await host.lock('host1')
+      assertOutcome(await host.upgrade(), 0, ['unlock', 'wait', ...lockedUpgrade])
+    })
+
+    it('holds the lock until the new registry is healthy', async () => {
+      host.isHealthy = (server) => server !== 'host1' || !runsNewRegistry() || host.waits > 0
+      assertOutcome(await host.upgrade(), 0, lockedUpgrade.toSpliced(2, 0, 'wait'))
+    })
+
+    it('releases the lock after SIGTERM', async () => {
+      host.onRequest = () => {
+        if (!runsNewRegistry()) return
+        host.onRequest = () => {}
+        host.signal('SIGTERM')
+      }
+      assertOutcome(await host.upgrade(), 130, ['lock host1', 'start registry-new', 'unlock'])
+    })
+  })
+
+  describe('rollback', () => {
+    const rollback = ['lock host1', 'start registry-new', 'wait', 'start registry-old']
+
+    it('starts the former image if the new registry stays unhealthy, and releases the lock', async () => {
+      host.isHealthy = (server) => server !== 'host1' || !runsNewRegistry()
+      const upgrade = await host.upgrade()
+      assertOutcome(upgrade, 1, [...rollback, 'unlock'])
+      assert.deepEqual([host.read('tags/registry'), hasStandby()], ['registry-new', false])
+      matchSnapshot(failureOf(upgrade))
+    })
+
+    it('keeps the DNS standby if neither registry answers', async () => {
+      host.answers = () => !host.events.includes('start registry-new')
+      const upgrade = await host.upgrade()
+      assertOutcome(upgrade, 1, [...rollback, 'wait'])
+      assert.equal(hasStandby(), true)
+      matchSnapshot(failureOf(upgrade))
+    })
+  })
+})
