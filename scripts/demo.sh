@@ -13,6 +13,8 @@
 #
 #   scripts/demo.sh --down        tear down what an earlier run left running
 #
+#   ROLLCALL_DEMO_PREFIX=127.0.78   environment: other addresses for --loopback, in place of 127.0.77
+#
 # It checks what it shows: exit 0 means that every step did what it should, anything else comes with the reason.
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/host/needs-linux.sh"
@@ -111,7 +113,7 @@ report_is_complete() {
 # page_shows_four URL: the page of the application has both of its ports on both hosts.
 page_shows_four() {
   node -e 'fetch(process.argv[1]).then((answer) => answer.text()).then((page) => {
-    const found = new Set(page.match(/10\.0\.77\.(?:22|16):200[12]|127\.0\.77\.(?:22|16):200[12]/g))
+    const found = new Set(page.match(/(?:10\.0\.77|127\.\d+\.\d+)\.(?:22|16):200[12]/g))
     process.exitCode = found.size === 4 ? 0 : 1
   })' "$1"
 }

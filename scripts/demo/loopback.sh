@@ -1,7 +1,8 @@
 # Sourced by scripts/demo.sh: the demo as plain processes. Every "host" is an address of its own on loopback, with
 # the standard ports on it, so nothing but the addresses differs from three machines.
 
-declare -A loopback_addresses=([host1]=127.0.77.22 [host2]=127.0.77.16 [host3]=127.0.77.17)
+loopback_prefix=${ROLLCALL_DEMO_PREFIX:-127.0.77}
+declare -A loopback_addresses=([host1]=$loopback_prefix.22 [host2]=$loopback_prefix.16 [host3]=$loopback_prefix.17)
 loopback_state=${ROLLCALL_CACHE:-$root/.cache}/demo-loopback
 
 # Identify a process by PID and start time: the PID alone may have been reused.
@@ -63,19 +64,24 @@ expect_running() {
   done <"$loopback_state"
 }
 
-get() { node -e 'fetch(process.argv[1], { signal: AbortSignal.timeout(2000) }).then(async (r) => { console.log(await r.text()); process.exit(r.ok ? 0 : 1) }, () => process.exit(1))' "$1"; }
+# Prints an agent's response of one line. Polling with Node would take more processor time than the agents need to start.
+get() { # ADDRESS PATH
+  timeout 2 bash -c 'exec <>"/dev/tcp/$1/8500" && printf "GET %s HTTP/1.0\r\nHost: %s\r\n\r\n" "$2" "$1" >&0 && tail -n 1' get "$@"
+}
 three_members() {
   expect_running
-  [[ $(get 'http://127.0.77.22:8500/v1/agent/members' | node -e 'let t = ""; process.stdin.on("data", (d) => (t += d)).on("end", () => console.log(JSON.parse(t).filter((m) => m.Status === 1).length))') == 3 ]]
+  [[ $(get "$loopback_prefix.22" /v1/agent/members | grep -o '"Status":1,' | wc -l) == 3 ]]
 }
-has_leader() { [[ $(get 'http://127.0.77.17:8500/v1/status/leader') == *:8300* ]]; }
+has_leader() { leader=$(get "$loopback_prefix.17" /v1/status/leader) && [[ $leader == *:8300* ]]; }
 loopback_report() {
   expect_running
-  report_is_complete "$folder/host3_client.log" 127.0.77.22 127.0.77.16
+  report_is_complete "$folder/host3_client.log" "$loopback_prefix.22" "$loopback_prefix.16"
 }
 
 demo_loopback() {
-  local host address dns_port=8600 dns
+  local host address dns_port=8600 dns leader
+  [[ $loopback_prefix =~ ^127(\.[0-9]{1,3}){2}$ ]] ||
+    fail "ROLLCALL_DEMO_PREFIX: expected the first three numbers of a loopback address, such as 127.0.78, received \"$loopback_prefix\""
   loopback_down
   mkdir -p "$(dirname "$loopback_state")"
   folder=$(mktemp -d "${TMPDIR:-/tmp}/rollcall-demo.XXXXXX")
@@ -88,7 +94,7 @@ demo_loopback() {
 
   step 'Three agents'
   # Use port 53 if this user may bind it and it is free.
-  if node -e 'const s = require("node:dgram").createSocket("udp4"); s.on("error", () => process.exit(1)); s.bind(53, "127.0.77.22", () => process.exit(0))'; then
+  if node -e 'const s = require("node:dgram").createSocket("udp4"); s.on("error", () => process.exit(1)); s.bind(53, process.argv[1], () => process.exit(0))' "$loopback_prefix.22"; then
     dns_port=53
     dns='dig'
   else
@@ -99,13 +105,13 @@ demo_loopback() {
     address=${loopback_addresses[$host]}
     local words=(registry/bin/registry agent -server "-node=$host" "-bind=$address" "-client=$address"
       "-advertise=$address" "-data-dir=$folder/$host" "-dns-port=$dns_port")
-    if [[ $host == host1 ]]; then words+=(-bootstrap-expect=3); else words+=(-retry-join=127.0.77.22); fi
+    if [[ $host == host1 ]]; then words+=(-bootstrap-expect=3); else words+=("-retry-join=$loopback_prefix.22"); fi
     say "$host\$ ${words[*]}"
     launch "${host}_agent" "${words[@]}"
   done
-  until_so 20 'three agents that know one another' three_members
-  until_so 20 'a leader, elected once the third was there' has_leader
-  note "leader: $(get 'http://127.0.77.17:8500/v1/status/leader')"
+  until_so 60 'three agents that know one another' three_members
+  until_so 60 'a leader, elected once the third was there' has_leader
+  note "leader: $leader"
 
   step 'The application on host1 and host2, the client on host3'
   for host in host1 host2; do
@@ -118,20 +124,20 @@ demo_loopback() {
   local words=(node distributed_client/src/main.ts --registry "http://$address:8500" --dns "$address:$dns_port")
   say "host3\$ ${words[*]}"
   launch host3_client "${words[@]}"
-  until_so 30 'a report of four instances' loopback_report
+  until_so 60 'a report of four instances' loopback_report
 
   step 'What the client on host3 reports'
   report_of "$folder/host3_client.log" | sort -u
   explain_report
 
-  last_step 127.0.77.17:8500
+  last_step "$loopback_prefix.17:8500"
   cat <<WORDS
   tail -f $folder/host3_client.log
-  $dns @127.0.77.17 distributed_app.service.consul SRV
-  curl http://127.0.77.16:8500/v1/catalog/service/distributed_app
-  curl http://127.0.77.22:2001/
-  curl -X PUT -d 'Hello from the key-value store!' http://127.0.77.17:8500/v1/kv/distributed_app/config/greeting
-  registry/bin/registry members -http-addr=127.0.77.16:8500
+  $dns @$loopback_prefix.17 distributed_app.service.consul SRV
+  curl http://$loopback_prefix.16:8500/v1/catalog/service/distributed_app
+  curl http://$loopback_prefix.22:2001/
+  curl -X PUT -d 'Hello from the key-value store!' http://$loopback_prefix.17:8500/v1/kv/distributed_app/config/greeting
+  registry/bin/registry members -http-addr=$loopback_prefix.16:8500
   kill -9 $(awk '$1 == "host1_agent" { print $2 }' "$loopback_state")                    # host1's agent; watch the others go on
   logs and data: $folder
   scripts/demo.sh --down                    # when you have seen enough

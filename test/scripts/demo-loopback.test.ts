@@ -1,0 +1,79 @@
+/** `scripts/demo.sh --loopback`, which the README's first command runs for every user without root. */
+import assert from 'node:assert/strict'
+import { execFileSync, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { basename, join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { until } from '../until.ts'
+
+const script = join(import.meta.dirname, '../../scripts/demo.sh')
+
+/** Besides Node, the demo finds only these programs, which every Debian system has. So it can install nothing. */
+const programs = 'awk bash cat dirname flock grep mkdir mktemp rm sed setsid sleep sort tail timeout wc'.split(' ')
+
+/** No other test uses 127.121.0.0 to 127.129.255.255. */
+const prefix = `127.${121 + ((process.pid >> 8) % 9)}.${process.pid % 256}`
+
+describe('scripts/demo.sh --loopback', () => {
+  let folder = ''
+  before(() => {
+    folder = mkdtempSync(join(tmpdir(), 'rollcall-loopback-'))
+    for (const name of ['bin', 'state']) mkdirSync(join(folder, name))
+    const paths = execFileSync('bash', ['-c', 'type -P "$@"', 'bash', ...programs], { encoding: 'utf8' })
+    for (const path of paths.trim().split('\n')) symlinkSync(path, join(folder, 'bin', basename(path)))
+    symlinkSync(process.execPath, join(folder, 'bin/node'))
+  })
+  after(() => {
+    for (const pid of demoProcesses()) process.kill(pid, 'SIGKILL')
+    rmSync(folder, { recursive: true, force: true })
+  })
+
+  /** The processes that have inherited the demo's environment. */
+  const demoProcesses = () =>
+    readdirSync('/proc')
+      .map(Number)
+      .filter((pid) => {
+        try {
+          return readFileSync(`/proc/${pid}/environ`, 'utf8').includes(`ROLLCALL_CACHE=${folder}/state\0`)
+        } catch {
+          return false
+        }
+      })
+
+  async function demo(addressPrefix: string) {
+    const env = {
+      PATH: join(folder, 'bin'),
+      TMPDIR: join(folder, 'state'),
+      ROLLCALL_CACHE: join(folder, 'state'),
+      ROLLCALL_DEMO_PREFIX: addressPrefix,
+      NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
+    }
+    // After SIGTERM the demo stops its processes, and the failure shows how far it got.
+    const child = spawn(script, ['--loopback', '--once', '--no-install'], { env, timeout: 90_000 })
+    const [stdout, stderr, [code]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')])
+    return { code, stdout, stderr }
+  }
+
+  it("prints the client's report with --once, and leaves no process and no file", async () => {
+    const { code, stdout, stderr } = await demo(prefix)
+    assert.deepEqual({ code, stderr }, { code: 0, stderr: '' }, `${stdout}${stderr}`)
+    const report = stdout.split('\n').filter((line) => /^(Application|We can)/.test(line))
+    assert.deepEqual(report, [
+      `Application distributed_app with element server1 on port 2001 found on node host1 (${prefix}.22).`,
+      `Application distributed_app with element server1 on port 2001 found on node host2 (${prefix}.16).`,
+      `Application distributed_app with element server2 on port 2002 found on node host1 (${prefix}.22).`,
+      `Application distributed_app with element server2 on port 2002 found on node host2 (${prefix}.16).`,
+      `We can also resolve DNS - distributed_app resolves to ${prefix}.22 and ${prefix}.16.`,
+    ])
+    await until('the end of all processes of the demo', () => demoProcesses().length === 0, 10_000)
+    assert.deepEqual(readdirSync(join(folder, 'state')), [])
+  })
+
+  it('refuses a prefix that is not three numbers of a loopback address', async () => {
+    const { code, stdout, stderr } = await demo(`${prefix}.22`)
+    assert.deepEqual({ code, stdout }, { code: 1, stdout: '' })
+    assert.match(stderr, /ROLLCALL_DEMO_PREFIX/)
+  })
+})
