@@ -62,7 +62,8 @@ const configurations: Readonly<Record<Profile | DnsProfile, readonly Record<stri
         only_passing: true,
         enable_truncate: true,
         udp_answer_limit: 5,
-        recursor_timeout: '1s',
+        // Recorded with 1s, but a busy machine stalls the recursor for longer. The agent closes idle TCP connections after 10s.
+        recursor_timeout: '8s',
         disable_compression: true,
         enable_additional_node_meta_txt: false,
         soa: { refresh: 7200, retry: 300, expire: 3600, min_ttl: 60 },

@@ -17,8 +17,8 @@ export interface DnsAnswer {
   subnet: string | undefined
 }
 
-/** Longer than a server without a leader takes to reply. */
-const within = 15_000
+/** Much longer than a server waits for a leader or a recursor. */
+const within = 30_000
 
 /**
  * @param over undefined: as `dig` does, with a retry over TCP when the reply is truncated

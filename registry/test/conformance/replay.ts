@@ -6,6 +6,7 @@ import { readFileSync } from 'node:fs'
 import { until } from '../../../test/until.ts'
 import { contractDifference, contractSetup } from './contracts.ts'
 import { type ReceivedResponse, sendRecorded } from './http-client.ts'
+import { nodesNearAgent, nodesNearAgentPath } from './nodes-near-agent.ts'
 import { contracts, type Profile, type RecordedRequest, type Recording, recordings } from './recordings.ts'
 import { ResponseComparison } from './response-comparison.ts'
 
@@ -83,8 +84,10 @@ async function compare(
   const { response, eventually } = recording
   const request = likeness.translated(recording.request)
   let answer: ReceivedResponse
+  let expected = recording
   try {
-    answer = await ('partial' in response ? begun(url, request) : sendRecorded(url, request))
+    if (request.path === nodesNearAgentPath) [expected, answer] = await nodesNearAgent(url, recording)
+    else answer = await ('partial' in response ? begun(url, request) : sendRecorded(url, request))
     if (eventually && likeness.difference(recording, answer) !== undefined) {
       answer = await until(recording.id, async () => {
         const again = await sendRecorded(url, request)
@@ -96,7 +99,7 @@ async function compare(
     const same = 'error' in response && response.error === code
     return { difference: same ? undefined : `expected an answer, received ${message}` }
   }
-  const difference = likeness.difference(recording, answer)
+  const difference = likeness.difference(expected, answer)
   if (known === undefined) return { difference }
   for (const undo of known.undo ?? []) await sendRecorded(url, undo)
   if (difference === undefined) {
