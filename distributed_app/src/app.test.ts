@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../test/mentions.ts'
+import { matchSnapshot } from '../../test/snapshot.ts'
 import { createApp } from './app.ts'
 import type { Count } from './hit-counter.ts'
 
@@ -21,14 +23,16 @@ describe('the application', () => {
   it('says how often it was hit, and where that is kept', async () => {
     const answer = await appWith({ hits: 3, redis: '10.0.77.17:10000' }).request('/hits')
     assert.equal(answer.status, 200)
-    assert.equal(await answer.text(), '3 hits, counted in Redis at 10.0.77.17:10000.\n')
+    const text = await answer.text()
+    assertMentions(text, 3, '10.0.77.17:10000')
+    matchSnapshot(text)
     const first = await appWith({ hits: 1, redis: 'r:1' }).request('/hits')
-    assert.equal(await first.text(), '1 hit, counted in Redis at r:1.\n')
+    matchSnapshot(await first.text())
   })
 
   it('says why nothing is counted, with a status that says so too', async () => {
-    const answer = await appWith({ reason: 'no Redis is registered in Consul' }).request('/hits')
+    const answer = await appWith({ reason: 'REASON' }).request('/hits')
     assert.equal(answer.status, 503)
-    assert.equal(await answer.text(), 'Hits are not counted: no Redis is registered in Consul.\n')
+    matchSnapshot(await answer.text())
   })
 })

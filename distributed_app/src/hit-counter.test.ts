@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict'
 import RedisMock from 'ioredis-mock'
 import type { Address } from 'registry/model'
-import { type Counter, HitCounter } from './hit-counter.ts'
+import { matchSnapshot } from '../../test/snapshot.ts'
+import { type Count, type Counter, HitCounter } from './hit-counter.ts'
 import { redisCounter } from './redis.ts'
 
 class Bench {
@@ -32,6 +33,13 @@ class Bench {
   }
 }
 
+/** What a counter reports that has found no Redis. */
+async function countWithoutRedis(): Promise<Count> {
+  const { hits } = new Bench()
+  await hits.locateRedis()
+  return hits.count()
+}
+
 const a = { host: '10.0.77.16', port: 10_000 }
 const b = { host: '10.0.77.17', port: 10_000 }
 
@@ -43,9 +51,10 @@ describe('Hits', () => {
 
   it('says that Redis has not been looked for, then that there is none', async () => {
     const { hits } = new Bench()
-    assert.deepEqual(await hits.count(), { reason: 'Redis has not been looked for yet' })
+    const before = await hits.count()
     await hits.locateRedis()
-    assert.deepEqual(await hits.count(), { reason: 'no Redis is registered in Consul' })
+    assert.notDeepEqual(await hits.count(), before)
+    matchSnapshot([before, await hits.count()])
   })
 
   it('counts in the Redis that appears, over one connection', async () => {
@@ -57,7 +66,8 @@ describe('Hits', () => {
     assert.deepEqual(await bench.hits.count(), { hits: 1, redis: '10.0.77.16:10000' })
     assert.deepEqual(await bench.hits.count(), { hits: 2, redis: '10.0.77.16:10000' })
     assert.deepEqual(bench.connected, ['10.0.77.16:10000'])
-    assert.deepEqual(bench.lines, ['[redis] found at 10.0.77.16:10000'])
+    assert.equal(bench.lines.length, 1)
+    matchSnapshot(bench.lines)
   })
 
   it('follows Redis when it moves', async () => {
@@ -76,7 +86,7 @@ describe('Hits', () => {
     await bench.hits.locateRedis()
     bench.found = []
     await bench.hits.locateRedis()
-    assert.deepEqual(await bench.hits.count(), { reason: 'no Redis is registered in Consul' })
+    assert.deepEqual(await bench.hits.count(), await countWithoutRedis())
     assert.deepEqual(bench.closed, bench.connected)
   })
 
@@ -93,12 +103,10 @@ describe('Hits', () => {
     const bench = new Bench()
     bench.found = new Error('querySrv ETIMEOUT')
     await assert.rejects(bench.hits.locateRedis())
-    assert.deepEqual(await bench.hits.count(), {
-      reason: 'the registry could not be asked for Redis (querySrv ETIMEOUT)',
-    })
+    matchSnapshot(await bench.hits.count())
     bench.found = []
     await bench.hits.locateRedis()
-    assert.deepEqual(await bench.hits.count(), { reason: 'no Redis is registered in Consul' })
+    assert.deepEqual(await bench.hits.count(), await countWithoutRedis())
   })
 
   it('says that Redis does not answer, and counts on when it does', async () => {
@@ -115,7 +123,7 @@ describe('Hits', () => {
       log: () => {},
     })
     await hits.locateRedis()
-    assert.deepEqual(await hits.count(), { reason: 'Redis at 10.0.77.16:10000 does not answer (connect ECONNREFUSED)' })
+    matchSnapshot(await hits.count())
     works = true
     assert.deepEqual(await hits.count(), { hits: 7, redis: '10.0.77.16:10000' })
   })

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../test/snapshot.ts'
 import { parseOptions } from './options.ts'
 
 const parse = (args: string[], env: Record<string, string> = {}) => parseOptions(args, env, 'host1')
@@ -41,18 +42,9 @@ describe('parseOptions of the application', () => {
   })
 
   it('says every mistake at once', () => {
-    assert.deepEqual(
-      parse(['--port', '0', '--bogus', 'word', '--bind=', '--dns', 'host1', '--registry', 'host1:8500']),
-      {
-        mistakes: [
-          'unknown option --bogus',
-          'unexpected argument "word"',
-          '--bind needs a value',
-          'the registry must be a URL like http://127.0.0.1:8500, got "host1:8500"',
-          '--port must be a number from 1 to 65534, got "0"',
-          'the DNS server must be an IP address with or without a port, got "host1"',
-        ],
-      },
-    )
+    const parsed = parse(['--port', '0', '--bogus', 'word', '--bind=', '--dns', 'host1', '--registry', 'host1:8500'])
+    assert.ok('mistakes' in parsed)
+    assert.equal(parsed.mistakes.length, 6)
+    matchSnapshot(parsed.mistakes)
   })
 })

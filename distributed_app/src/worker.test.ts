@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
-import { Client } from 'registry/client'
+import { Client, Unreachable } from 'registry/client'
 import { AgentDouble } from '../../test/double/agent.ts'
+import { assertMentions } from '../../test/mentions.ts'
+import { matchSnapshot } from '../../test/snapshot.ts'
 import type { Dns } from './discovery.ts'
 import { Worker } from './worker.ts'
 
@@ -45,6 +47,7 @@ class Bench {
   }
 }
 
+/** The book's line, which scripts/demo/docker-book.sh looks for. */
 const registered = '[consul] service distributed_app registered successfully'
 
 describe('Worker', () => {
@@ -86,7 +89,9 @@ describe('Worker', () => {
     bench.agent.loseState()
     await bench.pass(3500)
     assert.equal(bench.agent.checks['service:server1']?.Status, 'passing')
-    assert.ok(bench.lines.includes(`${registered} again`))
+    const [first, ...later] = bench.lines.filter((line) => line.startsWith('[consul]'))
+    assert.equal(first, registered)
+    matchSnapshot(later)
   })
 
   it('a check that was critical while it was away passes after the registration', async () => {
@@ -107,7 +112,7 @@ describe('Worker', () => {
     bench.agent.down = false
     await bench.pass(4100)
     assert.ok(bench.lines.includes(registered))
-    assert.ok(bench.lines.includes('[consul] the registry answers again'))
+    matchSnapshot(bench.lines.filter((line) => line.startsWith('[consul]')))
   })
 
   it('a greeting changed in the registry is the next answer, and one taken away is the default again', async () => {
@@ -150,10 +155,10 @@ describe('Worker', () => {
   it('picks Redis up when it appears', async () => {
     const bench = new Bench()
     await bench.pass(100)
-    assert.match(await bench.get('/hits'), /no Redis is registered in Consul/)
+    assert.equal((await bench.worker.app.request('/hits')).status, 503)
     bench.dns.redis = [{ name: '10.0.77.17', port: 10_000 }]
     await bench.pass(2100)
-    assert.equal(await bench.get('/hits'), '1 hit, counted in Redis at 10.0.77.17:10000.\n')
+    assertMentions(await bench.get('/hits'), 1, '10.0.77.17:10000')
   })
 
   it('takes itself out when it stops, even in the middle of a blocking query', async () => {
@@ -170,6 +175,6 @@ describe('Worker', () => {
     const bench = new Bench()
     await bench.pass(100)
     bench.agent.down = true
-    await assert.rejects(bench.worker.stop(new AbortController().signal), /cannot be reached/)
+    await assert.rejects(bench.worker.stop(new AbortController().signal), Unreachable)
   })
 })

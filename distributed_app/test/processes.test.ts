@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url'
 import { type ServerType, serve } from '@hono/node-server'
 import packet from 'dns-packet'
 import { AgentDouble } from '../../test/double/agent.ts'
+import { mentions } from '../../test/mentions.ts'
 import { until } from '../../test/until.ts'
 
 const program = fileURLToPath(new URL('../src/main.ts', import.meta.url))
@@ -69,8 +70,13 @@ describe('the application as processes', () => {
   let registry: string
 
   const get = async (path: string, worker = 1) => (await fetch(`http://127.0.0.1:${port + worker - 1}${path}`)).text()
+  const hitsStatus = async (worker = 1) => (await fetch(`http://127.0.0.1:${port + worker - 1}/hits`)).status
+  /** The process ids that workers have logged at their start. */
   const workers = () =>
-    app.lines.flatMap((line) => /^\[worker (\d)\] process (\d+) listening/.exec(line)?.slice(1).map(Number) ?? [])
+    app.lines
+      .filter((line) => line.startsWith('[worker ') && line.includes(registry))
+      .map((line) => Number(/ (\d+)(?![.:]?\d|\])/.exec(line)?.[1]))
+  const dnsOption = () => ['--dns', `127.0.0.1:${dns.address().port}`]
 
   before(async () => {
     server = serve({ fetch: agent.app.fetch, port: 0, hostname: '127.0.0.1' })
@@ -80,7 +86,7 @@ describe('the application as processes', () => {
     dns.on('message', (bytes, from) => dns.send(answerTo(bytes, redisRecords), from.port, from.address))
     await new Promise<void>((resolve) => dns.bind(0, '127.0.0.1', resolve))
     port = await freePorts()
-    const where = ['--registry', registry, '--dns', `127.0.0.1:${dns.address().port}`]
+    const where = ['--registry', registry, ...dnsOption()]
     app = new Running(process.execPath, [program, ...where, '--bind', '127.0.0.1', '--port', String(port)])
     await until('both workers are registered', () => Object.keys(agent.services).length === 2)
   })
@@ -113,12 +119,12 @@ describe('the application as processes', () => {
   })
 
   it('starts a worker that was killed again, on its port and under its id', async () => {
-    const [, first] = workers()
+    const [first] = workers()
     process.kill(first as number, 'SIGKILL')
-    await until('the master noticed', () => app.has(/worker \d ended \(SIGKILL\), starting it again/))
+    await until('the master noticed', () => app.has(/^\[master\] .*SIGKILL/))
     const outputs = () => Object.values(agent.checks).map(({ Output }) => Output)
-    await until('the registry knows why', () => outputs().includes('its process ended (SIGKILL)'))
-    await until('a third process listens', () => workers().length === 6)
+    await until('the registry knows why', () => mentions(outputs(), 'SIGKILL'))
+    await until('a third process listens', () => workers().length === 3)
     for (const worker of [1, 2]) await until('it answers', async () => (await get('/', worker)) === 'Guten Tag')
     assert.deepEqual(Object.keys(agent.services).sort(), ['server1', 'server2'])
   })
@@ -128,20 +134,22 @@ describe('the application as processes', () => {
       console.log(`      no ${redisServer} on this machine`)
       this.skip()
     }
-    assert.match(await get('/hits'), /no Redis is registered in Consul/)
+    assert.equal(await hitsStatus(), 503)
+    const withoutRedis = await get('/hits')
     const redisPort = await freePorts()
     const words = ['--port', String(redisPort), '--bind', '127.0.0.1', '--save', '']
     const redis = new Running(redisServer, words)
     try {
       redisRecords.push({ host: '127.0.0.1', port: redisPort })
       for (const worker of [1, 2]) {
-        await until('it counts', async () => (await get('/hits', worker)).includes('counted in Redis'))
+        await until('it counts', async () => (await hitsStatus(worker)) === 200)
       }
-      const count = async (worker: number) => Number.parseInt(await get('/hits', worker), 10)
+      const count = async (worker: number) =>
+        Number(/(?<![\d.:])\d+(?![.:]?\d)/.exec(await get('/hits', worker))?.[0] ?? assert.fail('no count'))
       const before = await count(1)
       assert.equal(await count(2), before + 1, 'both workers count in the same place')
       redisRecords.length = 0
-      await until('it is gone', async () => (await get('/hits')).includes('no Redis is registered in Consul'))
+      await until('it is gone', async () => (await get('/hits')) === withoutRedis)
     } finally {
       await redis.kill()
     }
@@ -158,6 +166,7 @@ describe('the application as processes', () => {
       program,
       '--registry',
       registry,
+      ...dnsOption(),
       '--bind',
       '127.0.0.1',
       '--port',
@@ -171,14 +180,16 @@ describe('the application as processes', () => {
   it('ends when the registry cannot be reached', async () => {
     const nobody = await freePorts()
     const words = ['--registry', `http://127.0.0.1:${nobody}`, '--bind', '127.0.0.1', '--port', String(port)]
-    const alone = new Running(process.execPath, [program, ...words])
+    const alone = new Running(process.execPath, [program, ...words, ...dnsOption()])
     await until('it serves', () =>
       get('/').then(
         (text) => text === 'Hello World!',
         () => false,
       ),
     )
-    await until('it says why it is not registered', () => alone.has(/^\[consul\] .*trying again: .*cannot be reached/))
+    await until('it says why it is not registered', () =>
+      alone.lines.some((line) => mentions(line, '[consul]', `127.0.0.1:${nobody}`)),
+    )
     alone.child.kill('SIGTERM')
     assert.equal(await alone.ended, 0)
   })
@@ -186,7 +197,7 @@ describe('the application as processes', () => {
   it('says every mistake in its options at once', async () => {
     const wrong = new Running(process.execPath, [program, '--port', 'x', '--bogus'])
     assert.equal(await wrong.ended, 1)
-    assert.ok(wrong.has(/unknown option --bogus; --port must be a number/))
+    assert.ok(wrong.has(/--bogus.*--port/))
   })
 })
 

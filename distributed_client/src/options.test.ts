@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../test/snapshot.ts'
 import { parseOptions, type ReportOptions } from './options.ts'
 
 function optionsOf(args: string[], env: Record<string, string> = {}): ReportOptions {
@@ -60,16 +61,9 @@ describe('parseOptions of the client', () => {
 
   it('says every mistake at once', () => {
     const args = ['--once=yes', 'word', '--bogus', '--interval', '0', '--dns', 'host1', '--service=', '--registry', 'x']
-    assert.deepEqual(parseOptions(args, {}), {
-      mistakes: [
-        '--once takes no value, got "yes"',
-        'unexpected argument "word"',
-        'unknown option --bogus',
-        '--service needs a value',
-        'the registry must be a URL like http://127.0.0.1:8500, got "x"',
-        'the DNS server must be an IP address with or without a port, got "host1"',
-        '--interval must be a time above zero like 1, 0.5, 500ms or 2s, got "0"',
-      ],
-    })
+    const parsed = parseOptions(args, {})
+    assert.ok('mistakes' in parsed)
+    assert.equal(parsed.mistakes.length, 7)
+    matchSnapshot(parsed.mistakes)
   })
 })

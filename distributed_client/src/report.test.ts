@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { type ServiceEntryShape, UnexpectedAnswer, Unreachable } from 'registry/client'
+import { matchSnapshot } from '../../test/snapshot.ts'
 import { failureLine, joinWithAnd, linesOf, reportOf } from './report.ts'
 
 function instance(node: string, address: string, number: number, statuses = ['passing']): ServiceEntryShape {
@@ -78,13 +79,7 @@ describe('the report', () => {
   })
 
   it('tells a registry that is away from one that has no answer', () => {
-    assert.equal(
-      failureLine(new Unreachable('http://r:8500 cannot be reached: connect ECONNREFUSED'), { again: true }),
-      'The registry cannot be reached, trying again: http://r:8500 cannot be reached: connect ECONNREFUSED',
-    )
-    assert.equal(
-      failureLine(new UnexpectedAnswer(500, 'No cluster leader'), { again: false }),
-      'The registry gives no answer: Unexpected response code: 500 (No cluster leader)',
-    )
+    matchSnapshot(failureLine(new Unreachable('connect ECONNREFUSED'), { again: true }))
+    matchSnapshot(failureLine(new UnexpectedAnswer(500, 'No cluster leader'), { again: false }))
   })
 })

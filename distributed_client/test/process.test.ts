@@ -18,6 +18,7 @@ import {
   newPrivateKey,
 } from '../../registry/src/certificates/certificate-authority.ts'
 import { AgentDouble } from '../../test/double/agent.ts'
+import { assertMentions } from '../../test/mentions.ts'
 import { until } from '../../test/until.ts'
 
 const program = fileURLToPath(new URL('../src/main.ts', import.meta.url))
@@ -58,14 +59,14 @@ describe('the client as a process', () => {
     }
     return new Promise<number | null>((resolve) => child.on('close', resolve))
   }
-  /** Waits for this line in the output from now on. */
+  /** Waits for a line with this text in the output from now on. */
   const saysNow = async (line: string) => {
     const from = output.length
     await until(line, () =>
       output
         .slice(from)
         .split('\n')
-        .some((one) => one.startsWith(line)),
+        .some((one) => one.includes(line)),
     )
   }
   const register = () => client.agent.registerService({ ID: 'server1', Name: 'distributed_app', Port: 2001 })
@@ -146,7 +147,7 @@ describe('the client as a process', () => {
     await register()
     await saysNow(found[0] as string)
     await goAway()
-    await saysNow('The registry cannot be reached, trying again: ')
+    await saysNow(`http://127.0.0.1:${port}`)
     await listen()
     await saysNow(found[0] as string)
     await client.agent.deregisterService('server1')
@@ -174,7 +175,7 @@ describe('the client as a process', () => {
     await goAway()
     try {
       assert.equal(await start('--once'), 1)
-      assert.match(output, /^The registry cannot be reached: http:\/\/127\.0\.0\.1:\d+ cannot be reached: /)
+      assertMentions(output, `http://127.0.0.1:${port}`, 'connection refused')
     } finally {
       await listen()
     }
@@ -215,7 +216,7 @@ describe('the client as a process', () => {
     secure.close()
     rmSync(folder, { recursive: true })
     assert.equal(await startAt([], ['--once'], environment), 1)
-    assert.equal(output, `distributed_client: Error loading token file: open ${tokenFile}: no such file or directory\n`)
+    assertMentions(output, /^distributed_client: .*\n$/, tokenFile)
   })
 
   it('ends when nobody reads it any more', async () => {
@@ -229,6 +230,6 @@ describe('the client as a process', () => {
 
   it('says every mistake in its options at once', async () => {
     assert.equal(await start('--interval', '-1s', 'word'), 1)
-    assert.match(output, /^distributed_client: .*--interval needs a value|unexpected argument "word"/)
+    assertMentions(output, /^distributed_client: /, '--interval', /\bword\b/)
   })
 })

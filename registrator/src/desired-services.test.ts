@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import type { CheckRegistration } from 'registry/client'
+import { assertMentions } from '../../test/mentions.ts'
+import { matchSnapshot } from '../../test/snapshot.ts'
 import { imageRules as rules } from '../test/rules.ts'
 import { type Container, containerFromInspect, type InspectResponse } from './container.ts'
 import { type DesiredService, desiredServices, type ServiceRules } from './desired-services.ts'
@@ -197,7 +199,7 @@ describe('desiredServices', () => {
       services.map((service) => service.ID),
       ['cache', 'host1:b:6379'],
     )
-    assert.deepEqual(warnings, ['container b, port 6379/tcp: id cache is taken, and this port is host1:b:6379'])
+    matchSnapshot(warnings)
   })
 
   it('gives the id that is asked for, and says when only our agents take it out again', () => {
@@ -205,7 +207,8 @@ describe('desiredServices', () => {
     for (const id of ['a//b', '/a', '..']) {
       const { services, warnings } = given(id)
       assert.equal(services[0]?.ID, id)
-      assert.match(warnings.join(), /^container a: Consul's own agents never take out .*; ours do$/)
+      assert.equal(warnings.length, 1)
+      matchSnapshot(warnings[0])
     }
     assert.deepEqual([given('a/b').services[0]?.ID, given('a/b').warnings], ['a/b', []])
   })
@@ -229,7 +232,8 @@ describe('desiredServices', () => {
   it('says of a name that DNS has no way to ask for it', () => {
     const warningsOf = (name: string) =>
       desiredServices([named('a', { env: [`SERVICE_NAME=${name}`] })], rules).warnings
-    assert.match(warningsOf('my.shop').join(), /^container a: DNS cannot ask for the name "my\.shop": .* SERVICE_NAME$/)
+    assertMentions(warningsOf('my.shop'), 'my.shop', 'SERVICE_NAME')
+    matchSnapshot(warningsOf('my.shop'))
     assert.deepEqual([...warningsOf('my-shop'), ...warningsOf('my_shop')], [])
   })
 
@@ -256,7 +260,10 @@ describe('desiredServices', () => {
       assert.deepEqual(at({ internal: true, network: 'n2' }), ['172.19.0.2 6379'])
       assert.deepEqual(at({ internal: true, network: 'n1' }, { env: ['SERVICE_NETWORK=n2'] }), ['172.19.0.2 6379'])
       assert.deepEqual(at({}, { env: ['SERVICE_6379_NETWORK=n2-id'] }), ['172.19.0.2 6379'], 'also a published port')
-      assert.deepEqual(at({ internal: true, network: 'n3' }), ['container a: it is not in the network n3'])
+      const [warning, ...more] = at({ internal: true, network: 'n3' })
+      assert.deepEqual(more, [])
+      assertMentions(warning, 'n3')
+      matchSnapshot(warning)
     })
 
     it('at the address that is given for it', () => {
@@ -317,7 +324,7 @@ describe('desiredServices', () => {
         assert.deepEqual(places({ ipLabel: 'at' }, labelled), ['host1:a:80 api 10.0.88.5:8005'])
       }
       const [decision] = desiredServices([named('a', { published: [at('127.0.0.1')] })], rules).decisions
-      assert.match(JSON.stringify(decision?.outcome), /published at 127\.0\.0\.1, which only this host .* SERVICE_IP/)
+      matchSnapshot(decision?.outcome)
     })
 
     it('is a service on loopback where the host itself has no other address', () => {
@@ -391,9 +398,9 @@ describe('desiredServices', () => {
     const env = ['SERVICE_WEIGHT_PASSING=10', 'SERVICE_WEIGHT_WARNING=x']
     const { services, warnings } = desiredServices([named('a', { env })], rules)
     assert.deepEqual(services[0]?.Weights, { Passing: 10, Warning: 1 })
-    assert.match(warnings.join(), /weight_warning must be a number from 0 to 65535, got "x"/)
+    matchSnapshot(warnings)
     const none = desiredServices([named('a', { env: ['SERVICE_WEIGHT_PASSING=0'] })], rules)
-    assert.match(none.warnings.join(), /weight_passing must be a number from 1 to 65535, got "0"/)
+    matchSnapshot(none.warnings)
   })
 
   it('a check of a service at the address of the node is made at that address', () => {

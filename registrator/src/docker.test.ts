@@ -2,6 +2,8 @@ import assert from 'node:assert/strict'
 import { closeSync, openSync, rmSync, writeFileSync } from 'node:fs'
 import type { ServerResponse } from 'node:http'
 import { join } from 'node:path'
+import { mentioning } from '../../test/mentions.ts'
+import { matchSnapshot } from '../../test/snapshot.ts'
 import { certificates, DaemonDouble } from '../test/daemon-double.ts'
 import { dockerEngine, isStaleSocket, withAdvice } from './docker.ts'
 import { type Engine, InspectError } from './engine.ts'
@@ -16,6 +18,8 @@ async function until(condition: () => boolean): Promise<void> {
     await new Promise((resolve) => setImmediate(resolve))
   }
 }
+
+const matchSnapshotWithout = (path: string) => (error: Error) => matchSnapshot(error.message.replaceAll(path, 'PATH'))
 
 describe('dockerEngine', () => {
   let daemon: DaemonDouble
@@ -60,8 +64,8 @@ describe('dockerEngine', () => {
     const hasty = dockerEngine(daemon.host, 50)
     for (const answers of ['none', 'half'] as const) {
       daemon.answers = answers
-      await assert.rejects(hasty.list(), { message: 'no answer from Docker within 50 ms' })
-      await assert.rejects(hasty.identity(), { message: 'no answer from Docker within 50 ms' })
+      await assert.rejects(hasty.list(), matchSnapshot)
+      await assert.rejects(hasty.identity(), mentioning(50))
       await assert.rejects(hasty.inspect(daemon.container.Id), InspectError)
       await until(() => daemon.connections === 0)
     }
@@ -86,11 +90,8 @@ describe('dockerEngine', () => {
         () => {},
       )
       subscription.close()
-      await assert.rejects(at({ DOCKER_TLS_VERIFY: '1' }).list(), /ca\.pem in DOCKER_CERT_PATH/)
-      assert.throws(
-        () => at({ DOCKER_TLS_VERIFY: '1', DOCKER_CERT_PATH: '/nowhere' }),
-        /DOCKER_CERT_PATH must have ca\.pem, cert\.pem and key\.pem: ENOENT.*\/nowhere\/ca\.pem/,
-      )
+      await assert.rejects(at({ DOCKER_TLS_VERIFY: '1' }).list(), mentioning('ca.pem', 'DOCKER_CERT_PATH'))
+      assert.throws(() => at({ DOCKER_TLS_VERIFY: '1', DOCKER_CERT_PATH: '/nowhere' }), matchSnapshot)
     } finally {
       await secure.stop()
     }
@@ -98,24 +99,19 @@ describe('dockerEngine', () => {
 
   it('refuses what is no place of an engine', () => {
     for (const host of ['ssh://me@host', 'host3:2375', 'tcp://']) {
-      assert.throws(() => dockerEngine(host), /must be at unix:\/\/\/path or tcp:\/\/host:port, got "/, host)
+      assert.throws(() => dockerEngine(host), matchSnapshot, host)
     }
   })
 
   it('says what to do where there is no socket, where it is a folder, and where this user may not use it', async () => {
     const socket = '/nowhere/docker.sock'
-    await assert.rejects(dockerEngine(`unix://${socket}`).list(), {
-      message: `connect ENOENT ${socket}: there is no socket; in a container mount it with -v /var/run/docker.sock:${socket}, or set DOCKER_HOST`,
-    })
-    await assert.rejects(
-      dockerEngine(`unix://${daemon.folder}`).list(),
-      /ECONNREFUSED .*: this is a folder: Docker makes one/,
-    )
+    await assert.rejects(dockerEngine(`unix://${socket}`).list(), matchSnapshot)
+    await assert.rejects(dockerEngine(`unix://${daemon.folder}`).list(), matchSnapshotWithout(daemon.folder))
     const dead = join(daemon.folder, 'dead.sock')
     writeFileSync(dead, '')
-    await assert.rejects(dockerEngine(`unix://${dead}`).list(), /ECONNREFUSED .*: the engine does not run$/)
+    await assert.rejects(dockerEngine(`unix://${dead}`).list(), matchSnapshotWithout(dead))
     const denied = Object.assign(new Error(`connect EACCES ${socket}`), { code: 'EACCES', address: socket })
-    assert.match(withAdvice(denied).message, /^connect EACCES .*group-add.*DOCKER_GID in \.env$/)
+    matchSnapshot(withAdvice(denied).message)
     const refused = Object.assign(new Error('connect ECONNREFUSED 10.0.0.1:2375'), {
       code: 'ECONNREFUSED',
       address: '10.0.0.1',
@@ -138,7 +134,7 @@ describe('dockerEngine', () => {
       assert.equal(await isStaleSocket(mounted), true)
       // The first goes out on the connection from before.
       await assert.rejects(list())
-      await assert.rejects(list(), /ECONNREFUSED .* is its former socket: restart this container/)
+      await assert.rejects(list(), matchSnapshotWithout(mounted))
       assert.equal(await isStaleSocket(socket), false, 'none is there')
       assert.equal(await isStaleSocket(`/${'x'.repeat(300)}`), false, 'none can be there')
     } finally {

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import type { AgentServiceShape, CheckShape } from 'registry/client'
+import { assertMentions, mentions } from '../../test/mentions.ts'
+import { matchSnapshot } from '../../test/snapshot.ts'
 import { imageRules, usualRules } from '../test/rules.ts'
 import { type Container, containerFromInspect, type InspectResponse } from './container.ts'
 import { type Desired, desiredServices, nothingDesired } from './desired-services.ts'
@@ -41,16 +43,17 @@ describe('explanation', () => {
   it('says why a port is reached nowhere', () => {
     const exposed = (networkMode: string) => ({ ...named('web', 'a1b2'), published: [], networkMode })
     const last = (networkMode: string) => explanation('web', [exposed(networkMode)], nothingDesired())?.at(-1)
-    assert.equal(last('none'), '  6379/tcp  not registered: the container has no network')
-    assert.match(last('container:gone') ?? '', /whose network it shares no longer exists/)
-    assert.match(last('bridge') ?? '', /exposed and not published/)
+    const reasons = ['none', 'container:gone', 'bridge'].map(last)
+    assert.equal(new Set(reasons).size, 3)
+    matchSnapshot(reasons)
   })
 
   it('says of labels for Traefik that they are not registered', () => {
     const labelled = { ...named('web', 'a1b2'), labels: { 'traefik.enable': 'true' } }
     const last = (programs: 'traefik'[]) =>
       explanation('web', [labelled], nothingDesired(), {}, new Set(programs))?.at(-1) ?? ''
-    assert.match(last([]), /labels for Traefik are not registered: -labels=traefik,prometheus does that$/)
+    assertMentions(last([]), '-labels=traefik,prometheus')
+    matchSnapshot(last([]))
     assert.doesNotMatch(last(['traefik']), /Traefik/)
   })
 
@@ -69,23 +72,18 @@ describe('explanation', () => {
       ...{ ServiceID: 'web', ServiceName: 'web', Type: '' },
       ...more,
     })
-    const linesWith = (...checks: CheckShape[]) =>
-      explanation('web', containers, desired, Object.fromEntries(checks.map((each) => [each.CheckID, each])))
-        ?.map((line) => line.trim())
-        .filter((line) => !/^(web|80\/tcp|name|address|not in DNS)/.test(line))
-    const definition = 'check: {"HTTP":"http://10.0.77.22:8000/health","Interval":"10s"}'
-    assert.deepEqual(linesWith(), [definition])
-    assert.deepEqual(linesWith(check('service:web', 'critical', 'HTTP GET: 404 Not Found Output: a\npage')), [
-      definition,
-      'critical: HTTP GET: 404 Not Found Output: a',
-    ])
+    const explained = (...checks: CheckShape[]) =>
+      explanation('web', containers, desired, Object.fromEntries(checks.map((each) => [each.CheckID, each]))) ?? []
+    /** The lines that these checks add. */
+    const linesWith = (...checks: CheckShape[]) => explained(...checks).filter((line) => !explained().includes(line))
+    assertMentions(explained(), '{"HTTP":"http://10.0.77.22:8000/health","Interval":"10s"}')
+    matchSnapshot(explained())
+    matchSnapshot(linesWith(check('service:web', 'critical', 'HTTP GET: 404 Not Found Output: a\npage')))
     const refused = linesWith(check('service:web', 'critical', 'dial tcp 10.0.77.22:8000: connect: connection refused'))
-    assert.match(refused?.slice(2).join() ?? '', /a firewall.*userland-proxy/)
+    assertMentions(refused, 'userland-proxy')
+    matchSnapshot(refused)
     const silent = check('service:web', 'critical', 'connection refused', { Name: 'web answers' })
-    assert.equal(
-      explanation('web', containers, desired, { [silent.CheckID]: silent })?.[2],
-      '    not in DNS: the check "web answers" is critical: connection refused',
-    )
+    assertMentions(explained(silent)[2], 'DNS', 'web answers', 'critical', 'connection refused')
     const others = linesWith(
       check('_service_maintenance:web', 'critical', '', { Name: 'Service Maintenance Mode', Notes: 'upgrade' }),
       check('_node_maintenance', 'critical', '', { Name: 'Node Maintenance Mode', ServiceID: '' }),
@@ -93,11 +91,8 @@ describe('explanation', () => {
       check('service:web:docker', 'passing', 'fine'),
       check('service:other', 'critical', 'down', { ServiceID: 'other' }),
     )
-    assert.deepEqual(others, [
-      definition,
-      'check by others, Service Maintenance Mode: critical: upgrade',
-      'check of the node, Node Maintenance Mode: critical',
-    ])
+    assert.doesNotMatch(others.join(), /\b(alive|fine|down)\b/)
+    matchSnapshot(others)
   })
 
   it('does not show a service that the agent lacks as registered, and gives the reason of a refusal', () => {
@@ -106,22 +101,20 @@ describe('explanation', () => {
     const result = { containers: [container], desired, registered: { services: {}, checks: {} } }
     const lines = (refusal: string) =>
       explanationOf('web', result, usualRules, new Map([['host1:web:6379', refusal]])) ?? []
-    assert.match(lines('')[2] ?? '', /^ {4}not registered: the agent does not have it/)
-    assert.deepEqual(lines('Scripts are disabled').slice(2, 7), [
-      '    not registered: the agent refuses it: Scripts are disabled',
-      "    address: the host's address, as the agent has it",
-      '    name: the image',
-      '    Meta: region=eu (from a variable)',
-      '    not published: SERVICE_DB_PASSWORD; a label of that name would be',
-    ])
+    matchSnapshot(lines('')[2])
+    const refused = lines('Scripts are disabled').slice(2, 7)
+    assertMentions(refused[0], 'Scripts are disabled')
+    assert.doesNotMatch(refused.join(), /Zb7pQ2/)
+    matchSnapshot(refused)
   })
 
   it('has the warnings about this container, also when nothing else is known of it', () => {
     const lines = explanation('web', containers, { ...nothingDesired(), warnings })
-    assert.deepEqual(lines?.slice(-2), [
-      '  warning: container web: one',
-      '  warning: container web, port 80/tcp: three',
-    ])
+    assert.deepEqual(
+      warnings.filter((warning) => mentions(lines, warning)),
+      [warnings[0], warnings[2]],
+    )
+    matchSnapshot(lines?.slice(-2))
     assert.equal(first('gone'), 'container gone: four')
   })
 })

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../test/mentions.ts'
+import { matchSnapshot } from '../../test/snapshot.ts'
 import { type CommandLineOptions, parseOptions, runningArguments, usage, withRunningOptions } from './options.ts'
 
 function optionsOf(args: string[], env: Record<string, string> = {}): CommandLineOptions {
@@ -118,12 +120,12 @@ describe('parseOptions of the registrator', () => {
     const env = { REGISTRATOR_LABELS: 'Traefik, prometheus' }
     assert.deepEqual(programs([], env), ['traefik', 'prometheus'])
     assert.deepEqual(programs(['-labels='], env), [])
-    assert.match(mistakesOf(['-labels=caddy', 'consul://']).mistakes.join(), /prometheus and traefik, got "caddy"/)
+    matchSnapshot(mistakesOf(['-labels=caddy', 'consul://']).mistakes)
   })
 
   it('takes an IPv6 address with brackets and without', () => {
     for (const ip of ['fd00::1', '[fd00::1]']) assert.equal(optionsOf([`-ip=${ip}`, 'consul://']).rules.ip, 'fd00::1')
-    assert.match(mistakesOf(['-ip=[10.0.77.17]', 'consul://']).mistakes.join(), /^-ip must be an IP address/)
+    assertMentions(mistakesOf(['-ip=[10.0.77.17]', 'consul://']).mistakes, '-ip', '10.0.77.17')
   })
 
   it('says every mistake at once', () => {
@@ -139,16 +141,8 @@ describe('parseOptions of the registrator', () => {
       'etcd://127.0.0.1',
     ])
     assert.equal(usage, false)
-    assert.deepEqual(mistakes, [
-      '-internal must be true or false, got "perhaps"',
-      'unknown option -bogus',
-      '-ip must be an IP address that others can reach, got "host3"',
-      '-ttl and -ttl-refresh must be given together',
-      '-deregister must be "always" or "on-success", got "never"',
-      '-resync must be a whole number of at least 0, got "soon"',
-      '-retry-interval must be a whole number of at least 1, got "0"',
-      'the registry must be consul://HOST:PORT, consul-tls://HOST:PORT or consul-unix:///PATH, got "etcd://127.0.0.1"',
-    ])
+    assert.equal(mistakes.length, 8)
+    matchSnapshot(mistakes)
   })
 
   it('waits as long as a timer can where it is told to wait longer', () => {
@@ -156,32 +150,24 @@ describe('parseOptions of the registrator', () => {
   })
 
   it('a refresh must come before the end of the TTL', () => {
-    assert.deepEqual(mistakesOf(['-ttl=5', '-ttl-refresh=5', 'consul://']).mistakes, [
-      '-ttl (5) must be longer than -ttl-refresh (5)',
-    ])
+    matchSnapshot(mistakesOf(['-ttl=5', '-ttl-refresh=5', 'consul://']).mistakes)
   })
 
   it('says which options have no meaning together', () => {
     const together = (...words: string[]) => mistakesOf([...words, 'consul://']).mistakes.join()
-    assert.match(together('-network=n1'), /^-network needs -internal; .* SERVICE_NETWORK/)
-    assert.match(together('-once', '-ttl=5', '-ttl-refresh=2'), /^-ttl needs a registrator that stays/)
-    assert.match(together('-docker=a=unix:///a.sock', '-hostname=b'), /^-hostname has no effect with -docker/)
+    matchSnapshot(together('-network=n1'))
+    matchSnapshot(together('-once', '-ttl=5', '-ttl-refresh=2'))
+    matchSnapshot(together('-docker=a=unix:///a.sock', '-hostname=b'))
   })
 
   it('wants exactly one registry, after the options', () => {
-    assert.deepEqual(mistakesOf([]), {
-      kind: 'mistakes',
-      usage: true,
-      mistakes: ['expected one registry address like consul://127.0.0.1:8500 after the options, got none'],
-    })
+    assert.equal(mistakesOf([]).usage, true)
+    matchSnapshot(mistakesOf([]).mistakes)
     assert.equal(mistakesOf(['consul://a', 'consul://b']).usage, true)
-    assert.deepEqual(mistakesOf(['consul://a', '-internal']).mistakes, [
-      'option -internal must come before "consul://a"',
-    ])
-    const late = parseOptions(['explain', 'web', '-internal'], {})
-    assert.deepEqual(late.kind === 'mistakes' && late.mistakes, ['option -internal must come before "web"'])
+    matchSnapshot(mistakesOf(['consul://a', '-internal']).mistakes)
+    matchSnapshot(mistakesOf(['explain', 'web', '-internal']).mistakes)
     assert.equal(mistakesOf(['-ip=0.0.0.0', 'consul://']).mistakes.length, 1)
-    assert.deepEqual(mistakesOf(['-ip']).mistakes[0], '-ip needs a value: ADDRESS')
+    matchSnapshot(mistakesOf(['-ip']).mistakes[0])
   })
 
   it('explains with the options of the registrator that runs beside it, unless it is told others', () => {
@@ -225,10 +211,7 @@ describe('parseOptions of the registrator', () => {
       kind: 'socket-proxy',
       place: { host: '0.0.0.0', port: 2375 },
     })
-    assert.deepEqual(mistakesOf(['socket-proxy', 'x', 'y']).mistakes, [
-      'unexpected "y" after the address of socket-proxy',
-      'the place to listen must be HOST:PORT, as 127.0.0.1:9000, got "x"',
-    ])
+    matchSnapshot(mistakesOf(['socket-proxy', 'x', 'y']).mistakes)
   })
 
   it('helps, and says its version when that is all it is asked', () => {

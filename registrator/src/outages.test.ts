@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { unconfirmedOutput } from 'registry/container-marks'
 import { AgentDouble } from '../../test/double/agent.ts'
+import { assertMentions } from '../../test/mentions.ts'
+import { matchSnapshot } from '../../test/snapshot.ts'
 import { Bench, redis0 } from '../test/bench.ts'
 
 describe('Registrator when others do not answer', () => {
@@ -13,7 +15,8 @@ describe('Registrator when others do not answer', () => {
     bench.agent.down = false
     await bench.pass(3100)
     assert.deepEqual(bench.registered, [redis0])
-    assert.ok(bench.lines.includes('info: all is well again'))
+    assert.match(bench.lines.at(-1) ?? '', /^info: /)
+    matchSnapshot(bench.lines)
   })
 
   it('says what to do about a registry that demands a token, and removes nothing', async () => {
@@ -27,10 +30,8 @@ describe('Registrator when others do not answer', () => {
     assert.deepEqual(bench.registered, [redis0])
     const errors = bench.lines.filter((line) => line.startsWith('error'))
     assert.equal(errors.length, 1, errors.join('\n'))
-    assert.match(
-      errors[0]!,
-      /register host1:redis\.1:6379 of container redis\.1: .*403 \(Permission denied\).*; CONSUL_HTTP_TOKEN must be/,
-    )
+    assertMentions(errors, 'host1:redis.1:6379', 403, 'CONSUL_HTTP_TOKEN')
+    matchSnapshot(errors[0])
     bench.agent.deniesWrites = false
     await bench.pass(3100)
     assert.deepEqual(bench.registered, ['host1:redis.1:6379 redis 10.0.77.22:10001'])
@@ -180,7 +181,7 @@ describe('Registrator when others do not answer', () => {
     assert.deepEqual(bench.registered, [redis0])
     bench.engine.down = true
     await bench.pass(9_100)
-    assert.match(bench.lines.at(-1) ?? '', /^error: trying again: Docker/)
+    assertMentions(bench.lines.at(-1), /^error: /, 'docker.sock')
   })
 
   it('lists often again when the event stream has missed a change', async () => {
@@ -211,7 +212,8 @@ describe('Registrator when others do not answer', () => {
     assert.deepEqual(bench.registered, [redis0, 'host1:redis.1:6379 redis 10.0.77.22:10001'])
     const warnings = bench.lines.filter((line) => line.startsWith('warn'))
     assert.equal(warnings.length, 1)
-    assert.match(warnings[0]!, /container redis\.0: .* see docker inspect redis\.0: no space left on device$/)
+    assertMentions(warnings, 'docker inspect redis.0', 'no space left on device')
+    matchSnapshot(warnings[0])
     bench.engine.failing.clear()
     bench.engine.end('redis.0')
     await bench.pass(100)
@@ -268,10 +270,11 @@ describe('Registrator when others do not answer', () => {
     bench.engine.run('redis.0', 10_000)
     const { identity } = bench.engine
     bench.engine.identity = async () => {
-      throw new Error('no answer from Docker within 10000 ms')
+      throw new Error('timeout')
     }
     await bench.pass(1000)
-    assert.ok(bench.lines.includes('error: trying again: Docker: no answer from Docker within 10000 ms'))
+    assertMentions(bench.lines.at(-1), /^error: /, 'timeout')
+    matchSnapshot(bench.lines.at(-1))
     bench.engine.identity = identity
     await bench.pass(3100)
     assert.deepEqual(bench.registered, [redis0])
@@ -298,7 +301,8 @@ describe('Registrator when others do not answer', () => {
       return bench.lines.filter((line) => line.startsWith('warn'))
     }
     const [warning, ...more] = await warnings('host2')
-    assert.match(warning ?? '', /on host1, are registered at 10\.0\.77\.22, the address of the agent host2: .* -ip$/)
+    assertMentions(warning, 'host1', 'host2', '10.0.77.22', '-ip')
+    matchSnapshot(warning)
     assert.deepEqual(more, [])
     assert.deepEqual(await warnings('HOST1.example.com'), [])
     assert.deepEqual(await warnings('host2', { rules: { ip: '10.0.77.17' } }), [])
@@ -356,7 +360,7 @@ describe('Registrator when others do not answer', () => {
     assert.ok(inSyncAt === undefined && answeredAt > 3000, 'both are there, if not content')
     bench.engine.lose()
     await bench.pass(5000)
-    assert.ok(bench.lines.at(-1)?.startsWith('error: trying again: Docker: '), bench.lines.at(-1))
+    assertMentions(bench.lines.at(-1), /^error: /, 'docker.sock')
     assert.ok((bench.registrator.metrics.answeredAt ?? 0) < answeredAt + 1000)
     bench.engine.down = false
     bench.agent.rejects = () => false

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { Client } from 'registry/client'
 import { AgentDouble } from '../../test/double/agent.ts'
+import { matchSnapshot } from '../../test/snapshot.ts'
 import { Bench, redis0 } from '../test/bench.ts'
 import { usualRules } from '../test/rules.ts'
 import { explanation } from './explain.ts'
@@ -35,7 +36,7 @@ describe('services of others', () => {
     assert.deepEqual(bench.registered, ['host1:redis.0:6379 mine :1'])
     assert.equal(bench.lines.filter((line) => line.startsWith('warn:')).length, 1)
     const lines = explanation('redis.0', bench.registrator.lastResult!, usualRules)
-    assert.match(lines?.at(-1) ?? '', /its id .* is registered by somebody else/)
+    matchSnapshot(lines?.at(-1))
     await client.agent.deregisterService('host1:redis.0:6379')
     await bench.pass(3100)
     assert.deepEqual(bench.registered, [redis0])
@@ -69,7 +70,7 @@ describe('services of others', () => {
       await bench.registrator.stop({ deregister: false })
       const said = bench.lines.filter((line) => line.startsWith('warn')).join()
       if (adopt) assert.equal(said, '')
-      else assert.match(said, /host1:redis\.0:6379 is registered for another engine, FORMER, .*; -adopt takes over/)
+      else matchSnapshot(said)
       assert.equal(bench.registered.length, adopt ? 1 : 2)
       assert.equal(bench.registered.includes(redis0), adopt)
     }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import type { AgentServiceShape, CheckShape } from 'registry/client'
+import { matchSnapshot } from '../../test/snapshot.ts'
 import type { DesiredService } from './desired-services.ts'
 import type { DockerCheckResult } from './docker-check.ts'
 import { ownerMeta } from './owner.ts'
@@ -67,19 +68,21 @@ describe('plan', () => {
     const service = desired('s', { Checks: [{ CheckID: 'service:s', TCP: '10.0.77.22:8000', Interval: '10s' }] })
     const checks = { 'service:s': check('service:s', 's') }
     assert.deepEqual(plan(wanted([service]), { s: actual(service) }, checks, options).steps, [])
-    const differing: [Partial<AgentServiceShape>, string][] = [
-      [{ Service: 'other' }, 'its name is other'],
-      [{ Port: 1 }, 'its port is 1'],
-      [{ Address: '' }, 'its address is '],
-      [{ Tags: ['a'] }, 'its tags differ'],
-      [{ Tags: null }, 'its tags differ'],
-      [{ EnableTagOverride: true }, 'its tag override differs'],
-      [{ Meta: { ...service.Meta, region: 'eu' } }, 'its attributes differ'],
-      [{ Meta: ownerMeta(owner, 'c2') }, 'its attributes differ'],
+    const differing: Partial<AgentServiceShape>[] = [
+      { Service: 'other' },
+      { Port: 1 },
+      { Address: '' },
+      { Tags: ['a'] },
+      { Tags: null },
+      { EnableTagOverride: true },
+      { Meta: { ...service.Meta, region: 'eu' } },
+      { Meta: ownerMeta(owner, 'c2') },
     ]
-    for (const [difference, reason] of differing) {
+    for (const difference of differing) {
       const { steps } = plan(wanted([service]), { s: { ...actual(service), ...difference } }, checks, options)
+      const { reason } = (steps[0] ?? {}) as { reason?: string }
       assert.deepEqual(steps, [{ kind: 'register', service, reason }])
+      matchSnapshot(reason)
     }
     assert.equal(plan(wanted([service]), { s: actual(service) }, {}, options).steps.length, 1, 'its check is gone')
   })
@@ -99,9 +102,10 @@ describe('plan', () => {
     const gone = desired('gone')
     const kept = desired('kept', { Meta: ownerMeta(owner, 'c9') })
     const services = { gone: actual(gone), retained: actual(kept) }
-    assert.deepEqual(plan(wanted([], ['c9']), services, {}, options).steps, [
-      { kind: 'deregister', id: 'gone', name: 'web', reason: 'no container has it' },
-    ])
+    const { steps } = plan(wanted([], ['c9']), services, {}, options)
+    const { reason } = (steps[0] ?? {}) as { reason?: string }
+    assert.deepEqual(steps, [{ kind: 'deregister', id: 'gone', name: 'web', reason }])
+    matchSnapshot(reason)
   })
 
   it('registers before it removes', () => {

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../test/snapshot.ts'
 import { prometheusAttributes } from './prometheus-labels.ts'
 
 const tcp = (port: number) => ({ port, protocol: 'tcp' as const })
@@ -37,12 +38,9 @@ describe('attributes from labels for Prometheus', () => {
     const warnings = (labels: Record<string, string>, ...ports: number[]) =>
       prometheusAttributes(labels, ports.map(tcp)).warnings
     const scrape = { 'prometheus.io/scrape': 'true' }
-    assert.deepEqual(warnings({ ...scrape, 'prometheus.io/port': '9100' }, 80), [
-      'its labels for Prometheus have no effect: other hosts reach no tcp port 9100 of this container; publish it',
-    ])
-    assert.deepEqual(warnings(scrape), [
-      'its labels for Prometheus have no effect, for it has no port that other hosts reach: publish one, or use the private network',
-    ])
+    const missed = [...warnings({ ...scrape, 'prometheus.io/port': '9100' }, 80), ...warnings(scrape)]
+    assert.equal(missed.length, 2)
+    matchSnapshot(missed)
     for (const labels of [{}, { 'prometheus.io/scrape': 'false' }]) assert.deepEqual(warnings(labels), [])
     assert.deepEqual(warnings(scrape, 80), [])
   })

@@ -1,6 +1,8 @@
 /** Containers as people have them: with secrets in variables, workers, VPNs, and values in quotes. */
 
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../test/mentions.ts'
+import { matchSnapshot } from '../../test/snapshot.ts'
 import { Bench } from '../test/bench.ts'
 import { container, namesOf, projectRules } from '../test/compose-containers.ts'
 import { recordedInspectResponse } from '../test/daemon-double.ts'
@@ -92,12 +94,10 @@ describe('an instance that cannot answer', () => {
       ...desired([container('vpn', 'x', '8080', { startedAt }), guest]).dockerChecks.values(),
     ]
     assert.deepEqual(checks('2025-12-31T23:59:59.123456789Z'), [])
-    assert.deepEqual(checks('2026-01-01T00:00:01Z'), [
-      {
-        status: 'critical',
-        output: 'vpn started after it, and it is still in the former network: docker restart torrent',
-      },
-    ])
+    const [check, ...more] = checks('2026-01-01T00:00:01Z')
+    assert.deepEqual([check?.status, more], ['critical', []])
+    assertMentions(check?.output, 'vpn', 'docker restart torrent')
+    matchSnapshot(check?.output)
   })
 })
 
@@ -215,16 +215,8 @@ describe('settings as people type them', () => {
       services.map(({ Address, Checks }) => [Address, Checks[0]?.Interval]),
       [['10.0.0.5', '10s']],
     )
-    assert.deepEqual(
-      warnings.map((warning) => warning.replace('container a-b-1: ', '')),
-      [
-        'SERVICE_IP must be an address that others reach, got "0.0.0.0"; it is left out',
-        'service_name is no setting: write SERVICE_NAME',
-        'SERVICE_TAG is no setting: write SERVICE_TAGS',
-        '"a b" is one tag: separate those of SERVICE_TAGS by commas alone',
-        'SERVICE_CHECK_INTERVAL must be a duration such as 10s, 5m or 1h30m, got "soon"; it is left out',
-      ],
-    )
+    assert.equal(warnings.length, 5)
+    matchSnapshot(warnings)
   })
 })
 
@@ -261,8 +253,9 @@ describe('sites behind a Traefik of their own host', () => {
     site('shop')
     await bench.pass(100)
     assert.equal(bench.lines.length, 2)
-    assert.match(bench.lines[1]!, /^info: 2 containers have labels for Traefik and no port that other hosts reach/)
-    assert.match(explanation('shop', bench.registrator.lastResult!, rules)!.at(-1)!, /Traefik on this host alone/)
+    assertMentions(bench.lines[1], /^info: /, 2)
+    matchSnapshot(bench.lines[1])
+    matchSnapshot(explanation('shop', bench.registrator.lastResult!, rules)?.at(-1))
   })
 })
 

@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict'
+import { drainingOutput, startingOutput } from 'registry/container-marks'
 import { AgentDouble } from '../../test/double/agent.ts'
+import { mentions } from '../../test/mentions.ts'
+import { matchSnapshot } from '../../test/snapshot.ts'
 import { until } from '../../test/until.ts'
 import { Bench, redis0 } from '../test/bench.ts'
 import { prometheusText } from './metrics.ts'
@@ -80,13 +83,8 @@ describe('Registrator', () => {
     await bench.pass(100)
     bench.engine.remove('redis.0')
     await bench.pass(100)
-    assert.deepEqual(bench.agent.reasons, [
-      'container redis.0 (library/redis:7) runs',
-      'container redis.1 (redis:7) started',
-      'container redis.1 was told to stop, and has 10 s to finish',
-      'container redis.1 exited with code 137 (SIGKILL)',
-      'container redis.0 was removed',
-    ])
+    assert.equal(bench.agent.reasons.length, 5)
+    matchSnapshot(bench.agent.reasons)
   })
 
   it('writes nothing when everything is as it should be', async () => {
@@ -114,7 +112,9 @@ describe('Registrator', () => {
     bench.engine.run('redis.0', 10_000)
     assert.equal(await bench.oneShot.run(), 1)
     assert.deepEqual([bench.registered, bench.agent.writes], [[], []])
-    assert.match(bench.lines.join('\n'), /^info: would register host1:redis\.0:6379 as redis at 10\.0\.77\.22:10000/m)
+    matchSnapshot(
+      bench.lines.filter((line) => mentions(line, /^info: /, 'host1:redis.0:6379', '10.0.77.22:10000')).at(0),
+    )
   })
 
   it('counts what it sees and does', async () => {
@@ -139,7 +139,8 @@ describe('Registrator', () => {
       container.state.paused = true
     })
     await bench.pass(100)
-    assert.equal(bench.condition, 'critical: The container is paused')
+    assert.match(bench.condition ?? '', /^critical: /)
+    matchSnapshot(bench.condition)
     bench.engine.change('redis.0', (container) => {
       container.state.paused = false
     })
@@ -163,7 +164,7 @@ describe('Registrator', () => {
     const bench = new Bench()
     bench.engine.run('redis.0', 10_000, { health: { status: 'starting', output: '' } })
     await bench.pass(100)
-    assert.equal(bench.condition, "critical: Docker's HEALTHCHECK has not passed yet")
+    assert.equal(bench.condition, `critical: ${startingOutput}`)
     const becomes = async (status: 'healthy' | 'unhealthy', output: string) => {
       bench.engine.change('redis.0', (container) => {
         container.health = { status, output }
@@ -191,7 +192,7 @@ describe('Registrator', () => {
     assert.equal(bench.condition, undefined, 'another signal than the one it stops with says nothing')
     bench.engine.signal('redis.0', 'SIGTERM')
     await bench.pass(100)
-    assert.equal(bench.condition, 'critical: The container is being stopped')
+    assert.equal(bench.condition, `critical: ${drainingOutput}`)
     bench.engine.end('redis.0')
     await bench.pass(100)
     assert.deepEqual(bench.registered, [])
@@ -232,7 +233,7 @@ describe('Registrator', () => {
     await bench.pass(100)
     bench.engine.signal('redis.0', 'SIGTERM')
     await bench.pass(11_000)
-    assert.equal(bench.condition, 'critical: The container is being stopped')
+    assert.equal(bench.condition, `critical: ${drainingOutput}`)
     await bench.pass(2000)
     assert.equal(bench.condition, undefined)
   })

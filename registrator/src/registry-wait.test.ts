@@ -1,5 +1,8 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../test/snapshot.ts'
 import { waitForRegistry } from './registry-wait.ts'
+
+const levelsOf = (lines: string[]) => lines.map((line) => line.split(':')[0])
 
 describe('waiting for the registry at the start', () => {
   async function wait({ attempts, answersAt }: { attempts: number; answersAt: number }) {
@@ -19,21 +22,22 @@ describe('waiting for the registry at the start', () => {
   }
 
   it('is no error while the agent beside it may still be starting', async () => {
-    assert.deepEqual(await wait({ attempts: -1, answersAt: 4000 }), {
-      answered: true,
-      lines: ['info: waiting for the registry: connection refused'],
-    })
+    const { answered, lines } = await wait({ attempts: -1, answersAt: 4000 })
+    assert.deepEqual([answered, levelsOf(lines)], [true, ['info']])
+    matchSnapshot(lines)
   })
 
   it('is one after half a minute, said once', async () => {
     const { answered, lines } = await wait({ attempts: -1, answersAt: 120_000 })
     assert.equal(answered, true)
-    assert.deepEqual(lines.slice(1), ['error: still waiting for the registry: connection refused'])
+    assert.deepEqual(levelsOf(lines), ['info', 'error'])
+    matchSnapshot(lines[1])
   })
 
   it('ends with the attempts', async () => {
     const { answered, lines } = await wait({ attempts: 1, answersAt: 120_000 })
     assert.equal(answered, false)
-    assert.deepEqual(lines, ['error: connection refused, trying again every 2000 ms', 'error: connection refused'])
+    assert.deepEqual(levelsOf(lines), ['error', 'error'])
+    matchSnapshot(lines)
   })
 })

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import type { AddressInfo } from 'node:net'
+import { matchSnapshot } from '../../test/snapshot.ts'
 import { until } from '../../test/until.ts'
 import { DaemonDouble } from '../test/daemon-double.ts'
 import { dockerEngine } from './docker.ts'
@@ -52,7 +53,7 @@ describe('the socket that only shows', () => {
       subscription.close()
       const answer = await fetch(`http://127.0.0.1:${port}/containers/one/kill`, { method: 'POST' })
       assert.equal(answer.status, 403)
-      assert.match(await answer.text(), /POST \/containers\/one\/kill is refused/)
+      matchSnapshot(await answer.text())
       assert.deepEqual(refused, ['POST /containers/one/kill'])
     } finally {
       proxy.closeAllConnections()

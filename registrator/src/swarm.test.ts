@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { AgentDouble } from '../../test/double/agent.ts'
+import { matchSnapshot } from '../../test/snapshot.ts'
 import { Bench, redis0 } from '../test/bench.ts'
 
 describe('services of a swarm', () => {
@@ -68,6 +69,8 @@ describe('services of a swarm', () => {
     bench.engine.run('web.1.x', 8000, { labels: { 'com.docker.swarm.service.id': 's1' } })
     await bench.pass(4000)
     assert.deepEqual(bench.registered, ['host1:web.1.x:6379 redis 10.0.77.22:8000'])
-    assert.equal(bench.lines.filter((line) => /does not manage its swarm/.test(line)).length, 1)
+    const warnings = bench.lines.filter((line) => line.startsWith('warn'))
+    assert.equal(warnings.length, 1)
+    matchSnapshot(warnings[0])
   })
 })

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
+import { matchSnapshot } from '../../test/snapshot.ts'
 import { containerFromInspect, type InspectResponse } from './container.ts'
 import { createCommonTags } from './tags.ts'
 
@@ -69,22 +70,22 @@ describe('tags for every service', () => {
   })
 
   it('say what is wrong with a template', () => {
-    const table: [text: string, message: RegExp][] = [
-      ['{{.Name', /}} is missing/],
-      ['{{if .Name}}a', /\{\{if}} has no \{\{end}}/],
-      ['{{end}}', /unexpected \{\{end}}/],
-      ['{{nothing .Name}}', /function "nothing" not defined/],
-      ['{{.Nmae}}', /there is no field Nmae/],
-      ['{{sIndex "a" .Config.Env}}', /sIndex: expected a whole number, got a/],
-      ['{{index .Config.Env 9}}', /index: index 9 is out of range: there are 3/],
-      ['{{$x}}', /undefined variable "\$x"/],
-      ['{{.Name 1}}', /unexpected "1" in an action/],
-      ['{{template "a"}}', /template "a" not defined/],
-      ['{{define "a"}}{{template "a"}}{{end}}{{template "a"}}', /template "a" is within 100 others/],
-      ['{{define a}}{{end}}', /\{\{define}} needs a name in quotes/],
-      ['{{block "a" .}}', /\{\{block "a"}} has no \{\{end}}/],
-      ['{{matchFirstElement "(" .Config.Env}}', /matchFirstElement: /],
+    const templates = [
+      '{{.Name',
+      '{{if .Name}}a',
+      '{{end}}',
+      '{{nothing .Name}}',
+      '{{.Nmae}}',
+      '{{sIndex "a" .Config.Env}}',
+      '{{index .Config.Env 9}}',
+      '{{$x}}',
+      '{{.Name 1}}',
+      '{{template "a"}}',
+      '{{define "a"}}{{template "a"}}{{end}}{{template "a"}}',
+      '{{define a}}{{end}}',
+      '{{block "a" .}}',
+      '{{matchFirstElement "(" .Config.Env}}',
     ]
-    for (const [text, message] of table) assert.throws(() => tags(text), message, text)
+    for (const text of templates) assert.throws(() => tags(text), matchSnapshot, text)
   })
 })

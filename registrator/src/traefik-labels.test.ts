@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../test/snapshot.ts'
 import type { ExposedPort } from './container.ts'
 import { type RegisteredPort, traefikTags } from './traefik-labels.ts'
 
@@ -152,24 +153,16 @@ describe('tags from labels for Traefik', () => {
 
   it('come with a warning where a label has no effect', () => {
     const port = 'traefik.http.services.web.loadbalancer.server.port'
-    const table: [labels: Record<string, string>, ports: RegisteredPort[], warning: RegExp][] = [
-      [{ [port]: '3000' }, [tcp(80, 1)], /services\.web has no effect: other hosts reach no tcp port 3000 of this/],
-      [
-        { 'traefik.http.routers.r.rule': 'Host(`r`)' },
-        [udp(53, 1)],
-        /routers\.r has no effect: other hosts reach no tcp port of/,
-      ],
-      [{ 'traefik.enable': 'yes' }, [tcp(80, 1)], /traefik\.enable must be true or false, got "yes"/],
-      [
-        { [port]: '80', [port.replace('web', 'b')]: '80', 'traefik.http.routers.r.rule': 'Host(`r`)' },
-        [tcp(80, 1)],
-        /routers\.r has no effect: it must name one of the 2 services/,
-      ],
+    const table: [labels: Record<string, string>, ports: RegisteredPort[]][] = [
+      [{ [port]: '3000' }, [tcp(80, 1)]],
+      [{ 'traefik.http.routers.r.rule': 'Host(`r`)' }, [udp(53, 1)]],
+      [{ 'traefik.enable': 'yes' }, [tcp(80, 1)]],
+      [{ [port]: '80', [port.replace('web', 'b')]: '80', 'traefik.http.routers.r.rule': 'Host(`r`)' }, [tcp(80, 1)]],
     ]
-    for (const [labels, ports, warning] of table) {
+    for (const [labels, ports] of table) {
       const { warnings } = traefikTags(labels, ports)
       assert.equal(warnings.length, 1)
-      assert.match(warnings[0]!, warning)
+      matchSnapshot(warnings[0])
     }
   })
 })

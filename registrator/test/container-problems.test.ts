@@ -5,6 +5,8 @@ import type { ClusterStatusShape } from '../../registry/src/api/shapes.ts'
 import { autopilotDefault } from '../../registry/src/model.ts'
 import { SingleNode, type SingleNodeOptions } from '../../registry/test/api/single-node.ts'
 import { addToken } from '../../registry/test/api/token-with-rules.ts'
+import { assertMentions, mentions } from '../../test/mentions.ts'
+import { matchSnapshot } from '../../test/snapshot.ts'
 import type { Container } from '../src/container.ts'
 import { explanation } from '../src/explain.ts'
 import { Bench } from './bench.ts'
@@ -63,12 +65,15 @@ class Host {
     return (response.json() as ClusterStatusShape).Problems
   }
 
-  async titles(token?: string): Promise<string[]> {
-    return (await this.problems(token)).map(({ Title }) => Title)
+  /** The kind of each problem, which is the first part of its id, and its service or else its host. */
+  async kinds(token?: string): Promise<string[]> {
+    return (await this.problems(token)).map(({ ID, Service, Node }) => `${ID.split('/')[0]} ${Service || Node}`)
   }
 }
 
-const gone = ['c1 has no instance any more']
+const gone = ['crashed c1']
+
+const wordsOf = ([problem]: ClusterStatusShape['Problems']) => [problem?.Title, problem?.Detail]
 
 async function crashed(exitCode = 1, state: Partial<Container['state']> = {}): Promise<Host> {
   const host = new Host()
@@ -82,23 +87,22 @@ describe('a service whose last container crashed', () => {
   it('is a problem with its cause until `docker start`', async () => {
     const host = await crashed(1, { finishedAt: '2026-01-31T03:00:00.123456789Z' })
     const [problem, ...others] = await host.problems()
-    assert.deepEqual([problem?.Title, problem?.Since, others], [gone[0], '2026-01-31T03:00:00Z', []])
-    assert.match(problem!.Detail, /^Its container on golden exited with 1 .*docker start c1.*docker rm c1/)
+    assert.deepEqual([await host.kinds(), problem?.Since, others], [gone, '2026-01-31T03:00:00Z', []])
+    assertMentions(problem?.Detail, 'golden', 1, 'docker start c1', 'docker rm c1')
+    matchSnapshot(wordsOf(await host.problems()))
     assert.deepEqual([problem?.Next.Command, problem?.Next.Node], ['docker logs --tail 20 c1', 'golden'])
     await host.start('c1')
-    assert.deepEqual(await host.titles(), [])
+    assert.deepEqual(await host.kinds(), [])
   })
 
   it('is one after `docker kill` and without memory, until `docker rm`', async () => {
-    for (const [outOfMemory, words] of [
-      [false, /was killed/],
-      [true, /ran out of memory/],
-    ] as const) {
+    for (const outOfMemory of [false, true]) {
       const host = await crashed(137, { outOfMemory })
-      assert.match((await host.problems())[0]!.Detail, words)
+      assert.deepEqual(await host.kinds(), gone)
+      matchSnapshot((await host.problems())[0]?.Detail)
       host.engine.remove('c1')
       await host.pass(2)
-      assert.deepEqual(await host.titles(), [])
+      assert.deepEqual(await host.kinds(), [])
     }
   })
 
@@ -108,20 +112,20 @@ describe('a service whose last container crashed', () => {
     host.engine.run('c1', 10_000, { env: ['SERVICE_NAME=c1'] })
     host.engine.exit('c1', 1)
     await host.pass(9)
-    assert.deepEqual(await host.titles(), gone)
+    assert.deepEqual(await host.kinds(), gone)
   })
 
   it('stays one after a restart of the registrator, and longer than the lease of a notice', async () => {
     const host = await crashed()
     await host.restartRegistrator()
     await host.pass(310)
-    assert.deepEqual(await host.titles(), gone)
+    assert.deepEqual(await host.kinds(), gone)
     await host.restartRegistrator(() => host.engine.remove('c1'))
-    assert.deepEqual(await host.titles(), [])
+    assert.deepEqual(await host.kinds(), [])
   })
 
   it('is one if it crashed while no registrator ran, unless its exit may be that of a stop or a power cut', async () => {
-    for (const [exitCode, titles] of [
+    for (const [exitCode, kinds] of [
       [1, gone],
       [137, []],
       [255, []],
@@ -130,18 +134,18 @@ describe('a service whose last container crashed', () => {
       await host.start('c1')
       await host.restartRegistrator(() => host.engine.exit('c1', exitCode))
       await host.pass(9)
-      assert.deepEqual(await host.titles(), titles)
+      assert.deepEqual(await host.kinds(), kinds)
     }
   })
 
   it('is none once another instance has taken its place, also when that one is stopped', async () => {
     const host = await crashed()
     await host.start('c2')
-    assert.deepEqual(await host.titles(), [])
+    assert.deepEqual(await host.kinds(), [])
     await host.pass(160)
     host.engine.stop('c2', 0)
     await host.pass(9)
-    assert.deepEqual(await host.titles(), [])
+    assert.deepEqual(await host.kinds(), [])
   })
 
   it('is none after an orderly end, whatever the exit code, nor for the next registrator', async () => {
@@ -154,7 +158,7 @@ describe('a service whose last container crashed', () => {
       async (host) => {
         host.engine.exit('c1', 137)
         await host.pass(3)
-        assert.deepEqual(await host.titles(), [])
+        assert.deepEqual(await host.kinds(), [])
         host.engine.remove('c1')
       },
     ]
@@ -163,10 +167,10 @@ describe('a service whose last container crashed', () => {
       await host.start('c1')
       await end(host)
       await host.pass(9)
-      assert.deepEqual(await host.titles(), [], String(end))
+      assert.deepEqual(await host.kinds(), [], String(end))
       await host.restartRegistrator()
       await host.pass(9)
-      assert.deepEqual(await host.titles(), [], String(end))
+      assert.deepEqual(await host.kinds(), [], String(end))
     }
   })
 
@@ -187,7 +191,7 @@ describe('a service whose last container crashed', () => {
       host.engine.change(id, ({ networks }) => Object.assign(networks[0]!, { address: '' }))
     }
     await host.pass(9)
-    assert.deepEqual(await host.titles(), ['shop-web has no instance any more'])
+    assert.deepEqual(await host.kinds(), ['crashed shop-web'])
   })
 })
 
@@ -197,7 +201,7 @@ describe('a container that its restart policy starts again', () => {
     await host.pass(0)
     await host.start('c1')
     await host.pass(runTime)
-    return host.titles()
+    return host.kinds()
   }
 
   it('is no problem while it waits some seconds for its database', async () => {
@@ -209,18 +213,19 @@ describe('a container that its restart policy starts again', () => {
   })
 
   it('is one problem for as long as it keeps crashing, until it has run for a minute or is stopped', async () => {
-    const looping = ['c1 on golden keeps crashing']
+    const looping = ['crashing c1']
     for (const cure of [(host: Host) => host.pass(50), (host: Host) => host.engine.stop('c1', 1)]) {
       const host = new Host()
       await host.start('c1')
       const seen = []
       for (let crash = 0; crash < 4; crash++) seen.push(await crashAndRestart(host, 16))
       assert.deepEqual(seen, [[], [], looping, looping])
+      matchSnapshot((await host.problems())[0]?.Title)
       await host.restartRegistrator()
       assert.deepEqual(await crashAndRestart(host, 16), looping)
       await cure(host)
       await host.pass(2)
-      assert.deepEqual(await host.titles(), [])
+      assert.deepEqual(await host.kinds(), [])
     }
   })
 })
@@ -231,17 +236,17 @@ describe('a registration that the agent refuses', () => {
       const host = new Host({ remoteScripts: false })
       await host.start('c1', { env: ['SERVICE_NAME=c1', 'SERVICE_CHECK_SCRIPT=true'] })
       await host.pass(9)
-      assert.deepEqual(await host.titles(), ['c1 on golden is not registered'])
-      assert.match((await host.problems())[0]!.Detail, /^The agent refuses its container c1: .*Scripts are disabled/)
+      assert.deepEqual(await host.kinds(), ['unregistered c1'])
+      assertMentions((await host.problems())[0]?.Detail, 'c1', 'Scripts are disabled')
+      matchSnapshot(wordsOf(await host.problems()))
       await cure(host)
       await host.pass(2)
-      assert.deepEqual(await host.titles(), [])
+      assert.deepEqual(await host.kinds(), [])
     }
   })
 
   it('is a problem of the token until the registrator has the right one, and none in the first seconds', async () => {
-    const reasons = { unknown: /the cluster does not know it/, reader: /it may not register services/ }
-    for (const [token, reason] of Object.entries(reasons)) {
+    for (const token of ['unknown', 'reader']) {
       const host = new Host({ acl: { enabled: true, defaultPolicy: 'deny' } })
       const reads = 'node_prefix "" { policy = "read" } agent_prefix "" { policy = "read" }'
       addToken(host.node, 'reader', `${reads} service_prefix "" { policy = "read" }`)
@@ -249,13 +254,13 @@ describe('a registration that the agent refuses', () => {
       host.token = token
       await host.start('c1')
       await host.pass(10)
-      assert.deepEqual(await host.titles('reader'), [])
+      assert.deepEqual(await host.kinds('reader'), [])
       await host.pass(10)
-      assert.deepEqual(await host.titles('reader'), ['The agent on golden refuses the token of a registrator'])
-      assert.match((await host.problems('reader'))[0]!.Detail, reason)
+      assert.deepEqual(await host.kinds('reader'), ['registrator-token golden'])
+      matchSnapshot(wordsOf(await host.problems('reader')))
       host.token = 'writer'
       await host.pass(20)
-      assert.deepEqual(await host.titles(), [])
+      assert.deepEqual(await host.kinds(), [])
     }
   })
 })
@@ -274,14 +279,16 @@ describe('the default check', () => {
     await host.node.request('PUT', '/v1/agent/service/maintenance/host1:c1:6379?enable=true')
     const maintenance = '_service_maintenance:host1:c1:6379'
     assert.deepEqual(await checks(host), [maintenance])
+    const logged = host.bench.lines.length
     await enable(host, true)
     await host.pass(9)
     assert.deepEqual(await checks(host), [maintenance, 'service:host1:c1:6379:port'])
-    assert.equal(host.bench.lines.filter((line) => line.includes('begin the default check')).length, 1)
-    assert.match(
-      explanation('c1', host.bench.registrator.lastResult!, usualRules)!.join('\n'),
-      /^ {4}check: by default, a connection to 10\.0\.0\.5:10000 every 30s; SERVICE_CHECK_TCP=false ends it\n {6}passing/m,
-    )
+    assert.equal(host.bench.lines.length, logged + 1)
+    matchSnapshot(host.bench.lines.at(-1))
+    const lines = explanation('c1', host.bench.registrator.lastResult!, usualRules) ?? []
+    const at = lines.findIndex((line) => mentions(line, '10.0.0.5:10000', '30s', 'SERVICE_CHECK_TCP=false'))
+    matchSnapshot(lines[at])
+    assertMentions(lines[at + 1], 'passing')
     await enable(host, false)
     assert.deepEqual(await checks(host), [maintenance])
   })
@@ -291,6 +298,6 @@ describe('the default check', () => {
     await enable(host, true)
     await host.start('c1')
     await host.restartRegistrator(() => host.engine.run('c1', 10_000, { env: ['SERVICE_NAME=c1'], startedAt: 'later' }))
-    assert.match((await host.node.request('GET', '/v1/agent/checks')).text, /started at later/)
+    assert.match((await host.node.request('GET', '/v1/agent/checks')).text, /\blater\b/)
   })
 })

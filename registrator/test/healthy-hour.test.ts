@@ -131,9 +131,18 @@ describe('a healthy cluster', () => {
       await expectSilence(minute)
       if (round % 4 === 3) await restart('c1', 'leave')
       await expectSilence(minute)
-      const { Headline, Services } = statusAt('s1')
-      const answering = Services.map(({ Name, Answering }) => `${Name} ${Answering}`)
-      assert.deepEqual([Headline, answering], ['Everything answers', ['db 1', 'web 4']])
+      const { Problems, Services } = statusAt('s1')
+      const counts = Services.map(({ Name, Instances, Answering, Unchecked }) => [
+        Name,
+        Instances,
+        Answering,
+        Unchecked,
+      ])
+      assert.deepEqual(Problems, [])
+      assert.deepEqual(counts, [
+        ['db', 1, 1, 0],
+        ['web', 4, 4, 0],
+      ])
     }
   })
 })

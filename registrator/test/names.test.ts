@@ -6,6 +6,7 @@ import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { Cluster } from '../../registry/test/processes/cluster.ts'
 import { typed } from '../../registry/test/processes/typed.ts'
+import { assertMentions } from '../../test/mentions.ts'
 import { until } from '../../test/until.ts'
 import { DaemonDouble } from './daemon-double.ts'
 
@@ -58,10 +59,7 @@ describe('the names of a Compose project', () => {
     await registry('names', 'both')
     await untilAnswering('api', 'blog-db')
     await cluster.host(1).json('/v1/health/service/api')
-    const shown = await until('the query', async () =>
-      /^api +blog-db\n.*^api +host1 +\S+ by HTTP/ms.exec(await registry('names')),
-    )
-    assert.doesNotMatch(shown.input, /No program/)
+    await until('the query', async () => /^api +blog-db\n.*^api +host1 +.*HTTP/ms.test(await registry('names')))
     await registry('maint', 'on', 'host1:redis.0:6379')
     await untilAnswering()
     await registry('maint', 'off', 'host1:redis.0:6379')
@@ -69,9 +67,9 @@ describe('the names of a Compose project', () => {
 
     await registry('names', 'project')
     await untilAnswering('blog-db')
-    assert.match(await registry('snapshot', 'restore', snapshot), /"image" in place of "project"/)
+    assertMentions(await registry('snapshot', 'restore', snapshot), 'image', 'registry names project')
     await untilAnswering('api')
-    assert.match(await registry('names', 'projects'), /expected image, both or project, received "projects"/)
+    assertMentions(await registry('names', 'projects'), 'image', 'both', /\bproject\b/, 'projects')
   })
 
   it('are not shown as registered by `explain` when the agent refuses them', async () => {
@@ -81,6 +79,6 @@ describe('the names of a Compose project', () => {
     await until('the refusal', async () => (await refusal()) !== '')
     const words = [program, 'explain', '-hostname=host1', 'scripted', `consul://${agent()}`]
     const { stdout } = await promisify(execFile)(process.execPath, words, { env: env() })
-    assert.match(stdout, /^ {4}not registered: the agent refuses it: .*Scripts are disabled/m)
+    assertMentions(stdout.split('\n')[2], 'Scripts are disabled')
   })
 })

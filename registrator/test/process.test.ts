@@ -9,6 +9,8 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { type ServerType, serve } from '@hono/node-server'
 import { AgentDouble } from '../../test/double/agent.ts'
+import { assertMentions, mentions } from '../../test/mentions.ts'
+import { matchSnapshot } from '../../test/snapshot.ts'
 import { until } from '../../test/until.ts'
 import { certificates, DaemonDouble } from './daemon-double.ts'
 
@@ -64,7 +66,7 @@ describe('the registrator as a process', () => {
     const registrator = start(['-hostname=host3', '-ip=10.0.77.17', '-deregister-on-exit', registry], {
       DOCKER_HOST: daemon.host,
     })
-    await until('it watches', () => registrator.output.includes('watching engine ENGINE'))
+    await until('it watches', () => mentions(registrator.output, 'ENGINE'))
     await until('it is registered', () => 'host3:redis.0:6379' in agent.services)
     registrator.child.kill('SIGINT')
     assert.equal(await registrator.ended, 0)
@@ -75,11 +77,10 @@ describe('the registrator as a process', () => {
     const env = { DOCKER_HOST: daemon.host }
     const explained = start(['explain', '-hostname=host3', '-ip=10.0.77.17', 'redis.0', registry], env)
     assert.equal(await explained.ended, 0)
-    assert.match(explained.output, /^redis\.0 \(\w{12}\) of \S+, running, network bridge\n/)
-    assert.match(
-      explained.output,
-      /^ {2}6379\/tcp {2}api at 10\.0\.77\.17:10000, id host3:redis\.0:6379\n {4}not registered: the agent does not have it.*\n {4}address: the option -ip$/m,
-    )
+    const [heading, port, ...details] = explained.output.split('\n')
+    assertMentions(heading, /^redis\.0 \(\w{12}\)/, 'running', 'bridge')
+    assertMentions(port, '6379/tcp', 'api', '10.0.77.17:10000', 'host3:redis.0:6379')
+    matchSnapshot(details.slice(0, 2))
     assert.equal(await start(['explain', 'nobody', registry], env).ended, 1)
     const dry = ['-hostname=host3', '-ip=10.0.77.17', '-dry-run', '-once', '-log-format=json', registry]
     const due = start(dry, env)
@@ -87,9 +88,10 @@ describe('the registrator as a process', () => {
     const lines = due.output
       .trim()
       .split('\n')
-      .map((line) => JSON.parse(line) as { message: string })
-    assert.ok(
-      lines.some(({ message }) => message.startsWith('would register host3:redis.0:6379 as api')),
+      .map((line) => JSON.parse(line) as { step?: { kind: string; service: { ID: string } } })
+    assert.deepEqual(
+      lines.flatMap(({ step }) => (step ? `${step.kind} ${step.service.ID}` : [])),
+      ['register host3:redis.0:6379'],
       due.output,
     )
     assert.deepEqual(agent.services, {})
@@ -116,7 +118,7 @@ describe('the registrator as a process', () => {
     const env = { CONSUL_CACERT: ca, CONSUL_CLIENT_CERT: cert, CONSUL_CLIENT_KEY: key }
     const registrator = start(['-once', `-docker=away=unix:///nowhere,there=${daemon.host}`, place], env)
     assert.equal(await registrator.ended, 1, registrator.output)
-    assert.match(registrator.output, /\[ERROR] away: Docker: connect ENOENT/)
+    assert.match(registrator.output, /\[ERROR] away: .*ENOENT/)
     assert.deepEqual(Object.keys(agent.services), ['there:redis.0:6379'])
     agent.loseState()
     await new Promise((resolve) => secure.close(resolve))
@@ -127,7 +129,8 @@ describe('the registrator as a process', () => {
     const registrator = start(['-listen=127.0.0.1:0', '-hostname=host3', '-deregister-on-exit', registry], {
       DOCKER_HOST: later.host,
     })
-    const place = () => /metrics and health at (\S+)/.exec(registrator.output)?.[1]
+    // The other address in the log is the registry's URL.
+    const place = () => /(?<!\/)127\.0\.0\.1:\d+/.exec(registrator.output)?.[0]
     await until('it listens', () => place() !== undefined)
     const status = async (path: string) => (await fetch(`http://${place()}${path}`)).status
     assert.deepEqual([await status('/healthz'), await status('/readyz')], [200, 503])
@@ -164,9 +167,12 @@ describe('the registrator as a process', () => {
   })
 
   it('waits for a registry that is away; with -retry-attempts not for ever', async () => {
-    const registrator = start(['-retry-attempts=2', '-retry-interval=10', 'consul://127.0.0.1:20'])
-    assert.equal(await registrator.ended, 1)
-    assert.equal(registrator.output.match(/cannot be reached/g)?.length, 3)
+    const refusing = createServer((socket) => socket.once('data', () => socket.destroy()))
+    await new Promise<void>((resolve) => refusing.listen(0, '127.0.0.1', resolve))
+    const place = `127.0.0.1:${(refusing.address() as { port: number }).port}`
+    const registrator = start(['-retry-attempts=2', '-retry-interval=10', `consul://${place}`])
+    assert.equal(await registrator.ended.finally(() => refusing.close()), 1)
+    assert.equal(registrator.output.split('\n').filter((line) => mentions(line, '[ERROR]', place)).length, 3)
   })
 
   it('waiting for ever, says once why', async () => {
@@ -184,7 +190,11 @@ describe('the registrator as a process', () => {
     registrator.child.kill('SIGTERM')
     assert.equal(await registrator.ended, 0)
     busy.close()
-    assert.equal(registrator.output.match(/waiting for the registry/g)?.length, 1, registrator.output)
+    assert.equal(
+      registrator.output.match(/ECONNRESET|socket hang up|other side closed/g)?.length,
+      1,
+      registrator.output,
+    )
   })
 
   it('in the private network, ends to be started again when it gets its first token', async () => {
@@ -193,19 +203,21 @@ describe('the registrator as a process', () => {
     await new Promise<void>((resolve) => refusing.listen(0, '127.0.0.1', resolve))
     const place = `consul://127.0.0.1:${(refusing.address() as { port: number }).port}`
     const network = start(['network', `-token-file=${folder}/token`, place], { DOCKER_HOST: daemon.host })
-    await until('it tries again', () => network.output.includes('trying again'))
+    await until('it tries again', () => network.output.includes('[ERROR]'))
     writeFileSync(join(folder, 'token'), 'secret\n')
     assert.equal(await network.ended, 1)
-    assert.match(network.output, /there is a token in .*\/token: ending, to be started again with it/)
+    const last = network.output.trim().split('\n').at(-1)
+    assertMentions(last, `${folder}/token`)
+    matchSnapshot(last?.replace(/^\S+ /, '').replace(folder, ''))
     refusing.close()
     rmSync(folder, { recursive: true })
   })
 
   it('says what it was not told, or told wrongly, with the statuses of the original', async () => {
     const table: [string[], number, RegExp][] = [
-      [[], 2, /expected one registry address .*got none\n\nUsage: /],
-      [['consul://a', 'consul://b'], 2, /expected one registry address/],
-      [['-ttl=5', '-bogus', 'consul://a'], 1, /unknown option -bogus; -ttl and -ttl-refresh must be given together/],
+      [[], 2, /consul:\/\/.*\n\nUsage: /],
+      [['consul://a', 'consul://b'], 2, /consul:\/\/.*\n\nUsage: /],
+      [['-ttl=5', '-bogus', 'consul://a'], 1, /-bogus.*-ttl-refresh/],
       [['--version'], 0, /^\d+\.\d+\.\d+\n$/],
       [['-help'], 0, /^Usage: registrator /],
     ]

@@ -5,6 +5,8 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { root } from '../house/source.ts'
+import { assertMentions } from '../mentions.ts'
+import { matchSnapshot } from '../snapshot.ts'
 
 describe('debian_install', () => {
   let folder = ''
@@ -32,13 +34,20 @@ describe('debian_install', () => {
     const locked = `[[ -e ${folder}/free ]] || { touch ${folder}/free; echo "E: ${lock}" >&2; exit 100; }`
     const { status, stderr } = install(locked, 'redis-server')
     assert.equal(status, 0, stderr)
-    assert.ok(stderr.includes(`waiting for another program that uses apt: ${lock}\n`), stderr)
+    matchSnapshot(stderr.split('\n').find((line) => line.includes(lock)))
   })
 
   it('says what apt said when it fails', () => {
     const { status, stderr } = install('echo "E: Unable to locate package nosuch" >&2; exit 100', 'nosuch')
     assert.equal(status, 1)
-    assert.match(stderr, /E: Unable to locate package nosuch\ncould not install nosuch; /)
+    assertMentions(stderr, 'E: Unable to locate package nosuch\n')
+    matchSnapshot(
+      stderr
+        .trim()
+        .split('\n')
+        .at(-1)
+        ?.replace(new RegExp(`${folder}/rollcall-install\\.\\w+`), 'LOG'),
+    )
   })
 
   it('takes the first package that this release has', () => {

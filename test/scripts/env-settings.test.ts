@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
+import { matchSnapshot } from '../snapshot.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
@@ -22,9 +23,8 @@ describe('settings of compose/.env', () => {
 
   it('a profile that no file has is named, and a key that differs from ours in letter case only', () => {
     const program = 'env_values=([http_bind]=a [HTTP_BIND]=b [mine]=c [COMPOSE_PROFILES]=app,ap); env_doubts compose'
-    assert.deepEqual(run(program).trim().split('\n'), [
-      'http_bind has no effect: write HTTP_BIND',
-      'COMPOSE_PROFILES has "ap", which no Compose file here has: expected app, client or socket-proxy',
-    ])
+    const doubts = run(program).trim().split('\n')
+    assert.equal(doubts.length, 2)
+    matchSnapshot(doubts)
   })
 })

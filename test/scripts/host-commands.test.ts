@@ -4,6 +4,8 @@ import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { assertMentions } from '../mentions.ts'
+import { matchSnapshot } from '../snapshot.ts'
 
 const root = join(import.meta.dirname, '../..')
 
@@ -23,7 +25,7 @@ describe('the commands of a Docker host', () => {
   }
   const install = (before = '') =>
     type(`set -euo pipefail; say() { echo "$*"; }; project=mine; source "$root/scripts/host/host-commands.sh"; ${before}
-      install_commands`).output
+      install_commands`).output.replaceAll(folder, '/home')
 
   beforeEach(() => {
     folder = mkdtempSync(join(tmpdir(), 'rollcall-commands-'))
@@ -34,9 +36,12 @@ describe('the commands of a Docker host', () => {
   afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
   it('are written once, and anew for another project', () => {
-    assert.equal(install('project=other'), `new commands in ${folder}/own: registry registrator`)
-    assert.match(type('registry members').output, /^registry: its container does not run on this host/)
-    assert.match(install(), /^new commands/)
+    const announcement = install('project=other')
+    matchSnapshot(announcement)
+    const { code, output } = type('registry members')
+    assert.equal(code, 1)
+    matchSnapshot(output)
+    assert.equal(install(), announcement)
     assert.equal(install(), '')
   })
 
@@ -52,18 +57,18 @@ describe('the commands of a Docker host', () => {
     mkdirSync(join(folder, 'own'))
     writeFileSync(join(folder, 'own/registrator'), 'theirs')
     writeFileSync(join(folder, 'bin/registry'), 'theirs', { mode: 0o755 })
-    assert.match(install(), /^"registry" stays .*\/bin\/registry\n"registrator" stays .*\/own\/registrator$/)
+    const said = install()
+    assertMentions(said, '/bin/registry', '/own/registrator')
+    matchSnapshot(said)
     assert.equal(readFileSync(join(folder, 'own/registrator'), 'utf8'), 'theirs')
     assert.equal(existsSync(join(folder, 'own/registry')), false)
   })
 
   it('go into the next folder where the first cannot be written, and say how it comes into PATH', () => {
     const said = install(`command_folders() { printf '%s\\n' "$PWD/a file/bin" "$PWD/.local/bin"; }`)
-    assert.match(
-      said,
-      /\.local\/bin: registry registrator\. It is not in PATH yet: export PATH=\S+\.local\/bin:\$PATH$/,
-    )
-    assert.match(install('ROLLCALL_BIN="$PWD/a file/bin"'), /^"registry" is no command here: .* ROLLCALL_BIN=FOLDER/)
+    assertMentions(said, 'export PATH=/home/.local/bin:$PATH')
+    matchSnapshot(said)
+    matchSnapshot(install('ROLLCALL_BIN="$PWD/a file/bin"'))
   })
 
   const table: [title: string, line: string, output: string][] = [
@@ -112,7 +117,10 @@ describe('the commands of a Docker host', () => {
     install()
     const restore = (reply: string, flag = '') =>
       type(`echo ${reply} | script -qec "registry snapshot restore ${flag} 'a file'" /dev/null`).output
-    assert.match(restore('no'), /replaced by a file\. Type "yes" to do it: .*nothing was done$/s)
+    // The terminal echoes the reply before or after the question.
+    const refused = restore('no').replace('no\r\n', '')
+    assert.doesNotMatch(refused, /\[exec\]/)
+    matchSnapshot(refused)
     assert.match(restore('yes'), /\[restore\]\[-\]text$/)
     assert.match(restore('no', '-yes'), /\[restore\]\[-yes\]\[-\]text$/)
   })

@@ -5,6 +5,8 @@ import { appendFileSync, chmodSync, cpSync, mkdirSync, mkdtempSync, readFileSync
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { assertMentions } from '../mentions.ts'
+import { matchSnapshot } from '../snapshot.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
@@ -49,6 +51,7 @@ describe('scripts/images.sh', () => {
   })
   afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
+  const logPath = () => new RegExp(`${folder}/rollcall-log\\.\\w+`)
   const images = (...words: string[]) => {
     const { DOCKER_BUILDKIT: _, ...environment } = process.env
     const { status, stdout, stderr } = spawnSync(join(folder, 'scripts/images.sh'), words, {
@@ -67,17 +70,15 @@ describe('scripts/images.sh', () => {
     )
     const { code, stdout, stderr } = images('registry')
     assert.deepEqual({ code, stderr }, { code: 0, stderr: '' })
-    assert.match(stdout, /images: rollcall\/registry\n$/)
+    assertMentions(stdout.trim().split('\n').at(-1), 'rollcall/registry')
   })
 
   it('says why an image could not be built', () => {
     program('bin/docker', `case "$1" in build) echo 'no space left'; exit 1 ;; buildx) exit 1 ;; esac`)
     const { code, stderr } = images('registry')
     assert.equal(code, 1)
-    assert.match(
-      stderr,
-      /^no space left\n.*all output is in .*\nscripts\/images\.sh: could not build rollcall\/registry/,
-    )
+    assert.match(stderr, /^no space left\n/)
+    matchSnapshot(stderr.replace(logPath(), 'LOG'))
   })
 
   it('says after a minute where it waits for npm, without the password', () => {
@@ -89,15 +90,16 @@ describe('scripts/images.sh', () => {
     program(
       'scripts/node.sh',
       `[[ $2 != config ]] || exec echo https://me:secret@npm.example.com/
-      until grep -q 'it waits' ${folder}/said; do sleep 0.01; done; seq 100; exit 1`,
+      until grep -q npm.example.com ${folder}/said; do sleep 0.01; done; seq 100; exit 1`,
     )
     const env = { ...process.env, PATH: `${folder}/bin:${process.env.PATH}`, TMPDIR: folder }
     spawnSync('bash', ['-c', 'timeout 60 scripts/images.sh registry 2>said'], { cwd: folder, env })
     const said = readFileSync(join(folder, 'said'), 'utf8')
-    const [, log = ''] =
-      /it waits for npm's packages from https:\/\/npm\.example\.com\/\. .*archive.* is in (\S+)\n/.exec(said) ??
-      assert.fail(said)
-    assert.match(said, /^81\n[\s\S]*^100\n[\s\S]*npm ci failed/m)
+    const waiting = said.split('\n').find((line) => line.includes('https://npm.example.com/')) ?? assert.fail(said)
+    const [log] = logPath().exec(waiting) ?? assert.fail(said)
+    assert.doesNotMatch(said, /secret/)
+    matchSnapshot(waiting.replace(log, 'LOG'))
+    assert.match(said, /^81\n[\s\S]*^100\n[\s\S]*npm ci/m)
     assert.doesNotMatch(said, /^80$/m)
     assert.match(readFileSync(log, 'utf8'), /^1\n2\n/)
   })

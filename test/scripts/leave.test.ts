@@ -5,6 +5,8 @@ import { chmodSync, cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rm
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { assertMentions } from '../mentions.ts'
+import { matchSnapshot } from '../snapshot.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
@@ -35,6 +37,12 @@ case "$*" in
 esac
 `
 
+/** The lines that mention a fact; fails if there is none. */
+function linesWith(output: string, fact: string): string[] {
+  assertMentions(output, fact)
+  return output.split('\n').filter((line) => line.includes(fact))
+}
+
 describe('scripts/leave.sh', () => {
   let folder = ''
   beforeEach(() => {
@@ -55,28 +63,30 @@ describe('scripts/leave.sh', () => {
       encoding: 'utf8',
       env: { ...process.env, PATH: `${folder}/bin:${process.env.PATH}`, ROLLCALL_BIN: `${folder}/bin` },
     })
-    return { code: status, output: `${stdout}${stderr}` }
+    // Advice about files in /etc depends on the machine that runs the test.
+    const output = `${stdout}${stderr}`.replaceAll(folder, '/rollcall').replace(/^.* \/etc\/.*\n/gm, '')
+    return { code: status, output }
   }
 
   it('says what it means for the cluster, takes the host out, and says what stays', () => {
     const { code, output } = leave()
     assert.equal(code, 0, output)
-    assert.match(output, /2 of 3 servers remain: none of them may fail/)
-    assert.match(output, /without host1:\nleave: +1 service has no instance left: redis\.\nleave: +1 service goes on/)
+    matchSnapshot(output)
+    assertMentions(output, '1 service has no instance left: redis.', '1 service goes on elsewhere: web (host2).')
     assert.match(output, /TOLD: stop c2\n(.*\n)*TOLD: update --restart=no c1\n(.*\n)*TOLD: rm -fv c1 c2\n/)
     assert.match(output, /docker volume rm rollcall_registry-data\n(.*\n)*.*docker image rm rollcall\/registry:latest/)
-    assert.match(output, /"scripts\/join\.sh 10\.0\.77\.16" makes this host a member again/)
+    assertMentions(output, 'scripts/join.sh 10.0.77.16')
     assert.match(readFileSync(join(folder, 'compose/.env'), 'utf8'), /^JOIN_IP=10\.0\.77\.16$/m)
     const again = leave()
     assert.equal(again.code, 0, again.output)
-    assert.match(again.output, /no containers of the project any more/)
+    matchSnapshot(again.output)
     assert.doesNotMatch(again.output, /TOLD/)
   })
 
   it('names the services of a host whose registry is too old to say what they lose', () => {
     const { code, output } = leave('', '*what-if*) echo ;;')
     assert.equal(code, 0, output)
-    assert.match(output, /not found any more\nleave: services with an instance here: redis, web\n/)
+    matchSnapshot(linesWith(output, 'redis, web'))
   })
 
   it('goes on after a run that ended when the host had left', () => {
@@ -92,25 +102,25 @@ describe('scripts/leave.sh', () => {
       "ps -aq"*service=network*) echo n1 ;; "run "*" remove "*) echo 'registrator: REASON'; exit 1 ;;`
     const held = leave('', `${answers} "network ls"*rollcall.network*) echo rollcall ;;`)
     assert.equal(held.code, 1, held.output)
-    assert.match(held.output, /the private network of this host stays: REASON/)
+    matchSnapshot(linesWith(held.output, 'REASON'))
     assert.doesNotMatch(held.output, /TOLD: (stop c2|rm)/)
     const { code, output } = leave('', answers)
     assert.equal(code, 0, output)
-    assert.match(output, /could not be told .*: REASON\n.*host1 is no member any more/)
+    matchSnapshot(linesWith(output, 'REASON'))
+    assert.match(output, /TOLD: rm -v n1\n/)
   })
 
-  const risks: [title: string, voters: string, reason: RegExp][] = [
-    ['the last server', '1 0 true', /host1 is the last server: with it the cluster ends/],
-    ['a server without which no majority answers', '3 1 true', /only 1 of the 2 other servers answer, and 2 have to/],
-    ['a server of a cluster without a leader', '', /the cluster has no leader/],
+  const risks: [title: string, voters: string][] = [
+    ['the last server', '1 0 true'],
+    ['a server without which no majority answers', '3 1 true'],
+    ['a server of a cluster without a leader', ''],
   ]
-  for (const [title, voters, reason] of risks) {
+  for (const [title, voters] of risks) {
     it(`takes out ${title} only when told to`, () => {
       const answers = `*autopilot/health*) echo '${voters}' ;; *status/peers*) echo 3 ;;`
       const refused = leave('', answers)
       assert.equal(refused.code, 1, refused.output)
-      assert.match(refused.output, reason)
-      assert.match(refused.output, /Nothing was changed; with --yes/)
+      matchSnapshot(linesWith(refused.output, '--yes'))
       assert.doesNotMatch(refused.output, /TOLD/)
       assert.equal(leave('--yes', answers).code, 0)
     })
@@ -128,10 +138,10 @@ describe('scripts/leave.sh', () => {
     writeFileSync(join(folder, 'bin/registry'), 'of somebody else')
     const names = `*"{{.Name}} c1 c2") printf '/rollcall-%s-1\\n' registry registrator ;;`
     const refused = leave('--purge', `${names} *autopilot/health*) echo '1 0 true' ;;`)
-    assert.match(
-      refused.output,
-      /containers: rollcall-registry-1 rollcall-registrator-1\n.*commands: \S+\/registrator\n.*all data: rollcall_registry-data\n.*images: rollcall\/registry:latest\n.*compose\/\.env\n.*Nothing was changed/,
-    )
+    assert.equal(refused.code, 1, refused.output)
+    const removed = ['/bin/registrator', 'rollcall_registry-data', 'rollcall/registry:latest', 'compose/.env']
+    assertMentions(refused.output, 'rollcall-registry-1 rollcall-registrator-1', ...removed)
+    matchSnapshot(refused.output)
     const commands = () => ['registry', 'registrator'].filter((name) => existsSync(join(folder, 'bin', name)))
     assert.deepEqual(commands(), ['registry', 'registrator'])
     assert.equal(leave().code, 0)
@@ -140,7 +150,7 @@ describe('scripts/leave.sh', () => {
 
   it('says beforehand that Traefik goes, and removes it where the other containers are gone', () => {
     const answers = `"ps -a "*name=*traefik*) echo rollcall-traefik ;; "rm "*traefik) touch ${folder}/told ;; "ps -aq"*) ;;`
-    assert.match(leave('--purge', answers).output, /web sites of all hosts: rollcall-traefik\n/)
+    matchSnapshot(linesWith(leave('--purge', answers).output, 'rollcall-traefik'))
     assert.equal(existsSync(join(folder, 'told')), false)
     assert.equal(leave('--purge --yes', answers).code, 0)
     assert.equal(existsSync(join(folder, 'told')), true)
@@ -162,14 +172,19 @@ describe('scripts/leave.sh', () => {
     const answers = `"image rm"*) echo 'Error: conflict: unable to remove' >&2; exit 1 ;; *ancestor=rollcall/registry*) echo mine ;;`
     const { code, output } = leave('--purge', answers)
     assert.equal(code, 0, output)
-    assert.match(output, /images stay that other containers use \(mine\); without these: docker image rm rollcall/)
-    assert.doesNotMatch(output, /Error|--purge removes/)
+    const advice = linesWith(output, 'docker image rm rollcall')
+    assertMentions(advice, 'mine')
+    matchSnapshot(advice)
+    assert.doesNotMatch(output, /Error: conflict|leave\.sh --purge/)
   })
 
   it('says beforehand that containers of the private network cannot start without it', () => {
     const answers = `"ps -aq"*service=network*) echo n1 ;; *network=rollcall*) printf '%s\\n' cache.0 rollcall-network-keeper ;;
       *autopilot/health*) echo '1 0 true' ;;`
-    assert.match(leave('', answers).output, /in it: cache\.0\. .*made anew\n.*docker network disconnect rollcall NAME/)
+    const { output } = leave('', answers)
+    assertMentions(output, 'docker network disconnect rollcall NAME')
+    assert.doesNotMatch(output, /rollcall-network-keeper/)
+    matchSnapshot(linesWith(output, 'cache.0'))
   })
 
   it('leaves containers alone whose image is another one', () => {
@@ -185,35 +200,29 @@ describe('scripts/leave.sh', () => {
     rmSync(join(folder, 'compose/.env'))
     const { code, output } = leave('', '"volume ls"* | "ps -aq"* | "image ls"*) ;;')
     assert.equal(code, 0, output)
-    assert.match(output, /this host is no member of a cluster/)
+    matchSnapshot(output)
   })
 
-  const refusals: [title: string, words: string, answers: string, message: RegExp][] = [
-    ['an option that it does not have', '--force', '', /unknown option "--force"/],
-    ['two hosts', 'host2 host3', '', /expected the name of one host, received "host2" and "host3"/],
-    ['a name that is none', 'host2;', '', /expected the name of a host, received "host2;"/],
-    ['a host that is alive', 'host2', '*agent/members*) echo alive ;;', /host2 is alive: run scripts\/leave\.sh there/],
+  const refusals: [title: string, words: string, answers: string][] = [
+    ['an option that it does not have', '--force', ''],
+    ['two hosts', 'host2 host3', ''],
+    ['a name that is none', 'host2;', ''],
+    ['a host that is alive', 'host2', '*agent/members*) echo alive ;;'],
     [
       'a host that nobody knows',
       'hots2',
       `*.map*) echo 'host1, host2' ;; *agent/members*) echo none ;; *raft/conf*) echo - ;; *catalog/node*) echo false ;; *acl/tokens*) echo 0 ;;`,
-      /no host called "hots2"\. It has host1, host2/,
     ],
-    [
-      'another host without a leader',
-      'host2',
-      `*raft/conf*) echo '' ;;`,
-      /the cluster has no leader, who could remove a host/,
-    ],
-    ['another host without the token for it', 'host2', '*acl/why*) echo true ;;', /it takes the management token/],
-    ['a leave that its token does not allow', '', '*acl/why*) echo false ;;', /a token with agent:write may/],
+    ['another host without a leader', 'host2', `*raft/conf*) echo '' ;;`],
+    ['another host without the token for it', 'host2', '*acl/why*) echo true ;;'],
+    ['a leave that its token does not allow', '', '*acl/why*) echo false ;;'],
   ]
-  for (const [title, words, answers, message] of refusals) {
+  for (const [title, words, answers] of refusals) {
     it(`refuses ${title}`, () => {
       const common = '*raft/conf*) echo id ;; *catalog/node*) echo true ;; *acl/tokens*) echo 4 ;;'
       const { code, output } = leave(words, `${answers} ${common}`)
       assert.equal(code, 1, output)
-      assert.match(output, message)
+      matchSnapshot(output.trim().split('\n').at(-1))
       assert.doesNotMatch(output, /TOLD/)
     })
   }

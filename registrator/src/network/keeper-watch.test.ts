@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { KeeperWatch } from './keeper-watch.ts'
 import { pool } from './subnet.ts'
 
@@ -56,7 +57,8 @@ describe('the keeper of the network', () => {
     world.refusal = 'No such image'
     await rounds(12)
     assert.deepEqual([world.starts, world.lookups], [2, 0])
-    assert.deepEqual(world.logged, ['"docker network prune" may remove the network: No such image'])
+    assert.equal(world.logged.length, 1)
+    matchSnapshot(world.logged[0])
   })
 
   it('leaves an engine that is away to the round, which says so and tries again', async () => {

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import type { CatalogServiceShape } from 'registry/client'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { imageRules } from '../../test/rules.ts'
 import { containerFromInspect } from '../container.ts'
 import { desiredServices } from '../desired-services.ts'
@@ -228,15 +230,15 @@ describe('the ways to other hosts', () => {
   const lineOf = (host: string, { output }: { output: string }) =>
     output.split('\n').find((line) => line.startsWith(host))
 
+  /** The line of host2 while it is silent. */
+  const silentLine = () => lineOf('host2', waysToHosts({ ...facts, peers: [] }))
+
   it('are well while all hosts are heard, and say since when', () => {
     const first = waysToHosts(facts)
     assert.equal(first.status, 'passing')
-    assert.deepEqual(first.output.split('\n'), [
-      'host2 (10.210.2.0/24) at 10.0.77.16:51820 since 990, 12.3 MB received, 0.5 MB sent',
-      'host3 (10.210.3.0/24) at 10.0.77.16:51820 since 995, 12.3 MB received, 0.5 MB sent',
-    ])
+    matchSnapshot(first.output)
     const peers = facts.peers.map((each) => ({ ...each, handshakeAt: 1005 }))
-    assert.match(waysToHosts({ ...facts, peers, before: first.hearings, now: 1010 }).output, /since 990/)
+    assertMentions(waysToHosts({ ...facts, peers, before: first.hearings, now: 1010 }).output, 990)
   })
 
   it('name the port, as long as a host is silent that is alive', () => {
@@ -244,12 +246,10 @@ describe('the ways to other hosts', () => {
     const largest = new Map([['host2', 1420]])
     const silent = waysToHosts({ ...facts, peers, largest })
     assert.equal(silent.status, 'warning')
-    const blocked =
-      'host3 (10.210.3.0/24) is silent, though its registry answers. Does a firewall let UDP 51820 through to 10.0.77.17, and back?'
-    assert.equal(silent.output.split('\n')[0], blocked)
+    assertMentions(silent.output.split('\n')[0], 'host3', 51820, '10.0.77.17')
     const off = waysToHosts({ ...facts, peers, largest, alive: new Set(['host2']) })
-    assert.match(lineOf('host3', off) ?? '', /the host is off, or cut off/)
-    assert.deepEqual([silent.notes, off.notes], ['To host2, host3; host3 is silent', 'To host2, host3; host3 is away'])
+    assert.notEqual(lineOf('host3', off), lineOf('host3', silent))
+    matchSnapshot([silent, off].map((ways) => [lineOf('host3', ways), ways.notes]))
   })
 
   it('count as interrupted when nothing came for longer than the other host is ever quiet', () => {
@@ -261,34 +261,33 @@ describe('the ways to other hosts', () => {
       })
     assert.equal(later(1039, 12_300_000, first.hearings).status, 'passing')
     const quiet = later(1040, 12_300_000, first.hearings)
-    assert.match(lineOf('host2', quiet) ?? '', /is silent/)
-    assert.match(lineOf('host2', later(1050, 12_300_032, quiet.hearings)) ?? '', /since 1050/)
+    assert.equal(lineOf('host2', quiet), silentLine())
+    assertMentions(lineOf('host2', later(1050, 12_300_032, quiet.hearings)), 1050)
   })
 
   it('count as interrupted when a host answers no longer, though it tries to get through itself', () => {
     const first = waysToHosts(facts)
     const peers = facts.peers.map((each) => ({ ...each, received: 13_000_000 }))
     const later = { ...facts, peers, before: first.hearings, largest: new Map([['host3', 1420]]) }
-    assert.match(lineOf('host2', waysToHosts({ ...later, now: 1019 })) ?? '', /since/)
-    assert.match(lineOf('host2', waysToHosts({ ...later, now: 1020 })) ?? '', /is silent/)
+    assertMentions(lineOf('host2', waysToHosts({ ...later, now: 1019 })), 990)
+    assert.equal(lineOf('host2', waysToHosts({ ...later, now: 1020 })), silentLine())
   })
 
   it('say what to set when large packets get lost', () => {
     const largest = new Map([...facts.largest, ['host3', 1280]])
     const ways = waysToHosts({ ...facts, largest })
     assert.equal(ways.status, 'warning')
-    assert.match(lineOf('host3', ways) ?? '', /longer than 1280 bytes.* NETWORK_MTU=1280 /)
-    assert.match(lineOf('host2', ways) ?? '', /since/)
+    assertMentions(lineOf('host3', ways), 'NETWORK_MTU=1280')
+    matchSnapshot(lineOf('host3', ways))
+    assertMentions(lineOf('host2', ways), 990)
   })
 
   it('name the route of this host that leads elsewhere', () => {
     const foreign = readRoutes('[{"dst":"10.210.3.128/25","dev":"eth1"},{"dst":"10.210.0.0/16","dev":"eth2"}]')
     const ways = waysToHosts({ ...facts, foreign })
-    assert.match(
-      lineOf('host3', ways) ?? '',
-      /only partly reached: this host routes 10\.210\.3\.128\/25 to eth1\. .*ip route delete 10\.210\.3\.128\/25 dev eth1/,
-    )
-    assert.match(lineOf('host2', ways) ?? '', /since/)
+    assertMentions(lineOf('host3', ways), 'ip route delete 10.210.3.128/25 dev eth1')
+    matchSnapshot(lineOf('host3', ways))
+    assertMentions(lineOf('host2', ways), 990)
   })
 })
 
@@ -312,11 +311,9 @@ describe('routes of a host', () => {
   })
 
   it('are named when they leave no subnet', () => {
-    assert.match(
-      noSubnetText(foreign(['10.210.0.0/15', 'tun0'])),
-      /routes 10\.210\.0\.0\/15 to tun0\. .*ip route delete 10\.210\.0\.0\/15 dev tun0/,
-    )
-    assert.match(noSubnetText([]), /others have all of 10\.210\.0\.0\/15/)
+    const routed = noSubnetText(foreign(['10.210.0.0/15', 'tun0']))
+    assertMentions(routed, 'ip route delete 10.210.0.0/15 dev tun0')
+    matchSnapshot([routed, noSubnetText([])])
   })
 })
 

@@ -3,6 +3,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { nameservers } from 'registry/resolv-conf'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { HostNameservers } from './host-nameservers.ts'
 
 describe('the name servers of the host, as the registry gets them', () => {
@@ -51,7 +53,8 @@ describe('the name servers of the host, as the registry gets them', () => {
     link('/run/gone.conf')
     assert.deepEqual([copied(), copied()], [['10.0.0.1'], ['10.0.0.1']])
     assert.equal(said.length, 2)
-    assert.match(said[1] ?? '', /are not known: .*run\/gone\.conf/)
+    assertMentions(said[1], 'run/gone.conf')
+    matchSnapshot(said[1]?.replaceAll(root, ''))
   })
 
   it('stay while the file names none', () => {

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import { type ProjectContainer, projectMeta, readProjects } from 'registry/projects'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import type { HostEntry } from '../host-entries.ts'
 import { type KernelState, readRoutes, readTunnel, type Table } from '../kernel-state.ts'
 import { parseNetworkOptions } from '../network-command.ts'
@@ -206,10 +208,9 @@ describe('the projects that a host has named', () => {
     const { projects, apply } = host(webs, { '/etc/resolv.conf': 'nameserver 172.17.0.1\noptions timeout:1 ndots:1\n' })
     const goal = await apply([host2], '[{"dst":"10.212.0.0/16","dev":"eth1"}]')
     assert.deepEqual([...goal.blocks], [])
-    assert.match(
-      projects.troubles.join('\n'),
-      /^the projects of host2 .* routes 10\.212\.0\.0\/16 to eth1\n.*the option ndots.*daemon\.json/,
-    )
+    assertMentions(projects.troubles[0], 'host2', '10.212.0.0/16', 'eth1')
+    assertMentions(projects.troubles[1], 'ndots', 'daemon.json')
+    matchSnapshot(projects.troubles)
   })
 
   it("hears questions for the registry, and for the host's servers where containers ask those first", async () => {
@@ -236,7 +237,7 @@ describe('the projects that a host has named', () => {
       (parseNetworkOptions(['-dns=172.17.0.1:8654', 'consul://x'], { NETWORK_PROJECTS }) as { projects: string[] })
         .projects
     assert.deepEqual(projectsOf(' Blog, forum blog\n'), ['blog', 'forum'])
-    assert.throws(() => projectsOf('my.blog'), /expected names as "docker compose ls" shows them, received "my.blog"/)
+    assert.throws(() => projectsOf('my.blog'), matchSnapshot)
   })
 })
 
