@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
+import { byEffort } from '../../test/effort.ts'
 import { BadPattern, compileCaptures, compilePattern, PatternTooCostly } from './pattern.ts'
 
 interface Golden {
@@ -52,7 +53,7 @@ describe('patterns', () => {
       fc.property(pattern, subject, (source, text) => {
         assert.equal(compilePattern(source).matches(text), new RegExp(source, 'u').test(text))
       }),
-      { seed: 1, numRuns: 5_000 },
+      { seed: 1, numRuns: byEffort(1_000, 5_000) },
     )
   })
 
@@ -76,7 +77,7 @@ describe('patterns', () => {
           assert.ok(error instanceof BadPattern, String(error))
         }
       }),
-      { seed: 1, numRuns: 20_000 },
+      { seed: 1, numRuns: byEffort(4_000, 20_000) },
     )
   })
 
@@ -125,7 +126,7 @@ describe('patterns', () => {
           expected?.map((part) => part ?? ''),
         )
       }),
-      { seed: 1, numRuns: 5_000 },
+      { seed: 1, numRuns: byEffort(1_000, 5_000) },
     )
   })
 

@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict'
+import { byEffort } from '../../../test/effort.ts'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { type ClientLink, SimulatedClients } from '../../test/api/simulated-clients.ts'
 import { Random } from '../io/random.ts'
 import { acquire } from './lock.ts'
@@ -65,7 +68,7 @@ describe('a lock', () => {
     assert.equal(lost, '')
     const [session] = (await client.session.list()).value
     await client.session.destroy(session!.ID)
-    assert.match(await clients.advanceUntil(held.lost), /session is over|another client took it away/)
+    matchSnapshot(await clients.advanceUntil(held.lost))
     await clients.advanceUntil(held.release())
   })
 
@@ -83,7 +86,9 @@ describe('a lock', () => {
     const held = await clients.advanceUntil(take('silent'))
     const since = clients.node.now
     link.is = 'silent'
-    assert.equal(await clients.advanceUntil(held.lost), 'its session could not be renewed for 15s')
+    const reason = await clients.advanceUntil(held.lost)
+    assertMentions(reason, 15)
+    matchSnapshot(reason)
     assert.ok(clients.node.now - since <= 15_500, String(clients.node.now - since))
   })
 })
@@ -150,8 +155,8 @@ describe('a client that waits for a lock', () => {
 
 describe('a lock whose agents come and go', () => {
   for (const limit of [1, 2])
-    for (const seed of [1, 2, 3, 4])
-      it(`never has more than ${limit} who believe in it, with sessions that end as early as they may (seed ${seed})`, async () => {
+    it(`never has more than ${limit} who believe in it, with sessions that end as early as they may`, async () => {
+      for (const seed of byEffort([1], [1, 2, 3, 4])) {
         const clients = new SimulatedClients()
         const random = new Random(seed)
         const { renewed } = clients
@@ -196,7 +201,8 @@ describe('a lock whose agents come and go', () => {
         for (const link of links) link.is = 'there'
         over.abort()
         await clients.advanceUntil(Promise.all(contenders))
-        assert.ok(acquired > 4, `only ${acquired} times`)
-        assert.equal(most, limit)
-      })
+        assert.ok(acquired > 4, `seed ${seed}: only ${acquired} times`)
+        assert.equal(most, limit, `seed ${seed}: ${most} holders at once`)
+      }
+    })
 })
