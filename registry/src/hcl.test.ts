@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { mentions } from '../../test/mentions.ts'
+import { matchSnapshot } from '../../test/snapshot.ts'
 import { HclError, parseHcl } from './hcl.ts'
 
 describe('HCL', () => {
@@ -72,21 +74,25 @@ one
   })
 
   it('a mistake is named with its line and column, and what was expected', () => {
-    for (const [text, expected] of [
-      ['a = 1\nb = yes', 'At 2:5: expected a value, received "yes"; texts stand in quotes'],
-      ['bind = 127.0.0.1', 'At 1:8: expected a value, received "127.0.0.1"; texts stand in quotes'],
-      ['ttl = 5m', 'At 1:7: expected a value, received "5m"; texts stand in quotes'],
-      ['a =', 'At 1:4: expected a value, received the end of the file; texts stand in quotes'],
-      ['a = ["x" "y"]', 'At 1:10: expected "," or "]", received "\\"y\\""'],
-      ['a { b = 1', 'At 1:10: expected "}", received the end of the file'],
-      ['a = 1 }', 'At 1:7: expected a key, "=" or "{", received "}"'],
-      ['a b = 1', 'At 1:5: expected "{" after a b, received "="'],
-      ['a = "x\ny"', 'At 1:5: this text has no end: expected another quotation mark on its line'],
-      ['a = "\\d"', 'At 1:6: "\\d" stands for nothing; a backslash is written "\\\\"'],
-      ['a = 1 /* b', 'At 1:7: this comment has no end: expected "*/"'],
-      ['a = <<EOF\nb\n', 'At 2:1: expected a line with EOF alone somewhere below'],
+    for (const [text, place] of [
+      ['a = 1\nb = yes', '2:5'],
+      ['bind = 127.0.0.1', '1:8'],
+      ['ttl = 5m', '1:7'],
+      ['a =', '1:4'],
+      ['a = ["x" "y"]', '1:10'],
+      ['a { b = 1', '1:10'],
+      ['a = 1 }', '1:7'],
+      ['a b = 1', '1:5'],
+      ['a = "x\ny"', '1:5'],
+      ['a = "\\d"', '1:6'],
+      ['a = 1 /* b', '1:7'],
+      ['a = <<EOF\nb\n', '2:1'],
     ] as const) {
-      assert.throws(() => parseHcl(text), new HclError(expected), text)
+      assert.throws(
+        () => parseHcl(text),
+        (error) => error instanceof HclError && mentions(error, `At ${place}: `) && matchSnapshot(error.message),
+        text,
+      )
     }
   })
 

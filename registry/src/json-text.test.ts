@@ -1,22 +1,25 @@
 import assert from 'node:assert/strict'
+import { assertMentions, mentions } from '../../test/mentions.ts'
+import { matchSnapshot } from '../../test/snapshot.ts'
 import { duplicateNames, parseJsonText } from './json-text.ts'
 
-const mistakes: [string, string][] = [
-  ['{\n  “port”: 80\n}', 'line 2: “ is a typographic quotation mark; write " instead'],
-  ["{\r  'port': 80\r}", `line 2: texts stand in double quotes; write " instead of '`],
-  ['{\r\n\r\n  // the port\r\n}', 'line 3: JSON has no comments; remove this one'],
-  ['{\n  "port": 80,\n}', 'line 3: remove the comma before "}"'],
-  ['{\n  "port": ,\n}', 'line 2: expected a value, received ","'],
+const mistakes: [text: string, line: number][] = [
+  ['{\n  “port”: 80\n}', 2],
+  ["{\r  'port': 80\r}", 2],
+  ['{\r\n\r\n  // the port\r\n}', 3],
+  ['{\n  "port": 80,\n}', 3],
+  ['{\n  "port": ,\n}', 2],
   // NEL, a line end of mainframes, is valid inside JSON strings.
-  ['{\n  "port": "\u0085",\n}', 'line 3: remove the comma before "}"'],
-  ['{\n  "on": True\n}', 'line 2: expected JSON, received "True"'],
-  [
-    '{\n  "path": "C:\\data"\n}',
-    String.raw`line 2: expected a text with its end on the same line and "\\" for a backslash, received "\"C:\\data\""`,
-  ],
-  ['{\n  "a": 1\n  "b": 2\n}', "Expected ',' or '}' after property value in JSON at position 13 (line 3 column 3)"],
-  ['{\n  "a": [1,\n\n', 'line 2: Unexpected end of JSON input'],
-  ['{}\n{}', 'Unexpected non-whitespace character after JSON at position 3 (line 2 column 1)'],
+  ['{\n  "port": "\u0085",\n}', 3],
+  ['{\n  "on": True\n}', 2],
+  ['{\n  "path": "C:\\data"\n}', 2],
+]
+
+/** Every token is valid in these texts, so the message is Node's. */
+const mistakesOfOrder: [text: string, line: number, message: string][] = [
+  ['{\n  "a": 1\n  "b": 2\n}', 3, "Expected ',' or '}' after property value in JSON at position 13"],
+  ['{\n  "a": [1,\n\n', 2, 'Unexpected end of JSON input'],
+  ['{}\n{}', 2, 'Unexpected non-whitespace character after JSON at position 3'],
 ]
 
 describe('JSON that people write', () => {
@@ -24,16 +27,28 @@ describe('JSON that people write', () => {
     assert.deepEqual(parseJsonText(' {"a": [1, "“", null]}\r\n'), { a: [1, '“', null] })
   })
 
-  for (const [text, message] of mistakes) {
-    it(`has its mistakes named: ${message}`, () => {
-      assert.throws(() => parseJsonText(text), { name: 'BadRequest', message })
-    })
-  }
+  it('has its mistakes named with their line', () => {
+    for (const [text, line] of mistakes) {
+      assert.throws(
+        () => parseJsonText(text),
+        (error: Error) => error.name === 'BadRequest' && mentions(error, line) && matchSnapshot(error.message),
+        text,
+      )
+    }
+    for (const [text, line, message] of mistakesOfOrder) {
+      assert.throws(
+        () => parseJsonText(text),
+        (error: Error) => error.name === 'BadRequest' && mentions(error, line, message),
+        text,
+      )
+    }
+  })
 
   it('has its mistakes named without what looks like a secret', () => {
     for (const name of ['token', 'agent_master', 'encrypt', 'acl_token', 'secret_id', 'Authorization', 'default']) {
       for (const value of ['s3cr3t-1', '"s3cr3t-1\n"']) {
-        const isHidden = (error: Error) => /^line 1: expected /.test(error.message) && !/s3cr3t/.test(error.message)
+        const isHidden = (error: Error) =>
+          error.name === 'BadRequest' && mentions(error, 1) && !/s3cr3t/.test(error.message)
         assert.throws(() => parseJsonText(`{"acl": {"tokens": {"${name}": ${value}}}}`), isHidden, name)
       }
     }
@@ -41,15 +56,18 @@ describe('JSON that people write', () => {
 
   it('may end within a long text, as a file that was cut off: that is found at once', () => {
     for (const text of ['x'.repeat(100_000), '\\n'.repeat(50_000), '\u0085'.repeat(100_000)]) {
-      assert.throws(() => parseJsonText(`{"a": "${text}`), /line 1: expected a text with its end on the same line/)
+      assert.throws(
+        () => parseJsonText(`{"a": "${text}`),
+        (error: Error) => mentions(error, 1) && matchSnapshot(error.message.replace(/\u0085+/, '<NEL>')),
+      )
       assert.deepEqual(duplicateNames(JSON.stringify([text])), [])
     }
   })
 
   it('has its duplicate names reported, but not those of different objects', () => {
-    assert.deepEqual(duplicateNames('{"a": {"a": "a"}, "b": [{"a": 1}, {"a": 2}],\n"a": 3, "b": 4}'), [
-      '"a" in line 2',
-      '"b" in line 2',
-    ])
+    const names = duplicateNames('{"a": {"a": "a"}, "b": [{"a": 1}, {"a": 2}],\n"a": 3, "b": 4}')
+    assert.equal(names.length, 2)
+    assertMentions(names[0], '"a"', 2)
+    assertMentions(names[1], '"b"', 2)
   })
 })

@@ -1,5 +1,7 @@
 /** Named ports in DNS, and in what explains it. */
 import assert from 'node:assert/strict'
+import { assertMentions, mentions } from '../../test/mentions.ts'
+import { matchSnapshot } from '../../test/snapshot.ts'
 import { dnsQuestion } from '../test/api/dns-question.ts'
 import { responderOf } from '../test/api/dns-responder.ts'
 import { answered } from '../test/commands/answered.ts'
@@ -70,16 +72,13 @@ describe('a named port', () => {
   it('is explained on the page DNS, which leads to the service of a further port of a container', async () => {
     const { reader, register } = situation()
     register({ name: 'web-3000' })
-    const page = (labels: string) => reader.read(`dns?name=${labels}.port.web.service.consul&type=SRV`)
-    assert.match(
-      await page('metrics'),
-      /leads to 1 of 2 instances.* 10\.0\.0\.2:80 is left out: it has no port called "metrics"/,
-    )
-    assert.match(
-      await page('grpc'),
-      /No instance of web has a port called grpc\. There are web\.service\.consul, http\.port\.web/,
-    )
-    assert.match(await page('3000'), /has a port called 3000\. There is web-3000\.service\.consul\./)
+    const page = (labels: string) => reader.open(`dns?name=${labels}.port.web.service.consul&type=SRV`)
+    const note = async (labels: string, ...facts: [string, ...string[]]) =>
+      (await page(labels)).lines.find((line) => mentions(line, ...facts))
+    assertMentions((await page('metrics')).heading, 1, 2)
+    matchSnapshot(await note('metrics', '10.0.0.2:80', 'metrics'))
+    matchSnapshot(await note('grpc', 'grpc', 'http.port.web.service.consul'))
+    matchSnapshot(await note('3000', 'web-3000.service.consul'))
   })
 
   it('is shown by the page of the service and by `registry services`, and so is a socket', async () => {

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../test/mentions.ts'
+import { matchSnapshot } from '../../test/snapshot.ts'
 import { metadataError } from './http/registration.ts'
 import { destinationsOf, mayTalk, type ProjectContainer, projectMeta, readProjects } from './projects.ts'
 import { destinationLines, projectOverviews } from './words/project-words.ts'
@@ -99,17 +101,16 @@ describe('projects that span hosts', () => {
       container('host2', 'cache', undefined, { address: '10.212.4.1' }),
       container('host2', 'mail', ['other']),
     ]
-    assert.deepEqual(destinationLines(web, [...first, ...second]), [
-      'project blog spans hosts; its address at the tunnel: 10.212.2.1',
-      '  cache leads to blog-cache-1 on host2 (10.212.4.1): they share a network, and no container of this host has the name',
-      '  db leads to blog-db-1 on host1, the own host; it hides that of host2 until it is removed ("docker compose rm -sf")',
-      '  mail is not found: the two share no network',
-    ])
+    const lines = destinationLines(web, [...first, ...second])
+    assert.equal(lines.length, 4)
+    assertMentions(lines, '10.212.2.1', 'blog-cache-1', '10.212.4.1', 'blog-db-1', 'docker compose rm -sf', 'mail')
+    matchSnapshot(lines)
     const [blog, forum] = projectOverviews([
       { host: 'host2', projects: ['blog', 'forum'], containers: second },
       { host: 'host1', projects: ['blog'], containers: first },
     ])
-    assert.match(`${blog?.notes}`, /^db is on host1 and host2: .*--no-deps.*--scale db=0"\.$/)
-    assert.match(`${forum?.notes}`, /^Only host2 has named it/)
+    assertMentions(blog?.notes, 'db', 'host1', 'host2', '--no-deps', '--scale db=0')
+    assertMentions(forum?.notes, 'host2')
+    matchSnapshot([blog?.notes, forum?.notes])
   })
 })

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { mentions } from '../../test/mentions.ts'
+import { matchSnapshot } from '../../test/snapshot.ts'
 import { decodeTextFile } from './text-file.ts'
 
 const text = '{\n  "name": "Orléans €"\n}\n'
@@ -31,28 +33,23 @@ describe('the text of a file', () => {
       const bytes = Buffer.from(['{', '"ż": 1,', '  "name": "Orléans"', '}'].join(end))
       const at = bytes.indexOf('é')
       const windows1252 = Buffer.concat([bytes.subarray(0, at), Buffer.from([0xe9]), bytes.subarray(at + 2)])
-      assert.throws(() => decodeTextFile(windows1252, 'web.json'), {
-        name: 'BadRequest',
-        message: 'web.json: not UTF-8, line 3: byte 0xe9 after "Orl"; save it as UTF-8',
-      })
+      assert.throws(
+        () => decodeTextFile(windows1252, 'web.json'),
+        (error: Error) =>
+          error.name === 'BadRequest' && mentions(error, 'web.json', 3, '0xe9') && matchSnapshot(error.message),
+      )
     }
   })
 
   it('is refused when it is cut off within a character, or has half a pair of UTF-16', () => {
-    assert.throws(() => decodeTextFile(Buffer.from('a\n€').subarray(0, 4), 'a'), {
-      message: 'a: not UTF-8, line 2: byte 0xe2; save it as UTF-8',
-    })
-    assert.throws(() => decodeTextFile(utf16('\ufeffab\ud800c'), 'a'), {
-      message: 'a: not UTF-16LE, line 1: byte 0x00 after "ab"; save it as UTF-8',
-    })
+    assert.throws(() => decodeTextFile(Buffer.from('a\n€').subarray(0, 4), 'a'), matchSnapshot)
+    assert.throws(() => decodeTextFile(utf16('\ufeffab\ud800c'), 'a'), matchSnapshot)
   })
 
   it('has no zero bytes: those are of UTF-32, or of a disk that lost what was written', () => {
     const utf32 = Buffer.from([0x7b, 0, 0, 0, 0x7d, 0, 0, 0])
     for (const bytes of [utf32, Buffer.alloc(8), Buffer.from('{\0}')]) {
-      assert.throws(() => decodeTextFile(bytes, 'a'), {
-        message: 'a: not a text, line 1: a zero byte; save it as UTF-8',
-      })
+      assert.throws(() => decodeTextFile(bytes, 'a'), matchSnapshot)
     }
   })
 })

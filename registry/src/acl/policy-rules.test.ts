@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions, mentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { policyRules, readPolicy } from './policy-rules.ts'
 import { ruleText } from './rules.ts'
 
@@ -76,9 +78,8 @@ describe('rules of a policy', () => {
   it('broken JSON counts as far as it does in Consul, with a warning', () => {
     const { rules, warnings } = readPolicy('{"key":\n{"a":{"policy":"read"}', 'p')
     assert.deepEqual(rules.map(ruleText), ['key "a" = "read"'])
-    assert.deepEqual(warnings, [
-      'line 2: expected "," or "}", received the end. This is no JSON: nothing after it counts',
-    ])
+    assert.equal(warnings.length, 1)
+    matchSnapshot(warnings)
     assert.deepEqual(read('{"acl":"read" "operator":"write"}'), ['acl = "read"'])
   })
 
@@ -88,21 +89,16 @@ sevice "web" { policy = "write" }
 session "" { policy = "write" }
 key "app/" { policy = "read" sop = 1 }
 service_prefix "web-*" { policy = "read" }`
-    assert.deepEqual(readPolicy(text, 'p').warnings, [
-      'line 2: "sevice" has no effect: expected agent, event, key, node, query, service, session, each also with _prefix; acl, keyring, mesh or operator',
-      'line 3: session "" covers the empty name alone; session_prefix "" covers all',
-      'line 4: "sop" has no effect in a rule for keys',
-      'line 4: key "app/" covers this key alone; key_prefix "app/" covers everything below it',
-      'line 5: service_prefix "web-*" covers names with the letter *, which is no wildcard',
-    ])
+    const { warnings } = readPolicy(text, 'p')
+    assert.equal(warnings.length, 5)
+    for (const [at, line] of [2, 3, 4, 4, 5].entries()) assertMentions(warnings[at], line)
+    matchSnapshot(warnings)
   })
 
   it('a rule for mesh that cannot be read costs a policy no other rule', () => {
     const { rules, warnings } = readPolicy('mesh { policy = "read" }\nacl = "read"', 'p')
-    assert.deepEqual(
-      [rules.length, warnings],
-      [1, ['line 1: "mesh" has no effect: expected "read", "write" or "deny"']],
-    )
+    assert.deepEqual([rules.length, warnings.length], [1, 1])
+    matchSnapshot(warnings)
   })
 
   it('a long text with thousands of mistakes is read at once, and gets the first warnings', () => {
@@ -111,14 +107,14 @@ service_prefix "web-*" { policy = "read" }`
     const unknown = Array.from({ length: 40_000 }, (_, n) => `a${n} = 1`).join('\n')
     const { warnings } = readPolicy(unknown, 'p')
     assert.equal(warnings.length, 50)
-    assert.match(warnings[49]!, /^line 50: "a49" has no effect/)
+    assertMentions(warnings[49], 50, 'a49')
   })
 
   it('brackets in brackets without end are refused', () => {
     for (const text of ['a{'.repeat(100_000), `a = ${'['.repeat(100_000)}`, '{"a":'.repeat(100_000)])
       assert.throws(
         () => readPolicy(text, 'p'),
-        /^BadRequest: Failed to parse ACL rules: .*at most 64 levels of brackets/,
+        (error) => mentions(String(error), /^BadRequest: Failed to parse ACL rules: /, 64) && matchSnapshot(error),
       )
   })
 

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { mentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { Store } from '../store/store.ts'
 import type { AclPolicy, AclToken, AclView } from './model.ts'
 import { tokenAuthorizer } from './token-authorizer.ts'
@@ -48,7 +50,7 @@ describe('what a token may do', () => {
     const broken = [policy('broken', 'key "a" {'), policy('whole', 'key_prefix "" { policy = "write" }')]
     assert.throws(
       () => authorizer({ policies: ['whole', 'broken'] }, broken),
-      /^Refused: the rules of policy broken cannot/,
+      (error) => mentions(String(error), /^Refused: /, 'broken') && matchSnapshot(error),
     )
   })
 })

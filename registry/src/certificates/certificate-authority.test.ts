@@ -3,6 +3,7 @@ import { createPrivateKey, generateKeyPairSync, KeyObject, type webcrypto, X509C
 import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
 import { connect, createServer, type SecureContextOptions } from 'node:tls'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import {
   type CertificateAuthority,
   type CertificateRequest,
@@ -102,9 +103,10 @@ describe('a certificate authority', () => {
     const cert = await issueCertificate(limited, request({ key }))
     const ca = limited.certificate
     assert.equal(await handshake({ key, cert, ca }, { key, cert, ca }, 'server.dc1.consul'), 'ok')
-    await assert.rejects(issueCertificate(limited, request({ dnsNames: ['server.dc1.consul', 'notconsul'] })), {
-      message: 'the authority may not sign for "notconsul": its name constraints permit only consul, localhost',
-    })
+    await assert.rejects(
+      issueCertificate(limited, request({ dnsNames: ['server.dc1.consul', 'notconsul'] })),
+      matchSnapshot,
+    )
   })
 
   it('writes keys as Consul does', () => {
@@ -134,22 +136,22 @@ describe('a certificate authority', () => {
   })
 
   it('says what is wrong with a request', async () => {
-    const refused = (given: Partial<CertificateRequest>, message: string | RegExp, by = authority) =>
-      assert.rejects(issueCertificate(by, request(given)), { name: 'BadRequest', message })
-    await refused({ dnsNames: ['a b'] }, 'expected a DNS name, such as consul.example.com, received "a b"')
-    await refused({ addresses: ['10.0.0.256'] }, 'expected an IP address, received "10.0.0.256"')
-    await refused({ days: 0 }, 'expected a number of days from 1 to 36500, received 0')
-    await refused({ days: 1.5 }, /received 1\.5$/)
-    await refused({ now: now + 11 * day }, /^the authority's certificate expired at \d{4}-/)
-    await refused({ key: 'x' }, /^expected the key of the new certificate in PEM format/)
+    const refused = (given: Partial<CertificateRequest>, by = authority) =>
+      assert.rejects(issueCertificate(by, request(given)), ({ name, message }: Error) => {
+        assert.equal(name, 'BadRequest')
+        return matchSnapshot(message.replace(/\d{4}-[\d\-T:.]+Z/, 'TIME'))
+      })
+    await refused({ dnsNames: ['a b'] })
+    await refused({ addresses: ['10.0.0.256'] })
+    await refused({ days: 0 })
+    await refused({ days: 1.5 })
+    await refused({ now: now + 11 * day })
+    await refused({ key: 'x' })
     const other = newPrivateKey()
-    await refused({}, "the private key does not belong to the authority's certificate", {
-      ...authority,
-      privateKey: other,
-    })
-    await refused({}, /^expected a private key in PEM format/, { ...authority, privateKey: 'x' })
-    await refused({}, /^expected a certificate in PEM format/, { ...authority, certificate: 'x' })
+    await refused({}, { ...authority, privateKey: other })
+    await refused({}, { ...authority, privateKey: 'x' })
+    await refused({}, { ...authority, certificate: 'x' })
     const leaf = await issueCertificate(authority, request({ key: other }))
-    await refused({}, /^the certificate is not one of an authority/, { certificate: leaf, privateKey: other })
+    await refused({}, { certificate: leaf, privateKey: other })
   })
 })

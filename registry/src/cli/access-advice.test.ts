@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions, mentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { Client, UnexpectedAnswer } from '../client/client.ts'
 import { filteredAdvice, refusalAdvice } from './access-advice.ts'
 import { AccessNotes } from './access-notes.ts'
@@ -51,27 +53,31 @@ describe('advice on refusals', () => {
 
   it('add to the message where the token is from and the rule that it needs, and repeat nothing', async () => {
     const text = `Permission denied: token with AccessorID '4be5' lacks permission 'key:write' on "a"`
-    const rule = 'A policy with this rule allows it: key "a" { policy = "write" }'
-    assert.deepEqual(await advice(text, { given: { token: 'x' } }), ['That is the token from -token ("web").', rule])
-    assert.deepEqual(await advice(text), [
-      `That is the agent's default token ("web"). Give another with -token-file, -token or CONSUL_HTTP_TOKEN.`,
-      rule,
-    ])
+    for (const [given, source] of [
+      [{ token: 'x' }, '-token'],
+      [{}, 'CONSUL_HTTP_TOKEN'],
+    ] as const) {
+      const lines = await advice(text, { given })
+      assertMentions(lines, source, 'web', 'key "a" { policy = "write" }')
+      assert.ok(!mentions(lines, /4be5|key:write/), `${lines}`)
+      matchSnapshot(lines)
+    }
   })
 
   it('suggest no rule for all names where the one name is kept back', async () => {
     const text = `Permission denied: token with AccessorID '4be5' lacks permission 'service:write' for a name that it may not read`
-    assert.equal((await advice(text))?.[1], 'The log of the agent has that name, in the line "Request refused".')
+    const lines = await advice(text)
+    assert.ok(!mentions(lines, '{ policy ='), `${lines}`)
+    matchSnapshot(lines)
   })
 
   it('name the token and what it lacks where an agent of a former build does not', async () => {
-    assert.deepEqual(
-      await advice('Permission denied', { missing: 'key:write:app%2Fa%3Ab', environment: { CONSUL_HTTP_TOKEN: 'x' } }),
-      [
-        'The token from CONSUL_HTTP_TOKEN (4be5, "web") lacks key:write on "app/a:b".',
-        'A policy with this rule allows it: key "app/a:b" { policy = "write" }',
-      ],
-    )
+    const lines = await advice('Permission denied', {
+      missing: 'key:write:app%2Fa%3Ab',
+      environment: { CONSUL_HTTP_TOKEN: 'x' },
+    })
+    assertMentions(lines, 'CONSUL_HTTP_TOKEN', '4be5', 'key:write', 'key "app/a:b" { policy = "write" }')
+    matchSnapshot(lines)
   })
 
   it('are about the request that failed, not about those that cleaned up behind it', () => {
@@ -89,7 +95,7 @@ describe('advice on refusals', () => {
       ['Permission denied: Missing service:write on web', 'service "web" { policy = "write" }'],
       [`rpc error making call: Permission denied: anonymous token lacks permission 'acl:read'`, 'acl = "read"'],
     ]) {
-      assert.equal((await advice(text!))?.[1], `A policy with this rule allows it: ${rule}`)
+      assertMentions((await advice(text!))?.[1], rule!)
     }
   })
 
@@ -97,57 +103,51 @@ describe('advice on refusals', () => {
     const file = { CONSUL_HTTP_TOKEN_FILE: '/run/token' }
     for (const [given, environment, source] of [
       [{ token: 'x' }, {}, '-token'],
-      [{ token: 'x' }, file, 'CONSUL_HTTP_TOKEN_FILE /run/token, which counts before -token'],
+      [{ token: 'x' }, file, 'CONSUL_HTTP_TOKEN_FILE /run/token'],
       [{ token: 'x', 'token-file': '/a' }, file, '-token-file /a'],
       [{}, { CONSUL_HTTP_TOKEN: 'x' }, 'CONSUL_HTTP_TOKEN'],
     ] as const) {
-      assert.deepEqual(await advice('ACL not found', { given, environment, self: null }), [
-        `There is no token with the secret from ${source}: it was deleted, has expired, or is of another cluster.`,
-      ])
+      const lines = await advice('ACL not found', { given, environment, self: null })
+      assertMentions(lines, source)
+      matchSnapshot(lines)
     }
   })
 
   it('say whose token counted when none was given', async () => {
     const anonymous = { AccessorID: '00000000-0000-0000-0000-000000000002', Description: 'Anonymous Token' }
-    assert.match(
-      (await advice('Permission denied', { self: anonymous }))?.[0] ?? '',
-      /^No token was given .*, and the anonymous one lacks a permission\./,
-    )
-    assert.match(
-      (await advice('Permission denied'))?.[0] ?? '',
-      /^No token was given .*, and the agent's default token \(4be5, "web"\) lacks/,
-    )
+    matchSnapshot(await advice('Permission denied', { self: anonymous }))
+    const withDefault = await advice('Permission denied')
+    assertMentions(withDefault, '4be5', 'web')
+    matchSnapshot(withDefault)
     assert.match((await advice('ACL not found', { self: null }))?.[0] ?? '', /acl\.tokens\.default/)
     const own = await advice('ACL not found', { self: null, path: '/v1/acl/token/self' })
-    assert.deepEqual(own, ['No token was given (-token-file, -token or CONSUL_HTTP_TOKEN).'])
+    matchSnapshot(own)
   })
 
   it('tell a token that does not exist from a request for something that does not', async () => {
-    assert.deepEqual(await advice('ACL not found', { path: '/v1/acl/policy/9999' }), [
-      'There is no such policy; "acl policy list" shows those there are.',
-    ])
+    const lines = await advice('ACL not found', { path: '/v1/acl/policy/9999' })
+    assertMentions(lines, 'acl policy list')
+    matchSnapshot(lines)
   })
 
   it('say how access control is switched on', async () => {
-    assert.match((await advice('ACL support disabled', { status: 401 }))?.[0] ?? '', /"registry secure" switches it on/)
+    const lines = await advice('ACL support disabled', { status: 401 })
+    assertMentions(lines, 'registry secure')
+    matchSnapshot(lines)
   })
 
   it('say how to get in when the management token is lost', async () => {
     const text = 'Permission denied: ACL bootstrap no longer allowed (reset index: 12)'
     const [line = '', ...more] = (await advice(text, { self: '10.0.0.1:8300' })) ?? []
-    assert.match(
-      line,
-      /write 12 into the file acl-bootstrap-reset in the data directory of the leader \(10\.0\.0\.1:8300\),/,
-    )
+    assertMentions(line, 12, 'acl-bootstrap-reset', '10.0.0.1:8300')
+    matchSnapshot(line)
     assert.deepEqual(more, [])
-    assert.match((await advice(text, { self: null }))?.[0] ?? '', /data directory of the leader, and/)
+    matchSnapshot(await advice(text, { self: null }))
   })
 
   it('do not call a token unknown while the agent knows none', async () => {
     const text = 'No cluster leader: this agent has not reached a server yet, and knows no tokens'
-    assert.deepEqual(await advice(text, { status: 500, self: null }), [
-      'The log of the agent says why it reaches no server.',
-    ])
+    matchSnapshot(await advice(text, { status: 500, self: null }))
   })
 
   it('are for refusals alone', async () => {
@@ -174,9 +174,8 @@ describe('advice on lists without the rows that a token may not read', () => {
   })
 
   it('names the token and the command that says more', () => {
-    assert.equal(
-      filteredAdvice('GET /v1/catalog/nodes', { given: new Map([['token', 'x']]), environment: {} }),
-      'There are rows that the token from -token may not read; see: acl why "GET /v1/catalog/nodes"',
-    )
+    const line = filteredAdvice('GET /v1/catalog/nodes', { given: new Map([['token', 'x']]), environment: {} })
+    assertMentions(line, '-token', 'acl why "GET /v1/catalog/nodes"')
+    matchSnapshot(line)
   })
 })

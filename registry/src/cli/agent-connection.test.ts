@@ -6,6 +6,8 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
+import { assertMentions, mentioning } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { connect, type Environment } from './agent-connection.ts'
 
 describe('the connection of a command', () => {
@@ -49,10 +51,11 @@ describe('the connection of a command', () => {
     assert.equal(await there.kv.put('a', new Uint8Array([0, 255])), true)
     assert.equal(last().request.url, '/v1/kv/a')
     assert.equal(last().request.headers['content-length'], '2')
-    const refused = {
-      message: `Unexpected response code: 301 (redirected to http://127.0.0.1:${port}/v1/kv/b, which was not followed)`,
-    }
-    await assert.rejects(there.kv.put('moved', 'x'), refused)
+    const refused = mentioning('Unexpected response code: 301', `http://127.0.0.1:${port}/v1/kv/b`)
+    await assert.rejects(
+      there.kv.put('moved', 'x'),
+      (error: Error) => refused(error) && matchSnapshot(error.message.replace(`:${port}`, ':PORT')),
+    )
     await assert.rejects(there.kv.delete('moved', { recurse: true }), refused)
     assert.equal(last().request.url, '/v1/kv/moved?recurse')
     await there.kv.keys('moved')
@@ -101,9 +104,10 @@ describe('the connection of a command', () => {
     assert.equal((await client({ 'http-addr': `unix://${path}` }).status.leader()).value, 'leader')
     local.close()
     await once(local, 'close')
-    await assert.rejects(client({ 'http-addr': `unix://${path}` }).status.leader(), {
-      message: `http://unix cannot be reached: dial unix ${path}: connect: no such file or directory`,
-    })
+    await assert.rejects(
+      client({ 'http-addr': `unix://${path}` }).status.leader(),
+      mentioning('http://unix', `dial unix ${path}: connect: no such file or directory`),
+    )
   })
 
   it('reports errors in the words of Consul, and missing features', async () => {
@@ -112,22 +116,20 @@ describe('the connection of a command', () => {
     const { port: closed } = free.address() as AddressInfo
     free.close()
     await once(free, 'close')
-    await assert.rejects(client({ 'http-addr': `127.0.0.1:${closed}` }).status.leader(), {
-      message: `http://127.0.0.1:${closed} cannot be reached: dial tcp 127.0.0.1:${closed}: connect: connection refused`,
-    })
+    await assert.rejects(
+      client({ 'http-addr': `127.0.0.1:${closed}` }).status.leader(),
+      mentioning(`http://127.0.0.1:${closed}`, `dial tcp 127.0.0.1:${closed}: connect: connection refused`),
+    )
     for (const [given, environment] of [
       [{ 'http-addr': `https://127.0.0.1:${port}` }, {}],
       [{ 'http-addr': `127.0.0.1:${port}` }, { CONSUL_HTTP_SSL: 'true' }],
     ] as const) {
-      await assert.rejects(
-        client(given, environment).status.leader(),
-        /http: server gave HTTP response to HTTPS client; that port speaks plain HTTP, and is asked with http:\/\/$/,
-      )
+      await assert.rejects(client(given, environment).status.leader(), ({ message }: Error) => {
+        assertMentions(message, 'http: server gave HTTP response to HTTPS client', 'http://')
+        return matchSnapshot(message.replace(`:${port}`, ':PORT'))
+      })
     }
-    assert.throws(
-      () => client({ 'http-addr': 'ftp://a' }),
-      /Unknown protocol scheme: ftp; expected http, https or unix/,
-    )
-    assert.throws(() => client({ 'http-addr': 'a b' }), /expected an address such as 127\.0\.0\.1:8500, received "a b"/)
+    assert.throws(() => client({ 'http-addr': 'ftp://a' }), matchSnapshot)
+    assert.throws(() => client({ 'http-addr': 'a b' }), matchSnapshot)
   })
 })

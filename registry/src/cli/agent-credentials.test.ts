@@ -5,6 +5,8 @@ import { createServer, type Server, type ServerOptions } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { savedForms } from '../../test/certificates/saved-forms.ts'
 import {
   type CertificateAuthority,
@@ -106,45 +108,44 @@ describe('a connection by TLS', () => {
     const port = open.split(':')[1]
     const expired = await serve(await pair(authority, { now: Date.now() - 6 * day, days: 2 }))
     for (const [address, given, expected] of [
-      [open, {}, 'x509: certificate signed by unknown authority; -ca-file or CONSUL_CACERT names the CA to trust'],
-      [open, { 'ca-file': path('foreign.pem') }, 'x509: certificate signed by unknown authority; -ca-file '],
+      [open, {}, 'x509: certificate signed by unknown authority'],
+      [open, { 'ca-file': path('foreign.pem') }, 'x509: certificate signed by unknown authority'],
       [
         open,
         { ...ca, 'tls-server-name': 'bogus.name' },
-        'x509: certificate is valid for server.dc1.consul, localhost, not bogus.name; -tls-server-name=server.dc1.consul asks for that name, "tls cert create -additional-dnsname=bogus.name" makes a certificate for this one',
+        'x509: certificate is valid for server.dc1.consul, localhost, not bogus.name',
       ],
-      [
-        `127.0.0.3:${port}`,
-        ca,
-        'x509: certificate is valid for 127.0.0.1, not 127.0.0.3; -tls-server-name=server.dc1.consul asks for that name, "tls cert create -additional-ipaddress=127.0.0.3" ',
-      ],
+      [`127.0.0.3:${port}`, ca, 'x509: certificate is valid for 127.0.0.1, not 127.0.0.3'],
       [expired, ca, 'x509: certificate has expired or is not yet valid: current time 2'],
-      [closed, ca, 'remote error: tls: certificate required; an agent that verifies its clients wants a certificate '],
+      [closed, ca, 'remote error: tls: certificate required'],
     ] as const) {
       await assert.rejects(ask(address, given), (error: Error) => {
-        assert.ok(error.message.startsWith(`https://${address} cannot be reached: ${expected}`), error.message)
-        return true
+        assertMentions(error, `https://${address}`, expected)
+        return matchSnapshot(error.message.replace(address, 'ADDRESS').replace(/\d{4}-[\d\-T:]+Z/, 'TIME'))
       })
     }
   })
 
   it('refuses settings that cannot be meant', () => {
-    const refused = (message: string, given: Record<string, string>, environment: Environment = {}) =>
-      assert.throws(() => client(open, given, environment), { name: 'InvalidConnection', message })
+    const refused = (fact: string, given: Record<string, string>, environment: Environment = {}) =>
+      assert.throws(
+        () => client(open, given, environment),
+        ({ name, message }: Error) => {
+          assert.equal(name, 'InvalidConnection')
+          assertMentions(message, fact)
+          return matchSnapshot(message.replaceAll(folder, ''))
+        },
+      )
     const [cert, key, none] = [path('cert.pem'), path('key.pem'), path('none')]
-    const half = 'both client cert and client key must be provided; '
-    refused(`${half}-client-key or CONSUL_CLIENT_KEY is missing`, { 'client-cert': cert })
-    refused(`${half}-client-cert or CONSUL_CLIENT_CERT is missing`, {}, { CONSUL_CLIENT_KEY: key })
+    refused('CONSUL_CLIENT_KEY', { 'client-cert': cert })
+    refused('CONSUL_CLIENT_CERT', {}, { CONSUL_CLIENT_KEY: key })
     refused(`Error loading CA File: open ${none}: no such file or directory`, { 'ca-file': none })
     refused(`Error loading CA File: Couldn't parse PEM in: ${key}`, { 'ca-file': key })
     refused(`lstat ${none}: no such file or directory`, { 'ca-path': none })
     refused(`open ${none}: no such file or directory`, { 'client-cert': none, 'client-key': key })
     writeFileSync(path('other-key.pem'), newPrivateKey())
-    refused(`tls: private key does not match public key (${cert}, ${path('other-key.pem')})`, {
-      'client-cert': cert,
-      'client-key': path('other-key.pem'),
-    })
-    refused('CONSUL_HTTP_SSL_VERIFY: expected true or false, received "maybe"', {}, { CONSUL_HTTP_SSL_VERIFY: 'maybe' })
+    refused('tls: private key does not match public key', { 'client-cert': cert, 'client-key': path('other-key.pem') })
+    refused('CONSUL_HTTP_SSL_VERIFY', {}, { CONSUL_HTTP_SSL_VERIFY: 'maybe' })
   })
 
   it('warns of a CONSUL_HTTP_SSL that is neither true nor false, and asks as if it were not set', () => {
@@ -158,7 +159,8 @@ describe('a connection by TLS', () => {
       console.error = error
     }
     assert.equal(agentAddress(given, environment).base, 'http://agent:8500')
-    assert.deepEqual(lines, ['Warning: CONSUL_HTTP_SSL: expected true or false, received "yes"; it counts as false'])
+    assert.equal(lines.length, 1)
+    matchSnapshot(lines)
   })
 
   it('goes on with certificates and tokens that were renewed, and with the last ones while they are replaced', async () => {

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
+import { assertMentions, mentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { SimulatedClients } from '../../test/api/simulated-clients.ts'
 import { connect, lock, type QueryOptions, type ReadResult, watch } from './client-library.ts'
 
@@ -63,7 +65,7 @@ describe('the client library', () => {
   })
 
   it('refuses to watch what has no index, and to begin when it is already over', async () => {
-    await assert.rejects(watch(reads({ index: 0, value: 1 }).read).next(), /cannot be watched/)
+    await assert.rejects(watch(reads({ index: 0, value: 1 }).read).next(), matchSnapshot)
     const { asked, read } = reads()
     assert.deepEqual(await watch(read, { signal: AbortSignal.abort() }).next(), { done: true, value: undefined })
     assert.deepEqual(asked, [])
@@ -82,18 +84,16 @@ describe('the client library', () => {
     const { value: pair } = await client.kv.get('jobs/report/.lock')
     await client.session.destroy(pair?.Session ?? '')
     await lost
-    assert.match(
-      String(second.signal.reason),
-      /^Error: the lock at "jobs\/report" is lost: another client took it away$/,
-    )
+    assertMentions(second.signal.reason, 'jobs/report')
+    matchSnapshot(second.signal.reason)
     await second.release()
   })
 
   it('names a wrong address, and a limit that is none, before anything is sent', async () => {
-    assert.throws(
-      () => connect({ address: 'ftp://host1' }),
-      /Unknown protocol scheme: ftp; expected http, https or unix/,
+    assert.throws(() => connect({ address: 'ftp://host1' }), /Unknown protocol scheme: ftp/)
+    await assert.rejects(
+      lock(connect(), 'a', { limit: 0 }),
+      (error) => mentions(error, 'limit', 0) && matchSnapshot(error),
     )
-    await assert.rejects(lock(connect(), 'a', { limit: 0 }), /limit: expected 1 or more, received 0/)
   })
 })

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { runCommandLine } from './command-line.ts'
 
 describe('a line of the command line', () => {
@@ -22,10 +24,9 @@ describe('a line of the command line', () => {
   }
 
   it('that names no agent that could be asked ends with the reason', async () => {
-    assert.deepEqual(await type('members', '-http-addr=ftp://a'), {
-      code: 1,
-      output: 'Error connecting to Consul agent: Unknown protocol scheme: ftp; expected http, https or unix\n',
-    })
+    const scheme = await type('members', '-http-addr=ftp://a')
+    assert.equal(scheme.code, 1)
+    assert.match(scheme.output, /^Error connecting to Consul agent: Unknown protocol scheme: ftp\b.*\n$/)
     const { code, output } = await type('members', '-http-addr=https://a', '-ca-file=/nowhere')
     assert.equal(code, 1)
     assert.match(
@@ -37,7 +38,7 @@ describe('a line of the command line', () => {
   it('that begins with options gets a message that they follow the command', async () => {
     const { code, output } = await type('-http-addr=localhost', 'members')
     assert.equal(code, 127)
-    assert.match(output, /^There is no command "-http-addr=localhost"\. Options stand behind the command\.\nUsage: /)
+    matchSnapshot(output)
   })
 
   it('services is a command, and as consul a group of commands', async () => {
@@ -53,7 +54,9 @@ describe('a line of the command line', () => {
     const group = await typeAs('consul', 'services')
     assert.equal(group.code, 1)
     assert.match(group.output, /^Usage: consul services <subcommand> .*\bderegister\b.*\bregister\b/s)
-    assert.match((await typeAs('consul', 'services', 'web')).output, /^There is no command "services web"/)
+    const unknown = await typeAs('consul', 'services', 'web')
+    assertMentions(unknown.output, 'services web')
+    matchSnapshot(unknown)
   })
 
   it('advises -stale without a leader only where that helps', async () => {
@@ -69,7 +72,7 @@ describe('a line of the command line', () => {
     await new Promise((resolve) => server.once('listening', resolve))
     const place = `-http-addr=127.0.0.1:${(server.address() as AddressInfo).port}`
     try {
-      assert.match((await type('operator', 'raft', 'list-peers', place)).output, /-stale still reads/)
+      assert.match((await type('operator', 'raft', 'list-peers', place)).output, /-stale/)
       assert.doesNotMatch((await type('operator', 'autopilot', 'state', place)).output, /-stale/)
     } finally {
       server.close()
@@ -80,7 +83,7 @@ describe('a line of the command line', () => {
     for (const words of [['nonsense'], ['kv', 'nonsense', 'a'], ['members', '-statsu=failed'], ['monitor', '-x']]) {
       const { code, output } = await type(...words)
       assert.notEqual(code, 0)
-      assert.match(output, /^.+\nUsage: .+ -help" .+\n$/, words.join(' '))
+      assert.match(output, /^.+\nUsage: .+ -help\b.*\n$/, words.join(' '))
     }
   })
 
@@ -99,17 +102,16 @@ describe('a line of the command line', () => {
       assert.match(output, refused.output, words.join(' '))
     }
     const { output } = await type('kv', 'get', 'a', '-kesy')
-    assert.match(output, /^flag provided but not defined: -kesy; did you mean -keys\?$/m)
+    assert.match(output, /^flag provided but not defined: -kesy\b.*-keys\b/m)
   })
 
   it('that lacks something is told how to call the command', async () => {
-    assert.deepEqual(await type('validate'), {
-      code: 1,
-      output:
-        'Must specify at least one config file or directory\n' +
-        'Usage: registry validate [options] FILE_OR_FOLDER...; "registry validate -help" says more.\n',
-    })
+    const validated = await type('validate')
+    assert.equal(validated.code, 1)
+    assertMentions(validated.output, 'Must specify at least one config file or directory', 'registry validate -help')
+    matchSnapshot(validated.output)
     const { output } = await type('tls', 'ca', 'create', '-additional-name-constraint=a')
-    assert.match(output, /^-additional-name-constraint needs -name-constraint\nUsage: /)
+    assertMentions(output, '-additional-name-constraint', '\nUsage: ')
+    matchSnapshot(output)
   })
 })

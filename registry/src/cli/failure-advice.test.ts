@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { Client, InvalidName, UnexpectedAnswer, Unreachable } from '../client/client.ts'
 import { AccessNotes } from './access-notes.ts'
 import { explained } from './failure-advice.ts'
@@ -48,15 +50,16 @@ describe('what to do when a command fails', () => {
   const advice = async (error: unknown, place?: Place) => (await lines(error, place)).slice(1)
 
   it('names the servers that are away, in place of a status code', async () => {
-    const remedy = 'A leader needs 2 that run; "recover -help" is for those that are lost for good.'
     const [message, ...more] = await lines(noLeader, { statuses: [1, 4, 4, 3], canBeStale: true })
-    assert.equal(message, 'Error reading: 2 of 3 servers are away: host2, host3; -stale still reads')
-    assert.deepEqual(more, [remedy])
+    assertMentions(message, /^Error reading: /, 2, 3, 'host2, host3', '-stale')
+    assert.doesNotMatch(message ?? '', /500|host4/)
+    assertMentions(more, 2, 'recover -help')
+    matchSnapshot([message, ...more])
     const wrapped = new Error(`registering: ${noLeader.message}`, { cause: noLeader })
-    assert.deepEqual(await lines(wrapped, { statuses: [1, 4, 4] }), [
-      'Error reading: registering: 2 of 3 servers are away: host2, host3',
-      remedy,
-    ])
+    const [outer, ...remedy] = await lines(wrapped, { statuses: [1, 4, 4] })
+    assertMentions(outer, /^Error reading: registering: /, 'host2, host3')
+    matchSnapshot(outer)
+    assert.deepEqual(remedy, more)
   })
 
   it('counts a server once that came back under another name', async () => {
@@ -71,41 +74,34 @@ describe('what to do when a command fails', () => {
       server('wiped', 1, '5', '10.0.0.1'),
     ]
     const [message] = await lines(noLeader, { members: members.slice(0, 4) })
-    assert.equal(message, 'Error reading: 1 of 3 servers is away: host2')
+    assertMentions(message, 1, 3, 'host2')
+    assert.doesNotMatch(message ?? '', /host[13]/)
     const [other] = await lines(noLeader, { members: [...members.slice(1), server('host1', 4, '1')] })
-    assert.equal(other, 'Error reading: 1 of 3 servers is away: host2')
+    assert.equal(other, message)
   })
 
   it('does not promise an election to a server that has found no cluster', async () => {
-    assert.deepEqual(await lines(noLeader, { statuses: [1], peers: [], canBeStale: true }), [
-      'Error reading: the agent has not found a cluster yet',
-      '"status" says what it waits for.',
-    ])
+    matchSnapshot(await lines(noLeader, { statuses: [1], peers: [], canBeStale: true }))
   })
 
   it('leaves the message of Consul as it is', async () => {
-    assert.deepEqual(await lines(noLeader, { statuses: [1, 4, 4], calledAs: 'consul' }), [
-      'Error reading: Unexpected response code: 500 (No cluster leader)',
-      '2 of 3 servers are away: host2, host3.',
-      'A leader needs 2 that run; "recover -help" is for those that are lost for good.',
-    ])
+    const [message, ...more] = await lines(noLeader, { statuses: [1, 4, 4], calledAs: 'consul' })
+    assert.equal(message, 'Error reading: Unexpected response code: 500 (No cluster leader)')
+    assertMentions(more, 'host2, host3', 'recover -help')
+    matchSnapshot(more)
   })
 
   it('does not blame servers that are not the reason', async () => {
-    for (const [place, reason, remedy] of [
-      [{ statuses: [1, 1, 1] }, 'no leader, though all 3 known servers are alive', /^An election may be under way/],
-      [{ statuses: [1] }, 'no leader, though the only known server is alive', /^An election may be under way/],
-      [{ statuses: [1, 1, 4] }, '1 of 3 servers is away: host3', /^An election may be under way/],
-      [{ statuses: [] }, 'the agent knows no server', /^"join ADDRESS" makes/],
-      [
-        { statuses: [1, 4, 4], datacenter: 'dc2' },
-        'the servers of dc2 have no leader',
-        /^An election may be under way/,
-      ],
-    ] as const) {
-      const [message, ...more] = await lines(noLeader, { ...place, statuses: [...place.statuses] })
-      assert.equal(message, `Error reading: ${reason}`)
-      assert.match(more.join('\n'), remedy)
+    for (const place of [
+      { statuses: [1, 1, 1] },
+      { statuses: [1] },
+      { statuses: [1, 1, 4] },
+      { statuses: [] },
+      { statuses: [1, 4, 4], datacenter: 'dc2' },
+    ]) {
+      const printed = await lines(noLeader, place)
+      assert.doesNotMatch(printed.join('\n'), /host2|recover -help/)
+      matchSnapshot(printed)
     }
   })
 
@@ -114,15 +110,18 @@ describe('what to do when a command fails', () => {
       await advice(new Unreachable('https://a:8501 cannot be reached: x509: certificate has expired')),
       [],
     )
-    assert.deepEqual(await advice(new UnexpectedAnswer(400, 'Client sent an HTTP request to an HTTPS server.\n')), [
-      'That port speaks TLS: -http-addr=https://… or CONSUL_HTTP_SSL=true asks so.',
-    ])
+    const more = await advice(new UnexpectedAnswer(400, 'Client sent an HTTP request to an HTTPS server.\n'))
+    assertMentions(more, '-http-addr=https://', 'CONSUL_HTTP_SSL=true')
+    matchSnapshot(more)
   })
 
   it('names the port of agents where none was given', async () => {
     const gone = new Unreachable('refused')
-    const asked = 'Is an agent running there? -http-addr or CONSUL_HTTP_ADDR names another one.'
-    const at = (host: string) => `No port was given, so port 80 was asked; agents listen on 8500: ${host}:8500`
+    const [asked, port] = await advice(gone, { address: 'HOST' })
+    assertMentions(asked, '-http-addr', 'CONSUL_HTTP_ADDR')
+    assertMentions(port, 80, 'HOST:8500')
+    matchSnapshot([asked, port])
+    const at = (host: string) => port?.replaceAll('HOST', host)
     for (const [address, host] of [
       ['10.0.0.1', '10.0.0.1'],
       ['localhost', 'localhost'],
@@ -145,7 +144,9 @@ describe('what to do when a command fails', () => {
 
   it('says where the names are that the agent does not find, unless called as consul', async () => {
     const unknown = new UnexpectedAnswer(500, 'No path to datacenter')
-    assert.deepEqual(await advice(unknown), ['"catalog datacenters" lists those that are known.'])
+    const more = await advice(unknown)
+    assertMentions(more, 'catalog datacenters')
+    matchSnapshot(more)
     assert.deepEqual(await advice(unknown, { calledAs: 'consul' }), [])
   })
 })

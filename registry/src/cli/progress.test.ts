@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { ProgressLine, type Ticker } from './progress.ts'
 
 describe('progress', () => {
@@ -34,9 +36,12 @@ describe('progress', () => {
       assert.equal(after(0.9), '')
       assert.equal(after(0.1), `${begin}Importing: 1 s${end}`)
       add(1_000)
-      assert.equal(after(1), `${begin}Importing: 1,000 of 100,000 keys, 1%, 3 min left${end}`)
+      const early = after(1)
+      assertMentions(early, begin, '1,000', '100,000', '1%', '3 min', end)
       add(49_000)
-      assert.equal(after(2), `${begin}Importing: 50,000 of 100,000 keys, 50%, 4 s left${end}`)
+      const half = after(2)
+      assertMentions(half, begin, '50,000', '100,000', '50%', '4 s', end)
+      matchSnapshot([early, half])
       written.length = 0
       return 'done'
     })

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import type { FetchInit, FetchResponse } from '../client/client.ts'
 import { attended } from './request-wait.ts'
 
@@ -50,7 +52,8 @@ describe('a request that is not answered', () => {
     const { status, text } = await response
     assert.deepEqual([status, await text()], [500, 'No cluster leader'])
     assert.equal(isGivenUp(), true)
-    assert.deepEqual(titles, ['Waiting for host1:8500'])
+    assertMentions(titles, 'host1:8500')
+    matchSnapshot(titles)
   })
 
   it('goes on while there may be a leader soon', async () => {

@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { commandGroups, commands } from './command-table.ts'
 import { parseFlags } from './flags.ts'
 import { absentCommands, aliases, synonyms, unknownCommand } from './suggestion.ts'
 
 describe('what a mistyped command was meant to be', () => {
-  /** The suggestion, `''` for none. */
+  /** The suggested commands, separated by commas; `''` for none. */
   const meant = (group: string, ...words: string[]) =>
-    /Did you mean (.*)\?$/.exec(unknownCommand(group, words, 'registry')[0] ?? '')?.[1] ?? ''
+    (unknownCommand(group, words, 'registry')[0]?.match(/"registry .*?"/g) ?? []).join(', ')
 
   it('is the one that looks like it', () => {
     assert.equal(meant('', 'mebmers'), '"registry members"')
@@ -18,11 +20,12 @@ describe('what a mistyped command was meant to be', () => {
   it('is the one that other tools call so, or several', () => {
     assert.equal(meant('', 'backup'), '"registry snapshot save"')
     assert.equal(meant('kv', 'set'), '"registry kv put"')
-    assert.equal(meant('', 'ls'), '"registry services" or "registry kv get -keys"')
+    assert.equal(meant('', 'ls'), '"registry services", "registry kv get -keys"')
+    matchSnapshot(unknownCommand('', ['ls'], 'registry'))
   })
 
   it('is a command that consul has', () => {
-    assert.match(unknownCommand('', ['ps'], 'consul')[0] ?? '', /Did you mean "consul catalog services"\?$/)
+    assertMentions(unknownCommand('', ['ps'], 'consul')[0], 'consul catalog services')
   })
 
   it('has what was typed behind it, as a shell takes it', () => {
@@ -71,11 +74,12 @@ describe('what a mistyped flag was meant to be', () => {
   const mistake = (...words: string[]) => parseFlags(words, flags).mistakes[0]
 
   it('is part of the error message', () => {
-    assert.equal(mistake('-statsu=a'), 'flag provided but not defined: -statsu; did you mean -status?')
-    assert.equal(mistake('-json'), 'flag provided but not defined: -json; did you mean -format=json?')
-    assert.equal(mistake('-o', 'json'), 'flag provided but not defined: -o; did you mean -format=json?')
-    assert.equal(mistake('-det'), 'flag provided but not defined: -det; did you mean -detailed?')
-    assert.equal(mistake('-verbose'), 'flag provided but not defined: -verbose; did you mean -detailed?')
+    assertMentions(mistake('-statsu=a'), 'flag provided but not defined: -statsu', '-status')
+    assertMentions(mistake('-json'), 'flag provided but not defined: -json', '-format=json')
+    assertMentions(mistake('-o', 'json'), 'flag provided but not defined: -o', '-format=json')
+    assertMentions(mistake('-det'), 'flag provided but not defined: -det', '-detailed')
+    assertMentions(mistake('-verbose'), 'flag provided but not defined: -verbose', '-detailed')
+    matchSnapshot(mistake('-statsu=a'))
     assert.equal(mistake('-zzz'), 'flag provided but not defined: -zzz')
   })
 })

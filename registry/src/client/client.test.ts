@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions, mentioning, mentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { bytesOf, Client, type Fetch, InvalidName, nextIndex, textOf, UnexpectedAnswer, Unreachable } from './client.ts'
 import type { FetchInit } from './request.ts'
 
@@ -164,14 +166,14 @@ describe('Client', () => {
         const { client, asked } = registry('true')
         await assert.rejects(call(client, name), (error: Error) => {
           assert.ok(error instanceof InvalidName && error instanceof UnexpectedAnswer)
-          assert.match(error.message, /^"[^"]+" cannot be asked for over HTTP: expected a name that/)
-          assert.ok(error.message.startsWith(JSON.stringify(name)))
+          assertMentions(error, JSON.stringify(name))
           return true
         })
         assert.deepEqual(asked, [])
       }
     }
     const { client, asked } = registry('true')
+    await assert.rejects(client.kv.get('a//b'), matchSnapshot)
     for (const name of ['a/b/', '...', '.a', 'a..b/c.', ' ', '%2F', 'ä?#']) await client.kv.delete(name)
     assert.equal(asked.length, 7)
   })
@@ -270,14 +272,13 @@ describe('Client', () => {
 
   it('reports why there was no answer, from the innermost cause', async () => {
     const refused = new TypeError('fetch failed', { cause: new Error('connect ECONNREFUSED 127.0.0.1:8500') })
-    await assert.rejects(failing(refused).agent.members(), {
-      name: 'Unreachable',
-      message: 'http://registry:8500 cannot be reached: connect ECONNREFUSED 127.0.0.1:8500',
+    await assert.rejects(failing(refused).agent.members(), (error: Error) => {
+      assert.equal(error.name, 'Unreachable')
+      assertMentions(error, 'http://registry:8500', 'connect ECONNREFUSED 127.0.0.1:8500')
+      return matchSnapshot(error)
     })
     const several = new TypeError('fetch failed', { cause: new AggregateError([new Error('one'), new Error('other')]) })
-    await assert.rejects(failing(several).agent.members(), {
-      message: 'http://registry:8500 cannot be reached: one; other',
-    })
+    await assert.rejects(failing(several).agent.members(), mentioning('http://registry:8500', 'one; other'))
   })
 
   it('a request that takes too long is given up and called unreachable', async () => {
@@ -295,7 +296,10 @@ describe('Client', () => {
     })
     const answer = client.kv.get('a', { index: 7, wait: 1000 })
     expired.abort()
-    await assert.rejects(answer, { name: 'Unreachable', message: 'http://registry:8500 did not answer within 1563 ms' })
+    await assert.rejects(
+      answer,
+      (error) => error instanceof Unreachable && mentions(error, 1563) && matchSnapshot(error),
+    )
     assert.deepEqual(
       asked,
       [500 + 1000 + 63],

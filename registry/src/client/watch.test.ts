@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { mentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { type ClientLink, SimulatedClients } from '../../test/api/simulated-clients.ts'
 import { Random } from '../io/random.ts'
 import { Client, type Fetch } from './client.ts'
@@ -147,7 +149,7 @@ describe('a watch', () => {
     }
     const { signal } = new AbortController()
     const all = watch(client, watchTarget(key), { signal, pause: async () => {}, onError })
-    await assert.rejects(all.next(), /cannot be reached: refused/)
+    await assert.rejects(all.next(), { name: 'Unreachable', message: /refused/ })
   })
 })
 
@@ -201,22 +203,26 @@ describe('a watch whose agent comes and goes', () => {
 })
 
 describe('what can be watched', () => {
-  const wrong: [WatchParameters, string | RegExp][] = [
+  /** The second column has the text of Consul, or the name of the parameter. */
+  const wrong: [WatchParameters, string][] = [
     [{}, 'Watch type must be specified'],
-    [{ type: 'bogus' }, /^Unsupported watch type: bogus; expected one of key, /],
-    [{ type: 'constructor' }, /^Unsupported watch type: constructor/],
+    [{ type: 'bogus' }, 'Unsupported watch type: bogus'],
+    [{ type: 'constructor' }, 'Unsupported watch type: constructor'],
     [{ type: 'key' }, 'Must specify a single key to watch'],
-    [{ type: 'key', key: ['a', 'b'] }, 'key: expected a text, received ["a","b"]'],
+    [{ type: 'key', key: ['a', 'b'] }, 'key'],
     [{ type: 'keyprefix' }, 'Must specify a single prefix to watch'],
     [{ type: 'service', passingonly: true }, 'Must specify a single service to watch'],
-    [{ type: 'service', service: 'a', passingonly: 'yes' }, 'passingonly: expected true or false, received "yes"'],
-    [{ type: 'service', service: 'a', tag: [1] }, 'tag: expected a text or a list of texts, received [1]'],
+    [{ type: 'service', service: 'a', passingonly: 'yes' }, 'passingonly'],
+    [{ type: 'service', service: 'a', tag: [1] }, 'tag'],
     [{ type: 'checks', service: 'a', state: 'passing' }, 'Cannot specify service and state'],
     [{ type: 'nodes', service: 'web', tag: 'x' }, 'Invalid parameters: [service tag]'],
   ]
-  for (const [parameters, message] of wrong)
+  for (const [parameters, fact] of wrong)
     it(`refuses ${JSON.stringify(parameters)}`, () => {
-      assert.throws(() => watchTarget(parameters), { name: 'BadRequest', message })
+      assert.throws(
+        () => watchTarget(parameters),
+        (error: Error) => error.name === 'BadRequest' && mentions(error, fact) && matchSnapshot(error.message),
+      )
     })
 
   it('leaves out a slash before a key, as Consul does', () => {

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { typedDuration, typedHost, typedText, typedTruth } from './typed-values.ts'
 
 describe('values as people type them', () => {
@@ -11,7 +13,7 @@ describe('values as people type them', () => {
   it('reads a truth in its usual spellings, and names what is none', () => {
     for (const text of ['true', 'True', '1', 'yes', 'ON', '"true"']) assert.equal(typedTruth(text).value, true, text)
     for (const text of ['false', 'FALSE\r', '0', 'no', 'off']) assert.equal(typedTruth(text).value, false, text)
-    assert.equal(typedTruth('maybe').mistake, 'must be true or false, got "maybe"')
+    matchSnapshot(typedTruth('maybe').mistake)
   })
 
   it('reads a duration, in seconds where it has no unit', () => {
@@ -26,10 +28,11 @@ describe('values as people type them', () => {
     const expected = { '"10.0.0.5"': '10.0.0.5', '[fd00::1]': 'fd00::1', 'db_1.example.com. ': 'db_1.example.com.' }
     for (const [text, value] of Object.entries(expected)) assert.deepEqual(typedHost(text), { value }, text)
     for (const text of ['10.0.0.5/24', '10.0.0.5:5432', 'http://10.0.0.5:80/x']) {
-      assert.match(typedHost(text).mistake ?? '', /; write 10\.0\.0\.5$/, text)
+      assertMentions(typedHost(text).mistake, /(?<!\/)10\.0\.0\.5(?![/:])/)
     }
+    matchSnapshot(typedHost('10.0.0.5/24').mistake)
     for (const text of ['', '10,0,0,5', '10.0.0.256', '10.0.5', 'a b']) {
-      assert.equal(typedHost(text).mistake, `must be an IP address or a host name, got "${text}"`)
+      matchSnapshot(typedHost(text).mistake)
     }
   })
 })

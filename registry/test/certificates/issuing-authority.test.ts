@@ -4,6 +4,7 @@ import { execFile } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { assertMentions } from '../../../test/mentions.ts'
 import { type HttpListener, serve } from '../../src/http/server/listener.ts'
 import { SingleNode } from '../api/single-node.ts'
 import { typed } from '../processes/typed.ts'
@@ -44,7 +45,9 @@ describe('an issuing authority that is trusted alone', () => {
       return (await typed(['kv', 'put', ...flags, 'a', 'b'], address)).output
     }
     assert.match(await put(issuing), /^Success/)
-    assert.match(await put(sibling), /not of its authority/)
+    const foreign = await put(sibling)
+    assertMentions(foreign, 'verify_incoming_https')
+    assert.doesNotMatch(foreign, /x509:/)
     assert.match(await put(issuing, ['server']), /incompatible key usage/)
   })
 

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import { copyFileSync, writeFileSync } from 'node:fs'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { CertificateFiles } from '../../../test/certificates/certificate-files.ts'
 import { readIdentity } from '../../io/node-tls-credentials.ts'
 import type { AgentConfig } from '../config/agent-config.ts'
@@ -50,7 +52,8 @@ describe('the certificates of an agent', () => {
     tls.prepareReload()()
     assert.deepEqual([tls.rpc, tls.https, subjects(tls)], [undefined, undefined, []])
     assert.equal(warnings.length, 2)
-    assert.match(warnings[0]!, /^no TLS with the configured files until they can be used: .*no such file/)
+    assertMentions(warnings[0], later, 'no such file')
+    matchSnapshot(warnings[0]?.replaceAll(files.folder, ''))
     copyFileSync(certFile, later)
     tls.prepareReload()()
     assert.deepEqual(subjects(tls), ['server.dc1.consul'])
@@ -112,8 +115,9 @@ describe('the certificates of an agent', () => {
       for (let looks = 0; looks < 4; looks++) watch.look()
       assert.deepEqual(subjects(tls), ['renewed.example'])
       assert.equal(log.length, 2)
-      assert.match(log[0]!, /^info: certificate files have changed; new connections use them/)
-      assert.match(log[1]!, /^error: .*the former ones stay: .*Failed to load cert\/key pair/)
+      assert.match(log[0]!, /^info: /)
+      assert.match(log[1]!, /^error: .*Failed to load cert\/key pair/)
+      matchSnapshot(log.map((line) => line.replace(/Failed to load cert\/key pair.*/s, 'REASON')))
     } finally {
       watch.close()
     }
@@ -136,10 +140,8 @@ describe('the certificates of an agent', () => {
         watch.look()
         watch.look()
       }
-      assert.deepEqual(
-        log.map((line) => /this agent (.*?);/.exec(line)?.[1]),
-        ['ends in 2 days', 'ends in a day', 'has expired'],
-      )
+      assert.equal(log.length, 3)
+      matchSnapshot(log)
     } finally {
       watch.close()
     }

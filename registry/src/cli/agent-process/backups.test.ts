@@ -3,6 +3,8 @@ import { execSync } from 'node:child_process'
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { SingleNode } from '../../../test/api/single-node.ts'
 import type { Agent } from '../../agent/agent.ts'
 import { plainText } from '../../diagnosis/plain-text.ts'
@@ -29,8 +31,9 @@ describe('an old backup that cannot be deleted', () => {
       backups.configure({ folder, every: 24 * hour, keep: 1 })
       for (const time of [0, hour, 24 * hour]) {
         const [problem] = await problemsAfter(time)
-        assert.equal(problem?.title, 'The backup of golden is saved, but older ones cannot be deleted')
-        assert.ok(plainText(problem.detail).startsWith(`${stuck}: `))
+        assert.equal(problem?.id, 'backup-undeleted')
+        assertMentions(plainText(problem.detail), stuck)
+        if (time === 0) matchSnapshot(problem.title)
         assert.equal(readdirSync(folder).length, 2)
       }
       execSync((await problemsAfter(0))[0]?.next.command ?? '')

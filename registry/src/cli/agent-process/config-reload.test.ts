@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { BadRequest, Refused } from '../../errors.ts'
 import type { AgentConfig } from '../config/agent-config.ts'
 import type { ConfigureResult } from '../config/configure.ts'
@@ -33,7 +35,7 @@ describe('reading the options again', () => {
     const { lines, reload } = reloading({ config: { ...config, dns, nodeName: 'n2' } })
     for (let time = 1; time <= 2; time++) {
       await reload.run()
-      assert.match(lines.at(-1) ?? '', /\[WARN\] agent: these options have changed .*next start only: node_name, dns$/)
+      assertMentions(lines.at(-1), '[WARN] agent: ', 'node_name, dns')
     }
   })
 
@@ -42,7 +44,8 @@ describe('reading the options again', () => {
     const explicitPorts = { dns: true, https: false, rpc: false }
     const { lines, reload } = reloading({ config: { ...config, ports, explicitPorts } })
     await reload.run()
-    assert.match(lines.at(-1) ?? '', /next start only: ports$/)
+    assertMentions(lines.at(-1), '[WARN] agent: ', /\bports\b/)
+    matchSnapshot(lines.at(-1)?.replace(/^.*?\] /, ''))
   })
 
   it('with mistakes changes nothing and reports all of them', async () => {

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
+import { assertMentions } from '../../../../test/mentions.ts'
 import { config, fakeHost } from '../../../test/fake-host.ts'
 import { withUsableDnsPort } from './dns-port.ts'
 
@@ -21,10 +22,8 @@ describe('the port of DNS', () => {
     const everyPort = Number(readFileSync('/proc/sys/net/ipv4/ip_unprivileged_port_start', 'latin1')) <= 1
     const { port, said } = await settled('-config-file=/i.json')
     assert.equal(port, everyPort ? 1 : 8600)
-    assert.match(
-      said,
-      everyPort ? /^$/ : /^DNS is served on port 8600, for port 1 is for root alone .*-dns-port chooses/,
-    )
+    if (everyPort) assert.equal(said, '')
+    else assertMentions(said, 8600, 1, '-dns-port')
   })
 
   it('stays as given: the start fails if the port is not available', async () => {

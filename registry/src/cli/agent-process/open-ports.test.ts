@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { config } from '../../../test/fake-host.ts'
 import { openPorts } from './open-ports.ts'
 
@@ -7,28 +9,19 @@ const open = { policy: undefined, hasDefaultToken: false, encrypted: false }
 
 describe('what the start says of open ports', () => {
   it('for programs on this host alone there is no warning', () => {
-    assert.deepEqual(openPorts(config('-data-dir=/d'), ports, open), {
-      lines: [
-        'HTTP at 127.0.0.1:8500 is for programs on this host: they may read and change everything',
-        'DNS at 127.0.0.1:8600 is for programs on this host',
-        'other agents come in at 0.0.0.0:8301: nothing is asked of them',
-      ],
-      warning: undefined,
-    })
+    const { lines, warning } = openPorts(config('-data-dir=/d'), ports, open)
+    assert.equal(warning, undefined)
+    assertMentions(lines, '127.0.0.1:8500', '127.0.0.1:8600', '0.0.0.0:8301')
+    matchSnapshot(lines)
   })
 
   it('HTTP that is open to all gets one, unless tokens are needed', () => {
     const all = config('-data-dir=/d -server -client=0.0.0.0')
-    assert.match(openPorts(all, ports, open).warning ?? '', /^everybody who reaches this host may read and change/)
+    matchSnapshot(openPorts(all, ports, open).warning)
     const guarded = openPorts(all, ports, { policy: 'deny', hasDefaultToken: true, encrypted: true })
-    assert.deepEqual(guarded, {
-      lines: [
-        'HTTP at 0.0.0.0:8500 is for everybody who reaches this host: they need a token; without one they have that of acl.tokens.default',
-        'DNS at 0.0.0.0:8600 is for everybody who reaches this host',
-        'other agents come in at 0.0.0.0:8300, 8301, 8302: they need the gossip key',
-      ],
-      warning: undefined,
-    })
+    assert.equal(guarded.warning, undefined)
+    assertMentions(guarded.lines, '0.0.0.0:8500', 'acl.tokens.default', '0.0.0.0:8600', '0.0.0.0:8300', 8301, 8302)
+    matchSnapshot(guarded.lines)
     assert.equal(openPorts(all, { ...ports, http: -1 }, open).warning, undefined)
   })
 })

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict'
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { until } from '../../../../test/until.ts'
 import { openSyslog } from './syslog.ts'
 
@@ -31,6 +33,7 @@ describe('the log for syslog', () => {
   it('reports a missing "logger"', async () => {
     process.env.PATH = '/nowhere'
     const reason = await new Promise<string>((resolve) => openSyslog('DAEMON', 'consul', resolve))
-    assert.match(reason, /^"logger" of util-linux cannot be started: .*ENOENT/)
+    assertMentions(reason, 'logger', 'ENOENT')
+    matchSnapshot(reason)
   })
 })

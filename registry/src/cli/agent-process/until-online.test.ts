@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { config, fakeHost, hostAddresses } from '../../../test/fake-host.ts'
 import { configure } from '../config/configure.ts'
 import type { HostSystem } from '../config/host-system.ts'
@@ -36,7 +38,8 @@ describe('an agent on a host without a network', () => {
     for (const words of ['-data-dir=/d -retry-join=10.0.0.1', '-data-dir=/d -server -bootstrap']) {
       const { ends, said } = online(words, [], [['eth0', '10.0.0.2']])
       assert.equal(await ends, 'restart')
-      assert.match(said.join(), /^this host has a network now: .* 10\.0\.0\.2 instead of 127\.0\.0\.1$/)
+      assertMentions(said, '10.0.0.2', '127.0.0.1')
+      matchSnapshot(said)
     }
   })
 
@@ -45,7 +48,8 @@ describe('an agent on a host without a network', () => {
     const { ends, said } = online('-data-dir=/d', [], wide, [...wide, ['eth0', '10.0.0.2']])
     assert.equal(await ends, 'restart')
     assert.equal(said.length, 2)
-    assert.match(said[0]!, /^this agent still advertises 127\.0\.0\.1, .* No private IPv4 address found/)
+    assertMentions(said[0], '127.0.0.1', 'No private IPv4 address found')
+    matchSnapshot(said[0])
   })
 
   it('goes on when it was told what to advertise, or would forget everything', () => {

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { filesReadableByAll, readWebhookTarget } from './webhook-target.ts'
 
 describe('the files of a receiver', () => {
@@ -26,30 +28,27 @@ describe('the files of a receiver', () => {
   })
 
   it('are refused with a reason that has nothing of what is in them', () => {
-    const reason = () => {
-      try {
-        readWebhookTarget(files)
-      } catch (error) {
-        return (error as Error).message.replaceAll(folder, '')
-      }
-      return assert.fail('they were taken')
+    const refused = (option: string) =>
+      assert.throws(
+        () => readWebhookTarget(files),
+        ({ message }: Error) => {
+          assertMentions(message, option)
+          assert.doesNotMatch(message, /hunter2/)
+          return matchSnapshot(message.replaceAll(folder, ''))
+        },
+      )
+    refused('notify.url_file')
+    for (const url of [
+      'hunter2',
+      '',
+      'https://a.example/hunter2\nhttps://b.example/hunter2',
+      'https://a.example/hunter2 https://b.example/hunter2',
+      Buffer.from('https://a.example/hunter2-\xe4', 'latin1'),
+    ]) {
+      write(url)
+      refused('notify.url_file')
     }
-    assert.match(reason(), /^notify\.url_file: cannot be read: ENOENT/)
-    const expected = 'notify.url_file: expected one URL with http:// or https:// in /url, received'
-    write('secret')
-    assert.equal(reason(), `${expected} something else`)
-    write('')
-    assert.equal(reason(), `${expected} 0 lines`)
-    write('https://a.example/secret\nhttps://b.example/secret')
-    assert.equal(reason(), `${expected} 2 lines`)
-    write('https://a.example/secret https://b.example/secret')
-    assert.equal(reason(), `${expected} one with spaces in it`)
-    write(Buffer.from('https://a.example/secret-\xe4', 'latin1'))
-    assert.equal(reason(), 'notify.url_file: /url is no text in UTF-8 or UTF-16')
-    write('https://a.example', 'X-One: 1\nsecret')
-    assert.equal(
-      reason(),
-      'notify.headers_file: expected lines such as "Authorization: Bearer …" in /headers, and line 2 is none',
-    )
+    write('https://a.example', 'X-One: 1\nhunter2')
+    refused('notify.headers_file')
   })
 })

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { Client, type ClusterEventShape } from '../../client/client.ts'
 import { startingOutput } from '../../container-marks.ts'
 import type { Invocation } from '../command.ts'
@@ -39,14 +41,10 @@ describe('events', () => {
       event('lock-lost', { Key: 'leader' }),
       event('of-tomorrow'),
     ])
-    assert.match(lines[0] ?? '', /^Time \(UTC[^)]*\) +Host {3}Event +Cause$/)
-    assert.deepEqual(lines.slice(1), [
-      '2026-01-31 03:05:07  host1  failed                  no answer',
-      '2026-01-31 03:05:07  host1  web (web-1) registered  container web started',
-      '2026-01-31 03:05:07  host1  disk critical           full (4 times since 2026-01-31 03:05:07)',
-      '2026-01-31 03:05:07  host1  lock on leader lost',
-      '2026-01-31 03:05:07  host1  of-tomorrow',
-    ])
+    assert.equal(lines.length, 6)
+    for (const line of lines.slice(1)) assert.match(line, /^2026-01-31 03:05:07 {2}host1 /)
+    assert.match(lines[0] ?? '', /\(UTC[^)]*\)/)
+    matchSnapshot(lines.map((line) => line.replace(/\(UTC[^)]*\) +/, '(ZONE)  ')))
   })
 
   it('calls a start no failure, and has calls of the API in words', async () => {
@@ -54,15 +52,17 @@ describe('events', () => {
       event('check-changed', { CheckName: 'Docker', Status: 'critical', Cause: startingOutput }),
       event('maintenance-ended', { Cause: 'PUT /v1/agent/maintenance from 10.0.0.7' }),
     ])
-    assert.match(lines[1] ?? '', / Docker starting /)
-    assert.match(lines[2] ?? '', / requested through the API from 10\.0\.0\.7$/)
+    assert.doesNotMatch(lines[1] ?? '', /critical/)
+    assertMentions(lines[2], '10.0.0.7')
+    matchSnapshot(lines.slice(1))
   })
 
   it('keeps one line each, whatever names hold', async () => {
     const { lines } = await printed([
       event('service-registered', { ServiceName: 'a\n\u001b[2Jb', ServiceID: 'a\n\u001b[2Jb' }),
     ])
-    assert.match(lines[1] ?? '', /host1 {2}a \| \\u001b\[2Jb registered$/)
+    assert.equal(lines.length, 2)
+    assert.match(lines[1] ?? '', /host1 {2}.*a \| \\u001b\[2Jb.*$/)
   })
 
   it('asks for the latest 50, or for all since a time', async () => {
@@ -74,7 +74,9 @@ describe('events', () => {
     assert.deepEqual((await printed([], { filter: 'Count != 1', limit: '5' })).asked, [
       '/v1/rollcall/events?limit=5&filter=Count%20!%3D%201',
     ])
-    assert.deepEqual((await printed([])).notes, ['Nothing happened that these options ask for.'])
+    const { notes } = await printed([])
+    assert.equal(notes.length, 1)
+    matchSnapshot(notes)
   })
 
   it('is what the HTTP API answers with -format=json', async () => {

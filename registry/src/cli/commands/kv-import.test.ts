@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { parseExport } from './kv-import.ts'
 import { isAddressable } from './shared/key-names.ts'
 
@@ -20,27 +22,22 @@ describe('a tree of keys as JSON', () => {
     const { mistakes } = parseExport(
       '[{"key":"one","value":"!!"},{"key":"two","flags":-1},{"value":"aGk="},{"key":"/four"},{"key":"five","flags":18446744073709551616},7]',
     )
-    assert.deepEqual(mistakes, [
-      'Error base 64 decoding value for key one: illegal base64 data at input byte 0',
-      'Error reading flags for key two: expected a number from 0 to 2^64-1, received -1',
-      'Entry 3 has no key: expected {"key": …, "flags": …, "value": …}',
-      "Invalid key. Key must not begin with a '/': /four",
-      'Error reading flags for key five: expected a number from 0 to 2^64-1, received 18446744073709551616',
-      'Entry 6 has no key: expected {"key": …, "flags": …, "value": …}',
-    ])
-    const flagged = (flags: string) => parseExport(`[{"key":"a","flags":${flags},"value":"aGk="}]`)
+    assert.equal(mistakes.length, 6)
+    for (const [at, name] of ['one', 'two', 3, '/four', 'five', 6].entries()) assertMentions(mistakes[at], name)
+    matchSnapshot(mistakes)
+    const flagged = (flags: string) => parseExport(`[{"key":"app/pid","flags":${flags},"value":"aGk="}]`)
     for (const flags of ['42', '42.0', '"42"', '" 42 "']) assert.equal(flagged(flags).operations[0]?.Flags, '42', flags)
     for (const flags of ['"n/a"', '""', '4.2', '1e3', 'true', '[7]', '{}', '"0x2a"', '"18446744073709551616"']) {
-      assert.match(flagged(flags).mistakes[0] ?? '', /^Error reading flags for key a: expected a number/, flags)
+      assertMentions(flagged(flags).mistakes[0], 'flags', 'app/pid')
     }
-    assert.match(parseExport('[{"key":"a","value":5}]').mistakes[0] ?? '', /value for key a: expected a text/)
-    assert.match(parseExport('{"key":"a"}').mistakes[0] ?? '', /expected a list of keys/)
+    matchSnapshot(parseExport('[{"key":"a","value":5}]').mistakes[0])
+    matchSnapshot(parseExport('{"key":"a"}').mistakes[0])
     assert.match(parseExport('[').mistakes[0] ?? '', /^Cannot unmarshal data: /)
   })
 
   it('may have keys that no path can name, which are known: an export of them goes in again', () => {
     const keys = (...names: string[]) => JSON.stringify(names.map((key) => ({ key, value: 'aGk=' })))
-    for (const key of ['/a', '\ud800']) assert.match(parseExport(keys(key)).mistakes[0] ?? '', /^Invalid key\. /)
+    for (const key of ['/a', '\ud800']) matchSnapshot(parseExport(keys(key)).mistakes[0])
     const odd = ['d//e', './x', 'a/../b', 'a/..', '.', 'a//', 'bell\u0007']
     const usual = ['a/', '...', 'a b?#%2F', 'grüße/日本']
     const { operations, mistakes } = parseExport(keys(...odd, ...usual))

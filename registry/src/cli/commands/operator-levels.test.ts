@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions, mentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { Client } from '../../client/client.ts'
 import type { Invocation } from '../command.ts'
 import { levels } from './operator-levels.ts'
@@ -13,7 +15,10 @@ describe('operator levels', () => {
   it('says which agent to ask when the one asked is of the first release', async () => {
     for (const flagValues of [new Map(), new Map([['raise', 'true']])]) {
       const call = { client: answering(404, ''), flagValues, out: assert.fail } as unknown as Invocation
-      await assert.rejects(async () => levels.run(call), /is of release 0\.1\.0.*-http-addr/)
+      await assert.rejects(
+        async () => levels.run(call),
+        (error) => mentions(error, '0.1.0', '-http-addr') && matchSnapshot(error),
+      )
     }
   })
 
@@ -30,9 +35,8 @@ describe('operator levels', () => {
     const printed: string[] = []
     const out = (line: string) => printed.push(line)
     await levels.run({ client, flagValues: new Map(), out } as unknown as Invocation)
-    assert.deepEqual(printed.slice(0, 2), [
-      'The cluster is at level 2, the highest that its agents know.',
-      '  host2 runs Rollcall 0.1.0, which knows level 1, and gets no data: upgrade it',
-    ])
+    assertMentions(printed[0], 2)
+    assertMentions(printed[1], 'host2', '0.1.0', 1)
+    matchSnapshot(printed.slice(0, 2))
   })
 })

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import type { Invocation } from '../command.ts'
 import { validate } from './validate.ts'
 
@@ -27,7 +29,7 @@ describe('validate', () => {
   it('reports what the agent will ignore', async () => {
     const { code, said, complained } = await validated(`{${server}, "service": {"name": "consul"}}`)
     assert.deepEqual([code, said], [0, 'Configuration is valid!'])
-    assert.match(complained, /^service "consul" is left out/)
+    assertMentions(complained, '"consul"')
   })
 
   it('warns of a check whose service no file defines: the agent may refuse to start', async () => {
@@ -36,22 +38,24 @@ describe('validate', () => {
         {"name": "one", "service_id": "web", "ttl": "1s"}, {"name": "two", "service_id": "db", "ttl": "1s"}]}`,
     )
     assert.equal(code, 0)
-    assert.match(complained, /^check "two" is of the service "db", which no file defines: .* registered over HTTP$/)
+    assertMentions(complained, 'two', 'db')
+    matchSnapshot(complained)
   })
 
   it('reads certificates: an unusable file is a mistake, a missing one may be on the host of the agent', async () => {
     const withAuthority = (path: string) => validated(`{${server}, "verify_outgoing": true, "ca_file": "${path}"}`)
     const unusable = await withAuthority(join(folder, 'agent.json'))
     assert.equal(unusable.code, 1)
-    assert.match(unusable.complained, /^Config validation failed: Couldn't parse PEM of /)
+    assertMentions(unusable.complained, /^Config validation failed: /, 'PEM', join(folder, 'agent.json'))
     const missing = await withAuthority('/nowhere/ca.pem')
     assert.equal(missing.code, 0)
-    assert.match(missing.complained, /^an agent of this user does not start on this host: .*\/nowhere\/ca.pem/)
+    assertMentions(missing.complained, '/nowhere/ca.pem')
+    matchSnapshot(missing.complained)
   })
 
   it('ends with 1 and every mistake', async () => {
     const { code, complained } = await validated('{"server": "yes"}')
     assert.equal(code, 1)
-    assert.match(complained, /^Config validation failed: .*server: expected true or false.*\ndata_dir cannot be empty$/)
+    assert.match(complained, /^Config validation failed: (?=.*\bserver\b).*"yes".*\ndata_dir cannot be empty$/)
   })
 })

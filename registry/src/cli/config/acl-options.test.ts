@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { config, fakeHost, mistakes } from '../../../test/fake-host.ts'
 
 const withFile = (text: string) => ['-data-dir=/d -config-file=/c.hcl', fakeHost({ '/c.hcl': text })] as const
@@ -24,10 +26,11 @@ describe('options of access control', () => {
   it('a primary datacenter that is another one gets a warning if its tokens are not copied', () => {
     const warned = (primary: string, more = '') =>
       config(...withFile(`acl { enabled = true${more} }\nprimary_datacenter = "${primary}"`)).warnings.filter((each) =>
-        each.includes('do not count here without acl.enable_token_replication'),
-      ).length
-    assert.deepEqual([warned('dc1'), warned('DC1'), warned('dc2')], [0, 0, 1])
-    assert.equal(warned('dc2', '\nenable_token_replication = true\n'), 0)
+        each.includes('acl.enable_token_replication'),
+      )
+    assert.deepEqual([warned('dc1').length, warned('DC1').length, warned('dc2').length], [0, 0, 1])
+    matchSnapshot(warned('dc2'))
+    assert.deepEqual(warned('dc2', '\nenable_token_replication = true\n'), [])
   })
 
   it('present and former names mean the same, over several files, and the present ones win', () => {
@@ -58,13 +61,12 @@ describe('options of access control', () => {
   })
 
   it("mistakes are named in Consul's words, with what was expected", () => {
-    assert.deepEqual(mistakes(...withFile('acl { enabled = true\n default_policy = "x"\n down_policy = "y" }')), [
-      'Unsupported default ACL policy: x; expected acl.default_policy to be one of "allow", "deny"',
-      'Unsupported down ACL policy: y; expected acl.down_policy to be one of "extend-cache", "async-cache", "allow", "deny"',
-    ])
-    assert.deepEqual(mistakes(...withFile('acl { enabled = true }\nacl { default_policy = "deny" }')), [
-      "failed to parse /c.hcl: 'acl' expected a map, got 'slice'; give it once",
-    ])
+    const policies = mistakes(...withFile('acl { enabled = true\n default_policy = "x"\n down_policy = "y" }'))
+    assertMentions(policies, 'Unsupported default ACL policy: x', 'Unsupported down ACL policy: y')
+    matchSnapshot(policies)
+    const twice = mistakes(...withFile('acl { enabled = true }\nacl { default_policy = "deny" }'))
+    assertMentions(twice, "failed to parse /c.hcl: 'acl' expected a map, got 'slice'")
+    matchSnapshot(twice)
     assert.deepEqual(mistakes(...withFile('acl { default_polcy = "deny" }')), [
       'failed to parse /c.hcl: invalid config key acl.default_polcy',
     ])
@@ -72,14 +74,19 @@ describe('options of access control', () => {
 
   it('a secret is in no message', () => {
     const found = mistakes(...withFile('acl { tokens { agent = [12345] } }'))
-    assert.deepEqual(found, ['failed to parse /c.hcl: acl.tokens.agent: expected a text, received something else'])
+    assertMentions(found, 'acl.tokens.agent')
+    assert.doesNotMatch(found.join(), /12345/)
+    matchSnapshot(found)
   })
 
   it('warns of a policy that does not count, and of a secret that can be guessed', () => {
     const warned = (text: string) => config(...withFile(text)).warnings.join('\n')
-    assert.match(warned('acl { default_policy = "deny" }'), /has no effect without acl\.enabled = true/)
+    const disabled = warned('acl { default_policy = "deny" }')
+    assertMentions(disabled, 'acl.enabled')
     assert.equal(warned('acl { enabled = false\n default_policy = "deny" }'), '')
-    assert.match(warned('acl { enabled = true\n tokens { master = "root" } }'), /is no UUID/)
+    const guessable = warned('acl { enabled = true\n tokens { master = "root" } }')
+    assertMentions(guessable, 'acl.tokens.initial_management', 'UUID')
+    matchSnapshot([disabled, guessable])
     assert.match(warned('acl_datacenter = "dc1"'), /^The 'acl_datacenter' field is deprecated/)
   })
 })

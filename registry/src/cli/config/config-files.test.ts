@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { config, fakeHost, mistakes } from '../../../test/fake-host.ts'
 
 const json = `{
@@ -49,13 +51,12 @@ describe('a configuration file', () => {
 
   it('in a Windows code page is accepted, with a warning that names the line', () => {
     const files = fakeHost({ '/a.json': Buffer.from(json, 'latin1'), '/a.hcl': Buffer.from(hcl, 'latin1') })
-    const faults = ['/a.json', '/a.hcl'].map(
-      (path) => `${path}: not UTF-8, line 3: byte 0xe9 after "Orl"; save it as UTF-8`,
-    )
     const read = config('-config-file=/a.json -config-file=/a.hcl', files)
-    assert.deepEqual([read.nodeMeta.city, read.warnings], ['Orl\ufffdans', faults])
+    assert.deepEqual([read.nodeMeta.city, read.warnings.length], ['Orl\ufffdans', 2])
+    for (const [at, path] of ['/a.json', '/a.hcl'].entries())
+      assertMentions(read.warnings[at], path, 3, '0xe9', 'UTF-8')
     const broken = fakeHost({ '/a.json': Buffer.from(json.replace('}', ''), 'latin1') })
-    assert.deepEqual(mistakes('-config-file=/a.json', broken)[0], faults[0])
+    assert.equal(mistakes('-config-file=/a.json', broken)[0], read.warnings[0])
   })
 
   it('of blank lines is an empty one', () => {
@@ -63,9 +64,9 @@ describe('a configuration file', () => {
   })
 
   it('with typographic quotation marks is refused by their name', () => {
-    assert.deepEqual(mistakes('-config-file=/a.json', fakeHost({ '/a.json': '{\n  “data_dir”: “/d”\n}' })), [
-      'failed to parse /a.json: line 2: “ is a typographic quotation mark; write " instead',
-    ])
+    const found = mistakes('-config-file=/a.json', fakeHost({ '/a.json': '{\n  “data_dir”: “/d”\n}' }))
+    assert.equal(found.length, 1)
+    assertMentions(found, 'failed to parse /a.json: ', 2, '“')
   })
 
   it('with a repeated name in JSON gets a warning: only the last value counts', () => {
@@ -75,9 +76,8 @@ describe('a configuration file', () => {
   "service": { "name": "b", "tags": ["name", "name"] }
 }`
     const read = config('-data-dir=/d -config-file=/c.json', fakeHost({ '/c.json': text }))
-    assert.deepEqual(read.warnings, [
-      '/c.json: of a name that is there several times JSON keeps the last only: "service" in line 4',
-    ])
+    assertMentions(read.warnings, '/c.json', '"service"', 4)
+    matchSnapshot(read.warnings)
     assert.deepEqual(config('-data-dir=/d -config-file=/c.json', fakeHost({ '/c.json': json })).warnings, [])
   })
 
@@ -100,11 +100,9 @@ describe('a folder of configuration files', () => {
   it('has its files read in any case of their names, and warns of those that are skipped', () => {
     const read = config('-config-dir=/c', files)
     assert.deepEqual([read.dataDir, read.datacenter], ['/d', 'east'])
-    assert.deepEqual(read.warnings, [
-      'skipping file /c/c.conf, extension must be .hcl or .json, or -config-format must be given',
-      'skipping file /c/d.json~, extension must be .hcl or .json, or -config-format must be given',
-      'skipping /c/e.json, a folder; Docker makes one where the file that it shall mount is missing',
-    ])
+    assert.equal(read.warnings.length, 3)
+    assertMentions(read.warnings, '/c/c.conf', '/c/d.json~', '/c/e.json')
+    matchSnapshot(read.warnings)
   })
 
   it('may be given with either flag, and so may a file', () => {

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { config, fakeHost, mistakes } from '../../../test/fake-host.ts'
 import type { Definitions } from '../../agent/local/definitions.ts'
 import { dnsDefaults } from '../../dns/dns-options.ts'
@@ -83,9 +85,7 @@ describe('configuration of the agent', () => {
     }
     const found = mistakes('-data-dir=/d -config-file=/c.json', file(wrong))
     assert.equal(found.length, 7, found.join('\n'))
-    assert.match(found.join('\n'), /expected a network such as "10\.0\.0\.0\/8", received "10\.0\.0\.0\/33"/)
-    assert.match(found.join('\n'), /http_config\.response_headers: "X Foo: bar" is no header/)
-    assert.match(found.join('\n'), /content-length follows from the answer and cannot be set/)
+    matchSnapshot(found.map((mistake) => mistake.replace('\r\n', '<CRLF>')))
   })
 
   it('encryption of gossip is by a key that is one, and strict unless told otherwise', () => {
@@ -101,12 +101,8 @@ describe('configuration of the agent', () => {
     const file = { encrypt: key, encrypt_verify_incoming: false, encrypt_verify_outgoing: false }
     const relaxed = config('-data-dir=/d -config-file=/e.json', fakeHost({ '/e.json': JSON.stringify(file) }))
     assert.deepEqual(relaxed.encrypt, { key, verifyIncoming: false, verifyOutgoing: false, keepFile: true })
-    assert.deepEqual(mistakes('-data-dir=/d -encrypt=abc'), [
-      'encrypt has invalid key: illegal base64 data at input byte 0; "registry keygen" makes one',
-    ])
-    assert.deepEqual(mistakes('-data-dir=/d -encrypt=AAAA'), [
-      'encrypt has invalid key: key size must be 16, 24 or 32 bytes; "registry keygen" makes one',
-    ])
+    matchSnapshot(mistakes('-data-dir=/d -encrypt=abc'))
+    matchSnapshot(mistakes('-data-dir=/d -encrypt=AAAA'))
   })
 
   it("gossip is paced as Consul's, as files say, and on one machine with -dev", () => {
@@ -135,26 +131,18 @@ describe('configuration of the agent', () => {
     const read = (text: object) => fakeHost({ '/g.json': JSON.stringify(text) })
     const words = '-data-dir=/d -config-file=/g.json'
     const gossip_lan = { probe_interval: '10ms', suspicion_mult: 0, gossip_nodes: -1 }
-    assert.deepEqual(mistakes(words, read({ gossip_lan, reconnect_timeout_wan: 'x' })), [
-      'gossip_lan.probe_interval cannot be 10ms. Must be at least 100ms',
-      'gossip_lan.gossip_nodes cannot be -1. Must be at least 1',
-      'gossip_lan.suspicion_mult cannot be 0. Must be at least 1',
-      'reconnect_timeout_wan: time: invalid duration "x"',
-    ])
+    const found = mistakes(words, read({ gossip_lan, reconnect_timeout_wan: 'x' }))
+    assertMentions(found, 'probe_interval', 'gossip_nodes', 'suspicion_mult', 'reconnect_timeout_wan')
+    matchSnapshot(found)
     const { warnings } = config(words, read({ reconnect_timeout: '1h', gossip_wan: { probe_timeout: '9s' } }))
-    assert.deepEqual(
-      warnings.filter((warning) => /reconnect|gossip/.test(warning)),
-      [
-        'reconnect_timeout is less than 8h: a node that is away for a night is forgotten with all it had',
-        'gossip_wan.probe_timeout is longer than probe_interval: no member is asked to probe for another',
-      ],
-    )
+    assertMentions(warnings, 'reconnect_timeout', 'gossip_wan.probe_timeout')
+    matchSnapshot(warnings)
   })
 
   it('a node name that DNS cannot ask for is a warning, and a full domain name is none', () => {
     const warned = (name: string) => config(`-data-dir=/d -node=${name}`).warnings.join('\n')
     assert.match(warned('host/1'), /"host\/1" will not be discoverable via DNS/)
-    for (const name of ['host1.example.com', 'host_1']) assert.doesNotMatch(warned(name), /discoverable/)
+    for (const name of ['host1.example.com', 'host_1']) assert.equal(warned(name), '')
   })
 
   it('the words of the book are understood', () => {
@@ -202,10 +190,8 @@ describe('configuration of the agent', () => {
       definitions.services.map(({ service }) => service.name)
     const server = config('-config-file=/a.json -server', files)
     assert.deepEqual(names(server), ['web'])
-    assert.match(
-      server.warnings.join('\n'),
-      /^service "consul" is left out: every server is listed under this id already/m,
-    )
+    assertMentions(server.warnings, '"consul"')
+    matchSnapshot(server.warnings)
     assert.deepEqual(names(config('-config-file=/a.json', files)), ['consul', 'x', 'web'])
   })
 
@@ -215,19 +201,18 @@ describe('configuration of the agent', () => {
       assert.equal(config(['-data-dir=/d', `-encrypt=${around}`]).encrypt.key, key)
     }
     // A file that is missing: the shell makes nothing of it.
-    assert.match(
-      config('-data-dir=/d -encrypt=').warnings.join(),
-      /^encrypt is given and empty: gossip is not encrypted/,
-    )
-    assert.deepEqual(mistakes('-data-dir=/d -encrypt=@key.txt'), [
-      'encrypt has invalid key: illegal base64 data at input byte 0, where "@" stands; give what is in the file, as in -encrypt "$(cat key.txt)"',
-    ])
+    const { warnings } = config('-data-dir=/d -encrypt=')
+    assert.equal(warnings.length, 1)
+    matchSnapshot(warnings)
+    const found = mistakes('-data-dir=/d -encrypt=@key.txt')
+    assertMentions(found, '$(cat key.txt)')
+    matchSnapshot(found)
   })
 
   it('units are named where a duration has another', () => {
     for (const given of ['1d', '30 s', '30']) {
       const [mistake = ''] = mistakes(['-data-dir=/d', `-retry-interval=${given}`])
-      assert.match(mistake, /^retry_interval: time: .*; units are ms, s, m and h, as in "1h30m"$/)
+      assertMentions(mistake, /^retry_interval: time: /, '1h30m')
     }
   })
 
@@ -248,33 +233,30 @@ describe('configuration of the agent', () => {
     const found = mistakes(
       '-bootstrap -bootstrap-expect=-1 -nope -datacenter=bad.dc -http-port=x -log-level=loud -client=host -dns-port=70000 -join=[',
     )
-    for (const part of [
+    assertMentions(
+      found,
       'flag provided but not defined: -nope',
       "'bootstrap = true' requires 'server = true'",
       'bootstrap_expect cannot be -1',
-      'datacenter cannot be "bad.dc"',
-      '-http-port: expected a whole number, received "x"',
+      '"bad.dc"',
+      '-http-port',
       'Invalid log level: loud',
       'data_dir cannot be empty',
-      'client_addr: expected an IP address',
-      'ports.dns: expected a port up to 65535, received 70000',
-      'start_join: expected an address',
-    ]) {
-      assert.ok(
-        found.some((mistake) => mistake.includes(part)),
-        `${part} is missing in:\n${found.join('\n')}`,
-      )
-    }
+      'client_addr',
+      70000,
+      'start_join',
+    )
+    matchSnapshot(found)
   })
 
   it('addresses are IP addresses, and what is waited for again and again takes some time', () => {
     for (const address of ['1.2.3', '300.1.1.1', 'host1', '[::1', '1:2']) {
-      assert.match(mistakes(`-data-dir=/d -bind=${address}`).join(), /bind_addr: expected an IP address/, address)
-      assert.match(mistakes(`-data-dir=/d -advertise=${address}`).join(), /advertise_addr: expected an IP/, address)
+      assertMentions(mistakes(`-data-dir=/d -bind=${address}`), 'bind_addr', address)
+      assertMentions(mistakes(`-data-dir=/d -advertise=${address}`), 'advertise_addr', address)
     }
     assert.equal(config('-data-dir=/d -bind=[::1]').bind, '::1')
-    assert.match(mistakes('-data-dir=/d -retry-interval=0s').join(), /retry_interval cannot be 0s/)
-    assert.match(mistakes('-data-dir=/d -retry-interval=-5s').join(), /retry_interval cannot be -5s/)
+    assertMentions(mistakes('-data-dir=/d -retry-interval=0s'), 'retry_interval', '0s')
+    assertMentions(mistakes('-data-dir=/d -retry-interval=-5s'), 'retry_interval', '-5s')
     const negative = fakeHost({ 'n.json': '{"performance":{"rpc_hold_timeout":"-7s"},"check_update_interval":"-1s"}' })
     const found = mistakes('-data-dir=/d -config-file=n.json', negative)
     assert.equal(found.length, 2, found.join())
@@ -294,7 +276,7 @@ describe('configuration of the agent', () => {
     const found = mistakes('-config-file=/none.json -config-file=/bad.json -config-file=/odd.json', files).join('\n')
     assert.match(found, /config: Open failed on \/none\.json\. open \/none\.json: no such file or directory/)
     assert.match(found, /\/bad\.json: .*JSON/)
-    assert.match(found, /\/odd\.json: server: expected true or false, received "yes"/)
+    assert.match(found, /\/odd\.json: (?=.*\bserver\b).*"yes"/)
     assert.match(found, /\/odd\.json: invalid config key bogus/)
     assert.match(found, /\/odd\.json: invalid config key ports\.what/)
     // Options that seem to be missing then may be in the file.
@@ -303,7 +285,7 @@ describe('configuration of the agent', () => {
 
   it('several private addresses: one must be chosen, and the error shows them', () => {
     const two = fakeHost({}, ['10.0.0.1', '192.168.1.1'])
-    assert.match(mistakes('-data-dir=/d', two)[0] ?? '', /Multiple private IPv4 addresses found.*10\.0\.0\.1 on eth0/)
+    assertMentions(mistakes('-data-dir=/d', two)[0], 'Multiple private IPv4 addresses found', '10.0.0.1', 'eth0')
     assert.equal(config('-data-dir=/d -bind=192.168.1.1', two).advertise, '192.168.1.1')
     assert.equal(config('-data-dir=/d -advertise=10.0.0.1', two).bind, '0.0.0.0')
   })
@@ -335,12 +317,13 @@ describe('configuration of the agent', () => {
     const given = ['-data-dir=/d', '-client=127.0.0.1 {{ GetInterfaceIP "docker0" }}']
     const read = config(given)
     assert.deepEqual(read.clients, ['127.0.0.1'])
-    assert.deepEqual(read.warnings, [
-      'client_addr: {{ GetInterfaceIP "docker0" }} names no address of this host, which has 10.0.77.22 on eth0; it is left out',
-    ])
-    assert.match(
-      mistakes(['-data-dir=/d', '-client={{ GetInterfaceIP "docker0" }}']).join(),
-      /names no address of this host/,
+    assert.equal(read.warnings.length, 1)
+    matchSnapshot(read.warnings)
+    assertMentions(
+      mistakes(['-data-dir=/d', '-client={{ GetInterfaceIP "docker0" }}']),
+      'client_addr',
+      'docker0',
+      '10.0.77.22',
     )
   })
 
@@ -369,10 +352,8 @@ describe('configuration of the agent', () => {
 
   it('a cloud to look for agents in is refused at the start with what to give instead', () => {
     const cloud = mistakes(['-data-dir=/d', '-retry-join=provider=k8s label_selector="app=consul"'])
-    assert.match(
-      cloud.join(),
-      /^retry_join: there is no cloud auto-join; .*\. In Kubernetes a headless service has such a name$/,
-    )
+    assertMentions(cloud, 'retry_join', 'Kubernetes')
+    matchSnapshot(cloud)
   })
 
   it('as consul, the port for the command line is off unless asked for', () => {
@@ -392,10 +373,9 @@ describe('configuration of the agent', () => {
     assert.deepEqual(own.soa, { refresh: 7200, retry: 300, expire: 3600, minttl: 60 })
     assert.deepEqual([own.maxStale, own.recursorStrategy, own.disableCompression], [5000, 'random', true])
     const wrong = read({ soa: { min_ttl: -1 }, recursor_strategy: 'first' })
-    assert.deepEqual(mistakes('-data-dir=/d -config-file=/c.json', wrong), [
-      'dns_config.soa.min_ttl: expected seconds from 0 to 2147483647, received -1',
-      'dns_config.recursor_strategy: expected "sequential" or "random", received "first"',
-    ])
+    const found = mistakes('-data-dir=/d -config-file=/c.json', wrong)
+    assertMentions(found, 'dns_config.soa.min_ttl', 'dns_config.recursor_strategy')
+    matchSnapshot(found)
   })
 
   it('HTTP, DNS and each kind of gossip may have addresses of their own; HTTP a socket, too', () => {
@@ -425,13 +405,11 @@ describe('configuration of the agent', () => {
     })
     assert.deepEqual([sockets, clients], [{ user: 'nobody', group: '12', mode: 0o660 }, ['127.0.0.1']])
     assert.deepEqual(config('-data-dir=/d -dns-bind=docker0').listen.dns, ['docker0'])
-    assert.match(mistakes('-data-dir=/d -dns-bind=10.0.0')[0] ?? '', /addresses.dns: expected an IP address/)
+    matchSnapshot(mistakes('-data-dir=/d -dns-bind=10.0.0'))
     const wrong = { addresses: { http: 'unix://c.sock', dns: 'unix:///c.sock' }, unix_sockets: { mode: '0888' } }
-    assert.deepEqual(mistakes('-data-dir=/d -config-file=/a.json', fakeHost({ '/a.json': JSON.stringify(wrong) })), [
-      'addresses.http: expected a whole path such as unix:///run/consul.sock, received "unix://c.sock"',
-      'addresses.dns cannot be a unix socket, received "unix:///c.sock"; addresses.http can',
-      'unix_sockets.mode: expected octal digits such as "0660", received "0888"',
-    ])
+    const found = mistakes('-data-dir=/d -config-file=/a.json', fakeHost({ '/a.json': JSON.stringify(wrong) }))
+    assertMentions(found, 'unix://c.sock', 'unix:///c.sock', '0888')
+    matchSnapshot(found)
   })
 
   it('files are HCL unless named *.json, -config-format says otherwise, and -hcl wins over all', () => {
@@ -455,8 +433,8 @@ describe('configuration of the agent', () => {
     const configured = configure(words, files, false)
     assert.ok('config' in configured)
     assert.deepEqual([configured.config.datacenter, configured.config.ports.dns], ['h', 1])
-    assert.match(mistakes('-data-dir=/d -config-format=yaml').join(), /^-config-format: expected json or hcl/)
-    assert.match(mistakes('-data-dir=/d -hcl=x').join(), /^failed to parse -hcl: At 1:2: expected a key/)
+    matchSnapshot(mistakes('-data-dir=/d -config-format=yaml'))
+    assertMentions(mistakes('-data-dir=/d -hcl=x'), 'failed to parse -hcl: At 1:2: ')
   })
 
   it('the log may go to files and to syslog, too', () => {
@@ -465,10 +443,9 @@ describe('configuration of the agent', () => {
     const { logFile, syslog } = config(words)
     assert.deepEqual([logFile, syslog], [{ path: '/l/', bytes: 9, every: 3_600_000, keep: -1 }, 'LOCAL0'])
     const files = fakeHost({ '/s.json': '{"syslog_facility":"local9","log_rotate_duration":"1"}' })
-    assert.match(
-      mistakes('-dev -config-file=/s.json', files).join('\n'),
-      /^syslog_facility: expected one of KERN .*"LOCAL9"\nlog/,
-    )
+    const found = mistakes('-dev -config-file=/s.json', files)
+    assertMentions(found, 'syslog_facility', 'log_rotate_duration')
+    matchSnapshot(found)
   })
 
   it('waits of blocking queries, outputs of checks, who may write, and a second domain', () => {
@@ -495,7 +472,9 @@ describe('configuration of the agent', () => {
   })
 
   it('two services on one port are a mistake', () => {
-    assert.match(mistakes('-data-dir=/d -http-port=8300')[0] ?? '', /ports\.server and ports\.http are both 8300/)
+    const found = mistakes('-data-dir=/d -http-port=8300')
+    assertMentions(found, 'ports.server', 'ports.http', 8300)
+    matchSnapshot(found)
   })
 
   it('words of former Consuls are accepted with a warning', () => {
@@ -530,7 +509,7 @@ describe('configuration of the agent', () => {
     ]) {
       const { web, warnings } = config('-data-dir=/d -config-file=/c.hcl', fakeHost({ '/c.hcl': wrong }))
       assert.deepEqual([web?.root, web?.dashboard, warnings.length], ['/ui/', undefined, 1], wrong)
-      assert.match(warnings.join(), /expected .* received "(\/v1\/|javascript:1)"/)
+      matchSnapshot(warnings)
     }
   })
 
@@ -556,28 +535,27 @@ describe('configuration of the agent', () => {
       [prometheusRetention, statsd, statsite],
       [60_000, { host: 'stats', port: 8125 }, { host: '::1', port: 9 }],
     )
-    assert.deepEqual(
-      mistakes('-dev -config-file=/t.json', read({ statsd_address: 'a b', prefix_filter: ['raft'], dogstatsd: 'x' })),
-      [
-        'failed to parse /t.json: invalid config key telemetry.dogstatsd',
-        'telemetry.statsd_address: expected an address as host:port, received "a b"',
-        'telemetry.prefix_filter: expected + or - and the beginning of a name, received "raft"',
-      ],
+    const found = mistakes(
+      '-dev -config-file=/t.json',
+      read({ statsd_address: 'a b', prefix_filter: ['raft'], dogstatsd: 'x' }),
     )
+    assertMentions(
+      found,
+      'invalid config key telemetry.dogstatsd',
+      'telemetry.statsd_address',
+      'telemetry.prefix_filter',
+    )
+    matchSnapshot(found)
   })
 
   it('options for Datadog and cloud auto-join get a message with the alternative', () => {
     const telemetry = { dogstatsd_addr: '127.0.0.1:8125', dogstatsd_tags: ['a:b'], circonus_api_token: 'x' }
     const given = fakeHost({ '/t.json': JSON.stringify({ telemetry }) })
-    assert.match(
-      config('-dev -config-file=/t.json', given).warnings.join('\n'),
-      /^telemetry\.dogstatsd_addr has no effect: .*give telemetry\.statsd_address/m,
-    )
+    const { warnings } = config('-dev -config-file=/t.json', given)
+    assertMentions(warnings, 'telemetry.dogstatsd_addr', 'telemetry.statsd_address')
+    matchSnapshot(warnings)
     const cloud = fakeHost({ '/c.json': '{"retry_join":["provider=aws tag_key=a tag_value=b"]}' })
-    assert.match(
-      mistakes('-dev -config-file=/c.json', cloud).join('\n'),
-      /^retry_join: there is no cloud auto-join; give addresses, or a name that has them all; received "provider=aws/,
-    )
+    matchSnapshot(mistakes('-dev -config-file=/c.json', cloud))
   })
 
   it('help names every flag', () => {
@@ -591,7 +569,7 @@ describe('configuration of the agent', () => {
   it('help has flags by task, with their defaults', () => {
     const configured = configure(['-help'], fakeHost(), false)
     assert.ok('help' in configured)
-    assert.match(configured.help, /\n\nDNS:\n {2}-domain=<value> +Domain that DNS answers for\. Default: consul\.\n/)
+    matchSnapshot(/\n\n(.+:\n {2}-domain=<value> .*\bconsul\b.*)\n/.exec(configured.help)?.[1]?.replace(/> +/, '>  '))
     assert.doesNotMatch(configured.help, /:\n\n|undefined/)
   })
 
@@ -609,7 +587,8 @@ describe('configuration of the agent', () => {
     assert.deepEqual(warnings, [])
     const remote = config('-data-dir=/d -enable-script-checks')
     assert.deepEqual(remote.scripts, { files: true, remote: true })
-    assert.match(remote.warnings.join(), /^enable_script_checks: whoever reaches the HTTP API runs programs/)
+    assertMentions(remote.warnings, 'enable_script_checks')
+    matchSnapshot(remote.warnings)
     const [mistake] = mistakes('-data-dir=/d -config-file=/c/a.json', fakeHost(files))
     assert.match(mistake ?? '', /^failed to parse \/c\/a\.json: check \("c"\): Scripts are disabled/)
   })

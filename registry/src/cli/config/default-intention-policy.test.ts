@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { fakeHost } from '../../../test/fake-host.ts'
 import { configure } from './configure.ts'
 
@@ -8,12 +9,16 @@ describe('default_intention_policy', () => {
       const configured = configure(['-data-dir=/d', `-hcl=default_intention_policy = "${word}"`], fakeHost({}), false)
       assert.ok('config' in configured)
       const { defaultIntentionPolicy, warnings } = configured.config
-      return [defaultIntentionPolicy, ...warnings.filter((each) => each.includes('intention'))]
+      return { policy: defaultIntentionPolicy, warnings }
     })
-    assert.deepEqual(outcomes, [
-      ['allow'],
-      ['deny', 'default_intention_policy = "deny" stops no connection: there is no service mesh here'],
-      [undefined, 'default_intention_policy has no effect: expected "allow" or "deny", received "Deny"'],
-    ])
+    assert.deepEqual(
+      outcomes.map(({ policy, warnings }) => [policy, warnings.length]),
+      [
+        ['allow', 0],
+        ['deny', 1],
+        [undefined, 1],
+      ],
+    )
+    matchSnapshot(outcomes.flatMap(({ warnings }) => warnings))
   })
 })

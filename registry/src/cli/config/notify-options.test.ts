@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { config, fakeHost, mistakes } from '../../../test/fake-host.ts'
 
 const server = '-server -data-dir=/data'
@@ -20,28 +22,24 @@ describe('options of messages and backups', () => {
   })
 
   it('say what is wrong with them', () => {
-    assert.deepEqual(mistakes(`${server} -notify-format=email`), [
-      'notify.format: expected json, ntfy, slack, received "email"',
-    ])
-    assert.deepEqual(mistakes(`${server} -notify-url-file=https://x.example/secret`), [
-      'notify.url_file: expected the path of a file with the URL in it, received the URL itself',
-    ])
+    const reports = (found: string[], ...options: [string, ...string[]]) => {
+      assertMentions(found, ...options)
+      assert.doesNotMatch(found.join(), /x\.example|Bearer x/)
+      matchSnapshot(found)
+    }
+    reports(mistakes(`${server} -notify-format=email`), 'notify.format')
+    reports(mistakes(`${server} -notify-url-file=https://x.example/secret`), 'notify.url_file')
     const headers = {
       'a.json': JSON.stringify({ notify: { url_file: '/u', headers_file: 'Authorization: Bearer x' } }),
     }
-    assert.deepEqual(mistakes(`${server} -config-file=a.json`, fakeHost(headers)), [
-      'notify.headers_file: expected the path of a file with the headers in it, received a header itself',
-    ])
-    assert.match(config(`${server} -notify-format=ntfy`).warnings.join(), /notify\.url_file is not given: no messages/)
-    assert.deepEqual(mistakes(`${server} -backup-interval=10s -backup-keep=0`), [
-      'backup.keep cannot be 0. Must be at least 1',
-      'backup.interval cannot be 10s. Must be at least 1m, or 0',
-    ])
+    reports(mistakes(`${server} -config-file=a.json`, fakeHost(headers)), 'notify.headers_file')
+    reports(config(`${server} -notify-format=ntfy`).warnings, 'notify.url_file')
+    reports(mistakes(`${server} -backup-interval=10s -backup-keep=0`), 'backup.keep', 'backup.interval')
     const file = { 'a.json': JSON.stringify({ notify: { url: 'https://x.example/secret' } }) }
     const [reason = ''] = mistakes(`${server} -config-file=a.json`, fakeHost(file))
     assert.equal(reason, 'failed to parse a.json: invalid config key notify.url')
     assert.match(config('-dev -backup-interval=1h -backup-folder=/b').backup?.folder ?? '', /^\/b$/)
-    assert.match(mistakes('-dev -backup-interval=1h').join(), /there is no data directory/)
-    assert.match(config('-data-dir=/data -backup-interval=1h').warnings.join(), /only servers/)
+    reports(mistakes('-dev -backup-interval=1h'), 'backup.folder')
+    reports(config('-data-dir=/data -backup-interval=1h').warnings, 'backup.interval')
   })
 })

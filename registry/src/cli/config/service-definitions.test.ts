@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { serviceRegistration } from '../../http/registration.ts'
 import { type ParsedFiles, readTextInto } from './config-files.ts'
 import { readDefinitions } from './service-definitions.ts'
@@ -36,10 +37,8 @@ describe('services and checks in configuration files', () => {
       service = { name = "web", ports = [{ name = "a", port = 80 }, { name = "b", port = 81 }] }
       check = { name = "c", ttl = "1h", failures_before_warning = 2 }`)
     assert.deepEqual([services.length, checks.length], [1, 1])
-    assert.deepEqual(warnings.sort(), [
-      `web.hcl: check ("c"): Invalid check: FailuresBeforeWarning can't be higher than FailuresBeforeCritical`,
-      'web.hcl: service ("web"): Invalid Ports: mark exactly one port as Default, received a:80, b:81',
-    ])
+    assert.equal(warnings.length, 2)
+    matchSnapshot(warnings.sort())
   })
 
   it('are registered without their mesh, and a proxy is left out with its checks', () => {
@@ -52,11 +51,8 @@ describe('services and checks in configuration files', () => {
       [...services, ...checks].map(({ id }) => id),
       ['web', 'b'],
     )
-    assert.deepEqual(warnings, [
-      'web.hcl: services[0] ("web"): "connect" has no effect: there is no service mesh here',
-      'web.hcl: services[0] ("web"): "proxy" has no effect: there is no service mesh here',
-      'web.hcl: services[1] ("side") is left out: its kind is "connect-proxy", and there is no service mesh here',
-    ])
+    assert.equal(warnings.length, 3)
+    matchSnapshot(warnings)
   })
 
   it('have the fields of newer clients, as registrations over HTTP', () => {
@@ -131,58 +127,24 @@ describe('services and checks in configuration files', () => {
     assert.equal(read(given, { files: true, remote: false }).checks[0]?.how.type, 'script')
   })
 
-  const wrong: [given: Record<string, unknown>, mistakes: string[]][] = [
-    [{ service: 5 }, ['service: expected an object, received 5']],
-    [
-      { service: { name: 'w', port: '80', taggs: [], tags: 'a', weights: { passing: true } } },
-      [
-        'service.port: expected a whole number, received "80"',
-        'invalid config key service.taggs',
-        'service.tags: expected a list of texts, received "a"',
-        'service.weights.passing: expected a whole number, received true',
-      ],
-    ],
-    [
-      { services: [{ name: 'a' }, { name: 'b', check: { ttl: 10 }, checks: {} }] },
-      [
-        'services[1].check.ttl: expected a duration such as "10s", received 10',
-        'services[1].checks: expected a list of objects, received {}',
-      ],
-    ],
-    [
-      { services: [{ name: 'b', Checks: [{ ttl: '1s' }, { header: { a: 'b' } }] }] },
-      ['services[0].Checks[1].header: expected an object of lists of texts, received {"a":"b"}'],
-    ],
-    [
-      { check: { name: 'c', http: 'http://a', header: { Authorization: 'Bearer s3cr3t' } } },
-      ['check.header: expected an object of lists of texts, received something else'],
-    ],
-    [{ service: { port: 1 } }, ['service: Missing service name']],
-    [
-      { service: { name: 'w', address: '0.0.0.0' } },
-      [
-        'service ("w"): Invalid service address; Consul starts with it and never lists the service. Leave the address out for that of the node',
-      ],
-    ],
-    [
-      { check: { name: 'c', ttl: '1d' } },
-      ['check.ttl: expected a duration such as "10s", received "1d"; units are ms, s, m and h, as in "1h30m"'],
-    ],
-    [
-      { checks: [{ name: 'c', http: 'x' }] },
-      ['checks[0] ("c"): Invalid check: Interval must be > 0 for Script, HTTP, H2PING, TCP, UDP or OSService checks'],
-    ],
-    [
-      { service: { name: 'w', tagged_addresses: { lan: { prt: 1 } } } },
-      ['invalid config key service.tagged_addresses.lan.prt'],
-    ],
+  const wrong: [given: Record<string, unknown>, count: number][] = [
+    [{ service: 5 }, 1],
+    [{ service: { name: 'w', port: '80', taggs: [], tags: 'a', weights: { passing: true } } }, 4],
+    [{ services: [{ name: 'a' }, { name: 'b', check: { ttl: 10 }, checks: {} }] }, 2],
+    [{ services: [{ name: 'b', Checks: [{ ttl: '1s' }, { header: { a: 'b' } }] }] }, 1],
+    [{ check: { name: 'c', http: 'http://a', header: { Authorization: 'Bearer s3cr3t' } } }, 1],
+    [{ service: { port: 1 } }, 1],
+    [{ service: { name: 'w', address: '0.0.0.0' } }, 1],
+    [{ check: { name: 'c', ttl: '1d' } }, 1],
+    [{ checks: [{ name: 'c', http: 'x' }] }, 1],
+    [{ service: { name: 'w', tagged_addresses: { lan: { prt: 1 } } } }, 1],
   ]
-  for (const [given, mistakes] of wrong) {
+  for (const [given, count] of wrong) {
     it(`reports the mistake in ${JSON.stringify(given)}`, () => {
-      assert.deepEqual(
-        read(given).mistakes,
-        mistakes.map((mistake) => `failed to parse /c/web.json: ${mistake}`),
-      )
+      const { mistakes } = read(given)
+      assert.equal(mistakes.length, count)
+      assert.doesNotMatch(mistakes.join(), /s3cr3t/)
+      matchSnapshot(mistakes)
     })
   }
 })

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { fakeHost } from '../../../test/fake-host.ts'
 import { configure } from './configure.ts'
 
@@ -80,28 +82,29 @@ describe('options of TLS', () => {
 
   it('HTTPS may wait for its certificate, with a warning', () => {
     const warnings = (options: object) => read(options).config?.warnings
-    assert.deepEqual(warnings({ ports: { https: 8501 } }), [
-      'ports.https has no certificate, and nobody can connect there: give cert_file and key_file, or "registry secure" issues one',
-    ])
+    const [warning, ...more] = warnings({ ports: { https: 8501 } }) ?? []
+    assert.deepEqual(more, [])
+    matchSnapshot(warning)
     assert.deepEqual(warnings({ ...pair, ports: { https: 8501 } }), [])
     assert.deepEqual(warnings({ addresses: { https: '0.0.0.0' } }), [])
   })
 
   it('mistakes are told in the words of Consul, with what to do', () => {
-    const expect = (options: object, ...patterns: RegExp[]) => {
+    const expect = (options: object, fact: string) => {
       const { mistakes = [] } = read(options)
-      assert.equal(mistakes.length, patterns.length, mistakes.join('\n'))
-      for (const [nth, pattern] of patterns.entries()) assert.match(mistakes[nth]!, pattern)
+      assert.equal(mistakes.length, 1, mistakes.join('\n'))
+      assertMentions(mistakes, fact)
+      matchSnapshot(mistakes[0])
     }
-    expect({ verify_incoming: true }, /^VerifyIncoming set but no CA certificates were provided: give ca_file/)
-    expect({ verify_incoming_rpc: true, ca_file: '/c' }, /^VerifyIncoming requires either a Cert and Key pair in the/)
-    expect({ verify_outgoing: true }, /^VerifyOutgoing set, and no CA certificate provided! Give ca_file/)
-    expect({ cert_file: '/c' }, /^cert_file is given without key_file/)
-    expect({ key_file: '/k' }, /^key_file is given without cert_file/)
-    expect({ tls_min_version: 'tls14' }, /^TLSMinVersion: value tls14 not supported, please specify one of \[tls10,/)
+    expect({ verify_incoming: true }, 'VerifyIncoming set but no CA certificates were provided')
+    expect({ verify_incoming_rpc: true, ca_file: '/c' }, 'VerifyIncoming requires either a Cert and Key pair')
+    expect({ verify_outgoing: true }, 'VerifyOutgoing set, and no CA certificate provided!')
+    expect({ cert_file: '/c' }, 'key_file')
+    expect({ key_file: '/k' }, 'cert_file')
+    expect({ tls_min_version: 'tls14' }, 'TLSMinVersion: value tls14 not supported')
     expect(
       { tls_cipher_suites: 'BOGUS,TLS_RSA_WITH_AES_128_CBC_SHA' },
-      /^tls_cipher_suites: .*unsupported cipher "BOGUS", unsupported cipher "TLS_RSA_WITH_AES_128_CBC_SHA"; expected/,
+      'unsupported cipher "BOGUS", unsupported cipher "TLS_RSA_WITH_AES_128_CBC_SHA"',
     )
   })
 })

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { config, fakeHost, mistakes } from '../../../test/fake-host.ts'
 import { optionTable } from './option-table.ts'
 import { reportUnsupported, unsupportedOptions } from './unsupported-options.ts'
@@ -35,14 +37,13 @@ describe("options of Consul's that this version does without", () => {
   })
 
   it('get a warning when something is lost', () => {
-    assert.deepEqual(judged({ connect: { enabled: true }, 'ports.grpc': 8502, 'tls.grpc': { use_auto_cert: true } }), {
-      mistakes: [],
-      warnings: [
-        'connect has no effect: there is no service mesh here',
-        'ports.grpc has no effect: there is no service mesh here, and nothing listens there',
-        'tls.grpc has no effect: there is no service mesh here, and nothing listens for gRPC',
-      ],
+    const { mistakes, warnings } = judged({
+      connect: { enabled: true },
+      'ports.grpc': 8502,
+      'tls.grpc': { use_auto_cert: true },
     })
+    assert.deepEqual([mistakes, warnings.length], [[], 3])
+    matchSnapshot(warnings)
   })
 
   it('of newer Consuls let the agent start', () => {
@@ -56,14 +57,9 @@ describe("options of Consul's that this version does without", () => {
       read_replica = true
       http_config { read_timeout = "15m", read_header_timeout = "1s", write_timeout = "15m", idle_timeout = "1m" }`
     const { warnings } = config('-data-dir=/d -config-file=/c.hcl -auto-reload-config', fakeHost({ '/c.hcl': text }))
-    assert.deepEqual(
-      warnings.map((warning) => warning.split(' has no effect: ')[0]),
-      [
-        'read_replica',
-        ...['read', 'read_header', 'write', 'idle'].map((name) => `http_config.${name}_timeout`),
-        'auto_reload_config',
-      ],
-    )
+    const timeouts = ['read', 'read_header', 'write', 'idle'].map((name) => `http_config.${name}_timeout`)
+    assert.equal(warnings.length, 6)
+    assertMentions(warnings, 'read_replica', ...timeouts, 'auto_reload_config')
   })
 
   it('do not include the limit of headers, and the time after which a client is forgotten', () => {
@@ -81,8 +77,8 @@ describe("options of Consul's that this version does without", () => {
     })) {
       const { mistakes } = judged({ [key]: value })
       assert.equal(mistakes.length, 1, key)
-      assert.ok(mistakes[0]?.startsWith(`${key} is not supported: `), mistakes[0])
-      assert.ok(mistakes[0]?.endsWith(`received ${JSON.stringify(value)}`), mistakes[0])
+      assertMentions(mistakes, key, JSON.stringify(value))
+      matchSnapshot(mistakes[0])
     }
   })
 })

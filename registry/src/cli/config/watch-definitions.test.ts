@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { readWatches } from './watch-definitions.ts'
 
 function read(value: unknown) {
@@ -45,40 +46,24 @@ describe('watches in configuration files', () => {
     })
   })
 
-  const wrong: [unknown, string][] = [
-    [{ type: 'key' }, 'watches: expected a list of objects, received {"type":"key"}'],
-    [['x'], 'watches[0]: expected an object, received "x"'],
-    [[{ args: ['x'] }], 'watches[0]: Watch type must be specified'],
-    [[{ type: 'key', args: ['x'] }], 'watches[0] (key): Must specify a single key to watch'],
-    [[{ type: 'nodes', bogus: 1, args: ['x'] }], 'watches[0] (nodes): Invalid parameters: [bogus]'],
-    [
-      [{ type: 'nodes', args: 'x y' }],
-      'watches[0].args: expected a list of texts such as ["/bin/echo", "hello"], received "x y"',
-    ],
-    [
-      [{ type: 'nodes' }],
-      'watches[0] (nodes): has nobody to tell; give args, the words of a program, or handler_type "http"',
-    ],
-    [
-      [{ type: 'nodes', args: ['x'], handler: 'y' }],
-      'watches[0] (nodes): has both a handler and args; leave the handler out',
-    ],
-    [
-      [{ type: 'nodes', handler_type: 'mail' }],
-      'watches[0] (nodes): handler_type: expected "script" or "http", received "mail"',
-    ],
-    [
-      [{ type: 'nodes', handler_type: 'http', http_handler_config: { path: 'hook' } }],
-      'watches[0] (nodes): http_handler_config.path: expected an address such as "http://127.0.0.1/hook", received "hook"',
-    ],
-    [
-      [{ type: 'nodes', handler_type: 'http', http_handler_config: { timeout: 'soon' } }],
-      'watches[0].http_handler_config.timeout: expected a duration such as "10s", received "soon"',
-    ],
+  const wrong: unknown[] = [
+    { type: 'key' },
+    ['x'],
+    [{ args: ['x'] }],
+    [{ type: 'key', args: ['x'] }],
+    [{ type: 'nodes', bogus: 1, args: ['x'] }],
+    [{ type: 'nodes', args: 'x y' }],
+    [{ type: 'nodes' }],
+    [{ type: 'nodes', args: ['x'], handler: 'y' }],
+    [{ type: 'nodes', handler_type: 'mail' }],
+    [{ type: 'nodes', handler_type: 'http', http_handler_config: { path: 'hook' } }],
+    [{ type: 'nodes', handler_type: 'http', http_handler_config: { timeout: 'soon' } }],
   ]
-  for (const [value, mistake] of wrong)
+  for (const value of wrong)
     it(`refuse ${JSON.stringify(value)}`, () => {
-      assert.deepEqual(read(value), { watches: [], mistakes: [`failed to parse w.json: ${mistake}`] })
+      const { watches, mistakes } = read(value)
+      assert.deepEqual([watches, mistakes.length], [[], 1])
+      matchSnapshot(mistakes[0])
     })
 
   it('are judged one by one', () => {

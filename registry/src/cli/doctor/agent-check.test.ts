@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { judgeAgent } from './agent-check.ts'
 import { agentWords } from './local-agents.ts'
 
@@ -11,7 +13,8 @@ describe('the check of the agent', () => {
   const [found] = judgeAgent(facts)
 
   it('says how to start one that does not run, as this host starts it', () => {
-    assert.equal(found?.text, 'no agent answers at 127.0.0.1:8500: connection refused')
+    assertMentions(found?.text, '127.0.0.1:8500', 'connection refused')
+    matchSnapshot(found?.text)
     assert.equal(judgeAgent({ ...facts, hasUnit: true })[0]?.command, 'systemctl start rollcall')
     assert.match(judgeAgent({ ...facts, contained: 1 })[0]?.advice ?? '', /docker exec/)
   })
@@ -20,17 +23,16 @@ describe('the check of the agent', () => {
     const astray = { ...facts, address: '10.0.0.9:8500', source: 'CONSUL_HTTP_ADDR' as const, isHere: false }
     assert.equal(judgeAgent({ ...astray, local: ['127.0.0.1:8500'] })[0]?.command, 'unset CONSUL_HTTP_ADDR')
     assert.equal(judgeAgent({ ...astray, local: ['[::1]:99'] })[0]?.command, 'export CONSUL_HTTP_ADDR=[::1]:99')
-    assert.match(judgeAgent(astray)[0]?.advice ?? '', /on that host/)
-    assert.match(judgeAgent({ ...facts, local: ['127.0.0.1:8500'] })[0]?.advice ?? '', /hangs/)
+    matchSnapshot(judgeAgent(astray)[0]?.advice)
+    matchSnapshot(judgeAgent({ ...facts, local: ['127.0.0.1:8500'] })[0]?.advice)
   })
 
   it('does not call the agent of this host another program, whatever it answers', () => {
     const refusing = { ...facts, answer: { kind: 'stranger', reason: 'it says 429' } as const }
-    assert.match(judgeAgent(refusing)[0]?.text ?? '', /^another program answers/)
-    assert.equal(
-      judgeAgent({ ...refusing, local: ['127.0.0.1:8500'] })[0]?.text,
-      'the agent at 127.0.0.1:8500 does not tell about itself: it says 429',
-    )
+    const [stranger] = judgeAgent(refusing)
+    const [own] = judgeAgent({ ...refusing, local: ['127.0.0.1:8500'] })
+    assert.deepEqual([stranger?.command, own?.command], [undefined, 'registry info'])
+    matchSnapshot([stranger?.text, own?.text])
   })
 
   it('tells agents by their command line from programs that speak of them', () => {

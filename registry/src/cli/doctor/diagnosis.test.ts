@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { Client } from '../../client/client.ts'
 import { diagnose, diagnosisLines, diagnosisShape, exitCodeOf } from './diagnosis.ts'
 import { type DoctorCheck, type DoctorContext, type Finding, ok, skipped } from './finding.ts'
@@ -16,9 +18,10 @@ describe('a diagnosis', () => {
   it('is one line if all is well, which names what could not be looked at', async () => {
     const reports = await diagnosed(check('disk', ok('2 GB are free')), check('docker', skipped('there is none')))
     assert.equal(exitCodeOf(reports), 0)
-    assert.deepEqual(diagnosisLines(reports, false), [
-      'All is well: 2 checks; not all could be looked at for docker (-verbose says why)',
-    ])
+    const lines = diagnosisLines(reports, false)
+    assert.equal(lines.length, 1)
+    assertMentions(lines, 2, 'docker', '-verbose')
+    matchSnapshot(lines)
     assert.deepEqual(diagnosisLines(reports, true).slice(0, 2), [
       'skipped  docker  there is none',
       'ok       disk    2 GB are free',
@@ -31,12 +34,13 @@ describe('a diagnosis', () => {
       check('disk', { status: 'error', text: 'it is full', advice: '', command: 'rm old' }),
     )
     assert.equal(exitCodeOf(reports), 2)
-    assert.deepEqual(diagnosisLines(reports, false), [
+    const lines = diagnosisLines(reports, false)
+    matchSnapshot(lines.at(-1))
+    assert.deepEqual(lines.slice(0, -1), [
       'error    disk   it is full',
       '                $ rm old',
       'warning  clock  it is late',
       '                Wait.',
-      '2 of 2 checks found something',
     ])
     assert.deepEqual(diagnosisShape(reports), {
       Status: 'error',
@@ -64,10 +68,8 @@ describe('a diagnosis', () => {
       1,
     )
     assert.equal(exitCodeOf(reports), 1)
-    assert.deepEqual(diagnosisLines(reports, false), [
-      'warning  broken  this check could not be made: no /proc here',
-      'warning  slow    this check could not be made: nothing was found out within 0.001 s',
-      '2 of 3 checks found something',
-    ])
+    const lines = diagnosisLines(reports, false)
+    assertMentions(lines, /^warning +broken .*no \/proc here/m, /^warning +slow .*0\.001/m)
+    matchSnapshot(lines)
   })
 })

@@ -1,5 +1,7 @@
 /** The judgements of the checks, without a host. `test/doctor` has whole hosts. */
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../test/snapshot.ts'
 import type { CheckShape } from '../../client/client.ts'
 import { judgeAddress } from './address-check.ts'
 import { judgeConfiguration } from './configuration-check.ts'
@@ -41,7 +43,7 @@ describe('the checks of doctor', () => {
       judgePorts([port], [{ port, owner: name === undefined ? undefined : { pid: 7, name } }])[0]
     assert.equal(taken('nginx')?.command, 'kill 7')
     assert.equal(taken('docker-proxy')?.command, 'docker ps --filter publish=8300')
-    assert.match(taken('dnsmasq')?.advice ?? '', /resolver/)
+    matchSnapshot(taken('dnsmasq')?.advice)
     assert.match(taken()?.command ?? '', /^sudo ss/)
     assert.deepEqual(statuses(judgePorts([port], [])), ['ok'])
   })
@@ -72,12 +74,14 @@ describe('the checks of doctor', () => {
     }
     assert.deepEqual(statuses(judgeConfiguration(facts)), ['ok'])
     const changed = judgeConfiguration({ ...facts, options: { ...facts.options, now: { LogLevel: 'WARN' } } })
-    assert.match(changed[0]?.text ?? '', /LogLevel$/)
-    assert.match(judgeConfiguration({ ...facts, mistakes: ['bad'] })[0]?.advice ?? '', /would not start again/)
+    assertMentions(changed[0]?.text, 'LogLevel')
+    matchSnapshot(judgeConfiguration({ ...facts, mistakes: ['bad'] })[0]?.advice)
   })
 
   it('members and speed: keys that some lack, servers that hardly follow, an agent that is late', () => {
-    assert.match(judgeKeys([{ Keys: { a: 3, b: 1 }, NumNodes: 3 }])[0]?.text ?? '', /^2 members lack/)
+    const [lacking] = judgeKeys([{ Keys: { a: 3, b: 1 }, NumNodes: 3 }])
+    assertMentions(lacking?.text, 2)
+    matchSnapshot(lacking?.text)
     assert.deepEqual(judgeKeys([{ Keys: { a: 3 }, NumNodes: 3 }]), [])
     const server = {
       ...{ ID: '', Address: '', LastTerm: 1, Voter: true, StableSince: '' },
@@ -89,8 +93,10 @@ describe('the checks of doctor', () => {
       { ...server, Name: 'host2', Leader: false, Healthy: false, LastIndex: 100, LastContact: '3s' },
     ]
     const health = { Healthy: false, FailureTolerance: 0, Servers }
-    assert.match(judgeSpeed({ health, delay: 900 })[0]?.text ?? '', /^host2 hardly .* 3s ago, 800 entries/)
-    assert.match(judgeSpeed({ health, delay: 900 })[1]?.text ?? '', /900 ms late/)
+    const [behind, late] = judgeSpeed({ health, delay: 900 })
+    assertMentions(behind?.text, 'host2', '3s', 800)
+    assertMentions(late?.text, 900)
+    matchSnapshot([behind?.text, late?.text])
     assert.deepEqual(statuses(judgeSpeed({ health: undefined, delay: 1 })), ['skipped'])
     // Consul answers null right after its start.
     const unknown = { ...health, Servers: null as unknown as [] }
@@ -109,16 +115,16 @@ describe('the checks of doctor', () => {
     assert.deepEqual(statuses(judgeDns({ ...facts, resolvers: [at('10.0.0.2:53', 'unknown')] })), ['ok', 'ok'])
     assert.deepEqual(statuses(judgeDns({ ...facts, resolvers: [at('10.0.0.2:53', 'silent')] })), ['warning'])
     const astray = { ...at('10.0.0.2:53', 'answers'), found: ['192.0.2.1'] }
-    assert.match(judgeDns({ ...facts, resolvers: [astray] })[0]?.text ?? '', /an answer of its own .* 192\.0\.2\.1$/)
+    const [foreign] = judgeDns({ ...facts, resolvers: [astray] })
+    assertMentions(foreign?.text, '192.0.2.1')
+    matchSnapshot(foreign?.text)
     const dead = { ...facts, resolvers: [at('10.0.0.2:53', 'unknown')], recursors: [at('8.8.8.8:53', 'silent')] }
-    assert.match(judgeDns(dead)[0]?.advice ?? '', /such as 10\.0\.0\.2,/)
+    assertMentions(judgeDns(dead)[0]?.advice, '10.0.0.2')
     const itself = judgeDns({ ...dead, resolvers: [at('172.17.0.1:53', 'answers')] })
-    assert.match(itself[0]?.advice ?? '', /^Start it with another -recursor, or with/)
+    assert.doesNotMatch(itself[0]?.advice ?? '', /172\.17\.0\.1/)
+    matchSnapshot(itself[0]?.advice)
     assert.deepEqual(statuses(judgeDns({ ...facts, resolvers: [at('127.0.0.11:53', 'silent')] })), ['ok'])
-    assert.match(
-      judgeDns({ ...facts, resolvers: [], failsOutside: true })[0]?.text ?? '',
-      /servers of its host, and gets no answer/,
-    )
+    matchSnapshot(judgeDns({ ...facts, resolvers: [], failsOutside: true })[0]?.text)
     const spare = { ...facts, resolvers: [], recursors: [at('10.0.0.2:53', 'answers'), at('8.8.8.8:53', 'silent')] }
     assert.deepEqual(statuses(judgeDns(spare)), ['ok', 'ok'])
     assert.deepEqual(statuses(judgeDns({ ...spare, recursors: spare.recursors.toReversed() })), ['warning'])
@@ -179,8 +185,10 @@ describe('the checks of doctor', () => {
 
   it('host: clocks apart, few open files, a folder of another user, an API that is open to all', () => {
     const behind = ['host2', 'host3'].map((Node) => ({ Node, Ahead: -3600 }))
-    assert.match(judgeClocks(behind)[0]?.text ?? '', /^the clock of this host .* host2 60 min behind/)
-    assert.match(judgeClocks([{ Node: 'host2', Ahead: 10 }])[0]?.text ?? '', /host2 10 s ahead$/)
+    const clocks = [behind, [{ Node: 'host2', Ahead: 10 }]].map((offsets) => judgeClocks(offsets)[0]?.text)
+    assertMentions(clocks[0], 'host2', '60 min')
+    assertMentions(clocks[1], 'host2', '10 s')
+    matchSnapshot(clocks)
     assert.deepEqual(judgeClocks([{ Node: 'host2', Ahead: 1 }]), [])
     assert.deepEqual(statuses(judgeOpenFiles(1024)), ['warning'])
     const folder = { path: '/data', user: 'rollcall', owner: 0 }
@@ -194,7 +202,8 @@ describe('the checks of doctor', () => {
     const open = { port: 8500, hosts: ['0.0.0.0'], own: ['127.0.0.1', '10.0.0.1', '203.0.113.7', '2001:db8::7'] }
     const unprotected = { needsTokens: false, stage: 0 }
     const [finding] = judgeOpenApi(open, unprotected)
-    assert.match(finding?.text ?? '', /^everybody who reaches 203\.0\.113\.7 may/)
+    assertMentions(finding?.text, '203.0.113.7')
+    matchSnapshot(finding?.text)
     assert.match(finding?.advice ?? '', /-client=127\.0\.0\.1/)
     assert.match(judgeOpenApi(open, unprotected, true)[0]?.advice ?? '', /HTTP_BIND/)
     assert.match(judgeOpenApi(open, { ...unprotected, stage: 4 })[0]?.advice ?? '', /-require-tokens/)

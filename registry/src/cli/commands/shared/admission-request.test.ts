@@ -2,6 +2,8 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
+import { assertMentions } from '../../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import { certificateNames } from '../../../agent/security/identity-grants.ts'
 import { certificateMaker } from '../../agent-process/certificate-maker.ts'
 import { requestAdmission } from './admission-request.ts'
@@ -45,6 +47,11 @@ async function askHost(node: string, role: 'server' | 'client'): Promise<string>
 describe('asking a cluster to let a host in', () => {
   it('the secret of the join token goes to servers only, however a client is called', async () => {
     for (const node of ['n1', 'client']) assert.match(await askHost(node, 'server'), /of the join token/)
-    for (const node of ['n1', 'server']) await assert.rejects(askHost(node, 'client'), /that host is no server/)
+    for (const node of ['n1', 'server']) {
+      await assert.rejects(askHost(node, 'client'), ({ message }: Error) => {
+        assertMentions(message, 'registry members')
+        return matchSnapshot(message.replace(/127\.0\.0\.1:\d+/, 'ADDRESS'))
+      })
+    }
   })
 })

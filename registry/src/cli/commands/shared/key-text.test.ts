@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
+import { assertMentions } from '../../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import { keyText, keyTextRules, parseKeyText, valueSummary } from './key-text.ts'
 
 const pair = (Key: string, value: string | Uint8Array, Flags = '0') => ({
@@ -84,17 +86,10 @@ app/pid (flags 42) = 17
   it('have each mistake named by its line', () => {
     const text =
       'a = 1\njust words\na = 2\n"b = 3\nc = "x" y\nd = base64:!\n/e = 1\nf = << x\ng (flags 18446744073709551616) = 1\nh = <<END\nx'
-    assert.deepEqual(parseKeyText(text).mistakes, [
-      'line 2: expected KEY = VALUE, received "just words"',
-      'line 3: a is in line 1 already',
-      'line 4: expected KEY = VALUE, received "\\"b = 3"',
-      'line 5: expected a value in double quotes as in JSON, received "x" y',
-      'line 6: illegal base64 data at input byte 0',
-      "line 7: Invalid key. Key must not begin with a '/': /e",
-      'line 8: expected <<END, received << x; a value that begins so is quoted',
-      'line 9: expected flags from 0 to 2^64-1, received 18446744073709551616',
-      'line 10: "<<END" has no line "END" that ends its value',
-    ])
+    const { mistakes } = parseKeyText(text)
+    assert.equal(mistakes.length, 9)
+    for (const [at, mistake] of mistakes.entries()) assertMentions(mistake, at + 2)
+    matchSnapshot(mistakes)
   })
 
   it('have values that are told in a line', () => {

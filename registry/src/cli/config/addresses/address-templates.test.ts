@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import { hostAddresses } from '../../../../test/fake-host.ts'
 import { expandTemplates } from './address-templates.ts'
 
@@ -125,35 +126,26 @@ describe('templates of addresses', () => {
     assert.equal(expandTemplates('{{ GetPrivateIP }}', routed), '172.17.0.1')
   })
 
-  for (const [template, mistake] of [
-    ['{{ GetPrivateAddress }}', /^expected one of GetPrivateIP, .*, received "GetPrivateAddress"$/],
-    ['{{ GetAllInterfaces }}', /^finds interfaces; end it with \| attr "address"$/],
-    ['{{ GetInterfaceIP }}', /^GetInterfaceIP takes text, received nothing$/],
-    ['{{ GetPrivateIP | attr "address" }}', /^attr takes text, addresses, received text, text$/],
-    [
-      '{{ GetAllInterfaces | include "colour" "red" | attr "address" }}',
-      /^expected one of address, .*, received "colour"$/,
-    ],
-    [
-      '{{ GetAllInterfaces | include "type" "ipv5" | attr "address" }}',
-      /^expected one of ip, ipv4, ipv6, received "ipv5"$/,
-    ],
-    ['{{ GetAllInterfaces | include "name" "(" | attr "address" }}', /missing closing \)/],
-    [
-      '{{ GetAllInterfaces | include "network" "10.0.0.0/99" | attr "address" }}',
-      /^expected a network such as "10\.0\.0\.0\/8"/,
-    ],
-    ['{{ GetAllInterfaces | sort "colour" | attr "address" }}', /received "colour"$/],
-    ['{{ GetAllInterfaces | attr "colour" }}', /received "colour"$/],
-    ['{{ with GetPrivateIP }}', /received "with"$/],
-    ['{{ (GetPrivateIP }}', /^expected "\)"$/],
-    ['{{ GetPrivateIP ) }}', /^expected "\|" or the end, received "\)"$/],
-    ['{{ }}', /received "the end"$/],
-  ] as const) {
+  for (const template of [
+    '{{ GetPrivateAddress }}',
+    '{{ GetAllInterfaces }}',
+    '{{ GetInterfaceIP }}',
+    '{{ GetPrivateIP | attr "address" }}',
+    '{{ GetAllInterfaces | include "colour" "red" | attr "address" }}',
+    '{{ GetAllInterfaces | include "type" "ipv5" | attr "address" }}',
+    '{{ GetAllInterfaces | include "name" "(" | attr "address" }}',
+    '{{ GetAllInterfaces | include "network" "10.0.0.0/99" | attr "address" }}',
+    '{{ GetAllInterfaces | sort "colour" | attr "address" }}',
+    '{{ GetAllInterfaces | attr "colour" }}',
+    '{{ with GetPrivateIP }}',
+    '{{ (GetPrivateIP }}',
+    '{{ GetPrivateIP ) }}',
+    '{{ }}',
+  ]) {
     it(`${template} is refused with what was expected`, () => {
       assert.throws(
         () => fill(template),
-        (error: Error) => error.name === 'BadRequest' && mistake.test(error.message),
+        (error: Error) => error.name === 'BadRequest' && matchSnapshot(error.message),
       )
     })
   }

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../../../test/mentions.ts'
+import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import { fakeHost, hostAddresses } from '../../../../test/fake-host.ts'
 import type { HostSystem } from '../host-system.ts'
 import { advertiseAddress, oneAddress, reportAdvertiseAddress } from './agent-addresses.ts'
@@ -38,14 +40,13 @@ describe('addresses of this host', () => {
 
   it('a template that finds nothing lists the addresses of the host; an unknown one lists the known templates', () => {
     const few = host(['eth0', '10.0.0.2'], ['eth1', '10.1.0.2'])
-    assert.equal(
-      one('{{ GetPublicIP }}', few),
-      'bind_addr: {{ GetPublicIP }} names no address of this host, which has 10.0.0.2 on eth0, 10.1.0.2 on eth1',
-    )
-    assert.match(one('{{ GetPrivateIP }}', host()), /no address of this host, which has none but loopback$/)
+    const missing = one('{{ GetPublicIP }}', few)
+    assertMentions(missing, 'bind_addr', '10.0.0.2', 'eth0', '10.1.0.2', 'eth1')
+    matchSnapshot([missing, one('{{ GetPrivateIP }}', host())])
     for (const unknown of ['{{ GetNope }}', '{{ GetAllInterfaces }}', '{{ toString }}']) {
-      assert.match(one(unknown, few), /expected one of \{\{ GetPrivateIP \}\}, .*GetInterfaceIP "eth0".*received/)
+      assertMentions(one(unknown, few), '{{ GetPrivateIP }}', 'GetInterfaceIP "eth0"')
     }
+    matchSnapshot(one('{{ GetNope }}', few))
     assert.match(one('10.0.0.1 10.0.0.2', few), /bind_addr cannot contain multiple addresses/)
   })
 
@@ -58,10 +59,9 @@ describe('addresses of this host', () => {
     assert.equal(advertised(usual), '10.0.0.2')
     assert.equal(advertised(usual, '::'), '10.0.0.2')
     assert.equal(advertised(usual, '10.9.9.9'), '10.9.9.9')
-    assert.match(
-      advertised(host(['eth0', '10.0.0.2'], ['docker0', '172.17.0.1'])),
-      /^Multiple private IPv4 addresses found\. Please configure one .* Found: 10\.0\.0\.2 on eth0, 172\.17\.0\.1 on docker0$/,
-    )
+    const several = advertised(host(['eth0', '10.0.0.2'], ['docker0', '172.17.0.1']))
+    assertMentions(several, /^Multiple private IPv4 addresses found/, '10.0.0.2', '172.17.0.1', 'docker0')
+    matchSnapshot(several)
     assert.match(advertised(host(['eth0', '93.184.216.34'])), /^No private IPv4 address found/)
   })
 
@@ -75,16 +75,16 @@ describe('addresses of this host', () => {
     assert.equal(advertised(['eth0', 'fe80::1'], ['eth0', '169.254.3.4']), '169.254.3.4')
     assert.equal(advertised(['eth0', '198.18.0.1'], ['eth1', '10.0.0.2']), '10.0.0.2')
     assert.equal(advertised(['eth0', 'fe80::1']), '127.0.0.1')
-    assert.match(advertised(['eth0', '2a01:4f8::7']), /^No private IPv4 address found.* Found: 2a01:4f8::7 on eth0$/)
+    assertMentions(advertised(['eth0', '2a01:4f8::7']), /^No private IPv4 address found/, '2a01:4f8::7', 'eth0')
     assert.equal(
       advertised(['eth0', '169.254.3.4'], ['eth1', '169.254.3.5']),
       '169.254.3.4',
       'DHCP may be slow on both',
     )
-    assert.match(
-      advertised(['eth0', '93.184.216.34'], ['dummy0', '169.254.25.10']),
-      /^No private IPv4 address found.* Found: 93\.184\.216\.34 on eth0$/,
-    )
+    const onlyPublic = advertised(['eth0', '93.184.216.34'], ['dummy0', '169.254.25.10'])
+    assertMentions(onlyPublic, /^No private IPv4 address found/, '93.184.216.34')
+    assert.doesNotMatch(onlyPublic, /169\.254/)
+    matchSnapshot(onlyPublic)
     assert.match(advertised(['eth0', '10.0.0.2'], ['eth1', '10.1.0.2']), /^Multiple private IPv4 addresses found/)
   })
 
@@ -99,13 +99,12 @@ describe('addresses of this host', () => {
     }
     assert.equal(advertised('::', '2a02:aaaa::11'), '2a02:aaaa::11')
     assert.equal(advertised('::', temporary, 'fd12::11'), 'fd12::11')
-    assert.match(advertised('::', temporary), /^No lasting IPv6 address found/)
-    assert.match(
-      advertised('::', temporary, 'fd12::11', '2a02:aaaa::11'),
-      /^Multiple IPv6 addresses found.* Found: fd12::11 on eth0, 2a02:aaaa::11 on eth0$/,
-    )
+    matchSnapshot(advertised('::', temporary))
+    const several = advertised('::', temporary, 'fd12::11', '2a02:aaaa::11')
+    assertMentions(several, 'fd12::11', '2a02:aaaa::11')
+    matchSnapshot(several)
     assert.match(advertised('::', '93.184.216.34', '2a02:aaaa::11'), /^No private IPv4 address found/)
-    assert.match(advertised('0.0.0.0', '2a02:aaaa::11'), /This host has IPv6 alone: -bind=:: uses it\./)
+    assertMentions(advertised('0.0.0.0', '2a02:aaaa::11'), '-bind=::')
   })
 
   it('temporary IPv6 addresses are those that the kernel marks so', () => {
@@ -120,33 +119,26 @@ fd120000000000000000000000000011 02 40 00 80     eth0
   it('an agent on a host with only loopback warns of the consequences', () => {
     const warnings: string[] = []
     reportAdvertiseAddress({ bind: '0.0.0.0', advertise: '127.0.0.1', host: host(), warnings, notes: [] })
-    assert.match(warnings.join(), /only agents on this host reach .*; .* starts again by itself once there is one$/)
+    assert.equal(warnings.length, 1)
+    matchSnapshot(warnings)
   })
 
-  const news = (bind: string, advertise: string) => {
-    const [warnings, notes]: string[][] = [[], []]
-    reportAdvertiseAddress({
-      bind,
-      advertise,
-      host: usual,
-      warnings: warnings as string[],
-      notes: notes as string[],
-    })
-    return [...(warnings as string[]).map((each) => `warning: ${each}`), ...(notes as string[])].join('\n')
-  }
   for (const [bind, advertise, expected] of [
-    ['0.0.0.0', '10.0.0.2', /^$/],
-    ['127.0.0.1', '127.0.0.1', /^$/],
-    ['127.0.0.1', '127.0.0.9', /^$/],
-    ['::', '10.0.0.2', /^$/],
-    ['::', 'fd00::2', /^$/],
-    ['0.0.0.0', '203.0.113.9', /^no interface of this host has the advertised address 203\.0\.113\.9: .*NAT$/],
-    ['0.0.0.0', '127.0.0.1', /^warning: the advertised address 127\.0\.0\.1 is a loopback address: .*-advertise$/],
-    ['10.0.0.2', 'fd00::2', /^warning: .* of another kind than 10\.0\.0\.2, which this agent listens on/],
-    ['fd00::2', '10.0.0.2', /^warning: .* of another kind than fd00::2, which this agent listens on/],
+    ['0.0.0.0', '10.0.0.2', 'nothing'],
+    ['127.0.0.1', '127.0.0.1', 'nothing'],
+    ['127.0.0.1', '127.0.0.9', 'nothing'],
+    ['::', '10.0.0.2', 'nothing'],
+    ['::', 'fd00::2', 'nothing'],
+    ['0.0.0.0', '203.0.113.9', 'note'],
+    ['0.0.0.0', '127.0.0.1', 'warning'],
+    ['10.0.0.2', 'fd00::2', 'warning'],
+    ['fd00::2', '10.0.0.2', 'warning'],
   ] as const) {
-    it(`bound to ${bind} and advertised as ${advertise}: ${expected.source === '^$' ? 'no warning' : 'a warning or note'}`, () => {
-      assert.match(news(bind, advertise), expected)
+    it(`bound to ${bind} and advertised as ${advertise}: ${expected === 'nothing' ? 'no warning' : 'a warning or note'}`, () => {
+      const [warnings, notes]: [string[], string[]] = [[], []]
+      reportAdvertiseAddress({ bind, advertise, host: usual, warnings, notes })
+      assert.deepEqual([warnings.length, notes.length], [Number(expected === 'warning'), Number(expected === 'note')])
+      for (const message of [...warnings, ...notes]) matchSnapshot(message)
     })
   }
 })
