@@ -162,7 +162,7 @@ fi
 # Installs Node and the npm packages, which both modes need. Leaves the system's own Node unchanged.
 [[ -d node_modules ]] || debian_need "$install" npm:'nodejs npm' || fail 'the demo needs npm'
 source "$root/scripts/node.sh" || fail 'there is no Node to run this with, see above'
-if [[ ! -e node_modules/.package-lock.json || package-lock.json -nt node_modules/.package-lock.json ]]; then
+if [[ ! -e node_modules/.package-lock.json || ($install == yes && package-lock.json -nt node_modules/.package-lock.json) ]]; then
   say 'Installing the npm packages (npm ci) …'
   patiently 'installing them' scripts/node.sh npm ci --silent || fail 'npm ci failed; the packages come from the npm registry that npm is configured with'
   touch node_modules/.package-lock.json

@@ -77,11 +77,14 @@ describe('scripts/upgrade.sh', () => {
     })
 
     it('waits until the cluster has a leader and can lose a server', async () => {
-      host.onRequest = () => {
+      let lockAttempts = 0
+      host.onRequest = ({ url }) => {
         host.hasLeader = host.waits > 0
+        if (url === '/v1/session/create') lockAttempts++
       }
       host.isHealthy = (server) => server !== 'host3' || host.waits > 1
       assertOutcome(await host.upgrade(), 0, ['wait', 'wait', ...lockedUpgrade])
+      assert.equal(lockAttempts, 1)
     })
 
     it('keeps waiting after one request to the agent fails', async () => {
