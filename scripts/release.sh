@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Makes all packages of a release, and SHA256SUMS beside them, for `sha256sum -c SHA256SUMS`.
 #
-#   scripts/release.sh [--images] [FOLDER]    FOLDER is dist/release by default
+#   scripts/release.sh [--images] [--untested] [FOLDER]    FOLDER is dist/release by default
 #
 #     rollcall-VERSION.tgz                    for npm
 #     registry-linux-x64, -arm64              one file that needs no Node
@@ -10,6 +10,8 @@
 #     rollcall-docker-VERSION.tar             the folder rollcall/ of a Docker host: scripts/join.sh, its files, and the images
 #
 #   --images    only the last two. Needs Docker alone; scripts/images.sh names the variables that choose their base
+#   --untested  builds packages for your own use. A release requires that scripts/test.sh --all has passed on exactly these files;
+#               --images does not
 set -euo pipefail
 any_system=yes source "$(dirname "${BASH_SOURCE[0]}")/host/needs-linux.sh"
 
@@ -19,21 +21,25 @@ fail() {
 }
 
 root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
-images_only='' folder=''
+images_only='' untested='' folder=''
 for argument in "$@"; do
   case $argument in
     --images) images_only=yes ;;
+    --untested) untested=yes ;;
     -h | --help)
       sed -n '2,/^set -euo/{/^set -euo/d;s/^# \{0,1\}//;p}' "${BASH_SOURCE[0]}"
       exit 0
       ;;
-    -*) fail "unknown option \"$argument\"; expected --images or a folder" ;;
+    -*) fail "unknown option \"$argument\"; expected --images, --untested or a folder" ;;
     *)
       [[ -z $folder ]] || fail "expected one folder, received \"$folder\" and \"$argument\""
       folder=$argument
       ;;
   esac
 done
+if [[ -z $images_only$untested ]] && ! (cd "$root" && source scripts/test/release-stamp.sh && has_release_stamp); then
+  fail 'a release requires that all tests have passed on these files; run scripts/test.sh --all as root, or add --untested to build packages for your own use'
+fi
 folder=${folder:-$root/dist/release}
 mkdir -p "$folder" || fail "cannot make the folder \"$folder\""
 folder=$(cd "$folder" && pwd)

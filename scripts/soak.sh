@@ -38,7 +38,7 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 source scripts/node.sh
 
-mocha() { npx mocha --no-config --timeout 0 "$@"; }
+mocha() { ROLLCALL_TEST_EFFORT=full PROPERTIES=${PROPERTIES:-random} npx mocha --no-config --require ./test/setup.ts --timeout 0 "$@"; }
 
 soak() {
   local name=$1 count=${2:-}
@@ -55,34 +55,34 @@ soak() {
       ;;
     fuzz-gossip) FUZZ=${count:-10000000} mocha registry/src/gossip/fuzz.test.ts ;;
     fuzz-rpc) FUZZ=${count:-10000000} mocha registry/src/replica/frames.test.ts registry/src/agent/rpc/rpc-channel-fuzz.test.ts ;;
-    fuzz-http) FUZZ=${count:-400000} SEED=${SEED:-$RANDOM} mocha --require ./test/setup.ts registry/test/api/fuzz-http.test.ts ;;
+    fuzz-http) FUZZ=${count:-400000} SEED=${SEED:-$RANDOM} mocha registry/test/api/fuzz-http.test.ts ;;
     fuzz-dns)
       FUZZ=${count:-10000000} mocha registry/src/dns/fuzz.test.ts
       AGREE=$((${count:-10000000} / 10)) mocha registry/src/dns/codec.test.ts --grep dns-packet
       ;;
     dns-saturation) node scripts/soak/dns-saturation.ts "${count:-600}" ;;
-    dns-changes) CHANGES=${count:-1000} mocha --require ./test/setup.ts registry/test/processes/dns-changes.test.ts ;;
+    dns-changes) CHANGES=${count:-1000} mocha registry/test/processes/dns-changes.test.ts ;;
     idle)
       # Both ends are in one process.
       ulimit -n "$(ulimit -Hn)"
-      IDLE=${count:-9900} mocha --require ./test/setup.ts registry/test/api/transport.test.ts --grep 'idle connections'
+      IDLE=${count:-9900} mocha registry/test/api/transport.test.ts --grep 'idle connections'
       ;;
     clients)
       ulimit -n "$(ulimit -Hn)"
-      CLIENTS=${count:-10000} mocha --require ./test/setup.ts registry/test/processes/slow-clients.test.ts
+      CLIENTS=${count:-10000} mocha registry/test/processes/slow-clients.test.ts
       ;;
     peer)
       scripts/peer-consul.sh
       export CALLS=${count:-10000} PROPERTIES=${PROPERTIES:-$RANDOM}
       echo "PROPERTIES=$PROPERTIES"
-      mocha --require ./test/setup.ts registry/test/peer/calls.test.ts
+      mocha registry/test/peer/calls.test.ts
       ;;
     go-library) scripts/soak/go-library.sh "$count" ;;
     waits)
       [[ -n ${CONSUL:-} ]] || scripts/peer-consul.sh
       export WRITES=${count:-5000} PROPERTIES=${PROPERTIES:-$RANDOM}
       echo "PROPERTIES=$PROPERTIES"
-      mocha --require ./test/setup.ts registry/test/peer/waits.test.ts
+      mocha registry/test/peer/waits.test.ts
       ;;
     processes)
       for ((run = 1; run <= ${count:-10}; run++)); do
@@ -104,7 +104,7 @@ soak() {
       ;;
     faults) DURATION=${count:-600} mocha registry/test/processes/faults.test.ts ;;
     cuts)
-      CUTS=${count:-20} mocha test/docker/demo.test.ts --grep 'cut off and healed again'
+      CUTS=${count:-20} mocha test/docker/demo.test.ts --grep 'book types|cut off and healed again'
       ;;
     chaos)
       scripts/hosts.sh install
@@ -133,7 +133,7 @@ soak() {
       ;;
     properties)
       for ((run = 1; run <= ${count:-20}; run++)); do
-        PROPERTIES=random mocha --require ./test/setup.ts --reporter dot $(git grep -l fast-check -- '*.test.ts')
+        mocha --reporter dot $(git grep -l fast-check -- '*.test.ts')
       done
       ;;
     all) for each in raft sim agents gossip processes faults properties; do soak "$each"; done ;;

@@ -6,15 +6,19 @@
  *   took PATH SECONDS PROCESSOR    seconds on the clock, and of processor time with that of all processes that were waited for;
  *                                  Docker engines are not
  *
- * A file that leaves processes behind fails: they would take time from the others, and outlive the run.
+ * A file that leaves processes behind fails: they would take time from the others, and outlive the run. A test that blocks the
+ * event loop for more than $ROLLCALL_TEST_SECONDS ends its file with a failure.
  */
 import { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { appendFileSync, readFileSync } from 'node:fs'
 import { relative } from 'node:path'
+import { startWatchdog } from './watchdog.ts'
 
 const endMillisMax = 10_000
 const journal = process.env.ROLLCALL_TEST_FILES
+const limitSeconds = Number(process.env.ROLLCALL_TEST_SECONDS ?? Number.POSITIVE_INFINITY)
+const tellWatchdog = startWatchdog({ limitSeconds, journal })
 let began = 0
 let processorSeconds = 0
 
@@ -22,9 +26,15 @@ export const mochaHooks = {
   beforeAll(this: Mocha.Context) {
     began = performance.now()
     write('began', pathOf(this))
+    tellWatchdog(`a hook of ${pathOf(this)}`)
+  },
+
+  beforeEach(this: Mocha.Context) {
+    tellWatchdog(`"${this.currentTest?.fullTitle()}" of ${relative(process.cwd(), this.currentTest?.file ?? '')}`)
   },
 
   async afterAll(this: Mocha.Context) {
+    tellWatchdog('a file that was loading')
     const used = processorSecondsUsed() - processorSeconds
     processorSeconds += used
     write('took', pathOf(this), ((performance.now() - began) / 1000).toFixed(1), used.toFixed(1))

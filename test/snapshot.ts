@@ -37,9 +37,9 @@ export function matchSnapshot(value: unknown): true {
   try {
     assert.deepEqual(current, expected[index])
   } catch (error) {
-    const failure = error as Error
-    failure.message = `Snapshot ${index + 1} differs. ${updateAdvice(file)}\n${failure.message}`
-    throw failure
+    const { actual, expected, message } = error as assert.AssertionError
+    const summary = `Snapshot ${index + 1} differs. ${updateAdvice(file)}\n${message}`
+    throw new assert.AssertionError({ message: summary, actual, expected, operator: 'matchSnapshot' })
   }
   return true
 }

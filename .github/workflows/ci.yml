@@ -34,7 +34,5 @@ jobs:
           sudo apt-get install -y debootstrap debian-archive-keyring
           mkdir -p .cache/debian
           sudo debootstrap "$SUITE" ".cache/debian/$SUITE"
-      - name: Smoke
-        run: sudo env CI=1 scripts/tools/fresh-debian.sh "$SUITE" scripts/test.sh --smoke
-      - name: Everything
-        run: sudo env CI=1 scripts/tools/fresh-debian.sh "$SUITE" scripts/test.sh
+      - name: CI tier
+        run: sudo scripts/tools/fresh-debian.sh "$SUITE" scripts/test.sh --ci --part "$GITHUB_RUN_NUMBER"

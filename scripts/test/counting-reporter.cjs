@@ -66,5 +66,6 @@ function endWithLeftovers(hasFailures) {
 function commandOf(test, error) {
   const title = test.type === 'hook' ? test.parent.fullTitle() : test.type === 'test' ? test.fullTitle() : ''
   const quoted = title === '' ? '' : ` --title '${title.replaceAll("'", "'\\''")}'`
-  return `scripts/test.sh ${relative(process.cwd(), test.file ?? error?.file ?? '')}${quoted}`
+  const effort = process.env.ROLLCALL_TEST_EFFORT === 'full' ? '--full ' : ''
+  return `scripts/test.sh ${effort}${relative(process.cwd(), test.file ?? error?.file ?? '')}${quoted}`
 }

@@ -1,15 +1,16 @@
 # Sourced by scripts/test.sh: brings what tests need beyond the files of this repository.
 #
-#   test_requirements INSTALL [FILE...]    INSTALL is yes or no; without a FILE, for all tests
+#   node_requirements INSTALL               Node and the npm packages, which it puts first on PATH. Fails if no test can run
+#   program_requirements INSTALL FILE...    programs from Debian's packages, and the Consul to compare with. Fails if CI is set and
+#                                           one is missing
+#   docker_requirements INSTALL JOURNAL     the engines for test/docker. Fails if these tests cannot run
 #
-# Node and the npm packages, which it puts first on PATH, the Consul to compare with, and programs from Debian packages. These it installs
-# as root with "yes"; otherwise it names what is missing, and the tests that need it are skipped. Fails where no test can run, for
-# mocha is not on PATH then, and where CI is set and something is missing. The engines of test/docker come with scripts/hosts.sh install.
+# INSTALL is yes or no. Debian's packages are installed only with yes and as root; otherwise the functions name what is missing.
 
 source scripts/tools/debian.sh
 
-test_requirements() {
-  local install=$1 files=${*:2} code=0
+node_requirements() {
+  local install=$1
   [[ -d node_modules ]] || debian_need "$install" npm:'nodejs npm' || return 1
   source scripts/node.sh || return 1
   PATH=$PWD/node_modules/.bin:$PATH
@@ -23,23 +24,48 @@ test_requirements() {
       return 1
     }
   fi
+}
 
+program_requirements() {
+  local install=$1 files=${*:2} code=0
   local needed=(curl:curl dig:bind9-dnsutils kdig:knot-dnsutils redis-server:redis-server git:git python3:python3)
   if ((EUID == 0)); then needed+=(iptables:iptables wget:wget); fi
-  if [[ -z $files || $files == *test/web/* ]]; then needed+=("${CHROMIUM:-chromium-headless-shell}:chromium-headless-shell"); fi
-  if [[ -z $files || $files == *test/examples/* ]]; then
+  if [[ $files == *test/web/* ]]; then needed+=("${CHROMIUM:-chromium-headless-shell}:chromium-headless-shell"); fi
+  if [[ $files == *test/examples/* ]]; then
     needed+=(haproxy:haproxy promtool:prometheus caddy:caddy pg_lsclusters:postgresql patroni:'patroni python3-consul')
     docker compose version >/dev/null 2>&1 || needed+=(docker-compose:docker-compose)
   fi
-  if [[ -z $files || $files == *test/packages/* ]]; then
+  if [[ $files == *test/packages/* ]]; then
     needed+=(qemu-aarch64-static:qemu-user-static groff:groff-base
       /usr/aarch64-linux-gnu/lib/ld-linux-aarch64.so.1:libstdc++6-arm64-cross)
     if ((EUID == 0)); then needed+=(systemd-nspawn:systemd-container); fi
   fi
   debian_need "$install" "${needed[@]}" || code=1
-  if [[ $install == yes && (-z $files || $files =~ test/(peer|web|docker)/) ]]; then
+  if [[ $install == yes && $files =~ test/(peer|web|docker)/ ]]; then
     patiently 'fetching Consul' scripts/peer-consul.sh >/dev/null || code=1
   fi
   ((code == 0)) || echo 'tests that need what is missing are skipped' >&2
   [[ $code == 0 || -z ${CI:-} ]]
+}
+
+docker_requirements() {
+  local install=$1 journal=$2 lacking=''
+  if ((EUID != 0)); then
+    lacking='the Docker tests make network namespaces and engines, and need root'
+  elif [[ $install == yes ]]; then
+    scripts/hosts.sh install || lacking='what the Docker tests need could not be installed'
+  elif ! command -v dockerd >/dev/null; then
+    lacking='no dockerd, and --no-install was given'
+  fi
+  if [[ -z $lacking && ${ROLLCALL_ENGINE:-} != system ]] && ! scripts/tools/peer-docker.sh >/dev/null; then
+    if [[ -n ${ROLLCALL_ENGINE:-} ]]; then
+      lacking="there is no engine $ROLLCALL_ENGINE"
+    else
+      # No failure: an upload to Debian must not stop a change of ours.
+      echo 'NOTE: Docker 28.5 could not be fetched; all tests ran on the engine of this system' | tee -a "$journal" >&2
+      export ROLLCALL_ENGINE=system
+    fi
+  fi
+  [[ -z $lacking ]] || echo "NOTE: skipped the Docker tests: $lacking" | tee -a "$journal" >&2
+  [[ -z $lacking ]]
 }

@@ -1,7 +1,15 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { answersWithAdvice, hostScripts, programMessages, scriptMessages } from '../../scripts/reference/messages.ts'
+import {
+  answersWithAdvice,
+  hostScripts,
+  type Message,
+  programMessages,
+  scriptMessages,
+} from '../../scripts/reference/messages.ts'
+import { mentions } from '../mentions.ts'
+import { matchSnapshot } from '../snapshot.ts'
 import { root, sourceFiles } from './source.ts'
 
 describe('messages that say what to do', () => {
@@ -21,18 +29,14 @@ describe('messages that say what to do', () => {
   })
 
   it('are found in the sources for docs/reference/messages.md', () => {
-    const has = (messages: { text: string; remedy: string }[], text: string, remedy: string) =>
-      assert.ok(
-        messages.some((each) => each.text === text && each.remedy === remedy),
-        `${text}; ${remedy}`,
-      )
-    has(
-      programMessages('registry/src'),
-      'cannot listen on …: the port is taken',
-      'stop the program that uses it, or choose another with …',
-    )
-    has(answersWithAdvice(), 'No path to datacenter', '"catalog datacenters" lists those that are known.')
-    has(scriptMessages('join'), 'found no ip command', 'on Debian: apt-get install -y iproute2')
+    const find = (messages: Message[], fact: string) => {
+      const { text, remedy } = messages.find((each) => mentions([each.text, each.remedy], fact)) ?? assert.fail(fact)
+      assert.notEqual(remedy, '')
+      return { text, remedy }
+    }
+    matchSnapshot(find(programMessages('registry/src'), '-data-dir'))
+    matchSnapshot(find(answersWithAdvice(), 'No path to datacenter'))
+    matchSnapshot(find(scriptMessages('join'), 'iproute2'))
   })
 })
 

@@ -1,0 +1,62 @@
+# shellcheck shell=bash
+# Sourced by scripts/test.sh: runs groups of test files with mocha, and reports on them.
+#
+# The workers append to two files. `counts` gets a line `PASSED FAILED SKIPPED` for each run of mocha. `journal` gets the failures, and
+# the lines that test/file-hooks.ts and scripts/hosts.sh describe.
+
+counts=$(mktemp) && journal=$(mktemp) || exit 1
+export ROLLCALL_TEST_FILES=$journal
+process_groups=()
+
+# run_mocha EFFORT TEST_SECONDS RUN_LIMIT OPTION_OR_FILE...    a test fails after TEST_SECONDS, and the whole run after RUN_LIMIT
+run_mocha() {
+  local effort=$1 test_seconds=$2 limit=$3 own open code=0
+  shift 3
+  own=$(mktemp) || return 1
+  ROLLCALL_TEST_EFFORT=$effort ROLLCALL_TEST_SECONDS=$test_seconds ROLLCALL_COUNTS=$own \
+    timeout --foreground -k 10 "$limit" node_modules/.bin/mocha --no-config --require ./test/setup.ts --require ./test/file-hooks.ts \
+    --timeout $((test_seconds * 1000)) --reporter scripts/test/counting-reporter.cjs "$@" || code=$?
+  # The reporter adds `complete` at the end. An error may also come after the last test.
+  if ! grep -q complete "$own" || { ((code > 0)) && grep -q '^[0-9]* 0 ' "$own"; }; then
+    open=$(awk '$1 == "began" { open[$2] } $1 == "took" { delete open[$2] } END { for (file in open) printf "%s ", file }' "$journal")
+    if ((code == 124)); then code="124, at its limit of $limit"; fi
+    echo "FAILED: mocha exited with status $code. Files that had not ended: ${open:-none}" >>"$journal"
+    echo '0 1 0' >>"$counts"
+  fi
+  sed 's/ complete//' "$own" >>"$counts"
+  rm -f "$own"
+}
+
+# Starts a command in a process group of its own, so that all it leaves behind can be ended.
+in_background() {
+  set -m
+  "$@" </dev/null &
+  process_groups+=($!)
+  set +m
+}
+
+wait_for_background() {
+  wait "${process_groups[@]}"
+  end_background
+}
+
+end_background() {
+  ((${#process_groups[@]} == 0)) || kill -- "${process_groups[@]/#/-}" 2>/dev/null
+  process_groups=()
+}
+
+# Prints the CPU seconds so far: of all commands that this script has waited for, and of the Docker hosts that have ended.
+cpu_seconds() {
+  awk 'NR == 1 { sub(/.*\) /, ""); seconds = ($14 + $15) / 100 } $1 == "host" { seconds += $3 } END { printf "%d\n", seconds }' \
+    "/proc/$$/stat" "$journal"
+}
+
+print_costs() {
+  echo '== the longest files: seconds on the clock, and CPU seconds without Docker engines. .cache/test-times has all files'
+  mkdir -p .cache
+  awk '$1 == "took" { printf "%6.1f s %6.1f s  %s\n", $3, $4, $2 }' "$journal" | sort -rn >.cache/test-times
+  head -n 10 .cache/test-times
+  grep -q '^host ' "$journal" || return 0
+  echo '== CPU seconds of the engines and containers of each set of Docker hosts'
+  awk '$1 == "host" { used[$2] += $3 } END { for (each in used) printf "%6d s  %s\n", used[each], each }' "$journal" | sort -rn
+}

@@ -1,0 +1,83 @@
+import assert from 'node:assert/strict'
+import {
+  hasEffort,
+  partCount,
+  plan,
+  rotatingParts,
+  secondsOf,
+  selectByChanges,
+  testFiles,
+} from '../../scripts/test/plan.ts'
+import { testImports } from '../../scripts/test/repository.ts'
+
+const unit = 'registry/src/words/count.test.ts'
+const seeded = 'registry/src/raft/random.test.ts'
+const browser = 'registry/test/web/web.test.ts'
+const peer = 'registry/test/peer/calls.test.ts'
+const examples = 'test/examples/proxies.test.ts'
+
+const files = testFiles(
+  new Map([
+    [unit, []],
+    [seeded, ['registry/test/seeds.ts', 'registry/src/raft/raft.ts']],
+    ['registry/test/seeds.ts', ['test/effort.ts']],
+    [browser, ['registry/test/web/site.ts']],
+    [peer, ['registry/test/peer/consul.ts']],
+    ['registry/test/peer/consul.ts', ['registry/test/web/site.ts']],
+    [examples, []],
+  ]),
+)
+const efforts = (planned: ReturnType<typeof plan>) =>
+  Object.fromEntries(planned.map(({ file, isFullEffort }) => [file.path, isFullEffort ? 'full' : 'quick']))
+const selectedBy = (...paths: string[]) => selectByChanges(files, paths).files.map(({ path }) => path)
+
+describe('the plan of a test run', () => {
+  it('has the files of its tiers at quick effort, the longest first', () => {
+    assert.deepEqual(efforts(plan(files, ['default'])), { [unit]: 'quick', [seeded]: 'quick' })
+    assert.deepEqual(Object.keys(efforts(plan(files, ['default', 'ci']))), [browser, unit, seeded])
+  })
+
+  it('runs each file once with --all, at full effort where that makes a difference', () => {
+    const planned = plan(files, ['default'], files)
+    assert.equal(planned.length, files.length)
+    assert.deepEqual(efforts(planned), {
+      ...{ [unit]: 'quick', [browser]: 'quick' },
+      ...{ [seeded]: 'full', [peer]: 'full', [examples]: 'full' },
+    })
+  })
+
+  it('rotates through all that CI leaves out of this repository, in parts of similar length', () => {
+    const all = testFiles(testImports())
+    const parts = rotatingParts(all)
+    assert.equal(parts.length, partCount)
+    const paths = (some: typeof all) => some.map(({ path }) => path).sort()
+    assert.deepEqual(paths(parts.flat()), paths(all.filter((file) => file.tier === 'all' || hasEffort(file))))
+    const seconds = parts.map(secondsOf)
+    assert.ok(Math.max(...seconds) < 1.25 * Math.min(...seconds), seconds.join())
+  })
+})
+
+describe('the tests that a change selects', () => {
+  it('are the suites of a source file', () => {
+    assert.deepEqual(selectedBy('registry/src/raft/raft.ts'), [seeded])
+    assert.deepEqual(selectedBy('registry/src/http/kv.ts', 'compose/examples/caddy/Caddyfile'), [peer, examples])
+  })
+
+  it('are the changed test itself, also when only its snapshots changed', () => {
+    assert.deepEqual(selectedBy(peer), [peer])
+    assert.deepEqual(selectedBy('test/examples/__snapshots__/proxies.yml'), [examples])
+  })
+
+  it('are all tests that import a shared module, directly or not', () => {
+    assert.deepEqual(selectedBy('registry/test/web/site.ts'), [browser, peer])
+  })
+
+  it('are none for a deleted test or a page for developers', () => {
+    assert.deepEqual(selectedBy('test/docker/gone.test.ts', 'docs/development/recipes.md'), [])
+  })
+
+  it('are all for a path that the table does not know', () => {
+    const { files: selected, unassigned } = selectByChanges(files, ['new-program/main.ts'])
+    assert.deepEqual([selected, unassigned], [files, ['new-program/main.ts']])
+  })
+})

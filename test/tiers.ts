@@ -1,0 +1,152 @@
+/**
+ * Assigns every test file to a tier and a suite, and every other file to the suites that a change to it selects.
+ * `scripts/test/plan.ts` turns the tables into a run, and `test/house/tiers.test.ts` fails for a file that is in neither.
+ *
+ * In patterns, `*` matches within one part of a path, `**` across parts, and `{a,b}` either text. The first matching row counts.
+ */
+
+/** The cheapest run that includes a file: `scripts/test.sh`, `--ci` or `--all`. */
+export type Tier = 'default' | 'ci' | 'all'
+
+export const suites = [
+  'agents',
+  'consensus',
+  'consul',
+  'doctor',
+  'examples',
+  'install',
+  'manual',
+  'network',
+  'packages',
+  'registrator',
+  'released',
+  'web',
+] as const
+
+export type Suite = (typeof suites)[number]
+
+/**
+ * `seconds` estimates the duration of each matching file at full effort, if it is more than a few seconds.
+ * The runner starts long files first, and cuts the rotating parts to equal length.
+ */
+export type TestRow = readonly [pattern: string, tier: Tier, suite: Suite, seconds?: number]
+
+/** Patterns are without the ending `.test.ts`. Folders of expensive tests name each file, so that a new file needs a decision. */
+export const testRows: readonly TestRow[] = [
+  // The default tier: any user, no system packages, no test near the limit of 100 seconds.
+  ['registry/src/{raft,replica,gossip,store}/**', 'default', 'consensus'],
+  ['registry/src/{http,dns,acl}/**', 'default', 'consul'],
+  ['registry/src/**', 'default', 'agents'],
+  ['registrator/src/**', 'default', 'registrator'],
+  ['distributed_*/src/**', 'default', 'examples'],
+  ['registry/test/{api,commands}/*', 'default', 'consul'],
+  ['registry/test/conformance/*', 'default', 'consul', 20],
+  ['registry/test/certificates/*', 'default', 'agents'],
+  ['registry/test/scenarios/*', 'default', 'consensus'],
+  ['registry/test/sim/sim', 'default', 'consensus', 45],
+  ['registry/test/sim/{command,faults,session-run,world}', 'default', 'consensus'],
+  [
+    'registry/test/sim/agent-{access,containers,acl-replication,events,first-token,founding,idle,leaving}',
+    'default',
+    'agents',
+  ],
+  [
+    'registry/test/sim/agent-{notices,protection,removal,retries,scenarios,service-fields,sessions,transfer}',
+    'default',
+    'agents',
+  ],
+  ['registry/test/processes/{backups,recorded-commands,stop}', 'default', 'agents', 15],
+  ['registrator/test/{container-problems,imports,many-containers,process}', 'default', 'registrator'],
+  ['test/house/*', 'default', 'manual'],
+  ['test/manual/manual-page', 'default', 'manual'],
+  ['test/released/{released,store}', 'default', 'released'],
+  ['test/scripts/{env-settings,host-commands,image,images,leave,needs-linux}', 'default', 'install'],
+  ['test/scripts/{upgrade,demo-loopback}', 'default', 'install', 25],
+  ['test/scripts/{plan,test-runner,release-stamp}', 'default', 'packages'],
+
+  // Every CI run.
+  ['test/docker/protected-cluster', 'ci', 'network', 400],
+  ['test/docker/demo', 'ci', 'install', 300],
+  ['test/docker/upgrade', 'ci', 'install', 200],
+  ['test/docker/registrator', 'ci', 'registrator', 150],
+  ['registry/test/web/{web,access-control}', 'ci', 'web', 120],
+  ['registry/test/processes/{cluster,leaving,operator,coordinates,recover,damage}', 'ci', 'agents', 50],
+  ['registry/test/processes/{tls,protected-cluster,command-line}', 'ci', 'agents', 20],
+  ['registry/test/sim/{agents,durability}', 'ci', 'consensus', 60],
+  ['registrator/test/{names,traefik}', 'ci', 'registrator'],
+  ['test/packages/{npm-package,release}', 'ci', 'packages', 30],
+  ['test/scripts/{join-*,env-file,counting-reporter}', 'ci', 'install', 10],
+
+  // The rest: with --all, with their suite, and in rotation in CI.
+  ['test/docker/{network-life,chaos}', 'all', 'network', 200],
+  ['test/docker/manual{,-docker,-consul}', 'all', 'manual', 200],
+  ['test/docker/{join,join-compose-1,join-line,restarts}', 'all', 'install', 200],
+  ['test/docker/{build,ipv6,notify-and-backup,resolvers}', 'all', 'install', 60],
+  ['test/docker/doctor', 'all', 'doctor', 30],
+  ['test/manual/on-loopback', 'all', 'manual', 30],
+  ['registry/test/processes/{bad-input,cluster-events,coming-and-going,commands,consul-client}', 'all', 'agents', 30],
+  ['registry/test/processes/{damage-each,datacenters,disk,dns-changes,dns-standby,encryption}', 'all', 'agents', 30],
+  ['registry/test/processes/{events,faults,founding,garbage,host-dns,logins,lost-datacenter}', 'all', 'agents', 30],
+  ['registry/test/processes/{metrics,notifications,observers,protection,remote-execution}', 'all', 'agents', 30],
+  ['registry/test/processes/{service-manager,slow-clients,snapshot,suites,trial-agent,watching}', 'all', 'agents', 30],
+  [
+    'registry/test/sim/agent-{absence,alone,coordinates,datacenters,keyring,lone-server,own-problems,refusals}',
+    'all',
+    'agents',
+    12,
+  ],
+  ['registry/test/{explore,linearizability,seeded}/*', 'all', 'consensus', 40],
+  ['registry/test/peer/*', 'all', 'consul', 15],
+  ['registry/test/doctor/*', 'all', 'doctor', 60],
+  ['registry/test/web/{idle,live-source,sizes}', 'all', 'web', 10],
+  ['registrator/test/healthy-hour', 'all', 'doctor', 40],
+  ['distributed_*/test/*', 'all', 'examples', 15],
+  ['test/examples/*', 'all', 'examples', 15],
+  ['test/packages/{debian-package,executable,man-pages,manual,parts}', 'all', 'packages', 30],
+  ['test/released/{cluster,data-directory,protection,rolling-upgrade}', 'all', 'released', 50],
+  ['test/scripts/{debian,growth,node,offline}', 'all', 'install'],
+]
+
+export type PathRow = readonly [pattern: string, ...suites: Suite[]]
+
+/** For files other than tests and the modules that only tests import. A row without a suite needs only the default tier. */
+export const pathRows: readonly PathRow[] = [
+  ['**/__snapshots__/*'],
+  ['registry/src/{raft,replica,gossip,store}/**', 'consensus', 'released'],
+  ['registry/src/{levels,model}.ts', 'consensus', 'agents', 'released'],
+  ['registry/src/{agent,io,certificates,health,notifications}/**', 'agents', 'released'],
+  ['registry/src/{http,dns,acl,api}/**', 'consul'],
+  ['registry/src/web/**', 'web'],
+  ['registry/src/{diagnosis,cli/doctor}/**', 'doctor'],
+  ['registry/src/{cli,client}/**', 'agents', 'consul'],
+  ['registry/src/projects.ts', 'network'],
+  ['registry/{src/words/*,src/*,bin/*}', 'agents', 'consul'],
+  ['registrator/src/network/**', 'network'],
+  ['registrator/src/starter/**', 'install'],
+  ['registrator/src/**', 'registrator'],
+  ['distributed_*/src/**', 'examples'],
+  ['compose/{examples/**,alerts.yml}', 'examples'],
+  ['{compose/{network,on-host-network}.yml,scripts/host/private-network.sh}', 'network'],
+  ['{compose/Dockerfile,compose/image/*,.dockerignore,scripts/source-hash.sh}', 'install', 'packages'],
+  ['compose/**', 'install'],
+  ['scripts/{join,leave,upgrade,images,base-image,demo,hosts}.sh', 'install'],
+  ['scripts/{host,demo}/*', 'install'],
+  ['scripts/host-dns.sh', 'install', 'agents'],
+  ['scripts/{node.sh,peer-compose.sh,tools/debian.sh,tools/peer-docker.sh}', 'install'],
+  ['scripts/peer-consul.sh', 'consul'],
+  ['scripts/{packages/**,bundle.ts,release.sh}', 'packages'],
+  ['{package-lock.json,package.json,*/package.json,.npmrc}', 'packages'],
+  ['scripts/{bench/*,reference/*,soak/*,test/*,tools/*,soak.sh,test.sh,README.md}'],
+  ['{README.md,docs/*.md}', 'manual'],
+  ['{docs/*/**,*.md,test/README.md,LICENSE,.ci/*,.github/**,.git*,.mocharc.json,biome.json,tsconfig.json}'],
+  // Data and programs that tests read or start without importing them.
+  ['test/released/**', 'released'],
+  ['test/docker/*', 'install', 'network'],
+  ['test/{*.ts,scripts/*/*}'],
+  ['registry/test/data/**', 'consul'],
+  ['registrator/test/data/**', 'registrator'],
+  ['registry/test/{api,conformance,certificates,scenarios}/**'],
+  ['registry/test/{explore,seeded}/*', 'consensus'],
+  ['registry/test/processes/*', 'agents'],
+  ['registry/test/web/*', 'web'],
+]
