@@ -1,6 +1,6 @@
 /**
- * Snapshots pin the wording of the product's messages, so that a rewording changes no test code. The snapshots of `NAME.test.ts`
- * are in `__snapshots__/NAME.yml` beside it, listed by test title in the order of the calls.
+ * Snapshots pin the wording of the product's messages, so that a rewording changes no test code. The snapshots of NAME.test.ts
+ * are in __snapshots__/NAME.yml beside it, listed by test title in the order of the calls.
  * `scripts/test.sh --update-snapshots` rewrites them.
  */
 import assert from 'node:assert/strict'
