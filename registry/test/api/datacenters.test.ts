@@ -4,6 +4,7 @@ import { randomBytes } from 'node:crypto'
 import { connect } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { setImmediate } from 'node:timers/promises'
+import { byEffort } from '../../../test/effort.ts'
 import type { DatacentersSurface, ForwardedRequest, ForwardHandler } from '../../src/agent/surface.ts'
 import { Busy, DatacenterLost, LeadershipLost, NoPath, Stopped } from '../../src/errors.ts'
 import { serve } from '../../src/http/server/listener.ts'
@@ -152,7 +153,9 @@ describe('?dc=', () => {
   it('a snapshot may be longer than any request that travels', async () => {
     const { node, other, sent } = two()
     const value = randomBytes(500_000)
-    for (let at = 0; at < 20; at++)
+    // 17 values are the fewest that exceed the 8 MiB of a forwarded request.
+    const values = byEffort(17, 20)
+    for (let at = 0; at < values; at++)
       other.apply({ type: 'kv.set', key: `long/${at}`, value: value.subarray(at * 3), flags: '0' })
     const archive = await (await node.fetch('/v1/snapshot?dc=dc2')).arrayBuffer()
     assert.ok(archive.byteLength > 8 * 1024 * 1024)
@@ -160,7 +163,7 @@ describe('?dc=', () => {
     sent.length = 0
     const restored = await node.fetch('/v1/snapshot?dc=dc2', { method: 'PUT', body: archive })
     assert.equal(restored.status, 200)
-    assert.equal(other.store.kvWithPrefix('long/').value.length, 20)
+    assert.equal(other.store.kvWithPrefix('long/').value.length, values)
     assert.ok(sent.every(({ request }) => request.body.length < 4 * 1024 * 1024))
     assert.equal(node.store.kvWithPrefix('').value.length, 0)
     // An invalid snapshot is detected before anything is sent, and changes nothing.

@@ -4,13 +4,16 @@ import { connect } from 'node:net'
 import { buffer } from 'node:stream/consumers'
 import { setImmediate as turn } from 'node:timers/promises'
 import { gunzipSync } from 'node:zlib'
+import { byEffort } from '../../../test/effort.ts'
 import { serve } from '../../src/http/server/listener.ts'
 import { encodeCommand } from '../../src/store/command.ts'
 import { type Registration, register } from './catalog-store.ts'
 import { SingleNode, settle } from './single-node.ts'
 
-const nodes = 40
-const services = 25
+const nodes = byEffort(20, 40)
+const services = byEffort(15, 25)
+/** The length of values and check names: their lists must exceed the 512 KiB from which a response is streamed. */
+const rowLength = byEffort(2100, 600)
 
 function registration(node: number, service: number, output: string): Registration {
   const id = `s${service}`
@@ -31,8 +34,8 @@ function put({ store }: SingleNode, key: string, value: string): void {
 function filled(options: ConstructorParameters<typeof SingleNode>[0] = {}): SingleNode {
   const single = new SingleNode(options)
   for (let at = 0; at < nodes * services; at++) {
-    register(single.store, registration(at % nodes, Math.floor(at / nodes), 'a check '.repeat(80)))
-    put(single, `a/${at}`, 'a'.repeat(600))
+    register(single.store, registration(at % nodes, Math.floor(at / nodes), 'a'.repeat(rowLength + 40)))
+    put(single, `a/${at}`, 'a'.repeat(rowLength))
   }
   return single
 }
@@ -101,7 +104,7 @@ describe('long lists', () => {
         const at = changes++
         register(busy.store, registration(at % nodes, at % services, `change ${at}`))
         register(busy.store, { ...registration(at % nodes, at % services, 'new'), Node: `m${at}` })
-        put(busy, `a/${(at * 7) % 1000}`, 'AAAA')
+        put(busy, `a/${(at * 7) % (nodes * services)}`, 'AAAA')
         put(busy, `a/${at}/new`, 'AAAA')
       }
       assert.equal(String(await get(busy, path)), String(before), path)

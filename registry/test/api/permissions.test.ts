@@ -285,12 +285,20 @@ const tokens = [
 ].filter((each) => /^\w+:\w+/.test(each))
 
 describe('what each request needs of a token', () => {
+  /** Requests that only read share this node. Any other request gets a new node for each token that may change it. */
+  let sharedNode: Awaited<ReturnType<typeof recordedNode>>
+  before(async () => {
+    sharedNode = await recordedNode()
+  })
+
   const here = recorded.rows.filter(({ request }) => !absent.test(request)).map(expectedHere)
   for (const row of [...here, ...others]) {
     const { request, note = '', needs, partialFor = [] } = row
     it(`${request}${note && ` (${note})`}: ${needs.join(' or ')}`, async () => {
-      const fresh = async (secret: string) => plain(await (await recordedNode()).ask(row, secret))
-      const { ask } = await recordedNode()
+      const nodeForRow = request.startsWith('GET ') ? async () => sharedNode : recordedNode
+      const fresh = async (secret: string) => plain(await (await nodeForRow()).ask(row, secret))
+      const { ask } = await nodeForRow()
+      const sharedIndex = sharedNode.node.index
       const whole = await fresh(managementSecret)
       const without = plain(await ask(row))
       const problems: string[] = []
@@ -318,6 +326,7 @@ describe('what each request needs of a token', () => {
       }
       for (const needed of needs) if (/^\w+:/.test(needed)) expect(needed, await fresh(needed), whole)
       assert.deepEqual(problems, [])
+      assert.equal(sharedNode.node.index, sharedIndex, 'a GET request changed the shared node')
     })
   }
 })

@@ -5,6 +5,7 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import type { Socket } from 'node:net'
 import { memoryUsage } from 'node:process'
+import { byEffort } from '../../../test/effort.ts'
 import { until } from '../../../test/until.ts'
 import { ConnectionLimit } from '../../src/http/server/connection-limit.ts'
 import type { HttpListener, ServeOptions } from '../../src/http/server/listener.ts'
@@ -199,8 +200,8 @@ function testListener({ serve, connect }: Transport): void {
     })
   })
 
-  const idle = Number(process.env.IDLE ?? 300)
-  it(`${idle} idle connections, and answers in between`, async () => {
+  const idle = Number(process.env.IDLE ?? byEffort(30, 300))
+  it('many idle connections, and answers in between', async () => {
     await open()
     let answers = 0
     for (let n = 0; n < idle; n++) {
