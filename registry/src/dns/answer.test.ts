@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { mentioning } from '../../../test/mentions.ts'
 import { type Registration, register, storeWithCatalog } from '../../test/api/catalog-store.ts'
 import { recordText } from '../../test/api/dig.ts'
 import { Random } from '../io/random.ts'
@@ -397,17 +398,19 @@ describe('an answer for a service’s time to live', () => {
 })
 
 describe('DNS options', () => {
-  const wrong: [what: string, options: Partial<DnsOptions>, message: RegExp][] = [
-    ['a domain that is none', { domain: 'a..b' }, /domain.*"a\.\.b"/],
-    ['the root as domain', { domain: '.' }, /domain/],
-    ['a recursor by name', { recursors: ['dns.google'] }, /recursor.*"dns\.google"/],
-    ['a recursor with a bad port', { recursors: ['8.8.8.8:0'] }, /8\.8\.8\.8:0/],
-    ['a recursor with too high a port', { recursors: ['8.8.8.8:65536'] }, /65536/],
-    ['brackets around IPv4', { recursors: ['[8.8.8.8]:53'] }, /recursor/],
-    ['an empty recursor', { recursors: [''] }, /recursor/],
+  const wrong: [what: string, options: Partial<DnsOptions>, value: string][] = [
+    ['a domain that is none', { domain: 'a..b' }, 'a..b'],
+    ['the root as domain', { domain: '.' }, '.'],
+    ['a recursor by name', { recursors: ['dns.google'] }, 'dns.google'],
+    ['a recursor with a bad port', { recursors: ['8.8.8.8:0'] }, '8.8.8.8:0'],
+    ['a recursor with too high a port', { recursors: ['8.8.8.8:65536'] }, '8.8.8.8:65536'],
+    ['brackets around IPv4', { recursors: ['[8.8.8.8]:53'] }, '[8.8.8.8]:53'],
+    ['an empty recursor', { recursors: [''] }, ''],
   ]
-  for (const [what, options, message] of wrong) {
-    it(`refuse ${what}`, () => assert.throws(() => dnsSettings({ ...dnsDefaults, ...options }), message))
+  for (const [what, options, value] of wrong) {
+    const option = 'domain' in options ? 'domain' : 'recursor'
+    it(`refuse ${what}`, () =>
+      assert.throws(() => dnsSettings({ ...dnsDefaults, ...options }), mentioning(option, `"${value}"`)))
   }
 
   it('take recursors with and without port', () => {

@@ -2,13 +2,15 @@ import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { createSocket } from 'node:dgram'
 import { Resolver } from 'node:dns/promises'
-import { existsSync } from 'node:fs'
 import { connect, createServer, type Socket } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { promisify } from 'node:util'
+import { assertMentions, mentioning } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { storeWithCatalog } from '../../test/api/catalog-store.ts'
 import { digQuery } from '../../test/api/dig.ts'
-import type { LogLevel } from '../io/io.ts'
+import { requireProgram } from '../../test/commands/require-program.ts'
+import type { Log, LogLevel } from '../io/io.ts'
 import { Random } from '../io/random.ts'
 import type { Millis } from '../model.ts'
 import { decode, encode } from './codec.ts'
@@ -26,9 +28,12 @@ const store = storeWithCatalog([
   { Node: 'host1', Address: '10.0.77.22', Service: { ID: 's2', Service: 'distributed_app', Port: 2002 } },
 ])
 
+/** Longer than a test may take, so that the end of a timeout cannot make a test pass. */
+const never: Millis = 3_600_000
+
 describe('a listening DNS server', () => {
   const servers: { close(): unknown }[] = []
-  let logged: { level: LogLevel; message: string }[] = []
+  let logged: { level: LogLevel; message: string; fields: Record<string, unknown> | undefined }[] = []
   beforeEach(() => {
     logged = []
   })
@@ -40,12 +45,12 @@ describe('a listening DNS server', () => {
     options: Partial<DnsOptions> = {},
     listen: { hosts?: string[]; port?: number; tcpIdle?: Millis } = {},
   ): Promise<{ server: DnsServer; port: number }> {
-    const log = (level: LogLevel, _area: string, message: string) => {
-      logged.push({ level, message })
+    const log: Log = (level, _area, message, fields) => {
+      logged.push({ level, message, fields })
     }
     const server = await dnsServer(
       { view: store },
-      { hosts: ['127.0.0.1'], port: 0, ...listen },
+      { hosts: ['127.0.0.1'], port: 0, tcpIdle: never, ...listen },
       { ...dnsDefaults, ...options },
       { random: new Random(1), log, clock: { now: () => 0, wall: () => 0 } },
     )
@@ -145,8 +150,8 @@ describe('a listening DNS server', () => {
       `${hosts}`,
     )
     assert.equal((await ask(port, 'host1.node.consul')).answers.length, 1)
-    assert.match(logged.find(({ level }) => level === 'warn')?.message ?? '', /no interface docker7 has .* lo/)
-    await assert.rejects(start({}, { hosts: ['docker7'] }), /no interface docker7 has an address/)
+    assertMentions(logged.find(({ level }) => level === 'warn')?.message, 'docker7', /\blo\b/)
+    await assert.rejects(start({}, { hosts: ['docker7'] }), mentioning('docker7'))
   })
 
   it('listens on the addresses that are free, when told to listen on all and a stub resolver has one', async () => {
@@ -169,13 +174,15 @@ describe('a listening DNS server', () => {
     const tcp = createServer()
     const tcpPort = await listen(tcp, '127.0.0.1')
     servers.push(tcp)
-    const says = new RegExp(`127\\.0\\.0\\.1:${tcpPort} \\(tcp\\): something else listens there.*-dns-port`)
-    await assert.rejects(start({}, { port: tcpPort }), says)
+    await assert.rejects(start({}, { port: tcpPort }), (error: Error) => {
+      assertMentions(error, `127.0.0.1:${tcpPort}`, 'tcp', '-dns-port')
+      return matchSnapshot(error.message.replaceAll(`:${tcpPort}`, ':<port>'))
+    })
 
     const udp = createSocket('udp4')
     const udpPort = await new Promise<number>((bound) => udp.bind(0, '127.0.0.1', () => bound(udp.address().port)))
     servers.push(udp)
-    await assert.rejects(start({}, { port: udpPort }), new RegExp(`127\\.0\\.0\\.1:${udpPort} \\(udp\\): something`))
+    await assert.rejects(start({}, { port: udpPort }), mentioning(`127.0.0.1:${udpPort}`, 'udp', '-dns-port'))
     // And it let go of what it had already.
     udp.close()
     servers.pop()
@@ -183,7 +190,7 @@ describe('a listening DNS server', () => {
   })
 
   it('says so, when no interface has the address', async () => {
-    await assert.rejects(start({}, { hosts: ['192.0.2.1'] }), /192\.0\.2\.1.*no interface of this machine/)
+    await assert.rejects(start({}, { hosts: ['192.0.2.1'] }), matchSnapshot)
   })
 
   it('survives packets that are no questions', async () => {
@@ -236,7 +243,7 @@ describe('a listening DNS server', () => {
     await new Promise<void>((bound) => silent.bind(0, '127.0.0.1', bound))
     const { server, port } = await start({
       recursors: [`127.0.0.1:${silent.address().port}`],
-      recursorTimeout: 60_000,
+      recursorTimeout: never,
     })
     const answer = ask(port, 'example.com')
     await asked
@@ -251,7 +258,7 @@ describe('a listening DNS server', () => {
       silent.bind(0, '127.0.0.1', () => bound(silent.address().port)),
     )
     servers.push(silent)
-    const { server, port } = await start({ recursors: [`127.0.0.1:${silentPort}`], recursorTimeout: 60_000 })
+    const { server, port } = await start({ recursors: [`127.0.0.1:${silentPort}`], recursorTimeout: never })
     const { socket, closed } = await open(port)
     socket.on('error', () => {})
     const asked = new Promise((asked) => silent.once('message', asked))
@@ -301,14 +308,14 @@ describe('a listening DNS server', () => {
       const gonePort = await new Promise<number>((bound) => gone.bind(0, '127.0.0.1', () => bound(gone.address().port)))
       gone.close()
       const recursors = [`127.0.0.1:${gonePort}`, await recursor(() => ({ answers }))]
-      const { port } = await start({ recursors, recursorTimeout: 60_000 })
+      const { port } = await start({ recursors, recursorTimeout: never })
       assert.equal((await ask(port, 'www.example.com')).answers.length, 1)
     })
 
     it('asks the next recursor when there is no way to one', async () => {
       // Nobody may connect to the broadcast address of loopback.
       const recursors = ['127.255.255.255:53', await recursor(() => ({ answers }))]
-      const { port } = await start({ recursors, recursorTimeout: 60_000 })
+      const { port } = await start({ recursors, recursorTimeout: never })
       assert.equal((await ask(port, 'www.example.com')).answers.length, 1)
     })
 
@@ -322,13 +329,15 @@ describe('a listening DNS server', () => {
       // A port that is free on one address of loopback is free on another.
       const { port } = await start()
       const host = '127.0.77.1'
-      await start({ recursors: [`${host}:${port}`], recursorTimeout: 60_000 }, { hosts: [host], port })
+      await start({ recursors: [`${host}:${port}`], recursorTimeout: never }, { hosts: [host], port })
       assert.equal((await ask(port, 'www.example.com', host)).rcode, rcodes.SERVFAIL)
       const { socket, messages, closed } = await open(port, host)
       socket.end(framed(packetOf('www.example.com')))
       await closed
       assert.equal(messages[0]?.rcode, rcodes.SERVFAIL)
-      assert.equal(logged.filter(({ message }) => message === 'recursor is this agent itself').length, 2)
+      const loops = logged.filter(({ fields }) => fields?.recursor === host)
+      assert.equal(loops.length, 2)
+      matchSnapshot(loops.map(({ message }) => message))
     })
 
     it('answers its own names on a connection while a recursor thinks', async () => {
@@ -349,46 +358,45 @@ describe('a listening DNS server', () => {
     })
   })
 
-  if (existsSync('/usr/bin/dig')) {
-    const dig = async (port: number, ...words: string[]) =>
-      (await promisify(execFile)('/usr/bin/dig', ['@127.0.0.1', '-p', String(port), '+tries=1', ...words])).stdout
+  const dig = async (port: number, ...words: string[]) =>
+    (await promisify(execFile)('dig', ['@127.0.0.1', '-p', String(port), '+tries=1', ...words])).stdout
 
-    it('prints in dig what the book prints', async () => {
-      const { port } = await start({ recursors: ['192.0.2.1'] })
-      const printed = await dig(port, 'consul.service.consul')
-      assert.match(printed, /;; flags: qr aa rd ra; QUERY: 1, ANSWER: 3,/)
-      for (const address of ['10.0.77.22', '10.0.77.16', '10.0.77.17']) {
-        assert.match(printed, new RegExp(`^consul\\.service\\.consul\\.\\s0\\sIN\\sA\\s${address}$`, 'm'))
-      }
-      assert.ok(!printed.includes('WARNING'))
-      assert.equal(await dig(port, '+short', 'distributed_app.service.consul'), '10.0.77.22\n')
-      assert.equal(await dig(port, '+short', '-x', '10.0.77.16'), 'host2.node.dc1.consul.\n')
-      const located = (await dig(port, '+short', '+tcp', 'distributed_app.service.consul', 'SRV')).trim().split('\n')
-      assert.deepEqual(located.sort(), ['1 1 2001 host1.node.dc1.consul.', '1 1 2002 host1.node.dc1.consul.'])
-    })
+  it('prints in dig what the book prints', async function () {
+    requireProgram(this, 'dig')
+    const { port } = await start({ recursors: ['192.0.2.1'] })
+    const printed = await dig(port, 'consul.service.consul')
+    assert.match(printed, /;; flags: qr aa rd ra; QUERY: 1, ANSWER: 3,/)
+    for (const address of ['10.0.77.22', '10.0.77.16', '10.0.77.17']) {
+      assert.match(printed, new RegExp(`^consul\\.service\\.consul\\.\\s0\\sIN\\sA\\s${address}$`, 'm'))
+    }
+    assert.ok(!printed.includes('WARNING'))
+    assert.equal(await dig(port, '+short', 'distributed_app.service.consul'), '10.0.77.22\n')
+    assert.equal(await dig(port, '+short', '-x', '10.0.77.16'), 'host2.node.dc1.consul.\n')
+    const located = (await dig(port, '+short', '+tcp', 'distributed_app.service.consul', 'SRV')).trim().split('\n')
+    assert.deepEqual(located.sort(), ['1 1 2001 host1.node.dc1.consul.', '1 1 2002 host1.node.dc1.consul.'])
+  })
 
-    it('agrees with dig on a version of EDNS', async () => {
-      const { port } = await start()
-      assert.match(await dig(port, '+edns=1', '+noednsneg', 'host1.node.consul'), /status: BADVERS/)
-      assert.match(await dig(port, '+edns=1', 'host1.node.consul'), /status: NOERROR[\s\S]*version: 0/)
-      assert.match(await dig(port, '+subnet=10.2.0.0/24', 'host1.node.consul'), /CLIENT-SUBNET: 10\.2\.0\.0\/24\/0/)
-    })
-  }
+  it('agrees with dig on a version of EDNS', async function () {
+    requireProgram(this, 'dig')
+    const { port } = await start()
+    assert.match(await dig(port, '+edns=1', '+noednsneg', 'host1.node.consul'), /status: BADVERS/)
+    assert.match(await dig(port, '+edns=1', 'host1.node.consul'), /status: NOERROR[\s\S]*version: 0/)
+    assert.match(await dig(port, '+subnet=10.2.0.0/24', 'host1.node.consul'), /CLIENT-SUBNET: 10\.2\.0\.0\/24\/0/)
+  })
 
-  if (existsSync('/usr/bin/kdig')) {
-    it('is understood by kdig, over UDP, TCP and several questions on one connection', async () => {
-      const { port } = await start()
-      const kdig = async (...words: string[]) =>
-        (await promisify(execFile)('/usr/bin/kdig', ['@127.0.0.1', '-p', String(port), '+retry=0', ...words])).stdout
-      assert.equal(await kdig('+short', 'distributed_app.service.consul'), '10.0.77.22\n')
-      assert.equal(await kdig('+short', '+tcp', '-x', '10.0.77.16'), 'host2.node.dc1.consul.\n')
-      const open = ['+tcp', '+keepopen', '+short']
-      assert.equal(await kdig(...open, 'host1.node.consul', 'host2.node.consul'), '10.0.77.22\n10.0.77.16\n')
-      const printed = await kdig('+edns', '+padding=64', '+cookie', 'nope.service.consul')
-      assert.match(printed, /status: NXDOMAIN/)
-      assert.doesNotMatch(printed, /WARNING|malformed/)
-    })
-  }
+  it('is understood by kdig, over UDP, TCP and several questions on one connection', async function () {
+    requireProgram(this, 'kdig')
+    const { port } = await start()
+    const kdig = async (...words: string[]) =>
+      (await promisify(execFile)('kdig', ['@127.0.0.1', '-p', String(port), '+retry=0', ...words])).stdout
+    assert.equal(await kdig('+short', 'distributed_app.service.consul'), '10.0.77.22\n')
+    assert.equal(await kdig('+short', '+tcp', '-x', '10.0.77.16'), 'host2.node.dc1.consul.\n')
+    const open = ['+tcp', '+keepopen', '+short']
+    assert.equal(await kdig(...open, 'host1.node.consul', 'host2.node.consul'), '10.0.77.22\n10.0.77.16\n')
+    const printed = await kdig('+edns', '+padding=64', '+cookie', 'nope.service.consul')
+    assert.match(printed, /status: NXDOMAIN/)
+    assert.doesNotMatch(printed, /WARNING|malformed/)
+  })
 
   it('is understood by the resolver in Node', async () => {
     const { port } = await start()

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
+import { mentioning } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { JsonFields, parseJson } from './decode-json.ts'
 
 const bytes = (text: string) => new TextEncoder().encode(text)
@@ -45,9 +47,9 @@ describe('request bodies', () => {
 
   it('in another encoding are refused where a name would be another one, and taken where they describe', () => {
     const latin = (text: string) => Buffer.from(text, 'latin1')
-    assert.throws(() => parseJson(latin('{\n"Name":"Köln"}')), {
-      message: 'Request decode failed: not UTF-8, line 2: byte 0xf6 after "K"; save it as UTF-8',
-    })
+    const parse = () => parseJson(latin('{\n"Name":"Köln"}'))
+    assert.throws(parse, mentioning('Request decode failed: ', 2, '0xf6'))
+    assert.throws(parse, matchSnapshot)
     const described = '{"Name":"a","Tags":["grün"],"NodeMeta":{"by":"Jörg"}}'
     assert.deepEqual(parseJson(latin(described)), { Name: 'a', Tags: ['gr\ufffdn'], NodeMeta: { by: 'J\ufffdrg' } })
     const { Output } = parseJson(latin('{"Name":"a","Output":"zu groß"}')) as { Output: string }

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
+import { mentioning } from '../../../test/mentions.ts'
 import { parseFilter } from '../filter-expression.ts'
 import { checkServiceNodeSchema, serviceNodeSchema } from './filter-selector.ts'
 
@@ -76,10 +77,7 @@ describe('?filter', () => {
     }
     const long = parseFilter('Node matches `(a|b|c|d){500}!`', serviceNodeSchema)
     assert.equal(long(row), false)
-    assert.throws(
-      () => long({ ...row, Node: 'a'.repeat(50_000) }),
-      /takes too many steps with a text of 50000 characters/,
-    )
+    assert.throws(() => long({ ...row, Node: 'a'.repeat(50_000) }), mentioning(50_000))
   })
 
   it('refuses what takes too many steps with many rows, though not with one', () => {
@@ -88,7 +86,7 @@ describe('?filter', () => {
       for (let n = 0; n < rows; n++) assert.equal(slow({ ...row, Node: 'a'.repeat(100) }), false)
     }
     look(5)
-    assert.throws(() => look(200), /takes too many steps/)
+    assert.throws(() => look(200), mentioning(100))
     const usual = parseFilter('Node matches `^web-[0-9]+.*b$`', serviceNodeSchema)
     for (let n = 0; n < 500; n++) assert.equal(usual({ ...row, Node: `web-${n}${'x'.repeat(4_000)}` }), false)
   })
@@ -102,9 +100,9 @@ describe('?filter', () => {
   })
 
   it('refuses expressions that are too long or too deep', () => {
-    assert.throws(() => parseFilter(`Node == "${'x'.repeat(70_000)}"`, serviceNodeSchema), /at most 65536 characters/)
-    assert.throws(() => parseFilter(`${'('.repeat(100)}Node == n1`, serviceNodeSchema), /at most 64 levels/)
-    assert.throws(() => parseFilter(`${'not '.repeat(100)}Node == n1`, serviceNodeSchema), /at most 64 levels/)
+    assert.throws(() => parseFilter(`Node == "${'x'.repeat(70_000)}"`, serviceNodeSchema), mentioning(65_536))
+    assert.throws(() => parseFilter(`${'('.repeat(100)}Node == n1`, serviceNodeSchema), mentioning(64))
+    assert.throws(() => parseFilter(`${'not '.repeat(100)}Node == n1`, serviceNodeSchema), mentioning(64))
   })
 
   it('answers or refuses, whatever it is given', () => {

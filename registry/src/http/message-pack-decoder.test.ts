@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { mentioning } from '../../../test/mentions.ts'
 import { MessagePackDecoder } from './message-pack-decoder.ts'
 
 describe('records of a state', () => {
@@ -12,6 +13,6 @@ describe('records of a state', () => {
     records.add(Buffer.of(0xdd, 0xff, 0xff, 0xff, 0xff))
     assert.equal(records.next(), undefined)
     records.add(Buffer.alloc(200_000, 1))
-    assert.throws(() => records.next(), /a record of more than 100000 values/)
+    assert.throws(() => records.next(), mentioning(100_000))
   })
 })

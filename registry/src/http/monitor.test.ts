@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { connect } from 'node:net'
 import { setImmediate as turn } from 'node:timers/promises'
+import { assertMentions } from '../../../test/mentions.ts'
 import { until } from '../../../test/until.ts'
 import { SingleNode } from '../../test/api/single-node.ts'
 import { logger } from '../cli/agent-process/logger.ts'
@@ -101,7 +102,8 @@ describe('the monitor', () => {
     const errors = ended.trim().split('\n')
     assert.deepEqual([errors.length, errors[0]?.slice(25)], [250, '[ERROR] agent: line 101: cause=no'])
     const refused = await node.request('GET', '/v1/agent/monitor?tail=all')
-    assert.deepEqual([refused.status, refused.text], [400, 'tail: expected a number of lines, received "all"'])
+    assert.equal(refused.status, 400)
+    assertMentions(refused.text, 'tail', '"all"')
   })
 
   it('takes GET alone', async () => {

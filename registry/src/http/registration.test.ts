@@ -58,7 +58,7 @@ describe('registrations of newer clients', () => {
       ],
       [{ Name: 'http' }],
     ]) {
-      assert.throws(() => portOf({ Ports: ports }), /^BadRequest: Invalid Ports: .* received http:/)
+      assert.throws(() => portOf({ Ports: ports }), { name: 'BadRequest', message: /Ports.*\bhttp:/ })
     }
   })
 })

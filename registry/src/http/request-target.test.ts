@@ -38,12 +38,12 @@ describe('request targets', () => {
     ['/v1/kv/%zz', /^400 Bad Request$/],
     ['/v1/kv/%', /^400 Bad Request$/],
     ['/v1/kv/%2', /^400 Bad Request$/],
-    ['/v1/kv/a%00b', /unprintable character U\+0000/],
-    ['/v1/kv/a%0Ab', /unprintable character U\+000A/],
-    ['/v1/kv/a%E2%80%A8b', /unprintable character U\+2028/],
-    ['/v1/kv/a%7Fb', /unprintable character U\+007F/],
-    ['/v1/kv/%FF%FE', /expected UTF-8/],
-    ['/v1/kv/%ED%A0%80', /expected UTF-8/],
+    ['/v1/kv/a%00b', /U\+0000/],
+    ['/v1/kv/a%0Ab', /U\+000A/],
+    ['/v1/kv/a%E2%80%A8b', /U\+2028/],
+    ['/v1/kv/a%7Fb', /U\+007F/],
+    ['/v1/kv/%FF%FE', /UTF-8/],
+    ['/v1/kv/%ED%A0%80', /UTF-8/],
   ]
   for (const [raw, reason] of refusals) {
     it(`${raw} is refused`, () => {

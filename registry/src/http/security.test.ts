@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { SingleNode } from '../../test/api/single-node.ts'
 import { PermissionDenied } from '../errors.ts'
 
@@ -17,14 +19,13 @@ describe('hosts that want to join', () => {
     }
     const denied = '403 this join token is not known'
     for (let n = 0; n < 5; n++) assert.equal(await from('10.0.0.1'), denied)
-    assert.equal(
-      await from('10.0.0.1'),
-      '429 too many join tokens from your address were wrong; try again in 10 seconds',
-    )
+    const limited = await from('10.0.0.1')
+    assertMentions(limited, /^429 /, 10)
+    matchSnapshot(limited)
     assert.equal(asked, 5)
     assert.equal(await from('10.0.0.2'), denied)
     node.now += 10_000
     assert.equal(await from('10.0.0.1'), denied)
-    assert.match(await from('10.0.0.1'), /^429 too many join tokens/)
+    assert.match(await from('10.0.0.1'), /^429 /)
   })
 })

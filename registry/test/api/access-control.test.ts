@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { SingleNode } from './single-node.ts'
 import { addToken } from './token-with-rules.ts'
 
@@ -101,14 +103,16 @@ describe('requests under access control', () => {
     const { node, token, accessors } = guarded()
     const app = token('key_prefix "app/" { policy = "read" }')
     await node.request('PUT', '/v1/kv/app/a', '1', app)
-    const refusal = node.logged.find(({ message }) => message === 'Request refused')
-    assert.deepEqual(refusal?.fields, {
+    const refusal = node.logged.find(({ fields }) => fields?.needs !== undefined)
+    const { because, ...fields } = refusal?.fields ?? {}
+    assert.deepEqual(fields, {
       request: 'PUT /v1/kv/app/a',
       needs: 'key:write on "app/a"',
       accessorID: accessors[0],
       token: 'token 1',
-      because: 'policy of-token-1 has key_prefix "app/" = "read"',
     })
+    assertMentions(because, 'of-token-1', 'key_prefix "app/" = "read"')
+    matchSnapshot([refusal?.level, refusal?.message, because])
     assert.doesNotMatch(JSON.stringify(node.logged), /secret-1/)
   })
 

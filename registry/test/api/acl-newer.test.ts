@@ -1,5 +1,7 @@
 /** Tokens, roles and policies as Consul 1.14.11 answers, and the names and templated policies of later ones. */
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { roleHash, tokenHash } from '../../src/acl/content-hash.ts'
 import { readOnlyPolicyId } from '../../src/acl/model.ts'
 import { policyRules } from '../../src/acl/policy-rules.ts'
@@ -54,7 +56,7 @@ describe('lists of access control', () => {
   it('refuse ?filter, which they would not follow', async () => {
     const { ask } = guardedNode()
     for (const list of ['tokens', 'roles', 'policies', 'templated-policies']) {
-      assert.match((await ask(`GET acl/${list}?filter=Name==a`)).said, /^400 lists of access control take no \?filter=/)
+      assertMentions((await ask(`GET acl/${list}?filter=Name==a`)).said, /^400 /, '?filter')
     }
   })
 })
@@ -152,19 +154,20 @@ describe('templated policies', () => {
 
   it('are refused with an unknown name, or a variable that is missing, needless or no name', async () => {
     const { ask } = guardedNode()
-    for (const [TemplateName, Name, words] of [
-      [
-        'builtin/nope',
-        '',
-        /no such ACL templated policy with Name "builtin\/nope"; expected one of builtin\/api-gateway,/,
-      ],
-      ['builtin/node', '', /needs the variable "name"/],
-      ['builtin/dns', 'a', /has no variables/],
-      ['builtin/service', 'a" {}', /has the invalid name "a\\" {}"/],
+    for (const [TemplateName, Name] of [
+      ['builtin/nope', ''],
+      ['builtin/node', ''],
+      ['builtin/dns', 'a'],
+      ['builtin/service', 'a" {}'],
     ] as const) {
       const role = { Name: 'r', TemplatedPolicies: [{ TemplateName, TemplateVariables: { Name } }] }
-      assert.match((await ask('PUT acl/role', role)).said, words)
-      assert.match((await ask(`POST acl/templated-policy/preview/${TemplateName}`, { Name })).said, words)
+      for (const { said } of [
+        await ask('PUT acl/role', role),
+        await ask(`POST acl/templated-policy/preview/${TemplateName}`, { Name }),
+      ]) {
+        assertMentions(said, /^[45]00 /, TemplateName)
+        matchSnapshot(said)
+      }
     }
   })
 
@@ -222,6 +225,7 @@ describe('policies of newer Consuls', () => {
 
   it('rules for the mesh are stored, those for peerings with a warning', async () => {
     const { Warnings } = await guardedNode().made('policy', { Name: 'm', Rules: 'mesh = "write"\npeering = "read"' })
-    assert.deepEqual(Warnings, ['line 2: "peering" is stored and has no effect: there is no service mesh'])
+    assertMentions(Warnings, 2, '"peering"')
+    matchSnapshot(Warnings)
   })
 })

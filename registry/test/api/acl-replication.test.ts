@@ -1,6 +1,8 @@
 /** A server of dc2 copies access control from one of dc1, through the HTTP API there. */
 import assert from 'node:assert/strict'
 import { setImmediate as turn } from 'node:timers/promises'
+import { assertMentions, mentioning, mentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { anonymousAccessor, managementPolicyId, readOnlyPolicyId } from '../../src/acl/model.ts'
 import { checkCommand } from '../../src/agent/acl/command-check.ts'
 import { AclReplication } from '../../src/agent/acl/replication.ts'
@@ -144,7 +146,7 @@ describe('replication of access control', () => {
   it('says what the replication token lacks, and does no more than that allows', async () => {
     for (const [rules, words] of [
       ['acl = "read"', /unredacted tokens - replication token in use does not grant acl:write/],
-      ['', /failed to retrieve policies of datacenter "dc1": Permission denied/],
+      ['', /"dc1".*Permission denied/],
     ] as const) {
       const { secondary, replication, run } = await two({ rules })
       await run()
@@ -270,7 +272,7 @@ describe('replication of what newer Consuls have', () => {
     addToken(primary, 'next', '')
     assert.deepEqual(await run(), ['acl.policy.set', 'acl.token.set'])
     assert.equal(
-      secondary.logged.filter(({ message }) => message.startsWith('until this datacenter has level')).length,
+      secondary.logged.filter(({ level, message }) => level === 'info' && mentions(message, newerApiLevel)).length,
       1,
     )
     secondary.apply({ type: 'level.set', level: newerApiLevel })
@@ -306,7 +308,8 @@ describe('what the primary datacenter has', () => {
     for (const node of [one, other]) addToken(node, 'ops', 'acl = "write"')
     const { status, text } = await one.request('PUT', '/v1/acl/policy', '{"Name":"a"}', { 'X-Consul-Token': 'ops' })
     assert.equal(status, 500)
-    assert.match(text, /datacenter "dc2" was asked as the primary one, but has "dc1" for that/)
+    assertMentions(text, '"dc2"', '"dc1"')
+    matchSnapshot(text)
   })
 
   it('is refused by the leader, if an agent that does not know of the primary one wants to change it', () => {
@@ -314,7 +317,7 @@ describe('what the primary datacenter has', () => {
     addToken(node, 'ops', 'acl = "write"')
     const key = node.acl.access('ops').key
     const check = (command: Command) => () => checkCommand(command, key, node.acl, node.store)
-    const refusal = /copied from datacenter "dc2": change it there, with -datacenter=dc2/
+    const refusal = mentioning('-datacenter=dc2')
     assert.throws(check({ type: 'acl.policy.set', policy: aclPolicy(1), create: true }), refusal)
     assert.throws(check({ type: 'acl.token.set', token: aclToken(1), create: true }), refusal)
     assert.doesNotThrow(check({ type: 'acl.token.set', token: aclToken(1, { local: true }), create: true }))

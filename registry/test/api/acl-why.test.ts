@@ -1,5 +1,6 @@
 /** Why a request is allowed or refused: the answer comes from the checks that the request itself would meet, and changes nothing. */
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { SingleNode } from './single-node.ts'
 
 const management = 'ffffffff-aaaa-bbbb-cccc-000000000001'
@@ -76,7 +77,8 @@ describe('why a request is allowed or refused', () => {
     const { why } = await node('node "n1" { policy = "read" } service "web" { policy = "read" }')
     const list = await why(request('GET /v1/catalog/nodes'))
     assert.equal(list.Allowed, true)
-    assert.deepEqual(list.Notes, ['Rows that the token may not read are left out'])
+    assert.equal(list.Notes.length, 1)
+    matchSnapshot(list.Notes)
     assert.doesNotMatch(JSON.stringify(list), /n2|golden/)
     const db = await why(request('GET /v1/health/service/db'))
     assert.deepEqual([db.Allowed, lines(db)], [false, ['service:read db no']])
@@ -93,12 +95,10 @@ describe('why a request is allowed or refused', () => {
 
   it('a question that cannot be answered says what is missing', async () => {
     const { ask } = await node('')
-    const refusal = async (question: string) => {
+    for (const question of ['', request('GET /v1/nothing'), request('PUT /v1/agent/service/register')]) {
       const { status, text } = await ask('GET', `/v1/rollcall/acl/why?${question}`)
-      return `${status} ${text}`
+      assert.equal(status, 400)
+      matchSnapshot(text)
     }
-    assert.match(await refusal(''), /^400 expected \?request=/)
-    assert.match(await refusal(request('GET /v1/nothing')), /^400 there is no request "GET \/v1\/nothing"/)
-    assert.match(await refusal(request('PUT /v1/agent/service/register')), /^400 .* depends on its body: send its body/)
   })
 })

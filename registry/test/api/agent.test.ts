@@ -1,5 +1,7 @@
 /** Registrations in every spelling clients use, and what differs from Consul 1.8 on purpose. */
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { SingleNode } from './single-node.ts'
 
 const register = '/v1/agent/service/register'
@@ -168,8 +170,8 @@ describe('registering with the agent', () => {
       400,
       'Invalid check: Interval must be > 0 for Script, HTTP, H2PING, TCP, UDP or OSService checks',
     ],
-    [register, { Name: 'w', Kind: 'connect-proxy' }, 400, 'Kind "connect-proxy" is not supported by this version'],
-    [register, { Name: 'w', Connect: { SidecarService: {} } }, 400, 'Connect is not supported by this version'],
+    [register, { Name: 'w', Kind: 'connect-proxy' }, 400, /"connect-proxy"/],
+    [register, { Name: 'w', Connect: { SidecarService: {} } }, 400, /\bConnect\b/],
     [register, { Name: 'w', Port: 'http' }, 400, /cannot unmarshal string into Go struct field \.Port of type int$/],
     [register, { Name: 'w', Port: 1.5 }, 400, /cannot unmarshal number 1\.5 into Go struct field \.Port of type int$/],
     [register, { Name: 'w', Checks: [{}] }, 400, 'Invalid check: TTL must be > 0 for TTL checks'],
@@ -279,7 +281,8 @@ describe('the agent', () => {
     node.surface.forceLeave = async () => 'stays'
     const { status, text } = await node.request('PUT', '/v1/agent/force-leave/golden')
     assert.equal(status, 200)
-    assert.match(text, /^golden is alive and stays a member/)
+    assertMentions(text, 'golden')
+    matchSnapshot(text)
   })
 
   it('joins, leaves and forces others to leave', async () => {

@@ -1,5 +1,7 @@
 /** `/v1/rollcall/events`: what happened in the cluster, for people who look back and programs that follow. */
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import type { ClusterEventShape } from '../../src/api/shapes.ts'
 import type { Command } from '../../src/store/command.ts'
 import { check, node, service } from '../store/samples.ts'
@@ -86,16 +88,17 @@ describe('/v1/rollcall/events', () => {
 
   it('says what is wrong with a value', async () => {
     const { single } = clockedNode()
-    for (const [query, message] of [
-      ['?since=yesterday', /^Invalid since "yesterday": expected a duration such as 1h30m, or a time such as 2026/],
-      ['?since=', /^Invalid since ""/],
-      ['?kind=nothing', /^Invalid kind "nothing": expected one of service-registered, /],
-      ['?limit=0', /^Invalid limit "0": expected a number above 0/],
-      ['?limit=-1', /^Invalid limit/],
+    for (const [name, value] of [
+      ['since', 'yesterday'],
+      ['since', ''],
+      ['kind', 'nothing'],
+      ['limit', '0'],
+      ['limit', '-1'],
     ] as const) {
-      const { status, text } = await single.request('GET', `/v1/rollcall/events${query}`)
-      assert.equal(status, 400, query)
-      assert.match(text, message)
+      const { status, text } = await single.request('GET', `/v1/rollcall/events?${name}=${value}`)
+      assert.equal(status, 400, text)
+      assertMentions(text, name, `"${value}"`)
+      matchSnapshot(text)
     }
     assert.equal((await single.request('GET', '/v1/rollcall/events?filter=Nothing==1')).status, 500)
   })
@@ -166,6 +169,6 @@ describe('/v1/rollcall/events', () => {
   it('says that a cluster below its level has no events yet', async () => {
     const { status, text } = await clockedNode({ level: 2 }).single.request('GET', '/v1/rollcall/events')
     assert.equal(status, 500)
-    assert.match(text, /from level 3 on, and it is at level 2: "registry operator levels"/)
+    assertMentions(text, 3, 2, 'registry operator levels')
   })
 })

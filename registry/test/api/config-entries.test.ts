@@ -1,6 +1,8 @@
 /** Configuration entries and intentions, with the answers that Consul 1.14.11 gave. */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { StateReader } from '../../src/http/state-records.ts'
 import { newerApiLevel } from '../../src/levels.ts'
 import { SingleNode, type SingleNodeOptions, settle } from './single-node.ts'
@@ -72,16 +74,7 @@ describe('configuration entries', () => {
       ['', `${undecoded}EOF`],
       [{}, `${undecoded}Payload does not contain a kind/Kind key at the top level`],
       [{ Kind: 'bogus' }, `${undecoded}invalid config entry kind: bogus`],
-      [{ ...web, name: 'x' }, `${undecoded}'Name' is there in two spellings; give it once`],
-      [{ ...web, Expose: { Checks: 'yes' } }, `${undecoded}'Expose.Checks' expected true or false, received "yes"`],
-      [{ ...web, Expose: [{}, {}] }, `${undecoded}'Expose' expected one object; give it once`],
-      [`{"a":${'['.repeat(40)}${']'.repeat(40)}}`, `${undecoded}expected at most 32 levels of brackets`],
-      [from(null), `${undecoded}'Sources' expected an object`],
       [{ Kind: 'service-defaults' }, '500 Name is required'],
-      [
-        { ...web, Namespace: 'a' },
-        '500 Namespace: expected "default", received "a": there are no namespaces or partitions',
-      ],
       [{ Kind: 'proxy-defaults', Name: 'x' }, '500 invalid name ("x"), only "global" is supported'],
       [{ Kind: 'exported-services', Name: 'x' }, '500 exported-services Name must be "default"'],
       [from(), '500 At least one source is required'],
@@ -90,6 +83,18 @@ describe('configuration entries', () => {
       [from({ ...a, Name: 'a*' }), "500 Sources[0].Name: wildcard character '*' cannot be used with partial values"],
     ]
     for (const [entry, answer] of refused) assert.equal(await put(entry), answer)
+    for (const [entry, start] of [
+      [{ ...web, name: 'x' }, undecoded],
+      [{ ...web, Expose: { Checks: 'yes' } }, undecoded],
+      [{ ...web, Expose: [{}, {}] }, undecoded],
+      [`{"a":${'['.repeat(40)}${']'.repeat(40)}}`, undecoded],
+      [from(null), undecoded],
+      [{ ...web, Namespace: 'a' }, '500 '],
+    ] as const) {
+      const answer = await put(entry)
+      assert.ok(answer.startsWith(start), answer)
+      matchSnapshot(answer)
+    }
     assert.equal(await put(web, '?dc=other'), '500 No path to datacenter')
     assert.deepEqual(await get('/v1/config/'), [])
     assert.equal(await ask('GET', '/v1/config/mesh/none'), '404 Config entry not found for "mesh" / "none"')
@@ -135,7 +140,7 @@ describe('intentions', () => {
     await ask('POST', intentions, { SourceName: 'web', DestinationName: 'db', Action: 'deny' })
     const entry = await get('/v1/config/service-intentions/db')
     assert.equal(await put(entry), '200 true')
-    assert.match(await put({ ...entry, Name: 'app' }), /^500 LegacyID ".*" is not one of this entry/)
+    assertMentions(await put({ ...entry, Name: 'app' }), /^500 /, 'LegacyID', entry.Sources[0].LegacyID)
   })
 
   it('by names and by id are sources of one entry, which goes with the last of them', async () => {
@@ -171,7 +176,9 @@ describe('intentions', () => {
     assert.equal(await ask('DELETE', `${intentions}/${ID}`), `500 Cannot delete non-existent intention: '${ID}'`)
     for (const _ of ['there', 'gone']) assert.equal(await ask('DELETE', exact('*', 'db')), '200 true')
     assert.deepEqual(await get('/v1/config/'), [])
-    assert.equal(node.logged.filter(({ level, message }) => level === 'warn' && /no effect/.test(message)).length, 1)
+    const warnings = node.logged.filter(({ level }) => level === 'warn')
+    assert.equal(warnings.length, 1)
+    matchSnapshot(warnings[0]?.message)
   })
 
   it('of writers to one destination at the same time are all kept', async () => {
@@ -264,9 +271,7 @@ describe('configuration entries in archives', () => {
     for (const { node } of [same, older]) assert.equal((await node.request('PUT', '/v1/snapshot', archive)).status, 200)
     assert.deepEqual(await same.get('/v1/config/'), await get('/v1/config/'))
     assert.deepEqual(await older.get('/v1/config/'), [])
-    const warning = ({ node }: typeof same) => node.logged.find(({ level }) => level === 'warn')?.message ?? ''
-    assert.match(warning(same), /no effect/)
-    assert.match(warning(older), /configuration entries and intentions.*left out/)
+    for (const { node } of [same, older]) matchSnapshot(node.logged.find(({ level }) => level === 'warn')?.message)
   })
 
   it('of Consul 1.14.11 are read without the fields that nobody has set', () => {

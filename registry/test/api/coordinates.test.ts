@@ -1,6 +1,7 @@
 /** `/v1/coordinate/` and `?near=`, answer by answer as recorded from Consul 1.8.7 unless a comment says otherwise. */
 import assert from 'node:assert/strict'
 import Consul from 'consul'
+import { assertMentions } from '../../../test/mentions.ts'
 import { serve } from '../../src/http/server/listener.ts'
 import { service } from '../store/samples.ts'
 import { requestFor, SingleNode, settle } from './single-node.ts'
@@ -97,8 +98,6 @@ describe('coordinates', () => {
       ['x', 400, `${failed}invalid character 'x' looking for beginning of value`],
       ['', 400, `${failed}EOF`],
       ['[]', 400, `${failed}json: cannot unmarshal array into Go value of type CoordinateUpdateRequest`],
-      // Consul 1.8.7 panics and closes the connection.
-      ['{"Node":"n1"}', 400, `${failed}expected a coordinate in Coord`],
       [
         body('n1', '{"Vec":["a",0,0,0,0,0,0,0]}'),
         400,
@@ -115,6 +114,10 @@ describe('coordinates', () => {
       const answer = await single.request('PUT', '/v1/coordinate/update', sent)
       assert.deepEqual([answer.status, answer.text], [status, text], sent)
     }
+    // Consul 1.8.7 panics and closes the connection.
+    const absent = await single.request('PUT', '/v1/coordinate/update', '{"Node":"n1"}')
+    assert.equal(absent.status, 400)
+    assertMentions(absent.text, failed, /\bCoord\b/)
     const huge = await single.request('PUT', '/v1/coordinate/update', body('n1', '{"Vec":[1e999,0,0,0,0,0,0,0]}'))
     assert.equal(huge.status, 400)
     assert.match(huge.text, /^Request decode failed: json: cannot unmarshal number .* of type float64$/)

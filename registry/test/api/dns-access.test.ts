@@ -1,6 +1,7 @@
 /** DNS with access control on, beside what Consul 1.8.7 answered for the same tokens. */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { DnsAccess } from '../../src/agent/acl/dns-access.ts'
 import { agentSources } from '../../src/dns/agent-sources.ts'
 import { decode, encode } from '../../src/dns/codec.ts'
@@ -141,7 +142,15 @@ describe('DNS with access control', () => {
         now += 5_000
         access.tick(now)
       }
-      return single.logged.map(({ level, message }) => `${level} ${message.split(':')[0]}`)
+      return single.logged.map(({ level, message }) => `${level} ${message}`)
+    }
+    const expectOneLine = (level: string) => {
+      const lines = said()
+      assert.deepEqual(
+        lines.map((line) => line.split(' ')[0]),
+        [level],
+      )
+      matchSnapshot(lines[0])
     }
     lastContact = Number.POSITIVE_INFINITY
     assert.deepEqual(said(), [])
@@ -149,13 +158,13 @@ describe('DNS with access control', () => {
     const empty = Object.create(single.surface, { view: { value: new Store() }, lastContactAtTick: { value: 0 } })
     new DnsAccess(empty, single.options.log).tick(now)
     assert.deepEqual(single.logged, [])
-    assert.deepEqual(said(), ['warn DNS finds no names, because its token may read no node'])
+    expectOneLine('warn')
     assert.deepEqual(said(), [])
     await anonymousMay('nodes')
-    assert.deepEqual(said(), ['warn DNS finds no services, because its token may read none'])
+    expectOneLine('warn')
     await single.acl.setAgentToken('dns', secret(9))
-    assert.deepEqual(said(), ['warn DNS answers no names, because its token does not exist'])
+    expectOneLine('warn')
     await single.acl.setAgentToken('dns', secret(1))
-    assert.deepEqual(said(), ['info DNS can see nodes and services'])
+    expectOneLine('info')
   })
 })

@@ -1,5 +1,8 @@
 /** Errors name their cause. The texts are those that Consul 1.14.11 answered; those for the anonymous token are what the Go library expects. */
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
+import { secretName } from '../../src/acl/refusal-message.ts'
 import { checkCommand } from '../../src/agent/acl/command-check.ts'
 import { serve } from '../../src/http/server/listener.ts'
 import type { Command } from '../../src/store/command.ts'
@@ -174,7 +177,7 @@ describe('a refusal', () => {
         [`GET /v1/query/${query}`],
       ] as typeof list) {
         const { text, headers } = await send(request, body, 'weak')
-        assert.match(text, /lacks permission '\w+:\w+' for a name that it may not read/, request)
+        assertMentions(text, /lacks permission '\w+:\w+' /, secretName)
         const why = await send(`POST /v1/rollcall/acl/why?request=${encodeURIComponent(request)}`, body, 'weak')
         assert.equal(why.json().Allowed, false, request)
         assert.doesNotMatch(`${text} ${[...headers]} ${why.text}`, /payroll/, request)
@@ -223,8 +226,6 @@ describe('the default policy', () => {
 
 describe('an answer about something that is not there', () => {
   const unknown = '404 Invalid URL path: not a recognized HTTP API endpoint'
-  const mesh = `${unknown}. It belongs to Consul's service mesh, which Rollcall does not have.`
-  const enterprise = `${unknown}. It belongs to Consul Enterprise, whose features Rollcall does not have.`
   const node = { Node: 'x', Address: '10.0.0.9' }
   const warning = "400 Invalid check: FailuresBeforeWarning can't be higher than FailuresBeforeCritical"
   const rows: [request: string, answer: string, body?: unknown][] = [
@@ -234,14 +235,6 @@ describe('an answer about something that is not there', () => {
     [
       'GET /',
       '200 Consul Agent: UI disabled. To enable, set ui_config.enabled=true in the agent configuration and restart.',
-    ],
-    ['GET /v1/peerings', mesh],
-    ['GET /v1/agent/connect/ca/leaf/web', mesh],
-    ['GET /v1/operator/license', enterprise],
-    ['PUT /v1/namespace/a', enterprise],
-    [
-      'GET /debug/pprof/heap',
-      '404 There are no profiles here: /debug/pprof/ belongs to the runtime of Go, and Rollcall runs on Node.js',
     ],
     ['GET /v1/catalog/gateway-services/g', '200 []'],
     ['GET /v1/kv/a?ns=x', '400 Invalid query parameter: "ns" - Namespaces are a Consul Enterprise feature'],
@@ -277,6 +270,25 @@ describe('an answer about something that is not there', () => {
   for (const [request, answer, body] of rows) {
     it(`${request}: ${answer}`, async () => assert.equal(await asked().said(request, body), answer))
   }
+
+  for (const request of [
+    'GET /v1/peerings',
+    'GET /v1/agent/connect/ca/leaf/web',
+    'GET /v1/operator/license',
+    'PUT /v1/namespace/a',
+  ]) {
+    it(`${request}: 404 with the missing feature`, async () => {
+      const answer = await asked().said(request)
+      assert.ok(answer.startsWith(`${unknown}. `), answer)
+      matchSnapshot(answer)
+    })
+  }
+
+  it('GET /debug/pprof/heap: 404 with the reason', async () => {
+    const answer = await asked().said('GET /debug/pprof/heap')
+    assertMentions(answer, /^404 /, '/debug/pprof/')
+    matchSnapshot(answer)
+  })
 
   it('a report with the name of a check, or the id of its service, is told what to send', async () => {
     const { said } = asked()

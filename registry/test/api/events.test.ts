@@ -1,5 +1,7 @@
 /** User events over HTTP, as measured at Consul 1.8.7. */
 import assert from 'node:assert/strict'
+import { byEffort } from '../../../test/effort.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { eventSizeError } from '../../src/agent/events/event-size.ts'
 import type { UserEvent } from '../../src/model.ts'
 import { SingleNode, settle } from './single-node.ts'
@@ -90,14 +92,18 @@ describe('filters of user events', () => {
 
   it('made to keep agents busy do not: what takes too long is no event of ours', async () => {
     const node = new SingleNode()
-    for (let n = 0; n < 300; n++) {
-      const service = { Name: `${'a'.repeat(60)}${n}`, Tags: ['a'.repeat(200)] }
+    // The names exceed the budget of steps only together.
+    const [services, nameLength] = byEffort([40, 250], [300, 60])
+    for (let n = 0; n < services; n++) {
+      const service = { Name: `${'a'.repeat(nameLength)}${n}`, Tags: ['a'.repeat(200)] }
       await node.request('PUT', '/v1/agent/service/register', JSON.stringify(service))
     }
     const answer = await node.request('PUT', '/v1/event/fire/busy?service=(a?b?c?d?){200}!', 'x')
     assert.equal(answer.status, 200)
     assert.deepEqual(await names(node), [])
-    assert.ok(node.logged.some(({ level, message }) => level === 'warn' && /too many steps/.test(message)))
+    const { level, message } = node.logged.at(-1) ?? assert.fail('nothing was logged')
+    assert.equal(level, 'warn')
+    matchSnapshot(message.replaceAll(/\d+/g, '<number>'))
   })
 
   it('that came by gossip and cannot be told are no event of ours, and said in the log', () => {

@@ -6,6 +6,9 @@ import type { Dispatched } from '../../src/http/dispatcher.ts'
 import type { HttpRequest } from '../../src/http/request.ts'
 import { FastLane } from '../../src/http/server/fast-lane.ts'
 
+/** Longer than a test may take, so that the end of a timeout cannot make a test pass. */
+const never = 3_600_000
+
 describe('a connection in the fast lane', () => {
   const body = Buffer.alloc(32 * 1024 * 1024)
   let lane: FastLane
@@ -31,7 +34,7 @@ describe('a connection in the fast lane', () => {
   })
 
   it('lasts for as long as its answer is being read', async () => {
-    const port = await open(60_000)
+    const port = await open(never)
     const slow = connect(port, '127.0.0.1')
     slow.write('GET /v1/kv/?recurse HTTP/1.1\r\nHost: x\r\n\r\n')
     await once(slow, 'readable')
@@ -68,7 +71,7 @@ describe('a connection in the fast lane', () => {
         }
       }
       const stream = ReadableStream.from(endless()) as ReadableStream<Uint8Array>
-      const port = await open(client === 'is gone' ? 60_000 : 50, { status: 200, headers: {}, body: '', stream })
+      const port = await open(client === 'is gone' ? never : 50, { status: 200, headers: {}, body: '', stream })
       const socket = connect(port, '127.0.0.1').on('error', () => {})
       socket.write('GET /v1/kv/?recurse HTTP/1.1\r\nHost: x\r\n\r\n')
       await once(socket, 'readable')
@@ -87,7 +90,7 @@ describe('a connection in the fast lane', () => {
         received = resolve
       })
       let respond = (_: Dispatched) => {}
-      const port = await open(60_000, (each) => {
+      const port = await open(never, (each) => {
         received(each)
         return new Promise((resolve) => {
           respond = resolve
@@ -120,7 +123,7 @@ describe('a connection in the fast lane', () => {
         : new Promise<Dispatched>((resolve) => {
             respond = resolve
           })
-    const port = await open(60_000, dispatch as (request: HttpRequest) => Dispatched, 60_000)
+    const port = await open(never, dispatch as (request: HttpRequest) => Dispatched, never)
     const connected = once(server, 'connection')
     const socket = connect({ port, host: '127.0.0.1', allowHalfOpen: true }).resume()
     socket.write('PUT /v1/kv/a HTTP/1.1\r\nHost: x\r\nContent-Length: 0\r\n\r\n')

@@ -32,7 +32,6 @@ const refusals: readonly RegExp[] = [
   /^Cannot provide tag filter without service filter$/,
   /^Connect must be enabled in order to use this endpoint$/,
   /^Network segments are not supported in this version of Consul$/,
-  /^this agent sends no messages$/,
   /^Invalid (prepared query|Query Template|NearestN|Behavior setting|Session TTL|DNS TTL)/,
   /^(Must provide |Must be bound |Bad |[Mm]issing |Session |Check |failed |Prepared )/,
   /^Scripts are disabled on this agent from remote calls/,
@@ -40,13 +39,24 @@ const refusals: readonly RegExp[] = [
   /^incompatible coordinate$/,
   /^(required query parameter '|'by' parameter |Cannot (modify|delete) non-existent intention|Meta must not |Sources\[\d+\])/,
   /^\d errors? occurred:\n\t\* (SourceName|DestinationName|Action)/,
-  /^this agent cannot protect the cluster$/,
   /^ID must be empty when creating a new prepared query$/,
 ]
+
+/** The refusals of endpoints whose parts a single node lacks. */
+async function ownRefusals(): Promise<string[]> {
+  const node = new SingleNode()
+  const answers = [
+    await node.request('PUT', '/v1/rollcall/notify/test'),
+    await node.request('PUT', '/v1/rollcall/security/join-token'),
+  ]
+  assert.deepEqual([answers.map(({ status }) => status), node.logged], [[500, 500], []])
+  return answers.map(({ text }) => text)
+}
 
 describe('HTTP over sockets', () => {
   it('whatever is sent, answers are whole, none is an accident, and nothing hangs', async () => {
     const random = new Random(Number(env.SEED ?? 1))
+    const own = await ownRefusals()
     const statuses = new Map<number, number>()
     const accidents = new Map<string, string>()
     let requests = 0
@@ -65,7 +75,7 @@ describe('HTTP over sockets', () => {
                 statuses.set(status, (statuses.get(status) ?? 0) + 1)
                 if (headers['content-encoding'] === 'gzip') assert.ok(gunzipSync(body).length >= 1400)
                 const text = body.toString()
-                if (status === 500 && !refusals.some((refusal) => refusal.test(text)))
+                if (status === 500 && !own.includes(text) && !refusals.some((refusal) => refusal.test(text)))
                   accidents.set(text.slice(0, 100), sent.bytes.toString('latin1').slice(0, 400))
               }
             }),

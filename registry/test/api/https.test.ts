@@ -5,6 +5,8 @@ import { readFileSync } from 'node:fs'
 import { Agent, type RequestOptions, request } from 'node:https'
 import { connect as connectTcp } from 'node:net'
 import { connect, type TLSSocket } from 'node:tls'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { type HttpListener, serve } from '../../src/http/server/listener.ts'
 import type { Log } from '../../src/io/io.ts'
 import type { TlsFiles, TlsSettings } from '../../src/io/tls-settings.ts'
@@ -81,12 +83,12 @@ describe('HTTPS', () => {
       const { certFile, keyFile } = await from.issue('client.dc1.consul')
       return { cert: readFileSync(certFile), key: readFileSync(keyFile), agent: new Agent() }
     }
-    assert.match((await ask('/v1/status/leader', await client(others))).text, /not of its authority/)
+    const foreign = await ask('/v1/status/leader', await client(others))
+    assert.equal(foreign.status, 400)
     assert.equal((await ask('/v1/status/leader', await client(files))).status, 200)
-    assert.deepEqual(warnings, [
-      'refused a client, verify_incoming_https is set: no client certificate was sent (127.0.0.1)',
-      'refused a client, verify_incoming_https is set: the client certificate is not of its authority (127.0.0.1)',
-    ])
+    assert.equal(warnings.length, 2)
+    for (const warning of warnings) assertMentions(warning, 'verify_incoming_https', '127.0.0.1')
+    matchSnapshot([foreign.text, ...warnings])
   })
 
   it('speaks no version below tls_min_version, and the suites of tls_cipher_suites', async () => {

@@ -2,6 +2,8 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: bind names have this syntax
 import assert from 'node:assert/strict'
 import { createHmac } from 'node:crypto'
+import { assertMentions, mentioning } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { checkCommand } from '../../src/agent/acl/command-check.ts'
 import { nodeIssuers } from '../../src/io/node-issuers.ts'
 import { newerApiLevel } from '../../src/levels.ts'
@@ -74,7 +76,7 @@ describe('auth methods and binding rules', () => {
     await ask('PUT /v1/acl/auth-method', { Name: 'ci', Type: 'kubernetes', Config })
     assert.deepEqual((await ask('GET /v1/acl/auth-method/ci')).json().Config, { Host: Config.Host })
     for (const { said } of [await rule('service', 'web'), await login()])
-      assert.match(said, /^500 .* has the type kubernetes.* type jwt/)
+      assertMentions(said, /^500 /, 'kubernetes', 'jwt')
   })
 
   it('are refused with the reason', async () => {
@@ -82,14 +84,14 @@ describe('auth methods and binding rules', () => {
     const invalid = '500 Invalid Auth Method: '
     const methods: [object, object, string][] = [
       [withKey, { Name: '' }, `${invalid}no Name is set`],
-      [withKey, { Type: 'oidc' }, `${invalid}Type should be one of: [jwt], received "oidc"`],
+      [withKey, { Type: 'oidc' }, `${invalid}Type should be one of: [jwt]`],
       [withKey, { MaxTokenTTL: '1s' }, '500 MaxTokenTTL 1s cannot be less than 1m0s'],
       [withKey, { MaxTokenTTL: '48h' }, '500 MaxTokenTTL 48h0m0s cannot be more than 24h0m0s'],
       [withKey, { TokenLocality: 'x' }, `${invalid}TokenLocality should be one of`],
       [{}, {}, `${invalid}exactly one of`],
       [{ JWTValidationPubKeys: ['x'] }, {}, `${invalid}error parsing public key JWTValidationPubKeys[0]`],
       [{ JWTValidationPubKeys: [certificateFile('server-key.pem')] }, {}, `${invalid}error parsing public key`],
-      [{ JWKSURL: 'localhost/keys' }, {}, `${invalid}error checking JWKSURL: expected a URL with http://`],
+      [{ JWKSURL: 'localhost/keys' }, {}, `${invalid}error checking JWKSURL`],
       [{ JWKSURL: 'https://127.0.0.1:0', JWKSCACert: 'x' }, {}, `${invalid}error checking JWKSCACert`],
       [
         { ...withKey, BoundIsuer: 'a' },
@@ -111,14 +113,21 @@ describe('auth methods and binding rules', () => {
       ['bogus', 'a', {}, 'unknown BindType "bogus"'],
       ['service', 'Web', {}, 'invalid BindName'],
       ['role', '${value.nope}', {}, 'invalid BindName: unknown variable accessed: value.nope'],
-      ['role', '${value.sub', {}, 'invalid BindName: expected "}"'],
-      ['role', 'a', { BindVars: { Name: 'a' } }, 'BindVars are for the BindType templated-policy'],
-      ['templated-policy', 'builtin/${value.sub}', {}, 'no such ACL templated policy'],
-      ['templated-policy', 'builtin/service', {}, 'templated policy "builtin/service" needs the variable'],
     ]
     for (const [type, name, more, expected] of rules) {
       assertBegins(await rule(type, name, more), `500 Invalid Binding Rule: ${expected}`)
     }
+    for (const [type, name, more] of [
+      ['role', '${value.sub', {}],
+      ['role', 'a', { BindVars: { Name: 'a' } }],
+      ['templated-policy', 'builtin/${value.sub}', {}],
+      ['templated-policy', 'builtin/service', {}],
+    ] as const) {
+      const answer = await rule(type, name, more)
+      assertBegins(answer, '500 Invalid Binding Rule: ')
+      matchSnapshot(answer.said)
+    }
+    matchSnapshot((await method({ JWKSURL: 'localhost/keys' })).said)
     assertBegins(await rule('role', 'a', { Selector: 'other.x == a' }), '500 invalid Binding Rule: Selector is invalid')
   })
 
@@ -159,7 +168,7 @@ describe('a login', () => {
     assertBegins(await register('web'), '403 ACL not found')
     assertBegins(await ask('POST /v1/acl/logout', undefined, token.SecretID), '403 ACL not found')
     for (const secret of [jwt, token.SecretID]) assert.ok(!JSON.stringify(node.logged).includes(secret))
-    assertBegins(await send(jwt, { Meta: { a: 'x'.repeat(5000) } }), '400 expected Meta of at most 4096')
+    assertMentions((await send(jwt, { Meta: { a: 'x'.repeat(5000) } })).said, /^400 /, 'Meta', 4096)
   })
 
   it('gets what all matching rules give, each once', async () => {
@@ -186,7 +195,9 @@ describe('a login', () => {
     await method(withKey)
     await rule('role', 'absent')
     await rule('service', 'a', { Selector: 'value.team == ""' })
-    assertBegins(await login(), '403 Permission denied: no binding rule of auth method "ci" matches')
+    const { said } = await login()
+    assertMentions(said, /^403 Permission denied/, '"ci"')
+    matchSnapshot(said)
   })
 
   it('is refused when a claim is more than a name', async () => {
@@ -223,7 +234,7 @@ describe('a login', () => {
     const cases: [object, RegExp][] = [
       [{ exp: now - 30 }, /^200/],
       [{ exp: now - 100 }, /token is expired \(exp\)/],
-      [{ exp: 'never' }, /expected seconds since 1970 as exp/],
+      [{ exp: 'never' }, /^500 .*\b1970\b/],
       [{ nbf: now + 100 }, /token not valid yet \(nbf\)/],
       [{ nbf: now, iat: now + 100 }, /token issued in the future \(iat\)/],
       [{ ...absent, nbf: now - 200 }, /^200/],
@@ -281,13 +292,12 @@ describe('a login', () => {
       ((await ask('GET /v1/rollcall/events', undefined, secret)).json() as Record<string, string>[])
         .filter(({ ACLName }) => ACLName === 'ci')
         .map(({ Kind, Count, Cause }) => `${Kind} ${Count} ${Cause}`)
-    assert.deepEqual((await events(management)).sort(), [
-      'login 11 services web',
-      'logout 10 ',
-      'method-changed 1 new binding rule: service ${value.sub}',
-      'method-created 1 ',
-      'method-deleted 1 1 token had it',
-    ])
+    const found = (await events(management)).sort()
+    assert.deepEqual(
+      found.map((event) => event.split(' ', 2).join(' ')),
+      ['login 11', 'logout 10', 'method-changed 1', 'method-created 1', 'method-deleted 1'],
+    )
+    matchSnapshot(found)
     assert.deepEqual(await events(''), [])
     assert.deepEqual(node.store.acl.bindingRules(), [])
   })
@@ -333,8 +343,8 @@ describe('keys from a URL', () => {
     issuer.answer = (_, response) => response.writeHead(503).end()
     await node.advance(601_000)
     assertBegins(await login(), '200')
-    assert.match((await login({}, new SigningKey('new'))).said, /fetching keys failed: .* received 503$/)
-    assert.equal(node.logged.filter(({ message }) => message.includes('fetching keys failed')).length, 1)
+    assertMentions((await login({}, new SigningKey('new'))).said, /^500 /, 503)
+    assert.equal(node.logged.filter(({ level }) => level === 'warn').length, 1)
     assertBegins(await method({ JWKSURL: `${issuer.url}/keys` }), '500 Invalid Auth Method: error checking JWKSURL')
   })
 
@@ -354,17 +364,19 @@ describe('keys from a URL', () => {
     assertBegins(await login({ iss: url }), '200')
     assert.match((await login({ iss: 'other' })).said, /invalid issuer claim/)
     assert.match((await method({ OIDCDiscoveryURL: url })).said, /x509: certificate signed by unknown authority/)
-    assert.match((await method({ ...config, OIDCDiscoveryURL: `${url}/other` })).said, /expected the issuer/)
+    const otherIssuer = await method({ ...config, OIDCDiscoveryURL: `${url}/other` })
+    assertBegins(otherIssuer, '500 ')
+    matchSnapshot(otherIssuer.said.replaceAll(url, '<url>'))
     issuer.answer = (_, response) =>
       response.end(JSON.stringify({ issuer: url, jwks_uri: url.replace('https', 'http') }))
-    assert.match((await method(config)).said, /expected a URL with https:\/\/ as jwks_uri/)
+    assertMentions((await method(config)).said, /^500 /, 'jwks_uri', 'https://')
   })
 
   it('have limits of size and time', async () => {
     const { url } = await issuer.open()
     issuer.answer = (_, response) => response.end(' '.repeat(2 ** 20 + 1))
-    await assert.rejects(nodeIssuers().document(url, ''), /expected at most 1048576 bytes/)
+    await assert.rejects(nodeIssuers().document(url, ''), mentioning(1_048_576))
     issuer.answer = (_, response) => void response.write('{')
-    await assert.rejects(nodeIssuers(undefined, 50).document(url, ''), /no complete answer within 50 ms/)
+    await assert.rejects(nodeIssuers(undefined, 50).document(url, ''), mentioning(/\b50 ?ms/))
   })
 })

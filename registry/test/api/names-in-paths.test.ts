@@ -3,6 +3,8 @@
  * read or changed.
  */
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { requestFor, SingleNode } from './single-node.ts'
 
 /** Cleaning the path changes each of these names. */
@@ -58,13 +60,16 @@ describe('a name that is unclean in a path', () => {
       const answer = await node.dispatcher.dispatch(requestFor('DELETE', url))
       return [answer.status, answer.headers.Location ?? answer.body]
     }
-    const refused = (named: string, other: string) => [
-      400,
-      `nothing was deleted: in a path the key "${named}" is "${other}"; give the key that is meant`,
-    ]
-    assert.deepEqual(await remove('/v1/kv/b//?recurse'), refused('b//', 'b/'))
-    assert.deepEqual(await remove('/v1/kv/.?recurse'), refused('.', ''))
-    assert.deepEqual(await remove('/v1/kv/a/..?recurse=true'), refused('a/..', ''))
+    for (const [url, named, other] of [
+      ['/v1/kv/b//?recurse', 'b//', 'b/'],
+      ['/v1/kv/.?recurse', '.', ''],
+      ['/v1/kv/a/..?recurse=true', 'a/..', ''],
+    ] as const) {
+      const [status, body] = await remove(url)
+      assert.equal(status, 400, url)
+      assertMentions(body, `"${named}"`, `"${other}"`)
+      matchSnapshot(body)
+    }
     assert.deepEqual(await remove('//v1/kv/b/?recurse'), [301, '/v1/kv/b/?recurse'])
     assert.deepEqual(await remove('/v1/kv/a//b'), [301, '/v1/kv/a/b'])
   })

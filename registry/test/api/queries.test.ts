@@ -1,5 +1,7 @@
 /** Prepared queries over HTTP, beyond what was recorded; measured at Consul 1.8.7 unless a comment says otherwise. */
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { node, service, sessionUuid } from '../store/samples.ts'
 import { SingleNode } from './single-node.ts'
 
@@ -117,27 +119,26 @@ describe('prepared queries over HTTP', () => {
     ['[]', 400, 'Request decode failed: json: cannot unmarshal array into Go value of type structs.PreparedQuery'],
     [{ Service: { Bogus: 1 } }, 400, 'Request decode failed: json: unknown field "Bogus"'],
     [{ Name: 'x', Namespace: 'y', Service: web }, 400, 'Request decode failed: json: unknown field "Namespace"'],
-    [
-      { Name: 'x', Service: { ...web, Failover: { Targets: [{ Datacenter: 'dc2' }, { Peer: 'east' }] } } },
-      400,
-      'Request decode failed: Service.Failover.Targets[1] names the peer "east", but clusters have no peers here; name a Datacenter',
-    ],
-    [
-      { Name: 'x', Service: { ...web, Failover: { Targets: [{ Datacenter: 'dc2', Partition: 'blue' }] } } },
-      400,
-      'Request decode failed: Service.Failover.Targets[0] has the Partition "blue", but there is only "default"',
-    ],
-    [
-      { Name: 'x', Service: { ...web, Failover: { Targets: [{}] } } },
-      400,
-      'Request decode failed: Service.Failover.Targets[0] names no Datacenter',
-    ],
     ...[{ Datacenters: ['dc3'] }, { NearestN: 1 }].map((beside): [object, number, string] => [
       { Name: 'x', Service: { ...web, Failover: { ...beside, Targets: [{ Datacenter: 'dc2' }] } } },
       500,
       'Invalid prepared query: Targets cannot be populated with NearestN or Datacenters',
     ]),
   ]
+  it('is refused with a failover target that names a peer, a partition or no datacenter', async () => {
+    for (const [Targets, fact] of [
+      [[{ Datacenter: 'dc2' }, { Peer: 'east' }], '"east"'],
+      [[{ Datacenter: 'dc2', Partition: 'blue' }], '"blue"'],
+      [[{}], 'Datacenter'],
+    ] as const) {
+      const query = { Name: 'x', Service: { ...web, Failover: { Targets } } }
+      const { status, text } = await withWeb().request('POST', '/v1/query', JSON.stringify(query))
+      assert.equal(status, 400)
+      assertMentions(text, `Service.Failover.Targets[${Targets.length - 1}]`, fact)
+      matchSnapshot(text)
+    }
+  })
+
   describe('is refused in Consul’s words', () => {
     const single = withWeb()
     before(() => define(single, { Name: 'Plain', Service: web }))

@@ -3,6 +3,8 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { IncomingMessage } from 'node:http'
 import type { Socket } from 'node:net'
+import { assertMentions, mentioning } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { until } from '../../../test/until.ts'
 import { Dispatcher } from '../../src/http/dispatcher.ts'
 import type { HttpRequest } from '../../src/http/request.ts'
@@ -223,7 +225,7 @@ function testListener({ serve, connect }: Transport): void {
     const chunk = `10000\r\n${'x'.repeat(0x10000)}\r\n`
     for (let n = 0; n < 9; n++) socket.write(chunk)
     const [answer] = await once(socket, 'data')
-    assert.match(String(answer), /^HTTP\/1\.1 413 .*Request body\(at least \d+ bytes\)/s)
+    assert.match(String(answer), /^HTTP\/1\.1 413 .*Request body\(\D*\d+ bytes/s)
   })
 
   it('takes no more for a connection with many bodies of unknown length than for one', async () => {
@@ -306,14 +308,16 @@ function testListener({ serve, connect }: Transport): void {
   })
 
   it('names address, port and option when the port is taken', async () => {
-    await assert.rejects(serve(node.dispatcher, { host: '127.0.0.1', port: listening.port }), {
-      message: `cannot listen on 127.0.0.1:${listening.port}: the port is taken; stop the program that uses it, or choose another with -http-port`,
+    const address = `127.0.0.1:${listening.port}`
+    await assert.rejects(serve(node.dispatcher, { host: '127.0.0.1', port: listening.port }), (error: Error) => {
+      assertMentions(error, address, '-http-port')
+      return matchSnapshot(error.message.replace(address, '<address>'))
     })
     await assert.rejects(
       serve(node.dispatcher, { host: '127.0.0.1', port: listening.port, flag: '-rpc-port' }),
-      /-rpc-port$/,
+      mentioning('-rpc-port'),
     )
-    await assert.rejects(serve(node.dispatcher, { host: '192.0.2.1', port: 0 }), /does not have that address/)
+    await assert.rejects(serve(node.dispatcher, { host: '192.0.2.1', port: 0 }), matchSnapshot)
   })
 
   it('listens on IPv6 too', async () => {

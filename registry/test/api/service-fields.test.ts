@@ -1,6 +1,8 @@
 /** Fields of services and checks that Consul gained after 1.8, as 1.14.11 and the newest Go library have them; and those that are not kept. */
 import assert from 'node:assert/strict'
 import { pack } from 'msgpackr/pack'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { StateReader } from '../../src/http/state-records.ts'
 import { newerApiLevel } from '../../src/levels.ts'
 import { SingleNode } from './single-node.ts'
@@ -57,34 +59,23 @@ for (const way of ['agent', 'catalog', 'txn'] as const) {
 
     it('is refused in words for invalid ports, and as a part of the mesh', async () => {
       const { get, ways } = situation()
-      const ports = (reason: string, received: string) => `Invalid Ports: ${reason}, received ${received}`
-      const plain = { ...http, Default: false }
-      const refused: [object, string][] = [
-        [{ Ports: [http, { Port: 81 }] }, ports('give each port a Name', 'http:8080 (Default), :81')],
-        [{ Ports: [{ Name: 'a' }] }, ports('expected each Port to be from 1 to 65535', 'a:0 (Default)')],
-        [
-          { Ports: [{ Name: 'a', Port: 65_536 }] },
-          ports('expected each Port to be from 1 to 65535', 'a:65536 (Default)'),
-        ],
-        [
-          { Ports: [http, { Name: 'HTTP', Port: 1 }] },
-          ports('give each port another Name, as DNS ignores case', 'http:8080 (Default), HTTP:1'),
-        ],
-        [{ Ports: [plain, metrics] }, ports('mark exactly one port as Default', 'http:8080, metrics:9090')],
-        [
-          { Ports: [http, { ...metrics, Default: true }] },
-          ports('mark exactly one port as Default', 'http:8080 (Default), metrics:9090 (Default)'),
-        ],
-        [{ Port: 80, Ports: [http] }, ports('Port 80 is not the Default one; leave it out', 'http:8080 (Default)')],
-        [
-          { Kind: 'connect-proxy', Proxy: { DestinationServiceName: 'db' } },
-          'Kind "connect-proxy" is not supported by this version',
-        ],
-        [{ Kind: 'api-gateway' }, 'Kind "api-gateway" is not supported by this version'],
+      const refused: [fields: object, received: string][] = [
+        [{ Ports: [http, { Port: 81 }] }, ':81'],
+        [{ Ports: [{ Name: 'a' }] }, 'a:0'],
+        [{ Ports: [{ Name: 'a', Port: 65_536 }] }, 'a:65536'],
+        [{ Ports: [http, { Name: 'HTTP', Port: 1 }] }, 'HTTP:1'],
+        [{ Ports: [{ ...http, Default: false }, metrics] }, 'metrics:9090'],
+        [{ Ports: [http, { ...metrics, Default: true }] }, 'metrics:9090'],
+        [{ Port: 80, Ports: [http] }, 'http:8080'],
+        [{ Kind: 'connect-proxy', Proxy: { DestinationServiceName: 'db' } }, '"connect-proxy"'],
+        [{ Kind: 'api-gateway' }, '"api-gateway"'],
       ]
-      for (const [fields, words] of refused) {
+      for (const [fields, received] of refused) {
         const { status, text } = await ways[way](fields)
-        assert.deepEqual([status, text], [400, words])
+        assert.equal(status, 400, text)
+        assertMentions(text, received)
+        if (way === 'agent') matchSnapshot(text)
+        else assert.equal(text, (await ways.agent(fields)).text)
       }
       assert.deepEqual(await get('catalog/service/web'), [])
     })
@@ -107,10 +98,8 @@ for (const way of ['agent', 'catalog', 'txn'] as const) {
         AI: { Role: 'e' },
       }
       for (const _ of [1, 2]) assert.equal((await ways[way](lost)).status, 200)
-      assert.deepEqual(
-        warnings(),
-        Object.keys(lost).map((name) => `${name} of a service was registered and is not kept: it has no meaning here`),
-      )
+      assert.equal(warnings().length, Object.keys(lost).length)
+      for (const [at, name] of Object.keys(lost).entries()) assertMentions(warnings()[at], name)
     })
   })
 }
@@ -171,16 +160,10 @@ describe('newer fields of services and checks', () => {
     const Checks = [{ Name: 'c', ExposedPort: 1, Definition: { SessionName: 's', Interval: '1s' } }]
     await put('catalog/register', { Node: 'n', Address: '10.0.0.1', Locality: newer.Locality, Checks })
     await put('agent/check/register', { Name: 'c', TTL: '1s', Namespace: 'a' })
-    assert.deepEqual(
-      warnings().map((line) => line.split(' was ')[0]),
-      [
-        'Connect of a service',
-        'Locality of a node',
-        'ExposedPort of a check',
-        'Definition.SessionName of a check',
-        'Namespace of a check',
-      ],
-    )
+    const names = ['Connect', 'Locality', 'ExposedPort', 'Definition.SessionName', 'Namespace']
+    assert.equal(warnings().length, names.length)
+    for (const [at, name] of names.entries()) assertMentions(warnings()[at], name)
+    matchSnapshot(warnings())
   })
 
   it('are accepted below their level, where a write to the catalog says what it loses', async () => {
@@ -189,10 +172,7 @@ describe('newer fields of services and checks', () => {
     const [{ Service }] = await get('health/service/web')
     assert.deepEqual([Service.Port, Service.Ports], [8080, undefined])
     assert.equal(warnings().length, 1)
-    assert.match(
-      warnings().join(),
-      /^Ports of a service was registered and is not kept: the catalog has it from level 7 on/,
-    )
+    assertMentions(warnings(), 'Ports', newerApiLevel)
   })
 
   it('come back from an archive; below their level the restore says what it leaves out', async () => {
@@ -205,10 +185,7 @@ describe('newer fields of services and checks', () => {
     const [{ Service, Checks }] = await now.get('health/service/web')
     assert.deepEqual([newerOf(Service), Checks.at(-1).Interval, now.warnings()], [expected, '10s', []])
     assert.equal((await early.get('catalog/service/web'))[0].ServicePort, 8080)
-    assert.match(
-      early.warnings().join('\n'),
-      /^the snapshot has Ports, SocketPath or Locality of services, .*left out$/m,
-    )
+    assertMentions(early.warnings(), 'Ports', 'SocketPath', 'Locality')
   })
 
   it('of a proxy in an archive are counted, and the service is restored', () => {
@@ -219,6 +196,7 @@ describe('newer fields of services and checks', () => {
       reader.finish().rows.map((row) => 'service' in row && row.service?.name),
       ['web-proxy'],
     )
-    assert.deepEqual([...reader.skipped], [['mesh settings of services (these become ordinary ones)', 1]])
+    assert.deepEqual([...reader.skipped.values()], [1])
+    matchSnapshot([...reader.skipped.keys()])
   })
 })

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { gunzipSync, gzipSync } from 'node:zlib'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { anonymousAccessor, managementPolicyId, readOnlyPolicyId } from '../../src/acl/model.ts'
 import { ruleText } from '../../src/acl/rules.ts'
 import { tokenRules } from '../../src/acl/token-authorizer.ts'
@@ -139,7 +140,7 @@ describe('HTTP: /v1/snapshot', () => {
       assert.deepEqual(rules(other), rules(node))
     }
     assert.partialDeepStrictEqual(same.store.acl.token(token.accessor), token)
-    assert.ok(lower.logged.some(({ level, message }) => level === 'warn' && /has names and auth methods/.test(message)))
+    matchWarnings(lower)
   })
 
   it('keeps its tokens when the archive is of a cluster without access control', async () => {
@@ -156,9 +157,7 @@ describe('HTTP: /v1/snapshot', () => {
     const node = new SingleNode({ level: 3 })
     assert.equal(textOf(await asking(node)('PUT', '/v1/snapshot', sample)), '200 ')
     assert.equal(node.store.acl.tokens().length, 1)
-    assert.ok(
-      node.logged.some(({ level, message }) => level === 'warn' && /has tokens, policies and roles/.test(message)),
-    )
+    matchWarnings(node)
   })
 
   it('changes nothing before all of an archive is verified, and says what is wrong in the words of Consul', async () => {
@@ -198,6 +197,12 @@ describe('HTTP: /v1/snapshot', () => {
     assert.equal(textOf(await asking(other)('PUT', '/v1/snapshot', bytes)), '200 ')
   })
 })
+
+function matchWarnings({ logged }: SingleNode): void {
+  const warnings = logged.filter(({ level }) => level === 'warn').map(({ message }) => message)
+  assert.notDeepEqual(warnings, [])
+  matchSnapshot(warnings)
+}
 
 const check = JSON.stringify({
   Node: 'outside',

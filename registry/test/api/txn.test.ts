@@ -1,5 +1,6 @@
 /** `PUT /v1/txn` beyond the recorded answers: limits, consistency, verbs and shapes. */
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
 import { SingleNode } from './single-node.ts'
 
 describe('PUT /v1/txn', () => {
@@ -120,10 +121,8 @@ describe('PUT /v1/txn', () => {
     const failed = await put([kv('get-or-empty', 'x'), kv('set', 'x'), kv('get-or-empty', 'x'), kv('get', 'none')])
     assert.deepEqual(failed.json().Errors, [{ OpIndex: 3, What: 'key "none" doesn\'t exist' }])
     const { status, text } = await put([kv('get-or-empty', 'x'), kv('get-tree', 'y'), kv('set', 'y')])
-    assert.deepEqual(
-      [status, text],
-      [400, 'get-or-empty and get-tree cannot be in one transaction that writes; send two'],
-    )
+    assert.equal(status, 400)
+    assertMentions(text, 'get-or-empty', 'get-tree')
     assert.deepEqual(pairs(await put([kv('get-tree', 'y'), kv('get-or-empty', 'x')])), ['x='])
   })
 

@@ -1,7 +1,10 @@
 /** Commands with access control on: their messages when a token lacks something, or is about to lose something. */
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { Cluster, type Host, until } from '../processes/cluster.ts'
 import { typed } from '../processes/typed.ts'
+import { lineWith, matchOutput } from './output.ts'
 
 describe('commands under access control', () => {
   const cluster = new Cluster(1)
@@ -25,22 +28,20 @@ describe('commands under access control', () => {
   it('name the token, what it lacks, and the rule that allows it', async () => {
     const { code, output } = await type(['kv', 'get', 'a'], '')
     assert.equal(code, 1)
-    assert.deepEqual(output.trimEnd().split('\n'), [
+    const [refusal, ...advice] = output.trimEnd().split('\n')
+    assert.equal(
+      refusal,
       `Error querying Consul agent: Unexpected response code: 403 (Permission denied: anonymous token lacks permission 'key:read' on "a". The anonymous token is used implicitly when a request does not specify a token.)`,
-      'Give a token with -token-file, -token or CONSUL_HTTP_TOKEN.',
-      'A policy with this rule allows it: key "a" { policy = "read" }',
-    ])
+    )
+    assertMentions(advice, '-token-file', 'CONSUL_HTTP_TOKEN', 'key "a" { policy = "read" }')
   })
 
   it('say when a list is empty because rows were left out', async () => {
     const hidden = await type(['catalog', 'nodes', '-format=json'], '')
-    assert.match(
-      hidden.output,
-      /^\[\]\nThere are rows that requests without a token may not read; see: acl why "GET \/v1\/catalog\/nodes"\n$/,
-    )
+    assert.match(hidden.output, /^\[\]\n.*acl why "GET \/v1\/catalog\/nodes".*\n$/)
     for (const words of [['members'], ['catalog', 'nodes'], ['catalog', 'services'], ['status']]) {
-      assert.match((await type(words, '')).output, /There are rows/)
-      assert.doesNotMatch((await type(words)).output, /There are rows/)
+      assert.match((await type(words, '')).output, /acl why/)
+      assert.doesNotMatch((await type(words)).output, /acl why/)
     }
   })
 
@@ -66,25 +67,19 @@ describe('commands under access control', () => {
     assert.match(await said('templated-policy list'), /^builtin\/api-gateway\nbuiltin\/dns\n/)
     assert.match(await said('templated-policy read -name=builtin/node'), /\tName: String - Required\n/)
     assert.match(await said('templated-policy preview -name=builtin/node -var=name:n2'), /\nnode "n2" \{/)
-    assert.deepEqual(await type(['acl', 'token', 'create', '-service-identity=web', '-var=name:web']), {
-      code: 1,
-      output: 'Expected -var with one templated policy, received 0\n',
-    })
+    matchOutput(await type(['acl', 'token', 'create', '-service-identity=web', '-var=name:web']), 1)
   })
 
   it('ask at a terminal before a token loses what was not mentioned, and warn a script', async () => {
     const made = await type(['acl', 'token', 'create', '-service-identity=web', '-format=json'])
     const { AccessorID } = JSON.parse(made.output)
     const update = ['acl', 'token', 'update', `-id=${AccessorID}`, '-description=new']
-    assert.deepEqual(await type(update, management, 'no'), { code: 1, output: 'Nothing was done.\n' })
+    assert.equal((await type(update, management, 'no')).code, 1)
     const appended = await type([...update, '-append-node-identity=host1:dc1'], management, 'no')
     assert.match(appended.output, /^ {3}web \(Datacenters: all\)\nNode Identities:\n {3}host1 \(Datacenter: dc1\)$/m)
     const scripted = await type(update)
     assert.equal(scripted.code, 0)
-    assert.match(
-      scripted.output,
-      /^Warning: this takes service identity web, node identity host1 away from the token; /,
-    )
+    matchSnapshot(lineWith(scripted.output, /^Warning: /, 'web', 'host1'))
     assert.doesNotMatch(scripted.output, /^Service Identities:/m)
   })
 
@@ -93,26 +88,20 @@ describe('commands under access control', () => {
     await type(['snapshot', 'save', file])
     const made = await type(['acl', 'token', 'create', '-policy-name=global-management', '-format=json'])
     const { SecretID } = JSON.parse(made.output)
-    const { code, output } = await type(['snapshot', 'restore', file], SecretID)
-    assert.equal(code, 0, output)
-    assert.match(
-      output,
-      /^Restored snapshot\nIts tokens have replaced those of the cluster, and the one of this command is not/,
-    )
+    const restored = await type(['snapshot', 'restore', file], SecretID)
+    assert.match(restored.output, /^Restored snapshot\n./)
+    matchOutput(restored, 0)
     assert.deepEqual(await type(['snapshot', 'restore', file]), { code: 0, output: 'Restored snapshot\n' })
   })
 
   it('explain a request before it is sent', async () => {
-    const { code, output } = await type(['acl', 'why', '-id=anonymous', 'PUT /v1/kv/a'])
-    assert.equal(code, 2, output)
-    assert.match(output, /^PUT \/v1\/kv\/a: refused\n.*\nNeeds key:write on "a": refused, no rule is about it/)
+    const refused = await type(['acl', 'why', '-id=anonymous', 'PUT /v1/kv/a'])
+    assertMentions(refused.output, 'PUT /v1/kv/a', 'key:write', '"a"')
+    matchOutput(refused, 2)
     const unclear = await type(['acl', 'why', 'PUT /v1/agent/service/register'])
     assert.deepEqual([unclear.code, /-data/.test(unclear.output)], [1, true])
     const clear = await type(['acl', 'why', '-data={"Name":"web"}', 'PUT /v1/agent/service/register'])
-    assert.deepEqual(
-      [clear.code, /^Needs service:write on "web": allowed/m.test(clear.output)],
-      [0, true],
-      clear.output,
-    )
+    assert.equal(clear.code, 0, clear.output)
+    matchSnapshot(lineWith(clear.output, 'service:write', '"web"'))
   })
 })

@@ -8,8 +8,11 @@ import { writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { Cluster, type Host, until } from '../processes/cluster.ts'
 import { typed } from '../processes/typed.ts'
+import { lineWith, matchOutput } from './output.ts'
 
 describe('commands that are probably not meant', () => {
   const cluster = new Cluster(1)
@@ -39,9 +42,10 @@ describe('commands that are probably not meant', () => {
 
   it('deleting under an empty prefix asks with the number of keys', async () => {
     for (const prefix of ['', '/']) {
-      const { code, output, asked } = await atTerminal('no', 'kv', 'delete', '-recurse', prefix)
-      assert.deepEqual([code, output], [1, 'Nothing was done.\n'])
-      assert.deepEqual(asked, ['The prefix is empty, so this deletes all keys: 3. Type "yes" to do it: '])
+      const declined = await atTerminal('no', 'kv', 'delete', '-recurse', prefix)
+      assertMentions(declined.asked, 3)
+      matchSnapshot(declined.asked)
+      matchOutput(declined, 1)
     }
     assert.deepEqual(await keys(), ['a', 'b/c', 'b/d'])
     const part = await atTerminal('no', 'kv', 'delete', '-recurse', 'b/')
@@ -50,23 +54,22 @@ describe('commands that are probably not meant', () => {
     assert.equal((await atTerminal('yes', 'kv', 'delete', '-recurse')).output, 'Success! Deleted keys with prefix: \n')
     assert.deepEqual(await type('kv', 'get', '-keys'), { code: 0, output: '' })
     assert.deepEqual((await atTerminal('no', 'kv', 'delete', '-recurse', '-yes')).asked, [])
-    assert.deepEqual(await type('kv', 'delete', '-recurse', ''), {
-      code: 0,
-      output: 'Warning: the prefix is empty, so this deletes all keys\nSuccess! Deleted keys with prefix: \n',
-    })
+    const scripted = await type('kv', 'delete', '-recurse', '')
+    assert.match(scripted.output, /^Warning: .*\nSuccess! Deleted keys with prefix: \n$/)
+    matchOutput(scripted, 0)
   })
 
   it('restoring a snapshot asks, and says what is replaced; as consul it does not, like Consul', async () => {
+    await host.http('DELETE', '/v1/kv/?recurse')
     await host.put('kept', '1')
     const file = join(cluster.folder, 'backup.snap')
     assert.match((await type('snapshot', 'save', file)).output, /^Saved and verified snapshot to index \d+\n$/)
     await host.put('kept', '2')
-    const { code, output, asked } = await atTerminalAs('registry', 'no', 'snapshot', 'restore', file)
-    assert.deepEqual([code, output], [1, 'Nothing was done.\n'])
-    assert.match(
-      asked.join(),
-      /^The cluster's keys \(\d+\), services \(3\) and nodes \(1\) are replaced by those of 20\d\d-\S+ \d\d:\d\d UTC\. Type "yes" to do it: $/,
-    )
+    const { code, asked } = await atTerminalAs('registry', 'no', 'snapshot', 'restore', file)
+    assert.equal(code, 1)
+    const question = asked.join().replace(/20\d\d-\S+ \d\d:\d\d/, '<time>')
+    assertMentions(question, 3, 1, '<time>')
+    matchSnapshot(question)
     assert.equal(await host.get('kept'), '2')
     assert.equal((await atTerminalAs('registry', 'yes', 'snapshot', 'restore', file)).output, 'Restored snapshot\n')
     assert.equal(await host.get('kept'), '1')
@@ -80,9 +83,9 @@ describe('commands that are probably not meant', () => {
 
   it('a value that stands in standard input and is not asked for is missed', async () => {
     const piped = (...words: string[]) => typed(['kv', 'put', ...words], agent, 'from a pipe', { hasInput: () => true })
-    const { code, output } = await piped('k')
-    assert.equal(code, 0)
-    assert.match(output, /^Warning: no DATA was given, so the value is empty; "-" as DATA reads it.*\nSuccess! /)
+    const missed = await piped('k')
+    assert.match(missed.output, /^Warning: .*"-".*\nSuccess! /)
+    matchOutput(missed, 0)
     for (const data of ['-', '', 'x']) assert.equal((await piped('k', data)).output, 'Success! Data written to: k\n')
     assert.equal((await type('kv', 'put', 'k')).output, 'Success! Data written to: k\n')
   })
@@ -90,82 +93,76 @@ describe('commands that are probably not meant', () => {
   it('words that mean nothing to a command are named', async () => {
     const { code, output } = await type('members', 'x')
     assert.equal(code, 0)
-    assert.match(output, /^Warning: "x" is not expected; usage: consul members \[options\]\nNode /)
+    assert.match(output, /^Warning: .*"x".*\nNode /)
+    assertMentions(output, 'consul members [options]')
     const shown = await type('members', '-detailed', 'false')
     assert.equal(shown.code, 0)
-    assert.match(shown.output, /^Warning: "false" is not expected; usage: .*\nNode /)
-    const { code: status, output: none } = await type('maint', 'status')
-    assert.equal(status, 0)
-    assert.match(none, /^Warning: "status" is not expected; usage: .*\n$/)
+    assert.match(shown.output, /^Warning: .*"false".*\nNode /)
+    const status = await type('maint', 'status')
+    assert.match(status.output, /^Warning: .*"status".*\n$/)
+    matchOutput(status, 0)
   })
 
   it('"maint enable" and flags with a detached false change nothing', async () => {
     const { code, output } = await type('maint', 'enable')
     assert.equal(code, 1)
-    assert.match(output, /^"enable" does nothing: expected -enable or -disable, or "maint on"$/m)
+    matchSnapshot(lineWith(output, '"enable"', '-enable', '-disable', 'maint on'))
     for (const words of [
       ['maint', '-enable', 'false'],
       ['operator', 'autopilot', 'set-config', '-cleanup-dead-servers', 'false'],
     ]) {
       const { code, output } = await type(...words)
       assert.equal(code, 1, output)
-      assert.match(output, /^Error: "false" is not expected; write -option=false$/m)
+      matchSnapshot(lineWith(output, '"false"', '=false'))
     }
     assert.equal((await type('maint')).output, '')
     assert.match((await type('operator', 'autopilot', 'get-config')).output, /^CleanupDeadServers = true$/m)
   })
 
   it('an empty variable does not widen what a flag narrows without a word', async () => {
-    for (const [words, problem] of [
-      [['maint', '-disable', '-service='], '-service is empty, so this is for the whole node'],
-      [['event', '-name=deploy', '-node='], '-node is empty, so it chooses all'],
-      [['exec', '-service=', 'true'], '-service is empty, so it chooses all'],
+    for (const [flag, ...words] of [
+      ['-service', 'maint', '-disable', '-service='],
+      ['-node', 'event', '-name=deploy', '-node='],
+      ['-service', 'exec', '-service=', 'true'],
     ] as const) {
-      assert.deepEqual(await atTerminal('', ...words), {
-        code: 1,
-        output: 'Nothing was done.\n',
-        asked: [`${problem}. Type "yes" to do it: `],
-      })
+      const declined = await atTerminal('', ...words)
+      assert.deepEqual([declined.code, declined.asked.length], [1, 1])
+      matchSnapshot(lineWith(declined.asked, flag))
       const { code, output } = await type(...words)
       assert.equal(code, 0)
-      assert.ok(output.startsWith(`Warning: ${problem}\n`), output)
+      assert.match(output, new RegExp(`^Warning: .*${flag}`))
     }
   })
 
   it('a service that is not registered is not deregistered, and one that is can be named', async () => {
-    const problem = 'no service with the id "web" was registered with this agent; "web" is the name of web1\n'
     // Scripts that call Consul rely on the exit code.
-    assert.deepEqual(await type('services', 'deregister', '-id=web'), {
-      code: 0,
-      output: `Warning: ${problem}Deregistered service: web\n`,
-    })
+    const asConsul = await type('services', 'deregister', '-id=web')
+    assert.match(asConsul.output, /^Warning: .*web1.*\nDeregistered service: web\n$/)
+    matchOutput(asConsul, 0)
     const deregister = (name: string) => typed(['services', 'deregister', name], agent, '', { calledAs: 'registry' })
-    assert.deepEqual(await deregister('-id=web'), { code: 1, output: `Error: ${problem}` })
+    const problem = asConsul.output.slice('Warning: '.length, asConsul.output.indexOf('\n'))
+    assert.deepEqual(await deregister('-id=web'), { code: 1, output: `Error: ${problem}\n` })
     // To Consul it is a file that is missing.
     const missing = await type('services', 'deregister', 'web1')
     assert.equal(missing.code, 1)
-    assert.match(missing.output, /^Error: config: Open failed on web1\. .*\n.* services deregister -id=web1\n$/)
+    assert.match(missing.output, /^Error: config: Open failed on web1\. .*\n.*services deregister -id=web1.*\n$/)
     const unknown = await deregister('nope')
     assert.equal(unknown.code, 1)
-    assert.match(
-      unknown.output,
-      /Open failed on nope\. .*\nError: no service of this agent has the id or the name "nope"$/m,
-    )
+    assert.match(unknown.output, /Open failed on nope\. .*\nError: .*"nope"/)
 
     for (const id of ['cache1', 'cache2']) {
       await host.http('PUT', '/v1/agent/service/register', JSON.stringify({ Name: 'cache', ID: id }))
     }
-    assert.deepEqual(await deregister('cache'), {
-      code: 1,
-      output: 'Error: 2 services are called "cache"; choose one by its id: cache1, cache2\n',
-    })
+    const ambiguous = await deregister('cache')
+    assertMentions(ambiguous.output, 'cache1', 'cache2')
+    matchOutput(ambiguous, 1)
     assert.equal((await deregister('cache1')).output, 'Deregistered service: cache1\n')
     assert.equal((await deregister('cache')).output, 'Deregistered service: cache2\n')
     // A folder beside the user, without definitions of services.
     await host.http('PUT', '/v1/agent/service/register', JSON.stringify({ Name: 'registry' }))
     const folder = await deregister('registry')
     assert.equal(folder.code, 1)
-    assert.match(folder.output, /^Error: "registry" is a file or folder here; the service is named by -id=registry$/m)
+    matchSnapshot(lineWith(folder.output, '-id=registry'))
     await type('services', 'deregister', '-id=registry')
     assert.deepEqual(Object.keys(await host.json('/v1/agent/services')), ['db', 'web1'])
   })
@@ -173,40 +170,39 @@ describe('commands that are probably not meant', () => {
   it('a service that is registered by its name alone is told the flags', async () => {
     const { code, output } = await typed(['services', 'register', 'api', '8080'], agent, '', { calledAs: 'registry' })
     assert.equal(code, 1)
-    assert.match(output, /^Without a file it is "registry services register -name=api -port=8080"\.$/m)
+    matchSnapshot(lineWith(output, 'registry services register -name=api -port=8080'))
   })
 
   it('as consul, options behind an argument do nothing that they do not do with Consul', async () => {
     await host.put('app/a', '1')
-    assert.deepEqual(await type('kv', 'delete', 'app', '-recurse'), {
-      code: 1,
-      output:
-        'Error! Too many arguments (expected 1, got 2)\n-recurse stands behind an argument: options come first.\n',
-    })
+    const misplaced = await type('kv', 'delete', 'app', '-recurse')
+    assert.match(misplaced.output, /^Error! Too many arguments \(expected 1, got 2\)\n.*-recurse/)
+    matchOutput(misplaced, 1)
     assert.equal(await host.get('app/a'), '1')
     const { code, output } = await type('maint', 'node', '-enable')
     assert.equal(code, 0)
-    assert.match(output, /^Warning: "node" is not expected; .*\n$/)
+    assert.match(output, /^Warning: .*"node".*\n$/)
     const asRegistry = await typed(['kv', 'delete', 'app', '-recurse'], agent, '', { calledAs: 'registry' })
-    assert.equal(asRegistry.output, 'Success! Deleted keys with prefix: app\nThat was 1 key.\n')
+    assert.match(asRegistry.output, /^Success! Deleted keys with prefix: app\n.*\b1\b.*\n$/)
   })
 
   it('maintenance is begun and ended with a word, for this node or one of its services', async () => {
     assert.equal((await type('maint', 'on', '-reason=new disk')).output, 'Node maintenance is now enabled\n')
     assert.equal((await type('maint')).output, 'Node:\n  Name:   host1\n  Reason: new disk\n\n')
     const again = await typed(['maint', 'on', '-reason=other'], agent, '', { calledAs: 'registry' })
-    assert.match(again.output, /^Node .*\nWarning: it was in maintenance already, and the reason stays: new disk$/m)
+    assert.match(again.output, /^Node maintenance is now enabled$/m)
+    matchSnapshot(lineWith(again.output, /^Warning: /, 'new disk'))
     assert.equal((await type('maint', 'off', '-node=HOST1')).output, 'Node maintenance is now disabled\n')
     assert.equal((await type('maint', 'on', 'web')).output, 'Service maintenance is now enabled for "web1"\n')
     assert.equal((await type('maint', 'off', 'web1')).output, 'Service maintenance is now disabled for "web1"\n')
     assert.equal((await type('maint')).output, '')
-    for (const [words, message] of [
-      [['on', 'nope'], 'Error: no service of this agent has the id or the name "nope"\n'],
-      [['on', ''], 'SERVICE is empty: expected an id or a name, or no argument for the whole node\n'],
-      [['on', '-node=host2'], 'Error: there is no node "host2"; "consul members" lists them\n'],
-      [['-enable', '-node='], 'Error: there is no node ""; "consul members" lists them\n'],
-    ] as const) {
-      assert.deepEqual(await type('maint', ...words), { code: 1, output: message })
+    for (const words of [
+      ['on', 'nope'],
+      ['on', ''],
+      ['on', '-node=host2'],
+      ['-enable', '-node='],
+    ]) {
+      matchOutput(await type('maint', ...words), 1)
     }
     assert.equal((await type('maint')).output, '')
   })
@@ -240,11 +236,10 @@ describe('commands that are probably not meant', () => {
       assert.equal(Value, bytes.toString('base64'))
     }
     const legacy = await type('kv', 'import', `@${file('latin1', Buffer.from(tree, 'latin1'))}`)
-    assert.match(legacy.output, /latin1: not UTF-8, line 1: byte 0xf6 after/)
-    assert.deepEqual(await type('kv', 'import', 'tree.json'), {
-      code: 1,
-      output: 'Error! Expected JSON, received "tree.json"; a file is named with "@": kv import @tree.json\n',
-    })
+    assertMentions(legacy.output, 'latin1', 'UTF-8', 1, '0xf6')
+    const unmarked = await type('kv', 'import', 'tree.json')
+    assertMentions(unmarked.output, 'kv import @tree.json')
+    matchOutput(unmarked, 1)
     const service = file('service.json', Buffer.from('\ufeff{"service": {"name": "saved"}}', 'utf16le'))
     assert.equal((await type('services', 'register', service)).output, 'Registered service: saved\n')
     await type('services', 'deregister', service)
@@ -259,15 +254,16 @@ describe('commands that are probably not meant', () => {
     // Only JSON has no place for them.
     assert.equal((await type('kv', 'get', '-raw', 'binary')).code, 0)
     const refused = await type('kv', 'get', '-raw', '-format=json', '-recurse', '')
-    assert.equal(refused.code, 1)
-    assert.match(refused.output, /the value of binary is not UTF-8/)
+    assertMentions(refused.output, 'binary', 'UTF-8')
+    matchOutput(refused, 1)
   })
 
   it('dns shows the reason for maintenance', async () => {
+    const reason = (row: string) => row.split(/ {2,}/).at(-1)
     await type('maint', '-enable', '-service=web1', '-reason=new disk')
-    assert.match((await type('dns', 'web')).output, /web1 .*left out: in maintenance: new disk$/m)
+    matchSnapshot(reason(lineWith((await type('dns', 'web')).output, 'web1', 'new disk')))
     await type('maint', '-enable', '-reason=new roof')
-    assert.match((await type('dns', 'db')).output, /db .*left out: node host1 is in maintenance: new roof$/m)
+    matchSnapshot(reason(lineWith((await type('dns', 'db')).output, 'db', 'host1', 'new roof')))
     await type('maint', '-disable')
   })
 })

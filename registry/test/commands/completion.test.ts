@@ -2,9 +2,10 @@
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { chmodSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { Cluster, type Host, program, run, until } from '../processes/cluster.ts'
+import { requireProgram } from './require-program.ts'
 
 /** Each shell's start-up file, and the lines there that make the prompt. */
 const shells = {
@@ -92,8 +93,9 @@ describe('completion at a terminal', () => {
     'registry events -service=my': '-service=my web',
   }
   for (const shell of Object.keys(shells) as (keyof typeof shells)[]) {
-    if (!existsSync(`/usr/bin/${shell}`)) continue
-    it(`in ${shell}, knows commands, values and names of the cluster, with spaces, colons and quotes`, async () => {
+    it(`in ${shell}, knows commands, values and names of the cluster, with spaces, colons and quotes`, async function () {
+      requireProgram(this, 'script')
+      requireProgram(this, shell)
       await expectCompleted(shell, cases)
     })
   }

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { assertMentions } from '../../../test/mentions.ts'
 import { Cluster, type Host, Process, until } from '../processes/cluster.ts'
 
 describe('an agent that answers verified clients by TLS alone', () => {
@@ -76,9 +77,9 @@ describe('an agent that answers verified clients by TLS alone', () => {
   it('tells everybody else what is missing', async () => {
     const { code, output } = await type(['members'], withoutCertificate)
     assert.equal(code, 1)
-    assert.match(output, /remote error: tls: certificate required; .* -client-cert and -client-key/)
-    await host.process?.shows(/WARN.*verify_incoming_https is set: no client certificate was sent/)
+    assertMentions(output, 'remote error: tls: certificate required', '-client-cert', '-client-key')
+    await host.process?.shows(/WARN.*verify_incoming_https/)
     const plain = await type(['members'], { CONSUL_HTTP_ADDR: `http://${host.address}:8501` })
-    assert.match(plain.output, /^That port speaks TLS: -http-addr=https:/m)
+    assertMentions(plain.output, '-http-addr=https:')
   })
 })

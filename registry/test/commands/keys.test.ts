@@ -2,8 +2,11 @@
 import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { Cluster, type Host, until } from '../processes/cluster.ts'
 import { typed } from '../processes/typed.ts'
+import { lineWith, matchOutput } from './output.ts'
 
 describe('trees of keys', () => {
   const cluster = new Cluster(1)
@@ -29,30 +32,24 @@ describe('trees of keys', () => {
     await host.put('app/motd', 'Hello\n')
     const { output } = await type('kv', 'export', '-format=text', 'app/')
     assert.match(output, /^app\/color = red\napp\/motd = <<END\nHello\n\nEND\napp\/old = red\n$/m)
-    assert.equal(
-      (await type('kv', 'import', '-dry-run', file('same.txt', output))).output,
-      'no difference; nothing was written\n',
-    )
+    matchOutput(await type('kv', 'import', '-dry-run', file('same.txt', output)), 0)
     await type('kv', 'import', file('changed.txt', output.replace('color = red', 'color = blue')))
     assert.deepEqual([await host.get('app/color'), await host.get('app/motd')], ['blue', 'Hello\n'])
-    const { code, output: mistake } = await type('kv', 'import', file('wrong.txt', 'a = 1\nb'))
-    assert.deepEqual([code, mistake], [1, 'line 2: expected KEY = VALUE, received "b"\nNothing was imported.\n'])
+    const mistake = await type('kv', 'import', file('wrong.txt', 'a = 1\nb'))
+    assertMentions(mistake.output, 2, '"b"')
+    matchOutput(mistake, 1)
+    assert.equal(await host.get('a'), undefined)
   })
 
   it('lose what a file does not have only in the folder of the file, and after a question', async () => {
     const path = file('tree.txt', 'app/color = blue\napp/new = 1\n')
     const import_ = (...words: string[]) => type('kv', 'import', '-delete-missing', ...words, path)
-    assert.deepEqual(await import_('-dry-run'), {
-      code: 0,
-      output:
-        '~ app/color = blue, was red\n- app/old, was red\n+ app/new = 1\n1 new, 1 changed, 1 deleted; nothing was written\n',
-    })
+    const tried = await import_('-dry-run')
+    assert.match(tried.output, /^~ app\/color = blue.*red\n- app\/old.*red\n\+ app\/new = 1\n.*\n$/)
+    matchOutput(tried, 0)
     const unasked = await import_()
-    assert.equal(unasked.code, 1)
-    assert.match(
-      unasked.output,
-      /^- app\/old, was red\n.* under app\/: 1 would be deleted\. .* -yes does it\. Nothing was done\.\n$/,
-    )
+    assertMentions(unasked.output, '- app/old', '-yes')
+    matchOutput(unasked, 1)
     assert.deepEqual(await keys(), ['app/color', 'app/old', 'other'])
     const asked: string[] = []
     const prompt = async (question: string) => {
@@ -60,8 +57,8 @@ describe('trees of keys', () => {
       return 'no'
     }
     assert.equal((await typed(['kv', 'import', '-delete-missing', path], agent, '', { prompt })).code, 1)
-    assert.match(asked.join(), /1 would be deleted\. Type "yes" to do it: $/)
-    assert.equal((await import_('-yes')).output, 'Imported: app/color\nImported: app/new\nDeleted: app/old\n')
+    matchSnapshot(lineWith(asked, 'app/', 1))
+    assert.match((await import_('-yes')).output, /^Imported: app\/color\nImported: app\/new\n.*app\/old\n$/)
     assert.deepEqual(await keys(), ['app/color', 'app/new', 'other'])
     assert.deepEqual(await type('kv', 'import', '-delete-missing', '-yes', '[]'), { code: 0, output: '' })
     assert.equal((await keys()).length, 3)

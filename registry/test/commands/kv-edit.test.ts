@@ -3,8 +3,12 @@ import assert from 'node:assert/strict'
 import { chmodSync, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { Cluster, type Host, program, run, until } from '../processes/cluster.ts'
 import { typed } from '../processes/typed.ts'
+import { matchOutput } from './output.ts'
+import { requireProgram } from './require-program.ts'
 
 describe('kv edit', () => {
   const cluster = new Cluster(1)
@@ -27,7 +31,7 @@ describe('kv edit', () => {
     }
     return { ...(await typed(['kv', 'edit', key], agent, '', { prompt })), asked }
   }
-  const keptFile = (output: string) => /^Your text is kept in (.*)$/m.exec(output)?.[1] ?? ''
+  const keptFile = (output: string) => /\/\S*registry-edit-\w+\/[\w.-]*\w/.exec(output)?.[0] ?? assert.fail(output)
   const folders = () => readdirSync(tmpdir()).filter((name) => name.startsWith('registry-edit-'))
   before(async () => {
     host.start('-server', '-bootstrap')
@@ -49,34 +53,41 @@ describe('kv edit', () => {
 
   it('writes a value as it was saved, without the line end that editors add', async () => {
     const before = folders()
-    const { code, output } = await edit('app/color', 'sed -i s/red/blue/ "$2"; echo >>"$2"')
-    assert.deepEqual([code, output], [0, '~ app/color = blue, was red\nSuccess! Keys written: 1\n'])
+    matchOutput(await edit('app/color', 'sed -i s/red/blue/ "$2"; echo >>"$2"'), 0)
     const [{ Flags, Value }] = await host.json<[{ Flags: number; Value: string }]>('/v1/kv/app/color')
     assert.deepEqual([Flags, Value], [42, Buffer.from('blue').toString('base64')])
     await edit('/app/motd', 'echo World >>"$2"')
     assert.equal(await host.get('app/motd'), 'Hello\nWorld\n')
     await edit('new', 'echo value >"$2"')
     assert.equal(await host.get('new'), 'value')
-    assert.deepEqual(await edit('other', 'echo >>"$2"'), { code: 0, output: 'Nothing was changed.\n', asked: [] })
+    const unchanged = await edit('other', 'echo >>"$2"')
+    assert.deepEqual([unchanged.asked, await host.get('other')], [[], '1'])
+    matchOutput(unchanged, 0)
     assert.deepEqual(folders(), before)
   })
 
   it('writes what changed in a tree, and asks before it deletes', async () => {
     const script = 'sed -i "s/= red/= blue/; /motd = /,/^END/d" "$2"; echo "app/new = <<END\na\nb\nEND" >>"$2"'
     const kept = await edit('app/', script, 'no')
-    const changes = '~ app/color = blue, was red\n- app/motd, was "Hello\\n"\n+ app/new = "a\\nb"\n'
-    assert.equal(kept.code, 1)
-    assert.ok(kept.output.startsWith(`${changes}Nothing was written.\nYour text is kept in `), kept.output)
-    assert.deepEqual(kept.asked, ['This deletes a key. Type "yes" to do it: '])
-    assert.equal(await host.get('app/color'), 'red')
+    const changes = /^~ app\/color = blue.*red\n- app\/motd.*"Hello\\n"\n\+ app\/new = "a\\nb"\n/
     const file = keptFile(kept.output)
+    assert.match(kept.output, changes)
+    matchOutput(kept, 1, { file })
+    assert.equal(kept.asked.length, 1)
+    matchSnapshot(kept.asked)
+    assert.equal(await host.get('app/color'), 'red')
     assert.equal(statSync(file).mode & 0o077, 0)
     assert.equal(statSync(dirname(file)).mode & 0o077, 0)
-    assert.match((await typed(['kv', 'import', '-dry-run', `@${file}`], agent)).output, /^1 new, 1 changed; /m)
+    assert.match(
+      (await typed(['kv', 'import', '-dry-run', `@${file}`], agent)).output,
+      /^~ app\/color .*\n\+ app\/new /,
+    )
     rmSync(dirname(file), { recursive: true })
 
     const { code, output } = await edit('app/', script, 'yes')
-    assert.deepEqual([code, output], [0, `${changes}Success! Keys written: 3\n`])
+    assert.equal(code, 0, output)
+    assert.match(output, changes)
+    assertMentions(output, 3)
     assert.deepEqual(await host.json('/v1/kv/?keys'), ['app/color', 'app/new', 'other'])
     assert.equal(await host.get('app/new'), 'a\nb')
   })
@@ -85,9 +96,9 @@ describe('kv edit', () => {
     const script = 'if grep -q oops "$2"; then sed -i "s/^oops/app\\/fixed = 1/" "$2"; else echo oops >>"$2"; fi'
     const { code, output } = await edit('app/', script, 'yes')
     assert.equal(code, 0, output)
-    assert.match(output, /^line \d+: expected KEY = VALUE, received "oops"\n\+ app\/fixed = 1\n/)
+    assert.match(output, /^.*"oops".*\n\+ app\/fixed = 1\n/)
     const kept = await edit('app/', 'echo "elsewhere = 1" >>"$2"', 'no')
-    assert.match(kept.output, /^elsewhere is not under app\/\nYour text is kept in /)
+    matchOutput(kept, 1, { file: keptFile(kept.output) })
     assert.match(readFileSync(keptFile(kept.output), 'utf8'), /^elsewhere = 1$/m)
     rmSync(dirname(keptFile(kept.output)), { recursive: true })
     assert.equal(await host.get('elsewhere'), undefined)
@@ -98,11 +109,7 @@ describe('kv edit', () => {
     for (const key of ['app/color', 'app/']) {
       await host.put('app/color', 'red')
       const { code, output } = await edit(key, `${other}; sed -i s/red/blue/ "$2"`)
-      assert.equal(code, 1)
-      assert.match(
-        output,
-        /^Error! Failed writing app\/color: somebody else has changed it meanwhile\nNothing was written\.$/m,
-      )
+      matchOutput({ code, output }, 1, { file: keptFile(output) })
       assert.match(readFileSync(keptFile(output), 'utf8'), /blue/)
       assert.equal(await host.get('app/color'), 'green')
       rmSync(dirname(keptFile(output)), { recursive: true })
@@ -115,8 +122,13 @@ describe('kv edit', () => {
     assert.equal(existsSync(join(cluster.folder, 'ran')), false)
     assert.equal(await host.get(encodeURIComponent(key)), 'x')
     const failed = await edit('app/color', 'exit 3')
-    assert.deepEqual([failed.code, failed.asked], [1, []])
-    assert.match(failed.output, /^Error! Nothing was written: the editor ".*" ended with exit code 3\n$/)
+    assert.deepEqual(failed.asked, [])
+    assertMentions(failed.output, 3)
+    matchOutput(failed, 1, { folder: cluster.folder })
+  })
+
+  it('needs a terminal', async () => {
+    matchOutput(await run(['kv', 'edit', `-http-addr=${agent}`, 'app/color']), 1)
   })
 
   it('takes a folder without its slash for a mistake', async () => {
@@ -128,9 +140,8 @@ describe('kv edit', () => {
     assert.equal(await host.get('app'), undefined)
   })
 
-  it('needs a terminal, and uses the one there is', async () => {
-    const { code, output } = await run(['kv', 'edit', `-http-addr=${agent}`, 'app/color'])
-    assert.deepEqual([code, /^Error! An editor needs a terminal\./.test(output)], [1, true])
+  it('gives the terminal to the editor', async function () {
+    requireProgram(this, 'script')
     const line = `stty cols 80; ${program} kv edit -http-addr=${agent} app/color`
     const command = editor('test -t 0 && test -t 1 && printf blue >"$2"')
     const shown = await run(['-qec', line, '/dev/null'], 'script', { VISUAL: '', EDITOR: command })

@@ -1,8 +1,10 @@
 /** `config` and `intention`: the output of Consul's commands, and a warning that nothing has an effect. */
 import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { runCommandLine } from '../../src/cli/command-line.ts'
 import { type HttpListener, serve } from '../../src/http/server/listener.ts'
 import { SingleNode } from '../api/single-node.ts'
+import { lineWith } from './output.ts'
 
 describe('the commands for configuration entries and intentions', () => {
   let listener: HttpListener
@@ -24,9 +26,6 @@ describe('the commands for configuration entries and intentions', () => {
     })
     return [code, out.join('\n'), err[0] ?? ''] as const
   }
-  const noEffect = 'Warning: the entry has no effect: there is no service mesh here.'
-  const stopsNothing =
-    'Warning: intentions have no effect: there is no service mesh here, and "deny" stops no connection.'
 
   it('HCL and JSON give the same entry, also as Windows saves them', async () => {
     const entry = {
@@ -43,12 +42,11 @@ describe('the commands for configuration entries and intentions', () => {
       const saved = `\ufeff${text.replaceAll('\n', '\r\n')}`
       return [text, saved, Buffer.from(saved, 'utf16le')]
     })
+    const warnings = new Set<string>()
     for (const file of files) {
-      assert.deepEqual(await type('config write -cas f', file), [
-        0,
-        'Config entry written: service-resolver/web',
-        noEffect,
-      ])
+      const [code, out, warning] = await type('config write -cas f', file)
+      assert.deepEqual([code, out], [0, 'Config entry written: service-resolver/web'])
+      warnings.add(warning)
       const { CreateIndex, ModifyIndex, ...found } = JSON.parse(
         (await type('config read -kind service-resolver -name web'))[1],
       )
@@ -60,6 +58,8 @@ describe('the commands for configuration entries and intentions', () => {
         '',
       ])
     }
+    assert.equal(warnings.size, 1)
+    matchSnapshot(lineWith([...warnings], /^Warning: /))
   })
 
   it('a write that was not done says so', async () => {
@@ -95,8 +95,14 @@ describe('the commands for configuration entries and intentions', () => {
         'Source:       a\nDestination:  db\nAction:       deny\nCreated At:   Monday, 01-Jan-01 00:00:00 UTC',
       ],
     ] as const
-    for (const [line, code, out, file] of steps)
-      assert.deepEqual(await type(line, file), [code, out, stopsNothing], line)
+    const warnings = new Set<string>()
+    for (const [line, code, out, file] of steps) {
+      const result = await type(line, file)
+      assert.deepEqual(result.slice(0, 2), [code, out], line)
+      warnings.add(result[2])
+    }
+    assert.equal(warnings.size, 1)
+    matchSnapshot(lineWith([...warnings], /^Warning: /))
     assert.deepEqual(await type('intention delete web db'), [0, 'Intention deleted.', ''])
     assert.deepEqual(await type('intention get web db'), [
       1,

@@ -1,5 +1,8 @@
 /** Names that programs ask DNS for in vain: from the packet to `registry status`, `registry dns` and the page DNS. */
 import assert from 'node:assert/strict'
+import { byEffort } from '../../../test/effort.ts'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { DnsAccess } from '../../src/agent/acl/dns-access.ts'
 import type { ClusterStatusShape } from '../../src/api/shapes.ts'
 import { dns } from '../../src/cli/commands/dns.ts'
@@ -21,6 +24,7 @@ import { addToken } from '../api/token-with-rules.ts'
 import { service } from '../store/samples.ts'
 import { PageReader } from '../web/page-reader.ts'
 import { answered } from './answered.ts'
+import { lineWith } from './output.ts'
 
 const minute: Millis = 60_000
 
@@ -57,32 +61,34 @@ function situation(node = new SingleNode()) {
   const get = async (path: string, token = '') =>
     (await node.request('GET', path, undefined, token === '' ? {} : { 'X-Consul-Token': token })).json()
   const status = (token = ''): Promise<ClusterStatusShape> => get('/v1/rollcall/status', token)
-  const titles = async () => (await status()).Problems.map(({ Title }) => Title)
+  const problemIds = async () => (await status()).Problems.map(({ ID }) => ID)
   const listed = async (token = '') => (await answered(dns, { '/v1/rollcall/status': await status(token) })).out
   const register = (name: string, tags: string[] = []) =>
     node.apply({ type: 'catalog.register', node: node.node, service: service(name, { name, tags }), checks: [] })
-  return { node, told, ask, during, keepAsking, get, status, titles, listed, register }
+  return { node, told, ask, during, keepAsking, get, status, problemIds, listed, register }
 }
 
 describe('a name that is asked for in vain', () => {
   it('is a problem after minutes, with the nearest name, until the service exists', async () => {
-    const { keepAsking, status, titles, listed, register, told, during } = situation()
+    const { keepAsking, status, problemIds, listed, register, told, during } = situation()
     register('blog-db')
     keepAsking(2.5 * minute, 'db.service.consul')
-    assert.deepEqual(await titles(), [])
+    assert.deepEqual(await problemIds(), [])
     keepAsking(6 * minute, 'DB.service.consul')
     const [problem, ...others] = (await status()).Problems
     assert.deepEqual(
-      [problem?.Title, problem?.Status, problem?.Next.Command, others],
-      ['Programs ask in vain for db.service.consul', 'warning', 'registry dns db.service.consul', []],
+      [problem?.ID, problem?.Status, problem?.Next.Command, others],
+      ['missing-name/db.service.consul', 'warning', 'registry dns db.service.consul', []],
     )
-    const words =
-      'No service is called db. There is blog-db.service.consul. Asked at least 100 times since 1970-01-01 00:00:00 UTC, by 172.17.0.5 on golden.'
-    assert.equal(problem?.Detail, `${words} Correct the name in the program, or start what it needs.`)
-    assert.deepEqual(await listed(), [`db.service.consul: ${words}`])
+    const lines = await listed()
+    assert.equal(lines.length, 1)
+    for (const text of [problem?.Detail, lines]) {
+      assertMentions(text, 'blog-db.service.consul', 100, '1970-01-01 00:00:00', '172.17.0.5', 'golden')
+    }
+    matchSnapshot([problem?.Title, problem?.Detail, ...lines])
     assert.equal(told.length, 4, 'new, 10 times, persistent, 100 times')
     register('db')
-    assert.deepEqual([await titles(), await listed()], [[], []])
+    assert.deepEqual([await problemIds(), await listed()], [[], []])
     during(missingNamesRound)
     assert.deepEqual(told.at(-1), [])
   })
@@ -91,38 +97,35 @@ describe('a name that is asked for in vain', () => {
     const { keepAsking, listed, register } = situation()
     for (const name of ['blog', 'blog-9090']) register(name)
     keepAsking(minute, '9090.port.blog.service.consul')
-    assert.match(
-      (await listed()).join(),
-      /No instance of blog has a port called 9090\. There is blog-9090\.service\.consul\./,
-    )
+    matchSnapshot(lineWith(await listed(), 'blog-9090.service.consul'))
   })
 
   it('is no problem once nobody asks, and leaves the list after an hour', async () => {
-    const { keepAsking, during, titles, listed } = situation()
+    const { keepAsking, during, problemIds, listed } = situation()
     keepAsking(4 * minute, 'db.service.consul')
-    assert.equal((await titles()).length, 1)
+    assert.equal((await problemIds()).length, 1)
     during(2.5 * minute)
-    assert.deepEqual([await titles(), (await listed()).length], [[], 1])
+    assert.deepEqual([await problemIds(), (await listed()).length], [[], 1])
     during(60 * minute)
     assert.deepEqual(await listed(), [])
   })
 
   it('is a problem for a container that is restarted once a minute, and none for a few tries', async () => {
-    const { ask, during, titles, listed } = situation()
+    const { ask, during, problemIds, listed } = situation()
     for (let at = 0; at < 10; at++) {
       ask('db.service.consul')
       if (at % 3 === 0) ask('typo.service.consul')
       during(minute)
     }
-    assert.deepEqual(await titles(), ['Programs ask in vain for db.service.consul'])
-    assert.match((await listed())[1] ?? '', /^typo\.service\.consul: No service is called typo\. Asked once or a few/)
+    assert.deepEqual(await problemIds(), ['missing-name/db.service.consul'])
+    matchSnapshot(lineWith((await listed()).slice(1), /^typo\.service\.consul: /))
   })
 
   it('is no problem in an hour of deployments, for each of which the client waits', async () => {
-    const { node, keepAsking, titles, register } = situation()
+    const { node, keepAsking, problemIds, register } = situation()
     for (let at = 0; at < 30; at++) {
       keepAsking(2 * minute, 'db.service.consul')
-      assert.deepEqual(await titles(), [])
+      assert.deepEqual(await problemIds(), [])
       register('db')
       keepAsking(missingNamesRound, 'db.service.consul')
       node.apply({ type: 'catalog.deregister', node: 'golden', serviceId: 'db' })
@@ -131,24 +134,27 @@ describe('a name that is asked for in vain', () => {
 
   it('has the same reason in the terminal and on the page', async () => {
     const reader = new PageReader()
-    const { keepAsking, listed, register, titles } = situation(reader.node)
+    const { keepAsking, listed, register, status, problemIds } = situation(reader.node)
     register('web', ['v1'])
-    const reasons = {
-      'v2.web.service.consul':
-        'No instance of web has the tag v2. There are web.service.consul, v1.web.service.consul.',
-      'web.consul': 'Names end in service.consul or node.consul. There is web.service.consul.',
-      'web.services.consul': 'Names end in service.consul or node.consul. There is web.service.consul.',
-      'web.service.dc9.consul': 'No datacenter has that name. There is web.service.consul.',
-      'web.query.consul': 'No prepared query is called web. There is web.service.consul.',
-      'goldem.node.consul': 'No host is called goldem. There is golden.node.consul.',
-      'main.shop-db.service.consul': 'No service is called shop-db.',
+    const nearNames = {
+      'v2.web.service.consul': ['web.service.consul', 'v1.web.service.consul'],
+      'web.consul': ['web.service.consul'],
+      'web.services.consul': ['web.service.consul'],
+      'web.service.dc9.consul': ['web.service.consul'],
+      'web.query.consul': ['web.service.consul'],
+      'goldem.node.consul': ['golden.node.consul'],
+      'main.shop-db.service.consul': [],
     }
-    keepAsking(4 * minute, ...Object.keys(reasons))
-    const [terminal, page] = [(await listed()).join('\n'), await reader.read('dns')]
-    for (const [name, reason] of Object.entries(reasons)) {
-      for (const text of [terminal, page]) assert.ok(text.includes(`${name}: ${reason} Asked at least 10 times`), text)
+    keepAsking(4 * minute, ...Object.keys(nearNames))
+    const [terminal, page] = [await listed(), await reader.read('dns')]
+    for (const [name, near] of Object.entries(nearNames)) {
+      const line = lineWith(terminal, `${name}: `)
+      assertMentions(line.slice(name.length), 10, ...near)
+      assertMentions(page, line.slice(0, line.indexOf('1970')))
+      matchSnapshot(line)
     }
-    assert.deepEqual(await titles(), ['Programs ask in vain for 7 names'])
+    assert.deepEqual(await problemIds(), ['missing-names'])
+    matchSnapshot(lineWith([(await status()).Problems[0]?.Title], 7))
   })
 
   it('says that a search domain may be the cause, where its host has a Compose service of that name', async () => {
@@ -156,23 +162,17 @@ describe('a name that is asked for in vain', () => {
     const meta = { 'registrator-application': 'postgres port 5432 of blog/db' }
     node.apply({ type: 'catalog.register', node: node.node, service: service('blog-db', { meta }), checks: [] })
     keepAsking(4 * minute, 'db.service.consul')
-    assert.match(
-      (await status()).Problems[0]?.Detail ?? '',
-      /If it asks for db of its own Compose project, a search domain sends it here first: write "db\.", with the dot\.$/,
-    )
+    matchSnapshot(lineWith((await status()).Problems[0]?.Detail, '"db."'))
   })
 
   it('is no second problem of a service that has one', async () => {
     const reader = new PageReader()
-    const { keepAsking, listed, titles, node } = situation(reader.node)
+    const { keepAsking, listed, problemIds, node } = situation(reader.node)
     const checks = [{ id: 'up', status: 'critical', output: 'refused' }]
     reader.register({ name: 'host1', services: [{ name: 'web', checks }] })
     keepAsking(4 * minute, 'web.service.consul')
-    assert.deepEqual(await titles(), ['web does not answer'])
-    assert.match(
-      (await listed()).join(),
-      /Its only instance is left out of DNS: the check "up" on host1 is critical: refused/,
-    )
+    assert.deepEqual(await problemIds(), ['dead/services/web'])
+    matchSnapshot(lineWith(await listed(), '"up"', 'host1', 'critical', 'refused'))
     keepAsking(4 * minute, 'db.service.consul')
     const state = clusterState(node.surface)
     assert.equal(missingNameProblems(state, []).length, 1)
@@ -196,14 +196,16 @@ describe('a name that is asked for in vain', () => {
   })
 
   it('is found in a flood of random names, which changes the list about once a minute', async () => {
-    const { ask, during, keepAsking, titles, told } = situation()
+    const { ask, during, keepAsking, problemIds, told } = situation()
+    // More than the 1,000 replies of a round after which the agent only takes samples.
+    const namesPerRound = byEffort(1_100, 1_500)
     let number = 0
     keepAsking(missingNamesRound, 'db.service.consul')
     during(10 * minute, () => {
       ask('db.service.consul')
-      for (let at = 0; at < 1_500; at++) ask(`random-${number++}.service.consul`)
+      for (let at = 0; at < namesPerRound; at++) ask(`random-${number++}.service.consul`)
     })
-    assert.deepEqual(await titles(), ['Programs ask in vain for db.service.consul'])
+    assert.deepEqual(await problemIds(), ['missing-name/db.service.consul'])
     assert.ok(told.length <= 16, `${told.length} changes`)
     assert.equal(Math.max(...told.map(({ length }) => length)), 50)
   })
@@ -213,7 +215,8 @@ describe('a name that is asked for in vain', () => {
     keepAsking(4 * minute, '-\x1b[2J$(id)<b>\xff.service.consul')
     const [problem] = (await status()).Problems
     assert.equal(problem?.Next.Command, "registry dns -- '-??2j??id??b??.service.consul'")
-    assert.match(problem?.Detail ?? '', /^No service is called [-?\w]+\. /)
+    assertMentions(problem?.Detail, '-??2j??id??b??')
+    assert.doesNotMatch(problem?.Detail ?? '', /\[2j|\$\(|<b>|\xff/i)
   })
 
   it('is shown without control characters, too, when another program tells of it', async () => {
@@ -236,10 +239,10 @@ describe('a name that is asked for in vain', () => {
     await node.acl.setAgentToken('dns', some)
     register('secret-db')
     keepAsking(4 * minute, 'db.service.consul', 'secret-db.service.consul')
-    assert.match((await listed(some)).join(), /^db\.service\.consul: No service is called db\. Asked/)
+    assert.match((await listed(some)).join(), /^db\.service\.consul: /)
     assert.doesNotMatch(JSON.stringify(await status(some)), /secret/)
-    const hidden = (await status(all)).Problems.find(({ Title }) => Title.includes('secret-db'))
-    assert.match(hidden?.Detail ?? '', /^It exists, but the token of DNS may not read it\./)
+    const hidden = (await status(all)).Problems.find(({ ID }) => ID === 'missing-name/secret-db.service.consul')
+    matchSnapshot(hidden?.Detail)
     assert.equal(hidden?.Next.Command, 'registry acl why secret-db.service.consul')
     const blind = 'ffffffff-aaaa-bbbb-cccc-000000000003'
     addToken(node, blind, 'node "golden" { policy = "read" } service_prefix "" { policy = "read" }')
@@ -274,7 +277,7 @@ describe('a service that is gone', () => {
     })
     const answers = { '/v1/rollcall/instances': await get('/v1/rollcall/instances?service=c1') }
     const { err } = await answered(services, answers, { args: ['c1'] })
-    assert.match(err[1] ?? '', /^Its last event, .* ago: c1 on golden ended — container c1 exited with code 1/)
-    assert.match(err[2] ?? '', /registrator explain CONTAINER$/)
+    assertMentions(err[1], 'golden', 'container c1 exited with code 1')
+    assertMentions(err[2], 'registrator explain CONTAINER')
   })
 })

@@ -1,7 +1,10 @@
 /** Commands touch what was named, or nothing: names that a request path cannot carry are refused by every command that takes one. */
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { Cluster, type Host, until } from '../processes/cluster.ts'
 import { typed } from '../processes/typed.ts'
+import { matchOutput } from './output.ts'
 
 describe('names on the command line', () => {
   const cluster = new Cluster(1)
@@ -63,7 +66,7 @@ describe('names on the command line', () => {
       assert.deepEqual(await type('kv', 'get', key), { code: 0, output: 'odd\n' })
       assert.match((await type('kv', 'delete', '-cas', '-modify-index=1', key)).output, /CAS failed/)
       assert.deepEqual(await type('kv', 'delete', key), { code: 0, output: `Success! Deleted key: ${key}\n` })
-      assert.match((await type('kv', 'delete', key)).output, /cannot be asked for over HTTP/)
+      matchOutput(await type('kv', 'delete', key), 1)
     }
     assert.deepEqual(await host.json('/v1/kv/?keys'), keys)
   })
@@ -72,7 +75,8 @@ describe('names on the command line', () => {
     const tree = '[{"key":"app//odd","flags":0,"value":"b2Rk"}]'
     const { code, output } = await typed(['kv', 'import', '-'], `${host.address}:8500`, tree)
     assert.equal(code, 0, output)
-    assert.match(output, /^Warning: no path of a request can name "app\/\/odd".*\nImported: app\/\/odd\n$/)
+    assert.match(output, /^Warning: .*"app\/\/odd".*\nImported: app\/\/odd\n$/)
+    matchSnapshot(output)
     assert.deepEqual(JSON.parse((await type('kv', 'export', 'app/')).output)[0], JSON.parse(tree)[0])
     assert.equal((await type('kv', 'delete', 'app//odd')).code, 0)
   })
@@ -97,6 +101,8 @@ describe('names on the command line', () => {
     assert.equal(await host.get('lead'), 'x')
     assert.equal((await type('kv', 'get', '/lead')).output, 'x\n')
     assert.deepEqual(await type('kv', 'delete', '/lead'), { code: 0, output: 'Success! Deleted key: lead\n' })
-    assert.match((await type('kv', 'put', '//lead', 'x')).output, /"\/lead" cannot be asked for/)
+    const doubled = await type('kv', 'put', '//lead', 'x')
+    assert.equal(doubled.code, 1)
+    assertMentions(doubled.output, '"/lead"')
   })
 })

@@ -4,11 +4,13 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { buffer } from 'node:stream/consumers'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { runCommandLine } from '../../src/cli/command-line.ts'
 import { writeArchive } from '../../src/http/archive.ts'
 import { type HttpListener, serve } from '../../src/http/server/listener.ts'
 import { compression } from '../../src/io/node-compression.ts'
 import { SingleNode } from '../api/single-node.ts'
+import { lineWith } from './output.ts'
 
 describe('options of newer Consuls', () => {
   let node: SingleNode
@@ -82,10 +84,7 @@ describe('options of newer Consuls', () => {
     assert.equal((await type('kv', 'get', '-namespace=', '-partition', 'default', 'a/x')).out, '1\n')
     const { code, err } = await type('kv', 'delete', '-namespace=team', 'a/x')
     assert.equal(code, 1)
-    assert.match(
-      err,
-      /^-namespace: expected "default" or nothing, received "team"; namespaces are of Consul Enterprise\n/,
-    )
+    matchSnapshot(lineWith(err, '-namespace', '"team"'))
   })
 
   it('commands that are absent say why', async () => {
@@ -98,14 +97,15 @@ describe('options of newer Consuls', () => {
     ]) {
       const { code, err } = await type(...words.split(' '))
       assert.notEqual(code, 0)
-      assert.match(err, /^[^\n]* here: "[^\n]*\n$/, words)
+      assert.match(err, /^.+\n$/, words)
+      matchSnapshot(err)
     }
   })
 
   it('snapshot save -append-filename', async () => {
     const { err } = await type('snapshot', 'save', '-append-filename=status,dc,colour,version,node', file('b.tar.gz'))
     assert.ok(existsSync(file(`b.tar-${node.surface.identity.version}-dc1-golden-leader.gz`)))
-    assert.match(err, /^Warning: -append-filename: expected version, dc, node, status, received "colour"/)
+    matchSnapshot(lineWith(err, /^Warning: /, '-append-filename', '"colour"'))
   })
 
   it('snapshot inspect shows what takes the space', async () => {
@@ -120,7 +120,9 @@ describe('options of newer Consuls', () => {
     )
     assert.deepEqual(json.StatsKV, [{ Name: 'a', Sum: json.TotalSizeKV, Count: 2 }])
     assert.equal(json.TotalSize, json.Meta.Size)
-    assert.match((await type('snapshot', 'inspect', '-kvdepth=-1', file('a.snap'))).err, /^-kvdepth: expected a number/)
+    const negative = await type('snapshot', 'inspect', '-kvdepth=-1', file('a.snap'))
+    assert.equal(negative.code, 1)
+    matchSnapshot(lineWith(negative.err, '-kvdepth', '-1'))
   })
 
   it('snapshot decode prints each record', async () => {
@@ -135,7 +137,8 @@ describe('options of newer Consuls', () => {
     writeFileSync(file('odd.snap'), await buffer(writeArchive(state, compression)))
     const { code, err } = await type('snapshot', 'inspect', file('odd.snap'))
     assert.equal(code, 0)
-    assert.match(err, /^Warning: the file is whole, but not all of its records are counted: .* 0xc1\n$/)
+    assert.match(err, /^Warning: .*0xc1.*\n$/)
+    matchSnapshot(err)
     assert.equal((await type('snapshot', 'decode', file('odd.snap'))).code, 1)
   })
 })

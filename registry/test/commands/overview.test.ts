@@ -1,5 +1,7 @@
 /** Commands that say how the cluster is: what they print for an answer of the agent. */
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import type { ClusterStatusShape, HostStatusShape, ServiceStatusShape } from '../../src/api/shapes.ts'
 import { leader } from '../../src/cli/commands/leader.ts'
 import { members } from '../../src/cli/commands/members.ts'
@@ -10,6 +12,7 @@ import { services } from '../../src/cli/commands/services.ts'
 import { status } from '../../src/cli/commands/status.ts'
 import { explainCommand } from '../../src/diagnosis/dns-names.ts'
 import { answered } from './answered.ts'
+import { lineWith } from './output.ts'
 
 const host = (number: number, more: Partial<HostStatusShape> = {}): HostStatusShape => ({
   ...{ Name: `host${number}`, Address: `10.0.0.${number}`, Role: number === 1 ? 'leader' : 'server', Version: '0.4.0' },
@@ -46,23 +49,21 @@ describe('status', () => {
     const { code, out } = await shown({}, 24)
     assert.equal(code, 0)
     assert.ok(out.length < 24 && out.every((line) => line.length <= 80), out.join('\n'))
-    assert.deepEqual(out.slice(0, 3), [
-      'Everything answers',
-      '10 services, 30 instances, 3 hosts.',
-      'host1 leads for 2 hours. All 3 servers answer; 1 may be lost.',
-    ])
-    assert.ok(out.includes('service10  3          3        0        0         host1, host2, host3'), out.join('\n'))
-    assert.equal(out.at(-1), '4 minutes ago  web on host2 began')
+    assert.deepEqual(out.slice(0, 2), [well.Headline, well.Summary])
+    assertMentions(out[2], 'host1', 2, 3, 1)
+    assertMentions(out, /^service10 +3 +3 +0 +0 +host1, host2, host3$/m)
+    assertMentions(out.at(-1), 4, 'web on host2 began')
+    matchSnapshot(out.join('\n'))
   })
 
   it('says once how many servers may be lost', async () => {
     const { out } = await shown({ Summary: '10 services, 30 instances, 3 hosts. One of the 3 servers may fail.' })
-    assert.deepEqual(out.slice(1, 3), [well.Summary, 'host1 leads for 2 hours. All 3 servers answer; 1 may be lost.'])
+    assert.deepEqual(out, (await shown({})).out)
   })
 
   it('cuts long events on a screen, and not in a pipe', async () => {
     const Events = [{ ...well.Events[0]!, Text: 'long '.repeat(30).trim() }]
-    assert.equal((await shown({ Events })).out.at(-1), `4 minutes ago  ${Events[0]?.Text}`)
+    assertMentions((await shown({ Events })).out.at(-1), Events[0]!.Text)
     assert.match((await shown({ Events }, 24)).out.at(-1) ?? '', /^.{79}…$/)
   })
 
@@ -72,12 +73,9 @@ describe('status', () => {
     const Services = [...many(999, service), service(1000, { Status: 'critical', Passing: 0, Critical: 3 })]
     const { out } = await shown({ Hosts, Services })
     assert.ok(out.length < 24)
-    const text = out.join('\n')
-    assert.match(
-      text,
-      /^host200 +10\.0\.0\.200 +server +host silent +0 of 10 answer\n298 hosts are well: registry members -health$/m,
-    )
-    assert.match(text, /^service1000 +3 +0 +0 +3 .*\n999 services are well: registry services$/m)
+    assertMentions(lineWith(out, /^host200 +10\.0\.0\.200 +server +host silent /), 0, 10)
+    assertMentions(out, /^service1000 +3 +0 +0 +3 /m)
+    matchSnapshot([lineWith(out, 298, 'registry members -health'), lineWith(out, 999, 'registry services')])
   })
 
   it('names the next step below each problem, and ends with 2', async () => {
@@ -85,27 +83,22 @@ describe('status', () => {
     const problem = { ID: 'a', Status: 'warning' as const, Title: 'host2 is in maintenance', Detail: 'New disk.', Next }
     const { code, out } = await shown({ Problems: [problem] })
     assert.equal(code, 2)
-    assert.deepEqual(out.slice(4, 7), [
-      'host2 is in maintenance',
-      '  New disk.',
-      '  > on host2: registry maint -disable',
-    ])
+    assert.deepEqual(out.slice(4, 6), ['host2 is in maintenance', '  New disk.'])
+    matchSnapshot(lineWith(out[6], 'host2', 'registry maint -disable'))
   })
 
   it('speaks of one server and of two as people do', async () => {
     const line = async (Voters: number, Spare: number) =>
       (await shown({ Servers: { Voters, Answering: Voters, Spare, Away: [] } })).out[2]
-    assert.equal(await line(1, 0), 'host1 leads for 2 hours. It is the only server; none may be lost.')
-    assert.equal(await line(2, 0), 'host1 leads for 2 hours. Both servers answer; none may be lost.')
+    matchSnapshot([await line(1, 0), await line(2, 0)])
     const Servers = { Voters: 1, Answering: 1, Spare: 0, Away: [] }
     const { err } = await answered(status, statusAnswer({ ...leaderless, Servers }))
-    assert.match(err.join(), /The only known server answers: an election may be under way/)
+    matchSnapshot(err.join().trim())
   })
 
   it('says what one agent knows while there is no leader', async () => {
     const { out, err } = await answered(status, statusAnswer(leaderless))
-    assert.equal(out[2], 'No server leads. 2 of 3 servers are away: host2, host3.')
-    assert.match(err.join(), /There is no leader, so this is what host1 knows by itself\./)
+    matchSnapshot([lineWith(out[2], 2, 3, 'host2', 'host3'), lineWith(err, 'host1').trim()])
   })
 
   it('does not end as if all were well for a token that sees nothing', async () => {
@@ -116,7 +109,7 @@ describe('status', () => {
   it('is the answer of the agent with -format=json, and names the upgrade that an older agent needs', async () => {
     const { out } = await answered(status, statusAnswer(well), { flags: { format: 'json' } })
     assert.deepEqual(JSON.parse(out.join('')), well)
-    await assert.rejects(answered(status, {}), /older release of Rollcall.*upgrade it first/)
+    await assert.rejects(answered(status, {}), matchSnapshot)
   })
 })
 
@@ -136,10 +129,8 @@ describe('services', () => {
       services,
       statusAnswer({ ...well, Services: [service(1, { Hosts: many(30, String) })] }),
     )
-    assert.deepEqual(out, [
-      'Service   Instances  Passing  Warning  Critical  Hosts',
-      'service1  3          3        0        0         1, 2, 3, 4, 5, 6 and 24 more',
-    ])
+    assertMentions(out[1], /^service1 +3 +3 +0 +0 +1, 2, 3, 4, 5, 6 /, 24)
+    matchSnapshot(out)
   })
 
   it('keeps its columns together beside a very long name', async () => {
@@ -147,11 +138,8 @@ describe('services', () => {
       services,
       statusAnswer({ ...well, Services: [service(1), service(2, { Name: 'n'.repeat(300) })] }),
     )
-    assert.deepEqual(out, [
-      'Service   Instances  Passing  Warning  Critical  Hosts',
-      'service1  3          3        0        0         host1, host2, host3',
-      `${'n'.repeat(300)}  3          3        0        0         host1, host2, host3`,
-    ])
+    const usual = await answered(services, statusAnswer({ ...well, Services: [service(1)] }))
+    assert.deepEqual(out, [...usual.out, usual.out[1]?.replace(/^service1 +/, `${'n'.repeat(300)}  `)])
   })
 
   it('aligns names in any writing', async () => {
@@ -174,7 +162,7 @@ describe('services', () => {
   it('shows an instance without a port by its address alone', async () => {
     const Instances = [{ ...instance, Port: 0, Status: 'passing', Health: 'passing', Reason: '', Since: '' }]
     const { out } = await answered(services, { '/v1/rollcall/instances': { ...found, Instances } }, { args: ['web'] })
-    assert.equal(out.at(-1), 'host1  fd00::1  web-1     passing')
+    assert.match(out.at(-1) ?? '', /^host1 +fd00::1 +web-1 +passing$/)
   })
 
   it('shows the instances of one, with the reason why some do not answer', async () => {
@@ -182,14 +170,16 @@ describe('services', () => {
     assert.equal(code, 0)
     assert.deepEqual(asked, ['/v1/rollcall/instances?service=web'])
     assert.deepEqual(out.slice(0, 2), ['web does not answer', 'web.service.consul'])
-    assert.equal(out.at(-1), 'host1  [fd00::1]:80  web-1     in maintenance for 1 hour: new disk')
+    assertMentions(out.at(-1), /^host1 +\[fd00::1\]:80 +web-1 +in maintenance/, 1, 'new disk')
+    matchSnapshot(out)
   })
 
   it('names others for an unknown one, and ends with 2', async () => {
     const unknown = { ...found, Instances: [], Headline: 'No service is called wbe', NearNames: ['web'] }
     const { code, out, err } = await answered(services, { '/v1/rollcall/instances': unknown }, { args: ['wbe'] })
-    const explain = `If its container runs, this says on that host why it is no service: ${explainCommand}`
-    assert.deepEqual([code, out, err], [2, [], ['No service is called wbe. There is web.', explain]])
+    assert.deepEqual([code, out], [2, []])
+    assertMentions(err, unknown.Headline, 'web', explainCommand)
+    matchSnapshot(err)
   })
 })
 
@@ -206,7 +196,7 @@ describe('leader', () => {
   it('is missing for a reason, and the command ends with 1', async () => {
     const { code, out, err } = await answered(leader, serversAnswer(leaderless))
     assert.deepEqual([code, out], [1, []])
-    assert.match(err.join(), /2 of 3 servers are away: host2, host3\. A leader needs 2 that run\.$/)
+    matchSnapshot(lineWith(err, 2, 3, 'host2', 'host3'))
   })
 })
 
@@ -237,12 +227,10 @@ describe('members -health', () => {
 
   it('has the slow one first', async () => {
     const { out } = await answered(members, answers, { flags: { health: 'true' } })
-    assert.deepEqual(out, [
-      'Node   Type    Health  Last contact  Entries behind  Round trip',
-      'host3  server  slow    13 ms         0               81 ms',
-      'host1  leader  well    -             0               1.0 ms',
-      'host2  server  well    13 ms         2               1.0 ms',
-    ])
+    assertMentions(out[1], /^host3 .* 13 ms +0 +81 ms$/)
+    assertMentions(out[2], /^host1 +leader .* - +0 +1\.0 ms$/)
+    assertMentions(out[3], /^host2 .* 13 ms +2 +1\.0 ms$/)
+    matchSnapshot(out)
   })
 
   it('leaves out the former name of an agent that was renamed', async () => {
@@ -253,8 +241,8 @@ describe('members -health', () => {
       { flags: { health: 'true' } },
     )
     assert.deepEqual(
-      out.map((line) => line.split(' ')[0]),
-      ['Node', 'host3', 'host1', 'host2'],
+      out.slice(1).map((line) => line.split(' ')[0]),
+      ['host3', 'host1', 'host2'],
     )
   })
 
@@ -262,7 +250,8 @@ describe('members -health', () => {
     const refused = { ...answers, '/v1/operator/autopilot/state': 403 }
     const { code, err } = await answered(members, refused, { flags: { health: 'true' } })
     assert.equal(code, 0)
-    assert.deepEqual(err, ['What the leader knows of the servers is left out: the token lacks operator:read'])
+    assertMentions(err, 'operator:read')
+    matchSnapshot(err)
   })
 
   it('does without distances on an agent that has found no cluster', async () => {
@@ -272,7 +261,7 @@ describe('members -health', () => {
       { flags: { health: 'true' } },
     )
     assert.equal(code, 0)
-    assert.match(out[1] ?? '', /^host1 +server +well +- +- +-$/)
+    matchSnapshot(lineWith(out[1], /^host1 .* - +- +-$/))
   })
 
   it('does without what only a leader knows', async () => {
@@ -282,8 +271,7 @@ describe('members -health', () => {
       { flags: { health: 'true' } },
     )
     assert.equal(code, 0)
-    assert.equal(out[1], 'host3  server  slow    -             -               81 ms')
-    assert.match(err.join(), /There is no leader/)
+    matchSnapshot([lineWith(out[1], /^host3 .* - +- +81 ms$/), ...err])
   })
 })
 

@@ -5,7 +5,11 @@ import { constants, existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { Cluster, type Host, Process, program, until } from '../processes/cluster.ts'
+import { lineWith, matchOutput } from './output.ts'
+import { requireProgram } from './require-program.ts'
 
 describe('commands in a shell', () => {
   const cluster = new Cluster(1)
@@ -40,7 +44,7 @@ describe('commands in a shell', () => {
     assert.equal(saved.code, 0, saved.output)
     assert.match(
       saved.output,
-      /^Saved and verified snapshot to index \d+\n[\d.]+ kB in \d+\.\d s\nID +\S+\nSize +\d+\n/,
+      /^Saved and verified snapshot to index \d+\n.*[\d.]+ kB.*\d+\.\d s.*\nID +\S+\nSize +\d+\n/,
     )
     await host.put('kept', '2')
     assert.deepEqual(await shell('cat piped.snap | $registry snapshot restore -'), {
@@ -57,8 +61,8 @@ describe('commands in a shell', () => {
     const marked = await shell(
       '{ printf "\\377\\376"; cat shell.snap; } >marked.snap; $registry snapshot restore marked.snap',
     )
-    assert.equal(marked.code, 1)
-    assert.match(marked.output, /^Error opening snapshot file: marked\.snap is UTF-16, as PowerShell's ">" writes it/)
+    assertMentions(marked.output, 'marked.snap', 'UTF-16')
+    matchOutput(marked, 1)
   })
 
   it('a snapshot does not take the place of a pipe or a device', async () => {
@@ -66,21 +70,21 @@ describe('commands in a shell', () => {
       'mkfifo fifo; $registry snapshot save fifo; echo "ended with $?"; test -p fifo',
     )
     assert.equal(code, 0, output)
-    assert.match(output, /^Error saving snapshot: fifo is a folder, a device or a pipe: .*\nended with 1$/m)
+    assert.match(output, /^Error saving snapshot: .*fifo.*\nended with 1$/m)
   })
 
   it('output that a full disk does not take is an error', async () => {
     for (const command of ['kv export', 'kv get kept', 'snapshot save -']) {
       const { code, output } = await shell(`$registry ${command} >/dev/full`)
       assert.equal(code, 1, `${command}: ${output}`)
-      assert.match(output, /^Error writing to standard output: ENOSPC/m)
+      assertMentions(output, 'ENOSPC')
     }
   })
 
   it('kv put without DATA does not read standard input, and warns', async () => {
     const { code, output } = await shell('printf "one\\ntwo\\n" | while read -r key; do $registry kv put "$key"; done')
     assert.equal(code, 0)
-    assert.equal(output.match(/^Warning: no DATA was given/gm)?.length, 2)
+    assert.equal(output.match(/^Warning: .*DATA/gm)?.length, 2)
     assert.deepEqual([await host.get('one'), await host.get('two')], ['', ''])
     assert.equal((await shell('$registry kv put three </dev/null')).output, 'Success! Data written to: three\n')
   })
@@ -91,26 +95,27 @@ describe('commands in a shell', () => {
     assert.equal(Number.parseInt(flags, 8) & constants.O_NONBLOCK, 0, output)
   })
 
-  it('at a terminal without a width there is no question', async () => {
+  it('at a terminal without a width there is no question', async function () {
+    requireProgram(this, 'script')
     const { code, output } = await shell(
       `timeout 30 script -qec '$registry maint -disable -service=' /dev/null </dev/null`,
     )
     assert.equal(code, 0, output)
-    assert.match(output, /^Warning: -service is empty, .*\r\nNode maintenance is now disabled\r\n$/)
+    assert.match(output, /^Warning: .*-service.*\r\nNode maintenance is now disabled\r\n$/)
   })
 
   it('an agent starts although a word is not UTF-8, with a warning', async () => {
     const { code, output } = await shell('$registry agent -node-meta="by:J$(printf "\\366")rg" -data-dir=/dev/null/no')
     assert.equal(code, 1)
-    assert.match(output, /^Warning: "-node-meta=by:J\ufffdrg" is not UTF-8.*\n/)
-    assert.match(output, /data/)
+    matchSnapshot(lineWith(output, /^Warning: /, '"-node-meta=by:J\ufffdrg"', 'UTF-8'))
+    assertMentions(output, '/dev/null/no')
   })
 
   it('a word that is not UTF-8 is refused, for another one would arrive', async () => {
     for (const words of ['latin "$(printf \'\\351\')"', '"caf$(printf \'\\351\')" x']) {
       const { code, output } = await shell(`$registry kv put ${words}`)
       assert.equal(code, 1)
-      assert.match(output, /^Error: "(caf)?\ufffd" is not UTF-8/)
+      assertMentions(output, /^Error: .*"(caf)?\ufffd"/, 'UTF-8')
     }
     assert.equal((await shell('$registry kv put replacement \ufffd')).code, 0)
     assert.equal(await host.get('replacement'), '\ufffd')
@@ -131,7 +136,7 @@ describe('commands in a shell', () => {
       assert.deepEqual(await trusting(join(certificates, 'authority.pem')), { code: 0, output: 'dc1\n' })
       const { code, output } = await trusting('/dev/null')
       assert.equal(code, 1)
-      assert.match(output, /x509: certificate signed by unknown authority; -ca-file or CONSUL_CACERT names the CA/)
+      assertMentions(output, 'x509: certificate signed by unknown authority', '-ca-file', 'CONSUL_CACERT')
     } finally {
       server.close()
     }

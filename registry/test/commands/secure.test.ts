@@ -3,7 +3,10 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { createServer, type RequestListener } from 'node:http'
 import type { AddressInfo } from 'node:net'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { typed } from '../processes/typed.ts'
+import { lineWith, matchOutput } from './output.ts'
 
 /** Runs `secure` at an agent that answers like this. */
 async function secureAt(answer: RequestListener, ...words: string[]) {
@@ -19,8 +22,7 @@ async function secureAt(answer: RequestListener, ...words: string[]) {
 
 describe('the command secure', () => {
   it('says what to do when an agent is of an older release', async () => {
-    const { code, output } = await secureAt((_, response) => response.writeHead(404).end())
-    assert.deepEqual([code, /older release: upgrade all agents first/.test(output)], [1, true], output)
+    matchOutput(await secureAt((_, response) => response.writeHead(404).end()), 1)
   })
 
   it('requires no tokens in a cluster that has none, which would lock out this command, too', async () => {
@@ -30,8 +32,9 @@ describe('the command secure', () => {
       methods.push(method)
       response.end(open)
     }, '-require-tokens')
-    assert.match(output, /nobody has a token yet.*Run "registry secure" first/)
-    assert.deepEqual([code, methods], [1, ['GET']])
+    assertMentions(output, 'registry secure')
+    matchOutput({ code, output }, 1)
+    assert.deepEqual(methods, ['GET'])
   })
 
   it("names the clients without a token that are Rollcall's own, as this command is", async () => {
@@ -41,9 +44,10 @@ describe('the command secure', () => {
       if (method === 'PUT') response.writeHead(403).end('ACL bootstrap no longer allowed')
       else response.end(JSON.stringify({ Stage: 4, Target: 4, Obstacles: [], ClientsWithoutToken }))
     })
-    const named = [...output.matchAll(/2 requests +(.*)/g)].map(([, program]) => program)
-    assert.deepEqual(named, ["Rollcall's own registrator", 'the command "registry"', 'curl/8', 'unknown program'])
-    assert.match(output, /^scripts\/join\.sh --secure gives Rollcall's own programs their tokens/m)
+    const clients = output.split('\n').filter((line) => line.includes('::1'))
+    assert.equal(clients.length, 4)
+    assertMentions(clients[2], 'curl/8', 2)
+    matchSnapshot([...clients, lineWith(output, 'scripts/join.sh --secure')])
   })
 
   it('goes on when the cluster loses its leader for a moment, whatever it asks for then', async () => {
@@ -65,7 +69,7 @@ describe('the command secure', () => {
       if (isFirst) response.writeHead(500).end('No cluster leader')
       else response.end(JSON.stringify(answers[request]?.()))
     })
-    assert.match(output, /4 of 5.*the-new-secret.*\nThe cluster is still open: [^\n]*-require-tokens[^\n]*\n$/s)
+    assert.match(output, /\b4\b[^\n]*\b5\b.*the-new-secret.*\n[^\n]*-require-tokens[^\n]*\n$/s)
     assert.equal(code, 0)
     assert.deepEqual([...asked].sort(), Object.keys(answers).sort())
   })

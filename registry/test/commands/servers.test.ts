@@ -1,7 +1,9 @@
 /** Commands about the servers of a cluster, and the messages of all others without a quorum. */
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
 import { Cluster, type Host, run, until } from '../processes/cluster.ts'
 import { typed } from '../processes/typed.ts'
+import { matchOutput } from './output.ts'
 
 describe('commands at a cluster of three', () => {
   const cluster = new Cluster(3)
@@ -30,14 +32,10 @@ describe('commands at a cluster of three', () => {
 
   it('what an agent does not do to another one is refused, with what would', async () => {
     const refused = await type('maint', 'on', '-node=host2')
-    assert.deepEqual(refused, {
-      code: 1,
-      output: `Error: this is the agent of host1, and host2 has its own: run the command there, or with
--http-addr=${second.address}:8500 if its HTTP API listens there
-`,
-    })
+    assertMentions(refused.output, 'host1', 'host2', `-http-addr=${second.address}:8500`)
+    matchOutput(refused, 1, { address: second.address })
     assert.equal((await typed(['maint'], `${second.address}:8500`)).output, '')
-    assert.match((await type('force-leave', 'host2')).output, /^host2 is alive/)
+    assertMentions((await type('force-leave', 'host2')).output, 'host2', 'alive')
     assert.equal((await first.members()).length, 3)
   })
 
@@ -48,7 +46,7 @@ describe('commands at a cluster of three', () => {
     const { code, output } = await type('kv', 'get', 'a')
     assert.equal(code, 1)
     assert.match(output, /^Error querying Consul agent: Unexpected response code: 500 \(No cluster leader\)\n/)
-    assert.match(output, /^2 of 3 servers are away: host2, host3; -stale still reads\.\nA leader needs 2 that run/m)
+    assertMentions(output, 2, 3, 'host2', 'host3', '-stale')
     assert.deepEqual(await type('kv', 'get', '-stale', 'a'), { code: 0, output: 'there\n' })
     const members = await run(['members', `-http-addr=${first.address}:8500`])
     // The last column is the build.

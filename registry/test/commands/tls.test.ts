@@ -3,8 +3,10 @@ import assert from 'node:assert/strict'
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { certificateFacts } from '../../src/certificates/certificate-facts.ts'
 import { Process } from '../processes/cluster.ts'
+import { lineWith } from './output.ts'
 
 describe('the command tls', () => {
   const folder = mkdtempSync(join(tmpdir(), 'rollcall-tls-'))
@@ -65,31 +67,28 @@ describe('the command tls', () => {
     await succeeds('ca create -domain=nc -name-constraint -additional-name-constraint=web.example')
     writeFileSync(join(folder, 'junk.pem'), 'junk')
     const before = readdirSync(folder)
-    for (const [line, said] of [
+    for (const [line, message] of [
       ['cert create', 'Please provide either -server, -client, or -cli'],
       ['cert create -server -client', 'Please provide either -server, -client, or -cli'],
       ['cert create -client -node=n7', '-node requires -server'],
       ['cert create -cli -domain=none', 'Error reading CA: open none-agent-ca.pem: no such file or directory'],
       ['cert create -cli -key=none.pem', 'Error reading CA key: open none.pem: no such file or directory'],
-      ['cert create -cli -ca=junk.pem', 'Error: expected a certificate in PEM format (-----BEGIN CERTIFICATE-----)'],
-      [
-        'cert create -cli -key=corp-agent-ca-key.pem',
-        "Error: the private key does not belong to the authority's certificate",
-      ],
-      [
-        'cert create -cli -dc=../a',
-        'Error: -dc: expected letters, digits, "-", "_" and dots between them, received "../a"',
-      ],
-      ['cert create -cli -days=0', 'Error: -days: expected a number of days from 1 on, received "0"'],
-      [
-        'cert create -cli -domain=nc -additional-dnsname=other.example',
-        'Error: the authority may not sign for "other.example": its name constraints permit only web.example, nc, localhost',
-      ],
-      ['ca create -domain=x -additional-name-constraint=y', '-additional-name-constraint needs -name-constraint'],
     ] as const) {
       const { code, lines } = await tls(line)
       assert.equal(code, 1, line)
-      assert.ok(lines.includes(said), `${line}: ${lines.join('\n')}`)
+      assert.ok(lines.includes(message), `${line}: ${lines.join('\n')}`)
+    }
+    for (const [line, fact] of [
+      ['cert create -cli -ca=junk.pem', 'PEM'],
+      ['cert create -cli -key=corp-agent-ca-key.pem', /^Error: /],
+      ['cert create -cli -dc=../a', '"../a"'],
+      ['cert create -cli -days=0', '"0"'],
+      ['cert create -cli -domain=nc -additional-dnsname=other.example', '"other.example"'],
+      ['ca create -domain=x -additional-name-constraint=y', '-additional-name-constraint'],
+    ] as const) {
+      const { code, lines } = await tls(line)
+      assert.equal(code, 1, line)
+      matchSnapshot(lineWith(lines, fact))
     }
     assert.deepEqual(readdirSync(folder), before)
   })
@@ -97,9 +96,7 @@ describe('the command tls', () => {
   it('warns when the authority ends before the certificate', async () => {
     const { code, lines } = await tls('cert create -cli -days=3000')
     assert.equal(code, 0)
-    assert.match(
-      lines.join('\n'),
-      /^Warning: consul-agent-ca\.pem ends before, at \d{4}-\S+, and this certificate with it$/m,
-    )
+    const time = /\d{4}-\d\d-\d\d\S*\w/
+    matchSnapshot(lineWith(lines, /^Warning: /, 'consul-agent-ca.pem', time).replace(time, '<time>'))
   })
 })

@@ -3,6 +3,8 @@ import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { assertMentions, mentioning } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { agentAddress } from '../../src/cli/agent-connection.ts'
 import { tokenOrigin, tokenSource } from '../../src/cli/agent-credentials.ts'
 import type { Command, Invocation } from '../../src/cli/command.ts'
@@ -18,6 +20,10 @@ import { instanceReasons } from '../../src/dns/instance-reasons.ts'
 import { type Message, types } from '../../src/dns/message.ts'
 import { questionFrom } from '../../src/dns/question.ts'
 import { dnsWarnings } from '../../src/http/registration.ts'
+import { lineWith, matchOutput } from './output.ts'
+
+/** The advised address, without the quotes, prefix length, port or scheme of the typed one. */
+const bareAddress = /(?<=\s)10\.0\.0\.9(?![/:\d])/
 
 describe('values as people type them', () => {
   const folder = mkdtempSync(join(tmpdir(), 'typed-'))
@@ -46,15 +52,20 @@ describe('values as people type them', () => {
     const client = { agent: { registerService: async (service: object) => sent.push(service) } }
     await run(register, ['-name=db', '-address="10.0.0.9" '], { client })
     for (const address of ['10.0.0.9/24', '10.0.0.9:5432', 'http://10.0.0.9']) {
-      await assert.rejects(run(register, ['-name=db', `-address=${address}`], { client }), /-address .*write 10.0.0.9$/)
+      await assert.rejects(
+        run(register, ['-name=db', `-address=${address}`], { client }),
+        mentioning('-address', bareAddress),
+      )
     }
     assert.deepEqual(sent, [{ Name: 'db', Address: '10.0.0.9' }])
     const asConsul = await run(register, ['-name=db', '-address=10.0.0.9/24'], { client, calledAs: 'consul' })
-    assert.match(asConsul.said, /^Warning: -address .*\nRegistered service: db$/)
+    assert.match(asConsul.said, /^Warning: .*-address.*\nRegistered service: db$/)
+    matchSnapshot(asConsul.said)
     const { said } = await run(register, ['-name=db', '-tag=a,b', '-tag=rule=Host(`a`,`b`)', '-meta=a=1,b=2'], {
       client,
     })
-    assert.match(said, /^Warning: -tag: "a,b" is one value.*\nWarning: -meta: "a=1,b=2" is one value.*\nRegistered/)
+    assert.match(said, /^Warning: .*"a,b".*\nWarning: .*"a=1,b=2".*\nRegistered/)
+    matchSnapshot(said)
   })
 
   it('the log, registry dns and doctor say that an address is none', () => {
@@ -66,7 +77,7 @@ describe('values as people type them', () => {
       assert.equal(reason?.answered, false)
       const [finding] = judgeAddresses([{ ID: 'db', Address: address }])
       for (const text of [reason?.why, dnsWarnings(service)[0], finding?.text]) {
-        assert.match(text ?? '', /must be an IP address or a host name, got .*; write 10.0.0.9$/)
+        assertMentions(text, JSON.stringify(address), bareAddress)
       }
     }
   })
@@ -85,21 +96,21 @@ describe('values as people type them', () => {
     for (const comment of ['# exported', '// exported', '```json']) {
       const readBytes = async () => Buffer.from(`${comment}\n[{"key":"a","flags":0,"value":"Zg=="}]\n`)
       const { code, said } = await run(kvImport, ['-'], { readBytes })
-      assert.equal(code, 1)
-      assert.match(said, /^Cannot unmarshal data: line 1: .*\nNothing was imported.$/)
+      assertMentions(said, 1)
+      matchOutput({ code, output: said }, 1)
     }
   })
 
   it('kv delete says that * is no wildcard, unless keys have it', async () => {
     const client = (keys: string[]) => ({ kv: { keys: async () => ({ value: keys }), delete: async () => true } })
     const { code, said } = await run(kvDelete, ['-recurse', 'site/*'], { client: client([]) })
-    assert.equal(code, 1)
-    assert.match(said, /"\*" is no wildcard.* kv delete -recurse site\/$/)
+    assertMentions(said, /kv delete -recurse site\/(?!\*)/)
+    matchOutput({ code, output: said }, 1)
     assert.equal((await run(kvDelete, ['-recurse', 'site/*'], { client: client(['site/*']) })).code, 0)
   })
 
   it('a flag with a typographic dash is no argument, except behind --', () => {
-    assert.match(parseWords(kvDelete, ['a', '—recurse']).mistakes.join(), /typographic dash; write -recurse$/)
+    matchSnapshot(lineWith(parseWords(kvDelete, ['a', '—recurse']).mistakes, '-recurse'))
     assert.deepEqual(parseWords(kvDelete, ['--', '–recurse']).args, ['–recurse'])
     assert.deepEqual(parseWords(kvDelete, ['–other']).args, ['–other'])
   })
@@ -112,8 +123,8 @@ describe('values as people type them', () => {
       assert.equal(inFile(text), secret, text)
     }
     assert.equal(inFile('#secret\n'), '#secret')
-    assert.throws(() => inFile('one\ntwo\n'), /expected one token in \S+file, found 2 lines/)
-    assert.match(tokenOrigin(new Map([['token-file', file('\n')]]), {}) ?? '', /file, which is empty$/)
+    assert.throws(() => inFile('one\ntwo\n'), mentioning(folder, 2))
+    matchSnapshot(tokenOrigin(new Map([['token-file', file('\n')]]), {})?.replace(folder, '<folder>'))
   })
 
   it('the address of the agent may have blanks, capitals, or be that of the web page', () => {
@@ -124,19 +135,16 @@ describe('values as people type them', () => {
 
   it('rules that are the name of a file are told of @', async () => {
     const call = { flagValues: new Map([['rules', 'web.hcl']]) } as unknown as Invocation
-    await assert.rejects(rulesGiven(call), /a file is named with "@": -rules=@web.hcl$/)
+    await assert.rejects(rulesGiven(call), mentioning('-rules=@web.hcl'))
   })
 
   it('a file that is no snapshot is called what it is', async () => {
-    for (const [content, kind] of [
-      ['[\n {"key": "a"}]', /is JSON.*kv import/],
-      ['PK\x03\x04', /is a zip archive/],
-      ['meta.json\0', /was unpacked/],
-    ] as const) {
+    for (const content of ['[\n {"key": "a"}]', 'PK\x03\x04', 'meta.json\0']) {
       let said = ''
       const opened = await openSnapshot(file(content), (line) => (said = line))
       opened?.destroy()
-      assert.match(said, kind)
+      assert.notEqual(said, '')
+      matchSnapshot(said.replaceAll(folder, '<folder>'))
     }
   })
 })

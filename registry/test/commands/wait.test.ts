@@ -2,13 +2,36 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { createServer } from 'node:net'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import type { Invocation } from '../../src/cli/command.ts'
 import { runCommandLine } from '../../src/cli/command-line.ts'
+import { abandonedText } from '../../src/cli/commands/shared/service-entries.ts'
 import { wait } from '../../src/cli/commands/wait.ts'
 import { Client } from '../../src/client/client.ts'
 import { containerMarks, defaultCheckId, dockerCheckId, unconfirmedOutput } from '../../src/container-marks.ts'
 import { Cluster, type Host, until } from '../processes/cluster.ts'
 import { typed } from '../processes/typed.ts'
+import { lineWith } from './output.ts'
+
+/** Runs `wait` until its timeout against an agent that does not have the service. */
+async function waitForAbsent(name: string, NearNames: string[] = []) {
+  const asked: string[] = []
+  const client = new Client({
+    base: 'http://agent',
+    async fetch(url, { signal }) {
+      asked.push(url)
+      if (url.includes('index=7')) await once(signal as AbortSignal, 'abort').then(() => signal?.throwIfAborted())
+      const body = url.includes('/health/') ? [] : { NearNames }
+      return { status: 200, headers: { get: () => '7' }, text: async () => JSON.stringify(body) }
+    },
+  })
+  const lines: string[] = []
+  const call = { client, args: [name], flagValues: new Map([['timeout', '1ms']]), err: lines.push.bind(lines) }
+  return { code: await wait.run(call as unknown as Invocation), lines, asked }
+}
+
+const absenceLine = async (name: string) => (await waitForAbsent(name)).lines[0] as string
 
 describe('wait', () => {
   let cluster: Cluster
@@ -38,31 +61,31 @@ describe('wait', () => {
       ...{ calledAs: 'registry', environment: { CONSUL_HTTP_ADDR: `${host.address}:8500` }, out: say, err: say },
       ...{ readBytes: async () => assert.fail('reads no file'), writeBytes: () => assert.fail('writes lines') },
     })
-    const says = (pattern: RegExp) => until(`${pattern}`, async () => lines.some((line) => pattern.test(line)))
+    const says = (...facts: [string, ...string[]]) => until(`${facts}`, () => lineWith(lines, ...facts))
     return { lines, says, ended }
   }
 
   it('outlasts an agent that is not up yet and one that restarts, and says each reason once', async () => {
     const { lines, says, ended } = waiting('blog-db.service.consul', 'web')
-    await says(/^Waiting for web: .*connection refused/)
+    await says('web', 'connection refused')
     const agent = await begin()
-    await says(/^Waiting for blog-db\.service\.consul: no service is called so\.$/)
+    await says(await absenceLine('blog-db.service.consul'))
     await register({ Name: 'web' })
-    await says(/^web runs, not checked, on host1$/)
+    await says('web', 'host1')
     await agent.signal('SIGKILL')
     await begin()
     await register({ Name: 'blog-db', Check: { TTL: '1h' } })
-    await says(/^Waiting for blog-db\.service\.consul: on host1, check "service:blog-db" is critical$/)
+    matchSnapshot(await says('blog-db.service.consul', 'host1', 'service:blog-db', 'critical'))
     await put('agent/check/pass/service:blog-db')
     assert.equal(await ended, 0)
-    assert.equal(lines.at(-1), 'blog-db.service.consul answers on host1')
+    matchSnapshot(lineWith(lines.at(-1), 'blog-db.service.consul', 'host1'))
     assert.equal(new Set(lines).size, lines.length, lines.join('\n'))
   })
 
   it('waits for a leader', async () => {
     host.start('-server', '-bootstrap-expect=2')
     const { says, ended } = waiting('consul')
-    await says(/^Waiting for consul: No cluster leader/)
+    await says('consul', 'No cluster leader')
     const other = new Cluster(1)
     try {
       other.host(1).start('-server', '-bootstrap-expect=2', '-node=host2', `-retry-join=${host.address}`)
@@ -83,10 +106,10 @@ describe('wait', () => {
     await until('the mark', async () =>
       JSON.stringify(await host.json('/v1/health/checks/db')).includes(unconfirmedOutput),
     )
-    const { says, ended } = waiting('db')
-    await says(/is critical: The registrator has not seen this container/)
+    const { lines, says, ended } = waiting('db')
+    await says('critical', unconfirmedOutput)
     await put(`agent/check/pass/${dockerCheckId('db')}`)
-    await says(/^Waiting for db: on host1, its port has not answered yet/)
+    matchSnapshot(await until('the second reason', () => lines[1]))
     const server = createServer((socket) => socket.on('error', () => {}).resume()).listen(5432, host.address)
     try {
       await once(server, 'listening')
@@ -107,18 +130,19 @@ describe('wait', () => {
     })
     await register({ Name: 'db' })
     const { says, ended, lines } = waiting('main.db.service.dc1.consul')
-    await says(/: former has no agent in this cluster now, so nobody checks its instances/)
+    await says(abandonedText('former'))
     await register({ Name: 'db', Tags: ['main'] })
-    assert.deepEqual([await ended, lines.at(-1)], [0, 'main.db.service.dc1.consul runs, not checked, on host1'])
+    assert.equal(await ended, 0)
+    assertMentions(lines.at(-1), 'main.db.service.dc1.consul', 'host1')
   })
 
   it('says that the token may not see the service, and ends at once for a token that does not exist', async () => {
     await begin('-hcl=acl { enabled = true default_policy = "deny" tokens { initial_management = "root" } }')
     await until('the token', async () => (await host.http('GET', '/v1/acl/token/self?token=root')).ok)
     const { says, ended } = waiting('db')
-    await says(/no service is called so/)
+    await says(await absenceLine('db'))
     await put('agent/service/register?token=root', { Name: 'db' })
-    await says(/^Waiting for db: the token may not see it: that takes service:read on "db"/)
+    matchSnapshot(await says('service:read', '"db"'))
     await put('acl/policy?token=root', {
       Name: 'db',
       Rules: 'service "db" { policy = "read" } node "host1" { policy = "read" }',
@@ -127,26 +151,15 @@ describe('wait', () => {
     await put('agent/service/register?token=root', { Name: 'db', Port: 1 })
     assert.equal(await ended, 0)
     const { code, output } = await type('-token=gone', 'db', 'web')
-    assert.deepEqual([code, /There is no token with the secret from -token/.test(output)], [1, true], output)
+    assert.equal(code, 1)
+    assertMentions(output, 'ACL not found', '-token')
   })
 
   it('blocks at the index of its last answer, and gives up with 2, the reason and the name that was probably meant', async () => {
-    const asked: string[] = []
-    const client = new Client({
-      base: 'http://agent',
-      async fetch(url, { signal }) {
-        asked.push(url)
-        if (url.includes('index=7')) await once(signal as AbortSignal, 'abort').then(() => signal?.throwIfAborted())
-        const body = url.includes('/health/') ? [] : { NearNames: ['blog-db'] }
-        return { status: 200, headers: { get: () => '7' }, text: async () => JSON.stringify(body) }
-      },
-    })
-    const lines: string[] = []
-    const call = { client, args: ['blgo-db'], flagValues: new Map([['timeout', '1ms']]), err: lines.push.bind(lines) }
-    assert.equal(await wait.run(call as unknown as Invocation), 2)
-    const reason = 'blgo-db: no service is called so. There is blog-db.'
-    assert.deepEqual(lines, [`Waiting for ${reason}`, `Gave up after 1ms on ${reason}`])
-    assert.equal(asked.length, 3)
+    const { code, lines, asked } = await waitForAbsent('blgo-db', ['blog-db'])
+    assert.deepEqual([code, lines.length, asked.length], [2, 2, 3])
+    for (const line of lines) assertMentions(line, 'blgo-db', 'blog-db')
+    matchSnapshot(lines)
   })
 
   it('takes no container of a host that has restarted, while the catalog may have it from before', async () => {
@@ -170,10 +183,8 @@ describe('wait', () => {
     const say = lines.push.bind(lines)
     const call = { client, args: ['db'], flagValues: new Map(), out: say, err: say }
     assert.equal(await wait.run(call as unknown as Invocation), 0)
-    assert.deepEqual(lines, [
-      'Waiting for db: the agent on host2 has restarted, and has not confirmed its containers yet',
-      'db runs, not checked, on host2',
-    ])
+    assert.equal(lines.length, 2)
+    matchSnapshot(lines)
     // The end of the tag changes no index.
     assert.match(asked[1] ?? '', /wait=2(000m)?s/)
   })
@@ -181,12 +192,13 @@ describe('wait', () => {
   it('refuses what is no name of a service, and no duration', async () => {
     for (const name of ['', 'host1.node.consul', 'db:5432', 'service.consul']) {
       const { code, output } = await type(name)
-      assert.deepEqual(
-        [code, output.split('\n')[0]],
-        [1, `Expected the name of a service, such as web or web.service.consul, received "${name}"`],
-      )
+      assert.equal(code, 1)
+      assertMentions(output, `"${name}"`)
     }
-    assert.match((await type()).output, /^Missing NAME argument\n/)
-    assert.match((await type('-timeout=soon', 'db')).output, /^-timeout: expected a duration/)
+    for (const words of [[], ['db:5432'], ['-timeout=soon', 'db']]) {
+      const { code, output } = await type(...words)
+      assert.equal(code, 1)
+      matchSnapshot(output.split('\n')[0])
+    }
   })
 })

@@ -3,11 +3,14 @@ import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { maintOn } from '../../src/cli/commands/maint.ts'
 import { whatIf } from '../../src/cli/commands/what-if.ts'
 import { Cluster, type Host, until } from '../processes/cluster.ts'
 import { typed } from '../processes/typed.ts'
 import { answered } from './answered.ts'
+import { lineWith, matchOutput } from './output.ts'
 
 describe('what-if', () => {
   const cluster = new Cluster(1)
@@ -23,12 +26,17 @@ describe('what-if', () => {
   })
   after(() => cluster.end())
 
-  const services = '  1 service has no instance left: db.\n  1 service goes on elsewhere: web (nas).\n'
-  const lock = '  1 lock is held from there, and may be lost: jobs/a.\n'
+  /** The lines that `what-if` prints about services and locks. */
+  const effects = async () => {
+    const { output } = await type('what-if')
+    const services = `${lineWith(output, /\bdb\b/)}\n${lineWith(output, 'web', 'nas')}\n`
+    return { heading: `${lineWith(output, 'host1')}\n`, services, lock: `${lineWith(output, 'jobs/a')}\n` }
+  }
 
   it('is about the host of the agent, and ends with 2 when something would be lost', async () => {
-    const writes = '  Nothing can be written: 0 of 1 server answer, and 1 is needed.\n'
-    assert.deepEqual(await type('what-if'), { code: 2, output: `Without host1:\n${services}${writes}${lock}` })
+    const result = await type('what-if')
+    assertMentions(result.output, 'host1', /\bdb\b/, 'nas', 'jobs/a')
+    matchOutput(result, 2)
   })
 
   it('ends with 0 for a host that can be spared, and with 1 for one that nobody knows', async () => {
@@ -38,14 +46,16 @@ describe('what-if', () => {
       ['hots1', 'host1'],
       ['10.0.0.9', 'nas'],
     ] as const) {
-      const output = `No host is called "${name}". Did you mean ${meant}?\n`
-      assert.deepEqual(await type('what-if', 'nas', name), { code: 1, output })
+      const unknown = await type('what-if', 'nas', name)
+      assertMentions(unknown.output, name, meant)
+      matchOutput(unknown, 1)
     }
   })
 
   it('comes before the maintenance of a host, about services alone', async () => {
+    const { heading, services } = await effects()
     for (const words of ['on', '-enable']) {
-      const output = `Without host1:\n${services}Node maintenance is now enabled\n`
+      const output = `${heading}${services}Node maintenance is now enabled\n`
       assert.deepEqual(await type('maint', words), { code: 0, output })
       assert.equal((await type('maint', 'off')).output, 'Node maintenance is now disabled\n')
     }
@@ -63,7 +73,7 @@ describe('what-if', () => {
       const { code, out, err } = await answered(maintOn, answers)
       assert.deepEqual([code, out, err.length], [0, ['Node maintenance is now enabled'], lines])
     }
-    await assert.rejects(answered(whatIf, {}), /older release of Rollcall.*upgrade it first/)
+    await assert.rejects(answered(whatIf, {}), matchSnapshot)
   })
 
   it('does not end as if nothing were lost for a token that may not see all', async () => {
@@ -80,6 +90,7 @@ describe('what-if', () => {
         say_what_if host1 'services locks' without: || echo older`
       return (await promisify(execFile)('bash', ['-euc', script, project])).stdout
     }
+    const { services, lock } = await effects()
     assert.equal(await said('what-if'), `without:\n${services}${lock}`)
     assert.equal(await said('unknown'), 'older\n')
   })

@@ -1,0 +1,16 @@
+trees of keys are exported as text that is imported again:
+  - |
+    no difference; nothing was written
+  - |
+    line 2: expected KEY = VALUE, received "b"
+    Nothing was imported.
+trees of keys lose what a file does not have only in the folder of the file, and after a question:
+  - |
+    ~ app/color = blue, was red
+    - app/old, was red
+    + app/new = 1
+    1 new, 1 changed, 1 deleted; nothing was written
+  - |
+    - app/old, was red
+    DATA does not have these keys under app/: 1 would be deleted. There is no terminal to ask at: -yes does it. Nothing was done.
+  - 'DATA does not have these keys under app/: 1 would be deleted. Type "yes" to do it: '

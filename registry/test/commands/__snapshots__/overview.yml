@@ -1,0 +1,65 @@
+status fits a screen of 80 by 24 with three hosts and ten services:
+  - |-
+    Everything answers
+    10 services, 30 instances, 3 hosts.
+    host1 leads for 2 hours. All 3 servers answer; 1 may be lost.
+
+    Host   Address   Role    Health   Instances
+    host1  10.0.0.1  leader  passing  10
+    host2  10.0.0.2  server  passing  10
+    host3  10.0.0.3  server  passing  10
+
+    Service    Instances  Passing  Warning  Critical  Hosts
+    service1   3          3        0        0         host1, host2, host3
+    service2   3          3        0        0         host1, host2, host3
+    service3   3          3        0        0         host1, host2, host3
+    service4   3          3        0        0         host1, host2, host3
+    service5   3          3        0        0         host1, host2, host3
+    service6   3          3        0        0         host1, host2, host3
+    service7   3          3        0        0         host1, host2, host3
+    service8   3          3        0        0         host1, host2, host3
+    service9   3          3        0        0         host1, host2, host3
+    service10  3          3        0        0         host1, host2, host3
+
+    4 minutes ago  web on host1 began
+    4 minutes ago  web on host2 began
+status counts what is well of many hosts and services, and shows the others:
+  - - "298 hosts are well: registry members -health"
+    - "999 services are well: registry services"
+status names the next step below each problem, and ends with 2:
+  - "  > on host2: registry maint -disable"
+status speaks of one server and of two as people do:
+  - - host1 leads for 2 hours. It is the only server; none may be lost.
+    - host1 leads for 2 hours. Both servers answer; none may be lost.
+  - "There is no leader, so this is what host1 knows by itself. The only known server answers: an election may be under way."
+status says what one agent knows while there is no leader:
+  - - "No server leads. 2 of 3 servers are away: host2, host3."
+    - "There is no leader, so this is what host1 knows by itself. 2 of 3 servers are away: host2, host3. A leader needs 2 that run."
+status is the answer of the agent with -format=json, and names the upgrade that an older agent needs:
+  - "Error: the agent runs an older release of Rollcall, or Consul, which does not tell this: upgrade it first"
+services lists all with the health of their instances:
+  - - Service   Instances  Passing  Warning  Critical  Hosts
+    - service1  3          3        0        0         1, 2, 3, 4, 5, 6 and 24 more
+services shows the instances of one, with the reason why some do not answer:
+  - - web does not answer
+    - web.service.consul
+    - ""
+    - Host   Address       Instance  Health
+    - "host1  [fd00::1]:80  web-1     in maintenance for 1 hour: new disk"
+services names others for an unknown one, and ends with 2:
+  - - No service is called wbe. There is web.
+    - "If its container runs, this says on that host why it is no service: registrator explain CONTAINER"
+leader is missing for a reason, and the command ends with 1:
+  - "There is no leader, as far as host1 knows. 2 of 3 servers are away: host2, host3. A leader needs 2 that run."
+members -health has the slow one first:
+  - - Node   Type    Health  Last contact  Entries behind  Round trip
+    - host3  server  slow    13 ms         0               81 ms
+    - host1  leader  well    -             0               1.0 ms
+    - host2  server  well    13 ms         2               1.0 ms
+members -health names the right that a token lacks for the logs of the servers:
+  - - "What the leader knows of the servers is left out: the token lacks operator:read"
+members -health does without distances on an agent that has found no cluster:
+  - host1  server  well    -             -               -
+members -health does without what only a leader knows:
+  - - host3  server  slow    -             -               81 ms
+    - There is no leader, so nobody knows how far the logs of the servers are. "registry status" says why.

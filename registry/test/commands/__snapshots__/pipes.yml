@@ -1,0 +1,5 @@
+commands in a shell a snapshot goes through a pipe, and no file is called "-":
+  - |
+    Error opening snapshot file: marked.snap is UTF-16, as PowerShell's ">" writes it: its bytes are lost; have "save" write the file
+commands in a shell an agent starts although a word is not UTF-8, with a warning:
+  - 'Warning: "-node-meta=by:J�rg" is not UTF-8, and would be another name or value; write it as UTF-8'

@@ -1,0 +1,28 @@
+values as people type them services register sends an address without quotes, and refuses one that is none:
+  - |-
+    Warning: -address must be an IP address or a host name, got "10.0.0.9/24"; write 10.0.0.9
+    Registered service: db
+  - |-
+    Warning: -tag: "a,b" is one value; for several, repeat the flag
+    Warning: -meta: "a=1,b=2" is one value; for several, repeat the flag
+    Registered service: db
+values as people type them kv import refuses JSON below a comment, and writes nothing:
+  - |-
+    Cannot unmarshal data: line 1: JSON has no comments; remove this one
+    Nothing was imported.
+  - |-
+    Cannot unmarshal data: line 1: JSON has no comments; remove this one
+    Nothing was imported.
+  - |-
+    Cannot unmarshal data: line 1: expected JSON, received "`"
+    Nothing was imported.
+values as people type them kv delete says that * is no wildcard, unless keys have it:
+  - Error! No key begins with site/*, and "*" is no wildcard; write kv delete -recurse site/
+values as people type them a flag with a typographic dash is no argument, except behind --:
+  - —recurse begins with a typographic dash; write -recurse
+values as people type them a token is found among quotes, line ends, comments, and the output of acl token create:
+  - -token-file <folder>/file, which is empty
+values as people type them a file that is no snapshot is called what it is:
+  - 'Error opening snapshot file: <folder>/file is JSON; keys of "kv export" are read by "kv import"'
+  - "Error opening snapshot file: <folder>/file is a zip archive; unpack it, and give the snapshot in it"
+  - "Error opening snapshot file: <folder>/file was unpacked; pack it again with gzip"
