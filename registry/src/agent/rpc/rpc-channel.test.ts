@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { mentions } from '../../../../test/mentions.ts'
 import { BadRequest, NotLeader, Refused, Stopped, Unanswered, Unreachable } from '../../errors.ts'
 import type { Io, Reply } from '../../io/io.ts'
 import { Random } from '../../io/random.ts'
@@ -113,7 +114,7 @@ describe('requests between agents', () => {
     const a = agent(1)
     const answer = a.rpc.request(there, 'x', null, 1000)
     a.deadlines.tick(1000)
-    await assert.rejects(answer, (error) => error instanceof Unanswered && /1000 ms/.test(error.message))
+    await assert.rejects(answer, (error) => error instanceof Unanswered && mentions(error, 1000))
   })
 
   it('a refused connection is Unreachable: the other agent certainly did not act', async () => {
