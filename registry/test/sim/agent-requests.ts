@@ -20,11 +20,12 @@ export interface AgentAnswer {
 export function recordErrors(agent: Agent, errors: Map<string, Error>): void {
   const recording =
     <Args extends unknown[], Result>(call: (...args: Args) => Promise<Result>) =>
-    (...args: Args): Promise<Result> =>
-      call(...args).catch((error: Error) => {
-        errors.set(error.message, error)
-        throw error
-      })
+    (...args: Args): Promise<Result> => {
+      const result = call(...args)
+      // Returning a chained promise would delay the caller, and so change what a seed does.
+      result.catch((error: Error) => errors.set(error.message, error))
+      return result
+    }
   const { datacenters, levels } = agent
   agent.write = recording(agent.write.bind(agent))
   agent.read = recording(agent.read.bind(agent))
