@@ -7,6 +7,15 @@ import { until } from '../../../test/until.ts'
 import { ProcessRunner } from './node-process-runner.ts'
 
 describe('a script check', () => {
+  // A folder on PATH that this user may not search would turn "not found" into "permission denied".
+  const { PATH } = process.env
+  before(() => {
+    process.env.PATH = '/usr/bin:/bin'
+  })
+  after(() => {
+    process.env.PATH = PATH
+  })
+
   let programs: ProcessRunner
   beforeEach(() => {
     programs = new ProcessRunner()
