@@ -370,3 +370,6 @@ export const noBuildDate = '1970-01-01T00:00:01Z'
 
 /** The leader's own service; every server has one. */
 export const consulServiceId: ServiceId = 'consul'
+
+/** Release 25c4cb5 exported this from `registry/model`. */
+export { drainingOutput } from './container-marks.ts'

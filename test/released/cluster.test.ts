@@ -1,11 +1,12 @@
 /** Agents of a released build and of today's in one cluster: whatever one writes or asks, the other reads and answers. */
 import assert from 'node:assert/strict'
 import { Resolver } from 'node:dns/promises'
-import { readdirSync, rmSync } from 'node:fs'
+import { rmSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { newestLevel } from '../../registry/src/levels.ts'
 import { Cluster, type Host, Process, program, until } from '../../registry/test/processes/cluster.ts'
 import { releasedAgent } from './program.ts'
+import { releases } from './releases.ts'
 
 const gossipKey = 'pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s='
 
@@ -88,9 +89,7 @@ async function otherDatacenter(host: Host, far: Host, name: string): Promise<voi
   assert.equal((await far.json<{ Nodes: unknown[] }>(`/v1/query/query-${name}/execute?dc=dc1`)).Nodes.length, 1)
 }
 
-const commits = readdirSync(import.meta.dirname, { withFileTypes: true }).filter((entry) => entry.isDirectory())
-
-for (const { name: commit } of commits) {
+for (const { commit } of releases) {
   describe(`a cluster of ${commit} and today's build`, () => {
     const cluster = new Cluster(6)
     const former = releasedAgent(commit)

@@ -12,6 +12,7 @@ import { newestLevel } from '../../registry/src/levels.ts'
 import { formerText } from '../../registry/test/conformance/later/later-answers.ts'
 import { Cluster, type Host, Process, until } from '../../registry/test/processes/cluster.ts'
 import { releasedAgent } from './program.ts'
+import { releases } from './releases.ts'
 
 const firstKey = 'pUqJrVyVRj5jsiYEkM/tFQYfWyJIv4s3XkvDwy7Cu5s='
 const secondKey = 'HS5lJ+XuTlYKWaeGYyG+/A=='
@@ -202,9 +203,7 @@ async function writeEverything(host: Host): Promise<void> {
   await until('the coordinate', async () => (await ask(host, 'GET', '/v1/coordinate/node/outside')) !== '')
 }
 
-const commits = readdirSync(import.meta.dirname, { withFileTypes: true }).filter((entry) => entry.isDirectory())
-
-for (const { name: commit } of commits) {
+for (const { commit, level } of releases) {
   describe(`the data directory of ${commit}`, () => {
     const cluster = new Cluster(1)
     const [host] = cluster.hosts as [Host]
@@ -264,6 +263,8 @@ for (const { name: commit } of commits) {
       await host.process?.signal('SIGKILL')
     })
 
+    if (level === newestLevel) return
+
     it('is refused by the released build once the level has risen, and stays as it is; an archive brings the state back', async () => {
       await start('today')
       assert.deepEqual(JSON.parse(await ask(host, 'PUT', '/v1/rollcall/levels/raise')), { Level: newestLevel })
@@ -285,9 +286,7 @@ for (const { name: commit } of commits) {
       assert.equal((await refusing.ended).code, 1)
       assert.match(
         refusing.output,
-        new RegExp(
-          `raft/wal/\\d+\\.wal has format ${newestLevel}, .* understands format 1: a newer version wrote it\\. Start`,
-        ),
+        new RegExp(`raft/wal/\\d+\\.wal has format ${newestLevel}, .* understands format ${level}\\b`),
       )
       assert.deepEqual(filesOf(host), files)
 

@@ -1,6 +1,6 @@
 /**
- * Writes down what a released commit offers, once, for `released.test.ts` to hold later builds to. With this folder copied
- * into a checkout of that commit:
+ * Records what a released commit offers, once, so that the tests in this folder can compare later builds with it. Run it in a
+ * checkout of that commit:
  *
  *   scripts/node.sh node test/released/record.ts COMMIT
  */
@@ -9,9 +9,12 @@ import { execFileSync } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { newestLevel } from '../../registry/src/levels.ts'
 import { answers, containersRegistered, settingsShown } from './behaviour.ts'
 import { packageTypes } from './package-types.ts'
-import { bundled } from './program.ts'
+import { bundled, releasedAgent } from './program.ts'
+import { play } from './scenario.ts'
+import { scenarios } from './scenarios.ts'
 import { surfaceOf } from './surface.ts'
 
 const [commit] = process.argv.slice(2)
@@ -26,6 +29,8 @@ write('containers', containersRegistered())
 write('answers', await answers())
 writeFileSync(new URL('registry.mjs.gz', folder), await bundled('cli/main.ts'))
 writeFileSync(new URL('store.mjs.gz', folder), await bundled('store/store.ts'))
+write('release', { level: newestLevel })
+for (const [name, scenario] of Object.entries(scenarios)) write(name, await play(scenario, releasedAgent(commit)))
 writeFileSync(new URL('types.ts', folder), packageTypes())
 // The files from which `test/docker/released-images.ts` builds images.
 const root = join(import.meta.dirname, '../..')

@@ -3,7 +3,6 @@
  * bytes: commands, results, snapshots. Each test gives one log to both, and each takes over from a snapshot of the other.
  */
 import assert from 'node:assert/strict'
-import { readdirSync } from 'node:fs'
 import fc from 'fast-check'
 import { pack } from 'msgpackr/pack'
 import { type Command, dated, encodeCommand, type Result } from '../../registry/src/store/command.ts'
@@ -12,16 +11,20 @@ import { Store } from '../../registry/src/store/store.ts'
 import { writtenResult } from '../../registry/src/store/value-encoding.ts'
 import type { WriteId } from '../../registry/src/store/write-deduplication.ts'
 import { anyCommand, bytesOf, node, session, sessionUuid } from '../../registry/test/store/samples.ts'
+import { byEffort } from '../effort.ts'
 import { type ReleasedStore, releasedStore } from './program.ts'
+import { releases } from './releases.ts'
 
 /** One log, applied by a released store and by today's. */
 class SharedLog {
   readonly #released: ReleasedStore
   #before: InstanceType<ReleasedStore['Store']>
   #now = new Store()
+  readonly #level: number
   #index = 1
 
-  constructor(released: ReleasedStore) {
+  constructor(released: ReleasedStore, level: number) {
+    this.#level = level
     this.#released = released
     this.#before = new released.Store()
   }
@@ -31,7 +34,8 @@ class SharedLog {
     const data = encodeCommand(dated({ ...command, cause: 'a test' } as Command, 1), from, this.#now.level)
     expectSame(encodedBefore(decodeCommand(data)), data, 'the command')
     const result = this.#now.apply(++this.#index, data)
-    const sent = writtenResult(result, this.#now.level)
+    // The store of a later release returns values as bytes at every level, as today's does.
+    const sent = this.#level === 1 ? writtenResult(result, this.#now.level) : result
     expectSame(pack(this.#before.apply(this.#index, data)), pack(sent), 'the result')
     return result
   }
@@ -52,11 +56,7 @@ function expectSame(before: Uint8Array, now: Uint8Array, what: string): void {
   assert.ok(Buffer.compare(before, now) === 0, `${what} has other bytes: ${before.length} before, ${now.length} now`)
 }
 
-const commits = readdirSync(new URL('.', import.meta.url), { withFileTypes: true }).filter((entry) =>
-  entry.isDirectory(),
-)
-
-for (const { name: commit } of commits) {
+for (const { commit, level } of releases) {
   describe(`the store of ${commit} and today's`, () => {
     let released: ReleasedStore
     before(async () => {
@@ -68,7 +68,7 @@ for (const { name: commit } of commits) {
       const command = anyCommand.filter(({ type }) => type !== 'level.set')
       fc.assert(
         fc.property(fc.array(fc.tuple(command, from), { maxLength: 60 }), (commands) => {
-          const log = new SharedLog(released)
+          const log = new SharedLog(released, level)
           log.apply({ type: 'catalog.register', node: node('n1'), checks: [] })
           log.apply({ type: 'session.create', session: session(0) })
           for (const [place, [each, id]] of commands.entries()) {
@@ -77,12 +77,12 @@ for (const { name: commit } of commits) {
           }
           log.exchange()
         }),
-        { numRuns: 200 },
+        { numRuns: byEffort(40, 200) },
       )
     })
 
     it('have the same bytes for values of every length, read by transactions and restored', () => {
-      const log = new SharedLog(released)
+      const log = new SharedLog(released, level)
       const holder = sessionUuid(0)
       const values = [0, 1, 2, 3, 23, 24, 190, 192, 3_000, 49_000, 50_000, 512 * 1024].map((length) =>
         Buffer.from(Array.from({ length }, (_, at) => (at * 31 + (at >> 7)) % 256)),
