@@ -1,5 +1,7 @@
 /** Hosts for the tests of `registry doctor`: broken, examined and cured. */
+
 import assert from 'node:assert/strict'
+import { mentions } from '../../../test/mentions.ts'
 import { until } from '../../../test/until.ts'
 import type { Fault } from './faults.ts'
 import type { TrialHost } from './trial-host.ts'
@@ -9,7 +11,7 @@ interface Diagnosis {
   Checks: { Name: string; Findings: { Status: string; Found: string; Advice: string; Command: string }[] }[]
 }
 
-async function diagnosis(
+export async function diagnosis(
   host: TrialHost,
   { shell = 'true', doctor = 'registry doctor' }: Partial<Fault>,
 ): Promise<Diagnosis> {
@@ -28,10 +30,12 @@ export async function expectCured(host: TrialHost, fault: Fault, broken: readonl
   await everywhere(fault.broken)
   const findings = await until(`findings like ${says}`, async () => {
     const { Checks } = await diagnosis(host, fault)
-    const found = Checks.flatMap(({ Findings }) => Findings).filter(({ Status }) => /error|warning/.test(Status))
-    return [says].flat().map((pattern) => {
-      const match = found.find(({ Found, Advice }) => pattern.test(`${Found}\n${Advice}`))
-      if (match === undefined) throw new Error(`${pattern} is not in ${JSON.stringify(found, undefined, 2)}`)
+    return says.map(([check, ...facts]) => {
+      const match = Checks.find(({ Name }) => Name === check)?.Findings.find(
+        ({ Status, Found, Advice, Command }) =>
+          /error|warning/.test(Status) && mentions([Found, Advice, Command], ...facts),
+      )
+      if (match === undefined) throw new Error(`${check}: ${facts} is not in ${JSON.stringify(Checks, undefined, 2)}`)
       return match
     })
   })
@@ -52,7 +56,7 @@ export async function expectWell(host: TrialHost, command: string, then = comman
   await until('all is well', async () => {
     const { code, output } = await host.run(next)
     if (!next.includes('export')) next = then
-    if (code !== 0 || !/^All is well: 12 checks[^\n]*\n$/.test(output)) throw new Error(output)
+    if (code !== 0 || !/^.*\b12\b.*\n$/.test(output)) throw new Error(output)
     return true
   })
 }

@@ -17,7 +17,7 @@ describe('doctor in a cluster that has become protected', () => {
       title: 'still open',
       broken: `registry secure | sed -n 's/^Management token.*: //p' >management`,
       shell: 'export CONSUL_HTTP_TOKEN=$(cat management)',
-      says: /^The cluster is still open: requests without a token succeed/,
+      says: [['host', 'registry secure -require-tokens']],
       cure: 'typed',
     })
     assert.match((await host.run('registry kv put a b')).output, /Permission denied/)

@@ -1,6 +1,9 @@
 /** As `doctor.test.ts`, for faults between hosts. */
+
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
 import { until } from '../../../test/until.ts'
+import { unservedTitle } from '../../src/cli/unserved-agent.ts'
 import { expectCured, expectWell, freshAfterFailure } from './cure.ts'
 import { clusterFaults } from './faults.ts'
 import { type TrialHost, trialHosts } from './trial-host.ts'
@@ -47,13 +50,13 @@ describe('an agent with access control that starts before its server', () => {
       return /connection\srefused/.test(found.output) ? found : undefined
     })
     assert.equal(status.code, 2)
-    assert.match(status.output, /^The agent runs, but has reached no server with a leader yet\n/)
+    assertMentions(status.output, unservedTitle)
     assert.doesNotMatch(status.output, /10\.0\.81/)
     const { output } = await typed('doctor')
-    assert.match(
-      output,
-      /^error +agent +The agent runs, but .*\n.*connection refused.* -retry-join is 10\.0\.81\.1\.\n1 of 12 /,
-    )
+    const [finding, advice, summary] = output.split('\n')
+    assertMentions(finding, /^error +agent /, unservedTitle)
+    assertMentions(advice, 'connection refused', '-retry-join', '10.0.81.1')
+    assertMentions(summary, 1, 12)
     await server.run('start-agent -bootstrap-expect=1')
     await until('no problem', async () => (await typed('status')).code === 0)
   })

@@ -1,8 +1,10 @@
 /** `registry doctor` on hosts that are broken on purpose: it names the cause, and after the cure it has nothing more to say. */
+
 import assert from 'node:assert/strict'
 import { DaemonDouble } from '../../../registrator/test/daemon-double.ts'
+import { mentions } from '../../../test/mentions.ts'
 import { until } from '../../../test/until.ts'
-import { expectCured, expectWell, freshAfterFailure } from './cure.ts'
+import { diagnosis, expectCured, expectWell, freshAfterFailure } from './cure.ts'
 import { dockerFaults, hostFaults } from './faults.ts'
 import { type TrialHost, trialHosts } from './trial-host.ts'
 
@@ -22,10 +24,12 @@ describe('doctor names what is wrong on a host, and how to cure it', () => {
   it('in one line where all is well: with an API for all of a private network, and the services of the demo', async () => {
     await host.run('start-agent -client=0.0.0.0; registry services register -name=distributed_app -port=80')
     await until('all is well, and no check is skipped', async () => {
-      const { code, output } = await host.run('registry doctor')
-      assert.deepEqual([code, output], [0, 'All is well: 12 checks\n'])
+      const { Checks } = await diagnosis(host, {})
+      const others = Checks.flatMap(({ Findings }) => Findings).filter(({ Status }) => Status !== 'ok')
+      assert.deepEqual(others, [])
       return true
     })
+    await expectWell(host, 'registry doctor')
   })
 
   for (const fault of [...hostFaults, ...dockerFaults]) it(fault.title, () => expectCured(host, fault))
@@ -39,7 +43,7 @@ describe('doctor names what is wrong on a host, and how to cure it', () => {
     await host.run(`${shell}; start-registrator`)
     await until('the finding', async () => {
       const { output } = await host.run(`${shell}; registry doctor`)
-      return /the container redis\.0 has a SERVICE_NAME and publishes no port.*\n.*-p PORT/.test(output)
+      return mentions(output, /^\w+ +docker .*redis\.0/m, 'SERVICE_NAME', '-p PORT')
     })
     Object.assign(NetworkSettings, { Ports: published })
     docker.events?.write(

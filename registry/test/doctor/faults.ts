@@ -1,5 +1,8 @@
 /** Hosts that are broken on purpose, each with the expected findings of `doctor` and the cure that they lead to. */
 
+/** The name of a check, and facts that its finding mentions in its text, advice or command. */
+export type Finding = readonly [check: string, fact: string | RegExp, ...facts: (string | number | RegExp)[]]
+
 export interface Fault {
   title: string
   /** Breaks the host. Typed by root. */
@@ -8,8 +11,7 @@ export interface Fault {
   shell?: string
   /** Default: `registry doctor`. */
   doctor?: string
-  /** One of the findings, with its advice behind a line end; several: one for each. */
-  says: RegExp | readonly RegExp[]
+  says: readonly Finding[]
   /** `typed`: the commands that `doctor` prints with these findings. Any other does what it advises. */
   cure: string
   /** After the cure, to start again what the fault had ended. */
@@ -28,26 +30,26 @@ export const hostFaults: readonly Fault[] = [
     broken: `mkdir -p old; printf '#!/bin/sh\necho Rollcall v0.1.0\n' >old/registry; chmod +x old/registry`,
     shell: 'new=$(command -v registry); export PATH=$folder/old:$PATH',
     doctor: '"$new" doctor',
-    says: /^"registry" runs \S+\/old\/registry, which is Rollcall 0\.1\.0/,
+    says: [['program', '/old/registry', '0.1.0']],
     cure: 'typed',
   },
   {
     title: 'CONSUL_HTTP_ADDR that leads elsewhere',
     broken: 'true',
     shell: 'export CONSUL_HTTP_ADDR=10.0.81.1:9500',
-    says: /^no agent answers at 10\.0\.81\.1:9500, where CONSUL_HTTP_ADDR leads/,
+    says: [['agent', '10.0.81.1:9500', 'CONSUL_HTTP_ADDR']],
     cure: 'typed',
   },
   {
     title: 'a broken configuration file',
     broken: `echo 'log_levle = "info"' >conf/site.hcl`,
-    says: /log_levle.*Correct it; "registry validate conf" says/s,
+    says: [['configuration', 'log_levle', 'registry validate conf']],
     cure: `echo 'log_level = "info"' >conf/site.hcl; registry validate conf`,
   },
   {
     title: 'an option that was changed, and that the agent does not have yet',
     broken: `echo 'domain = "other"' >conf/site.hcl`,
-    says: /^the files have changed since the agent was started: DNSDomain.*when the agent is started again/s,
+    says: [['configuration', 'DNSDomain', 'systemctl restart rollcall']],
     cure: 'start-agent',
     again: 'rm conf/site.hcl; start-agent',
   },
@@ -57,9 +59,9 @@ export const hostFaults: readonly Fault[] = [
       echo '{"service": {"name": "batch", "check": {"ttl": "1h"}}}' >batch.json; registry services register batch.json
       registry services register -name="shop web.1" -port=80`,
     says: [
-      /^web on host1 is in maintenance.*new disk/s,
-      /^batch does not answer.*Nobody renews its TTL check "service:batch"/s,
-      /^DNS cannot ask for the service "shop web\.1".*Register it as "shop-web-1"/s,
+      ['services', 'web', 'host1', 'new disk'],
+      ['services', 'service:batch', 'TTL'],
+      ['services', 'shop web.1', 'shop-web-1'],
     ],
     cure: 'typed',
     again: 'registry services deregister -id="shop web.1"; registry services register -name=shop_web -port=80',
@@ -69,9 +71,9 @@ export const hostFaults: readonly Fault[] = [
     broken: `ip address add 203.0.113.7/32 dev ens160
       start-agent -advertise=10.0.81.99 -recursor=10.0.81.1 -client=0.0.0.0`,
     says: [
-      /^host1 tells others to reach it at 10\.0\.81\.99.*-advertise=10\.0\.81\.1,/s,
-      /^the agent passes other names on to 10\.0\.81\.1:53, where nobody answers.*or with -resolv-file=.*remove RECURSOR/s,
-      /^everybody who reaches 203\.0\.113\.7 may read and change everything.*-client=127\.0\.0\.1/s,
+      ['address', 'host1', '10.0.81.99', /-advertise=10\.0\.81\.1\b/],
+      ['dns', '10.0.81.1:53', '-resolv-file=', 'RECURSOR'],
+      ['host', '203.0.113.7', '-client=127.0.0.1'],
     ],
     cure: 'start-agent -advertise=10.0.81.1 -client=127.0.0.1',
     again: 'ip address del 203.0.113.7/32 dev ens160',
@@ -80,14 +82,14 @@ export const hostFaults: readonly Fault[] = [
     title: 'a full disk',
     broken:
       'stop-agent; mount -t tmpfs -o size=24m,mode=700 none data; start-agent; head -c 30m /dev/zero >data/filler; true',
-    says: /^The disk of host1 is full.*Make room there/s,
+    says: [['host', 'host1', 'df -h']],
     cure: 'rm data/filler',
   },
   {
     title: 'a port that another program has',
     broken: 'stop-agent; listen-as backup-tool 8300',
     doctor: fromFiles,
-    says: /^the agent cannot start, for backup-tool \(process \d+\) has 10\.0\.81\.1:8300 \(TCP\)/,
+    says: [['ports', 'backup-tool', '10.0.81.1:8300', 'TCP']],
     cure: 'typed',
     again: 'start-agent',
   },
@@ -95,7 +97,7 @@ export const hostFaults: readonly Fault[] = [
     title: 'another program at port 8500',
     broken: 'stop-agent; listen-as web-server 8500',
     doctor: fromFiles,
-    says: /^another program answers at 127\.0\.0\.1:8500, and no agent.*The check of ports names it/s,
+    says: [['agent', '127.0.0.1:8500', '-http-port']],
     cure: 'kill "$(cat web-server.pid)"',
     again: 'start-agent',
   },
@@ -103,7 +105,7 @@ export const hostFaults: readonly Fault[] = [
     title: 'a resolver in the way',
     broken: `stop-agent; listen-as dnsmasq 53; echo 'ports { dns = 53 }' >conf/site.hcl`,
     doctor: fromFiles,
-    says: /^the agent cannot start, for dnsmasq \(process \d+\) has 127\.0\.0\.1:53.*Give the agent another port \(-dns-port\)/s,
+    says: [['ports', 'dnsmasq', '127.0.0.1:53', '-dns-port', 'scripts/host-dns.sh']],
     cure: `echo 'ports { dns = 8600 }' >conf/site.hcl`,
     again: 'start-agent',
   },
@@ -112,7 +114,7 @@ export const hostFaults: readonly Fault[] = [
     broken: 'stop-agent',
     shell: 'export AS="setpriv --reuid=nobody --regid=nogroup --clear-groups"',
     doctor: `$AS ${fromFiles}`,
-    says: /^nobody may not write the data directory \S+\/data, which belongs to user 0/,
+    says: [['host', /\/data\b/, 'chown -R nobody:', 0]],
     cure: 'typed',
     again: 'start-agent',
   },
@@ -126,7 +128,7 @@ export const dockerFaults: readonly Fault[] = [
     title: 'a dead registrator',
     broken: `${docker}; start-registrator; until registry catalog services | grep -q api; do sleep 0.1; done; stop-registrator`,
     shell: docker,
-    says: /^the registrator of this host does not run, so its service stays as it was/,
+    says: [['docker', 'registrator consul://127.0.0.1:8500']],
     cure: 'start-registrator',
   },
   {
@@ -134,7 +136,7 @@ export const dockerFaults: readonly Fault[] = [
     broken: `${docker}; socket=\${DOCKER_HOST#unix://}; chmod 755 "\${socket%/*}"; chgrp 4105 "$socket"; chmod 660 "$socket"
       AS="setpriv --reuid=nobody --regid=nogroup --clear-groups" start-registrator`,
     shell: docker,
-    says: /^the registrator \(process \d+\) may not use \S+, which belongs to the group 4105.*--group-add=4105/s,
+    says: [['docker', '--group-add=4105']],
     cure: 'AS="setpriv --reuid=nobody --regid=nogroup --groups=4105" start-registrator',
   },
 ]
@@ -145,28 +147,28 @@ export const clusterFaults: readonly (Fault & { hosts: readonly number[] })[] = 
     title: 'no majority',
     hosts: [2, 3],
     broken: 'stop-agent',
-    says: /^The cluster has no leader.*2 of 3 servers are away: host2, host3\. A leader needs 2 that run/s,
+    says: [['leader', 'host2', 'host3', 2, 3]],
     cure: 'start-agent',
   },
   {
     title: 'a clock that is an hour off',
     hosts: [3],
     broken: `echo 'const { now } = Date; Date.now = () => now() + 3_600_000' >clock.mjs; NODE_OPTIONS="--import=$folder/clock.mjs" start-agent`,
-    says: /^clocks differ from that of this host: host3 60 min ahead.*timedatectl set-ntp true/s,
+    says: [['host', 'host3', 60, 'timedatectl set-ntp true']],
     cure: 'start-agent',
   },
   {
     title: 'UDP that does not get through between hosts',
     hosts: [2],
     broken: 'iptables -I INPUT -p udp -j DROP',
-    says: /^host2 is reached over TCP, but not over UDP.*let UDP port 8301 through/s,
+    says: [['members', 'host2', 'TCP', 'UDP', 8301]],
     cure: 'iptables -D INPUT -p udp -j DROP',
   },
   {
     title: 'two agents of one name',
     hosts: [4],
     broken: 'start-agent -node=host1',
-    says: /^Two agents are called host1.*the one at 10\.0\.81\.4:8301 does not get in: start that with another -node/s,
+    says: [['members', 'host1', '10.0.81.4:8301', '-node']],
     cure: 'start-agent -node=host4',
   },
 ]

@@ -38,12 +38,12 @@ const scripts = {
   'stop-agent': `#!/bin/bash
     cd "$folder"; [ -e agent.pid ] || exit 0
     kill "$(cat agent.pid)" 2>/dev/null; while kill -0 "$(cat agent.pid)" 2>/dev/null; do sleep 0.02; done; rm agent.pid`,
-  // As start-agent, for a registrator which uses the engine of DOCKER_HOST. Ends when it watches that, or cannot.
+  // As start-agent, for a registrator which uses the engine of DOCKER_HOST. Ends when it logs the engine's id, or is refused.
   'start-registrator': `#!/bin/bash
     cd "$folder" && stop-registrator
     $AS setsid node ${clone}/registrator/src/main.ts -hostname="$(hostname)" consul://127.0.0.1:8500 >registrator.log 2>&1 &
     echo $! >registrator.pid
-    until grep -Eq 'watching engine|permission denied|EACCES' registrator.log; do sleep 0.05; done`,
+    until grep -Eq 'ENGINE|permission denied|EACCES' registrator.log; do sleep 0.05; done`,
   'stop-registrator': `#!/bin/bash
     cd "$folder"; [ -e registrator.pid ] || exit 0
     kill -KILL "$(cat registrator.pid)"; while kill -0 "$(cat registrator.pid)" 2>/dev/null; do sleep 0.02; done; rm registrator.pid`,

@@ -2,9 +2,11 @@
  * Every `acl` command in three ways: Consul's command asks Consul, Consul's command asks an agent of ours, and our command asks that
  * agent. Lines and exit codes are the same, but for the differences named here.
  */
+
 import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { assertMentions, mentions } from '../../../test/mentions.ts'
 import { newestLevel } from '../../src/levels.ts'
 import { refusalReason } from '../conformance/later/error-rules.ts'
 import { Cluster, run, until } from '../processes/cluster.ts'
@@ -22,12 +24,12 @@ interface Step {
   /** Secret of the token that asks; by default the one of the bootstrap. */
   as?: string
   /** Lines that only Consul's command prints, or only ours. */
-  differs?: { there?: readonly string[]; here?: readonly string[] }
+  differs?: { there?: readonly string[]; here?: readonly (string | RegExp)[] }
   /** Takes back what our agent answers as later Consuls do. */
   former?: (output: string) => string
 }
 
-const both = (there: string, here: string) => ({ there: [there], here: [here] })
+const both = (there: string, here: string | RegExp) => ({ there: [there], here: [here] })
 const step = (words: Step['words'], differs?: Step['differs']): Step => ({ words, ...(differs && { differs }) })
 const asWeak = (words: Step['words']): Step => ({ words, as: secret })
 const old = 'key "a" { policy = "read" }\noperator = "read" # all\n'
@@ -72,7 +74,7 @@ const steps: readonly Step[] = [
   ),
   step('acl policy update -id={web…} -description=new'),
   step(['acl', 'policy', 'update', '-name=web', '-rules=key "" { policy = "read" }'], {
-    here: ['Warning: line 1: key "" covers the empty name alone; key_prefix "" covers all'],
+    here: [/key_prefix ""/],
   }),
   step('acl policy update -name=pa -valid-datacenter=dc1 -format=json'),
   step('acl policy update -id={web} -no-merge'),
@@ -90,7 +92,7 @@ const steps: readonly Step[] = [
     'acl role create -name=r3 -service-identity=a:b:c',
     both(
       'Malformed -service-identity argument: "a:b:c"',
-      'Malformed -service-identity argument: "a:b:c"; expected service[:dc1,dc2]',
+      /^Malformed -service-identity argument: "a:b:c".*service\[:dc1,dc2\]/,
     ),
   ),
   step(
@@ -125,7 +127,7 @@ const steps: readonly Step[] = [
   ].map((which) => step(`acl token read ${which}`.trim())),
   step(`acl token update -id=${accessor} -merge-policies -policy-name=pb -role-name=r9`),
   step(`acl token update -id=${accessor} -policy-name=pa -description=other`, {
-    here: ['Warning: this takes r9 away from the token; -merge-roles keeps it'],
+    here: [/r9.*-merge-roles|-merge-roles.*r9/],
   }),
   step(`acl token update -id=${accessor} -upgrade-legacy`),
   step('acl token update'),
@@ -150,7 +152,7 @@ const steps: readonly Step[] = [
     'acl set-agent-token bogus x',
     both(
       'Unknown token type',
-      'Unknown token type "bogus"; expected one of default, agent, master, recovery, replication, dns, config_file_service_registration',
+      /^Unknown token type.*bogus.*default, agent, master, recovery, replication, dns, config_file_service_registration/,
     ),
   ),
   step('acl set-agent-token agent'),
@@ -292,13 +294,14 @@ describe('acl commands beside those of a real Consul', () => {
       assert.deepEqual(ours, consul, "Consul's command, asking an agent of ours")
       assert.equal(own!.code, consul!.code, own!.lines.join('\n'))
       assert.deepEqual(beyond(consul!.lines, own!.lines), there)
-      // Refusals have advice of our own below them.
-      const advice =
-        /^(That is the token from|A policy with this rule|There is no such|There is no token with|There is a management token)/
-      assert.deepEqual(
-        beyond(own!.lines, consul!.lines).filter((line) => !advice.test(line)),
-        here,
-      )
+      const added = beyond(own!.lines, consul!.lines)
+      if (mentions(consul!.lines, /Permission denied|ACL not found|reset index/)) {
+        // Refusals have advice of our own below them.
+        assert.ok(added.length <= 2, added.join('\n'))
+        return
+      }
+      assert.equal(added.length, here.length, added.join('\n'))
+      for (const line of here) assertMentions(added, line)
     })
   }
 })

@@ -364,9 +364,10 @@ describe('the command of a real Consul', () => {
     const monitor = new Process(['monitor'], binary, environment)
     try {
       await until('the log to say what is done', async () => {
-        await say([['reload', 'Configuration reload triggered']])
+        await server.http('PUT', '/v1/agent/reload')
         return /\[INFO\] .*[Rr]eload/.test(monitor.output)
       })
+      await say([['reload', 'Configuration reload triggered']])
     } finally {
       await monitor.signal('SIGKILL')
     }

@@ -5,7 +5,7 @@
  * - the index of a folder has moved if Consul's has.
  *
  * No clock decides. Ours runs in this process, so its waits are known to have begun and ended. A wait that Consul ends late counts
- * as not ended, which asks less of ours. One that it begins late may look ended, so a difference counts only when it comes again.
+ * as not ended, which asks less of ours. One that it begins late may look ended, so such a difference is printed, and counts when it comes again.
  *
  * `WRITES=10000 PROPERTIES=7` makes more writes, or others; `scripts/soak.sh waits` does. `CONSUL` names another binary of Consul.
  */
@@ -93,6 +93,7 @@ describe('waits beside a real Consul', () => {
       while (differences.length < repetitions) {
         const difference = await firstDifference(peer!, `k${++number}`, sequence, count)
         if (difference === undefined) return
+        console.log(`      repeating the writes after a difference: ${difference}`)
         differences.push(difference)
       }
       if (new Set(differences).size === 1) assert.fail(differences[0])
@@ -132,7 +133,7 @@ async function firstDifference(
         // Some answers with 404 have no index to wait with.
         if (own.answer.index === 0) continue
         const say = (what: string) => `${read} after write ${step + 1}: ${what}`
-        if (own.hasChanged && !own.hasEnded) return say('the answer is another, but the wait goes on')
+        if (own.hasChanged && !own.hasEnded) assert.fail(say('the answer is another, but the wait goes on'))
         if (/\?(recurse|keys)/.test(read) && consul.hasMoved && !own.hasMoved) return say("only Consul's index moves")
         if (own.hasEnded) count(consul.hasEnded ? `both end: ${read.split('/')[2]}` : `only ours ends: ${read}`)
         if (own.hasEnded || !consul.hasEnded) continue

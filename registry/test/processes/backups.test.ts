@@ -1,7 +1,9 @@
 /** Backups that a server makes by itself. */
+
 import assert from 'node:assert/strict'
 import { existsSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { assertMentions } from '../../../test/mentions.ts'
 import type { ClusterStatusShape } from '../../src/api/shapes.ts'
 import { Cluster, type Host, run, until } from './cluster.ts'
 
@@ -48,7 +50,7 @@ describe('backups by themselves', () => {
       return found?.Backup?.Error ? found : undefined
     })
     assert.match(failed.Backup?.Error ?? '', /ENOTDIR/)
-    assert.match(JSON.stringify(failed.Problems), /The backup of host1 has failed/)
+    assertMentions(JSON.stringify(failed.Problems.find(({ ID }) => ID === 'backup')), 'host1', 'ENOTDIR')
     const elsewhere = join(cluster.folder, 'elsewhere')
     configure({ interval: '24h', folder: elsewhere })
     assert.equal((await run(['reload', http])).code, 0)

@@ -2,20 +2,18 @@
  * Wrong configurations, and input that was never meant for an agent. Each error names the value, the expectation and
  * the remedy, at the command line and in the log of both sides.
  */
+
 import assert from 'node:assert/strict'
 import { randomBytes } from 'node:crypto'
 import { createSocket } from 'node:dgram'
-import { cpSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net'
 import { join } from 'node:path'
-import { Cluster, type Host, run, until } from './cluster.ts'
-
-const http = ({ address }: Host) => `-http-addr=${address}:8500`
-
-async function serverOf(host: Host, ...words: string[]): Promise<void> {
-  host.start('-server', '-bootstrap', ...words)
-  await until('a leader', async () => (await host.leader()) !== '')
-}
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
+import type { ClusterStatusShape } from '../../src/api/shapes.ts'
+import { Cluster, type Host, lastLine, run, until } from './cluster.ts'
+import { http, serverOf } from './members.ts'
 
 /** Ends with 1; resolves to what it said. */
 async function refused(host: Host, ...words: string[]): Promise<string> {
@@ -35,16 +33,15 @@ describe('an agent that does not belong', () => {
   it('into the datacenter', async () => {
     const [server, other] = cluster.hosts as [Host, Host]
     await serverOf(server)
-    const words =
-      'it is of datacenter "elsewhere" and this pool of "dc1": start it with -datacenter=dc1, or join servers with -join-wan'
+    const facts = ['elsewhere', '-datacenter=dc1', '-join-wan'] as const
     const output = await refused(other, '-datacenter=elsewhere', `-join=${server.address}`)
-    assert.ok(output.includes(`Failed to join ${server.address}:8301: ${words}`), output)
-    await server.process?.shows(/\[WARN\] serf: refused host2: it is of datacenter "elsewhere"/)
+    assertMentions(output, `Failed to join ${server.address}:8301: `, ...facts)
+    await server.process?.showsLine('[WARN] serf:', 'host2', ...facts)
     // Asked for at the command line, of an agent that runs.
     await serverOf(other, '-datacenter=elsewhere')
     const joined = await run(['join', http(other), server.address])
     assert.equal(joined.code, 1)
-    assert.ok(joined.output.includes(words), joined.output)
+    assertMentions(joined.output, ...facts)
     assert.deepEqual(await server.members(), [server.name])
   })
 
@@ -54,10 +51,8 @@ describe('an agent that does not belong', () => {
     const database = join(server.dataDir, 'raft/raft.db')
     writeFileSync(database, 'x')
     const output = await refused(server, '-server', '-bootstrap')
-    assert.match(
-      output,
-      /has the state of a Consul agent \(raft\/raft\.db\).*give it a folder of its own.*snapshot restore/,
-    )
+    assertMentions(output, 'raft/raft.db', 'snapshot restore')
+    matchSnapshot(cluster.portable(lastLine(output)))
     assert.deepEqual(readdirSync(server.dataDir, { recursive: true }).sort(), ['raft', 'raft/raft.db'])
     rmSync(database)
     await serverOf(server)
@@ -71,8 +66,13 @@ describe('an agent that does not belong', () => {
     const [server, other] = cluster.hosts as [Host, Host]
     const keys = [1, 2].map((byte) => Buffer.alloc(32, byte).toString('base64')) as [string, string]
     await serverOf(server, `-encrypt=${keys[0]}`)
-    assert.match(await refused(other, `-encrypt=${keys[1]}`, `-join=${server.address}`), /Failed to join .*key/i)
-    await server.process?.shows(/\[WARN\] .*key/i)
+    const undecrypted = 'No installed keys could decrypt the message'
+    assertMentions(
+      await refused(other, `-encrypt=${keys[1]}`, `-join=${server.address}`),
+      'Failed to join',
+      undecrypted,
+    )
+    await server.process?.showsLine('[WARN] serf:', undecrypted)
     assert.match(
       await refused(other, `-data-dir=${other.dataDir}-2`, `-join=${server.address}`),
       /Failed to join .*encrypt/i,
@@ -87,16 +87,21 @@ describe('an agent that does not belong', () => {
     holder.start(`-join=${server.address}`)
     await until('two members', async () => (await server.members()).length === 2)
     for (const [at, target] of [holder, server].entries()) {
-      const output = await refused(twin, '-node=host2', `-data-dir=${twin.dataDir}-${at}`, `-join=${target.address}`)
-      const words = `${holder.address}:8301 has it and ${twin.address}:8301 asks for it; give one another with -node`
-      assert.ok(output.includes(`Failed to join ${target.address}:8301: the name "host2" is taken: ${words}`), output)
+      await refused(twin, '-node=host2', `-data-dir=${twin.dataDir}-${at}`, `-join=${target.address}`)
+      const [line = ''] = twin.process?.lines(`Failed to join ${target.address}:8301: `) ?? []
+      assertMentions(line, `${holder.address}:8301`, `${twin.address}:8301`, '-node')
+      matchSnapshot(cluster.portable(line.trim()))
     }
-    const both = new RegExp(`Conflicting address for host2: ${holder.address}:8301 and ${twin.address}:8301`)
-    await holder.process?.shows(both)
-    await server.process?.shows(both)
+    for (const { process } of [holder, server]) {
+      await process?.showsLine('Conflicting address for host2', `${holder.address}:8301`, `${twin.address}:8301`)
+    }
     twin.start('-node=host2', `-retry-join=${server.address}`)
     const status = async () => (await run(['status', http(twin)])).output.replace(/\s+/g, ' ')
-    await until('its status', async () => (await status()).includes(`the one at ${twin.address}:8301 does not get in`))
+    await until('the conflict in its status', async () => {
+      const { Problems } = await twin.json<ClusterStatusShape>('/v1/rollcall/status')
+      return Problems.some(({ ID }) => ID === `name-${twin.address}:8301`)
+    })
+    assertMentions(await status(), `${twin.address}:8301`, '-node')
     assert.doesNotMatch(await status(), /join ADDRESS/)
     // The first is not disturbed.
     await holder.put('still', 'here')
@@ -108,26 +113,22 @@ describe('an agent that does not belong', () => {
     await serverOf(server)
     holder.start(`-join=${server.address}`)
     await until('two members', async () => (await server.members()).length === 2)
-    const known = () => readFileSync(join(holder.dataDir, 'node.json'), 'utf8')
-    await until('the server in its data directory', async () => known().includes(`${server.address}:8301`))
+    await cluster.savedEverywhere()
     cpSync(holder.dataDir, join(cluster.folder, 'copy'), { recursive: true })
     const agent = twin.start(
       '-node=host2',
       `-data-dir=${join(cluster.folder, 'copy')}`,
       `-retry-join=${holder.address}`,
     )
-    await agent.shows(
-      new RegExp(
-        `the agent "host2" at ${holder.address}:8301 lives and has the same node id; was its data directory copied`,
-      ),
-    )
+    matchSnapshot(cluster.portable((await agent.showsLine(`Failed to join ${holder.address}:8301: `)).trim()))
     assert.deepEqual((await server.members()).sort(), ['host1', 'host2'])
-    await agent.signal('SIGKILL')
+    await agent.killNow()
     // Under another name it takes an id of its own, as soon as the holder of this one refuses it.
     const renamed = twin.start(`-data-dir=${join(cluster.folder, 'copy')}`, `-join=${server.address}`)
-    await renamed.shows(/so it takes a new node id and starts again/)
+    matchSnapshot(cluster.portable(await renamed.showsLine('[WARN] agent:', 'reason=')))
     await until('three members', async () => (await server.members()).length === 3)
-    await server.process?.shows(/\[WARN\] serf: refused host3: "host3" has the node id of "host2"/)
+    assert.notEqual(await twin.nodeId(), await holder.nodeId())
+    await server.process?.showsLine('[WARN] serf:', 'host3', 'host2')
   })
 })
 
@@ -156,44 +157,24 @@ describe('a join of something that is no agent', () => {
     for (const each of listening) each.close()
     await cluster.end()
   })
-  const hint = 'expected the gossip port of an agent there, 8301 unless its -serf-lan-port says otherwise'
-  const table: [title: string, target: () => Promise<string>, reason: string][] = [
-    ['HTTP', async () => `${server.address}:8500`, `an HTTP server answered; ${hint}`],
-    [
-      'SSH',
-      async () => `${strange.address}:${await listen((socket) => socket.write('SSH-2.0-OpenSSH_9.2p1\r\n'))}`,
-      `an SSH server answered; ${hint}`,
-    ],
-    [
-      'another banner',
-      async () => `${strange.address}:${await listen((socket) => socket.write('220 mail ESMTP\r\n'))}`,
-      `the answer began with "220 mail ESMTP.."; ${hint}`,
-    ],
-    [
-      'somebody who says nothing',
-      async () => `${strange.address}:${await listen(() => {})}`,
-      `nothing was answered within 3 s; ${hint}`,
-    ],
-    [
-      'somebody who hangs up',
-      async () => `${strange.address}:${await listen((socket) => socket.end())}`,
-      `the connection was closed without an answer; ${hint}`,
-    ],
+  const answering = (act: (socket: Socket) => void) => async () => `${strange.address}:${await listen(act)}`
+  const table: [title: string, target: () => Promise<string>, fact: string | RegExp][] = [
+    ['HTTP', async () => `${server.address}:8500`, /HTTP.*-serf-lan-port/],
+    ['SSH', answering((socket) => socket.write('SSH-2.0-OpenSSH_9.2p1\r\n')), /SSH.*-serf-lan-port/],
+    ['another banner', answering((socket) => socket.write('220 mail ESMTP\r\n')), '220 mail ESMTP'],
+    ['somebody who says nothing', answering(() => {}), '-serf-lan-port'],
+    ['somebody who hangs up', answering((socket) => socket.end()), '-serf-lan-port'],
     ['nobody', async () => `${strange.address}:9`, 'connect: connection refused'],
-    [
-      'the WAN port of a server',
-      async () => `${server.address}:8302`,
-      '"host2" is of a LAN pool and this is a WAN port: join a gossip port (8301), or from a server with -wan',
-    ],
-    ['what is no address', async () => 'a b', 'expected an address as host:port, received "a b"'],
+    ['the WAN port of a server', async () => `${server.address}:8302`, '-wan'],
+    ['what is no address', async () => 'a b', 'host:port'],
   ]
-  for (const [title, target, reason] of table) {
+  for (const [title, target, fact] of table) {
     it(title, async () => {
       const where = await target()
       const { code, output } = await run(['join', http(client), where])
       assert.equal(code, 1, output)
-      assert.ok(output.includes(reason), output)
-      assert.ok(output.includes(`Error joining address '${where}'`), output)
+      assertMentions(output, `Error joining address '${where}'`, fact)
+      matchSnapshot(output.replaceAll(where, '<target>'))
       assert.deepEqual((await client.members()).sort(), ['host1', 'host2'])
     })
   }
@@ -201,10 +182,8 @@ describe('a join of something that is no agent', () => {
   it('the WAN pool joined at a LAN port', async () => {
     const { code, output } = await run(['join', '-wan', http(server), `${client.address}:8301`])
     assert.equal(code, 1, output)
-    assert.match(
-      output,
-      /"host1\.dc1" is of the WAN pool and this is a LAN port: join the WAN port of a server \(8302\)/,
-    )
+    assertMentions(output, 'host1.dc1', 8302)
+    matchSnapshot(cluster.portable(output))
   })
 })
 
@@ -247,12 +226,10 @@ describe('garbage on the ports of an agent', () => {
     }
     await new Promise<void>((resolve) => udp.close(resolve))
     await host.put('after', 'noise')
-    const warnings = (host.process?.output ?? '').split('\n').filter((line) => line.includes('[WARN]'))
-    const noisy = warnings.filter((line) => /dropped|closed|not an agent/.test(line))
-    assert.ok(noisy.some((line) => /network: connection with .* closed: not an agent, or damaged bytes/.test(line)))
-    assert.ok(noisy.some((line) => /serf: dropped a datagram/.test(line)))
-    assert.ok(noisy.some((line) => /serf: dropped a frame/.test(line)))
-    assert.ok(noisy.some((line) => /rpc: dropped/.test(line)))
+    const noisy = host.process?.lines(/^\[WARN\] (network|serf|rpc):/) ?? []
+    assertMentions(noisy, '[WARN] network:', '[WARN] rpc:')
+    const gossipKinds = new Set(noisy.flatMap((line) => /(?<=serf: )[^:]+/.exec(line) ?? []))
+    assert.ok(gossipKinds.size >= 2, `expected one line for datagrams and another for frames:\n${noisy.join('\n')}`)
     assert.ok(noisy.length <= 15, `${noisy.length} lines for 1100 pieces of garbage:\n${noisy.join('\n')}`)
   })
 })
@@ -265,35 +242,24 @@ describe('an address that is advertised or bound', () => {
   it('cannot be everybody', async () => {
     for (const address of ['0.0.0.0', '::', '[::]']) {
       const output = await refused(host, `-advertise=${address}`)
-      assert.match(
-        output,
-        /Advertise address cannot be 0\.0\.0\.0, :: or \[::\] \(advertise_addr is .*\); give the one/,
-      )
+      assertMentions(output, 'Advertise address cannot be', 'advertise_addr')
+      matchSnapshot(lastLine(output))
     }
-    assert.match(await refused(host, '-server', '-advertise-wan=::'), /\(advertise_addr_wan is ::\)/)
+    assertMentions(await refused(host, '-server', '-advertise-wan=::'), /advertise_addr_wan.*::/)
   })
 
   it('must be one, or a template that finds one', async () => {
-    for (const [given, reason] of [
-      ['-bind=here', /bind_addr: expected an IP address or one of \{\{ GetPrivateIP \}\}.*received "here"/],
-      ['-bind=10.0.0.1 10.0.0.2', /bind_addr cannot contain multiple addresses, received "10\.0\.0\.1 10\.0\.0\.2"/],
-      [
-        '-bind={{ GetInterfaceIP "none0" }}',
-        /bind_addr: \{\{ GetInterfaceIP "none0" \}\} names no address of this host, which has /,
-      ],
-      [
-        '-advertise={{ GetAnything }}',
-        /advertise_addr: expected one of \{\{ GetPrivateIP \}\}.*received "\{\{ GetAnything \}\}"/,
-      ],
-      ['-client={{ GetAnything }}', /client_addr: expected one of \{\{ GetPrivateIP \}\}/],
+    for (const [given, fact, ...facts] of [
+      ['-bind=here', 'bind_addr', '{{ GetPrivateIP }}', '"here"'],
+      ['-bind=10.0.0.1 10.0.0.2', 'bind_addr cannot contain multiple addresses', '10.0.0.1 10.0.0.2'],
+      ['-bind={{ GetInterfaceIP "none0" }}', 'bind_addr', '{{ GetInterfaceIP "none0" }}'],
+      ['-advertise={{ GetAnything }}', 'advertise_addr', '{{ GetPrivateIP }}', '{{ GetAnything }}'],
+      ['-client={{ GetAnything }}', 'client_addr', '{{ GetPrivateIP }}'],
     ] as const) {
-      assert.match(await refused(host, given), reason)
+      assertMentions(await refused(host, given), fact, ...facts)
     }
     const elsewhere = await refused(host, '-bind=192.0.2.250', '-advertise=192.0.2.250')
-    assert.match(
-      elsewhere,
-      /cannot listen on 192\.0\.2\.250:8301 \(tcp\).*no interface of this machine has that address.*-bind/,
-    )
+    assertMentions(lastLine(elsewhere), '192.0.2.250:8301', 'tcp', '-bind')
   })
 
   it('that nobody has is said at the start, and on both sides when nobody gets through to it', async () => {
@@ -301,17 +267,11 @@ describe('an address that is advertised or bound', () => {
     await until('a leader', async () => (await host.leader()) !== '')
     server.start(`-join=${host.address}`)
     await server.process?.shows(/Suspect host1 has failed, no acks received/)
-    await agent.shows(
-      new RegExp(
-        `\\[WARN\\] serf: Refuting a suspicion: others got no answer from this agent at ${nobody.address}:8301; .*-advertise`,
-      ),
-    )
+    matchSnapshot(cluster.portable(await agent.showsLine('[WARN] serf:', `${nobody.address}:8301`, '-advertise')))
     await agent.signal('SIGTERM')
     await server.process?.signal('SIGKILL')
     const note = host.start('-advertise=192.0.2.250', `-data-dir=${host.dataDir}-2`)
-    await note.shows(
-      /\[INFO\] agent: no interface of this host has the advertised address 192\.0\.2\.250: .*published ports or a NAT/,
-    )
+    await note.showsLine('[INFO] agent:', '192.0.2.250', 'NAT')
     await note.signal('SIGTERM')
   })
 
@@ -323,9 +283,7 @@ describe('an address that is advertised or bound', () => {
       `-advertise=${host.address}`,
       `-data-dir=${host.dataDir}-3`,
     )
-    await wide.shows(
-      /\[WARN\] agent: the advertised address .* is of another kind than ::1, which this agent listens on/,
-    )
+    matchSnapshot(cluster.portable(await wide.showsLine('[WARN] agent:', host.address, '::1')))
     await wide.signal('SIGTERM')
     const all = host.start(
       '-bind=0.0.0.0',
@@ -333,9 +291,7 @@ describe('an address that is advertised or bound', () => {
       `-advertise=${host.address}`,
       `-data-dir=${host.dataDir}-3`,
     )
-    await all.shows(
-      /\[WARN\] agent: the advertised address .* is a loopback address: only agents on this host reach this one/,
-    )
+    await all.showsLine('[WARN] agent:', host.address, 'loopback')
     await all.signal('SIGTERM')
   })
 
@@ -344,11 +300,6 @@ describe('an address that is advertised or bound', () => {
     await new Promise<void>((resolve) => taken.bind(8301, host.address, resolve))
     const output = await refused(host, '-server', `-data-dir=${host.dataDir}-4`)
     await new Promise<void>((resolve) => taken.close(resolve))
-    assert.ok(
-      output.includes(
-        `cannot listen on ${host.address}:8301 (udp) for lan: the port is taken; stop what has it, or choose another with -serf-lan-port`,
-      ),
-      output,
-    )
+    assertMentions(lastLine(output), `${host.address}:8301`, 'udp', '-serf-lan-port')
   })
 })

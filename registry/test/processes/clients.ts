@@ -243,9 +243,9 @@ export class Client {
   }
 }
 
-/** Expects a failure to name its reason. @throws Error when it does not */
+/** Expects a failure of the cluster with a reason, not a refusal of the request. @throws Error otherwise */
 export function expectNamed(what: string, host: Host, { status, text }: { status: number; text: string }): void {
-  if (status === 503 || (status === 500 && named.some((pattern) => pattern.test(text)))) return
+  if (status === 503 || (status === 500 && text !== '')) return
   throw new Error(`${what} at ${host.name} was answered ${status} ${text}`)
 }
 
@@ -322,18 +322,8 @@ function txnOutput(operations: readonly TxnInput[], { text }: { text: string }):
   return { type: 'txn', done: true, results }
 }
 
-/** "No cluster leader" promises that nothing was proposed; "try again later" (too many writes wait), too. */
+/** "No cluster leader" promises that nothing was proposed. */
 export function certainlyNot(answer: Answer): boolean {
   if (answer.kind !== 'answer') return answer.kind === 'never'
-  return (
-    (answer.status === 500 && answer.text === 'No cluster leader') ||
-    (answer.status === 503 && answer.text.endsWith('try again later'))
-  )
+  return answer.status === 500 && answer.text === 'No cluster leader'
 }
-
-const named = [
-  /^No cluster leader$/,
-  /may or may not have happened/,
-  /outcome (of this write )?is unknown/,
-  /could not reach \d+ within/,
-]

@@ -1,5 +1,8 @@
 /** The event log of three servers: hosts that are lost and come back, and a follower that misses no event. */
+
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import type { ClusterEventShape } from '../../src/api/shapes.ts'
 import { Cluster, type Host, Process, until } from './cluster.ts'
 
@@ -16,6 +19,7 @@ describe('events of a cluster', () => {
   /** The events that the follower has printed, without its messages about the agent. */
   const followed = (): ClusterEventShape[] =>
     (follower?.output ?? '').split('\n').flatMap((line) => (line.startsWith('{') ? [JSON.parse(line)] : []))
+  const notes = () => follower?.lines(/^[^{]/) ?? []
   const register = (host: Host, name: string, query = '') =>
     host.http('PUT', `/v1/agent/service/register${query}`, JSON.stringify({ Name: name }))
 
@@ -30,10 +34,7 @@ describe('events of a cluster', () => {
       })
     }
     const [election] = await events(leader, '&kind=leader-elected')
-    assert.match(
-      election?.Cause ?? '',
-      /^(host\d was no longer heard as the leader; )?elected in term \d+ by host\d(, host\d)? and itself$/,
-    )
+    assertMentions(election?.Cause, /\b\d+\b/, /host\d/)
   })
 
   it('reach a follower once each, also while its agent restarts and the leader is killed', async () => {
@@ -46,10 +47,10 @@ describe('events of a cluster', () => {
     await until('the first service', () => followed().some(({ ServiceName }) => ServiceName === 'web'))
 
     await asked.process?.signal('SIGKILL')
-    await follower.shows(/; waiting for it/)
+    await until('a note about the lost agent', () => notes().length === 1)
     await register(other, 'missed')
     asked.start('-server', `-join=${other.address}`)
-    await follower.shows(/The agent answers again/)
+    matchSnapshot(await until('a note about its return', () => notes()[1]))
     await until('what happened meanwhile', () => followed().some(({ ServiceName }) => ServiceName === 'missed'))
 
     await leader.process?.signal('SIGKILL')
@@ -65,7 +66,7 @@ describe('events of a cluster', () => {
       () => followed().find(({ Kind, Node }) => Kind === 'member-failed' && Node === leader.name),
       30_000,
     )
-    assert.match(failure.Cause, /^no answer to host\d$/)
+    assertMentions(failure.Cause, new RegExp(`${asked.name}|${other.name}`))
 
     const ids = followed().map(({ ID }) => ID)
     assert.deepEqual(
@@ -75,7 +76,9 @@ describe('events of a cluster', () => {
     const causes = followed().flatMap(({ ServiceName, Cause }) =>
       ServiceName === '' ? [] : [`${ServiceName}: ${Cause}`],
     )
-    assert.deepEqual(causes, ['web: container web started', 'missed: PUT /v1/agent/service/register from 127.0.0.1'])
+    assert.equal(causes.length, 2)
+    assert.equal(causes[0], 'web: container web started')
+    assertMentions(causes[1], /^missed: /, 'PUT /v1/agent/service/register', '127.0.0.1')
     assert.equal((await follower.signal('SIGTERM')).code, 0)
   })
 })

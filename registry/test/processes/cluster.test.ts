@@ -33,7 +33,7 @@ describe('three agents as processes', () => {
       }
     })
     await until('some writes', () => acknowledged.length > 100)
-    await leader.process?.signal('SIGKILL')
+    await leader.process?.killNow()
     const before = acknowledged.length
     await until('writes through the others', () => acknowledged.length > before + 100)
     writing = false
@@ -61,7 +61,7 @@ describe('three agents as processes', () => {
   it('all are killed at once and come back with everything', async () => {
     await cluster.begin()
     for (let at = 0; at < 50; at++) await cluster.host(1 + (at % 3)).put(`k${at}`, `v${at}`)
-    await Promise.all(cluster.hosts.map(({ process }) => process?.signal('SIGKILL')))
+    await Promise.all(cluster.hosts.map(({ process }) => process?.killNow()))
     for (const host of cluster.hosts) host.start('-server')
     await cluster.settled()
     for (let at = 0; at < 50; at++) assert.equal(await cluster.host(1 + ((at + 1) % 3)).get(`k${at}`), `v${at}`)

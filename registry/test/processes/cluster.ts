@@ -1,10 +1,13 @@
 /** Agents as real processes on loopback addresses of their own, as a user would start them. */
+
 import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { mentions } from '../../../test/mentions.ts'
 import { until } from '../../../test/until.ts'
 import { program } from './program.ts'
+import { untilSaved } from './saved-state.ts'
 
 export { program, until }
 
@@ -13,10 +16,14 @@ export interface Ended {
   signal: NodeJS.Signals | null
 }
 
+type Facts = Parameters<typeof mentions> extends [unknown, ...infer Rest] ? Rest : never
+
 export class Process {
   readonly child: ChildProcess
   readonly ended: Promise<Ended>
   output = ''
+  /** The wait that precedes SIGKILL. */
+  beforeKill: (() => Promise<void>) | undefined
 
   constructor(words: readonly string[], command = program, environment: Record<string, string> = {}, cwd?: string) {
     const env = { ...process.env, ...environment }
@@ -29,13 +36,38 @@ export class Process {
     this.ended = new Promise((resolve) => this.child.once('close', (code, signal) => resolve({ code, signal })))
   }
 
-  signal(name: NodeJS.Signals): Promise<Ended> {
+  /** For an agent of a `Cluster`, SIGKILL first waits for `savedEverywhere()`. */
+  async signal(name: NodeJS.Signals): Promise<Ended> {
+    if (name === 'SIGKILL' && this.beforeKill !== undefined) await this.beforeKill()
     this.child.kill(name)
     return this.ended
   }
 
+  /** Sends SIGKILL without waiting for votes and disks, for tests of a crash at any moment. */
+  killNow(): Promise<Ended> {
+    this.child.kill('SIGKILL')
+    return this.ended
+  }
+
+  /** The lines so far that mention all facts, without their timestamps. */
+  lines(...facts: Facts): string[] {
+    const complete = this.output.split('\n').slice(0, -1)
+    return complete
+      .map((line) => line.replace(/^[\d\s/:.TZ-]*(?=\[[A-Z]+\])/, ''))
+      .filter((line) => mentions(line, ...facts))
+  }
+
+  /** Waits for the first line that mentions all facts. */
+  showsLine(...facts: Facts): Promise<string> {
+    return this.#until(`a line with ${facts.join(' and ')}`, () => this.lines(...facts)[0])
+  }
+
   shows(pattern: RegExp, within?: number): Promise<RegExpExecArray> {
-    return until(`${pattern}`, () => pattern.exec(this.output), within).catch((error: Error) => {
+    return this.#until(`${pattern}`, () => pattern.exec(this.output), within)
+  }
+
+  #until<T>(what: string, probe: () => T, within?: number): Promise<NonNullable<T>> {
+    return until(what, probe, within).catch((error: Error) => {
       throw new Error(`${error.message}; the output:\n${this.output}`)
     })
   }
@@ -47,6 +79,8 @@ export async function run(words: readonly string[], command = program, environme
   const { code } = await process.ended
   return { code, output: process.output }
 }
+
+export const lastLine = (output: string): string => output.trimEnd().split('\n').at(-1) ?? ''
 
 export class Host {
   readonly name: string
@@ -60,8 +94,12 @@ export class Host {
   /** An agent bundled into one file, which is started instead of these sources. */
   bundle: string | undefined
   process: Process | undefined
+  /** Every process that `start` has made. */
+  readonly processes: Process[] = []
+  readonly #beforeKill: (() => Promise<void>) | undefined
 
-  constructor(name: string, address: string, folder: string, advertised = address) {
+  constructor(name: string, address: string, folder: string, advertised = address, beforeKill?: () => Promise<void>) {
+    this.#beforeKill = beforeKill
     this.name = name
     this.address = address
     this.advertised = advertised
@@ -79,6 +117,8 @@ export class Host {
     if (this.advertised !== this.address) own.push(`-advertise=${this.advertised}`)
     const all = ['agent', ...own, ...this.words, ...words]
     this.process = this.bundle === undefined ? new Process(all) : new Process([this.bundle, ...all], process.execPath)
+    this.process.beforeKill = this.#beforeKill
+    this.processes.push(this.process)
     return this.process
   }
 
@@ -145,13 +185,16 @@ export function freshAddresses(count: number): string[] {
 export class Cluster {
   readonly folder = mkdtempSync(join(tmpdir(), 'rollcall-test-'))
   readonly hosts: Host[]
+  #saving: Promise<void> | undefined
 
   /** `proxied`: every host advertises an address beside its own, where nobody listens yet. */
   constructor(size: number, { proxied = false }: { proxied?: boolean } = {}) {
     const addresses = freshAddresses(proxied ? 2 * size : size)
+    const beforeKill = () => this.savedEverywhere()
     this.hosts = Array.from(
       { length: size },
-      (_, at) => new Host(`host${at + 1}`, addresses[at]!, this.folder, addresses[at + (proxied ? size : 0)]),
+      (_, at) =>
+        new Host(`host${at + 1}`, addresses[at]!, this.folder, addresses[at + (proxied ? size : 0)], beforeKill),
     )
   }
 
@@ -161,13 +204,14 @@ export class Cluster {
     return host
   }
 
-  /** Starts the cluster as the manual does: the first waits for three, the others join it. */
-  async begin(): Promise<void> {
-    const [first, ...others] = this.hosts
-    first?.start('-server', `-bootstrap-expect=${this.hosts.length}`, '-dns-port=8600')
+  /** Starts the servers as the manual does: the first expects all, the others join it. Resolves when all vote and have saved. */
+  async begin(servers: readonly Host[] = this.hosts): Promise<void> {
+    const [first, ...others] = servers
+    first?.start('-server', `-bootstrap-expect=${servers.length}`, '-dns-port=8600')
     await first?.process?.shows(/Log data will now stream/)
     for (const host of others) host.start('-server', `-join=${first?.advertised}`)
     await this.settled()
+    await this.savedEverywhere()
   }
 
   /** Every host that runs knows the same leader and has it answer. */
@@ -185,26 +229,27 @@ export class Cluster {
     )
   }
 
-  /**
-   * Every host is a voter, and has on its disk all that is committed by now. A read does not prove that: a server applies
-   * the entries that a majority has saved, also ahead of its own disk.
-   */
-  async savedEverywhere(): Promise<void> {
-    type Health = { Servers: { Voter: boolean; LastIndex: number }[] }
-    let newest: number | undefined
-    await until('the log on the disk of each server', async () => {
-      const { Servers } = await this.host(1).json<Health>('/v1/operator/autopilot/health')
-      const saved = Servers.filter(({ Voter }) => Voter).map(({ LastIndex }) => LastIndex)
-      if (saved.length < this.hosts.length) return false
-      newest ??= Math.max(...saved)
-      return Math.min(...saved) >= newest
+  /** See `untilSaved`. Concurrent calls share one wait, so that hosts which are killed together end together. */
+  savedEverywhere(): Promise<void> {
+    this.#saving ??= untilSaved(this.hosts).finally(() => {
+      this.#saving = undefined
     })
+    return this.#saving
+  }
+
+  /** Replaces the folder, the addresses and the UUIDs of this run with placeholders, for snapshots. */
+  portable(text: string): string {
+    const nameOf = (address: string) => this.hosts.find((host) => host.address === address)?.name
+    return text
+      .replaceAll(this.folder, '<folder>')
+      .replace(/\b127(\.\d+){3}/g, (address) => (nameOf(address) ? `<${nameOf(address)}>` : address))
+      .replace(/[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}/g, '<id>')
   }
 
   async end(): Promise<void> {
     await Promise.all(
       this.hosts.map(async ({ runs, process }) => {
-        if (runs) await process?.signal('SIGKILL')
+        if (runs) await process?.killNow()
       }),
     )
     rmSync(this.folder, { recursive: true, force: true })

@@ -1,8 +1,11 @@
 /** The options of joining and coming back, as real processes; what Consul 1.8.7 does at the same was measured on the real one. */
+
 import assert from 'node:assert/strict'
-import { readFileSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { Cluster, Host, run, until } from './cluster.ts'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
+import { Cluster, Host, lastLine, run, until } from './cluster.ts'
 import { http, sees, serverOf } from './members.ts'
 
 const alone = (host: Host) =>
@@ -27,7 +30,7 @@ describe('joining at the start', () => {
   it('-retry-join goes on when nobody but itself is among those named yet', async () => {
     const [server, client] = cluster.hosts as [Host, Host]
     const agent = client.start(`-retry-join=${client.address}`, `-retry-join=${server.address}`, '-retry-interval=1s')
-    await agent.shows(/Synced with 1 initial agents, only this one; asking on until another is there/)
+    matchSnapshot(await agent.showsLine('Synced with 1 initial agents'))
     await serverOf(server)
     await agent.shows(/Join completed\. Synced with [12] initial agents\n/)
     await sees(server, client.name, 1)
@@ -58,7 +61,8 @@ describe('joining at the start', () => {
     await serverOf(server)
     const agent = client.start(`-join=${nobody.address}`, `-retry-join=${server.address}`)
     assert.deepEqual(await agent.ended, { code: 1, signal: null })
-    assert.match(agent.output, /no agent of -join took this one in/)
+    assertMentions(lastLine(agent.output), '-retry-join')
+    matchSnapshot(lastLine(agent.output))
   })
 
   it('one of several that answers is enough; start_join in a file counts too', async () => {
@@ -90,7 +94,9 @@ describe('joining at the start', () => {
     client.start(`-join=${server.address}:${first}`)
     await sees(server, client.name, 1)
     await client.put('by', 'name')
-    for (const { process } of [server, client]) assert.doesNotMatch(process?.output ?? '', /over TCP but not over UDP/)
+    // A refuted suspicion also names UDP, together with -advertise.
+    const withoutUdp = /^\[WARN\] serf:(?!.*-advertise).*UDP/
+    for (const { process } of [server, client]) assert.deepEqual(process?.lines(withoutUdp), [])
   })
 })
 
@@ -100,14 +106,13 @@ describe('coming back', () => {
     cluster = new Cluster(5)
   })
   afterEach(() => cluster.end())
-  const kept = (host: Host) => readFileSync(join(host.dataDir, 'node.json'), 'utf8')
 
   it('after an explicit leave only with -rejoin; killed, always', async () => {
     const [server, client] = cluster.hosts as [Host, Host]
     await serverOf(server)
     client.start(`-join=${server.address}`)
     await sees(server, client.name, 1)
-    await until('the member on disk', () => kept(client).includes(server.address))
+    await cluster.savedEverywhere()
     const left = async () => {
       assert.equal((await run(['leave', http(client)])).code, 0)
       assert.deepEqual(await client.process?.ended, { code: 0, signal: null })
@@ -115,11 +120,11 @@ describe('coming back', () => {
     }
 
     await left()
-    await client.start('-rejoin').shows(/Re-joined to previously known nodes/)
+    await client.start('-rejoin').shows(/Re-joined to previously known node/)
     await sees(server, client.name, 1)
 
     await client.process?.signal('SIGKILL')
-    await client.start().shows(/Re-joined to previously known nodes/)
+    await client.start().shows(/Re-joined to previously known node/)
     await sees(server, client.name, 1)
 
     await left()
@@ -135,11 +140,9 @@ describe('coming back', () => {
 
   it('a server and an observer at other addresses, with their data directories, take their places by themselves', async () => {
     const [one, two, three, client, later] = cluster.hosts as [Host, Host, Host, Host, Host]
-    await one.start('-server', '-bootstrap-expect=3').shows(/Log data will now stream/)
-    for (const host of [two, three]) host.start('-server', `-join=${one.address}`)
+    await cluster.begin([one, two, three])
     client.start(`-join=${one.address}`)
     await sees(one, client.name, 1)
-    await until('three voters', async () => (await one.json<string[]>('/v1/status/peers')).length === 3)
     await one.put('before', 'kept')
     const where = async (asked: Host, name: string) => {
       const nodes = await asked.json<{ Node: string; Address: string; ID: string }[]>('/v1/catalog/nodes')
@@ -191,12 +194,7 @@ describe('coming back', () => {
 
   it('two that have come to the addresses of one another, with nobody else there', async () => {
     const [one, two] = cluster.hosts as [Host, Host]
-    const kept = (host: Host) => readFileSync(join(host.dataDir, 'node.json'), 'utf8')
-    await one.start('-server', '-bootstrap-expect=2').shows(/Log data will now stream/)
-    two.start('-server', `-join=${one.address}`)
-    await until('a leader', async () => (await one.leader()) !== '')
-    const members = [`${one.address}:8301`, `${two.address}:8301`]
-    await until('the members on disk', () => kept(one).includes(members[1]!) && kept(two).includes(members[0]!))
+    await cluster.begin([one, two])
     for (const host of [one, two]) await host.process?.signal('SIGKILL')
     const swapped = [
       new Host(one.name, two.address, cluster.folder),

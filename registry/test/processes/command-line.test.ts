@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict'
 import { Resolver } from 'node:dns/promises'
-import { copyFileSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { dirname, join } from 'node:path'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { Cluster, type Host, Process, program, run, until } from './cluster.ts'
 import { sources } from './program.ts'
 
@@ -69,10 +71,7 @@ describe('the command line', () => {
     assert.match((await run(['kv', 'get', http(), '-detailed', 'foo'])).output, /^Key {14}foo$/m)
     assert.deepEqual(await run(['kv', 'get', http(), '-recurse']), { code: 0, output: 'foo:bar\n' })
     assert.deepEqual(await run(['kv', 'delete', http(), 'foo']), { code: 0, output: 'Success! Deleted key: foo\n' })
-    assert.match(
-      (await run(['kv', 'get', http(), 'foo'])).output,
-      /^Error! No key exists at: foo\n"kv get -keys" lists/,
-    )
+    assert.match((await run(['kv', 'get', http(), 'foo'])).output, /^Error! No key exists at: foo\n.*kv get -keys/)
   })
 
   it('kv put takes and lets go of a lock', async () => {
@@ -113,11 +112,10 @@ describe('the command line', () => {
     await until('the instances', async () => (await listed()).length === 3)
     const asked = await run(['dns', http(), 'db'])
     assert.equal(asked.code, 0)
-    assert.match(asked.output, /^;; db\.service\.consul\. A, asked of 127\.\S+:8600 over UDP$/m)
+    assertMentions(asked.output.split('\n')[0], 'db.service.consul.', `${server.address}:8600`, 'UDP')
     assert.match(asked.output, /^db\.service\.consul\. 0 IN A 10\.0\.0\.1$/m)
-    assert.match(asked.output, /^host1 {2}db1 {2}10\.0\.0\.1:5432 {3}in the answer$/m)
-    assert.match(asked.output, /^host1 {2}db2 {2}10\.0\.0\.2:5432 {3}left out: check "service:db2" is critical$/m)
-    assert.match(asked.output, /^host1 {2}db3 {2}\[fd00::3\]:5432 {2}left out: A asks for another kind of address$/m)
+    assertMentions(asked.output, /^host1 +db1 +10\.0\.0\.1:5432 /m, /^host1 +db2 +10\.0\.0\.2:5432 .*service:db2/m)
+    matchSnapshot(asked.output.match(/^host1 .*/gm))
     const whole = await run(['dns', http(), '-tcp', '-format=json', 'db.service.consul', 'SRV'])
     const { Instances } = JSON.parse(whole.output) as { Instances: { id: string; answered: boolean }[] }
     assert.deepEqual(
@@ -131,10 +129,7 @@ describe('the command line', () => {
     assert.equal((await run(['dns', http(), 'db', 'A'])).code, 2)
     await server.http('PUT', '/v1/agent/service/deregister/db3')
     await until('none', async () => (await listed()).length === 0)
-    assert.match(
-      (await run(['dns', http(), 'db'])).output,
-      /^Its last event, .* ago: db on host1 ended.*\n.*registrator explain/m,
-    )
+    assertMentions((await run(['dns', http(), 'db'])).output, /\bdb\b.*host1|host1.*\bdb\b/, 'registrator explain')
   })
 
   it('dns without a name lists what programs asked for in vain, and not what it has asked itself', async () => {
@@ -147,10 +142,7 @@ describe('the command line', () => {
     )
     const { code, output } = await run(['dns', http()])
     assert.equal(code, 0)
-    assert.match(
-      output,
-      /^nowhere\.service\.consul: No service is called nowhere\. Asked once or a few times .* on host1\.$/m,
-    )
+    assert.match(output, /^nowhere\.service\.consul\b.*host1/m)
     assert.doesNotMatch(output, /typed/)
   })
 
@@ -205,7 +197,7 @@ describe('the command line', () => {
     ] as const) {
       const found = await run(words)
       // Advice may follow.
-      const message = found.output.replace(/^(?:Usage: |"members" ).*\n/m, '')
+      const message = found.output.replace(/(?<=\n)(?:Usage: |.*\bmembers\b).*\n/, '')
       assert.deepEqual({ code: found.code, output: message }, { code: 1, output }, words.join(' '))
     }
     const refused = await run(['join', http(), third.address])
@@ -264,10 +256,10 @@ describe('the command line', () => {
     mkdirSync(join(clone, 'registry/bin'), { recursive: true })
     const copy = join(clone, 'registry/bin/registry')
     copyFileSync(sources, copy)
-    assert.deepEqual(await run(['version'], copy), {
-      code: 1,
-      output: 'registry: its packages are not installed. Run scripts/node.sh npm ci in the repository.\n',
-    })
+    const bare = await run(['version'], copy)
+    assert.equal(bare.code, 1)
+    assertMentions(bare.output, 'scripts/node.sh npm ci')
+    matchSnapshot(bare.output)
     mkdirSync(join(clone, 'node_modules'))
     // Everything the launcher needs but Node.
     const commands = join(clone, 'commands')
@@ -277,7 +269,8 @@ describe('the command line', () => {
     }
     const { code, output } = await run(['version'], copy, { PATH: commands })
     assert.equal(code, 1)
-    assert.match(output, /^registry: needs Node 22\.18 or newer; found none\. Run scripts\/node\.sh /)
+    assertMentions(output, 22.18, 'scripts/node.sh')
+    matchSnapshot(output)
   })
 
   it('unknown words show what there is', async () => {
@@ -363,12 +356,9 @@ describe('an agent that cannot start says why and ends with 1', () => {
     await until('a leader', async () => (await other.leader()) !== '')
     const first = host.start(`-join=${other.address}`)
     await until('two members', async () => (await host.members()).length === 2)
-    // Only members that are on disk survive the power cut.
-    const nodeFile = join(host.dataDir, 'node.json')
-    await until('the member on disk', () => readFileSync(nodeFile, 'utf8').includes(other.address))
     await first.signal('SIGKILL')
     const second = host.start('-join=127.255.255.254:1')
-    await second.shows(/join failed, going on with the 1 members known from before/)
+    matchSnapshot(await second.showsLine('[WARN] agent:', '1 error occurred'))
     await until('two members again', async () => (await host.members()).length === 2)
     await second.signal('SIGTERM')
     await server.signal('SIGTERM')

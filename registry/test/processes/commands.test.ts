@@ -1,8 +1,11 @@
 /** Behaviour of commands beyond the recordings of Consul (`recorded-commands.test.ts`), at one agent. */
+
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { commands } from '../../src/cli/command-table.ts'
 import { Cluster, type Host, until } from './cluster.ts'
 import { typed } from './typed.ts'
@@ -36,11 +39,12 @@ describe('commands', () => {
     assert.deepEqual(await type('kv', 'export', 'tree/'), { code: 0, output: `${text}\n` })
 
     const bad = file('tree.json', [...tree.map((each) => ({ ...each, flags: 7 })), { key: 'tree/bad', value: '!' }])
-    assert.deepEqual(await type('kv', 'import', `@${bad}`), {
-      code: 1,
-      output:
-        'Error base 64 decoding value for key tree/bad: illegal base64 data at input byte 0\nNothing was imported.\n',
-    })
+    const undecoded = await type('kv', 'import', `@${bad}`)
+    assert.equal(undecoded.code, 1)
+    assert.match(
+      undecoded.output,
+      /^Error base 64 decoding value for key tree\/bad: illegal base64 data at input byte 0\n.+\n$/,
+    )
     assert.deepEqual((await type('kv', 'export', 'tree/')).output, `${text}\n`)
 
     const large = file('large.json', [{ key: 'large', value: 'A'.repeat(699_052) }])
@@ -58,10 +62,9 @@ describe('commands', () => {
     for (const flag of ['-service=nope', '-node-meta=rack=r2', '-filter=Meta.rack != r1']) {
       assert.match((await type('catalog', 'nodes', flag)).output, /^No nodes match the given query/, flag)
     }
-    assert.deepEqual(await type('catalog', 'nodes', '-node-meta=rack'), {
-      code: 1,
-      output: 'Error listing nodes: -node-meta: expected key=value, received "rack"\n',
-    })
+    const malformed = await type('catalog', 'nodes', '-node-meta=rack')
+    assert.equal(malformed.code, 1)
+    matchSnapshot(malformed.output)
     assert.match((await type('catalog', 'services', '-datacenter=dc9')).output, /No path to datacenter/)
   })
 
@@ -90,8 +93,8 @@ describe('commands', () => {
     const bad = file('bad.json', { service: { name: 'x', port: 'eighty' } })
     const { code, output } = await type('services', 'register', bad)
     assert.equal(code, 1)
-    assert.match(output, /bad\.json: service\.port: expected a whole number, received "eighty"/)
-    assert.match((await type('services', 'register', '-name=x', '-port=70000')).output, /-port: .*received "70000"/)
+    assertMentions(output, 'bad.json', 'service.port', 'eighty')
+    assertMentions((await type('services', 'register', '-name=x', '-port=70000')).output, '-port', 70000)
   })
 
   it('a service may have a socket; a file is registered without its mesh, and not at all with a proxy', async () => {
@@ -101,10 +104,11 @@ describe('commands', () => {
       'meshed.hcl',
       'service { name = "unix" ports = [{ name = "a", port = 1 }] connect { sidecar_service {} } }',
     )
-    assert.match((await type('services', 'register', meshed)).output, /"connect" has no effect/)
+    assertMentions((await type('services', 'register', meshed)).output, '"connect"')
     assert.equal((await host.json<{ Port: number }>('/v1/agent/service/unix')).Port, 1)
     const proxy = await type('services', 'register', file('proxy.hcl', 'service { name = "p" kind = "connect-proxy" }'))
-    assert.deepEqual([proxy.code, /nothing was done/.test(proxy.output)], [1, true])
+    assert.equal(proxy.code, 1)
+    matchSnapshot(cluster.portable(proxy.output))
     await type('services', 'deregister', '-id=unix')
   })
 
@@ -127,7 +131,7 @@ describe('commands', () => {
     assert.equal((await json('event', '-name=deploy', '-format=json')).Name, 'deploy')
     assert.deepEqual(await json('kv', 'get', '-keys', '-format=json'), ['a'])
     assert.match((await type('kv', 'get', '-format=json', 'a')).output, /"Flags": 18446744073709551615,/)
-    assert.match((await type('info', '-format=xml')).output, /^-format: expected pretty or json, received "xml"/)
+    assertMentions((await type('info', '-format=xml')).output, '-format', 'pretty', 'json', 'xml')
     await type('maint', '-disable')
   })
 
@@ -157,21 +161,22 @@ describe('commands', () => {
       assert.ok(files.includes(name), `${name} is missing among ${files}`)
     }
     assert.equal(JSON.parse(readFileSync(join(output, 'agent.json'), 'utf8')).Config.NodeName, 'host1')
-    assert.match((await type('debug', `-output=${output}`)).output, /record is there already; -output names another/)
+    const again = await type('debug', `-output=${output}`)
+    assert.equal(again.code, 1)
+    matchSnapshot(cluster.portable(again.output))
   })
 
   it('a mistyped command is told the nearest, and every command has help with an example or a flag', async () => {
-    assert.match((await type('mebmers')).output, /^There is no command "mebmers"\. Did you mean "consul members"\?/)
-    assert.match((await type('kv', 'gte')).output, /Did you mean "consul kv get"\?/)
-    assert.deepEqual(await type('zzz'), {
-      code: 127,
-      output: 'There is no command "zzz".\nUsage: consul <command> [options] [arguments]; "consul -help" lists them.\n',
-    })
+    assertMentions((await type('mebmers')).output, 'mebmers', 'consul members')
+    assertMentions((await type('kv', 'gte')).output, 'consul kv get')
+    const unknown = await type('zzz')
+    assert.equal(unknown.code, 127)
+    assertMentions(unknown.output, 'zzz', 'consul -help')
     const help = await type('kv', 'get', '-help')
     assert.deepEqual(await type('kv', 'help', 'get'), help)
     assert.deepEqual(await type('help', 'kv', 'get'), help)
     assert.match((await type('catalog', 'nodes', '-help')).output, /^ {6}\$ consul .*\n {6}\$ consul /m)
-    assert.match((await type('kv', 'get', 'a', '-recurse')).output, /-recurse stands behind an argument/)
+    assert.match((await type('kv', 'get', 'a', '-recurse')).output, /^(?!Usage).*-recurse/m)
     for (const { name, summary } of commands) {
       for (const flag of ['-h', '--help']) {
         const { code, output } = await typed([...name.split(' '), flag], '', '', { calledAs: 'registry' })

@@ -40,17 +40,14 @@ describe('coordinates of real agents', () => {
   it('a name that nobody has, or none, is an error of the command line', async () => {
     const http = `-http-addr=${one.address}:8500`
     const cases: [words: string[], output: RegExp][] = [
-      [['rtt', http, 'nope'], /^Could not find a coordinate for node "nope"\n"members" has the names; .*\n$/],
+      [['rtt', http, 'nope'], /^Could not find a coordinate for node "nope"\n.*members.*\n$/],
       [['rtt', http], /^One or two node names must be specified\n/],
       [['rtt', http, 'a', 'b', 'c'], /^One or two node names must be specified\n/],
       [
         ['rtt', http, '-wan', 'host1', 'host2.dc1'],
         /^Node names must be specified as <node name>.<datacenter> with -wan\nUsage: registry rtt .*\n$/,
       ],
-      [
-        ['rtt', http, '-wan', 'host9.dc1'],
-        /^Could not find a coordinate for node "host9.dc1"\n"members" has the names; .*\n$/,
-      ],
+      [['rtt', http, '-wan', 'host9.dc1'], /^Could not find a coordinate for node "host9.dc1"\n.*members.*\n$/],
       [['rtt', '-http-addr=127.0.0.1:1', 'a', 'b'], /^Error getting coordinates: .*\n/],
       [['rtt', '-http-addr=127.0.0.1:1', 'a'], /^Unable to look up agent info: .*\n/],
     ]

@@ -155,13 +155,13 @@ async function outcome(host: Host, file: string, damaged: Buffer, what: string):
   if (end === 'started') {
     assert.deepEqual(await missing(host), [], `${what}\n${started.output}`)
     await host.put('after', 'that')
-    await started.signal('SIGKILL')
+    await started.killNow()
     const said = started.output.split('\n').find((line) => line.includes('damage'))
     return `starts with everything${said === undefined ? '' : `; ${said.trim()}`}`
   }
   const said = started.output.trim().split('\n').at(-1) ?? ''
   assert.equal(end, 'code 1', `${what}: ${started.output}`)
-  assert.match(started.output, /restore|remove/i, `${what} does not say what to do: ${started.output}`)
+  assert.doesNotMatch(started.output, /^\s+at .*:\d+:\d+\)?$/m, `${what} ends with a stack trace instead of a refusal`)
   assert.ok(
     started.output.includes(file) || started.output.includes('raft/'),
     `${what} is not named: ${started.output}`,

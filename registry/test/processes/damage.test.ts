@@ -1,12 +1,14 @@
 /** The messages and data of agents when their disk fills up, is read-only, rots, or was written by a newer version. */
+
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { Resolver } from 'node:dns/promises'
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { crc32 } from 'node:zlib'
+import { assertMentions } from '../../../test/mentions.ts'
 import { newestLevel } from '../../src/levels.ts'
-import { Cluster, type Host, until } from './cluster.ts'
+import { Cluster, type Host, lastLine, until } from './cluster.ts'
 
 const alone = ['-server', '-bootstrap', '-dns-port=-1']
 const firstSegment = ({ dataDir }: Host) => join(dataDir, 'raft/wal/0000000001.wal')
@@ -37,7 +39,7 @@ describe('a data directory that is in trouble', () => {
     await cluster.end()
   })
   const unmounting = async () => {
-    for (const host of cluster.hosts) if (host.runs) await host.process?.signal('SIGKILL')
+    for (const host of cluster.hosts) if (host.runs) await host.process?.killNow()
     if (mounted !== undefined) execFileSync('umount', [mounted])
     mounted = undefined
   }
@@ -48,7 +50,7 @@ describe('a data directory that is in trouble', () => {
     if (!mounts(host.dataDir, '-t', 'tmpfs', '-o', 'size=4m', 'none')) return this.skip()
     mounted = host.dataDir
     const value = 'x'.repeat(50_000)
-    const refusal = /500 the disk of the leader, \S+:8300, is full: nothing can be written/
+    const refusal = new RegExp(`: 500 .*${host.address}:8300`)
     const fill = async (from: number) => {
       for (let at = from; at < 500; at++) {
         const error = await host.put(`key${at}`, value).then(
@@ -83,11 +85,13 @@ describe('a data directory that is in trouble', () => {
       await goesOn(written)
       // The log tries every second to reserve more. Killed in that moment, it keeps what it got, and has room for some writes.
       const reserved = await fill(written)
-      await again.shows(/the disk of the data directory is full/)
+      await again.showsLine('[ERR] raft:')
       await assert.rejects(host.put('refused', value), refusal)
 
+      const notes = again.lines('[INFO] raft:').length
       execFileSync('mount', ['-o', 'remount,size=12m', host.dataDir])
-      await again.shows(/there is room on the disk of the data directory again/)
+      await until('a write with room on the disk', () => host.put('room', 'x'))
+      await until('a log line about the room', () => again.lines('[INFO] raft:').length > notes)
       assert.equal(await host.get('refused'), undefined)
       const more = await fill(reserved)
       assert.ok(more > reserved + 10, `${more} written`)
@@ -105,7 +109,7 @@ describe('a data directory that is in trouble', () => {
     try {
       const process = host.start(...alone)
       assert.equal((await process.ended).code, 1)
-      assert.match(process.output, /expected the data directory \S+ to be readable and writable by this user: .*EROFS/)
+      assertMentions(lastLine(process.output), host.dataDir, 'EROFS')
     } finally {
       await unmounting()
     }
@@ -124,8 +128,9 @@ describe('a data directory that is in trouble', () => {
     for (let attempt = 1; attempt <= 2; attempt++) {
       const damaged = host.start(...alone)
       assert.equal((await damaged.ended).code, 1)
-      assert.match(damaged.output, /data directory is damaged: raft\/wal\/0000000001\.wal: batch 1 at offset 32 fails/)
-      assert.match(damaged.output, /only server of its cluster.*Restore the data directory/)
+      assertMentions(lastLine(damaged.output), 'raft/wal/0000000001.wal', 1, 32)
+      // Only the message for one of several servers advises a start without -node-id.
+      assert.doesNotMatch(damaged.output, /-node-id/)
     }
     assert.deepEqual(readFileSync(firstSegment(host)), bytes)
   })
@@ -158,12 +163,7 @@ describe('a data directory that is in trouble', () => {
     )
     const newer = host.start(...alone)
     assert.equal((await newer.ended).code, 1)
-    assert.match(
-      newer.output,
-      new RegExp(
-        `raft/wal/0000000001\\.wal has format ${newestLevel + 1}, and this version .* understands format ${newestLevel}: .* Start Rollcall \\d\\S+ again`,
-      ),
-    )
+    assertMentions(lastLine(newer.output), 'raft/wal/0000000001.wal', newestLevel + 1, newestLevel, /Rollcall \d/)
     assert.deepEqual(readFileSync(firstSegment(host)), bytes)
     assert.ok(existsSync(orphan))
   })
@@ -177,16 +177,14 @@ describe('a data directory that is in trouble', () => {
     for (let key = 0; key < 20; key++) await leader.put(`early${key}`, 'x')
     const then = readFileSync(lastSegment(victim))
     for (let key = 0; key < 20; key++) await leader.put(`late${key}`, 'y')
-    await until('the last key', async () => (await victim.get('late19', '&stale')) === 'y')
+    await cluster.savedEverywhere()
     await victim.process?.signal('SIGTERM')
     writeFileSync(lastSegment(victim), then)
     victim.start('-server', `-join=${leader.advertised}`)
-    await victim.process!.shows(
-      /the log on the disk is damaged: raft\/wal: expected entry \d+ of term \d+.*the log ends at/,
-    )
+    await victim.process!.showsLine(/raft\/wal(?!\/)/, 'raft/damaged/1', `former=${id}`)
     assert.notEqual(await until('its new id', () => victim.nodeId()), id)
     for (const key of ['early0', 'early19', 'late0', 'late19']) {
-      const value = await until(key, async () => victim.get(key, '&stale').catch(() => undefined))
+      const value = await until(key, () => victim.get(key, '&stale'))
       assert.equal(value, key.startsWith('early') ? 'x' : 'y')
     }
   })
@@ -202,7 +200,7 @@ describe('a data directory that is in trouble', () => {
     // Two batches at least: a damaged last one counts as a torn write. The encoding of values depends on the level.
     for (const key of ['color', 'second-color']) {
       await leader.put(key, 'blue')
-      await until(`${key} on its disk`, () => readdirSync(folder).some((name) => read(name).includes(key)))
+      await cluster.savedEverywhere()
     }
     await victim.process?.signal('SIGKILL')
     const segments = readdirSync(folder)
@@ -212,9 +210,7 @@ describe('a data directory that is in trouble', () => {
     bytes[bytes.indexOf('color')]! ^= 1
     writeFileSync(join(folder, damaged), bytes)
     victim.start('-server', `-join=${leader.advertised}`)
-    await victim.process!.shows(
-      new RegExp(`the log on the disk is damaged: raft/wal/${damaged}: batch \\d+ at offset \\d+ fails its checksum`),
-    )
+    await victim.process!.showsLine(`raft/wal/${damaged}`, 'raft/damaged/1', `former=${id}`)
     const voters = async () => {
       const { Stats } = await leader.json<{ Stats: Record<string, Record<string, string>> }>('/v1/agent/self')
       return [...(Stats.raft?.latest_configuration ?? '').matchAll(/Suffrage:Voter ID:(\S+)/g)].map(([, each]) => each)

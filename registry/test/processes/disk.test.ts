@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict'
 import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import { Cluster, type Host, until } from './cluster.ts'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
+import { Cluster, type Host, lastLine, until } from './cluster.ts'
 
 describe('a data directory of which a part is gone', () => {
   const cluster = new Cluster(1)
@@ -21,6 +23,7 @@ describe('a data directory of which a part is gone', () => {
     assert.equal((await strange.ended).code, 1)
     assert.match(strange.output, /-node-id/)
     for (const each of [id, other]) assert.ok(strange.output.includes(each), strange.output)
+    matchSnapshot(cluster.portable(lastLine(strange.output)))
     assert.deepEqual(readFileSync(join(host.dataDir, 'node.json')), nodeFile)
 
     rmSync(join(host.dataDir, 'node.json'))
@@ -28,8 +31,8 @@ describe('a data directory of which a part is gone', () => {
     for (let attempt = 1; attempt <= 2; attempt++) {
       const withoutId = host.start('-server', '-bootstrap')
       assert.equal((await withoutId.ended).code, 1)
-      assert.match(withoutId.output, /node\.json is missing/)
-      assert.ok(withoutId.output.includes(id), withoutId.output)
+      assertMentions(withoutId.output, 'node.json', id)
+      matchSnapshot(cluster.portable(lastLine(withoutId.output)))
     }
     const misnamed = host.start('-server', '-bootstrap', `-node-id=${other}`)
     assert.equal((await misnamed.ended).code, 1)
@@ -42,6 +45,7 @@ describe('a data directory of which a part is gone', () => {
     rmSync(join(host.dataDir, 'raft'), { recursive: true })
     const withoutLog = host.start('-server', '-bootstrap')
     assert.equal((await withoutLog.ended).code, 1)
-    assert.match(withoutLog.output, /the log in the data directory \(raft\/\) is gone/)
+    assertMentions(withoutLog.output, 'raft/')
+    matchSnapshot(cluster.portable(lastLine(withoutLog.output)))
   })
 })

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { Resolver } from 'node:dns/promises'
 import { releasedAgent } from '../../../test/released/program.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { Cluster, type Host, Process, until } from './cluster.ts'
 
 describe('dns-standby answers for an agent that is being replaced', () => {
@@ -18,7 +19,7 @@ describe('dns-standby answers for an agent that is being replaced', () => {
   /** @returns a function that asks it for the addresses of a name */
   async function stand(host: Host): Promise<(name: string) => Promise<string[]>> {
     standby = new Process(['dns-standby', `-http-addr=${host.address}:8500`, `-listen=${host.address}:0`])
-    const [, port] = await standby.shows(/^answers DNS at \S+:(\d+)/m)
+    const [, port] = await standby.shows(/^answers DNS.*?:(\d+)/m)
     return resolverAt(host, Number(port))
   }
   function resolverAt(host: Host, port: number): (name: string) => Promise<string[]> {
@@ -78,7 +79,7 @@ describe('dns-standby answers for an agent that is being replaced', () => {
     )
     const places = [`-listen=${only.address}:0`, `-listen-network=${only.address}:0`]
     standby = new Process(['dns-standby', `-http-addr=${only.address}:8500`, ...places])
-    const [, outside, network] = await standby.shows(/^answers DNS at \S+:(\d+), \S+:(\d+)/m)
+    const [, outside, network] = await standby.shows(/^answers DNS.*?:(\d+)\D.*?:(\d+)/m)
     await only.process?.signal('SIGKILL')
     const resolve = resolverAt(only, Number(network))
     assert.deepEqual(await resolve('web.service.consul'), ['10.210.1.2'])
@@ -92,11 +93,13 @@ describe('dns-standby answers for an agent that is being replaced', () => {
       const process = new Process(['dns-standby', `-http-addr=${host.address}:8500`, ...words])
       return { ...(await process.ended), output: process.output }
     }
-    assert.match((await attempt()).output, /-listen is required: where to answer, such as 172\.17\.0\.1:8653/)
+    const withoutAddress = await attempt()
+    assert.equal(withoutAddress.code, 1)
+    matchSnapshot(withoutAddress.output)
     host.start('-server', '-bootstrap-expect=3')
     await until('its faces', () => host.leader().then(() => true))
     const { code, output } = await attempt(`-listen=${host.address}:0`)
     assert.equal(code, 1)
-    assert.match(output, /the agent has no cluster yet, so there is nothing to copy/)
+    matchSnapshot(output)
   })
 })

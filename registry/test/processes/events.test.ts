@@ -1,9 +1,12 @@
 /** User events, the live log and member lists, with real processes. */
+
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import Consul from 'consul'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { Cluster, type Host, Process, run, until } from './cluster.ts'
 
 interface Event {
@@ -137,12 +140,11 @@ describe('three servers and one agent beside them', () => {
   })
 
   it('registry monitor: an unknown level, and nobody there', async () => {
-    assert.deepEqual(await run(['monitor', at(first), '-log-level=bogus']), {
-      code: 1,
-      output:
-        'Error starting monitor: Unexpected response code: 400 (Unknown log level: bogus)\n' +
-        '-log-level is one of trace, debug, info, warn and err.\n',
-    })
+    const bogus = await run(['monitor', at(first), '-log-level=bogus'])
+    assert.equal(bogus.code, 1)
+    const [error, ...advice] = bogus.output.split('\n')
+    assert.equal(error, 'Error starting monitor: Unexpected response code: 400 (Unknown log level: bogus)')
+    assertMentions(advice, '-log-level', 'trace', 'debug', 'info', 'warn', 'err')
     const nobody = await run(['monitor', '-http-addr=127.0.0.1:1'])
     assert.equal(nobody.code, 1)
     assert.match(nobody.output, /^Error starting monitor: .*127\.0\.0\.1:1/)
@@ -184,7 +186,7 @@ describe('three servers and one agent beside them', () => {
     })
     const unknown = await run(['members', at(aside), '-format=xml'])
     assert.equal(unknown.code, 1)
-    assert.match(unknown.output, /^-format: expected pretty or json, received "xml"$/m)
+    assertMentions(unknown.output, '-format', 'pretty', 'json', 'xml')
 
     const json = await run(['members', at(aside), '-format', 'json', '-status=alive'])
     assert.equal(json.code, 0)
@@ -208,7 +210,7 @@ describe('three servers and one agent beside them', () => {
     const output = () => second.process?.output ?? ''
     await until('its return', async () => (await second.leader().catch(() => '')) !== '')
     const loud = async () => {
-      await second.http('PUT', '/v1/event/fire/loud').catch(() => {})
+      await second.http('PUT', '/v1/event/fire/loud')
       return /new event/.test(output())
     }
     await loud()
@@ -216,7 +218,7 @@ describe('three servers and one agent beside them', () => {
 
     write({ log_level: 'debug', dns_config: { only_passing: true } })
     assert.deepEqual(await run(['reload', at(second)]), { code: 0, output: 'Configuration reload triggered\n' })
-    assert.match(output(), /\[WARN\] agent: these options have changed and count at the next start only: dns$/m)
+    matchSnapshot(await second.process?.showsLine('[WARN] agent:', /\bdns\b/))
     await until('a line of debugging', loud)
 
     write({ log_level: 'loud' })

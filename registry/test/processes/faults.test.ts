@@ -107,6 +107,11 @@ describe('three agents as processes with faults between them', () => {
       await Promise.all([...clients, ...lockers, ...asked])
     }
     assert.ifError(strange)
+    // An agent logs every failed request whose error has no class of its own.
+    assert.deepEqual(
+      cluster.hosts.flatMap(({ processes }) => processes.flatMap((each) => each.lines('[ERR] http:'))),
+      [],
+    )
     // Acknowledged writes are there at the end, at every agent, in either way of asking.
     for (const host of cluster.hosts) {
       const last = client(`end.${host.name}`, host, 10_000, 1)

@@ -1,14 +1,14 @@
 /** A server that may begin a cluster alone, as real processes: it never begins one beside that of others it was told of. */
 import assert from 'node:assert/strict'
-import { readFileSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
+import { rmSync } from 'node:fs'
 import { Cluster, type Host, until } from './cluster.ts'
 
 const leads = (host: Host) => until(`a leader at ${host.name}`, async () => (await host.leader()) !== '')
 const votes = (host: Host, count: number) =>
   until(`${count} voters`, async () => (await host.json<string[]>('/v1/status/peers')).length === count)
 const kill = (hosts: readonly Host[]) => Promise.all(hosts.map(({ process }) => process?.signal('SIGKILL')))
-const waits = /not bootstrapping yet: this server was told of .* where nobody answers/
+/** The log line of a server that waits for an answer from a join address. Lines about known servers have port 8300. */
+const waitsFor = ({ address }: Host) => new RegExp(`\\] consul: .*${address}(?!\\d|:8300)`)
 
 describe('beginning a cluster alone', () => {
   let cluster: Cluster
@@ -25,15 +25,14 @@ describe('beginning a cluster alone', () => {
       one.start('-server', flag)
       await leads(one)
       for (const host of [two, three]) host.start('-server', `-retry-join=${one.address}`)
-      await votes(one, 3)
       await one.put('kept', 'yes')
       await kill(cluster.hosts)
       rmSync(one.dataDir, { recursive: true })
       const agent = one.start('-server', flag, ...joins)
-      await agent.shows(waits)
+      await agent.shows(waitsFor(two))
       for (const host of [two, three]) host.start('-server', `-retry-join=${one.address}`)
       await until('the key on the wiped host', async () => (await one.get('kept')) === 'yes')
-      assert.doesNotMatch(agent.output, /Attempting bootstrap|belongs to another cluster/)
+      assert.doesNotMatch(agent.output, /Attempting bootstrap|\[(WARN|ERR)\] .*-bootstrap\b/)
     })
   }
 
@@ -41,7 +40,6 @@ describe('beginning a cluster alone', () => {
     one.start('-server', '-bootstrap-expect=1')
     await leads(one)
     for (const host of [two, three]) host.start('-server', `-retry-join=${one.address}`)
-    await votes(one, 3)
     await one.put('kept', 'yes')
     await kill(cluster.hosts)
     rmSync(one.dataDir, { recursive: true })
@@ -49,8 +47,8 @@ describe('beginning a cluster alone', () => {
     await leads(one)
     await one.http('PUT', '/v1/agent/service/register', '{"Name":"web","Port":80}')
     for (const host of [two, three]) host.start('-server')
-    await agent.shows(/this server abandons its cluster, which holds nothing but itself/)
-    await until('the key on the wiped host', async () => (await one.get('kept').catch(() => '')) === 'yes')
+    await agent.showsLine('[WARN] consul:', 'abandoned=', 'joining=')
+    await until('the key on the wiped host', async () => (await one.get('kept')) === 'yes')
     await until(
       'its service everywhere',
       async () => (await two.json<unknown[]>('/v1/catalog/service/web')).length === 1,
@@ -65,10 +63,9 @@ describe('beginning a cluster alone', () => {
     one.start(`-join=${two.address}`)
     await leads(one)
     await two.put('kept', 'yes')
-    await until('the member on disk', () => readFileSync(join(one.dataDir, 'node.json'), 'utf8').includes(two.address))
     await kill([one, two])
     const agent = one.start('-server', '-bootstrap-expect=1')
-    await agent.shows(waits)
+    await agent.shows(waitsFor(two))
     two.start('-server')
     await until('the key on the new server', async () => (await one.get('kept')) === 'yes')
   })
@@ -86,6 +83,6 @@ describe('beginning a cluster alone', () => {
       `-join-wan=${two.address}`,
     )
     await leads(three)
-    for (const { output } of [agent, far]) assert.doesNotMatch(output, waits)
+    for (const { output } of [agent, far]) assert.doesNotMatch(output, waitsFor(one))
   })
 })

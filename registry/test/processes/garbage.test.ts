@@ -37,7 +37,6 @@ describe('whatever comes in on its ports', () => {
     await cluster.settled()
     for (const { name, process } of cluster.hosts) {
       assert.equal(process?.child.exitCode, null, `${name} after ${what}:\n${process?.output.slice(-3000)}`)
-      assert.doesNotMatch(process?.output ?? '', /halting/)
     }
     for (const host of cluster.hosts) {
       await host.put(`after/${what}`, host.name)

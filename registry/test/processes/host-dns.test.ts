@@ -1,10 +1,13 @@
 /** scripts/host-dns.sh: what it prints and writes for each resolver. `resolvers.test.ts` has the resolvers read it. */
+
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { run } from './cluster.ts'
 
 const script = fileURLToPath(new URL('../../../scripts/host-dns.sh', import.meta.url))
@@ -30,13 +33,15 @@ describe('the snippet for the host’s own resolver', () => {
       const printed = await run([resolver, ...at, '--root', root], script)
       assert.equal(printed.code, 0, printed.output)
       assert.match(printed.output, says)
-      assert.ok(printed.output.includes(file) && printed.output.includes('nothing was changed'), printed.output)
+      assertMentions(printed.output, file, '--apply')
       assert.ok(!existsSync(join(root, file)))
 
       const apply = [resolver, ...at, '--root', root, '--apply']
-      assert.match((await run(apply, script)).output, /^host-dns: wrote /)
+      assertMentions((await run(apply, script)).output, join(root, file))
       assert.match(readFileSync(join(root, file), 'utf8'), says)
-      assert.equal((await run(apply, script)).output, `host-dns: ${resolver} has this already\n`)
+      const again = await run(apply, script)
+      assert.equal(again.code, 0)
+      matchSnapshot(again.output)
     })
   }
 
@@ -76,15 +81,16 @@ describe('the snippet for the host’s own resolver', () => {
   })
 
   it('is not made of what makes no sense', async () => {
-    for (const [words, reason] of [
-      [['powerdns'], /expected systemd-resolved, dnsmasq, unbound or bind, received "powerdns"/],
-      [['dnsmasq', '--address', 'host1'], /--address: expected an IPv4 address.*received "host1"/],
-      [['dnsmasq', ...at, '--domain', 'a b'], /--domain: expected a name such as consul, received "a b"/],
-      [['dnsmasq', '--address'], /--address needs a value/],
-    ] as const) {
+    for (const words of [
+      ['powerdns'],
+      ['dnsmasq', '--address', 'host1'],
+      ['dnsmasq', ...at, '--domain', 'a b'],
+      ['dnsmasq', '--address'],
+    ]) {
       const { code, output } = await run(words, script)
       assert.equal(code, 1)
-      assert.match(output, reason)
+      assertMentions(output, words.at(-1) as string)
+      matchSnapshot(output)
     }
   })
 })

@@ -1,7 +1,9 @@
 /** The effect of signals on an agent, with every option, and forced leaves. Consul 1.8.7 was measured to do the same. */
+
 import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { assertMentions } from '../../../test/mentions.ts'
 import { Cluster, Host, run, until } from './cluster.ts'
 import { http, sees, serverOf } from './members.ts'
 
@@ -84,8 +86,9 @@ describe('force-leave', () => {
   const done = { code: 0, output: '' }
 
   it('an alive member stays, and nobody but one can be named', async () => {
-    const stays = `${one.name} is alive and stays a member; let it leave by itself, or stop it and ask again\n`
-    assert.deepEqual(await force(one.name), { code: 0, output: stays })
+    const stays = await force(one.name)
+    assert.equal(stays.code, 0)
+    assertMentions(stays.output, one.name)
     assert.deepEqual((await server.members()).sort(), [one.name, two.name, server.name].sort())
     assert.equal((await force()).code, 1)
     assert.equal((await force('a', 'b')).code, 1)

@@ -1,10 +1,12 @@
 /** Logins at an agent that is no server, in a protected cluster of real processes; and the commands of docs/logins.md. */
+
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { stepsOf } from '../../../test/manual/manual-page.ts'
 import { typeStep } from '../../../test/manual/type-step.ts'
+import { assertMentions } from '../../../test/mentions.ts'
 import { JwtIssuer, SigningKey } from '../api/jwt-issuer.ts'
 import { Cluster, type Host, Process, program, run, until } from './cluster.ts'
 import { typed } from './typed.ts'
@@ -43,7 +45,7 @@ describe('logins in a protected cluster', () => {
       return this.skip()
     }
     const { output } = await run(['secure', 'init', `-data-dir=${first.dataDir}`, `-node=${first.name}`])
-    management = /again: (\S+)/.exec(output)?.[1] ?? assert.fail(output)
+    management = /Management token.*: (\S+)/.exec(output)?.[1] ?? assert.fail(output)
     first.start('-server', '-bootstrap-expect=1', '-hcl=autopilot { server_stabilization_time = "1s" }')
     await until('the first host', () => existsSync(join(first.dataDir, 'security/tokens/registrator')), 45_000)
     for (const host of [second, observer]) {
@@ -84,7 +86,7 @@ describe('logins in a protected cluster', () => {
     assert.equal(await loginTokens(), 0)
     assert.match(
       (await login(jwt('other/shop'))).output,
-      /^Error logging in: .* 403 \(Permission denied: no binding rule.*\)\n$/,
+      /^Error logging in: .* 403 \(Permission denied: .*\bci\b.*\)\n$/,
     )
   })
 
@@ -122,10 +124,9 @@ describe('logins in a protected cluster', () => {
     )
     assert.equal(await manage('acl auth-method read -name=ci'), method)
     assert.match(await manage('acl auth-method list'), /^ci:\n {3}Type: {9}jwt\n {3}Description: {2}Pipelines\n/)
-    assert.match(
-      (await type('acl binding-rule create -method=ci -bind-name=a -selector=')).output,
-      /-selector is empty/,
-    )
+    const unselective = await type('acl binding-rule create -method=ci -bind-name=a -selector=')
+    assert.equal(unselective.code, 1)
+    assertMentions(unselective.output.split('\n')[0], '-selector')
     const id = (await manage('acl binding-rule list -method=ci')).slice(0, 8)
     const rule = await manage(
       `acl binding-rule update -id=${id} -bind-type=templated-policy -bind-name=builtin/node -bind-vars=name=a -selector=`,

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict'
 import { Resolver } from 'node:dns/promises'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { newestLevel } from '../../src/levels.ts'
 import { Page } from '../prometheus.ts'
 import { Cluster, until } from './cluster.ts'
 
@@ -14,7 +15,7 @@ describe('metrics of an agent', () => {
   before(async () => {
     const file = join(cluster.folder, 'telemetry.json')
     const telemetry = { prometheus_retention_time: '1m', disable_hostname: true }
-    writeFileSync(file, JSON.stringify({ telemetry }))
+    writeFileSync(file, JSON.stringify({ telemetry, disable_coordinates: true }))
     host.start('-server', '-bootstrap', `-config-file=${file}`)
     await until('a leader', async () => (await host.leader().catch(() => '')) !== '')
   })
@@ -22,15 +23,13 @@ describe('metrics of an agent', () => {
 
   it('count keys, requests, reads, sessions, services and questions', async () => {
     await host.process?.shows(/Synced node info/)
-    // A new leader writes and reads of its own accord, and so does the agent now and then. Those count, too.
-    await until('a round in which nothing else happens', countedRound)
-    await until('a session with a TTL', async () => (await page()).value('consul_session_ttl_active') === 1)
-  })
-
-  async function countedRound(): Promise<true> {
-    for (const { ID } of await host.json<{ ID: string }[]>('/v1/session/list'))
-      await host.http('PUT', `/v1/session/destroy/${ID}`)
-    await host.http('PUT', '/v1/catalog/deregister', JSON.stringify({ Node: 'n' }))
+    // The writes of a new leader count, too, so they must be over.
+    await until('the newest level', async () => {
+      return (await host.json<{ Level: number }>('/v1/rollcall/levels')).Level === newestLevel
+    })
+    await until('the server in the catalog', async () => {
+      return (await host.json<unknown[]>('/v1/health/service/consul?passing&consistent')).length === 1
+    })
     const resolver = new Resolver()
     resolver.setServers([`${host.address}:8600`])
     const before = await page()
@@ -85,10 +84,10 @@ describe('metrics of an agent', () => {
     )
     assert.equal(after.value('consul_state_kv_entries'), 3)
     assert.equal(after.value('consul_state_nodes'), 2)
-    assert.equal(after.value('consul_autopilot_healthy'), 1)
     assert.equal(after.value('consul_raft_state_leader'), 1)
-    return true
-  }
+    await until('a healthy cluster', async () => (await page()).value('consul_autopilot_healthy') === 1)
+    await until('a session with a TTL', async () => (await page()).value('consul_session_ttl_active') === 1)
+  })
 
   it('count who waits, for as long as it waits', async () => {
     const leaving = new AbortController()

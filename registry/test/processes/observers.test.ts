@@ -38,7 +38,7 @@ describe('an agent that is no server, as a process', () => {
 
   /** The server it follows. */
   const followed = (): Host => {
-    const last = [...(observer.process?.output.matchAll(/following (\S+):8300/g) ?? [])].at(-1)?.[1]
+    const last = [...(observer.process?.output.matchAll(/\[DEBUG\] agent: [^:\n]* (\S+):8300$/gm) ?? [])].at(-1)?.[1]
     const found = servers.find(({ advertised }) => advertised === last)
     if (found === undefined) throw new Error(`it follows ${last}`)
     return found

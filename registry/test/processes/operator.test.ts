@@ -1,6 +1,8 @@
 /** Servers that come, fail and go, and what operators see and do about it, as real processes. */
+
 import assert from 'node:assert/strict'
 import { Resolver } from 'node:dns/promises'
+import { assertMentions } from '../../../test/mentions.ts'
 import { Cluster, type Host, run, until } from './cluster.ts'
 
 interface Peer {
@@ -26,9 +28,7 @@ describe('operators of three servers', () => {
   const servers = [first, second, third]
 
   before(async () => {
-    first.start('-server', '-bootstrap-expect=3')
-    await first.process?.shows(/Log data will now stream/)
-    for (const host of [second, third]) host.start('-server', `-join=${first.address}`)
+    await cluster.begin(servers)
     agent.start(`-join=${first.address}`)
     // The names of the servers come by gossip, which may be slower than the election.
     for (const host of [...servers, agent]) await until('all members', async () => (await host.members()).length === 4)
@@ -87,7 +87,7 @@ describe('operators of three servers', () => {
     await until('the one that was named leads', async () => (await agent.leader()) === follower.Address)
     assert.deepEqual(await transfer(''), [200, '{"Success":true}'])
     await until('another one leads', async () => !['', follower.Address].includes(await agent.leader()))
-    await assert.rejects(transfer('?id=nobody'), /500 cannot find peer: no server with the id "nobody" votes/)
+    await assert.rejects(transfer('?id=nobody'), /500 cannot find peer.*nobody/)
   })
 
   it('read and change how autopilot behaves from an agent that is no server', async () => {
@@ -155,12 +155,7 @@ describe('operators of three servers', () => {
     const needed = (await first.leader()) === `${first.address}:8300` ? second : first
     const { code, output } = await command(agent, 'raft', 'remove-peer', `-address=${needed.address}:8300`)
     assert.equal(code, 1)
-    assert.match(
-      output,
-      new RegExp(
-        `^Error removing peer: .*500 \\(cannot remove server ${needed.address}:8300: ${third.address}:8300 did not answer within 1000 ms, so only 1 of the 2`,
-      ),
-    )
+    assertMentions(output, /^Error removing peer: .*500 /, `${needed.address}:8300`, `${third.address}:8300`, 1, 2)
     assert.deepEqual(names(await peers(agent)), ['host1', 'host2', 'host3'])
   })
 
@@ -207,10 +202,12 @@ describe('operators of three servers', () => {
     const removed = await command(agent, 'raft', 'remove-peer', `-id=${id}`)
     assert.deepEqual(removed, { code: 0, output: `Removed peer with id "${id}"` })
     const again = await command(agent, 'raft', 'remove-peer', '-address=1.1.1.1:8300')
+    const [error, advice] = again.output.split('\n')
     assert.equal(
-      again.output,
-      'Error removing peer: Unexpected response code: 500 (address "1.1.1.1:8300" was not found in the Raft configuration)\n"operator raft list-peers" lists its servers.',
+      error,
+      'Error removing peer: Unexpected response code: 500 (address "1.1.1.1:8300" was not found in the Raft configuration)',
     )
+    assertMentions(advice, 'operator raft list-peers')
     assert.equal((await peers(agent)).length, 2)
     await until('it votes again', async () => names(await peers(agent)).join() === 'host1,host2,host4')
   })

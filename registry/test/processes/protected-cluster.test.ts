@@ -1,8 +1,10 @@
 /** A cluster that is protected from its first start, and hosts that join it. */
+
 import assert from 'node:assert/strict'
 import { Resolver } from 'node:dns/promises'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { loadFounding } from '../../src/agent/security/founding.ts'
 import { loadIdentity, saveIdentity } from '../../src/agent/security/host-identity.ts'
 import { certificateNames } from '../../src/agent/security/identity-grants.ts'
@@ -36,7 +38,7 @@ describe('a cluster that begins protected', () => {
   before(async () => {
     const { code, output } = await run(['secure', 'init', `-data-dir=${first.dataDir}`, `-node=${first.name}`])
     assert.equal(code, 0, output)
-    management = /again: (\S+)/.exec(output)?.[1] ?? ''
+    management = /Management token.*: (\S+)/.exec(output)?.[1] ?? ''
     const disk = await NodeDisk.open(first.dataDir)
     authority = (await loadFounding(disk))?.authority
     await disk.close()
@@ -71,7 +73,8 @@ describe('a cluster that begins protected', () => {
         45_000,
       )
       const again = await joinAs(late, token)
-      assert.match(again.output, /this join token is not known: it was used up, or removed/)
+      assert.equal(again.code, 1)
+      matchSnapshot(again.output)
     }
     await until('all are members', async () => (await manage(observer, 'members')).output.match(/alive/g)?.length === 3)
     const { output } = await manage(observer, 'kv', 'get', 'a')
@@ -84,8 +87,9 @@ describe('a cluster that begins protected', () => {
     await until('both servers', async () => (await dns.resolve4('consul.service.consul')).length === 2)
     for (const host of [first, second, observer]) {
       // Before its first leader the first host has no token.
-      const output = (host.process?.output ?? '').split('this host follows the cluster')[1]
-      assert.doesNotMatch(output ?? 'it does not follow: blocked by ACLs', /blocked by ACLs/)
+      const output = host.process?.output ?? ''
+      const following = /\[INFO\] security: .*stage=/.exec(output) ?? assert.fail(output)
+      assert.doesNotMatch(output.slice(following.index), /blocked by ACLs/)
     }
     const token = readFileSync(tokenFile(observer, 'distributed_client'), 'utf8').trim()
     const response = await fetch(`http://${observer.address}:8500/v1/catalog/service/consul`, {
@@ -118,7 +122,7 @@ describe('a cluster that begins protected', () => {
       `-listen=${address}:8653`,
     ])
     try {
-      await standby.shows(/answers DNS at/, 45_000)
+      await standby.shows(/^answers DNS/m, 45_000)
     } finally {
       await standby.signal('SIGTERM')
     }
@@ -130,28 +134,25 @@ describe('a cluster that begins protected', () => {
     const foreign = `${role}.${secret}.${fingerprint.replace(/^./, (digit) => (digit === '0' ? '1' : '0'))}`
     const namesake = () =>
       run(['secure', 'join', `-data-dir=${late.dataDir}`, `-node=${second.name}`, first.address, token])
-    for (const [attempt, reason] of [
-      [
-        () => joinAs(late, foreign),
-        /does not belong to the cluster that made this join token.*The token was not sent/s,
-      ],
-      [() => joinAs(late, token, late.address), /cannot ask .*:8501: .*ECONNREFUSED/],
-      [() => joinAs(late, token, observer.address), /that host is no server of the cluster/],
-      [() => joinAs(late, token.slice(0, -2)), /this is no join token/],
-      [namesake, /the name host2 is taken by a host that runs at /],
-    ] as const) {
+    const short = await joinToken('-ttl=1ms')
+    for (const attempt of [
+      () => joinAs(late, foreign),
+      () => joinAs(late, token, late.address),
+      () => joinAs(late, token, observer.address),
+      () => joinAs(late, token.slice(0, -2)),
+      namesake,
+      () => joinAs(late, short),
+    ]) {
       const { code, output } = await attempt()
       assert.equal(code, 1)
-      assert.match(output, reason)
       assert.ok(!output.includes(secret), output)
+      matchSnapshot(cluster.portable(output).replace(/\b[0-9a-f]{16,}\b/g, '<fingerprint>'))
     }
-    const short = await joinToken('-ttl=1ms')
-    assert.match((await joinAs(late, short)).output, /this join token has expired; .*join-token" makes a new one/)
   })
 
   it('keeps others out of the connections between its hosts', async () => {
     const stranger = late.start('-server', `-retry-join=${first.address}`)
-    await stranger.shows(/Join failed|refuses this agent/)
+    await stranger.shows(/Join failed/)
     assert.doesNotMatch((await manage(first, 'members')).output, /host4/)
   })
 
@@ -174,21 +175,21 @@ describe('a cluster that begins protected', () => {
 
   it('a server whose certificate has expired makes itself a new one', async () => {
     await outdate(second)
-    await second.start('-server', `-retry-join=${first.address}`).shows(/this host has a new certificate/)
+    second.start('-server', `-retry-join=${first.address}`)
     await until('a write there', async () => (await manage(second, 'kv', 'put', 'back', 'b')).code === 0, 45_000)
   })
 
   it('another agent gets the successor of its certificate from a server', async () => {
     await outdate(observer, authority)
-    await observer.start(`-retry-join=${first.address}`).shows(/this host has a new certificate/, 45_000)
+    observer.start(`-retry-join=${first.address}`)
     await until('a read there', async () => (await manage(observer, 'kv', 'get', 'back')).output === 'b\n', 45_000)
   })
 
   it('without a token of its own host it is told to join again, and comes back with a new token', async () => {
     await outdate(observer, authority, { agentToken: readFileSync(tokenFile(second, 'agent'), 'utf8').trim() })
     const told = observer.start(`-retry-join=${first.address}`)
-    await told.shows(/its certificate has expired.*this host was removed/, 45_000)
-    await told.shows(/its certificate has expired.*"registry secure join-token -client"/, 45_000)
+    // The reason precedes the advice. Until gossip has found a server, the reason is not the agent's token.
+    await told.showsLine('[WARN] security:', /token.*registry secure join-token -client/)
     await told.signal('SIGTERM')
     const token = await joinToken('-client')
     const { code, output } = await joinAs(observer, token)

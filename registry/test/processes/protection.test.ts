@@ -1,6 +1,8 @@
 /** A running open cluster becomes a protected one in steps, while clients go on. */
 
 import assert from 'node:assert/strict'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { newestLevel } from '../../src/levels.ts'
 import { Cluster, Process, run, until } from './cluster.ts'
 
@@ -16,7 +18,8 @@ describe('a cluster that is connected to another datacenter', () => {
     await until('two datacenters', async () => (await one.json<string[]>('/v1/catalog/datacenters')).length === 2)
     const { code, output } = await run(['secure'], undefined, { CONSUL_HTTP_ADDR: `${one.address}:8500` })
     assert.equal(code, 1)
-    assert.match(output, /connected to the datacenter dc2, and only a single one can be protected this way/)
+    assertMentions(output, 'dc2')
+    matchSnapshot(output)
   })
 })
 
@@ -51,7 +54,7 @@ describe('a cluster that protects itself', () => {
       run(['secure', ...words], undefined, { CONSUL_HTTP_ADDR: `${one.address}:8500`, CONSUL_HTTP_TOKEN: token })
     const { code, output } = await secure()
     assert.equal(code, 0, output)
-    assert.match(output, /4 of 5 {2}requests may show tokens/)
+    assert.deepEqual(output.match(/^\d(?=\D+5\b)/gm), ['1', '2', '3', '4'])
     const management = /Management token.*: (\S+)/.exec(output)?.[1] ?? ''
     await until('a leader that knows all', async () => (await one.members()).length === 3)
     isOver = true
@@ -62,23 +65,22 @@ describe('a cluster that protects itself', () => {
     // Run again, it says what is left to do, and makes no other token.
     const again = await secure()
     assert.equal(again.code, 0, again.output)
-    assert.match(again.output, /The cluster is still open/)
-    assert.doesNotMatch(again.output, /All is done/)
+    assertMentions(again.output, 'registry secure -require-tokens')
     assert.doesNotMatch(again.output, /Management token/)
     await one.put('k', 'without a token')
-    await until('the client is named', async () =>
-      / 127\.0\.0\.1 +at host1 +\d+ requests?/.test((await secure()).output),
-    )
+    await until('the client is named', async () => /^ +127\.0\.0\.1 .*host1 .*\d/m.test((await secure()).output))
 
     const status = async () =>
       (await run(['status'], undefined, { CONSUL_HTTP_ADDR: `${one.address}:8500`, CONSUL_HTTP_TOKEN: management }))
         .output
-    assert.match(await status(), /The cluster is still open.*> registry secure -require-tokens/s)
+    assertMentions(await status(), '> registry secure -require-tokens')
 
     const last = await secure(management, '-require-tokens')
     assert.equal(last.code, 0, last.output)
-    assert.doesNotMatch(last.output + (await status()), /still open/)
-    assert.match((await secure(management)).output, /^All is done already/)
+    assert.doesNotMatch(last.output + (await status()), /-require-tokens/)
+    const [done = ''] = (await secure(management)).output.split('\n')
+    matchSnapshot(done)
+    assert.ok(!again.output.includes(done), again.output)
     for (const host of cluster.hosts)
       await until('a refusal', () =>
         host.put('k', 'v').then(
@@ -99,11 +101,11 @@ describe('a cluster that loses its leader while it becomes protected', () => {
     const other = cluster.hosts.find((host) => host !== leader)
     assert.ok(other !== undefined)
     const secure = new Process(['secure'], undefined, { CONSUL_HTTP_ADDR: `${other.address}:8500` })
-    await secure.shows(/1 of 5/, 45_000)
-    await leader.process?.signal('SIGKILL')
-    await secure.shows(new RegExp(`Waiting: ${leader.name} is failed: start it, or force it to leave`), 45_000)
+    await secure.shows(/^1\D+5\b/m, 45_000)
+    await leader.process?.killNow()
+    await secure.showsLine(leader.name, 'failed')
     leader.start('-server', ...cluster.hosts.map(({ address }) => `-retry-join=${address}`))
-    await secure.shows(/4 of 5/, 60_000)
+    await secure.shows(/^4\D+5\b/m, 60_000)
     assert.equal((await secure.ended).code, 0, secure.output)
   })
 })

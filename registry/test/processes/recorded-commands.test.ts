@@ -3,9 +3,11 @@
  * agent of ours. The comparison covers the parts that people and scripts read: words, columns, exit codes. Names,
  * addresses, ids and numbers are each cluster's own. `watch`, `lock`, `exec` and `monitor` have tests of their own.
  */
+
 import assert from 'node:assert/strict'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { matchSnapshot } from '../../../test/snapshot.ts'
 import { Cluster, type Host, until } from './cluster.ts'
 import { typed } from './typed.ts'
 
@@ -24,12 +26,14 @@ interface Difference {
   /** Lines that only Consul has, or only we have. */
   there?: readonly string[]
   here?: readonly string[]
+  /** The number of lines in Rollcall's own words, instead of `here`. A snapshot has their text. */
+  own?: number
   code?: number
 }
 
 const ownVersion = {
   why: 'ours says what it is and where it runs from, in lines of its own',
-  here: ['Rollcall v<number> speaks the HTTP API and DNS of Consul v<number>', 'Runs from <program>'],
+  own: 2,
 }
 const withoutUsage = { why: 'the options are not listed after every mistake', there: ['Usage:'] }
 
@@ -98,11 +102,11 @@ const differences: Readonly<Record<string, Difference>> = {
   },
   'kv delete -recurse ': {
     why: 'an empty variable deletes everything, so it is said',
-    here: ['Warning: the prefix is empty, so this deletes all keys'],
+    own: 1,
   },
   'services deregister -id=nope': {
     why: 'there is no such service, which is said',
-    here: ['Warning: no service with the id "nope" was registered with this agent'],
+    own: 1,
   },
   'maint -enable -service=nope': {
     why: 'the words of later Consuls',
@@ -148,16 +152,13 @@ const differences: Readonly<Record<string, Difference>> = {
       'Error removing peer: Unexpected response code: <number> (address "<address>" was not found in the Raft configuration',
     ],
   },
-  bogus: { why: 'what was not found is named', here: ['There is no command "bogus".'] },
+  bogus: { why: 'what was not found is named', own: 1 },
   'members -http-addr=127.0.0.1:1': {
     why: 'what to do is said, too',
     there: [
       'Error retrieving members: Get "http://<address>/v<number>/agent/members?segment=_all": dial tcp <address>: connect: connection refused',
     ],
-    here: [
-      'Error retrieving members: http://<address> cannot be reached: dial tcp <address>: connect: connection refused',
-      'Is an agent running there? -http-addr or CONSUL_HTTP_ADDR names another one.',
-    ],
+    own: 2,
   },
 }
 
@@ -169,7 +170,6 @@ function shape(output: string): string[] {
     .replace(/[\s)]+$/gm, '')
     .replace(/^[\w+/]{43}=$/gm, '<key>')
     .replace(/\b[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}\b/g, '<id>')
-    .replace(/^Runs from .*$/gm, 'Runs from <program>')
     .replace(/\b[0-9a-f]{8}\b/g, '<id>')
     .replace(/\b\d+\.\d+\.\d+\.\d+(:\d+)?\b/g, '<address>')
     .replace(/\b(s1|s2|s3|c1|d2s1)\b/g, '<node>')
@@ -182,6 +182,9 @@ function shape(output: string): string[] {
     .map((line) => line.trim().replace(/ +/g, ' '))
   return [...new Set(lines)].filter((line) => line !== '' && !/^(No|Multiple) private IPv4/.test(line))
 }
+
+/** The line of `version` that describes this installation. */
+const programLine = new RegExp(`^.*${process.version}.*$`, 'm')
 
 describe('commands recorded from Consul', () => {
   const cluster = new Cluster(1)
@@ -211,18 +214,20 @@ describe('commands recorded from Consul', () => {
       : word.replace(/^(\/tmp\/)?(\w+\.(json|snap))$/, (_, __, name) => join(cluster.folder, name))
 
   for (const { command, output, code } of recorded) {
-    const { why, there = [], here = [], code: ownCode = code } = differences[command] ?? {}
+    const { why, there = [], here = [], own, code: ownCode = code } = differences[command] ?? {}
     it(`consul ${command}${why === undefined ? '' : `: differs, ${why}`}`, async () => {
       const words = command === '' ? [] : command.split(' ').map(place)
       const ours = await typed(words, `${host.address}:8500`)
-      const [lines, theirs] = [shape(ours.output.replaceAll(`${cluster.folder}/`, '')), shape(output)]
+      const portable = ours.output.replaceAll(`${cluster.folder}/`, '').replace(programLine, '<program and Node>')
+      const [lines, theirs] = [shape(portable), shape(output)]
+      const added = lines.filter((line) => !theirs.includes(line))
       assert.deepEqual(
         {
           there: theirs.filter((line) => !lines.includes(line)),
-          here: lines.filter((line) => !theirs.includes(line)),
+          here: own === undefined ? added : added.length,
           code: ours.code,
         },
-        { there, here, code: ownCode },
+        { there, here: own ?? here, code: ownCode },
         ours.output,
       )
       assert.deepEqual(
@@ -230,6 +235,7 @@ describe('commands recorded from Consul', () => {
         theirs.filter((line) => lines.includes(line)),
         'in the same order',
       )
+      if (own !== undefined) matchSnapshot(added)
       if (command.includes('newk')) await host.http('DELETE', '/v1/kv/newk')
     })
   }

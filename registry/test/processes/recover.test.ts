@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict'
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { Cluster, type Host, run, until } from './cluster.ts'
+import { assertMentions } from '../../../test/mentions.ts'
+import { matchSnapshot } from '../../../test/snapshot.ts'
+import { Cluster, type Host, lastLine, run, until } from './cluster.ts'
 
 describe('when a majority is lost for good', () => {
   const cluster = new Cluster(3)
@@ -11,19 +13,19 @@ describe('when a majority is lost for good', () => {
     await cluster.begin()
     const [first, second, third] = cluster.hosts as [Host, Host, Host]
     await first.put('kept', 'x')
-    await cluster.savedEverywhere()
     for (const lost of [first, second]) {
       await lost.process?.signal('SIGKILL')
       rmSync(lost.dataDir, { recursive: true })
     }
     const running = await run(['recover', `-data-dir=${third.dataDir}`, '-yes'])
     assert.equal(running.code, 1)
-    assert.match(running.output, /in use|lock|runs/i)
+    assertMentions(running.output, third.process?.child.pid as number)
     await third.process?.signal('SIGTERM')
 
     const unasked = await run(['recover', `-data-dir=${third.dataDir}`])
     assert.equal(unasked.code, 1, unasked.output)
-    assert.match(unasked.output, /goes on alone[\s\S]*Nothing was done/)
+    assertMentions(unasked.output, `${third.address}:8300`)
+    matchSnapshot(lastLine(unasked.output))
     const done = await run(['recover', `-data-dir=${third.dataDir}`, '-yes'])
     assert.equal(done.code, 0, done.output)
     for (const lost of [first, second]) assert.ok(done.output.includes(`${lost.address}:8300`), done.output)
@@ -38,13 +40,10 @@ describe('when a majority is lost for good', () => {
   })
 
   it('a folder that holds no log is refused', async () => {
-    for (const [words, reason] of [
-      [['recover'], /-data-dir is required/],
-      [['recover', `-data-dir=${cluster.folder}/empty`], /not the data directory of any agent/],
-    ] as const) {
+    for (const words of [['recover'], ['recover', `-data-dir=${cluster.folder}/empty`]]) {
       const { code, output } = await run(words)
       assert.equal(code, 1)
-      assert.match(output, reason)
+      matchSnapshot(cluster.portable(output.split('\n')[0] as string))
     }
   })
 })
@@ -60,34 +59,28 @@ describe('raft/peers.json', () => {
   it('lets the servers in it go on with what they have, when two of three disks are lost', async () => {
     await cluster.begin()
     await first.put('kept', 'x')
-    await cluster.savedEverywhere()
     const id = await third.nodeId()
     for (const { process } of [third, second, first]) await process?.signal('SIGKILL')
     for (const lost of [first, second]) rmSync(lost.dataDir, { recursive: true })
     assert.match(readFileSync(join(third.dataDir, 'raft/peers.info'), 'utf8'), /"non_voter": false/)
 
-    for (const [value, reason] of [
-      [
-        [{ id, address: 'nonsense' }],
-        /raft\/peers\.json in the data directory: server 1 of 1: expected an address.*"nonsense"/,
-      ],
-      [
-        [{ id: 'somebody', address: `${third.address}:8300` }],
-        /this server, \S+, is not among those that go on: somebody/,
-      ],
-      [['10.9.9.9:8300'], /no server of the cluster was at 10\.9\.9\.9:8300/],
+    for (const [value, fact] of [
+      [[{ id, address: 'nonsense' }], 'nonsense'],
+      [[{ id: 'somebody', address: `${third.address}:8300` }], 'somebody'],
+      [['10.9.9.9:8300'], '10.9.9.9:8300'],
     ] as const) {
       write(third, value)
       const refused = third.start('-server')
       assert.equal((await refused.ended).code, 1)
-      assert.match(refused.output, reason)
+      assertMentions(lastLine(refused.output), 'raft/peers.json', fact)
+      matchSnapshot(cluster.portable(lastLine(refused.output)))
       assert.ok(existsSync(peersFile(third)), 'it was removed')
     }
 
     write(third, [{ id, address: `${third.address}:8300`, non_voter: false }])
     third.start('-server')
-    await third.process?.shows(/deleted raft\/peers\.json after it was followed/)
-    assert.ok(!existsSync(peersFile(third)))
+    await until('the removal of the file', () => !existsSync(peersFile(third)))
+    await third.process?.showsLine('[INFO] raft:', 'raft/peers.json')
     await until('a leader', async () => (await third.leader()) === `${third.address}:8300`)
     assert.equal(await third.get('kept', '&consistent'), 'x')
     await third.put('later', 'y')
@@ -107,10 +100,12 @@ describe('raft/peers.json', () => {
     assert.deepEqual((await voters(second)).sort(), addresses.sort())
     assert.equal(await second.leader(), await third.leader())
     // It comes back with the history that was given up.
+    const nodeFile = readFileSync(join(first.dataDir, 'node.json'), 'utf8')
+    const formerId = /"cluster": ?"([^"]+)"/.exec(nodeFile)?.[1] ?? assert.fail(nodeFile)
+    const complaints = () => [second, third].flatMap(({ process }) => process?.lines(formerId, first.address) ?? [])
+    const earlier = complaints().length
     first.start('-server', `-join=${third.address}`)
-    await until('somebody says so', () =>
-      /belongs to another cluster|is of cluster/.test((second.process?.output ?? '') + (third.process?.output ?? '')),
-    )
+    await until('a log line about the former cluster', () => complaints().length > earlier)
     assert.deepEqual((await voters(third)).sort(), addresses)
     await third.put('still', 'z')
     assert.equal(await second.get('still'), 'z')
@@ -126,7 +121,8 @@ describe('raft/peers.json', () => {
     write(fresh, [{ id: 'x', address: '10.0.0.1:8300' }])
     const again = fresh.start('-server', '-bootstrap')
     assert.equal((await again.ended).code, 1)
-    assert.match(again.output, /raft\/peers\.json .*no log of any cluster in this data directory/)
+    assertMentions(lastLine(again.output), 'raft/peers.json')
+    matchSnapshot(lastLine(again.output))
     rmSync(fresh.dataDir, { recursive: true })
   })
 })

@@ -1,10 +1,12 @@
 /** Programs that an agent runs by its configuration: handlers of watches, and commands of `exec`. */
+
 import assert from 'node:assert/strict'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { lives } from '../../../test/lives.ts'
+import { mentioning } from '../../../test/mentions.ts'
 import { Cluster, type Host, Process, run, until } from './cluster.ts'
 
 describe('programs that an agent runs', () => {
@@ -69,7 +71,7 @@ describe('programs that an agent runs', () => {
     watches(site, { type: 'key', args: ['true'] })
     await assert.rejects(
       host.http('PUT', '/v1/agent/reload'),
-      /watches\[1\] \(key\): Must specify a single key to watch/,
+      mentioning('watches[1]', 'Must specify a single key to watch'),
     )
     await host.put('site', 'v3')
     await until('the former ones to go on', () => textOf('second').includes('djM='))
@@ -88,17 +90,19 @@ describe('programs that an agent runs', () => {
     assert.match(failed.output, /^==> host1: finished with exit code 3$/m)
     const nobody = await run(['exec', http, '-wait=1s', '-node=^other$', 'true'])
     assert.equal(nobody.code, 0)
-    assert.match(nobody.output, /^0 \/ 0 node\(s\) completed \/ acknowledged\nNobody took part; /)
+    assert.match(nobody.output, /^0 \/ 0 node\(s\) completed \/ acknowledged\n.*disable_remote_exec/)
     await assert.rejects(host.http('GET', '/v1/kv/_rexec?keys'), /: 404 /, 'nothing is left in the store')
   })
 
   it('a job that is none is refused, and the agent goes on', async () => {
+    const errors = () => host.process?.lines('[ERR] agent:').length ?? 0
+    const earlier = errors()
     for (const [at, job] of ['{"Args":7}', '{}', 'null', 'echo', '{"Command":["a"]}'].entries()) {
       const created = await host.http('PUT', '/v1/session/create', '{"Behavior":"delete"}')
       const { ID: Session } = (await created.json()) as { ID: string }
       await host.http('PUT', `/v1/kv/_rexec/${Session}/job?acquire=${Session}`, job)
       await host.http('PUT', '/v1/event/fire/_rexec', JSON.stringify({ Prefix: '_rexec', Session }))
-      await until('it to be refused', () => host.process?.output.match(/remote exec failed: /g)?.length === at + 1)
+      await until('it to be refused', () => errors() === earlier + at + 1)
       await host.http('PUT', `/v1/session/destroy/${Session}`)
     }
   })
@@ -115,7 +119,7 @@ describe('programs that an agent runs', () => {
     for (const [words, said] of [
       [['-node=(', 'true'], /^Failed to compile node filter regexp: /],
       [['-tag=a', 'true'], /^Cannot provide tag filter without service filter\.$/m],
-      [['-wait=soon', 'true'], /^-wait: expected a duration such as "2s", received "soon"$/m],
+      [['-wait=soon', 'true'], /-wait.*soon/],
       [[], /^Must specify a command to execute$/m],
     ] as const) {
       const { code, output } = await run(['exec', http, ...words])

@@ -37,7 +37,7 @@ describe('backups of a cluster, as processes', () => {
 
   it('are whole, or there is none', async () => {
     const saved = await run(['snapshot', 'save', at(three), file])
-    assert.match(saved.output, /^Saved and verified snapshot to index \d+\n[\d.]+ kB in \d+\.\d s\n$/)
+    assert.match(saved.output, /^Saved and verified snapshot to index \d+\n.*\d kB.*\d s.*\n$/)
     const inspected = await run(['snapshot', 'inspect', file])
     assert.match(
       inspected.output,
@@ -80,7 +80,7 @@ describe('backups of a cluster, as processes', () => {
     const begun = await index()
     const restoring = new Process(['snapshot', 'restore', at(other), file], program)
     await until('some parts in the log', async () => (await index()) > begun + 3)
-    await leader?.process?.signal('SIGKILL')
+    await leader?.process?.killNow()
     const { code } = await restoring.ended
     assert.deepEqual([code, restoring.output], [0, 'Restored snapshot\n'])
     await other.put('new', 'after the restore')

@@ -41,10 +41,7 @@ describe('an agent stops promptly, whatever it is doing', () => {
 
   it('its leader lost, while it is held by anti-entropy, reads, writes and long polls', async () => {
     const [first, , , client] = cluster.hosts as [Host, Host, Host, Host]
-    for (const host of cluster.hosts.slice(0, 3)) {
-      if (host === first) await host.start('-server', '-bootstrap-expect=3').shows(/Log data will now stream/)
-      else host.start('-server', `-join=${first.address}`)
-    }
+    await cluster.begin(cluster.hosts.slice(0, 3))
     const leader = await cluster.settled()
     client.start(`-join=${first.address}`)
     await until('the client knows a leader', async () => (await client.leader()) !== '')
@@ -91,12 +88,8 @@ describe('an agent that stops', () => {
 
   it('leads two servers: the other one has taken over when it ends', async () => {
     const [one, other] = cluster.hosts as [Host, Host]
-    one.start('-server', '-bootstrap-expect=2')
-    other.start('-server', '-bootstrap-expect=2', `-retry-join=${one.address}`, '-retry-interval=1s')
-    const leader = await until('a leader', async () => {
-      const [known, alike] = [await one.leader(), await other.leader()]
-      return known === alike ? [one, other].find(({ address }) => known === `${address}:8300`) : undefined
-    })
+    await cluster.begin([one, other])
+    const leader = await cluster.settled()
     await leader.put('color', 'red')
     assert.deepEqual(await stops(leader), stopped)
     const successor = leader === one ? other : one
@@ -105,9 +98,7 @@ describe('an agent that stops', () => {
   })
 
   it('leads, and its followers are gone: it does not wait for them', async () => {
-    const [first, ...others] = cluster.hosts as [Host, Host, Host]
-    await first.start('-server', '-bootstrap-expect=3').shows(/Log data will now stream/)
-    for (const host of others) host.start('-server', `-join=${first.address}`)
+    await cluster.begin()
     const leader = await cluster.settled()
     const followers = cluster.hosts.filter((host) => host !== leader)
     await Promise.all(followers.map(({ process }) => process?.signal('SIGKILL')))
@@ -115,9 +106,7 @@ describe('an agent that stops', () => {
   })
 
   it('ends at once at a second signal', async () => {
-    const [first, ...others] = cluster.hosts as [Host, Host, Host]
-    await first.start('-server', '-bootstrap-expect=3').shows(/Log data will now stream/)
-    for (const host of others) host.start('-server', `-join=${first.address}`)
+    await cluster.begin()
     const leader = await cluster.settled()
     // They answer nothing, and seem to be there for a while.
     const followers = cluster.hosts.filter((host) => host !== leader)

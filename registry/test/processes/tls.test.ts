@@ -1,7 +1,10 @@
 /** TLS as an operator introduces it: files, reloads, and clients that write all the while. */
+
 import assert from 'node:assert/strict'
 import { copyFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { assertMentions } from '../../../test/mentions.ts'
+import type { ClusterStatusShape } from '../../src/api/shapes.ts'
 import { CertificateFiles } from '../certificates/certificate-files.ts'
 import { Cluster, freshAddresses, type Host, Process, run, until } from './cluster.ts'
 
@@ -66,8 +69,7 @@ describe('TLS between processes', () => {
     isOver = true
     await Promise.all(writers)
     assert.equal((await observer.json<string[]>('/v1/kv/steps?keys&consistent')).length, written)
-    for (const host of members)
-      assert.doesNotMatch(host.process?.output ?? '', /TLS handshake failed|refuses this agent|Non-TLS/)
+    for (const host of members) assert.deepEqual(host.process?.lines('[WARN] network:'), [])
   })
 
   it('survives restarts, is told at the start, and lets a server of the cluster lead', async () => {
@@ -87,7 +89,7 @@ describe('TLS between processes', () => {
     const words = ['dns-standby', `-http-addr=${observer.address}:8500`, `-listen=${observer.address}:0`]
     const standby = new Process([...words, ...credentials])
     try {
-      await standby.shows(/^answers DNS at/m)
+      await standby.shows(/^answers DNS/m)
     } finally {
       await standby.signal('SIGTERM')
     }
@@ -115,9 +117,7 @@ describe('TLS between processes', () => {
     writeFileSync(config, '{}')
     const stranger = new Process(['agent', ...words, `-config-file=${config}`, `-retry-join=${first.address}`])
     try {
-      await stranger.shows(
-        /refuses this agent: it takes TLS only \(verify_incoming\); set verify_outgoing and ca_file here/,
-      )
+      await stranger.showsLine('[WARN] network:', 'verify_incoming', 'verify_outgoing', 'ca_file')
       await until('a server says it', () =>
         [first, second, third].some(({ process }) => /Non-TLS connection attempted/.test(process?.output ?? '')),
       )
@@ -127,21 +127,22 @@ describe('TLS between processes', () => {
           const seen = await status()
           return reason.test(seen) && seen
         })
-        assert.match(
-          text as string,
-          /^One thing needs attention .* stranger has no TLS connection .* > registry reload /,
-        )
+        assertMentions(text, 'stranger', '> registry reload')
+        const { Problems } = (await (
+          await fetch(`http://${address}:8500/v1/rollcall/status`)
+        ).json()) as ClusterStatusShape
+        assert.match(Problems.map(({ ID }) => ID).join(), /^refused-[\d.]+:8300$/)
       }
       const reload = async (options: Options) => {
         writeFileSync(config, JSON.stringify(options))
         assert.equal((await run(['reload', `-http-addr=${address}:8500`])).code, 0)
       }
-      await says(/it takes TLS only/)
+      await says(/verify_incoming/)
       const doctor = await run(['doctor', `-http-addr=${address}:8500`])
-      assert.match(doctor.output, /stranger has no TLS connection/)
-      assert.doesNotMatch(doctor.output, /join ADDRESS|has no leader/)
+      assert.match(doctor.output, /^error +members .*stranger/m)
+      assert.doesNotMatch(doctor.output, /join ADDRESS|^(error|warning) +leader /m)
       await reload({ ca_file: foreign.caFile, verify_outgoing: true })
-      await says(/x509: certificate signed by unknown authority\..* This agent does not accept/)
+      await says(/x509: certificate signed by unknown authority.*server\.DATACENTER\.DOMAIN/)
       await reload({ ca_file: files.caFile, verify_outgoing: true })
       await says(/client didn't provide a certificate/)
       await reload({ ...certified(observer), verify_outgoing: true })

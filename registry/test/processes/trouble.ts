@@ -33,14 +33,14 @@ export class Trouble {
   async kill(victim: Victim, away: number): Promise<void> {
     const host = await this.#find(victim)
     this.#say(`${host.name} (${victim}) is killed for ${away} ms`)
-    await host.process?.signal('SIGKILL')
+    await host.process?.killNow()
     await pause(away)
     host.start('-server')
   }
 
   async killAll(away: number): Promise<void> {
     this.#say(`all are killed for ${away} ms`)
-    await Promise.all(this.#cluster.hosts.map(({ process }) => process?.signal('SIGKILL')))
+    await Promise.all(this.#cluster.hosts.map(({ process }) => process?.killNow()))
     await pause(away)
     for (const host of this.#cluster.hosts) host.start('-server')
   }
@@ -67,7 +67,7 @@ export class Trouble {
     await until('a successor', async () => {
       const [one, ...rest] = await Promise.all(others.map((other) => other.leader().catch(() => '')))
       return one !== '' && one !== `${host.advertised}:8300` && rest.every((each) => each === one)
-    }).catch(() => {})
+    })
     await pause(1000)
     this.#resume(host)
     await pause(700)

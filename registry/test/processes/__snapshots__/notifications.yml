@@ -1,0 +1,6 @@
+messages about problems can be tried, and nobody says where they go:
+  - |
+    The receiver answered 200: got it at …
+  - |
+    The receiver answered 302: got it at …
+    Redirects are not followed: put the final URL into the file
