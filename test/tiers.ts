@@ -59,7 +59,7 @@ export const testRows: readonly TestRow[] = [
   ['registrator/test/{container-problems,imports,many-containers,process}', 'default', 'registrator'],
   ['test/house/*', 'default', 'manual'],
   ['test/manual/manual-page', 'default', 'manual'],
-  ['test/released/{released,store}', 'default', 'released'],
+  ['test/released/{released,store,scenarios}', 'default', 'released', 15],
   ['test/scripts/{env-settings,host-commands,image,images,leave,needs-linux}', 'default', 'install'],
   ['test/scripts/{upgrade,demo-loopback}', 'default', 'install', 25],
   ['test/scripts/{plan,test-runner,release-stamp}', 'default', 'packages'],

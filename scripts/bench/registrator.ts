@@ -69,7 +69,8 @@ async function round(table: Table, who: string, host: DockerHost, server: string
 
 async function watching(host: DockerHost, ...words: string[]): Promise<void> {
   host.startRegistrator(...words)
-  await until('it watches', () => host.registrator?.output.includes('watching engine'))
+  const engineId = host.engine.docker('info', '--format', '{{.ID}}')
+  await until('it watches', () => host.registrator?.output.includes(engineId))
 }
 
 async function dns(rounds: number): Promise<void> {

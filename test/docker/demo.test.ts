@@ -7,6 +7,8 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { byEffort } from '../effort.ts'
+import { assertMentions } from '../mentions.ts'
 import { addresses, assertReport, type HostName, Hosts, names, root, skipAfterFailure, until } from './hosts.ts'
 import { partitionAndHeal } from './partitions.ts'
 
@@ -16,6 +18,7 @@ interface Instance {
   Node: string
   ServiceID: string
   ServicePort: number
+  CreateIndex: number
 }
 
 /** `node/id/port` of every instance in the catalog, sorted. */
@@ -26,13 +29,9 @@ const instances = (asked: HostName, service = 'distributed_app') =>
     .sort()
 
 const four = ['host1/server1/2001', 'host1/server2/2002', 'host2/server1/2001', 'host2/server2/2002']
-const others = (one: HostName) => names.filter((name) => name !== one) as [HostName, HostName]
 const put = (host: HostName, key: string, value: string, timeout?: number) =>
   hosts.ask(host, 'PUT', `/v1/kv/${key}`, value, timeout)
 const raw = (host: HostName, key: string) => hosts.ask(host, 'GET', `/v1/kv/${key}?raw`).text
-const nodeId = (asked: HostName, name: string) =>
-  hosts.get<{ Node: string; ID: string }[]>(asked, '/v1/catalog/nodes').find(({ Node }) => Node === name)?.ID
-const voters = (asked: HostName) => hosts.get<string[]>(asked, '/v1/status/peers').sort()
 
 /** A DNS server for names outside .consul only. On its one address: a wildcard socket would answer from another. */
 const recursor = `
@@ -63,12 +62,6 @@ async function whole(): Promise<void> {
   }
 }
 
-/** The containers of the demo on a host that was switched on again; as typed there, they have no restart policy. */
-function startContainers(host: HostName): void {
-  hosts.type(host, `docker start ${host}_agent`)
-  hosts.type(host, `docker start $(docker ps -aq --filter status=exited --filter status=created)`)
-}
-
 /** Runs the demo, and checks what both of its forms promise. @returns its output */
 function demo(option: string): string {
   const { code, output, stdout } = hosts.script(['scripts/demo.sh', option])
@@ -97,7 +90,7 @@ describe('the demo on three Docker engines', () => {
     const output = demo('--docker')
     assert.ok(output.split('\n').filter((line) => line !== '').length <= 40, output)
     assert.doesNotMatch(output, /\b(err|warn|fail|cannot)/i)
-    assert.match(output, /^host2\$ \.\/scripts\/join\.sh 10\.0\.77\.22\njoin: host2 is a member$/m)
+    assert.match(output, /^host2\$ \.\/scripts\/join\.sh 10\.0\.77\.22\njoin: .*host2/m)
     assert.equal(output.match(/^Application .* found on node/gm)?.length, 4, output)
     assert.equal(output.match(/^We can also resolve DNS/gm)?.length, 1, output)
     assert.equal(settings(), before)
@@ -117,6 +110,30 @@ describe('the demo on three Docker engines', () => {
     await until(report, () => hosts.type('host3', `docker logs --tail 6 ${client}`) === report)
   })
 
+  if (byEffort(false, true)) {
+    it('host1 comes back by itself, and the demo goes on when join.sh --secure protects the running cluster', async () => {
+      const joinScript = (host: HostName, words = '') =>
+        hosts.type(host, `${hosts.disk(host)}/rollcall/scripts/join.sh ${words}`)
+      hosts.hosts('start', 'host1')
+      hosts.untilVotingAndSaved()
+      assertMentions(joinScript('host2'), 'scripts/join.sh --secure')
+      const outputs = names.map((host) => joinScript(host, '--secure'))
+      for (const output of outputs) assertMentions(output.split('\n').at(-1), 'registry secure -require-tokens')
+      assert.equal(hosts.ask('host2', 'GET', '/v1/kv/a').status, 404)
+      const management = /Management token.*: (\S+)/.exec(outputs[0] ?? '')?.[1] ?? assert.fail(outputs[0])
+      hosts.type(
+        'host2',
+        `docker exec -e CONSUL_HTTP_TOKEN=${management} rollcall-registry-1 registry secure -require-tokens`,
+      )
+      await until('requests without a token are refused', () => hosts.ask('host2', 'GET', '/v1/kv/a').status === 403)
+      const since = hosts.type('host3', 'date +%s')
+      await until('a new report of four instances', () => {
+        assertReport(hosts.type('host3', `docker logs --since ${since} rollcall-distributed_client-1`))
+        return true
+      })
+    })
+  }
+
   it("--book types the book's chapter, on hosts that an earlier demo has left", () => {
     assertReport(demo('--book'))
   })
@@ -135,6 +152,31 @@ describe('the demo on three Docker engines', () => {
     assert.equal(redis?.ServiceID, 'host3:redis.0:6379')
   })
 
+  it('four instances after every registrator was restarted', async () => {
+    // The index shows an instance that was removed and has registered again.
+    const registrations = () =>
+      hosts
+        .get<Instance[]>('host2', '/v1/catalog/service/distributed_app')
+        .map(({ CreateIndex }) => CreateIndex)
+        .sort()
+    const before = registrations()
+    // Only a registrator that works again registers this container, and removes its service afterwards.
+    const marker = 'docker run -d --no-healthcheck -p 6379 -e SERVICE_NAME=marker --name marker rollcall/redis'
+    for (const host of names)
+      hosts.type(host, `docker stop ${host}_registrator && ${marker} && docker start ${host}_registrator`)
+    await until('a marker on each host', () => instances('host2', 'marker').length === 3)
+    for (const host of names) hosts.type(host, 'docker rm -f marker')
+    await until('no marker', () => instances('host2', 'marker').length === 0)
+    assert.equal(instances('host2', 'redis').length, 1)
+    assert.deepEqual(instances('host2'), four)
+    assert.deepEqual(registrations(), before)
+  })
+
+  if (byEffort(false, true)) furtherBookTests()
+})
+
+/** These tests continue with the containers of the book's chapter. */
+function furtherBookTests(): void {
   it('no process of ours would open a debugger when it gets SIGUSR1', () => {
     const list = `sh -c 'for each in /proc/[0-9]*/cmdline; do tr "\\0" " " <$each; echo; done'`
     for (const [host, container, count] of [
@@ -168,27 +210,6 @@ describe('the demo on three Docker engines', () => {
     }
   })
 
-  it('the application counts its hits in the Redis it found, together on both hosts', async () => {
-    const hits = (host: HostName) => {
-      const program = 'fetch("http://127.0.0.1:2001/hits").then((r) => r.text()).then(console.log)'
-      return Number(/^(\d+) hit/.exec(hosts.type(host, `docker exec ${host}_distributed node -e '${program}'`))?.[1])
-    }
-    // Redis has just restarted; each worker reconnects independently.
-    for (const host of ['host1', 'host2'] as const) await until(`${host} counts`, () => hits(host) > 0)
-    const before = hits('host1')
-    assert.equal(hits('host2'), before + 1)
-  })
-
-  it('a greeting changed in the key-value store changes the answer without a restart', async () => {
-    const program = 'fetch("http://127.0.0.1:2002/").then((r) => r.text()).then(console.log)'
-    const greeting = () => hosts.type('host2', `docker exec host2_distributed node -e '${program}'`)
-    assert.equal(greeting(), 'Hello World!')
-    assert.equal(put('host3', 'distributed_app/config/greeting', 'Hello Rollcall!').text, 'true')
-    await until('the new greeting', () => greeting() === 'Hello Rollcall!')
-    hosts.ask('host3', 'DELETE', '/v1/kv/distributed_app/config/greeting')
-    await until('the old greeting', () => greeting() === 'Hello World!')
-  })
-
   it('a container that asks its own host resolves our names, short and whole, and all others through recursion', async () => {
     // 8.8.8.8, the second --dns of the agent, is a process behind the switch here; it knows one address for every name.
     hosts.must(['ip', '-n', `${hosts.set}-switch`, 'address', 'replace', '8.8.8.8/32', 'dev', 'lo'])
@@ -214,12 +235,6 @@ describe('the demo on three Docker engines', () => {
     } finally {
       upstream.kill()
     }
-  })
-
-  it('four instances after every registrator was restarted', async () => {
-    for (const host of names) hosts.type(host, `docker restart ${host}_registrator`)
-    await until('redis is still known', () => instances('host1', 'redis').length === 1)
-    assert.deepEqual(instances('host2'), four)
   })
 
   it('a host cut off refuses writes and answers DNS with what it last knew', async () => {
@@ -262,51 +277,4 @@ describe('the demo on three Docker engines', () => {
         `none answered later than ${Math.round(lastRead)} ms after its host was cut off`,
     )
   })
-
-  it('with the leader host without power, a write succeeds elsewhere; it comes back from its disk', async () => {
-    await whole()
-    const dead = hosts.leader('host3') as HostName
-    const [one, two] = others(dead)
-    const id = nodeId(one, dead)
-    assert.match(id ?? '', /^[0-9a-f-]{36}$/)
-    assert.equal(put(one, 'test/before', dead).text, 'true')
-
-    hosts.hosts('kill', dead)
-    await until('a write through another host', () => put(one, 'test/after', 'written', 1000).text === 'true')
-
-    for (const host of [one, two]) {
-      await until(`${dead} known dead on ${host}`, () => hosts.members(host)[dead] === 'failed')
-      for (const name of ['consul.service.consul', 'distributed_app.service.consul']) {
-        await until(`no instance of ${dead} in ${name} on ${host}`, () => {
-          const answer = hosts.dig(host, name)
-          return answer.length > 0 && !answer.includes(addresses[dead])
-        })
-      }
-    }
-
-    hosts.hosts('start', dead)
-    startContainers(dead)
-    await whole()
-    assert.equal(nodeId(one, dead), id)
-    assert.equal(raw(dead, 'test/after'), 'written')
-    assert.equal(raw(dead, 'test/before'), dead)
-  })
-
-  it('host1 with its disk lost, and the same words typed again, joins the living cluster', async () => {
-    await whole()
-    put('host2', 'test/kept', 'kept')
-    hosts.type('host1', 'docker rm -fv host1_agent')
-    hosts.type(
-      'host1',
-      `PUBLIC_IP="$(ifconfig ens160 | awk -F ' *|:' '/inet /{print $3}')"
-       docker run -d -h $HOSTNAME -p 8300:8300 -p 8301:8301 -p 8301:8301/udp -p 8302:8302 -p 8302:8302/udp \
-         -p 8400:8400 -p 8500:8500 -p 53:53/udp --dns=172.17.0.1 --dns=8.8.8.8 --dns-search=service.consul \
-         --name host1_agent rollcall/registry -server -advertise=$PUBLIC_IP -bootstrap-expect=3`,
-    )
-    await whole()
-    for (const host of names) {
-      await until(`the old key on ${host}`, () => raw(host, 'test/kept') === 'kept')
-      await until(`three voters as ${host} sees them`, () => voters(host).length === 3)
-    }
-  })
-})
+}

@@ -1,4 +1,6 @@
 /** `registry doctor` beside a real Docker engine. `registry/test/doctor` has everything that needs none. */
+import assert from 'node:assert/strict'
+import { assertMentions } from '../mentions.ts'
 import { type DockerHost, startDockerHosts } from './docker-host.ts'
 import { until } from './hosts.ts'
 
@@ -19,13 +21,20 @@ describe('doctor on a host with Docker', () => {
     return { code: await running.ended, output: running.output }
   }
 
-  /** Waits until `doctor` says exactly this about containers; nothing: until all is well. */
-  const says = (...expected: RegExp[]) =>
-    until(`findings like ${expected.join()}`, async () => {
-      const { output } = await run('registry/bin/registry doctor')
-      const findings = output.match(/^(error|warning) .*$/gm) ?? []
-      const isExpected = findings.length === expected.length && findings.every((line, at) => expected[at]?.test(line))
-      if (!isExpected) throw new Error(output)
+  /** Waits until `doctor` has one finding, with this status and these facts. Without arguments: until all is well. */
+  const says = (status?: string, ...facts: string[]) =>
+    until(`the finding of doctor: ${status ?? 'none'} ${facts.join()}`, async () => {
+      const { output } = await run('registry/bin/registry doctor -format=json')
+      const { Checks } = JSON.parse(output) as { Checks: { Findings: Record<string, string>[] }[] }
+      const faults = Checks.flatMap(({ Findings }) => Findings).filter(
+        ({ Status }) => Status === 'error' || Status === 'warning',
+      )
+      assert.deepEqual(
+        faults.map(({ Status }) => Status),
+        status === undefined ? [] : [status],
+        output,
+      )
+      for (const fact of facts) assertMentions(`${faults[0]?.Found} ${faults[0]?.Advice}`, fact)
       return true
     })
 
@@ -36,10 +45,10 @@ describe('doctor on a host with Docker', () => {
     host.engine.docker('run', '-d', '--name', 'ignored', '-p', '8002:80', '-e', 'SERVICE_IGNORE=yes', 'small')
     await says()
     host.engine.docker('run', '-d', '--name', 'hidden', '-e', 'SERVICE_NAME=hidden', 'small')
-    await says(/the container hidden has a SERVICE_NAME and publishes no port/)
+    await says('warning', 'hidden', 'SERVICE_NAME')
     host.engine.docker('rm', '-f', 'hidden')
     host.registrator?.child.kill('SIGKILL')
-    await says(/the registrator of this host does not run, so its service stays as it was/)
+    await says('error', 'registrator consul://127.0.0.1:8500')
     host.startRegistrator()
     await says()
   })

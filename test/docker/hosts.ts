@@ -111,9 +111,14 @@ export class Hosts {
     return stdout
   }
 
+  /** The folder with the files of that host. */
+  disk(host: HostName): string {
+    return join(process.env.ROLLCALL_HOSTS_DIR ?? '/var/tmp/rollcall-hosts', this.set, host)
+  }
+
   /** Writes /etc/docker/daemon.json of that host, for the next start of its engine. */
   configure(host: HostName, settings: object): void {
-    const folder = join(process.env.ROLLCALL_HOSTS_DIR ?? '/var/tmp/rollcall-hosts', this.set, host, 'etc-docker')
+    const folder = join(this.disk(host), 'etc-docker')
     mkdirSync(folder, { recursive: true })
     writeFileSync(join(folder, 'daemon.json'), JSON.stringify(settings))
   }

@@ -1,8 +1,10 @@
 /** scripts/join.sh on hosts with IPv6 addresses alone. */
+
 import assert from 'node:assert/strict'
 import { cpSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { assertMentions } from '../mentions.ts'
 import { type HostName, Hosts, root, skipAfterFailure, until } from './hosts.ts'
 
 const hosts = new Hosts('ipv6')
@@ -34,18 +36,14 @@ describe('hosts with IPv6 alone', () => {
 
   it('are a cluster, and join.sh says how their containers get IPv6', async () => {
     const first = joinScript('host2', '--servers 1')
-    assert.match(first, /public address fd77::16: .*\n(?:.*\n)*.* scripts\/join\.sh fd77::16 /)
-    const [, remedy] =
-      /containers here have no IPv6: .* put (\{.*\}) into \/etc\/docker\/daemon\.json/.exec(first) ?? []
+    assertMentions(first, 'PUBLIC_IP=[fd77::16]', 'scripts/join.sh fd77::16 ', '/etc/docker/daemon.json')
+    const [remedy] = /\{.*"ipv6".*\}/.exec(first) ?? []
     assert.ok(remedy, first)
     hosts.type('host1', `echo '${remedy}' >/etc/docker/daemon.json`)
     hosts.hosts('restart', 'host1')
     const second = joinScript('host1', '[FD77::0:16]:8301')
-    assert.doesNotMatch(second, /have no IPv6/)
-    assert.match(
-      second,
-      /host1 is a member:\n.*\n +host1 +\[fd77::22\]:8301 +alive.*\n +host2 +\[fd77::16\]:8301 +alive/,
-    )
+    assert.ok(!second.includes(remedy), second)
+    assertMentions(second, /host1 +\[fd77::22\]:8301 +alive/, /host2 +\[fd77::16\]:8301 +alive/)
     assert.deepEqual(hosts.dig('host1', '-x fd77::16', ''), ['host2.node.dc1.consul.'])
   })
 

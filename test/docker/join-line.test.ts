@@ -6,10 +6,14 @@ import assert from 'node:assert/strict'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { assertMentions } from '../mentions.ts'
 import { assertReport, copyHostFiles, type HostName, Hosts, names, skipAfterFailure, until } from './hosts.ts'
 import { startSshServers } from './ssh-servers.ts'
 
 const hosts = new Hosts('line', 'newest')
+
+/** The lines in which join.sh reports what a container found for the name of host1. Only a member prints them. */
+const proofOfNames = (output: string) => output.split('\n').filter((line) => line.includes('host1.node.consul'))
 
 describe('the line that join.sh prints', () => {
   skipAfterFailure()
@@ -65,7 +69,7 @@ describe('the line that join.sh prints', () => {
     const other = line.replace(/([0-9a-f])$/, (digit) => (digit === '0' ? '1' : '0'))
     const refused = paste('host2', other)
     assert.equal(refused.code, 1)
-    assert.match(refused.output, /^Got no such file\. Is port 8510 of 10\.0\.77\.22 open/)
+    assertMentions(refused.output, 8510, '10.0.77.22', 'scripts/join.sh --hand-out')
     nothing()
 
     const inFiles = (words: string) =>
@@ -76,7 +80,9 @@ describe('the line that join.sh prints', () => {
     inFiles('echo >>/files/images.tar.gz')
     const changed = paste('host2', line)
     assert.equal(changed.code, 1)
-    assert.match(changed.output, /images\.tar\.gz is not what 10\.0\.77\.22 has listed.*Nothing was started/)
+    // A failed download would name the URL.
+    assert.doesNotMatch(changed.output, /http:/)
+    assertMentions(changed.output, 'images.tar.gz', '10.0.77.22', 'scripts/join.sh --hand-out')
     nothing()
     inFiles('truncate -s -1 /files/images.tar.gz')
   })
@@ -84,8 +90,7 @@ describe('the line that join.sh prints', () => {
   it('makes members of hosts with Docker alone, and the demo runs', async () => {
     joins('host2', '--with app')
     const output = joins('host3', '--with client')
-    assert.match(output, /host3 is a member/)
-    assert.match(output, /names work: a container on host3 asked for host1\.node\.consul, and got 10\.0\.77\.22/)
+    assertMentions(proofOfNames(output), 'host3', '10.0.77.22')
     await until('the report of four instances', () => {
       assertReport(hosts.type('host3', `docker logs --tail 40 ${container('host3', 'distributed_client')}`))
       return true
@@ -95,8 +100,10 @@ describe('the line that join.sh prints', () => {
   it('given again it changes nothing, and with newer images it upgrades the host', () => {
     const state = () => hosts.type('host2', 'docker ps -aq --no-trunc; find /opt -type f -exec sha256sum {} +')
     const before = state()
-    assert.doesNotMatch(joins('host2'), /getting|loading/)
-    assert.equal(state(), before)
+    const downloads = () => hosts.type('host1', 'docker logs rollcall-join-files').match(/images\.tar\.gz/g)?.length
+    const downloaded = downloads() ?? assert.fail('expected the earlier downloads in the log')
+    joins('host2')
+    assert.deepEqual([state(), downloads()], [before, downloaded])
 
     hosts.type('host2', 'echo "# mine" >>/opt/rollcall/compose/.env; touch /opt/rollcall/compose/mine.yml')
     hosts.type(
@@ -104,7 +111,8 @@ describe('the line that join.sh prints', () => {
       `printf 'FROM rollcall/registry\\nLABEL release=next\\n' | docker build -q -t rollcall/registry -`,
     )
     onFirst('--hand-out')
-    assert.match(joins('host2'), /this host's registry runs build .* and gets .*host2 is a member/s)
+    hosts.untilVotingAndSaved()
+    assertMentions(proofOfNames(joins('host2')), 'host2', '10.0.77.22')
     const label = `docker inspect --format '{{.Config.Labels.release}}' ${container('host2', 'registry')}`
     assert.equal(hosts.type('host2', label), 'next')
     assert.match(hosts.type('host2', 'cat /opt/rollcall/compose/{.env,mine.yml}'), /# mine$/)
@@ -116,7 +124,7 @@ describe('the line that join.sh prints', () => {
     rmSync(`${folder}/compose/.env`)
     management = /^Management token.*: (\S+)$/m.exec(onFirst('--secure --servers 2'))?.[1] ?? assert.fail()
     assert.match(line, / --secure \S+$/)
-    assert.match(joins('host2'), /host2 is a member/)
+    assertMentions(proofOfNames(joins('host2')), 'host2', '10.0.77.22')
   })
 
   describe('and the same over ssh', () => {
@@ -135,11 +143,17 @@ describe('the line that join.sh prints', () => {
     })
 
     it('names all hosts that are not ready, and changes none', () => {
+      const formerImage = hosts.type('host3', 'docker images -q rollcall/registry')
       const output = fails('root@host3 ssh://host2:23 root@10.0.77.17')
       assert.match(output, /\n {2}ssh:\/\/host2:23: .*Connection refused/)
-      assert.match(output, /\n {2}root@10\.0\.77\.17: it has the address 10\.0\.77\.17, as root@host3 has/)
-      assert.match(fails('root@host3', ''), /need its management token, in CONSUL_HTTP_TOKEN/)
-      assert.match(fails('root@host3', '00000000-0000-4000-8000-000000000001'), /this token may not let hosts in/)
+      assertMentions(/\n {2}root@10\.0\.77\.17: (.*)/.exec(output)?.[1], '10.0.77.17', 'root@host3')
+      const lastLine = (token: string) => fails('root@host3', token).split('\n').at(-1)
+      const [missing, refused] = [lastLine(''), lastLine('00000000-0000-4000-8000-000000000001')]
+      assertMentions(missing, 'CONSUL_HTTP_TOKEN')
+      assertMentions(refused, /token/i)
+      assert.notEqual(refused, missing)
+      // The token is checked before anything is copied.
+      assert.equal(hosts.type('host3', 'docker images -q rollcall/registry'), formerImage)
     })
 
     it('lists all closed ports at once', () => {
@@ -148,10 +162,11 @@ describe('the line that join.sh prints', () => {
         hosts.type('host1', `iptables ${verb} DOCKER-USER -p tcp -m multiport --dports 8300,8501 -s 10.0.77.17 -j DROP`)
       }
       firewalls('-I')
-      assert.deepEqual(fails('root@host2 root@host3').match(/^ {2}from .*/gm), [
-        '  from host2 (10.0.77.16) to host3 (10.0.77.17): 8301/udp',
-        '  from host3 (10.0.77.17) to host1 (10.0.77.22): 8300/tcp, 8501/tcp',
-      ])
+      const closed = fails('root@host2 root@host3').match(/^.*\d+\/(tcp|udp).*/gm)
+      assert.deepEqual(
+        closed?.map((line) => line.match(/host\d|10\.0\.77\.\d+|\d+\/(tcp|udp)/g)?.join(' ')),
+        ['host2 10.0.77.16 host3 10.0.77.17 8301/udp', 'host3 10.0.77.17 host1 10.0.77.22 8300/tcp 8501/tcp'],
+      )
       firewalls('-D')
     })
 
@@ -174,9 +189,9 @@ describe('the line that join.sh prints', () => {
       const { code, output } = overSsh('--with traefik root@host2 root@host3')
       assert.equal(code, 0, output)
       assert.equal(logins(), former + 1)
-      assert.match(
-        output,
-        /host3: names work: a container on host3 asked for host1\.node\.consul, and got 10\.0\.77\.22/,
+      assertMentions(
+        proofOfNames(output).filter((line) => line.includes('host3')),
+        '10.0.77.22',
       )
       const through = (words: string) => hosts.type('host3', `curl -sS --noproxy '*' ${words}`)
       assert.match(through('10.0.77.22/v1/catalog/nodes'), /"Node": ?"host3"/)
@@ -191,6 +206,7 @@ describe('the line that join.sh prints', () => {
     })
 
     it('leave.sh removes Traefik', () => {
+      hosts.untilVotingAndSaved()
       hosts.type('host1', `${folder}/scripts/leave.sh --yes`)
       assert.equal(hosts.type('host1', 'docker ps -aq'), '')
     })

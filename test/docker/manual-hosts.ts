@@ -3,33 +3,20 @@
  * each other; those with the same beginning share a test file, and the files can run side by side.
  */
 import assert from 'node:assert/strict'
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { stepsOf } from '../manual/manual-page.ts'
+import { OpenShell } from '../manual/open-shell.ts'
+import { pages } from '../manual/pages.ts'
 import { typeStep } from '../manual/type-step.ts'
-import { HostShell } from './host-shell.ts'
-import { addresses, copyHostFiles, type HostName, Hosts, names, root } from './hosts.ts'
-
-/** The state before the first command: the containers of scripts/join.sh, a real Consul, or nothing but Docker. */
-type Beginning = 'joined' | 'consul' | 'docker'
-
-function beginningOf(text: string): Beginning {
-  if (text.includes('<!-- begins with three hosts -->')) return 'joined'
-  return text.includes('<!-- with consul -->') ? 'consul' : 'docker'
-}
-
-const pages = readdirSync(join(root, 'docs'))
-  .filter((name) => name.endsWith('.md'))
-  .map((name) => `docs/${name}`)
-  .concat('README.md')
-  .map((page) => ({ page, text: readFileSync(join(root, page), 'utf8') }))
-  .filter(({ text }) => !text.includes('<!-- typed beside') && stepsOf(text).some(({ host }) => host !== 'debian'))
+import { addresses, copyHostFiles, type HostName, Hosts, names, root, until } from './hosts.ts'
 
 /** Tests of all pages with this beginning. */
-export function typePages(beginning: Beginning): void {
+export function typePages(beginning: 'joined' | 'consul' | 'docker'): void {
   const hosts = new Hosts(`manual-${beginning}`)
   let folder = ''
+  /** The previous page has left the cluster as it was. */
+  let isReusable = false
 
   before(() => {
     folder = mkdtempSync(join(tmpdir(), 'rollcall-manual-'))
@@ -42,37 +29,55 @@ export function typePages(beginning: Beginning): void {
     rmSync(folder, { recursive: true, force: true })
   })
 
-  for (const { page, text } of pages) {
-    if (beginningOf(text) !== beginning || !page.includes(process.env.PAGE ?? '')) continue
-    it(`${page} says what comes out`, async () => {
-      hosts.removeContainers()
-      for (const host of names) {
-        // An earlier page may have changed the settings of Docker.
-        if (hosts.type(host, 'cat /etc/docker/daemon.json') !== '{}') {
-          hosts.configure(host, {})
-          hosts.hosts('restart', host)
-        }
-        rmSync(join(folder, host), { recursive: true, force: true })
-        copyHostFiles(join(folder, host))
+  const beginAnew = () => {
+    hosts.removeContainers()
+    for (const host of names) {
+      // An earlier page may have changed the settings of Docker.
+      if (hosts.type(host, 'cat /etc/docker/daemon.json') !== '{}') {
+        hosts.configure(host, {})
+        hosts.hosts('restart', host)
       }
-      const shells = new Map(names.map((host) => [host as string, new HostShell(hosts, host, join(folder, host))]))
+      rmSync(join(folder, host), { recursive: true, force: true })
+      copyHostFiles(join(folder, host))
+    }
+    if (beginning !== 'joined') return
+    for (const host of names)
+      hosts.type(host, `${folder}/${host}/scripts/join.sh ${host === 'host1' ? '' : addresses.host1}`)
+    hosts.untilVotingAndSaved()
+  }
+  const removeAddedContainers = async () => {
+    const ours = 'docker ps -aq --filter label=com.docker.compose.project=rollcall'
+    for (const host of names) hosts.type(host, `docker ps -aq | grep -vxFf <(${ours}) | xargs -r docker rm -fv`)
+    await until('the services of the previous page are gone', () => {
+      assert.deepEqual(Object.keys(hosts.get('host1', '/v1/catalog/services')), ['consul'])
+      return true
+    })
+  }
+  const openShell = (host: HostName) =>
+    new OpenShell(join(folder, host), hosts.environment, [join(root, 'scripts/hosts.sh'), 'run', host, '--'])
+
+  const chosen = pages
+    .filter((page) => page.beginning === beginning && page.steps.some(({ host }) => host !== 'debian'))
+    .sort((a, b) => Number(b.onlyAddsContainers) - Number(a.onlyAddsContainers))
+  for (const { path, steps, onlyAddsContainers } of chosen) {
+    it(`${path} says what comes out`, async () => {
+      const reuses = isReusable
+      isReusable = false
+      if (reuses) await removeAddedContainers()
+      else beginAnew()
+      const shells = new Map(names.map((host) => [host as string, openShell(host)]))
       try {
-        if (beginning === 'joined') {
-          for (const [host, shell] of shells) {
-            const { code, output, errors } = await shell.type(`scripts/join.sh ${host === 'host1' ? '' : '10.0.77.22'}`)
-            assert.equal(code, 0, output + errors)
-          }
-        }
         if (beginning === 'consul') {
           const program = hosts.must(['scripts/peer-consul.sh']).trim()
           for (const [host, shell] of shells) await shell.type(consulService(program, host as HostName))
           await shells.get('host1')?.type('until consul kv put color blue; do sleep 0.2; done')
         }
-        for (const step of stepsOf(text).filter(({ host }) => shells.has(host)))
-          await typeStep(step, shells.get(step.host) as HostShell, page)
+        for (const step of steps.filter(({ host }) => shells.has(host)))
+          await typeStep(step, shells.get(step.host) as OpenShell, path)
+        isReusable = onlyAddsContainers
       } finally {
         if (beginning === 'consul') for (const shell of shells.values()) await shell.type('systemctl stop consul')
-        for (const shell of shells.values()) shell.close()
+        for (const shell of shells.values()) await shell.close()
       }
     })
   }

@@ -2,8 +2,11 @@
  * Hosts that run already come into the private network, are upgraded in it, and leave it. Containers of others go on, and so do their names and
  * connections.
  */
+
 import assert from 'node:assert/strict'
 import type { ChildProcess } from 'node:child_process'
+import { assertMentions } from '../mentions.ts'
+import { watchDnsStandby } from './dns-standby.ts'
 import { addresses, type HostName, names, skipAfterFailure, until } from './hosts.ts'
 import { PrivateHosts } from './private-hosts.ts'
 import { startPublicResolver } from './public-resolver.ts'
@@ -70,6 +73,7 @@ describe('the private network of hosts that run already', () => {
         network.type(host, network.script(host, `join.sh ${addresses.host1}${words[host]}`)),
       ),
     )
+    hosts.untilVotingAndSaved()
   })
   after(() => {
     resolver?.kill()
@@ -81,15 +85,17 @@ describe('the private network of hosts that run already', () => {
       hosts.type('host2', `docker run -d --network host --name taken rollcall/redis node -e '${program}'`)
       return until(`port ${port} is taken`, () => hosts.type('host2', `ss -Hlntu "sport = :${port}"`) !== '')
     }
+    /** The ID of the listening process. */
+    const holder = () => Number(hosts.type('host2', "docker inspect --format '{{.State.Pid}}' taken"))
     const settings = network.script('host2', '../compose/.env').split(' ').at(-1)
     const containers = hosts.type('host2', 'docker ps -q')
     await listen('require("dgram").createSocket("udp4").bind(51820)', 51820)
     const hostsPort = join('host2', '--network --insecure')
-    assert.match(hostsPort.output, / \S+ \(process \d+\) has the UDP port 51820, .* NETWORK_PORT=ANOTHER into compose/)
+    assertMentions(hostsPort.output, holder(), 'UDP', 51820, 'NETWORK_PORT=')
     hosts.type('host2', 'docker rm -f taken')
     await listen('require("net").createServer().listen(8654)', 8654)
     const namesPort = join('host2', '--network --insecure')
-    assert.match(namesPort.output, / \S+ \(process \d+\) has the port 172\.17\.0\.1:8654, .* NETWORK_DNS_PORT=ANOTHER/)
+    assertMentions(namesPort.output, holder(), '172.17.0.1:8654', 'NETWORK_DNS_PORT=')
     assert.deepEqual([hostsPort.code, namesPort.code], [1, 1])
     hosts.type('host2', 'docker rm -f taken')
     assert.equal(hosts.type('host2', 'docker ps -q'), containers)
@@ -149,9 +155,9 @@ describe('the private network of hosts that run already', () => {
     for (const each of ['registry', 'registrator', 'network']) {
       hosts.type('host2', `echo FROM rollcall/${each} | docker build -q --label made=anew -t rollcall/${each} -`)
     }
-    const output = mustJoin('host2')
-    assert.match(output, /this host's registry runs build .* and gets /)
-    assert.doesNotMatch(output, /may not find names/)
+    const assertStandbyAnswered = watchDnsStandby(hosts, 'host2')
+    mustJoin('host2')
+    await assertStandbyAnswered()
     assert.notEqual(image('network'), former)
     assert.equal(running(), image('network'))
     assert.equal(image('network:former'), former)

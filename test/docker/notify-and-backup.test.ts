@@ -1,10 +1,12 @@
 /** Messages about problems and backups of an agent in a container, switched on by compose/.env, in both networks that it may use. */
+
 import assert from 'node:assert/strict'
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { appendFileSync, chownSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { assertMentions } from '../mentions.ts'
 import { addresses, copyHostFiles, type HostName, Hosts, root, until } from './hosts.ts'
 
 const hosts = new Hosts('notify')
@@ -51,7 +53,7 @@ describe('an agent in a container', () => {
           host,
           `docker exec -u 10001 $(docker ps -q --filter label=com.docker.compose.service=registry) ${words}`,
         ).output
-      assert.equal(inRegistry('registry notify test'), 'The receiver answered 200: got it')
+      assertMentions(inRegistry('registry notify test'), 200, 'got it')
       const backup = await until('a backup', () => /^rollcall-.*\.snap$/m.exec(inRegistry('ls /data/backups'))?.[0])
       hosts.type(host, `cd ${home(host)}/compose && docker compose down && docker compose up -d`)
       await until('the same backup', () => inRegistry('ls /data/backups').includes(backup))

@@ -10,7 +10,8 @@ import { addresses, copyHostFiles, type HostName, Hosts, names, root } from './h
 export class PrivateHosts {
   readonly hosts: Hosts
   readonly #folder: string
-  #managementToken = ''
+  /** Set by `join`. */
+  managementToken = ''
 
   /** @param purpose must differ between programs that run in parallel */
   constructor(purpose: string) {
@@ -21,7 +22,7 @@ export class PrivateHosts {
   /** Whether an earlier program has joined them. Those that it left off or cut off run again. */
   resume(): boolean {
     try {
-      this.#managementToken = readFileSync(this.#tokenFile, 'utf8')
+      this.managementToken = readFileSync(this.#tokenFile, 'utf8')
     } catch {
       return false
     }
@@ -51,16 +52,16 @@ export class PrivateHosts {
   }
 
   /** The first host alone, then the others with the line that it printed. @returns all that it printed */
-  async join(more = ''): Promise<string> {
-    const output = await this.type('host1', this.script('host1', `join.sh --secure --network ${more}`))
+  async join(more = '', moreByHost: Partial<Record<HostName, string>> = {}): Promise<string> {
+    const joinHost = (host: HostName, words: string) =>
+      this.type(host, this.script(host, `${words} ${more} ${moreByHost[host] ?? ''}`))
+    const output = await joinHost('host1', 'join.sh --secure --network')
     const words =
       new RegExp(`scripts/(join\\.sh --secure ${addresses.host1} \\S+ --network)`).exec(output)?.[1] ??
       assert.fail(output)
-    this.#managementToken = /Management token.*: (\S+)/.exec(output)?.[1] ?? assert.fail(output)
-    await Promise.all(
-      (['host2', 'host3'] as const).map((host) => this.type(host, this.script(host, `${words} ${more}`))),
-    )
-    writeFileSync(this.#tokenFile, this.#managementToken, { mode: 0o600 })
+    this.managementToken = /Management token.*: (\S+)/.exec(output)?.[1] ?? assert.fail(output)
+    await Promise.all((['host2', 'host3'] as const).map((host) => joinHost(host, words)))
+    writeFileSync(this.#tokenFile, this.managementToken, { mode: 0o600 })
     this.hosts.untilVotingAndSaved()
     return output
   }
@@ -68,7 +69,7 @@ export class PrivateHosts {
   /** Words of join.sh with which one more host joins at that member. */
   async joinWords(member: HostName, address: string): Promise<string> {
     const container = '$(docker ps -q --filter label=com.docker.compose.service=registry)'
-    const access = `-e CONSUL_HTTP_TOKEN=${this.#managementToken}`
+    const access = `-e CONSUL_HTTP_TOKEN=${this.managementToken}`
     const token = await this.type(member, `docker exec ${access} ${container} registry secure join-token -token-only`)
     return `join.sh --secure ${address} ${token} --network`
   }

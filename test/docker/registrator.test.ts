@@ -2,6 +2,7 @@
  * End-to-end tests of the registrator: a real engine, with agent and registrator as processes on its host. All tests run with our
  * agent, and a few of them with a real Consul. Each test removes its containers.
  */
+
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { writeFileSync } from 'node:fs'
@@ -14,6 +15,7 @@ import { traefikConfiguration } from '../../registrator/test/traefik-double.ts'
 import { until } from '../until.ts'
 import { address, DockerDaemon, type RunningProcess, stopProcess, untilServes } from './docker-daemon.ts'
 import { root } from './hosts.ts'
+import { linesMentioning } from './matching-lines.ts'
 
 const engine = new DockerDaemon('registrator', address, 'newest')
 const httpSocket = join(engine.folder, 'run', 'http.sock')
@@ -76,6 +78,13 @@ async function startAgent(program: string, ...more: string[]): Promise<RunningPr
 
 function startRegistrator(...words: string[]): RunningProcess {
   return engine.run(process.execPath, ['registrator/src/main.ts', '-hostname=host1', ...words])
+}
+
+/** Waits until the registrator logs the ID of the engine. */
+function watchesEngine(registrator: RunningProcess): Promise<unknown> {
+  const id = docker('info', '--format', '{{.ID}}')
+  assert.notEqual(id, '')
+  return until('the registrator watches the engine', () => registrator.output.includes(id))
 }
 
 /** Tests that both registries must pass. */
@@ -203,13 +212,13 @@ describe('the registrator on a real engine', () => {
     basics()
 
     it("a crash is a problem and a stop is none; a port behind Docker's proxy counts only if a program listens", async () => {
-      const titles = async () => {
+      const problems = async () => {
         const status = JSON.parse(await fetched('http://127.0.0.1:8500/v1/rollcall/status'))
-        return (status.Problems as { Title: string }[]).map(({ Title }) => Title).sort()
+        return (status.Problems as { ID: string }[]).map(({ ID }) => ID).sort()
       }
       const reported = (...expected: string[]) =>
         until(`the problems ${expected}`, async () => {
-          assert.deepEqual(await titles(), expected)
+          assert.deepEqual(await problems(), expected)
           return true
         })
       const named = (name: string, port: number, script: string) => {
@@ -225,12 +234,12 @@ describe('the registrator on a real engine', () => {
       docker('stop', '-t', '0', 'stopped')
       docker('kill', 'killed')
       named('failed', 8003, 'exit 1')
-      await reported('failed has no instance any more', 'killed has no instance any more')
+      await reported('crashed/services/failed', 'crashed/services/killed')
       assert.equal(await output('silent'), notAnsweredYetOutput)
       await stopProcess(registrator)
       remove('killed')
       start()
-      await reported('failed has no instance any more')
+      await reported('crashed/services/failed')
       remove('silent', 'stopped', 'failed')
       await reported()
       await exactly({})
@@ -255,7 +264,7 @@ describe('the registrator on a real engine', () => {
       await registered('host1:later:80')
       remove('failing', 'later')
       await exactly({})
-      assert.doesNotMatch(registrator.output, /register host1:failing:80 as small at \S+:80:/)
+      assert.deepEqual(linesMentioning(registrator.output, 'host1:failing:80', /(?<!host1:failing):80\b/), [])
     })
 
     it('follows networks, both families of addresses, several bindings and ranges of ports', async () => {
@@ -419,7 +428,7 @@ describe('the registrator on a real engine', () => {
       const before = registrator.output.length
       await engine.stop()
       await engine.run('kill', ['-9', pid]).ended
-      await until('it noticed', () => registrator.output.includes('trying again: Docker: ', before))
+      await until('it noticed', () => /\[ERROR\].*Docker/.test(registrator.output.slice(before)))
       assert.equal(Object.keys(await services()).length, 2)
       await engine.start('--live-restore')
       await exactly({ 'host1:other:80': `${address}:8001` })
@@ -468,7 +477,7 @@ describe('the registrator on a real engine', () => {
         await exactly(both)
         await stopProcess(registrator)
         start()
-        await until('it looked', () => /watching engine/.test(registrator.output))
+        await watchesEngine(registrator)
         remove('here')
         await exactly({ 'host1:there:80': `${address}:8001` })
         second.docker('rm', '-f', 'there')
@@ -526,13 +535,13 @@ describe('the registrator on a real engine', () => {
       const ids = Object.keys(await services()).filter((id) => !id.startsWith('host1:many:'))
       assert.deepEqual(ids.sort(), ['host1:good:8203', 'host1:second:8201', 'one'])
       // Rejected services are logged at the end of a reconciliation, after the others are registered.
-      for (const said of [
-        /container good: it goes without what -tags says: function "nothing" not defined/,
-        /container first: attribute a\.b\/ü is registered as a_b__/,
-        /container second, port 8201\/tcp: id one is taken, and this port is host1:second:8201/,
-        /register host1:zero:8202 of container zero: .*400 .*Interval must be > 0/,
-      ])
-        await until(`it says ${said}`, () => said.test(registrator.output))
+      for (const [level, ...facts] of [
+        ['[WARN]', 'good', '-tags', '"nothing"'],
+        ['[WARN]', 'first', 'a.b/ü', 'a_b__'],
+        ['[WARN]', '8201/tcp', /\bone\b/, 'host1:second:8201'],
+        ['[ERROR]', 'host1:zero:8202', 400, 'Interval must be > 0'],
+      ] as const)
+        await until(`a line with ${facts}`, () => linesMentioning(registrator.output, level, ...facts).length > 0)
       remove('many', 'first', 'second', 'zero', 'good')
       await exactly({})
     })
@@ -553,7 +562,7 @@ describe('the registrator on a real engine', () => {
       await exactly({ 'host1:bad:80': `${address}:8001` })
       await stopProcess(registrator)
       registrator = startRegistrator(...words)
-      await until('it looked', () => /watching engine/.test(registrator.output))
+      await watchesEngine(registrator)
       run('later', 8002)
       await exactly({ 'host1:bad:80': `${address}:8001`, 'host1:later:80': `${address}:8002` })
       remove('bad', 'good', 'later')

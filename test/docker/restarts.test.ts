@@ -1,13 +1,14 @@
 /**
  * Three hosts with different set-ups, each joined with scripts/join.sh: one keeps its containers while Docker restarts
  * (live-restore), one has dnsmasq on port 53, one has no userland proxy. Discovery and health checks must be correct after engine
- * restarts, after a boot with a late address, and after an upgrade.
+ * restarts and after a boot with a late address.
  */
 
 import assert from 'node:assert/strict'
 import { cpSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { assertMentions } from '../mentions.ts'
 import { addresses, type HostName, Hosts, names, root, skipAfterFailure, until } from './hosts.ts'
 import { NeighbourProjects } from './neighbour-projects.ts'
 
@@ -78,16 +79,22 @@ describe('hosts that differ', () => {
   })
 
   it('join with scripts/join.sh, which says what to do about a resolver that has port 53', async () => {
-    assert.match(joins('host1'), /host1 is a member/)
+    joins('host1')
     resolver(dnsmasq)
     const refused = joinScript('host2', addresses.host1)
     assert.equal(refused.code, 1, refused.output)
-    assert.match(refused.output, /dnsmasq \(process \d+\) has the port 172\.17\.0\.1:53.*host-dns\.sh dnsmasq --apply/)
+    assertMentions(
+      refused.output,
+      Number(resolver('cat /run/dnsmasq.pid')),
+      '172.17.0.1:53',
+      'host-dns.sh dnsmasq --apply',
+    )
     resolver(
       `${home('host2')}/scripts/host-dns.sh dnsmasq --root $RESOLVER --apply; pid=$(cat /run/dnsmasq.pid); kill $pid; tail --pid=$pid -f /dev/null; ${dnsmasq}`,
     )
-    assert.match(joins('host2'), /host2 is a member/)
-    assert.match(joins('host3', addresses.host1), /host3 is a member/)
+    joins('host2')
+    joins('host3', addresses.host1)
+    assert.deepEqual(hosts.members('host1'), { host1: 'alive', host2: 'alive', host3: 'alive' })
     // There `docker exec` is a root without capabilities.
     hosts.type('host3', 'docker exec rollcall-registry-1 registry snapshot save /data/saved.snap')
     for (const host of names) serve(host, 'first')
@@ -134,42 +141,29 @@ describe('hosts that differ', () => {
     for (const host of ['host1', 'host2'] as const) hosts.type(host, 'docker rm -f asker')
   })
 
-  it('are upgraded by join.sh, one after the other', async () => {
-    for (const host of names) {
-      for (const image of ['registry', 'registrator']) {
-        hosts.type(
-          host,
-          `printf 'FROM rollcall/${image}\\nLABEL newer=yes\\n' | DOCKER_BUILDKIT=0 docker build -q -t rollcall/${image} - 2>&1`,
-        )
-      }
-      assert.match(joins(host), /is a member/)
-      const label = hosts.type(
-        host,
-        `docker inspect --format '{{.Config.Labels.newer}}' $(docker ps -q --filter name=registry)`,
-      )
-      assert.equal(label, 'yes')
-    }
-    await allIsRight('after an upgrade')
-  })
-
   it('are told by scripts/join.sh, status and doctor of a firewall, and of forwarding that is off', async () => {
     const type = (words: string) => hosts.type('host2', words)
-    const registry = (words: string) => hosts.try('host2', `docker exec rollcall-registry-1 registry ${words}`).output
+    const registry = <T>(command: string): T =>
+      JSON.parse(hosts.try('host2', `docker exec rollcall-registry-1 registry ${command} -format=json`).stdout)
     const faults = () =>
-      registry('status').match(/A firewall keeps|Forwarding of|rules are gone|cannot use Docker/g) ?? []
+      registry<{ Problems: { ID: string }[] }>('status')
+        .Problems.map(({ ID }) => ID)
+        .filter((id) => /^(dns-blocked|forwarding-off|docker-rules-gone|engine-unusable)\b/.test(id))
     assert.deepEqual(faults(), [])
     // As ufw has it. Docker's published ports pass other rules.
     type('iptables -A INPUT -i lo -j ACCEPT; iptables -A INPUT -m conntrack --ctstate ESTABLISHED -j ACCEPT')
     type('iptables -P INPUT DROP')
-    const [, rule] = /a firewall keeps the containers .*\n.*\n +(for each .*)/.exec(joins('host2')) ?? []
+    const [rule] = /for each in .*; done/.exec(joins('host2')) ?? assert.fail('join.sh advises no firewall rule')
     type('sysctl -w net.ipv4.ip_forward=0')
-    await until('status has both', () => faults().join() === 'Forwarding of,A firewall keeps')
-    const doctor = registry('doctor')
-    const advised = (title: string) =>
-      new RegExp(`${title}[^]*?^ +\\$ (.*)$`, 'm').exec(doctor)?.[1] ?? assert.fail(doctor)
-    assert.equal(advised('A firewall keeps containers from the registry on host2'), rule)
-    type(`${advised('Forwarding of packets is off on host2')}; ${rule}`)
-    await until('both have ended', () => faults().length === 0 && /All 3 servers answer/.test(registry('status')))
+    await until('status has both', () => faults().join() === 'forwarding-off/hosts/host2,dns-blocked/hosts/host2')
+    const { Checks } = registry<{ Checks: { Findings: { Command: string }[] }[] }>('doctor')
+    const advised = Checks.flatMap(({ Findings }) => Findings.map(({ Command }) => Command))
+    for (const command of ['sysctl -w net.ipv4.ip_forward=1', rule]) {
+      assert.ok(advised.includes(command), `expected "${command}" among:\n${advised.join('\n')}`)
+      type(command)
+    }
+    await until('both have ended', () => faults().length === 0)
+    hosts.untilVotingAndSaved()
     const lookup = 'docker run --rm --dns 172.17.0.1 node:24-bookworm-slim getent hosts host2.node.consul'
     assert.match(type(lookup), /^10\.0\.77\.16 /)
   })

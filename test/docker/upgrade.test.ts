@@ -2,13 +2,17 @@
  * Hosts of release 0.1.0 are upgraded with scripts/join.sh while their containers resolve names. A container's second DNS server says
  * that our names do not exist, as a public one does, so each query that does not reach the host's registry shows.
  */
+
 import assert from 'node:assert/strict'
 import type { ChildProcess } from 'node:child_process'
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { rollcallVersion } from '../../registry/src/cli/versions.ts'
+import { assertMentions } from '../mentions.ts'
+import { watchDnsStandby } from './dns-standby.ts'
 import { addresses, copyHostFiles, type HostName, Hosts, names, until } from './hosts.ts'
+import { linesMentioning } from './matching-lines.ts'
 import { startPublicResolver } from './public-resolver.ts'
 import { buildReleasedImages } from './released-images.ts'
 
@@ -96,13 +100,13 @@ describe('hosts of release 0.1.0', () => {
       for (const image of ['registry', 'registrator']) {
         hosts.type(host, `docker tag rollcall/${image}:built rollcall/${image}`)
       }
+      const assertStandbyAnswered = watchDnsStandby(hosts, host)
       const { code, output } = hosts.try(host, `${home(host)}/scripts/join.sh`)
       assert.equal(code, 0, output)
-      assert.ok(output.includes(`runs build 0.1.0 and gets ${rollcallVersion}`), output)
-      assert.match(output, /is a member/)
-      assert.match(output, /the registry follows the name servers of this host from now on/)
+      assert.notDeepEqual(linesMentioning(output, 'registry', '0.1.0', rollcallVersion), [], output)
+      assertMentions(output, 'RECURSOR=10.0.77.1')
       assert.match(hosts.type(host, `cat ${home(host)}/compose/.env`), /^RECURSOR=$/m)
-      assert.doesNotMatch(output, /may not find names/)
+      await assertStandbyAnswered()
       const { Servers } = hosts.get<{ Servers: { Name: string; Healthy: boolean; Voter: boolean }[] }>(
         host,
         '/v1/operator/autopilot/health',

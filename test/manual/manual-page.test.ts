@@ -27,12 +27,27 @@ describe('a page of the manual', () => {
     ])
   })
 
-  it('is compared but for times, ids, addresses and the width of columns', () => {
+  it('is compared but for times, ids and the width of columns', () => {
     const printed = ['Node   Address          Seen', 'host1  10.0.77.22:8301  12 s ago', '…', 'id 4f57c02d']
-    assert.ok(isPrinted(printed, 'Node Address Seen\nhost1   192.168.1.5:8301   3 s ago\nmore\nlines\nid 00aa11bb\n'))
-    assert.ok(isPrinted(printed, 'Node Address Seen\nhost1   192.168.1.5:8301   3 s ago\nid 00aa11bb\n'))
-    assert.ok(!isPrinted(printed, 'Node Address Seen\nhost2   192.168.1.5:8301   3 s ago\nid 00aa11bb\n'))
-    assert.ok(!isPrinted(printed, 'Node Address Seen\nhost1   192.168.1.5:8301   3 s ago\nid 00aa11bb\nmore\n'))
+    assert.ok(isPrinted(printed, 'Node Address Seen\nhost1   10.0.77.22:8301   3 s ago\nmore\nlines\nid 00aa11bb\n'))
+    assert.ok(isPrinted(printed, 'Node Address Seen\nhost1   10.0.77.22:8301   3 s ago\nid 00aa11bb\n'))
+    assert.ok(!isPrinted(printed, 'Node Address Seen\nhost2   10.0.77.22:8301   3 s ago\nid 00aa11bb\n'))
+    assert.ok(!isPrinted(printed, 'Node Address Seen\nhost1   10.0.77.22:8301   3 s ago\nid 00aa11bb\nmore\n'))
+  })
+
+  it('accepts no other address or fixed port than the page has', () => {
+    assert.ok(!isPrinted(['10.0.77.16'], '192.0.2.99'))
+    assert.ok(!isPrinted(['10.0.77.16'], '10.0.77.17'))
+    assert.ok(!isPrinted(['10.0.77.22:8301'], '10.0.77.22:8302'))
+    assert.ok(!isPrinted(['1 1 80 0a004d16.addr.dc1.consul.'], '1 1 80 0a004d10.addr.dc1.consul.'))
+  })
+
+  it('accepts any address of the private network, and any port that Docker chooses', () => {
+    assert.ok(isPrinted(['10.210.3.2'], '10.210.2.5'))
+    assert.ok(!isPrinted(['10.210.3.2'], '10.0.77.17'))
+    assert.ok(isPrinted(['10.0.77.22:49153'], '10.0.77.22:32768'))
+    assert.ok(!isPrinted(['10.0.77.22:49153'], '10.0.77.16:32768'))
+    assert.ok(!isPrinted(['10.0.77.22:49153'], '10.0.77.22:10000'))
   })
 
   it('may have the lines of both streams in any order to each other, but not those of one', () => {
@@ -49,9 +64,16 @@ describe('a page of the manual', () => {
       'host1 leads for 3 hours.',
       'host1  10.0.77.22:8300  2026-01-31T03:12:09Z  2',
       'host1  leader  well',
+      '"10.0.77.22:8300"',
     ]
-    const elected = 'host3 leads for 5 seconds.\nhost3  10.0.77.17:8300  2026-02-01T00:00:00Z  3\nhost3  leader  well'
+    const elected = [
+      'host3 leads for 5 seconds.',
+      'host3  10.0.77.17:8300  2026-02-01T00:00:00Z  3',
+      'host3  leader  well',
+      '"10.0.77.17:8300"',
+    ].join('\n')
     assert.ok(isPrinted(printed, elected))
     assert.ok(!isPrinted(printed, elected.replace('leader', 'server')))
+    assert.ok(!isPrinted(printed, elected.replace('"10.0.77.17:8300"', '""')))
   })
 })

@@ -54,13 +54,16 @@ const varying: [RegExp, string][] = [
   [/\b\d{4}-\d\d-\d\d[T ]\d\d:\d\d(?::\d\d)?(?:\.\d+)?(?:Z| [+-]\d{4} \w+|[+-]\d\d:\d\d)?/g, 'TIME'],
   [/\b\d\d:\d\d:\d\d\b/g, 'TIME'],
   [/\b[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}\b/g, 'ID'],
-  [/\b(?=[0-9a-f]*\d)[0-9a-f]{7,}\b/g, 'ID'],
-  [/\b\d{1,3}(?:\.\d{1,3}){3}(?::\d+)?\b/g, 'ADDRESS'],
+  [/\b(?=[0-9a-f]*\d)[0-9a-f]{7,}\b(?!\.addr\.)/g, 'ID'],
+  // The hosts have fixed addresses. Those of containers in the private network vary, as do the ports that Docker chooses.
+  [/\b10\.210\.\d+\.\d+\b/g, 'CONTAINER'],
+  [/(?<=\.\d+:)[3-6]\d{4}\b/g, 'PORT'],
   [/\b\d+(?:\.\d+)? ?(?:µs|ms|s|m|h|min|seconds?|minutes?|hours?|days?)(?: ago)?\b/g, 'DURATION'],
   [/\b\d+(?:\.\d+)? ?(?:bytes|B|KB|MB|KiB|MiB)\b/g, 'SIZE'],
   // Servers hold an election whenever one of them waits too long for a processor or a disk.
-  [/^host\d(?= leads | +leader )/g, 'LEADER'],
-  [/^host\d +ADDRESS +TIME +\d+$/g, 'LEADER ADDRESS TIME TERM'],
+  [/host\d(?=.*\blead(?:s|er)\b)|(?<=\blead(?:s|er)\b.*)host\d/gi, 'LEADER'],
+  [/^host\d +10\.0\.77\.(?:22|16|17):8300 +TIME +\d+$/g, 'LEADER ADDRESS TIME TERM'],
+  [/^"10\.0\.77\.(?:22|16|17):8300"$/g, 'LEADER'],
 ]
 
 /** A line without its varying parts, and with single spaces, because the width of columns depends on them. */

@@ -70,7 +70,7 @@ describe('the single executable', () => {
     onHost('ip', 'link', 'add', 'one', 'type', 'veth', 'peer', 'name', 'other')
     onHost('ip', 'address', 'add', '10.99.0.1/24', 'dev', 'one')
     onHost('sh', '-c', 'ip link set one up && ip link set other up')
-    await agent.shows(/starting again to advertise 10\.99\.0\.1[\s\S]*cluster leadership acquired/)
+    await agent.shows(/Cluster Addr: 10\.99\.0\.1 [\s\S]*cluster leadership acquired/)
     assert.equal(inRoot('/consul', 'kv', 'get', 'color'), 'blue')
     await until('DNS with the new address', () => onHost(...lookUp('127.0.0.1:8600')) === '10.99.0.1')
     assert.match(inRoot('/registry', 'snapshot', 'save', '/data/backup.snap'), /^Saved and verified snapshot/)

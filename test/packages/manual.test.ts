@@ -2,21 +2,10 @@
  * Types the blocks `console debian` of the manual as root on a Debian with systemd, page by page, and compares what comes out. The shell is in
  * a folder with the files of a release. A page that does not install the package begins with it.
  */
-import { readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { root } from '../house/source.ts'
-import { type Step, stepsOf } from '../manual/manual-page.ts'
+import { pages } from '../manual/pages.ts'
 import { type Shell, typeStep } from '../manual/type-step.ts'
 import { DebianMachine } from './debian-machine.ts'
 import { canMakePackages, debianPackages, explainSkip, versions } from './debian-packages.ts'
-
-const pages = readdirSync(join(root, 'docs'))
-  .filter((name) => name.endsWith('.md'))
-  .map((name): [string, Step[]] => {
-    const steps = stepsOf(readFileSync(join(root, 'docs', name), 'utf8'))
-    return [`docs/${name}`, steps.filter(({ host }) => host === 'debian')]
-  })
-  .filter(([page, steps]) => steps.length > 0 && page.includes(process.env.PAGE ?? ''))
 
 const install = `apt install ./rollcall_${versions[0]}_amd64.deb`
 
@@ -54,11 +43,13 @@ describe('the manual, typed on a Debian without Docker', () => {
     machine = undefined
   })
 
-  for (const [page, steps] of pages) {
-    it(`${page} says what comes out`, async () => {
+  for (const page of pages) {
+    const steps = page.steps.filter(({ host }) => host === 'debian')
+    if (steps.length === 0) continue
+    it(`${page.path} says what comes out`, async () => {
       if (!steps.some(({ command }) => command === install))
         await machine?.do('sh', '-c', `cd /root/release; ${install}`)
-      for (const step of steps) await typeStep(step, shell, page)
+      for (const step of steps) await typeStep(step, shell, page.path)
     })
   }
 })

@@ -24,6 +24,8 @@ import { transform } from 'esbuild'
 import { DaemonDouble } from '../../registrator/test/daemon-double.ts'
 import { freshAddresses, Process } from '../../registry/test/processes/cluster.ts'
 import { root } from '../house/source.ts'
+import { assertMentions } from '../mentions.ts'
+import { matchSnapshot } from '../snapshot.ts'
 
 /** An npm that runs this test passes its options on. */
 const inherited = Object.entries(process.env).filter(([name]) => !/^(npm|consul|rollcall)_/i.test(name))
@@ -101,7 +103,9 @@ describe('the npm package', () => {
       return { status: response.status, text: await response.text() }
     }
     renameSync(parts, `${parts}-away`)
-    assert.deepEqual(await page(), { status: 500, text: 'A part of the agent cannot be loaded: restart it' })
+    const { status, text } = await page()
+    assert.equal(status, 500, text)
+    matchSnapshot(text)
     assert.equal(await (await fetch(url)).text(), 'Consul Agent')
     renameSync(`${parts}-away`, parts)
     assert.equal(await (await fetch(`${url}/v1/kv/color?raw`)).text(), 'blue')
@@ -112,7 +116,7 @@ describe('the npm package', () => {
     const client = start(['--dns', `${address}:8600`], command('distributed_client'))
     const registrator = start(['-hostname=host1', `-ip=${address}`, `consul://${address}:8500`], command('registrator'))
     await client.shows(/Application distributed_app with element server2 on port 2002/)
-    await registrator.shows(/watching engine/)
+    await registrator.shows(/\bENGINE\b/)
     for (const each of [app, client, registrator]) assert.equal((await each.signal('SIGTERM')).code, 0, each.output)
     assert.equal(spawnSync(command('registry'), ['nonsense'], { env: environment }).status, 127)
   })
@@ -122,7 +126,7 @@ describe('the npm package', () => {
     run(folder, 'ln', '-s', command('registry'), link)
     const output = run(folder, link, 'version')
     assert.match(output, /^Consul v1\.14\.11\n/)
-    assert.ok(output.endsWith(`hash of the sources: ${run(root, 'scripts/source-hash.sh')}`), output)
+    assertMentions(output, run(root, 'scripts/source-hash.sh').trim())
   })
 
   it('each program of docs/library.md compiles, runs and prints what it says', async () => {
@@ -156,8 +160,8 @@ describe('the npm package', () => {
     const version = existsSync(system) ? spawnSync(system, ['--version'], { encoding: 'utf8' }).stdout.trim() : ''
     if (!/^v(1\d|2[01])\./.test(version)) return
     const { status, stderr } = spawnSync(system, [command('registry'), 'agent', '-dev'], { encoding: 'utf8' })
-    const sentence = `registry: needs Node 22.18 or newer, and ${system} is Node ${version.slice(1)}\n`
-    assert.deepEqual({ status, stderr }, { status: 1, stderr: sentence })
+    assert.equal(status, 1, stderr)
+    assertMentions(stderr, /^registry: .*\n$/, '22.18', system, version.slice(1))
   })
 
   describe('from a clone', () => {
@@ -192,8 +196,8 @@ describe('the npm package', () => {
         assert.notEqual(status, 0)
         return stderr
       }
-      assert.match(fails('npm', 'pack'), /its packages are not installed\. Run scripts\/node\.sh npm ci in /)
-      assert.ok(fails('scripts/packages/bin/registry.cjs').endsWith(`run npm run prepack in ${clone}\n`))
+      assertMentions(fails('npm', 'pack'), 'scripts/node.sh npm ci')
+      assertMentions(fails('scripts/packages/bin/registry.cjs'), 'npm run prepack', clone)
     })
 
     it('npm ci runs no script of a dependency, and builds nothing', () => {

@@ -7,6 +7,8 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { gunzipSync } from 'node:zlib'
 import { copyHostFiles } from '../docker/hosts.ts'
+import { assertMentions } from '../mentions.ts'
+import { matchSnapshot } from '../snapshot.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
@@ -26,7 +28,7 @@ describe('scripts/release.sh', () => {
     chmodSync(join(folder, name), 0o755)
   }
   const release = (...words: string[]) =>
-    spawnSync(join(folder, 'scripts/release.sh'), words, {
+    spawnSync(join(folder, 'scripts/release.sh'), ['--untested', ...words], {
       cwd: folder,
       encoding: 'utf8',
       env: { ...process.env, PATH: `${folder}/bin:${process.env.PATH}` },
@@ -86,8 +88,14 @@ describe('scripts/release.sh', () => {
 
   it('names what is missing, and what did not succeed', () => {
     program('scripts/node.sh', '#!/bin/bash\nexit 1')
-    assert.match(release().stderr, /scripts\/packages\/npm-package\.ts did not succeed/)
+    const assertFails = (script: string) => {
+      const { status, stderr } = release()
+      assert.equal(status, 1, stderr)
+      assertMentions(stderr, script)
+      matchSnapshot(stderr)
+    }
+    assertFails('scripts/packages/npm-package.ts')
     rmSync(join(folder, 'scripts/packages/debian-package.ts'))
-    assert.match(release().stderr, /found no scripts\/packages\/debian-package\.ts, which makes a part of the release/)
+    assertFails('scripts/packages/debian-package.ts')
   })
 })

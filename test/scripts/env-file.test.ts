@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parse } from 'yaml'
 import { composeProgram, root } from '../docker/hosts.ts'
+import { assertMentions } from '../mentions.ts'
 
 /** Lines in different notations that both versions of Compose read alike, each for its own variable. */
 const alike: [text: string, key: string, value: string][] = [
@@ -138,6 +139,6 @@ describe('scripts/host/env-file.sh', () => {
       encoding: 'utf8',
     })
     assert.equal(status, 1)
-    assert.match(stderr, /\.env is not UTF-8 text/)
+    assertMentions(stderr, '.env', 'UTF-8')
   })
 })

@@ -5,13 +5,16 @@
 import assert from 'node:assert/strict'
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { root } from '../docker/hosts.ts'
+import { assertMentions, mentions } from '../mentions.ts'
+import { matchSnapshot } from '../snapshot.ts'
+import { needNamespaces } from './namespaces.ts'
 
 describe('compose/image/healthcheck', () => {
   let server: Server
@@ -51,12 +54,18 @@ describe('compose/image/healthcheck', () => {
   })
 
   it('names the URL that is not well, and the reason', async () => {
-    const ill = (output: string) => ({ code: 1, output: `${output}\n` })
-    assert.deepEqual(await check(`${url}/200`, `${url}/503`), ill(`${url}/503 answered 503`))
-    assert.deepEqual(await check('http://127.0.0.1:1/'), ill('http://127.0.0.1:1/: no connection'))
-    const [never, half] = [`${url}/never`, `${url}/half`]
-    const answers = await Promise.all([check(`${url}/200`, never), check(half)])
-    assert.deepEqual(answers, [ill(`${never}: no answer within 2.5 s`), ill(`${half}: no answer within 2.5 s`)])
+    const cases = [
+      [`${url}/200`, `${url}/503`],
+      ['http://127.0.0.1:1/'],
+      [`${url}/200`, `${url}/never`],
+      [`${url}/half`],
+    ]
+    const answers = await Promise.all(cases.map((urls) => check(...urls)))
+    for (const [at, { code, output }] of answers.entries()) {
+      assert.equal(code, 1, output)
+      assertMentions(output, cases[at]?.at(-1) as string)
+      matchSnapshot(output.replace(url, 'http://SERVER'))
+    }
   })
 })
 
@@ -114,12 +123,12 @@ describe('the starter', () => {
     starter = child
     return child
   }
-  const says = async (child: ChildProcess, expected: RegExp) => {
+  const untilLines = async (child: ChildProcess, count: number) => {
     for await (const part of child.stdout as NonNullable<ChildProcess['stdout']>) {
       output += part
-      if (expected.test(output)) return
+      if (output.split('\n').length > count) return
     }
-    assert.fail(`it ended without ${expected}:\n${output}`)
+    assert.fail(`it ended before ${count} lines:\n${output}`)
   }
 
   it('starts what Docker gave up, as soon as that works, and nothing else', async () => {
@@ -130,15 +139,22 @@ describe('the starter', () => {
       [500, refused('b')],
       [204, ''],
     ]
-    await says(start('/dev/null', socket()), /given-up runs; Docker had given it up: listen tcp4/)
+    // One line for both refusals, which have the same reason, and one for the start.
+    await untilLines(start('/dev/null', socket()), 2)
     assert.deepEqual(asked, ['given-up start', 'given-up start', 'given-up start'])
-    assert.equal(output.match(/cannot start yet/g)?.length, 1, output)
+    const lines = output.trim().split('\n')
+    assert.deepEqual(
+      lines.map((line) => mentions(line, 'given-up', unbound)),
+      [true, true],
+      output,
+    )
+    matchSnapshot(lines)
   })
 
   it('ends when the engine has another socket, so that it gets that one', async () => {
     // The socket's file stays, but nothing listens there.
-    const former = `import socket,sys; socket.socket(socket.AF_UNIX).bind(sys.argv[1])`
-    spawnSync('python3', ['-c', former, `${socket()}.former`])
+    renameSync(socket(), `${socket()}.former`)
+    await once(engine.close(), 'close')
     const child = start(`${socket()}.former`)
     const [code] = await once(child, 'exit')
     assert.equal(code, 1)
@@ -157,13 +173,19 @@ describe('compose/image/join-files.mjs', () => {
     const program = join(root, 'compose/image/join-files.mjs')
     const child = spawn(process.execPath, [program, folder, '0', minutes], { stdio: ['ignore', 'pipe', 'inherit'] })
     const [said] = await once(child.stdout, 'data')
-    const port = /^hands out 2 files at port (\d+)\n$/.exec(`${said}`)?.[1] ?? assert.fail(`${said}`)
-    return { child, ended: once(child, 'exit'), url: `http://127.0.0.1:${port}/` }
+    const port = /\d{4,}/.exec(`${said}`)?.[0] ?? assert.fail(`${said}`)
+    return {
+      child,
+      said: `${said}`.replace(port, 'PORT'),
+      ended: once(child, 'exit'),
+      url: `http://127.0.0.1:${port}/`,
+    }
   }
 
   it('hands out what the list names, and nothing else', async () => {
-    const { child, url } = await start('60')
+    const { child, said, url } = await start('60')
     try {
+      matchSnapshot(said)
       const answer = (path: string, method = 'GET') => fetch(url + path, { method })
       assert.equal(await (await answer('join')).text(), 'text of join')
       assert.equal(await (await answer('listed')).text(), 'text of listed')
@@ -184,6 +206,8 @@ describe('compose/image/join-files.mjs', () => {
 })
 
 describe('the first process of an agent in a container', () => {
+  const unshare = needNamespaces(['--pid', '--fork', '--mount-proc', '--kill-child'], 'true')
+
   it('takes leave of orphans, passes signals on, and ends as the agent does', () => {
     const folder = mkdtempSync(join(tmpdir(), 'rollcall-first-'))
     try {
@@ -201,7 +225,7 @@ describe('the first process of an agent in a container', () => {
         }, 10)`
       writeFileSync(join(folder, 'node'), node)
       chmodSync(join(folder, 'node'), 0o755)
-      const words = ['--pid', '--fork', '--mount-proc', '--kill-child', join(root, 'compose/image/registry'), 'agent']
+      const words = [...unshare, join(root, 'compose/image/registry'), 'agent']
       const { status, stdout, stderr } = spawnSync('unshare', words, {
         encoding: 'utf8',
         timeout: 10_000,

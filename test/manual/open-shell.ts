@@ -1,22 +1,28 @@
-/** A shell on one of the test hosts that stays open, as a user's does: folders, variables and aliases last. */
+/** A shell that stays open, as a user's does: folders, variables and aliases last. */
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
-import { type HostName, type Hosts, root } from './hosts.ts'
+import { once } from 'node:events'
 
-export class HostShell {
+export class OpenShell {
   readonly #process: ChildProcessWithoutNullStreams
+  readonly #exited: Promise<unknown>
   #output = ''
   #onOutput = () => {}
   #typed = 0
 
-  /** @param folder the first working directory; standard error is kept beside it */
-  constructor(hosts: Hosts, host: HostName, folder: string) {
-    const env = { ...hosts.environment, CI: '' }
-    this.#process = spawn('scripts/hosts.sh', ['run', host, '--', 'bash', '--norc'], { cwd: root, env })
+  /**
+   * @param folder the first working directory; standard error is kept beside it
+   * @param launcher a command that runs the shell elsewhere, for example on a test host
+   */
+  constructor(folder: string, environment: NodeJS.ProcessEnv, launcher: string[] = []) {
+    const [program, ...words] = [...launcher, 'bash', '--norc']
+    this.#process = spawn(program as string, words, { env: { ...environment, CI: '' } })
+    this.#exited = once(this.#process, 'exit')
     this.#process.stdout.on('data', (bytes) => {
       this.#output += bytes
       this.#onOutput()
     })
     this.#process.on('close', () => this.#onOutput())
+    this.#process.stdin.write(`trap 'kill $(jobs -p)' EXIT\n`)
     this.#process.stdin.write(
       `exec 2>&1; shopt -s expand_aliases; cd '${folder}'; mkdir -p '${folder}.errors'; errors='${folder}.errors'\n`,
     )
@@ -44,8 +50,10 @@ export class HostShell {
     return { code: Number(found[1]), output: this.#output.slice(0, found.index), errors: found[2] as string }
   }
 
-  close(): void {
+  /** Ends the shell and its background jobs. */
+  async close(): Promise<void> {
     this.#process.stdin.end()
     this.#process.kill()
+    await this.#exited
   }
 }

@@ -1,0 +1,33 @@
+/** host2 loses its power, and comes back without a command. */
+import assert from 'node:assert/strict'
+import { addresses, until } from '../hosts.ts'
+import { hosts, projects, redis, registry, untilDemoRuns, untilFailed } from './cluster.ts'
+
+export function powerCutTests(): void {
+  const blogDatabase = async () => (await projects.reached('blog', ['db'])).join()
+
+  it('the other hosts go on, and leave the failed host out of DNS', async () => {
+    hosts.hosts('kill', 'host2')
+    await untilFailed('host2')
+    await until(
+      'the application on host1 alone',
+      () => hosts.dig('host3', 'distributed_app.service.consul').join() === addresses.host1,
+    )
+    registry('host1', 'kv put power off')
+    assert.equal(redis('host1', '-h redis get key'), 'private-value')
+  })
+
+  it('the host comes back with its vote, its tokens, its network and its projects', async () => {
+    hosts.hosts('start', 'host2')
+    hosts.untilVotingAndSaved()
+    await untilDemoRuns()
+    assert.equal(registry('host2', 'kv get -stale power'), 'off')
+    await until('host2 reaches Redis', () => redis('host2', '-h redis get key') === 'private-value')
+    await until('blog reaches its database on host2', async () => (await blogDatabase()) === 'blog/db,blog/db')
+    await projects.untilAllAnswer('after the power cut')
+    assert.deepEqual(
+      (await projects.answers('ever')).answers.filter(({ isForeign }) => isForeign),
+      [],
+    )
+  })
+}

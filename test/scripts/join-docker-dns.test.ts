@@ -1,0 +1,54 @@
+/** How scripts/join.sh --docker-dns changes /etc/docker/daemon.json. It runs as the root of a namespace with its own /etc. */
+import assert from 'node:assert/strict'
+import { mkdirSync, readFileSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs'
+import { assertMentions } from '../mentions.ts'
+import { matchSnapshot } from '../snapshot.ts'
+import { JoinStandIn, settings } from './join-stand-in.ts'
+import { needNamespaces } from './namespaces.ts'
+
+describe('scripts/join.sh --docker-dns', () => {
+  const unshare = needNamespaces(['--mount'], 'mount --bind /usr /etc')
+  const host = new JoinStandIn()
+  const daemonFile = () => host.path('etc/docker/daemon.json')
+  /** Programs of images run on this machine. */
+  const node = `*"--entrypoint node rollcall/registrator"*) shift 9; exec '${process.execPath}' "$@" ;;`
+  const apply = (text: string, systemctl: string, more = '') => {
+    mkdirSync(host.path('etc/docker'), { recursive: true })
+    writeFileSync(daemonFile(), text)
+    writeFileSync(host.path('etc/resolv.conf'), 'nameserver 10.0.77.1\n')
+    // On Debian, awk is a link through /etc.
+    symlinkSync(realpathSync('/usr/bin/awk'), host.path('bin/awk'))
+    host.program('bin/systemctl', `#!/bin/sh\n[ $1 = restart ] || exit\n${systemctl}\n`)
+    return host.run({
+      file: settings + more,
+      words: '--docker-dns',
+      answers: `*resolveNs* | *.node.consul*) ;; ${node} *"--entrypoint grep"*) cat $0.resolv ;;`,
+      launcher: ['unshare', ...unshare, 'sh', '-c', 'mount --bind "$0" /etc && exec "$@"', host.path('etc')],
+    })
+  }
+
+  it('keeps the settings and name servers that are there, however the file was saved', () => {
+    const { code, output } = apply(
+      '\ufeff{\r\n"dns": ["10.1.1.1"],\r\n"mtu": 1400\r\n}',
+      `echo nameserver 172.17.0.1 >${host.path('bin/docker.resolv')}`,
+      'RECURSOR=10.1.1.1\n',
+    )
+    assert.equal(code, 0, output)
+    assert.deepEqual(JSON.parse(readFileSync(daemonFile(), 'utf8')), { dns: ['172.17.0.1', '10.1.1.1'], mtu: 1400 })
+  })
+
+  for (const [title, text, systemctl, fact] of [
+    ['is no JSON', '{ "mtu": 1400, }', '', 'JSON'],
+    ['names servers that the registry would not ask', '{"dns":["10.1.1.1"]}', '', 'RECURSOR=10.1.1.1'],
+    ['keeps Docker from starting', '{"mtu":1400}', 'exit 1', '172.17.0.1'],
+    ['is not the one that Docker reads', '{"mtu":1400}', '', '172.17.0.1'],
+  ] as const) {
+    it(`leaves a file as it was that ${title}`, () => {
+      const { code, output, errors } = apply(text, systemctl)
+      assert.deepEqual([code, readFileSync(daemonFile(), 'utf8')], [1, text], output)
+      assertMentions(errors, '/etc/docker/daemon.json', fact)
+      // The wording of a syntax error is Node's.
+      matchSnapshot(errors.replace(/(?<=daemon\.json: ).*JSON.*/, 'SYNTAX ERROR'))
+    })
+  }
+})

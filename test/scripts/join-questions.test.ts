@@ -1,0 +1,61 @@
+/** The questions that scripts/join.sh asks on a terminal. */
+import assert from 'node:assert/strict'
+import { existsSync } from 'node:fs'
+import { assertMentions } from '../mentions.ts'
+import { matchSnapshot } from '../snapshot.ts'
+import { JoinStandIn, linesWith, settings } from './join-stand-in.ts'
+
+describe('scripts/join.sh on a terminal', () => {
+  const host = new JoinStandIn()
+  const run = (words: string, answers: string, typed?: string) => host.run({ file: settings, words, answers, typed })
+  /** The terminal echoes the answer when it arrives, which may be before the question. */
+  const withoutEcho = (output: string) =>
+    output.replace(/(?<=^|\] )n\n/m, '').replace(/DOCKER_GID=\d+/, 'DOCKER_GID=GROUP')
+
+  const fresh = '"run "*"cd /data"*) echo new ;; *"--no-start"*) touch $0.started ;; "run "*/credentials*) cat ;;'
+  const table: [title: string, words: string, typed: string | undefined, asks: boolean, protects: boolean][] = [
+    ['a new cluster is protected by Enter', '', '\n', true, true],
+    ['no leaves it open, also at the second try', '', 'maybe\nNo\n', true, false],
+    ['--insecure says no beforehand', '--insecure', '\n', false, false],
+    ['a host that joins another is not asked', '10.0.78.9', '\n', false, false],
+    ['without one, a new cluster is open', '', undefined, false, false],
+  ]
+  for (const [title, words, typed, asks, protects] of table) {
+    it(title, () => {
+      const { code, output, values } = run(words, fresh, typed)
+      assert.equal(code, 0, output)
+      assert.equal(output.includes('Y/n'), asks, output)
+      assert.equal(values.COMPOSE_FILE, protects ? 'compose.yml:secure.yml' : undefined)
+    })
+  }
+
+  it('a new cluster is offered protection before anything is written', () => {
+    const { output } = run('', fresh, 'n\n')
+    matchSnapshot(/^.*?Y\/n\]/s.exec(withoutEcho(output))?.[0])
+  })
+
+  it('a host that has data is not asked', () => {
+    const { code, output } = run('', '"volume ls"*) echo compose ;;', '\n')
+    assert.equal(code, 0, output)
+    assert.doesNotMatch(output, /Y\/n/)
+  })
+
+  it('--secure says what it will change in a cluster that runs, and no changes nothing', () => {
+    const answers = '"run "*"cd /data"*) echo open ;; "ps -aq"*service=registry*) echo c1 ;;'
+    const { code, output, file } = run('--secure', answers, 'n\n')
+    assert.deepEqual([code, file], [1, settings], output)
+    assertMentions(linesWith(output, 'Y/n'), 30)
+    matchSnapshot(withoutEcho(output))
+  })
+
+  it('an upgrade says what it will change, and no starts nothing', () => {
+    const images =
+      '*"{{.Image}} c1") echo old ;; *"{{.Id}} rollcall/"*) echo new ;; *image.version*old) echo 0.4.0 ;; *image.version*) echo 0.5.0 ;;'
+    const answers = `"volume ls"*) echo compose ;; *Config.Image*) echo rollcall/registry ;; "ps -aq"*) echo c1 ;; ${images}`
+    const { code, output } = run('', answers, 'n\n')
+    assert.deepEqual([code, existsSync(host.path('bin/docker.started'))], [1, false], output)
+    const changes = linesWith(output.slice(0, output.indexOf('Y/n')), /0\.4\.0.*0\.5\.0/)
+    assertMentions(changes, /\bregistry\b/, 'registrator')
+    assertMentions(output, 'Y/n')
+  })
+})

@@ -1,0 +1,51 @@
+/** What scripts/join.sh refuses before it changes anything. */
+import assert from 'node:assert/strict'
+import { existsSync, rmSync } from 'node:fs'
+import { assertMentions } from '../mentions.ts'
+import { matchSnapshot } from '../snapshot.ts'
+import { type JoinOptions, JoinStandIn, settings } from './join-stand-in.ts'
+
+describe('scripts/join.sh says plainly what is wrong', () => {
+  const host = new JoinStandIn()
+  const assertRefuses = (options: JoinOptions, fact: string) => {
+    const { code, output, errors, file } = host.run(options)
+    assert.deepEqual([code, file, existsSync(host.path('bin/docker.started'))], [1, options.file, false], output)
+    assertMentions(errors, fact)
+    matchSnapshot(errors)
+  }
+  const composeOne = (engine: string) =>
+    `"version --format"*) echo ${engine} ;; "compose version --short") echo 1.29.2 ;;`
+
+  const table: [title: string, options: JoinOptions, fact: string][] = [
+    ['a name instead of an address', { words: 'host2' }, 'host2'],
+    ['its own address', { words: '10.0.77.22' }, '10.0.77.22'],
+    ['an unknown program', { words: '--with database' }, 'database'],
+    ['an unknown option', { words: '--join 10.0.77.22' }, '--join'],
+    ['an address of another host', { words: '--public-ip 10.0.77.16' }, '10.0.77.16'],
+    ['a name that cannot be a node', { words: '--name host_1' }, 'host_1'],
+    ['no engine', { answers: "version) echo 'Cannot connect to the Docker daemon' >&2; exit 1 ;;" }, 'FOLDER/sock'],
+    ['no such Compose', { environment: { COMPOSE: 'no-such-compose' } }, 'no-such-compose'],
+    ['docker-compose 1 beside Docker 26', { file: settings, answers: composeOne('26.1.5+dfsg1') }, '26'],
+    ['no route', { file: 'NODE_NAME=host2\n', words: '10.99.0.1' }, '10.99.0.1'],
+    ['a name without an address', { file: `${settings}JOIN_IP=host2.invalid\n` }, 'host2.invalid'],
+    ['a comment taken for a value', { file: `${settings}JOIN_IP= # none\n` }, '#'],
+    ["an address that was this host's", { file: 'NODE_NAME=host1\nPUBLIC_IP=10.0.77.9\n' }, '--public-ip 10.0.77.22'],
+    ['a number that is none', { file: `${settings}SERVERS=three\n` }, 'SERVERS'],
+    ['a link-local address to join', { words: 'fe80::1%lan0' }, 'fe80::1%lan0'],
+    ['a link-local address of its own', { words: '--public-ip FE80::1' }, 'FE80::1'],
+    ['an IPv6 address to join from an IPv4 address', { file: settings, words: 'fd77::16' }, 'fd77::16'],
+    ['the private network in an open cluster', { words: '--network' }, '--insecure'],
+  ]
+  for (const [title, options, fact] of table) it(title, () => assertRefuses(options, fact))
+
+  it('a missing image of the private network', () => {
+    rmSync(host.path('scripts/images.sh'))
+    const answers = '"image inspect rollcall/network") exit 1 ;;'
+    assertRefuses({ file: settings, words: '--network --insecure', answers }, 'rollcall/network')
+  })
+
+  it('but accepts docker-compose 1 beside Docker 20', () => {
+    const { code, output } = host.run({ file: settings, answers: composeOne('20.10.24') })
+    assert.equal(code, 0, output)
+  })
+})
