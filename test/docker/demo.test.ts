@@ -123,12 +123,17 @@ describe('the demo on three Docker engines', () => {
       const management = /Management token.*: (\S+)/.exec(outputs[0] ?? '')?.[1] ?? assert.fail(outputs[0])
       hosts.type(
         'host2',
-        `docker exec -e CONSUL_HTTP_TOKEN=${management} rollcall-registry-1 registry secure -require-tokens`,
+        `docker exec -e CONSUL_HTTP_TOKEN=${management} $(docker ps -q --filter label=com.docker.compose.service=registry) registry secure -require-tokens`,
       )
       await until('requests without a token are refused', () => hosts.ask('host2', 'GET', '/v1/kv/a').status === 403)
       const since = hosts.type('host3', 'date +%s')
       await until('a new report of four instances', () => {
-        assertReport(hosts.type('host3', `docker logs --since ${since} rollcall-distributed_client-1`))
+        assertReport(
+          hosts.type(
+            'host3',
+            `docker logs --since ${since} $(docker ps -q --filter label=com.docker.compose.service=distributed_client)`,
+          ),
+        )
         return true
       })
     })
