@@ -12,7 +12,7 @@ import { join } from 'node:path'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import type { ClusterStatusShape } from '../../src/api/shapes.ts'
-import { Cluster, type Host, lastLine, run, until } from './cluster.ts'
+import { Cluster, type Host, run, until } from './cluster.ts'
 import { http, serverOf } from './members.ts'
 
 /** Ends with 1; resolves to what it said. */
@@ -52,7 +52,7 @@ describe('an agent that does not belong', () => {
     writeFileSync(database, 'x')
     const output = await refused(server, '-server', '-bootstrap')
     assertMentions(output, 'raft/raft.db', 'snapshot restore')
-    matchSnapshot(cluster.portable(lastLine(output)))
+    matchSnapshot(cluster.portable(server.process?.lastError ?? ''))
     assert.deepEqual(readdirSync(server.dataDir, { recursive: true }).sort(), ['raft', 'raft/raft.db'])
     rmSync(database)
     await serverOf(server)
@@ -243,7 +243,7 @@ describe('an address that is advertised or bound', () => {
     for (const address of ['0.0.0.0', '::', '[::]']) {
       const output = await refused(host, `-advertise=${address}`)
       assertMentions(output, 'Advertise address cannot be', 'advertise_addr')
-      matchSnapshot(lastLine(output))
+      matchSnapshot(host.process?.lines(/\badvertise_addr\b/))
     }
     assertMentions(await refused(host, '-server', '-advertise-wan=::'), /advertise_addr_wan.*::/)
   })
@@ -258,8 +258,8 @@ describe('an address that is advertised or bound', () => {
     ] as const) {
       assertMentions(await refused(host, given), fact, ...facts)
     }
-    const elsewhere = await refused(host, '-bind=192.0.2.250', '-advertise=192.0.2.250')
-    assertMentions(lastLine(elsewhere), '192.0.2.250:8301', 'tcp', '-bind')
+    await refused(host, '-bind=192.0.2.250', '-advertise=192.0.2.250')
+    assertMentions(host.process?.lastError, '192.0.2.250:8301', 'tcp', '-bind')
   })
 
   it('that nobody has is said at the start, and on both sides when nobody gets through to it', async () => {
@@ -298,8 +298,8 @@ describe('an address that is advertised or bound', () => {
   it('whose port is taken', async () => {
     const taken = createSocket('udp4')
     await new Promise<void>((resolve) => taken.bind(8301, host.address, resolve))
-    const output = await refused(host, '-server', `-data-dir=${host.dataDir}-4`)
+    await refused(host, '-server', `-data-dir=${host.dataDir}-4`)
     await new Promise<void>((resolve) => taken.close(resolve))
-    assertMentions(lastLine(output), `${host.address}:8301`, 'udp', '-serf-lan-port')
+    assertMentions(host.process?.lastError, `${host.address}:8301`, 'udp', '-serf-lan-port')
   })
 })

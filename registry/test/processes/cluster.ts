@@ -22,6 +22,7 @@ export class Process {
   readonly child: ChildProcess
   readonly ended: Promise<Ended>
   output = ''
+  #errors = ''
   /** The wait that precedes SIGKILL. */
   beforeKill: (() => Promise<void>) | undefined
 
@@ -33,7 +34,15 @@ export class Process {
     }
     this.child.stdout?.on('data', collect)
     this.child.stderr?.on('data', collect)
+    this.child.stderr?.on('data', (bytes: Buffer) => {
+      this.#errors += bytes.toString()
+    })
     this.ended = new Promise((resolve) => this.child.once('close', (code, signal) => resolve({ code, signal })))
+  }
+
+  /** The last line of standard error, where an agent says why it cannot start. */
+  get lastError(): string {
+    return this.#errors.trimEnd().split('\n').at(-1) ?? ''
   }
 
   /** For an agent of a `Cluster`, SIGKILL first waits for `savedEverywhere()`. */
@@ -79,8 +88,6 @@ export async function run(words: readonly string[], command = program, environme
   const { code } = await process.ended
   return { code, output: process.output }
 }
-
-export const lastLine = (output: string): string => output.trimEnd().split('\n').at(-1) ?? ''
 
 export class Host {
   readonly name: string

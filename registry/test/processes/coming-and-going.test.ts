@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
-import { Cluster, Host, lastLine, run, until } from './cluster.ts'
+import { Cluster, Host, run, until } from './cluster.ts'
 import { http, sees, serverOf } from './members.ts'
 
 const alone = (host: Host) =>
@@ -61,8 +61,8 @@ describe('joining at the start', () => {
     await serverOf(server)
     const agent = client.start(`-join=${nobody.address}`, `-retry-join=${server.address}`)
     assert.deepEqual(await agent.ended, { code: 1, signal: null })
-    assertMentions(lastLine(agent.output), '-retry-join')
-    matchSnapshot(lastLine(agent.output))
+    assertMentions(agent.lastError, '-retry-join')
+    matchSnapshot(agent.lastError)
   })
 
   it('one of several that answers is enough; start_join in a file counts too', async () => {

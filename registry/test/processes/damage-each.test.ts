@@ -23,10 +23,11 @@ function filesIn(folder: string, under = ''): string[] {
   })
 }
 
+/** Resolves when the agent leads or has ended. */
 async function lead(host: Host): Promise<void> {
-  await until('a leader', async () => host.runs && (await host.leader()) !== '')
+  await until('a leader', async () => !host.runs || (await host.leader()) !== '')
   // It leads before it has applied its log, for which a read waits some seconds only.
-  await until('its whole state', async () => host.runs && (await host.json('/v1/catalog/nodes')))
+  await until('its whole state', async () => !host.runs || (await host.json('/v1/catalog/nodes')))
 }
 
 async function fill(host: Host): Promise<void> {
@@ -149,18 +150,17 @@ describe('each file of a data directory, damaged', () => {
 
 async function outcome(host: Host, file: string, damaged: Buffer, what: string): Promise<string> {
   const started = host.start(...alone)
-  const leads = lead(host).then(() => 'started')
-  leads.catch(() => {})
-  const end = await Promise.race([leads, started.ended.then(({ code }) => `code ${code}`)])
-  if (end === 'started') {
+  await lead(host)
+  if (host.runs) {
     assert.deepEqual(await missing(host), [], `${what}\n${started.output}`)
     await host.put('after', 'that')
     await started.killNow()
     const said = started.output.split('\n').find((line) => line.includes('damage'))
     return `starts with everything${said === undefined ? '' : `; ${said.trim()}`}`
   }
+  const { code } = await started.ended
   const said = started.output.trim().split('\n').at(-1) ?? ''
-  assert.equal(end, 'code 1', `${what}: ${started.output}`)
+  assert.equal(code, 1, `${what}: ${started.output}`)
   assert.doesNotMatch(started.output, /^\s+at .*:\d+:\d+\)?$/m, `${what} ends with a stack trace instead of a refusal`)
   assert.ok(
     started.output.includes(file) || started.output.includes('raft/'),

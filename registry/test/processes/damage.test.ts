@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { assertMentions } from '../../../test/mentions.ts'
 import { newestLevel } from '../../src/levels.ts'
-import { Cluster, type Host, lastLine, until } from './cluster.ts'
+import { Cluster, type Host, until } from './cluster.ts'
 
 const alone = ['-server', '-bootstrap', '-dns-port=-1']
 const firstSegment = ({ dataDir }: Host) => join(dataDir, 'raft/wal/0000000001.wal')
@@ -109,7 +109,7 @@ describe('a data directory that is in trouble', () => {
     try {
       const process = host.start(...alone)
       assert.equal((await process.ended).code, 1)
-      assertMentions(lastLine(process.output), host.dataDir, 'EROFS')
+      assertMentions(process.lastError, host.dataDir, 'EROFS')
     } finally {
       await unmounting()
     }
@@ -128,7 +128,7 @@ describe('a data directory that is in trouble', () => {
     for (let attempt = 1; attempt <= 2; attempt++) {
       const damaged = host.start(...alone)
       assert.equal((await damaged.ended).code, 1)
-      assertMentions(lastLine(damaged.output), 'raft/wal/0000000001.wal', 1, 32)
+      assertMentions(damaged.lastError, 'raft/wal/0000000001.wal', 1, 32)
       // Only the message for one of several servers advises a start without -node-id.
       assert.doesNotMatch(damaged.output, /-node-id/)
     }
@@ -163,7 +163,7 @@ describe('a data directory that is in trouble', () => {
     )
     const newer = host.start(...alone)
     assert.equal((await newer.ended).code, 1)
-    assertMentions(lastLine(newer.output), 'raft/wal/0000000001.wal', newestLevel + 1, newestLevel, /Rollcall \d/)
+    assertMentions(newer.lastError, 'raft/wal/0000000001.wal', newestLevel + 1, newestLevel, /Rollcall \d/)
     assert.deepEqual(readFileSync(firstSegment(host)), bytes)
     assert.ok(existsSync(orphan))
   })

@@ -3,7 +3,7 @@ import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
-import { Cluster, type Host, lastLine, until } from './cluster.ts'
+import { Cluster, type Host, until } from './cluster.ts'
 
 describe('a data directory of which a part is gone', () => {
   const cluster = new Cluster(1)
@@ -23,7 +23,7 @@ describe('a data directory of which a part is gone', () => {
     assert.equal((await strange.ended).code, 1)
     assert.match(strange.output, /-node-id/)
     for (const each of [id, other]) assert.ok(strange.output.includes(each), strange.output)
-    matchSnapshot(cluster.portable(lastLine(strange.output)))
+    matchSnapshot(cluster.portable(strange.lastError))
     assert.deepEqual(readFileSync(join(host.dataDir, 'node.json')), nodeFile)
 
     rmSync(join(host.dataDir, 'node.json'))
@@ -32,7 +32,7 @@ describe('a data directory of which a part is gone', () => {
       const withoutId = host.start('-server', '-bootstrap')
       assert.equal((await withoutId.ended).code, 1)
       assertMentions(withoutId.output, 'node.json', id)
-      matchSnapshot(cluster.portable(lastLine(withoutId.output)))
+      matchSnapshot(cluster.portable(withoutId.lastError))
     }
     const misnamed = host.start('-server', '-bootstrap', `-node-id=${other}`)
     assert.equal((await misnamed.ended).code, 1)
@@ -46,6 +46,6 @@ describe('a data directory of which a part is gone', () => {
     const withoutLog = host.start('-server', '-bootstrap')
     assert.equal((await withoutLog.ended).code, 1)
     assertMentions(withoutLog.output, 'raft/')
-    matchSnapshot(cluster.portable(lastLine(withoutLog.output)))
+    matchSnapshot(cluster.portable(withoutLog.lastError))
   })
 })

@@ -74,7 +74,7 @@ describe('a cluster that begins protected', () => {
       )
       const again = await joinAs(late, token)
       assert.equal(again.code, 1)
-      matchSnapshot(again.output)
+      matchSnapshot(cluster.portable(again.output))
     }
     await until('all are members', async () => (await manage(observer, 'members')).output.match(/alive/g)?.length === 3)
     const { output } = await manage(observer, 'kv', 'get', 'a')

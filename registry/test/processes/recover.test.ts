@@ -3,7 +3,7 @@ import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
-import { Cluster, type Host, lastLine, run, until } from './cluster.ts'
+import { Cluster, type Host, run, until } from './cluster.ts'
 
 describe('when a majority is lost for good', () => {
   const cluster = new Cluster(3)
@@ -25,7 +25,7 @@ describe('when a majority is lost for good', () => {
     const unasked = await run(['recover', `-data-dir=${third.dataDir}`])
     assert.equal(unasked.code, 1, unasked.output)
     assertMentions(unasked.output, `${third.address}:8300`)
-    matchSnapshot(lastLine(unasked.output))
+    matchSnapshot(unasked.output.trimEnd().split('\n').at(-1))
     const done = await run(['recover', `-data-dir=${third.dataDir}`, '-yes'])
     assert.equal(done.code, 0, done.output)
     for (const lost of [first, second]) assert.ok(done.output.includes(`${lost.address}:8300`), done.output)
@@ -72,8 +72,8 @@ describe('raft/peers.json', () => {
       write(third, value)
       const refused = third.start('-server')
       assert.equal((await refused.ended).code, 1)
-      assertMentions(lastLine(refused.output), 'raft/peers.json', fact)
-      matchSnapshot(cluster.portable(lastLine(refused.output)))
+      assertMentions(refused.lastError, 'raft/peers.json', fact)
+      matchSnapshot(cluster.portable(refused.lastError))
       assert.ok(existsSync(peersFile(third)), 'it was removed')
     }
 
@@ -121,8 +121,8 @@ describe('raft/peers.json', () => {
     write(fresh, [{ id: 'x', address: '10.0.0.1:8300' }])
     const again = fresh.start('-server', '-bootstrap')
     assert.equal((await again.ended).code, 1)
-    assertMentions(lastLine(again.output), 'raft/peers.json')
-    matchSnapshot(lastLine(again.output))
+    assertMentions(again.lastError, 'raft/peers.json')
+    matchSnapshot(again.lastError)
     rmSync(fresh.dataDir, { recursive: true })
   })
 })

@@ -52,9 +52,9 @@ a join of something that is no agent the WAN pool joined at a LAN port:
     	* Failed to join <host2>:8301: "host1.dc1" is of the WAN pool and this is a LAN port: join the WAN port of a server (8302))
     Failed to join any nodes.
 an address that is advertised or bound cannot be everybody:
-  - "==> Advertise address cannot be 0.0.0.0, :: or [::] (advertise_addr_wan is 0.0.0.0); give the one that others reach this host at"
-  - "==> Advertise address cannot be 0.0.0.0, :: or [::] (advertise_addr_wan is ::); give the one that others reach this host at"
-  - "==> Advertise address cannot be 0.0.0.0, :: or [::] (advertise_addr_wan is ::); give the one that others reach this host at"
+  - - "==> Advertise address cannot be 0.0.0.0, :: or [::] (advertise_addr is 0.0.0.0); give the one that others reach this host at"
+  - - "==> Advertise address cannot be 0.0.0.0, :: or [::] (advertise_addr is ::); give the one that others reach this host at"
+  - - "==> Advertise address cannot be 0.0.0.0, :: or [::] (advertise_addr is ::); give the one that others reach this host at"
 an address that is advertised or bound that nobody has is said at the start, and on both sides when nobody gets through to it:
   - "[WARN] serf: Refuting a suspicion: others got no answer from this agent at <host3>:8301; if this goes on, see that UDP and TCP get through to it, or choose another -advertise"
 an address that is advertised or bound of another kind than the one bound, or of the loopback, is a warning:

@@ -1,8 +1,8 @@
 a cluster that begins protected lets servers and clients in with their tokens, each as often as it says:
   - |
-    Error: 127.91.11.2:8501 does not let this host in: this join token is not known: it was used up, or removed; "registry secure join-token" makes a new one
+    Error: <host1>:8501 does not let this host in: this join token is not known: it was used up, or removed; "registry secure join-token" makes a new one
   - |
-    Error: 127.91.11.2:8501 does not let this host in: this join token is not known: it was used up, or removed; "registry secure join-token" makes a new one
+    Error: <host1>:8501 does not let this host in: this join token is not known: it was used up, or removed; "registry secure join-token" makes a new one
 a cluster that begins protected refuses hosts in words that say what to do, and never repeats the token:
   - |
     Error: <host1>:8501 does not belong to the cluster that made this join token: its authority has the fingerprint <fingerprint>, and the token names <fingerprint>. The token was not sent

@@ -1,0 +1,5 @@
+programs that wait for the agent kv get shows each new value, across a restart of the agent:
+  - |
+    No key exists at: app/none; waiting for it
+  - |
+    Deleted: app/color
