@@ -35,10 +35,19 @@ node_folder=$(ROLLCALL_NODE_IGNORE_SYSTEM=1 "$root/scripts/node.sh")
 key=$(printf '%s\n' "$("$node_folder/node" --version)" "$npm_version" "${packages[@]}" "${redis_packages[@]}" "$(declare -f debian_rootfs)" "$(sha256sum <"${BASH_SOURCE[0]}")" | sha256sum | cut -c1-12)
 files=$cache/$key
 
+has_files() { [[ -f $files/base.tar && -f $files/redis.tar.gz ]]; }
+
 make_files() {
   ((EUID == 0)) || fail "run it as root: the files of a root file system belong to root"
   mkdir -p "$cache"
-  local stage
+  # Parallel runs share the state of apt in the cache, and would unpack each other's packages.
+  local stage lock
+  exec {lock}>"$cache/lock"
+  flock "$lock"
+  if has_files; then
+    exec {lock}>&-
+    return
+  fi
   stage=$(mktemp -d "$cache/stage.XXXXXX")
   # Expand the name now: the function's local variables are gone when the trap runs.
   trap "rm -rf '$stage'" EXIT
@@ -73,6 +82,7 @@ make_files() {
   find "$cache" -mindepth 1 -maxdepth 1 -type d ! -name apt ! -name 'stage.*' ! -name "$key" -mtime +0 -exec rm -rf {} +
   trap - EXIT
   rm -rf "$stage"
+  exec {lock}>&-
 }
 
 # The libraries a program of another root file system loads, as paths inside it.  Always below /usr: a folder /lib
@@ -83,7 +93,7 @@ chroot_libraries() {
   chroot "$1" "/$loader" --list "$2" | awk '$2 == "=>" && $3 ~ /^\// { path = $3; if (path !~ /^\/usr\//) path = "/usr" path; print path }'
 }
 
-[[ -f $files/base.tar && -f $files/redis.tar.gz ]] || patiently 'making it' make_files
+has_files || patiently 'making it' make_files
 if [[ ${1:-} == --files ]]; then
   printf '%s\n' "$files"
   exit 0

@@ -78,10 +78,14 @@ if command -v npm >/dev/null || { [[ -d node_modules/esbuild ]] && scripts/node.
       logged 'installing them' scripts/node.sh npm ci --loglevel=http || { show_log; fail 'npm ci failed; the bundles need esbuild'; }
   fi
   # Bundle all four even for one image: the classic builder executes all stages before the requested one.
+  # Parallel builds share dist/, so they take turns where the system has flock.
+  exec 8<compose/Dockerfile
+  ! command -v flock >/dev/null || flock 8
   rm -f dist/sources
   logged 'making the programs' scripts/node.sh node scripts/bundle.ts || { show_log; fail 'could not make the programs'; }
   echo "$sources" >dist/sources
   tar -c --exclude dist/package --exclude dist/release dist compose/Dockerfile compose/image >"$context"
+  exec 8<&-
   folder=- awaited="Docker may wait for the image $image, or for Debian's packages. $other_way"
 else
   echo 'images: found no npm here, so Docker makes the programs'

@@ -58,7 +58,7 @@ export const testRows: readonly TestRow[] = [
   ['registry/test/processes/{backups,recorded-commands,stop}', 'default', 'agents', 15],
   ['registrator/test/{container-problems,imports,many-containers,process}', 'default', 'registrator'],
   ['test/house/*', 'default', 'manual'],
-  ['test/manual/manual-page', 'default', 'manual'],
+  ['test/manual/{manual-page,printed-sentences,update-page}', 'default', 'manual'],
   ['test/released/{released,store,scenarios}', 'default', 'released', 15],
   ['test/scripts/{env-settings,host-commands,image,images,leave,needs-linux}', 'default', 'install'],
   ['test/scripts/{upgrade,demo-loopback}', 'default', 'install', 25],

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict'
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { byEffort } from '../effort.ts'
 import { assertMentions } from '../mentions.ts'
@@ -64,7 +64,9 @@ async function whole(): Promise<void> {
 
 /** Runs the demo, and checks what both of its forms promise. @returns its output */
 function demo(option: string): string {
-  const { code, output, stdout } = hosts.script(['scripts/demo.sh', option])
+  // The demo builds its images from dist/, which test/docker/images.sh replaces under this lock.
+  mkdirSync(join(root, '.cache'), { recursive: true })
+  const { code, output, stdout } = hosts.script(['flock', '-o', '.cache/test-images.lock', 'scripts/demo.sh', option])
   assert.equal(code, 0, output)
   const steps = [...stdout.matchAll(/^== (\d+)\. /gm)].map(([, number]) => Number(number))
   assert.deepEqual([steps[0], steps.at(-1)], [1, steps.length], stdout)

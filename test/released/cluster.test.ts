@@ -1,8 +1,10 @@
 /** Agents of a released build and of today's in one cluster: whatever one writes or asks, the other reads and answers. */
+
 import assert from 'node:assert/strict'
 import { Resolver } from 'node:dns/promises'
 import { rmSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { assertMentions } from '../../../../../../work/main/test/mentions.ts'
 import { newestLevel } from '../../registry/src/levels.ts'
 import { Cluster, type Host, Process, program, until } from '../../registry/test/processes/cluster.ts'
 import { releasedAgent } from './program.ts'
@@ -89,7 +91,7 @@ async function otherDatacenter(host: Host, far: Host, name: string): Promise<voi
   assert.equal((await far.json<{ Nodes: unknown[] }>(`/v1/query/query-${name}/execute?dc=dc1`)).Nodes.length, 1)
 }
 
-for (const { commit } of releases) {
+for (const { commit, level } of releases) {
   describe(`a cluster of ${commit} and today's build`, () => {
     const cluster = new Cluster(6)
     const former = releasedAgent(commit)
@@ -142,7 +144,8 @@ for (const { commit } of releases) {
         const { Version } = (await host.json<{ Config: { Version: string } }>('/v1/agent/self')).Config
         await until(`the version of ${host.name} in the catalog`, async () => {
           const row = (await one.json<Row[]>('/v1/catalog/service/consul')).find(({ Node }) => Node === host.name)
-          const ofNode = hasFormerBuild.has(host) ? undefined : Version
+          // Releases up to level 4 do not write the version into its node.
+          const ofNode = hasFormerBuild.has(host) && level <= 4 ? undefined : Version
           return row?.ServiceMeta.version === Version && row.NodeMeta?.['consul-version'] === ofNode
         })
       }
@@ -171,14 +174,13 @@ for (const { commit } of releases) {
       await versionsAgree()
     })
 
+    if (level === newestLevel) return
+
     it("rises to a new level once every agent has today's build, and then refuses the former one", async () => {
       const raise = () => fetch(`http://${one.address}:8500/v1/rollcall/levels/raise`, { method: 'PUT' })
       const refused = await raise()
       assert.equal(refused.status, 500)
-      assert.match(
-        await refused.text(),
-        new RegExp(`stays at level 1: .*${two.name} runs Rollcall \\S+, which knows level 1`),
-      )
+      assertMentions(await refused.text(), two.name, level)
       for (const host of [...hasFormerBuild]) {
         await host.process?.signal('SIGTERM')
         hasFormerBuild.delete(host)
@@ -198,9 +200,7 @@ for (const { commit } of releases) {
       hasFormerBuild.add(formerObserver)
       start(formerObserver)
       await formerObserver.process?.shows(
-        new RegExp(
-          `Join failed: .*runs Rollcall 0\\.1\\.0, which knows level 1, and this cluster is at level ${newestLevel}`,
-        ),
+        new RegExp(`Join failed: .*Rollcall \\d\\S+ .*\\b${level}\\b.*\\b${newestLevel}\\b`),
       )
     })
   })

@@ -45,7 +45,7 @@ describe('scripts/join.sh chooses the address of this host', () => {
   const narrow = 'lan0=10.0.77.22/24'
   const wide = 'lan0=fd77::22/64 lan0=old-fd77::99/64'
   const chosen = (devices: string, join = '', publicIp = '', settings = '') => {
-    const words = [...unshare, 'bash', '-c', choose, '_', devices, join, publicIp, settings]
+    const words = [...unshare, 'bash', '--norc', '-c', choose, '_', devices, join, publicIp, settings]
     const { stdout, stderr } = spawnSync('unshare', words, { cwd: root, encoding: 'utf8', env: { PATH: systemPath } })
     return `${stdout}${stderr}`.trim()
   }

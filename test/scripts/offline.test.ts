@@ -4,7 +4,6 @@ import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { mentions } from '../mentions.ts'
 import { until } from '../until.ts'
 import { needNamespaces, systemPath } from './namespaces.ts'
 
@@ -32,7 +31,7 @@ describe('an agent that is started before the network', () => {
       await until('a leader on loopback', () => log.includes("Synced service 'consul'"))
       assert.match(log, /Cluster Addr: 127\.0\.0\.1 /)
       child.stdin.write('\n')
-      await until('the new address', () => mentions(log, '10.9.0.1:8300'))
+      await until('the new address', () => log.includes('this server has moved to 10.9.0.1:8300'))
       assert.match(log, /Cluster Addr: 10\.9\.0\.1 /)
       child.kill('SIGTERM')
       assert.deepEqual(await once(child, 'exit'), [0, null])

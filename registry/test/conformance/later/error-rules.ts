@@ -1,10 +1,13 @@
+import { secretName } from '../../../src/acl/refusal-message.ts'
 import type { LaterRule } from './later-answers.ts'
 
 const anywhere = /^/
 
 /** The reason after `Permission denied`, in a text or in a string of JSON. */
-export const refusalReason =
-  /(?<=Permission denied): (?:anonymous token|token with AccessorID '[\w-]+') lacks permission '\w+:\w+'(?: on \\?"[^"\\]*\\?"| for a name that it may not read)?(?:\. The anonymous token is used implicitly when a request does not specify a token\.)?/g
+export const refusalReason = new RegExp(
+  String.raw`(?<=Permission denied): (?:anonymous token|token with AccessorID '[\w-]+') lacks permission '\w+:\w+'(?: on \\?"[^"\\]*\\?"| ${secretName})?(?:\. The anonymous token is used implicitly when a request does not specify a token\.)?`,
+  'g',
+)
 
 export const errorRules: readonly LaterRule[] = [
   [anywhere, refusalReason, ''],
