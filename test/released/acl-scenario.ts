@@ -99,7 +99,7 @@ const legacyTokens: Step[] = [
 ]
 
 const issuer = generateKeyPairSync('ec', { namedCurve: 'P-256' })
-const claims = [{ alg: 'ES256' }, { sub: 'job', aud: 'rollcall', exp: 4_000_000_000 }]
+const claims = [{ alg: 'ES256' }, { sub: 'job', aud: 'rollcall', iat: 1_700_000_000, exp: 4_000_000_000 }]
   .map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'))
   .join('.')
 const jwt = `${claims}.${sign('sha256', Buffer.from(claims), { key: issuer.privateKey, dsaEncoding: 'ieee-p1363' }).toString('base64url')}`

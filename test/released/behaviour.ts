@@ -7,14 +7,18 @@ import { debugConfig } from '../../registry/src/cli/config/debug-config.ts'
 import { SingleNode } from '../../registry/test/api/single-node.ts'
 import { fakeHost } from '../../registry/test/fake-host.ts'
 import { conversation } from './conversation.ts'
-import { settings } from './settings.ts'
+import { someText } from './differences.ts'
+import { prerequisitesOf, settings } from './settings.ts'
+import { stable } from './stable-values.ts'
 
 /** For each key, the changes in the agent's DebugConfig that a file with only this key causes. */
 export function settingsShown(): Record<string, unknown> {
-  const usual = shown({})
+  const defaults = shown({})
   return Object.fromEntries(
     Object.entries(settings).map(([key, value]) => {
-      const now = shown({ [key]: value })
+      const prerequisites = prerequisitesOf(key)
+      const usual = Object.keys(prerequisites).length === 0 ? defaults : shown(prerequisites)
+      const now = shown({ ...prerequisites, [key]: value })
       if (typeof now === 'string') return [key, { value, mistake: now }]
       const changed = Object.entries(now).filter(
         ([name, each]) => JSON.stringify(each) !== JSON.stringify((usual as Record<string, unknown>)[name]),
@@ -69,36 +73,69 @@ const containerSettings: readonly Record<string, string>[] = [
 ]
 
 export function containersRegistered(): { settings: Record<string, string>; services: unknown[] }[] {
-  return containerSettings.map((settings) => {
-    const inspected = {
-      Id: '0a11611614e971e06fe731266cc7c11e9e58112f5ee55533d6508c352118bfe0',
-      Name: '/web.0',
-      State: { Status: 'running', Running: true, ExitCode: 0 },
-      Config: {
-        Hostname: '0a11611614e9',
-        Image: 'localhost/team/api:1.2',
-        ExposedPorts: { '80/tcp': {}, '443/tcp': {}, '53/udp': {} },
-        Env: Object.entries(settings).map(([name, value]) => `${name}=${value}`),
-        Labels: {},
-      },
-      HostConfig: { NetworkMode: 'default' },
-      NetworkSettings: {
-        IPAddress: '172.31.99.2',
-        Ports: Object.fromEntries(
-          ['80/tcp', '443/tcp', '53/udp'].map((port, at) => [
-            port,
-            [
-              { HostIp: '0.0.0.0', HostPort: `${8000 + at}` },
-              { HostIp: '::', HostPort: `${8000 + at}` },
-            ],
-          ]),
-        ),
-        Networks: { bridge: { IPAddress: '172.31.99.2', GlobalIPv6Address: '' } },
-      },
-    }
-    const { services } = desiredServices([containerFromInspect(inspected as unknown as InspectResponse)], imageRules)
-    return { settings, services: JSON.parse(JSON.stringify(services)) as unknown[] }
-  })
+  return containerSettings.map((settings) => ({ settings, services: servicesOf(settings, {}) }))
+}
+
+const compose = { 'com.docker.compose.project': 'blog', 'com.docker.compose.service': 'web' }
+const traefik = {
+  'traefik.enable': 'true',
+  'traefik.http.routers.site.rule': 'Host(`blog.example`)',
+  'traefik.http.services.site.loadbalancer.server.port': '80',
+}
+
+/** Labels of a container, with the rules of the registrator under which they count. */
+const labelCases: Readonly<Record<string, [labels: Record<string, string>, rules?: Partial<typeof imageRules>]>> = {
+  'settings as labels': [{ SERVICE_80_NAME: 'site', SERVICE_TAGS: 'a,b', SERVICE_REGION: 'eu' }],
+  SERVICE_META_: [{ SERVICE_META_TEAM: 'shop' }],
+  'another prefix': [{ ROLLCALL_NAME: 'site', SERVICE_NAME: 'other' }, { prefix: 'ROLLCALL_' }],
+  'explicit names only': [{ SERVICE_80_NAME: 'site' }, { explicit: true }],
+  'internal addresses': [{}, { internal: true }],
+  'an address from a label': [{ address: '192.0.2.7' }, { ipLabel: 'address' }],
+  'several names': [{ SERVICE_80_NAME: 'site,blog' }, { severalNames: true }],
+  'a template for tags': [{ team: 'Shop' }, { tags: '{{ index .Config.Labels "team" | toLower }}' }],
+  Prometheus: [{ 'prometheus.io/scrape': 'true', 'prometheus.io/port': '80', 'prometheus.io/path': '/stats' }],
+  Traefik: [traefik, { labels: new Set(['traefik']) }],
+  'Compose, names by image': [compose],
+  'Compose, both names': [compose, { naming: 'both' }],
+  'Compose, names by project': [compose, { naming: 'project' }],
+  'default checks': [{}, { hasDefaultChecks: true }],
+}
+
+export function labelsRegistered(): Record<string, unknown> {
+  return Object.fromEntries(
+    Object.entries(labelCases).map(([name, [labels, rules]]) => [name, stable(servicesOf({}, labels, rules))]),
+  )
+}
+
+function servicesOf(settings: Record<string, string>, labels: Record<string, string>, rules = {}): unknown[] {
+  const inspected = {
+    Id: '0a11611614e971e06fe731266cc7c11e9e58112f5ee55533d6508c352118bfe0',
+    Name: '/web.0',
+    State: { Status: 'running', Running: true, ExitCode: 0 },
+    Config: {
+      Hostname: '0a11611614e9',
+      Image: 'localhost/team/api:1.2',
+      ExposedPorts: { '80/tcp': {}, '443/tcp': {}, '53/udp': {} },
+      Env: Object.entries(settings).map(([name, value]) => `${name}=${value}`),
+      Labels: labels,
+    },
+    HostConfig: { NetworkMode: 'default' },
+    NetworkSettings: {
+      IPAddress: '172.31.99.2',
+      Ports: Object.fromEntries(
+        ['80/tcp', '443/tcp', '53/udp'].map((port, at) => [
+          port,
+          [
+            { HostIp: '0.0.0.0', HostPort: `${8000 + at}` },
+            { HostIp: '::', HostPort: `${8000 + at}` },
+          ],
+        ]),
+      ),
+      Networks: { bridge: { IPAddress: '172.31.99.2', GlobalIPv6Address: '' } },
+    },
+  }
+  const container = containerFromInspect(inspected as unknown as InspectResponse)
+  return JSON.parse(JSON.stringify(desiredServices([container], { ...imageRules, ...rules }).services)) as unknown[]
 }
 
 export interface Exchange {
@@ -129,10 +166,12 @@ export async function answers(): Promise<Exchange[]> {
     if (name !== undefined) names.set(name, (answer.json() as { ID: string }).ID)
     const isJson = answer.headers.get('content-type')?.startsWith('application/json') === true && text !== ''
     const isBinary = /octet|gzip/.test(answer.headers.get('content-type') ?? '')
+    const content = isBinary ? '<bytes>' : isJson ? (JSON.parse(text) as unknown) : text
+    // The texts of errors may change.
     exchanges.push({
       asked: `${method} ${target}`,
       status: answer.status,
-      answer: isBinary ? '<bytes>' : isJson ? (JSON.parse(text) as unknown) : text,
+      answer: answer.status >= 400 ? someText : content,
     })
   }
   return exchanges

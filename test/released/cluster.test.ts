@@ -1,12 +1,11 @@
 /** Agents of a released build and of today's in one cluster: whatever one writes or asks, the other reads and answers. */
-
 import assert from 'node:assert/strict'
 import { Resolver } from 'node:dns/promises'
 import { rmSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { assertMentions } from '../../../../../../work/main/test/mentions.ts'
-import { newestLevel } from '../../registry/src/levels.ts'
+import { newerApiLevel, newestLevel } from '../../registry/src/levels.ts'
 import { Cluster, type Host, Process, program, until } from '../../registry/test/processes/cluster.ts'
+import { assertMentions } from '../mentions.ts'
 import { releasedAgent } from './program.ts'
 import { releases } from './releases.ts'
 
@@ -144,8 +143,7 @@ for (const { commit, level } of releases) {
         const { Version } = (await host.json<{ Config: { Version: string } }>('/v1/agent/self')).Config
         await until(`the version of ${host.name} in the catalog`, async () => {
           const row = (await one.json<Row[]>('/v1/catalog/service/consul')).find(({ Node }) => Node === host.name)
-          // Releases up to level 4 do not write the version into its node.
-          const ofNode = hasFormerBuild.has(host) && level <= 4 ? undefined : Version
+          const ofNode = hasFormerBuild.has(host) && level < newerApiLevel ? undefined : Version
           return row?.ServiceMeta.version === Version && row.NodeMeta?.['consul-version'] === ofNode
         })
       }
@@ -199,9 +197,8 @@ for (const { commit, level } of releases) {
       await formerObserver.process?.signal('SIGTERM')
       hasFormerBuild.add(formerObserver)
       start(formerObserver)
-      await formerObserver.process?.shows(
-        new RegExp(`Join failed: .*Rollcall \\d\\S+ .*\\b${level}\\b.*\\b${newestLevel}\\b`),
-      )
+      // The released agent logs the reason that today's agent gives.
+      await formerObserver.process?.showsLine('Join failed', level, newestLevel)
     })
   })
 }

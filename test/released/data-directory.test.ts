@@ -11,6 +11,7 @@ import { crc32 } from 'node:zlib'
 import { newestLevel } from '../../registry/src/levels.ts'
 import { formerText } from '../../registry/test/conformance/later/later-answers.ts'
 import { Cluster, type Host, Process, until } from '../../registry/test/processes/cluster.ts'
+import { presentAgent } from '../../registry/test/processes/program.ts'
 import { releasedAgent } from './program.ts'
 import { releases } from './releases.ts'
 
@@ -217,7 +218,10 @@ for (const { commit, level } of releases) {
       const own = [`-node=${host.name}`, `-bind=${host.address}`, `-client=${host.address}`, '-dns-port=-1']
       const more = ['-server', '-bootstrap', '-enable-script-checks', `-encrypt=${firstKey}`]
       const words = ['agent', ...own, `-data-dir=${host.dataDir}`, ...more]
-      host.process = build === 'today' ? new Process(words) : new Process([released, ...words], process.execPath)
+      // The check of a container must not reach the Docker engine of this machine.
+      const environment = { DOCKER_HOST: `unix://${cluster.folder}/docker.sock` }
+      const agent = build === 'today' ? presentAgent : released
+      host.process = new Process([agent, ...words], process.execPath, environment)
       return host.process
     }
     const start = async (build: 'released' | 'today') => {
@@ -228,6 +232,7 @@ for (const { commit, level } of releases) {
     it("is read by today's build, and by the released one again", async () => {
       await start('released')
       await Promise.all(Array.from({ length: connections }, () => writeOften(host, snapshotEntries / connections)))
+      // The text of a released build never changes.
       await host.process?.shows(/Snapshot to \d+ complete/)
       await ask(host, 'POST', '/v1/operator/keyring', { Key: secondKey })
       await ask(host, 'PUT', '/v1/operator/keyring', { Key: secondKey })

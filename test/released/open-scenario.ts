@@ -1,10 +1,8 @@
 /** An agent without access control: commands, Rollcall's own routes, the library, and the Consul routes that `conversation.ts` lacks. */
 import { connect as connectByFlags } from 'registry/connection'
-import * as clientLibrary from './library.ts'
+import { connect, InvalidConnection, lock, watch } from './library.ts'
 import { command, type Json, request, type Scenario, type Step, send, verbatim, waitFor } from './scenario.ts'
 import { shapeOf } from './stable-values.ts'
-
-const { connect, InvalidConnection, lock, watch } = clientLibrary
 
 const exact = { pick: verbatim }
 const shape = { pick: shapeOf }
@@ -30,7 +28,7 @@ const withoutAgent: Step[] = [
   command('status -http-addr=unix://$folder/absent.sock'),
   command('doctor -format=json -http-addr=unix://$folder/absent.sock', {
     // The other findings describe the machine.
-    pick: ({ Status, Checks }) => ({ Status, names: Checks.map(({ Name }: Json) => Name), agent: Checks[1] }),
+    pick: ({ Status, Checks }) => ({ Status, names: Checks.map(({ Name }: Json) => Name), agent: shapeOf(Checks[1]) }),
   }),
   command('registrator/src/main.ts'),
   command('registrator/src/main.ts -resync=never consul://$address:8500'),
@@ -90,7 +88,7 @@ const healthy: Step[] = [
   command('notify test'),
   { key: 'the test notification', run: async ({ notifications }) => notifications[0] ?? null },
   request('PUT /v1/rollcall/notify/test'),
-  request('GET /v1/rollcall/instances?service=web', { pick: (answer) => answer }),
+  request('GET /v1/rollcall/instances?service=web'),
   request('GET /v1/rollcall/instances'),
   request('GET /v1/rollcall/what-if?host=host1&host=absent'),
   request('GET /v1/rollcall/events?kind=service-registered&service=web&node=host1&limit=1'),
@@ -142,7 +140,6 @@ const library: Step[] = [
       const byVariable = connectByFlags(new Map(), { CONSUL_HTTP_ADDR: address })
       const refused = await (async () => connect({ address: 'ftp://host' }))().catch((error: unknown) => error)
       return {
-        exports: Object.keys(clientLibrary),
         watched,
         fencingToken: typeof held.fencingToken,
         texts: await Promise.all([client, byFlags, byVariable].map(({ kv }) => kv.text('app/color'))).then(String),

@@ -1,37 +1,27 @@
-/**
- * Programs of a released commit as one file each, so that tests can run them beside today's: `COMMIT/registry.mjs.gz` is the agent,
- * and `COMMIT/store.mjs.gz` the replicated state alone, to be imported.
- */
-import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs'
+/** The programs of a released commit, so that tests can run them beside today's. */
+import { execFileSync } from 'node:child_process'
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { gunzipSync, gzipSync } from 'node:zlib'
-
-// CommonJS packages inside an ES module still need `require`.
-const banner =
-  "import { createRequire as __createRequire } from 'node:module'; const require = __createRequire(import.meta.url)"
-
-/** Bundles a source file of this checkout's `registry`, with all that it imports. */
-export async function bundled(source: 'cli/main.ts' | 'store/store.ts'): Promise<Uint8Array> {
-  const { build } = await import('esbuild')
-  const { outputFiles } = await build({
-    entryPoints: [join(import.meta.dirname, '../../registry/src', source)],
-    bundle: true,
-    platform: 'node',
-    format: 'esm',
-    target: 'node22',
-    minify: true,
-    keepNames: true,
-    legalComments: 'eof',
-    banner: { js: banner },
-    write: false,
-  })
-  return gzipSync(outputFiles[0]!.contents, { level: 9 })
-}
+import { dirname, join } from 'node:path'
+import { gunzipSync } from 'node:zlib'
+import { recordedFile } from './releases.ts'
 
 /** Unpacks the agent of a released commit into a folder of its own, and returns its path. */
 export function releasedAgent(commit: string): string {
-  return unpacked('registry.mjs', readFileSync(new URL(`${commit}/registry.mjs.gz`, import.meta.url)))
+  // The images of the first release were recorded without the agent.
+  if (existsSync(recordedFile(commit, 'registry.mjs.gz'))) return unpacked(commit, 'registry.mjs')
+  const folder = temporaryFolder()
+  const archive = recordedFile(commit, 'images.tar.gz')
+  execFileSync('tar', [
+    '-xzf',
+    archive,
+    '-C',
+    folder,
+    '--strip-components=1',
+    'dist/registry.mjs',
+    'dist/registry-parts',
+  ])
+  return join(folder, 'registry.mjs')
 }
 
 /** The interface that `store/store.ts` has both in a released commit and today. */
@@ -41,16 +31,24 @@ export interface ReleasedStore {
     snapshot(): Iterable<Uint8Array>
     restore(chunks: Iterable<Uint8Array>): void
   }
-  encodeCommand(command: object): Uint8Array
+  encodeCommand(command: object, from: undefined, level: number): Uint8Array
   decodeCommand(data: Uint8Array): object
 }
 
-export function releasedStore(commit: string): Promise<ReleasedStore> {
-  return import(unpacked('store.mjs', readFileSync(new URL(`${commit}/store.mjs.gz`, import.meta.url))))
+/** The replicated state of a released commit. */
+export async function releasedStore(commit: string): Promise<ReleasedStore> {
+  const path = unpacked(commit, 'store.mjs')
+  try {
+    return await import(path)
+  } finally {
+    rmSync(dirname(path), { recursive: true })
+  }
 }
 
-function unpacked(name: string, program: Uint8Array): string {
-  const path = join(mkdtempSync(join(tmpdir(), 'rollcall-released-')), name)
-  writeFileSync(path, gunzipSync(program))
+const temporaryFolder = (): string => mkdtempSync(join(tmpdir(), 'rollcall-released-'))
+
+function unpacked(commit: string, name: string): string {
+  const path = join(temporaryFolder(), name)
+  writeFileSync(path, gunzipSync(readFileSync(recordedFile(commit, `${name}.gz`))))
   return path
 }

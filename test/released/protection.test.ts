@@ -1,11 +1,19 @@
-/** A running open cluster of a released build becomes a protected one, while clients use it. */
+/** A running open cluster of a released build becomes a protected one, while clients use it. A protected one stays protected. */
 import assert from 'node:assert/strict'
 import { rmSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { aclLevel } from '../../registry/src/store/acl-commands.ts'
 import { run } from '../../registry/test/processes/cluster.ts'
 import { presentAgent } from '../../registry/test/processes/program.ts'
+import { assertMentions } from '../mentions.ts'
 import { releasedAgent } from './program.ts'
+import { releases } from './releases.ts'
 import { UpgradedCluster } from './rolling-upgrade.ts'
+
+const managementTokenIn = (output: string): string => /^Management token.*: (.*)$/m.exec(output)?.[1] ?? ''
+
+const securityOf = ({ hosts }: UpgradedCluster, token: string) =>
+  hosts[0]!.json<{ Stage: number; Authority: string }>(`/v1/rollcall/security?token=${token}`)
 
 describe('a cluster of 4f57c02', () => {
   let former: string
@@ -28,7 +36,7 @@ describe('a cluster of 4f57c02', () => {
     await cluster.upgrade(replacing(0, 2))
     const { code, output } = await secure()
     assert.equal(code, 1)
-    assert.match(output, /protection needs level 4, and the cluster stays at level 1: .*host3/)
+    assertMentions(output, 4, 1, 'host3')
   })
 
   it('is protected once all have the present one, and no client notices', async () => {
@@ -37,10 +45,43 @@ describe('a cluster of 4f57c02', () => {
     const { code, output } = await secure()
     const { lost, doubleLocks, failed, dnsFailed, missedChange } = await clients.end()
     assert.equal(code, 0, output)
-    assert.match(output, /4 of 5/)
+    assert.equal((await securityOf(cluster, managementTokenIn(output))).Stage, 4)
     assert.deepEqual(
       { lost, doubleLocks, failed: [...failed, ...dnsFailed], missedChange },
       { lost: [], doubleLocks: 0, failed: [], missedChange: [] },
     )
   })
 })
+
+for (const { commit } of releases.filter(({ level }) => level >= aclLevel)) {
+  describe(`a cluster that ${commit} has protected`, () => {
+    const cluster = new UpgradedCluster(3, 0)
+    let former: string
+    before(async () => {
+      former = releasedAgent(commit)
+      await cluster.begin(former)
+    })
+    after(async () => {
+      await cluster.end()
+      rmSync(dirname(former), { recursive: true, force: true })
+    })
+
+    it('keeps its authority, tokens and writes while its hosts get the present build', async () => {
+      const address = { CONSUL_HTTP_ADDR: `${cluster.hosts[0]?.address}:8500` }
+      const { code, output } = await run([former, 'secure'], process.execPath, address)
+      assert.equal(code, 0, output)
+      const token = managementTokenIn(output)
+      const { Authority } = await securityOf(cluster, token)
+      async function* order() {
+        for (const host of cluster.hosts) yield { host, bundle: presentAgent }
+      }
+      const { lost, doubleLocks } = await cluster.upgrade(order())
+      assert.deepEqual({ lost, doubleLocks }, { lost: [], doubleLocks: 0 })
+      const now = await securityOf(cluster, token)
+      assert.deepEqual([now.Stage, now.Authority], [4, Authority])
+      for (const host of cluster.hosts) {
+        assert.equal((await host.json<{ SecretID: string }>(`/v1/acl/token/self?token=${token}`)).SecretID, token)
+      }
+    })
+  })
+}

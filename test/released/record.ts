@@ -1,40 +1,89 @@
 /**
- * Records what a released commit offers, once, so that the tests in this folder can compare later builds with it. Run it in a
- * checkout of that commit:
+ * Records what a release offers, for the tests in this folder to hold later builds to. In a clean checkout of the released commit:
  *
  *   scripts/node.sh node test/released/record.ts COMMIT
  */
 
 import { execFileSync } from 'node:child_process'
-import { mkdirSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { gzipSync } from 'node:zlib'
+import { build } from 'esbuild'
 import { newestLevel } from '../../registry/src/levels.ts'
-import { answers, containersRegistered, settingsShown } from './behaviour.ts'
-import { packageTypes } from './package-types.ts'
-import { bundled, releasedAgent } from './program.ts'
+import { answers, containersRegistered, labelsRegistered, settingsShown } from './behaviour.ts'
+import { recordTypes } from './package-types.ts'
+import { releasedAgent } from './program.ts'
 import { play } from './scenario.ts'
 import { scenarios } from './scenarios.ts'
-import { surfaceOf } from './surface.ts'
+import { type Surface, surfaceOf, userScripts } from './surface.ts'
 
-const [commit] = process.argv.slice(2)
-if (commit === undefined) throw new Error('expected the commit that is released; see the head of this file')
-const folder = new URL(`${commit}/`, import.meta.url)
+const root = join(import.meta.dirname, '../..')
+const shell = (script: string, ...args: string[]): string =>
+  execFileSync('sh', ['-c', script, 'sh', ...args], { cwd: root, encoding: 'utf8', maxBuffer: 1 << 26 })
+
+const [commit = ''] = process.argv.slice(2)
+if (commit.length < 7 || !shell('git rev-parse HEAD').startsWith(commit)) {
+  throw new Error(`expected the hash of the commit that is checked out, received "${commit}"`)
+}
+const folder = join(import.meta.dirname, commit)
 mkdirSync(folder, { recursive: true })
 const write = (name: string, value: unknown) =>
-  writeFileSync(new URL(`${name}.json`, folder), `${JSON.stringify(value, null, 1)}\n`)
-write('surface', await surfaceOf())
+  writeFileSync(join(folder, `${name}.json`), `${JSON.stringify(value, null, 1)}\n`)
+
+write('release', { level: newestLevel })
+write('surface', forUsers(await surfaceOf()))
 write('settings', settingsShown())
 write('containers', containersRegistered())
+write('labels', labelsRegistered())
 write('answers', await answers())
-writeFileSync(new URL('registry.mjs.gz', folder), await bundled('cli/main.ts'))
-writeFileSync(new URL('store.mjs.gz', folder), await bundled('store/store.ts'))
-write('release', { level: newestLevel })
-for (const [name, scenario] of Object.entries(scenarios)) write(name, await play(scenario, releasedAgent(commit)))
-writeFileSync(new URL('types.ts', folder), packageTypes())
-// The files from which `test/docker/released-images.ts` builds images.
-const root = join(import.meta.dirname, '../..')
-const pack = `"$0" scripts/bundle.ts && scripts/source-hash.sh >dist/sources &&
-  tar -czf "$1" compose/Dockerfile compose/compose.yml compose/image dist/sources dist/*.mjs dist/*-parts`
-execFileSync('sh', ['-c', pack, process.execPath, fileURLToPath(new URL('images.tar.gz', folder))], { cwd: root })
+writeFileSync(join(folder, 'store.mjs.gz'), await bundledStore())
+await recordTypes(folder)
+shell('node_modules/.bin/biome check --write "$1"', folder)
+
+// The programs, and the other files from which `test/docker/released-images.ts` builds images.
+shell(
+  `rm -rf dist/*-parts && "$1" scripts/bundle.ts && scripts/source-hash.sh >dist/sources &&
+  tar --owner=0 --group=0 --numeric-owner -czf "$2" compose/Dockerfile compose/*.yml compose/image dist/sources dist/*.mjs dist/*-parts`,
+  process.execPath,
+  join(folder, 'images.tar.gz'),
+)
+const agent = releasedAgent(commit)
+for (const [name, scenario] of Object.entries(scenarios)) write(name, await play(scenario, agent))
+rmSync(dirname(agent), { recursive: true })
 process.exit(0)
+
+/** Leaves out the tools for development, and the variables of scripts that neither the manual nor a Compose file names. */
+function forUsers({ scripts, environment, ...rest }: Surface): Surface {
+  const heads = userScripts.map((name) => readFileSync(join(root, 'scripts', name), 'utf8').split(/^[^#]/m)[0])
+  const manual = shell(
+    'find README.md docs compose/.env.example compose/*.yml -type f ! -path "docs/development/*" ! -name "*.png" | xargs cat',
+  )
+  const texts = [[manual, ...heads].join(), shell('cd scripts && cat "$@" host/*', ...userScripts)]
+  const { scripts: ofScripts = [], ...ofPrograms } = environment as Record<string, string[]>
+  const isForUsers = (name: string) =>
+    name.includes('_') && texts.every((text) => new RegExp(`\\b${name}\\b`).test(text))
+  return {
+    ...rest,
+    scripts: Object.fromEntries(Object.entries(scripts as object).filter(([name]) => userScripts.includes(name))),
+    environment: { ...ofPrograms, scripts: ofScripts.filter(isForUsers) },
+  }
+}
+
+async function bundledStore(): Promise<Uint8Array> {
+  const { outputFiles } = await build({
+    entryPoints: [join(root, 'registry/src/store/store.ts')],
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    target: 'node22',
+    minify: true,
+    keepNames: true,
+    legalComments: 'eof',
+    // CommonJS packages inside an ES module still need `require`.
+    banner: {
+      js: "import { createRequire as __createRequire } from 'node:module'; const require = __createRequire(import.meta.url)",
+    },
+    write: false,
+  })
+  return gzipSync(outputFiles[0]!.contents, { level: 9 })
+}

@@ -3,7 +3,7 @@
  * the same. More may be there. A result that was wrong may be corrected: `corrections.json` names it, with the reason.
  */
 import assert from 'node:assert/strict'
-import { answers, containersRegistered, type Exchange, settingsShown } from './behaviour.ts'
+import { answers, containersRegistered, type Exchange, labelsRegistered, settingsShown } from './behaviour.ts'
 import { conversation } from './conversation.ts'
 import corrections from './corrections.json' with { type: 'json' }
 import { lost } from './differences.ts'
@@ -22,24 +22,47 @@ describe('released', () => {
     assert.deepEqual(gone, [])
   }
 
-  for (const { commit } of releases) {
+  let surface: Surface
+  let exchanges: Exchange[]
+  let settings: unknown
+  before(async () => {
+    surface = JSON.parse(JSON.stringify(await surfaceOf())) as Surface
+    exchanges = await answers()
+    settings = settingsShown()
+  })
+
+  for (const { commit, level } of releases) {
     const released = (name: string) => recorded(commit, name)
 
-    it(`${commit}: flags, keys, routes, commands, variables and exports are all there`, async () => {
-      const now = JSON.parse(JSON.stringify(await surfaceOf())) as Surface
-      expectKept(lost(released('surface'), now, ''))
+    it(`${commit}: flags, keys, routes, commands, variables and exports are all there`, () => {
+      expectKept(lost(released('surface'), surface, ''))
     })
 
     it(`${commit}: every key of the configuration does what it did`, () => {
-      expectKept(lost(released('settings'), settingsShown(), 'settings'))
+      expectKept(lost(released('settings'), settings, 'settings'))
     })
 
     it(`${commit}: every setting of a container makes the services that it made`, () => {
       expectKept(lost(released('containers'), containersRegistered(), 'containers'))
     })
 
-    it(`${commit}: every request is answered as it was`, async () => {
-      const now = new Map((await answers()).map((exchange, nth) => [`${nth} ${exchange.asked}`, exchange]))
+    if (released('labels') !== undefined) {
+      it(`${commit}: every label of a container makes the services that it made`, () => {
+        expectKept(lost(released('labels'), labelsRegistered(), 'labels'))
+      })
+    }
+
+    it(`${commit}: each of its configuration keys is recorded with a value`, () => {
+      const { keys } = (released('surface') as { agent: { keys: object } }).agent
+      const recordedKeys = Object.keys(released('settings') as object)
+      assert.deepEqual(
+        Object.keys(keys).filter((key) => !recordedKeys.includes(key)),
+        [],
+      )
+    })
+
+    it(`${commit}: every request is answered as it was`, () => {
+      const now = new Map(exchanges.map((exchange, nth) => [`${nth} ${exchange.asked}`, exchange]))
       const was = released('answers') as Exchange[]
       const found = was.flatMap(({ asked, status, answer }, nth) => {
         const today = now.get(`${nth} ${asked}`)
@@ -58,8 +81,8 @@ describe('released', () => {
         (line) => line.split(/\?| \(/)[0] ?? '',
       )
       const silent = Object.entries(routes)
-        // Both say that there is no such thing here, whatever is asked.
-        .filter(([path]) => !/^\/v1\/(internal\/)?acl\/|^\/debug\//.test(path))
+        // These refuse whatever is asked: profiles always, and access control in a release without it.
+        .filter(([path]) => !path.startsWith('/debug/') && (level > 1 || !/^\/v1\/(internal\/)?acl\//.test(path)))
         .flatMap(([path, verbs]) => verbs.map((verb) => `${verb} ${path}`))
         .filter((route) => !asked.some((each) => (route.endsWith('/') ? each.startsWith(route) : each === route)))
       assert.deepEqual(silent, [])

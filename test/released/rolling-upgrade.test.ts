@@ -5,6 +5,7 @@ import { dirname } from 'node:path'
 import type { Host } from '../../registry/test/processes/cluster.ts'
 import { presentAgent } from '../../registry/test/processes/program.ts'
 import { releasedAgent } from './program.ts'
+import { releases } from './releases.ts'
 import { UpgradedCluster, type UpgradeReport } from './rolling-upgrade.ts'
 
 function expectNothingNoticed({ lost, doubleLocks, failed, dnsFailed, missedChange }: UpgradeReport): void {
@@ -39,47 +40,52 @@ describe('a cluster of the present build', () => {
   })
 })
 
-describe('three servers of 4f57c02 get the present build while clients use them', () => {
-  let former: string
-  let cluster: UpgradedCluster
-  before(async () => {
-    former = releasedAgent('4f57c02')
-  })
-  after(() => rmSync(dirname(former), { recursive: true, force: true }))
-  beforeEach(async () => {
-    cluster = new UpgradedCluster(3, 0)
-    await cluster.begin(former)
-  })
-  afterEach(() => cluster.end())
+for (const { commit } of releases) {
+  describe(`three servers of ${commit} get the present build while clients use them`, () => {
+    let former: string
+    let cluster: UpgradedCluster
+    before(async () => {
+      former = releasedAgent(commit)
+    })
+    after(() => rmSync(dirname(former), { recursive: true, force: true }))
+    beforeEach(async () => {
+      cluster = new UpgradedCluster(3, 0)
+      await cluster.begin(former)
+    })
+    afterEach(() => cluster.end())
 
-  /** The first leader, and the other two. */
-  async function roles(): Promise<[Host, Host, Host]> {
-    const leader = await cluster.leader()
-    const [one, other] = cluster.hosts.filter((host) => host !== leader) as [Host, Host]
-    return [leader, one, other]
-  }
-
-  async function* replacing(hosts: readonly Host[]) {
-    for (const host of hosts) yield { host, bundle: presentAgent }
-  }
-
-  it('the leader first', async () => {
-    const [leader, one, other] = await roles()
-    expectNothingNoticed(await cluster.upgrade(replacing([leader, one, other])))
-  })
-
-  it('the leader between the others', async () => {
-    const [leader, one, other] = await roles()
-    expectNothingNoticed(await cluster.upgrade(replacing([one, leader, other])))
-  })
-
-  it('the leader last, after one host was put back to the former build and got the present one again', async () => {
-    const [leader, one, other] = await roles()
-    async function* order() {
-      yield { host: one, bundle: presentAgent }
-      yield { host: one, bundle: former }
-      yield* replacing([one, other, leader])
+    /** The first leader, and the other two. */
+    async function roles(): Promise<[Host, Host, Host]> {
+      const leader = await cluster.leader()
+      const [one, other] = cluster.hosts.filter((host) => host !== leader) as [Host, Host]
+      return [leader, one, other]
     }
-    expectNothingNoticed(await cluster.upgrade(order()))
+
+    async function* replacing(hosts: readonly Host[]) {
+      for (const host of hosts) yield { host, bundle: presentAgent }
+    }
+
+    it('the leader first', async () => {
+      const [leader, one, other] = await roles()
+      expectNothingNoticed(await cluster.upgrade(replacing([leader, one, other])))
+    })
+
+    // The other orders run for the oldest release, which differs most from the present build.
+    if (commit !== releases[0]?.commit) return
+
+    it('the leader between the others', async () => {
+      const [leader, one, other] = await roles()
+      expectNothingNoticed(await cluster.upgrade(replacing([one, leader, other])))
+    })
+
+    it('the leader last, after one host was put back to the former build and got the present one again', async () => {
+      const [leader, one, other] = await roles()
+      async function* order() {
+        yield { host: one, bundle: presentAgent }
+        yield { host: one, bundle: former }
+        yield* replacing([one, other, leader])
+      }
+      expectNothingNoticed(await cluster.upgrade(order()))
+    })
   })
-})
+}

@@ -43,9 +43,15 @@ export const secureScenario: Scenario = {
     command('secure join -data-dir=host4 -node=host4 $address $join', { token: '' }),
     request('PUT /v1/rollcall/security/join-token', {
       body: { Role: 'client', Uses: 2, TTL: '5m' },
-      define: { client: ({ Token }) => Token },
+      define: { client: ({ Token }) => Token, secret: ({ Token }) => Token.split('.')[1] },
     }),
     request('POST /v1/rollcall/security/join', { body: { Secret: 'wrong', ...newHost }, token: '' }),
+    request('POST /v1/rollcall/security/join', {
+      when: 'a valid secret',
+      body: { Secret: '$secret', ...newHost },
+      token: '',
+      pick: shapeOf,
+    }),
     command('secure init -data-dir=first -node=first', { pick: managementToken }),
   ],
 }

@@ -176,4 +176,83 @@ export const settings: Readonly<Record<string, unknown>> = {
       },
     },
   ],
+  'addresses.https': '10.0.77.22',
+  'ports.https': 12042,
+  'ports.dns_default': 12043,
+  'ports.dns_network': 12044,
+  advertise_reconnect_timeout: '47s',
+  default_intention_policy: 'deny',
+  'http_config.max_header_bytes': 7000,
+  'limits.request_limits.mode': 'enforcing',
+  'limits.request_limits.read_rate': 7,
+  'limits.request_limits.write_rate': 7,
+  ui_dir: '/ui',
+  ui_content_path: '/page/',
+  'ui_config.enabled': false,
+  'ui_config.dir': '/ui',
+  'ui_config.content_path': '/page/',
+  'ui_config.host_names': ['rollcall.example'],
+  'ui_config.dashboard_url_templates': { service: 'https://grafana.example/{{Service.Name}}' },
+  'dns_config.resolv_files': ['/resolv.conf'],
+  server_name: 'server.example',
+  enable_agent_tls_for_checks: true,
+  'limits.https_handshake_timeout': '47s',
+  'limits.rpc_handshake_timeout': '47s',
+  verify_incoming_rpc: true,
+  verify_incoming_https: true,
+  'acl.enabled': true,
+  'acl.default_policy': 'deny',
+  'acl.down_policy': 'deny',
+  'acl.token_ttl': '47s',
+  'acl.policy_ttl': '47s',
+  'acl.role_ttl': '47s',
+  'acl.enable_key_list_policy': true,
+  'acl.enable_token_persistence': true,
+  'acl.enable_token_replication': true,
+  primary_datacenter: 'paris',
+  'notify.url_file': '/notify/url',
+  'notify.format': 'slack',
+  'notify.headers_file': '/notify/headers',
+  'notify.pause': '47s',
+  'notify.check_output': true,
+  'backup.interval': '47h',
+  'backup.keep': 3,
+  'backup.folder': '/backups',
+  acl_datacenter: 'paris',
+  acl_default_policy: 'deny',
+  acl_down_policy: 'deny',
+  acl_ttl: '47s',
+  acl_enable_key_list_policy: true,
+  enable_acl_replication: true,
+  ...under(['', 'tls.defaults.', 'tls.https.', 'tls.internal_rpc.'], {
+    ca_file: '/tls/other-ca.pem',
+    ca_path: '/tls/authorities',
+    cert_file: '/tls/other.pem',
+    key_file: '/tls/other-key.pem',
+    tls_min_version: 'TLSv1_3',
+    tls_cipher_suites: 'TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256',
+    verify_incoming: true,
+  }),
+  ...under(['', 'tls.defaults.', 'tls.internal_rpc.'], { verify_outgoing: true, verify_server_hostname: true }),
+  ...secrets('acl.tokens.', ['initial_management', 'agent_recovery', 'default', 'agent', 'dns', 'replication']),
+  ...secrets('acl.tokens.', ['config_file_service_registration', 'master', 'agent_master']),
+  ...secrets('acl_', ['token', 'master_token', 'agent_token', 'agent_master_token', 'replication_token']),
+}
+
+/** The other keys without which the agent refuses a key. */
+export function prerequisitesOf(key: string): Record<string, unknown> {
+  const certificates = { ca_file: '/tls/ca.pem', cert_file: '/tls/agent.pem', key_file: '/tls/agent-key.pem' }
+  if (/https$|(cert|key)_file$|(^|\.)verify_/.test(key)) return certificates
+  if (key === 'advertise_reconnect_timeout') return { server: false }
+  return {}
+}
+
+function under(prefixes: readonly string[], values: Record<string, unknown>): Record<string, unknown> {
+  return Object.fromEntries(
+    prefixes.flatMap((prefix) => Object.entries(values).map(([key, value]) => [prefix + key, value])),
+  )
+}
+
+function secrets(prefix: string, names: readonly string[]): Record<string, unknown> {
+  return Object.fromEntries(names.map((name) => [prefix + name, '00000000-1111-4222-8333-444455556666']))
 }

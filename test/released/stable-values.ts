@@ -4,7 +4,7 @@ import { isObject, someText } from './differences.ts'
 /** Fields for people, even where the value is one word; versions; hashes. */
 const textKey =
   /^(Headline|Summary|Title|Detail|Text|Output|Label|Health|Reason|Cause|Command|Found|Advice|Error|Revision|.*Hash|@message)$/
-const measuredKey = /Index$|^(LastTerm|Term|LastContact|LTime|Size|Sum|TotalSize|Ahead|Milliseconds|RTT)$/
+const measuredKey = /Index$|^(ID|LastTerm|Term|LastContact|LTime|Size|Sum|TotalSize|Ahead|Milliseconds|RTT)$/
 
 export function stable(value: unknown, key = ''): unknown {
   if (Array.isArray(value)) return value.map((each) => stable(each, key))

@@ -1,5 +1,5 @@
 /**
- * While a cluster is at level 1, today's agents and those of a release share one log, so they must write and compute the same
+ * Until the level of a cluster rises, today's agents and those of a release share one log, so they must write and compute the same
  * bytes: commands, results, snapshots. Each test gives one log to both, and each takes over from a snapshot of the other.
  */
 import assert from 'node:assert/strict'
@@ -10,10 +10,11 @@ import type { Operation } from '../../registry/src/store/operation.ts'
 import { Store } from '../../registry/src/store/store.ts'
 import { writtenResult } from '../../registry/src/store/value-encoding.ts'
 import type { WriteId } from '../../registry/src/store/write-deduplication.ts'
-import { anyCommand, bytesOf, node, session, sessionUuid } from '../../registry/test/store/samples.ts'
+import { anyCommand, anyLog, bytesOf, node, session, sessionUuid } from '../../registry/test/store/samples.ts'
 import { byEffort } from '../effort.ts'
 import { type ReleasedStore, releasedStore } from './program.ts'
 import { releases } from './releases.ts'
+import { describeStoredData } from './stored-data.ts'
 
 /** One log, applied by a released store and by today's. */
 class SharedLog {
@@ -32,7 +33,7 @@ class SharedLog {
   apply(command: Command, from?: WriteId): Result {
     const { decodeCommand, encodeCommand: encodedBefore } = this.#released
     const data = encodeCommand(dated({ ...command, cause: 'a test' } as Command, 1), from, this.#now.level)
-    expectSame(encodedBefore(decodeCommand(data)), data, 'the command')
+    expectSame(encodedBefore(decodeCommand(data), undefined, this.#now.level), data, 'the command')
     const result = this.#now.apply(++this.#index, data)
     // The store of a later release returns values as bytes at every level, as today's does.
     const sent = this.#level === 1 ? writtenResult(result, this.#now.level) : result
@@ -57,6 +58,8 @@ function expectSame(before: Uint8Array, now: Uint8Array, what: string): void {
 }
 
 for (const { commit, level } of releases) {
+  describeStoredData({ commit, level })
+
   describe(`the store of ${commit} and today's`, () => {
     let released: ReleasedStore
     before(async () => {
@@ -80,6 +83,20 @@ for (const { commit, level } of releases) {
         { numRuns: byEffort(40, 200) },
       )
     })
+
+    if (level > 1) {
+      it(`have the same bytes after any log at level ${level}, also with tokens and policies`, () => {
+        fc.assert(
+          fc.property(anyLog, (commands) => {
+            const log = new SharedLog(released, level)
+            log.apply({ type: 'level.set', level })
+            for (const each of commands) if (each.type !== 'level.set') log.apply(each)
+            log.exchange()
+          }),
+          { numRuns: byEffort(40, 200) },
+        )
+      })
+    }
 
     it('have the same bytes for values of every length, read by transactions and restored', () => {
       const log = new SharedLog(released, level)

@@ -15,8 +15,14 @@ import { unsupportedFlags, unsupportedOptions } from '../../registry/src/cli/con
 import type { Flag } from '../../registry/src/cli/flags.ts'
 import { SingleNode } from '../../registry/test/api/single-node.ts'
 import { root } from '../house/source.ts'
+import * as library from './library.ts'
 
 export type Surface = Record<string, unknown>
+
+/** The scripts that the manual offers to users. The others are tools for development. */
+export const userScripts: readonly string[] = ['demo', 'host-dns', 'images', 'join', 'leave', 'upgrade'].map(
+  (name) => `${name}.sh`,
+)
 
 export async function surfaceOf(): Promise<Surface> {
   return {
@@ -43,6 +49,8 @@ export async function surfaceOf(): Promise<Surface> {
     environment: environment(),
     compose: compose(),
     exports: await exportsOf(),
+    package: npmPackage(),
+    names: names(),
   }
 }
 
@@ -52,8 +60,8 @@ const takenBy = (flags: readonly Flag[]) =>
 async function commandFlags(): Promise<Record<string, unknown>> {
   const found: Record<string, unknown> = {}
   for (const { name, load } of commands) {
-    const { flags, offline } = await load()
-    found[name] = takenBy([...flags, ...(offline ? [] : connectionFlags)])
+    const { flags, idleFlags = [], offline } = await load()
+    found[name] = takenBy([...idleFlags, ...flags, ...(offline ? [] : connectionFlags)])
   }
   return found
 }
@@ -66,56 +74,86 @@ function routes(): Record<string, string[]> {
 /** `-flag` and `--flag` at the beginning of a line of help. */
 const optionsIn = (help: string) => [...help.matchAll(/^\s+(--?[a-zA-Z][\w-]*)/gm)].map(([, name]) => name as string)
 
-/** The options that the comment at the head of each script names. */
+/** The text of the sources in a folder, without tests and without lines that are only comments. */
+function codeIn(folder: string): string {
+  return readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' })
+    .filter((name) => /\.(ts|sh)$/.test(name) && !name.endsWith('.test.ts'))
+    .map((name) => readFileSync(join(root, folder, name), 'utf8'))
+    .join('\n')
+    .replaceAll(/^\s*(#|\/\/|\/?\*\*? ).*$/gm, '')
+}
+
+/** The distinct matches of a pattern: of each match, the first group that is set. */
+const all = (pattern: RegExp, text: string): string[] => [
+  ...new Set([...text.matchAll(pattern)].map((match) => match.slice(1).find(Boolean) as string)),
+]
+
+/** The subcommands and options that the comment at the head of each script names. An option also needs a branch in the code. */
 function scripts(): Record<string, string[]> {
   const names = readdirSync(join(root, 'scripts')).filter((name) => name.endsWith('.sh'))
+  const code = new Map(names.map((name) => [name, readFileSync(join(root, 'scripts', name), 'utf8')]))
   return Object.fromEntries(
-    names.map((name) => {
-      const [head = ''] = readFileSync(join(root, 'scripts', name), 'utf8').split(/^[^#]/m)
-      const words = (pattern: RegExp) => [...head.matchAll(pattern)].map((match) => match.at(-1) as string)
-      const verbs = words(new RegExp(`^#\\s+scripts/${name} ([a-z][\\w-]*)`, 'gm'))
-      return [name, [...new Set([...verbs, ...words(/(?<=[\s[])--[a-z][\w-]*/g)])]]
+    [...code].map(([name, text]) => {
+      const [head = ''] = text.split(/^[^#]/m)
+      const verbs = all(new RegExp(`^#\\s+scripts/${name} ([a-z][\\w-]*)`, 'gm'), head)
+      const sourced = all(/^\s*source .*?((?:host|test)\/[\w-]+\.sh)/gm, text)
+      const body = [
+        text.slice(head.length),
+        ...sourced.map((path) => readFileSync(join(root, 'scripts', path), 'utf8')),
+      ].join('\n')
+      const isHandled = (option: string) =>
+        !userScripts.includes(name) || new RegExp(`(^\\s*|\\| ?)${option}( ?\\||\\))|== ${option} `, 'm').test(body)
+      return [name, [...verbs, ...all(/(?<=[\s[|`])(--[a-z][\w-]*)/g, head).filter(isHandled)]]
     }),
   )
 }
 
-/** Variables by the folder whose sources read them. */
+/** Variables by the folder whose code reads or sets them. A mention in a message does not count. */
 function environment(): Record<string, string[]> {
-  const read =
-    /(?:environment|env|process\.env)(?:\.|\[')([A-Z][A-Z\d_]+)|env: '([A-Z][A-Z\d_]+)'|\$\{([A-Z][A-Z\d_]+):[-=+]|\b((?:ROLLCALL|CONSUL|DOCKER)_[A-Z_]*[A-Z])\b/g
-  return Object.fromEntries(
-    ['registry', 'registrator', 'distributed_app', 'distributed_client', 'scripts'].map((folder) => {
-      const sources = folder === 'scripts' ? folder : join(folder, 'src')
-      const texts = readdirSync(join(root, sources), { recursive: true, encoding: 'utf8' })
-        .filter((name) => /\.(ts|sh)$/.test(name) && !name.endsWith('.test.ts'))
-        .map((name) => readFileSync(join(root, sources, name), 'utf8'))
-      // Destructured ones: `const { CONSUL_HTTP_AUTH: basic = '' } = environment`.
-      const taken = texts.flatMap((text) =>
-        [...text.matchAll(/\{([^{}]*)\} = (?:process\.env|environment|env)\b/g)].flatMap(([, names = '']) =>
-          [...names.matchAll(/\b[A-Z][A-Z\d_]+\b/g)].map(([name]) => name),
-        ),
-      )
-      const named = texts.flatMap((text) =>
-        [...text.matchAll(read)].map((match) => match.slice(1).find(Boolean) as string),
-      )
-      return [folder, [...new Set([...taken, ...named])].sort()]
-    }),
-  )
+  const [name, own] = ['([A-Z][A-Z\\d_]+)', '((?:CONSUL|DOCKER|ROLLCALL)_[A-Z_]+)']
+  const use = new RegExp(`\\benv(?:ironment)?(?:\\.|\\['|: ')${name}|[.']${own}\\b|(?:\\{ |^ +|', )${own}: `, 'gm')
+  const usedIn = (folder: string) => {
+    const code = codeIn(folder)
+    // Destructured ones: `const { CONSUL_HTTP_AUTH: basic = '' } = environment`.
+    const patterns = all(/\{([^{}]*)\}(?: = (?:process\.)?env|: Environment)/g, code).join()
+    const inShell = folder === 'scripts' ? all(new RegExp(`\\$\\{?${name}|\\b${name}=|\\b${own}\\b`, 'g'), code) : []
+    return [...new Set([...all(use, code), ...all(new RegExp(`\\b${name}\\b`, 'g'), patterns), ...inShell])].sort()
+  }
+  const registry = usedIn('registry/src')
+  // The other programs connect to their agent with code of the registry.
+  const connection = registry.filter((each) => each.startsWith('CONSUL_'))
+  const programs = ['registrator', 'distributed_app', 'distributed_client']
+  return {
+    registry,
+    ...Object.fromEntries(programs.map((each) => [each, [...new Set([...usedIn(`${each}/src`), ...connection])]])),
+    scripts: usedIn('scripts'),
+  }
+}
+
+/** Names that programs exchange, and that no scenario can produce completely. */
+function names(): Record<string, string[]> {
+  return {
+    'query parameters': all(/\bquery\.(?:get|has|getAll)\('([\w-]+)'/g, codeIn('registry/src/http')).sort(),
+    'problem ids': all(/\b(?:id: [`']|about\(')([a-z]+(?:-[a-z]+)*)/g, codeIn('registry/src/diagnosis')).sort(),
+    labels: all(/['"](rollcall\.[a-z.]+)['"=]/g, codeIn('registrator/src')).sort(),
+  }
 }
 
 function compose(): Record<string, unknown> {
   const text = readFileSync(join(root, 'compose/compose.yml'), 'utf8')
   const example = readFileSync(join(root, 'compose/.env.example'), 'utf8')
   const image = readFileSync(join(root, 'compose/Dockerfile'), 'utf8')
-  const all = (pattern: RegExp, where: string) => [
-    ...new Set([...where.matchAll(pattern)].map(([, name]) => name as string)),
-  ]
   const defaults = [...text.matchAll(/(?<!\$)\$\{([A-Z_]+)(?::-([^}]*))?/g)].map(([, name, value]) => [
     name,
     value ?? '',
   ])
   return {
     variables: Object.fromEntries(defaults.sort(([, one = ''], [, other = '']) => one.length - other.length)),
+    files: Object.fromEntries(
+      readdirSync(join(root, 'compose'))
+        .filter((name) => name.endsWith('.yml'))
+        .map((name) => [name, all(/(?<!\$)\$\{([A-Z_]+)/g, readFileSync(join(root, 'compose', name), 'utf8'))]),
+    ),
     'keys of .env': all(/^#?([A-Z_]+)=/gm, example),
     services: all(/^ {2}(\w[\w-]*):$/gm, text.slice(text.indexOf('\nservices:'), text.indexOf('\nvolumes:'))),
     profiles: all(/profiles: \[([\w-]+)\]/g, text),
@@ -135,4 +173,28 @@ async function exportsOf(): Promise<Record<string, string[]>> {
     found[name] = Object.keys(await import(name)).sort()
   }
   return found
+}
+
+/** The commands and entry points of the npm package. `signatures.ts` compares the types of its library. */
+function npmPackage(): Record<string, string[]> {
+  const { bin, exports } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as Record<
+    'bin' | 'exports',
+    object
+  >
+  const client = library.connect({ address: '127.0.0.1:8500' })
+  const ownNames = (value: object) =>
+    [value, Object.getPrototypeOf(value)]
+      .flatMap((each) => (each === Object.prototype ? [] : Object.getOwnPropertyNames(each)))
+      .filter((name) => name !== 'constructor')
+  const members = (value: object, path: string): string[] =>
+    ownNames(value).flatMap((name) => {
+      const member: unknown = Reflect.get(value, name)
+      return typeof member === 'object' && member !== null ? members(member, `${path}${name}.`) : path + name
+    })
+  return {
+    bin: Object.keys(bin),
+    exports: Object.keys(exports),
+    library: Object.keys(library),
+    client: members(client, ''),
+  }
 }

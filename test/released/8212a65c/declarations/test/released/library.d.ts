@@ -1,0 +1,1 @@
+export * from '../../registry/src/cli/client-library.js'
