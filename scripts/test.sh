@@ -71,9 +71,9 @@ parse_options() {
     esac
     shift
   done
-  [[ ${#title[@]} == 0 || $selection == files ]] || refuse '--title needs the file of the test, too'
-  [[ ${plan_options[*]} != *--part=* || $selection == ci ]] || refuse '--part needs --ci, too'
-  [[ ${plan_options[*]} != *--since=* || $selection == changed ]] || refuse '--since needs --changed, too'
+  [[ ${#title[@]} == 0 || $selection == files ]] || refuse '--title requires a test file'
+  [[ ${plan_options[*]} != *--part=* || $selection == ci ]] || refuse '--part requires --ci'
+  [[ ${plan_options[*]} != *--since=* || $selection == changed ]] || refuse '--since requires --changed'
   if [[ -n ${ROLLCALL_UPDATE_SNAPSHOTS:-} ]]; then
     [[ ! $selection =~ ^(ci|all)$ ]] || refuse "--update-snapshots accepts any message, so $selected_by would prove nothing; run it alone"
     selection=${selection:-snapshots}

@@ -27,7 +27,7 @@ run_mocha() {
   rm -f "$own"
 }
 
-# Starts a command in a process group of its own, so that all it leaves behind can be ended.
+# Starts a command in a new process group, so that the runner can stop any processes that it leaves.
 in_background() {
   set -m
   "$@" </dev/null &
