@@ -58,7 +58,7 @@ soak() {
     fuzz-http) FUZZ=${count:-400000} SEED=${SEED:-$RANDOM} mocha registry/test/api/fuzz-http.test.ts ;;
     fuzz-dns)
       FUZZ=${count:-10000000} mocha registry/src/dns/fuzz.test.ts
-      AGREE=$((${count:-10000000} / 10)) mocha registry/src/dns/codec.test.ts --grep dns-packet
+      AGREE=$((${count:-10000000} / 10)) mocha registry/src/formats/dns/codec.test.ts --grep dns-packet
       ;;
     dns-saturation) node scripts/soak/dns-saturation.ts "${count:-600}" ;;
     dns-changes) CHANGES=${count:-1000} mocha registry/test/processes/dns-changes.test.ts ;;

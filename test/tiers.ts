@@ -119,7 +119,7 @@ export const pathRows: readonly PathRow[] = [
   ['registry/src/web/**', 'web'],
   ['registry/src/{diagnosis,cli/doctor}/**', 'doctor'],
   ['registry/src/{cli,client}/**', 'agents', 'consul'],
-  ['registry/src/projects.ts', 'network'],
+  ['registry/src/api/projects.ts', 'network'],
   ['registry/{src/words/*,src/*,bin/*}', 'agents', 'consul'],
   ['registrator/src/network/**', 'network'],
   ['registrator/src/starter/**', 'install'],

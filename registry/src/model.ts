@@ -372,4 +372,4 @@ export const noBuildDate = '1970-01-01T00:00:01Z'
 export const consulServiceId: ServiceId = 'consul'
 
 /** Release 25c4cb5 exported this from `registry/model`. */
-export { drainingOutput } from './container-marks.ts'
+export { drainingOutput } from './api/container-marks.ts'

@@ -1,8 +1,8 @@
 /** A host for `configure`, with files by path and addresses; and configurations made on it. */
-import type { HostAddress } from '../src/cli/config/addresses/host-addresses.ts'
-import type { AgentConfig } from '../src/cli/config/agent-config.ts'
-import { configure } from '../src/cli/config/configure.ts'
-import type { HostSystem } from '../src/cli/config/host-system.ts'
+import type { HostAddress } from '../src/config/addresses/host-addresses.ts'
+import type { AgentConfig } from '../src/config/agent-config.ts'
+import { configure } from '../src/config/configure.ts'
+import type { HostSystem } from '../src/config/host-system.ts'
 import { assert } from '../src/errors.ts'
 
 export function fakeHost(files: Record<string, string | Uint8Array> = {}, addresses = ['10.0.77.22']): HostSystem {

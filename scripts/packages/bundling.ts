@@ -9,7 +9,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { type BuildOptions, type BuildResult, build, type Metafile, type Plugin, transform } from 'esbuild'
-import { buildAssets } from '../../registry/src/cli/web-page/build-assets.ts'
+import { buildAssets } from '../../registry/src/daemon/web-page/build-assets.ts'
 
 export const root = dirname(dirname(dirname(fileURLToPath(import.meta.url))))
 

@@ -17,7 +17,7 @@ import { bundle, programs, root } from './bundling.ts'
 import { bundleParts, writeProgram } from './parts.ts'
 import { thirdPartyLicenses } from './third-party-licenses.ts'
 
-const library = 'registry/src/cli/client-library.ts'
+const library = 'registry/src/client/node/client-library.ts'
 
 const [asked = 'dist/release'] = process.argv.slice(2)
 if (asked === '--unpacked') await build(join(root, 'dist/package'))

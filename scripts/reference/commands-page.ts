@@ -1,8 +1,9 @@
 /** The page docs/reference/commands.md: all commands, by the topics of `registry -help`. */
-import { connectionFlags } from '../../registry/src/cli/agent-connection.ts'
+
 import { type CommandEntry, commandTable } from '../../registry/src/cli/command-table.ts'
-import type { Flag } from '../../registry/src/cli/flags.ts'
 import { commandsIn } from '../../registry/src/cli/help.ts'
+import { connectionFlags } from '../../registry/src/client/node/agent-connection.ts'
+import type { Flag } from '../../registry/src/formats/flags.ts'
 import { documentedCommands, paragraphs, sortedFlags, typedFlag } from './documented-commands.ts'
 import { anchor, plain, table } from './markdown.ts'
 

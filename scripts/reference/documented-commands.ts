@@ -1,7 +1,7 @@
 /** Commands with their help, as the manual pages and docs/reference/commands.md show them. */
 import type { Command } from '../../registry/src/cli/command.ts'
 import { type CommandEntry, commandTable } from '../../registry/src/cli/command-table.ts'
-import type { Flag } from '../../registry/src/cli/flags.ts'
+import type { Flag } from '../../registry/src/formats/flags.ts'
 
 interface DocumentedCommand {
   entry: CommandEntry

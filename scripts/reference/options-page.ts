@@ -5,8 +5,8 @@ import {
   optionGroups,
   retiredFlags,
   specialFlags,
-} from '../../registry/src/cli/config/option-table.ts'
-import { unsupportedOptions } from '../../registry/src/cli/config/unsupported-options.ts'
+} from '../../registry/src/config/option-table.ts'
+import { unsupportedOptions } from '../../registry/src/config/unsupported-options.ts'
 import { typedFlag } from './documented-commands.ts'
 import { anchor, plain, table } from './markdown.ts'
 
@@ -59,7 +59,7 @@ const introduction = `# Options of the agent
 Options are flags of \`registry agent\`, or keys in files that \`-config-dir\` and \`-config-file\` name. \`registry validate FILE\` finds mistakes in
 files. Names are Consul's.
 
-Made by \`npm run reference\` from \`registry/src/cli/config/option-table.ts\`.
+Made by \`npm run reference\` from \`registry/src/config/option-table.ts\`.
 
 - Flags take one dash or two, and their value after \`=\` or a space.
 - A dot in a key stands for a block: \`ports.dns\` is \`dns\` in the block \`ports\`.

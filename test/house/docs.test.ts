@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { existsSync, readFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { configure } from '../../registry/src/cli/config/configure.ts'
+import { configure } from '../../registry/src/config/configure.ts'
 import { dnsTable } from '../../registry/test/conformance/dns-table.ts'
 import { httpTables, pageWith } from '../../registry/test/conformance/http-tables.ts'
 import { fakeHost } from '../../registry/test/fake-host.ts'

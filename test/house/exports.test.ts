@@ -13,7 +13,7 @@ function importedNames(): Map<string, Set<string>> {
   // The exports of a package count as used.
   const exported: Record<string, string> = JSON.parse(readFileSync(join(root, 'registry/package.json'), 'utf8')).exports
   for (const path of Object.values(exported)) note('registry/package.json', path, ['*'])
-  note('package.json', 'registry/src/cli/client-library.ts', ['*'])
+  note('package.json', 'registry/src/client/node/client-library.ts', ['*'])
   for (const file of allFiles().filter((path) => path.endsWith('.ts'))) {
     const text = readFileSync(join(root, file), 'utf8')
     const statements = /(?:^|\n)(?:import|export)\s+(?:type\s+)?(\*|\{[^}]*\})(?:\s+as\s+\w+)?\s+from '(\.[^']+)'/g

@@ -21,7 +21,7 @@ interface Peer {
 export interface HostEntry extends Peer {
   host: string
   subnet: Subnet
-  /** The host's projects and their containers (`registry/src/projects.ts`). */
+  /** The host's projects and their containers (`registry/src/api/projects.ts`). */
   meta?: Readonly<Record<string, string>>
 }
 

@@ -3,8 +3,8 @@
  * has to be one valid name: a claim cannot add a grant, change the kind of one, or choose a template.
  */
 import { Refused } from '../errors.ts'
-import type { FilterSchema, RowFilter } from '../filter-comparison.ts'
-import { parseFilter } from '../filter-expression.ts'
+import type { FilterSchema, RowFilter } from '../formats/filter-comparison.ts'
+import { parseFilter } from '../formats/filter-expression.ts'
 import type { MappedClaims } from './jwt-claims.ts'
 import type { JwtConfig } from './jwt-config.ts'
 import type { AclTokenDefinition, AclView, BindingRuleDefinition, Grants } from './model.ts'

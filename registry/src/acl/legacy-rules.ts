@@ -2,7 +2,7 @@
  * Translates rules from before Consul 1.4, where `key "app/"` covered all names that begin with `app/`: today that is
  * `key_prefix "app/"`. The layout is the one of HashiCorp's formatter; comments stay.
  */
-import type { HclObject, HclValue } from '../hcl.ts'
+import type { HclObject, HclValue } from '../formats/hcl.ts'
 import { isBlocks, parsePolicy } from './policy-rules.ts'
 
 const namedResources = ['agent', 'event', 'key', 'node', 'query', 'service', 'session']

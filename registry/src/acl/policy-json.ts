@@ -2,9 +2,9 @@
  * Reads policies in JSON, as forgiving as HashiCorp's parser: a policy that a Consul has stored must count here, too. It accepts
  * missing brackets at the end, and ignores everything after a mistake; we say so. The result has the form of `parseHcl`'s.
  */
-import { type HclObject, type HclValue, hclDepthMax, putHclMember } from '../hcl.ts'
-import { endOf, type JsonToken, jsonToken } from '../json-tokens.ts'
-import { lineAt } from '../text-file.ts'
+import { type HclObject, type HclValue, hclDepthMax, putHclMember } from '../formats/hcl.ts'
+import { endOf, type JsonToken, jsonToken } from '../formats/json-tokens.ts'
+import { lineAt } from '../lib/text-file.ts'
 
 interface PolicyJson {
   value: HclObject

@@ -3,8 +3,8 @@
  * read, with the same effect. Rules that Consul stores silently and ignores, such as a misspelled kind, get a warning here.
  */
 import { BadRequest } from '../errors.ts'
-import { type HclObject, type HclValue, parseHcl } from '../hcl.ts'
-import { lineAt } from '../text-file.ts'
+import { type HclObject, type HclValue, parseHcl } from '../formats/hcl.ts'
+import { lineAt } from '../lib/text-file.ts'
 import { type Access, type Resource, resources } from './access.ts'
 import { parsePolicyJson } from './policy-json.ts'
 import { isNameless, type Rule } from './rules.ts'

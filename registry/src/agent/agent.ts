@@ -16,11 +16,11 @@
  */
 
 import type { AclTokenDefinition } from '../acl/model.ts'
-import type { Metric } from '../counters.ts'
 import { Refused, Stopped } from '../errors.ts'
 import type { GossipEvent } from '../gossip/gossip.ts'
 import { addressText } from '../io/address.ts'
 import type { Io } from '../io/io.ts'
+import type { Metric } from '../lib/counters.ts'
 import {
   consulServiceId,
   type Index,

@@ -1,6 +1,6 @@
 /** The cluster's naming of containers as this agent knows it, which application has a name, and the agent's reports of programs that still ask for former names. */
 
-import { markOf, type NamingScheme } from '../container-marks.ts'
+import { markOf, type NamingScheme } from '../api/container-marks.ts'
 import type { Io } from '../io/io.ts'
 import type { Millis, NodeName, ServiceName } from '../model.ts'
 import type { Command } from '../store/command.ts'

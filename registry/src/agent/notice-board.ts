@@ -3,10 +3,10 @@
  * parts of the agent know theirs anew, and those of other programs are taken from the state until their lease ends.
  */
 import { isDeepStrictEqual } from 'node:util'
+import { boundedNotices, type Notice, noticeLease } from '../api/notices.ts'
 import { BadRequest } from '../errors.ts'
 import type { Io } from '../io/io.ts'
 import type { Millis, NodeName } from '../model.ts'
-import { boundedNotices, type Notice, noticeLease } from '../notices.ts'
 import type { Command } from '../store/command.ts'
 import { noticesLevel, sourcesMax } from '../store/notices.ts'
 import { folded } from '../store/table.ts'

@@ -3,11 +3,11 @@
  * slow disk. Their words are in `diagnosis/problems/registration-problems.ts` and `disk-problems.ts`.
  */
 
-import type { Tally } from '../counters.ts'
+import type { Notice } from '../api/notices.ts'
 import { AclNotFound, NoTokensYet } from '../errors.ts'
 import type { Clock } from '../io/io.ts'
+import type { Tally } from '../lib/counters.ts'
 import type { Millis } from '../model.ts'
-import type { Notice } from '../notices.ts'
 import type { AccessControl } from './acl/access-control.ts'
 import type { AgentTokenKind } from './acl/agent-tokens.ts'
 import type { RefusedWrite } from './local/registration-tokens.ts'

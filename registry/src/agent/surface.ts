@@ -5,7 +5,8 @@
 
 import type { Authorizer } from '../acl/access.ts'
 import type { AclTokenDefinition } from '../acl/model.ts'
-import type { NamingScheme } from '../container-marks.ts'
+import type { NamingScheme } from '../api/container-marks.ts'
+import type { Notice } from '../api/notices.ts'
 import type { Isolation } from '../gossip/isolation.ts'
 import type { CheckDefinition } from '../health/check-definition.ts'
 import type { Level } from '../levels.ts'
@@ -33,7 +34,6 @@ import type {
   Term,
   UserEvent,
 } from '../model.ts'
-import type { Notice } from '../notices.ts'
 import type { SecurityStage } from '../store/cluster-security.ts'
 import type { Applied, Command } from '../store/command.ts'
 import type { ReplacementPair, ReplacementRow } from '../store/replacement.ts'

@@ -3,7 +3,7 @@
  * next deadline; between two ticks, an input can bring the next one forward. A deadline that nobody reports is met at most
  * three ticks late.
  *
- * There is no timer here: `cli/agent-process/tick-timer.ts` and the simulator tick at the first possible moment at or after `dueAt`.
+ * There is no timer here: `daemon/tick-timer.ts` and the simulator tick at the first possible moment at or after `dueAt`.
  */
 import type { Millis } from '../model.ts'
 

@@ -1,6 +1,6 @@
 /** A notice as agents and clients send it. */
-import { rfc3339Time } from '../go-time.ts'
-import type { Notice } from '../notices.ts'
+import { rfc3339Time } from '../formats/go-time.ts'
+import type { Notice } from './notices.ts'
 import type { NoticeShape } from './shapes.ts'
 
 export function noticeShape({ kind, subject, service, reason, since, facts }: Notice): NoticeShape {

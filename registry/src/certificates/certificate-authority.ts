@@ -12,7 +12,7 @@ import {
   type webcrypto,
 } from 'node:crypto'
 import { BadRequest } from '../errors.ts'
-import { canonicalIp } from '../ip.ts'
+import { canonicalIp } from '../lib/ip.ts'
 import { parseCertificate } from './certificate-facts.ts'
 import { assertPermitted, nameConstraints } from './name-constraints.ts'
 import type { Extension, X509Certificate } from './x509-library.ts'

@@ -2,7 +2,7 @@
  * Finds certificates and private keys in PEM text as people save it: with a byte-order mark, in UTF-16, indented, in one line, with
  * `\n` as two characters, or joined without a line end. Each block is returned as OpenSSL reads it. Does not look inside the blocks.
  */
-import { decodeTextFile } from '../text-file.ts'
+import { decodeTextFile } from '../lib/text-file.ts'
 
 type PemSource = string | Uint8Array
 

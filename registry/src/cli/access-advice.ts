@@ -7,8 +7,8 @@ import { anonymousAccessor } from '../acl/model.ts'
 import { needText, secretName } from '../acl/refusal-message.ts'
 import { allowingRule } from '../acl/rules.ts'
 import type { Client, UnexpectedAnswer } from '../client/client.ts'
+import { type Environment, tokenOrigin } from '../client/node/agent-credentials.ts'
 import type { AccessNotes } from './access-notes.ts'
-import { type Environment, tokenOrigin } from './agent-credentials.ts'
 
 interface Asked {
   client: () => Client

@@ -2,8 +2,9 @@
  * How output looks at a terminal. Health is a mark, a word and a colour, never a colour alone. A program that reads the output gets the
  * word by itself.
  */
+
+import type { Environment } from '../client/node/agent-credentials.ts'
 import type { Tone } from '../diagnosis/health.ts'
-import type { Environment } from './agent-credentials.ts'
 
 /** The styles for the text of one stream. */
 export interface TextStyle {

@@ -2,19 +2,19 @@
 
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Fetch } from '../client/client.ts'
+import { asProgram, connect, type Environment, staleFlag } from '../client/node/agent-connection.ts'
+import { InvalidConnection } from '../client/node/invalid-connection.ts'
+import { homePath } from '../config/host-system.ts'
+import { unknownFlag } from '../formats/flags.ts'
+import { typedTruth } from '../formats/typed-values.ts'
 import type { Millis } from '../model.ts'
-import { typedTruth } from '../words/typed-values.ts'
 import { AccessNotes } from './access-notes.ts'
-import { asProgram, connect, type Environment, staleFlag } from './agent-connection.ts'
 import { plainStyle, styleFor } from './colour.ts'
 import { type Command, CommandFailed, type Invocation, RemediableError, WrongUsage } from './command.ts'
 import { type CommandEntry, commands, commandTable } from './command-table.ts'
 import { flagsOf, parseWords, runsProgram, textPositions } from './command-words.ts'
-import { homePath } from './config/host-system.ts'
 import { containerAdvice, isFileError } from './container-advice.ts'
-import { unknownFlag } from './flags.ts'
 import { commandHelp, commandIn, groupHelp } from './help.ts'
-import { InvalidConnection } from './invalid-connection.ts'
 import { ProgressLine, type Terminal } from './progress.ts'
 import { attended } from './request-wait.ts'
 
@@ -35,7 +35,7 @@ export async function runCommandLine(words: readonly string[], around: CommandCo
   const [first = '', ...rest] = words
   if (['-version', '--version', '-v'].includes(first)) return runCommandLine(['version'], around)
   if (first === 'help') return runCommandLine([...rest, '-help'], around)
-  if (first === 'agent') return (await import('./commands/agent.ts')).runAgent(rest, around.calledAs === 'consul')
+  if (first === 'agent') return (await import('../daemon/main.ts')).runAgent(rest, around.calledAs === 'consul')
   const row = commandIn(words, commandTable, around.calledAs)
   // A command that is a group as well has these words in place of a subcommand.
   if (row !== undefined && words[1] !== undefined && commands.some(({ name }) => name.startsWith(`${row.name} `))) {

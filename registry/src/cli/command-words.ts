@@ -1,7 +1,7 @@
 /** The words behind the name of a command: its flags with their values, and its arguments. */
-import { connectionFlags } from './agent-connection.ts'
+import { connectionFlags } from '../client/node/agent-connection.ts'
+import { type Flag, type ParsedFlags, parseFlags } from '../formats/flags.ts'
 import type { Command, Invocation } from './command.ts'
-import { type Flag, type ParsedFlags, parseFlags } from './flags.ts'
 
 /** All flags of a command, including the connection flags. */
 export const flagsOf = ({ flags, offline }: Command): readonly Flag[] => [...flags, ...(offline ? [] : connectionFlags)]

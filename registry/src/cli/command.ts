@@ -1,8 +1,8 @@
 /** A command of the command line, and what it is given to run. */
 import { stripVTControlCharacters } from 'node:util'
 import type { Client } from '../client/client.ts'
+import type { Flag } from '../formats/flags.ts'
 import type { TextStyle } from './colour.ts'
-import type { Flag } from './flags.ts'
 import type { ShowProgress } from './progress.ts'
 
 export interface Invocation {

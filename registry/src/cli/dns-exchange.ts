@@ -2,11 +2,11 @@
 import { createSocket } from 'node:dgram'
 import { connect } from 'node:net'
 import type { DnsFacts } from '../agent/dns-facts.ts'
-import { decode, encode } from '../dns/codec.ts'
-import { framed, takeMessage } from '../dns/connection.ts'
-import { type Message, ownQueryId, type Question, queryMessage } from '../dns/message.ts'
+import { decode, encode } from '../formats/dns/codec.ts'
+import { framed, takeMessage } from '../formats/dns/connection.ts'
+import { type Message, ownQueryId, type Question, queryMessage } from '../formats/dns/message.ts'
 import { addressText, parseAddress } from '../io/address.ts'
-import { parseIp } from '../ip.ts'
+import { parseIp } from '../lib/ip.ts'
 import type { Address, Millis } from '../model.ts'
 
 const responseTimeout: Millis = 5_000

@@ -1,9 +1,9 @@
 /** Advice about a failed request, printed below the error. */
 import { type Client, InvalidName, UnexpectedAnswer, Unreachable } from '../client/client.ts'
-import { allOf } from '../words/counts.ts'
+import { type Environment, hostWithoutPort } from '../client/node/agent-connection.ts'
+import { allOf } from '../lib/counts.ts'
 import { refusalAdvice } from './access-advice.ts'
 import type { AccessNotes } from './access-notes.ts'
-import { type Environment, hostWithoutPort } from './agent-connection.ts'
 import { knownServers } from './known-servers.ts'
 
 interface FailedInvocation {

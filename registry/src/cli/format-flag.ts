@@ -1,7 +1,7 @@
 /** `-format=json`: the response of the HTTP API instead of lines for people. */
 import { jsonText } from '../client/client.ts'
+import type { Flag } from '../formats/flags.ts'
 import type { Invocation } from './command.ts'
-import type { Flag } from './flags.ts'
 
 export const formatFlag: Flag = {
   name: 'format',

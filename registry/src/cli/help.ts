@@ -1,8 +1,8 @@
 /** The text of `-help` for a command, for a group of commands and for all of them. */
-import { connectionFlags } from './agent-connection.ts'
+import { connectionFlags } from '../client/node/agent-connection.ts'
+import { type Flag, flagsHelp, wrap } from '../formats/flags.ts'
 import type { Command } from './command.ts'
 import type { CommandEntry, CommandTable } from './command-table.ts'
-import { type Flag, flagsHelp, wrap } from './flags.ts'
 
 export function commandHelp(
   { summary }: CommandEntry,

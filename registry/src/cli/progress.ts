@@ -2,9 +2,10 @@
  * Shows the progress of long work in one line of standard error, which is overwritten and finally removed. Only at a
  * terminal, and only when the work takes more than a second.
  */
+
+import { oneLine } from '../lib/one-line.ts'
+import { sizeText } from '../lib/size-text.ts'
 import type { Millis } from '../model.ts'
-import { oneLine } from '../one-line.ts'
-import { sizeText } from '../size-text.ts'
 
 /** The functions by which the work reports its progress. */
 interface Progress {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
+import { parseFlags } from '../formats/flags.ts'
 import { commandGroups, commands } from './command-table.ts'
-import { parseFlags } from './flags.ts'
 import { absentCommands, aliases, synonyms, unknownCommand } from './suggestion.ts'
 
 describe('what a mistyped command was meant to be', () => {

@@ -2,8 +2,8 @@
  * The command that unknown words probably meant: by the names of other tools for the same thing, or by similar spelling.
  * Commands that change something are never suggested for their spelling: `leav` is not `leave`.
  */
-import { nearestWord } from '../nearest-word.ts'
-import { shellWord } from '../words/shell-word.ts'
+import { nearestWord } from '../lib/nearest-word.ts'
+import { shellWord } from '../lib/shell-word.ts'
 import { commandGroups, commands } from './command-table.ts'
 
 /**

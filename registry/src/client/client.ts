@@ -4,7 +4,9 @@
  * retry. Reads return `{ index, value }`; pass the index to the next read for a blocking query.
  */
 
+import type { NamingScheme } from '../api/container-marks.ts'
 import { noticeShape } from '../api/notice-shape.ts'
+import type { Notice } from '../api/notices.ts'
 import type { DefaultChecksShape, NoticeShape } from '../api/shapes.ts'
 import {
   type AgentServiceShape,
@@ -47,9 +49,7 @@ import {
   type UsageShape,
 } from '../api/shapes.ts'
 import type { WhatIfShape } from '../api/what-if-shape.ts'
-import type { NamingScheme } from '../container-marks.ts'
 import type { Index, Millis } from '../model.ts'
-import type { Notice } from '../notices.ts'
 import { AclClient } from './acl.ts'
 import { MeshClient } from './mesh.ts'
 import { agentPath } from './path.ts'

@@ -1,6 +1,6 @@
 /**
  * Follows a state through blocking queries: yields it at once and after each change, also when the agent restarts or is replaced. A slow
- * consumer skips to the latest state. `watch.ts` follows the targets of Consul's watches, and `cli/client-library.ts` any read.
+ * consumer skips to the latest state. `watch.ts` follows the targets of Consul's watches, and `client/node/client-library.ts` any read.
  */
 import type { Millis } from '../model.ts'
 import { UnexpectedAnswer } from './request.ts'

@@ -1,7 +1,7 @@
 /**
  * Watches one target at an agent: yields each state once, also when the agent restarts or is replaced. A slow consumer
  * skips to the latest state, but receives every user event that the agent still has. `cli/commands/watch.ts` and
- * `cli/agent-process/configured-watches.ts` run handlers with the results.
+ * `daemon/configured-watches.ts` run handlers with the results.
  */
 import { type ApiResponse, type Client, nextIndex, UnexpectedAnswer } from './client.ts'
 import { type FollowOptions, follow, pollWait } from './follow.ts'

@@ -6,7 +6,9 @@
 import { agentLevels } from '../agent/levels/agent-levels.ts'
 import { syncFaultOf } from '../agent/members/sync-faults.ts'
 import type { AclSurface, MembersSurface, NoticesSurface, SelfSurface } from '../agent/surface.ts'
-import { drainingOutput, isUnconfirmed, notAnsweredYetOutput, startingOutput } from '../container-marks.ts'
+import { drainingOutput, isUnconfirmed, notAnsweredYetOutput, startingOutput } from '../api/container-marks.ts'
+import type { Notice } from '../api/notices.ts'
+import { withoutSecrets } from '../api/secrets.ts'
 import type { Isolation } from '../gossip/isolation.ts'
 import { isHealthy } from '../health/worst-status.ts'
 import { addressText } from '../io/address.ts'
@@ -24,12 +26,10 @@ import {
   serviceMaintenancePrefix,
   type Term,
 } from '../model.ts'
-import type { Notice } from '../notices.ts'
 import { majority } from '../raft/quorum.ts'
 import type { Naming } from '../store/naming.ts'
 import { folded } from '../store/table.ts'
 import type { CatalogReads, EventReads, StoreView } from '../store/view.ts'
-import { withoutSecrets } from '../words/secrets.ts'
 import { type Health, healthOf, instanceHealth, silent, unchecked } from './health.ts'
 import { isStillOpen } from './problems/access-problems.ts'
 

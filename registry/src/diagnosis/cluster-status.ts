@@ -3,7 +3,7 @@
  * Words and order are those of the web page. Made from what this agent knows, so it also answers without a leader.
  */
 import type { ClusterProblemShape, ClusterStatusShape, ServiceStatusShape, StatusWord } from '../api/shapes.ts'
-import { rfc3339Time } from '../go-time.ts'
+import { rfc3339Time } from '../formats/go-time.ts'
 import { worstStatus } from '../health/worst-status.ts'
 import type { ClusterSurface } from './cluster-state.ts'
 import {

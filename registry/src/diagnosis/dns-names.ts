@@ -1,6 +1,7 @@
 /** The names under which DNS finds a service. */
+
+import { containerPortService, portLabels } from '../api/port-names.ts'
 import type { Instance, ServiceName } from '../model.ts'
-import { containerPortService, portLabels } from '../port-names.ts'
 
 /** A label that resolvers accept in a host name. */
 const label = /^[a-z0-9_-]{1,63}$/i

@@ -1,9 +1,9 @@
 /** An event of the cluster as a sentence with its cause. */
 
-import { drainingOutput, startedCause, startingOutput } from '../container-marks.ts'
+import { drainingOutput, startedCause, startingOutput } from '../api/container-marks.ts'
+import { causeInWords } from '../api/event-causes.ts'
+import { shownCause } from '../api/secrets.ts'
 import { type ClusterEvent, privateNetworkService } from '../model.ts'
-import { causeInWords } from '../words/event-causes.ts'
-import { shownCause } from '../words/secrets.ts'
 import { maintenanceReason, quotedCheck, type Tone } from './health.ts'
 import { instanceName } from './instance-names.ts'
 import { hostLink, keyAddress, policyLink, roleLink, serviceLink, tokenAddress } from './links.ts'

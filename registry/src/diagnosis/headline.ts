@@ -1,6 +1,6 @@
 /** The first two sentences about a cluster, on the overview and in commands. */
 
-import { count, listed, spelled } from '../words/counts.ts'
+import { count, listed, spelled } from '../lib/counts.ts'
 import type { ClusterState, ClusterSurface, ServiceCounts } from './cluster-state.ts'
 import { code, phrase } from './phrase.ts'
 import type { Problem } from './problems/problem.ts'

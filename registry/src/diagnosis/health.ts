@@ -1,6 +1,6 @@
 /** The health of an instance or a host in one word, with the check that decides it. */
 
-import { drainingOutput, isStarting, isUnconfirmed, notAnsweredYetOutput } from '../container-marks.ts'
+import { drainingOutput, isStarting, isUnconfirmed, notAnsweredYetOutput } from '../api/container-marks.ts'
 import { isMaintenance, worstStatus } from '../health/worst-status.ts'
 import { type Check, consulServiceId, type Instance, serfHealthId } from '../model.ts'
 

@@ -3,9 +3,9 @@
  * host was lost: its instances pass there, and DNS goes on answering with them.
  */
 
+import { count, listed } from '../lib/counts.ts'
 import { type Instance, serfHealthId } from '../model.ts'
 import { folded } from '../store/table.ts'
-import { count, listed } from '../words/counts.ts'
 import type { ClusterSurface } from './cluster-state.ts'
 
 export function heardInstances(instances: readonly Instance[], surface: ClusterSurface): readonly Instance[] {

@@ -1,6 +1,6 @@
 /** The servers as an agent knows them by itself, for answers that do not wait for a leader. */
 import type { KnownServersShape } from '../api/shapes.ts'
-import { rfc3339Time } from '../go-time.ts'
+import { rfc3339Time } from '../formats/go-time.ts'
 import type { Member } from '../model.ts'
 import { folded } from '../store/table.ts'
 import type { ClusterSurface } from './cluster-state.ts'

@@ -2,11 +2,12 @@
  * Names that programs ask DNS for and nobody has, from the notices of all hosts (`dns/missing-names.ts`): how often, from where, and
  * why. The reason is found in the reader's own state of the cluster, so it is current and names nothing that the reader may not see.
  */
+
+import type { Notice } from '../api/notices.ts'
+import { isAskedFor, portNameIn } from '../api/port-names.ts'
+import { shownTag } from '../api/secrets.ts'
+import { count, shortened } from '../lib/counts.ts'
 import type { Millis, NodeName } from '../model.ts'
-import type { Notice } from '../notices.ts'
-import { isAskedFor, portNameIn } from '../port-names.ts'
-import { count, shortened } from '../words/counts.ts'
-import { shownTag } from '../words/secrets.ts'
 import { byName, type ClusterState, type HostState, type InstanceState } from './cluster-state.ts'
 import { hasDnsName, namesInsteadOfPort } from './dns-names.ts'
 import { leftOutReason } from './left-out-reason.ts'

@@ -1,5 +1,5 @@
 /** Suggestions for a name that was not found. */
-import { nearestWord } from '../nearest-word.ts'
+import { nearestWord } from '../lib/nearest-word.ts'
 
 const nearMax = 5
 

@@ -1,5 +1,5 @@
 /** A check's output within a sentence, without terminal escape sequences and without secrets in URLs. */
-import { shownText } from '../words/secrets.ts'
+import { shownText } from '../api/secrets.ts'
 
 const escapeCharacter = String.fromCharCode(27)
 /** ECMA-48: colours, moves of the cursor, titles. */

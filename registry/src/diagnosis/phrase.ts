@@ -2,7 +2,7 @@
  * Sentences as data: text with moments, links and code in it. `plain-text.ts` renders them for terminals and messages, and
  * `web/html.ts` for the page, so that all of them say the same.
  */
-import { rfc3339Time } from '../go-time.ts'
+import { rfc3339Time } from '../formats/go-time.ts'
 import type { Millis } from '../model.ts'
 
 /** `undefined` and `false` stand for nothing. */

@@ -1,7 +1,8 @@
 /** Renders a phrase for commands and messages. */
+
+import { ageText } from '../lib/age.ts'
+import { withVisibleControls } from '../lib/control-characters.ts'
 import type { Millis } from '../model.ts'
-import { ageText } from '../words/age.ts'
-import { withVisibleControls } from '../words/control-characters.ts'
 import { type Moment, momentText, type Phrase } from './phrase.ts'
 
 /** @param now wall clock: times then read as they do in a browser, "for 4 minutes" */

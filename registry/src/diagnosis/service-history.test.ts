@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { check, EventLog, node, service } from '../../test/store/samples.ts'
-import { drainingOutput, startingOutput } from '../container-marks.ts'
+import { drainingOutput, startingOutput } from '../api/container-marks.ts'
 import { isHealthy } from '../health/worst-status.ts'
 import { newerApiLevel, newestLevel } from '../levels.ts'
 import { nodeMaintenanceId, serfHealthId } from '../model.ts'

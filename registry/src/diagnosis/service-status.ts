@@ -4,14 +4,14 @@
  */
 
 import { dnsFacts } from '../agent/dns-facts.ts'
+import { consulPort } from '../api/port-names.ts'
+import { shownTag } from '../api/secrets.ts'
 import type { ServiceInstancesShape } from '../api/shapes.ts'
-import { rfc3339Time } from '../go-time.ts'
+import { rfc3339Time } from '../formats/go-time.ts'
 import { isHealthy, worstStatus } from '../health/worst-status.ts'
 import type { Instance } from '../model.ts'
-import { consulPort } from '../port-names.ts'
 import { folded } from '../store/table.ts'
 import type { EventReads } from '../store/view.ts'
-import { shownTag } from '../words/secrets.ts'
 import type { ClusterSurface, ServiceCounts } from './cluster-state.ts'
 import { ChangeTimes } from './cluster-state.ts'
 import { dnsNames } from './dns-names.ts'

@@ -3,11 +3,11 @@
  * without a leader. Hosts that are away already count as away.
  */
 import type { WhatIfShape } from '../api/what-if-shape.ts'
+import { count, listed, shortened } from '../lib/counts.ts'
 import { isLive } from '../model.ts'
 import { majority } from '../raft/quorum.ts'
 import { folded } from '../store/table.ts'
 import type { SessionReads } from '../store/view.ts'
-import { count, listed, shortened } from '../words/counts.ts'
 import {
   byName,
   type ClusterState,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { isIPv4, isIPv6 } from 'node:net'
 import fc from 'fast-check'
-import { formatIp, parseIp } from '../ip.ts'
+import { formatIp, parseIp } from '../lib/ip.ts'
 import { hexLabel, parseHexLabel, parseReverse } from './address-names.ts'
 
 describe('addresses', () => {

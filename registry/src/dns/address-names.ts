@@ -1,5 +1,5 @@
 /** IP addresses in names: `0a000201.addr.consul` and `1.2.0.10.in-addr.arpa`. */
-import { parseIpv4 } from '../ip.ts'
+import { parseIpv4 } from '../lib/ip.ts'
 
 /** The label of Consul's `.addr` names: 8 or 32 hexadecimal digits. */
 export function hexLabel(octets: readonly number[]): string {

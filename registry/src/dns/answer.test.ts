@@ -2,11 +2,11 @@ import assert from 'node:assert/strict'
 import { mentioning } from '../../../test/mentions.ts'
 import { type Registration, register, storeWithCatalog } from '../../test/api/catalog-store.ts'
 import { recordText } from '../../test/api/dig.ts'
+import { rcodes, record, types } from '../formats/dns/message.ts'
 import { Random } from '../io/random.ts'
 import type { Store } from '../store/store.ts'
 import { answer, type Resolution, withResolved } from './answer.ts'
 import { type DnsOptions, dnsDefaults, dnsSettings } from './dns-options.ts'
-import { rcodes, record, types } from './message.ts'
 import { nameFrom } from './name.ts'
 
 const service = (node: string, address: string, more: Partial<NonNullable<Registration['Service']>> = {}) => ({

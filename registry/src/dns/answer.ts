@@ -6,16 +6,24 @@
 
 import { wanAddresses } from '../agent/datacenters/wan-addresses.ts'
 import type { LookupQuery, LookupResult, QueryResult } from '../agent/surface.ts'
-import { isUnconfirmed } from '../container-marks.ts'
+import { isUnconfirmed } from '../api/container-marks.ts'
+import { askedInstances, askedPort, portLabels } from '../api/port-names.ts'
+import { isInternet } from '../formats/dns/codec.ts'
+import {
+  type Name,
+  type Question,
+  type RecordData,
+  type ResourceRecord,
+  rcodes,
+  record,
+  types,
+} from '../formats/dns/message.ts'
 import { isHealthy } from '../health/worst-status.ts'
 import type { Random } from '../io/random.ts'
-import { formatIp, parseIp } from '../ip.ts'
+import { formatIp, parseIp } from '../lib/ip.ts'
 import { type Instance, type Node, privateNetworkTag, versionMetaKey } from '../model.ts'
-import { askedInstances, askedPort, portLabels } from '../port-names.ts'
 import { hexLabel } from './address-names.ts'
-import { isInternet } from './codec.ts'
 import type { DnsSettings } from './dns-options.ts'
-import { type Name, type Question, type RecordData, type ResourceRecord, rcodes, record, types } from './message.ts'
 import { nameFrom, sameName, subjectOf, textOf, toOctets, zoneOf } from './name.ts'
 import type { CatalogReader } from './tracked-catalog.ts'
 import { negativeTtl, nodeTtl, preparedQueryTtl, reverseTtl, serviceTtl } from './ttl.ts'

@@ -1,9 +1,10 @@
 /** Answers from the cache, else from the catalog (`resolver.ts`). The last stage: only queries for recursors are returned. */
+
+import { rcodes, type Transport } from '../formats/dns/message.ts'
 import type { Random } from '../io/random.ts'
 import type { StoreView } from '../store/view.ts'
 import { emptyResolution } from './answer.ts'
 import type { DnsSettings } from './dns-options.ts'
-import { rcodes, type Transport } from './message.ts'
 import { NegativeCache } from './negative-cache.ts'
 import { parseQuery, type Query } from './query.ts'
 import { cachedReply, encodeReply } from './reply.ts'

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict'
 import { storeWithCatalog } from '../../test/api/catalog-store.ts'
 import { digQuery } from '../../test/api/dig.ts'
 import { responderOf } from '../../test/api/dns-responder.ts'
-import { decode, encode } from './codec.ts'
+import { decode, encode } from '../formats/dns/codec.ts'
+import type { Message } from '../formats/dns/message.ts'
 import { DnsMetrics } from './dns-metrics.ts'
-import type { Message } from './message.ts'
 import { Recursors } from './recursors.ts'
 
 const store = storeWithCatalog([{ Node: 'a', Address: '10.0.0.1' }])

@@ -1,8 +1,9 @@
 /** Counts the replies of the later stages and how long they took (`DnsMetrics`), and names that are missing. Queries for recursors are not counted. */
+
+import type { Transport } from '../formats/dns/message.ts'
 import type { Clock } from '../io/io.ts'
 import type { Millis } from '../model.ts'
 import type { DnsMetrics } from './dns-metrics.ts'
-import type { Transport } from './message.ts'
 import type { MissingNames } from './missing-names.ts'
 import type { Stage, StageReply } from './responder.ts'
 

@@ -1,8 +1,8 @@
 /** Metrics of DNS: replies about our domain and about reverse names, their durations and rcodes. Names as in Consul. */
 
-import { type Metric, Tally } from '../counters.ts'
+import { rcodes } from '../formats/dns/message.ts'
+import { type Metric, Tally } from '../lib/counters.ts'
 import type { Millis } from '../model.ts'
-import { rcodes } from './message.ts'
 
 /** As in Consul, a reply is stale when the leader was last heard longer ago than this. */
 const staleAfter: Millis = 5_000

@@ -1,8 +1,8 @@
 /** The options of DNS with Consul's defaults, and the same validated and parsed (`dnsSettings`). */
 import { BadRequest } from '../errors.ts'
-import { parseIp } from '../ip.ts'
+import type { Name } from '../formats/dns/message.ts'
+import { parseIp } from '../lib/ip.ts'
 import type { Address, Millis } from '../model.ts'
-import type { Name } from './message.ts'
 import { nameFrom } from './name.ts'
 
 /** Times to live and the numbers of SOA are seconds, as they are on the wire. */

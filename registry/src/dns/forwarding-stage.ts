@@ -2,8 +2,8 @@
  * Sends queries that the later stages cannot answer to the recursors, and their replies back under the client's id. It
  * comes before the counting stage, so that the time of other servers is not measured as ours.
  */
-import { decodeQuestions, encode } from './codec.ts'
-import { headerLength, rcodes, type Transport } from './message.ts'
+import { decodeQuestions, encode } from '../formats/dns/codec.ts'
+import { headerLength, rcodes, type Transport } from '../formats/dns/message.ts'
 import { emptyReply, type Query } from './query.ts'
 import type { RecursorLookup } from './recursors.ts'
 import { replySizeMax } from './reply.ts'

@@ -5,10 +5,10 @@ import { storeWithCatalog } from '../../test/api/catalog-store.ts'
 import { responderOf } from '../../test/api/dns-responder.ts'
 import { fuzzedDnsPacket } from '../../test/api/fuzzed-dns.ts'
 import { damaged } from '../../test/damage.ts'
+import { decode, encode } from '../formats/dns/codec.ts'
+import type { Message } from '../formats/dns/message.ts'
 import { Random } from '../io/random.ts'
-import { decode, encode } from './codec.ts'
 import { dnsDefaults, dnsSettings } from './dns-options.ts'
-import type { Message } from './message.ts'
 import { Recursors } from './recursors.ts'
 
 const inputs = Number(env.FUZZ ?? 10_000)

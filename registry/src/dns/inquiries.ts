@@ -6,14 +6,14 @@
  * needed, `ask` asks them once, and `answer` has the result from then on.
  */
 import type { AgentSurface } from '../agent/surface.ts'
+import { decode, encode } from '../formats/dns/codec.ts'
+import { type Message, type Question, queryMessage, type Transport } from '../formats/dns/message.ts'
 import type { Clock, Log } from '../io/io.ts'
 import { Random } from '../io/random.ts'
 import { agentSources } from './agent-sources.ts'
-import { decode, encode } from './codec.ts'
 import type { DnsSettings } from './dns-options.ts'
 import { type InstanceReason, instanceReasons } from './instance-reasons.ts'
 import { type CompleteAgent, LocalOnlyAgent } from './local-only-agent.ts'
-import { type Message, type Question, queryMessage, type Transport } from './message.ts'
 import { type Subject, subjectOf, textOf } from './name.ts'
 import { messageLines, rcodeText, recordText, typeText } from './presentation.ts'
 import { questionFrom } from './question.ts'

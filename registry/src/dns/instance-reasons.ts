@@ -1,11 +1,11 @@
 /** Explains a DNS response: for each instance of the service, why it is in the answer or left out. Pure. */
 
+import { askedPort, isAskedFor, portNameIn, portsText } from '../api/port-names.ts'
+import { type Message, type ResourceRecord, types } from '../formats/dns/message.ts'
+import { hostMistake, isHost } from '../formats/typed-values.ts'
 import { isMaintenance } from '../health/worst-status.ts'
-import { parseIp } from '../ip.ts'
+import { parseIp } from '../lib/ip.ts'
 import type { Check, Node, Service } from '../model.ts'
-import { askedPort, isAskedFor, portNameIn, portsText } from '../port-names.ts'
-import { hostMistake, isHost } from '../words/typed-values.ts'
-import { type Message, type ResourceRecord, types } from './message.ts'
 import { typeText } from './presentation.ts'
 
 /** The fields that the reasons depend on; an `Instance` has them. */

@@ -2,7 +2,7 @@
  * This machine's own addresses, parsed from files in /proc/net. Node's `networkInterfaces` leaves out interfaces without a
  * carrier, such as `docker0` until its first container runs, which then sends queries at once.
  */
-import { formatIp, parseIp } from '../ip.ts'
+import { formatIp, parseIp } from '../lib/ip.ts'
 import { parseHexLabel } from './address-names.ts'
 
 interface InterfaceAddress {

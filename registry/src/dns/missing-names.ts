@@ -3,12 +3,13 @@
  * (`diagnosis/missing-names.ts` reads those). `record` is on the path of every reply and only counts; `tick` looks at the catalog.
  * Memory, time and the rate at which the reported list changes are bounded whatever clients ask, so counts are lower bounds.
  */
+
+import type { Notice } from '../api/notices.ts'
+import { decodeQuestions } from '../formats/dns/codec.ts'
+import { headerLength, type Name, ownQueryId, rcodes, types } from '../formats/dns/message.ts'
 import type { Clock } from '../io/io.ts'
 import type { Millis } from '../model.ts'
-import type { Notice } from '../notices.ts'
-import { decodeQuestions } from './codec.ts'
 import type { DnsSettings } from './dns-options.ts'
-import { headerLength, type Name, ownQueryId, rcodes, types } from './message.ts'
 import { type Absence, type AbsenceSources, absenceJudge } from './name-absence.ts'
 
 /** The interval between two calls of `tick`. */

@@ -1,14 +1,14 @@
 /** Decides whether an NXDOMAIN name is a cluster name that a program needs, and which part of it is missing. */
 import type { AgentSurface } from '../agent/surface.ts'
+import { askedInstances, portNameIn } from '../api/port-names.ts'
 import { Refused } from '../errors.ts'
+import type { Name } from '../formats/dns/message.ts'
+import { hostIn } from '../formats/typed-values.ts'
 import { isHealthy } from '../health/worst-status.ts'
+import { nearestWord } from '../lib/nearest-word.ts'
 import { consulServiceId } from '../model.ts'
-import { nearestWord } from '../nearest-word.ts'
-import { askedInstances, portNameIn } from '../port-names.ts'
 import type { CatalogReads } from '../store/view.ts'
-import { hostIn } from '../words/typed-values.ts'
 import type { DnsSettings } from './dns-options.ts'
-import type { Name } from './message.ts'
 import { subjectOf, textOf, zoneOf } from './name.ts'
 
 export interface Absence {

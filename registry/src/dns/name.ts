@@ -2,8 +2,9 @@
  * Domain names: texts to labels and back, and what a name in our domain is about (`subjectOf`). Knows the forms of Consul 1.8,
  * and nothing of the catalog.
  */
+
+import type { Name } from '../formats/dns/message.ts'
 import { parseHexLabel, parseReverse } from './address-names.ts'
-import type { Name } from './message.ts'
 
 /** The longest name in octets, with its length octets but without the root's. */
 const nameOctetsMax = 254

@@ -3,7 +3,7 @@ import fc from 'fast-check'
 import { register, storeWithCatalog } from '../../test/api/catalog-store.ts'
 import { digQuery } from '../../test/api/dig.ts'
 import { responderOf } from '../../test/api/dns-responder.ts'
-import { encode } from './codec.ts'
+import { encode } from '../formats/dns/codec.ts'
 
 const options = { alternateDomain: 'alt' }
 const storeWith = () =>

@@ -4,7 +4,7 @@
  */
 import type { QueriesSurface, QueryParameters, QueryResult } from '../agent/surface.ts'
 import type { Log } from '../io/io.ts'
-import { formatIp } from '../ip.ts'
+import { formatIp } from '../lib/ip.ts'
 import type { NodeName } from '../model.ts'
 import type { PreparedQueryName } from './answer.ts'
 import { type RemoteDatacenters, remoteTimeout } from './remote-datacenters.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
-import { decode } from './codec.ts'
-import { record } from './message.ts'
+import { decode } from '../formats/dns/codec.ts'
+import { record } from '../formats/dns/message.ts'
 import { messageLines, recordText, typeFrom, typeText } from './presentation.ts'
 
 describe('messages as people read them', () => {

@@ -1,5 +1,5 @@
 /** Messages as text: records in the presentation format of RFC 1035 §5.1, section by section as `dig` prints them. */
-import { type Message, type RecordData, type ResourceRecord, rcodes, types } from './message.ts'
+import { type Message, type RecordData, type ResourceRecord, rcodes, types } from '../formats/dns/message.ts'
 import { textOf } from './name.ts'
 
 /** `A`, `SRV`; `TYPE99` for one without a name here (RFC 3597 §5). */

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict'
 import { storeWithCatalog } from '../../test/api/catalog-store.ts'
 import { digQuery } from '../../test/api/dig.ts'
 import { responderOf } from '../../test/api/dns-responder.ts'
-import { decode, encode } from './codec.ts'
-import { type Message, rcodes } from './message.ts'
+import { decode, encode } from '../formats/dns/codec.ts'
+import { type Message, rcodes } from '../formats/dns/message.ts'
 import { recordText } from './presentation.ts'
 
 const redis = {

@@ -1,5 +1,5 @@
 /** Decodes and validates a client's packet. Returns the query, or the reply that refuses it. Does not look at the catalog. */
-import { decode, encode, replySubnet } from './codec.ts'
+import { decode, encode, replySubnet } from '../formats/dns/codec.ts'
 import {
   type Edns,
   type EdnsOption,
@@ -9,7 +9,7 @@ import {
   type Question,
   rcodes,
   type Transport,
-} from './message.ts'
+} from '../formats/dns/message.ts'
 
 export interface Query {
   readonly message: Message

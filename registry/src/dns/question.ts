@@ -1,8 +1,8 @@
 /** Questions as people type them: `web`, `web.service.consul SRV`, `10.0.0.1`, a URL. */
 
-import { parseIp } from '../ip.ts'
-import { hostIn } from '../words/typed-values.ts'
-import { classes, type Question } from './message.ts'
+import { classes, type Question } from '../formats/dns/message.ts'
+import { hostIn } from '../formats/typed-values.ts'
+import { parseIp } from '../lib/ip.ts'
 import { nameFrom } from './name.ts'
 import { typeFrom } from './presentation.ts'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { digQuery } from '../../test/api/dig.ts'
-import { decode, encode } from './codec.ts'
+import { decode, encode } from '../formats/dns/codec.ts'
 import { DnsMetrics } from './dns-metrics.ts'
 import { RateLimiter } from './rate-limiter.ts'
 import type { Responder } from './responder.ts'

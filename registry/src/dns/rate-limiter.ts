@@ -3,11 +3,12 @@
  * over TCP, where addresses cannot be forged. It is no longer than the query: Response Rate Limiting with `slip 1`. Dropping
  * queries would cost honest clients seconds, and save victims of forged addresses little.
  */
+
+import { decodeQuestions } from '../formats/dns/codec.ts'
+import type { Transport } from '../formats/dns/message.ts'
+import { headerLength } from '../formats/dns/message.ts'
 import type { Clock } from '../io/io.ts'
-import { decodeQuestions } from './codec.ts'
 import type { DnsMetrics } from './dns-metrics.ts'
-import type { Transport } from './message.ts'
-import { headerLength } from './message.ts'
 import type { Reply, Responder } from './responder.ts'
 
 /** The most clients counted per second. Beyond it most addresses are forged, and further clients have to use TCP. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
-import type { Notice } from '../notices.ts'
-import { decode, encode } from './codec.ts'
-import { type Message, type Question, types } from './message.ts'
+import type { Notice } from '../api/notices.ts'
+import { decode, encode } from '../formats/dns/codec.ts'
+import { type Message, type Question, types } from '../formats/dns/message.ts'
 import { RecursorWatch } from './recursor-watch.ts'
 import { Recursors } from './recursors.ts'
 

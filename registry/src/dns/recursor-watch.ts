@@ -2,9 +2,10 @@
  * Makes a notice when no recursor answers any more. A query that fails proves nothing, as the servers of its domain may be down. So the watch then
  * asks for the root, and for the name that was answered last, until any query succeeds. It asks nothing while all is well.
  */
+
+import type { Notice } from '../api/notices.ts'
+import { classes, type Question, types } from '../formats/dns/message.ts'
 import type { Millis } from '../model.ts'
-import type { Notice } from '../notices.ts'
-import { classes, type Question, types } from './message.ts'
 
 interface RecursorWatchOptions {
   /** The operator named the servers. A host's own count only once they have answered: without internet none does. */

@@ -1,8 +1,16 @@
 import assert from 'node:assert/strict'
+import { decode, encode } from '../formats/dns/codec.ts'
+import {
+  type Message,
+  type Question,
+  type RecursorQuery,
+  rcodes,
+  record,
+  type Transport,
+  types,
+} from '../formats/dns/message.ts'
 import { Random } from '../io/random.ts'
 import type { Address } from '../model.ts'
-import { decode, encode } from './codec.ts'
-import { type Message, type Question, type RecursorQuery, rcodes, record, type Transport, types } from './message.ts'
 import { deprioritizedFor, type Exchange, pendingMax, Recursors, waitingMax } from './recursors.ts'
 
 const one: Address = { host: '192.0.2.1', port: 53 }

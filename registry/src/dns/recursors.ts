@@ -6,11 +6,8 @@
  * a loop (a recursor that forwards to us) it sends one packet per recursor and ends with SERVFAIL at the timeout, instead of
  * multiplying. A query that comes back with our own id is refused at once: in a container, /etc/resolv.conf may name this agent.
  */
-import type { Clock, Log } from '../io/io.ts'
-import type { Random } from '../io/random.ts'
-import type { Address, Millis } from '../model.ts'
-import { isAddressOrAlias } from './answer.ts'
-import { clientSubnetCode, decode, decodeQuestions, encode } from './codec.ts'
+
+import { clientSubnetCode, decode, decodeQuestions, encode } from '../formats/dns/codec.ts'
 import {
   classes,
   type Message,
@@ -21,7 +18,11 @@ import {
   type ResourceRecord,
   rcodes,
   type Transport,
-} from './message.ts'
+} from '../formats/dns/message.ts'
+import type { Clock, Log } from '../io/io.ts'
+import type { Random } from '../io/random.ts'
+import type { Address, Millis } from '../model.ts'
+import { isAddressOrAlias } from './answer.ts'
 import { foldCase, sameName, textOf } from './name.ts'
 
 export interface Recursor extends Address {

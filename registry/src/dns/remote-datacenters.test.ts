@@ -3,9 +3,9 @@ import { dnsQuestion } from '../../test/api/dns-question.ts'
 import { responderOf } from '../../test/api/dns-responder.ts'
 import type { LookupResult } from '../agent/surface.ts'
 import { DatacenterLost, NoPath } from '../errors.ts'
+import { decode } from '../formats/dns/codec.ts'
+import { rcodes } from '../formats/dns/message.ts'
 import { Store } from '../store/store.ts'
-import { decode } from './codec.ts'
-import { rcodes } from './message.ts'
 import { RemoteDatacenters } from './remote-datacenters.ts'
 
 type Find = () => Promise<LookupResult>

@@ -3,9 +3,9 @@ import fc from 'fast-check'
 import { type Registration, register, storeWithCatalog } from '../../test/api/catalog-store.ts'
 import { digQuery, recordText } from '../../test/api/dig.ts'
 import { responderOf } from '../../test/api/dns-responder.ts'
+import { decode, encode } from '../formats/dns/codec.ts'
 import { encodeCommand } from '../store/store.ts'
 import type { StoreView } from '../store/view.ts'
-import { decode, encode } from './codec.ts'
 import type { Responder } from './responder.ts'
 
 const node = {

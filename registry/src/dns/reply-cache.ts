@@ -2,10 +2,11 @@
  * Caches encoded replies. The key is the whole query but for its id, so RD, EDNS and the case of letters count. An entry is evicted
  * as soon as the store changes in a topic that the reply was made from, so there is no time to live here.
  */
-import { BoundedCache } from '../bounded-cache.ts'
+
+import type { ResourceRecord } from '../formats/dns/message.ts'
 import type { Random } from '../io/random.ts'
+import { BoundedCache } from '../lib/bounded-cache.ts'
 import type { StoreView, Topic } from '../store/view.ts'
-import type { ResourceRecord } from './message.ts'
 
 /** The approximate size limit of the cache, in octets. */
 const cacheBytesMax = 32 * 1024 * 1024

@@ -1,8 +1,9 @@
 /** Encodes an answer within its limits of octets and records. `truncation.ts` leaves out the excess. */
+
+import { type Message, type ResourceRecord, types } from '../formats/dns/message.ts'
 import type { Random } from '../io/random.ts'
 import type { Resolution } from './answer.ts'
 import type { DnsSettings } from './dns-options.ts'
-import { type Message, type ResourceRecord, types } from './message.ts'
 import { emptyReply, type Query } from './query.ts'
 import { type CachedReply, FixedReply, RotatingReply } from './reply-cache.ts'
 import { encodeShuffled, encodeToFit, type ReplyLimits } from './truncation.ts'

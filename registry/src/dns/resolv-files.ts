@@ -1,9 +1,9 @@
 /** The name servers that files like /etc/resolv.conf name right now. */
 import { existsSync, readFileSync } from 'node:fs'
+import { nameservers, relayOf } from '../formats/dns/resolv-conf.ts'
 import type { Clock, Log } from '../io/io.ts'
 import type { Millis } from '../model.ts'
 import type { Recursor } from './recursors.ts'
-import { nameservers, relayOf } from './resolv-conf.ts'
 
 /** How long the files are cached. Only queries read them again, so an idle agent reads nothing. */
 const freshFor: Millis = 2_000

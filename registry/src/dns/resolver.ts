@@ -3,6 +3,7 @@
  * datacenter, or, for aliases that lead out of our domain, from a recursor. Returns no promise when the store is enough.
  */
 import type { NamesSurface } from '../agent/surface.ts'
+import { classes, type EdnsOption, type Question, type ResourceRecord, rcodes, types } from '../formats/dns/message.ts'
 import type { Random } from '../io/random.ts'
 import type { StoreView, Topic } from '../store/view.ts'
 import {
@@ -19,7 +20,6 @@ import {
   withResolved,
 } from './answer.ts'
 import type { DnsSettings } from './dns-options.ts'
-import { classes, type EdnsOption, type Question, type ResourceRecord, rcodes, types } from './message.ts'
 import { type PreparedQueries, type PreparedQueryOutcome, subnetAddress } from './prepared-queries.ts'
 import type { Query } from './query.ts'
 import type { RecursorLookup } from './recursors.ts'

@@ -9,11 +9,12 @@
  *
  * How long clients may cache the answer is decided in `ttl.ts`.
  */
+
+import type { Transport } from '../formats/dns/message.ts'
 import type { Clock } from '../io/io.ts'
 import { AnsweringStage } from './answering-stage.ts'
 import { type Counters, CountingStage } from './counting-stage.ts'
 import { ForwardingStage } from './forwarding-stage.ts'
-import type { Transport } from './message.ts'
 import type { Query } from './query.ts'
 import type { ResolverOptions } from './resolver.ts'
 import { type LeaderContact, StalenessStage, unlimitedStaleness } from './staleness-stage.ts'

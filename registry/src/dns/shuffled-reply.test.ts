@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
+import { decode, encode } from '../formats/dns/codec.ts'
+import { type Message, type Name, queryMessage, type ResourceRecord, record, types } from '../formats/dns/message.ts'
 import { Random } from '../io/random.ts'
-import { decode, encode } from './codec.ts'
-import { type Message, type Name, queryMessage, type ResourceRecord, record, types } from './message.ts'
 import { encodeShuffled, encodeToFit, type ReplyLimits } from './truncation.ts'
 
 const name = ['web', 'service', 'consul']

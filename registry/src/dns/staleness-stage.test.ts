@@ -3,10 +3,10 @@ import { storeWithCatalog } from '../../test/api/catalog-store.ts'
 import { digQuery } from '../../test/api/dig.ts'
 import { responderOf } from '../../test/api/dns-responder.ts'
 import { NoLeader } from '../errors.ts'
+import { decode, encode } from '../formats/dns/codec.ts'
+import { rcodes } from '../formats/dns/message.ts'
 import { Store } from '../store/store.ts'
-import { decode, encode } from './codec.ts'
 import { dnsDefaults } from './dns-options.ts'
-import { rcodes } from './message.ts'
 import type { LeaderContact } from './staleness-stage.ts'
 
 const store = storeWithCatalog([{ Node: 'a', Address: '10.0.0.1', Service: { Service: 'web', Port: 80 } }])

@@ -3,10 +3,10 @@
  * next stage answers from the store. Without a leader the reply is SERVFAIL: the client may ask another server.
  */
 import type { AgentSurface } from '../agent/surface.ts'
+import { encode } from '../formats/dns/codec.ts'
+import { rcodes, type Transport } from '../formats/dns/message.ts'
 import type { Millis } from '../model.ts'
 import type { AnsweringStage } from './answering-stage.ts'
-import { encode } from './codec.ts'
-import { rcodes, type Transport } from './message.ts'
 import { emptyReply, type Query } from './query.ts'
 import type { Stage, StageReply } from './responder.ts'
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { decode, encode } from './codec.ts'
-import { type Message, type ResourceRecord, record, types } from './message.ts'
+import { decode, encode } from '../formats/dns/codec.ts'
+import { type Message, type ResourceRecord, record, types } from '../formats/dns/message.ts'
 import { encodeToFit, type ReplyLimits } from './truncation.ts'
 
 const name = ['web', 'service', 'consul']

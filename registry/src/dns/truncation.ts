@@ -1,8 +1,9 @@
 /** Fits an answer into its packet: which records are left out first, and when TC tells the client that some are missing. */
+
+import { encode, encodeWithin } from '../formats/dns/codec.ts'
+import type { Message, Name, RecordData, ResourceRecord } from '../formats/dns/message.ts'
+import { MessageWriter } from '../formats/dns/message-writer.ts'
 import type { Random } from '../io/random.ts'
-import { encode, encodeWithin } from './codec.ts'
-import type { Message, Name, RecordData, ResourceRecord } from './message.ts'
-import { MessageWriter } from './message-writer.ts'
 import { ShuffledReply, shuffledSizeMax } from './shuffled-reply.ts'
 
 export interface ReplyLimits {

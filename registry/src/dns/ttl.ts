@@ -3,7 +3,7 @@
  * found keep theirs, except where an alias of a service leads to them: these get the service's (`answer.ts`).
  */
 import type { QueryResult } from '../agent/surface.ts'
-import { parseDuration } from '../words/duration.ts'
+import { parseDuration } from '../formats/duration.ts'
 import type { DnsOptions } from './dns-options.ts'
 
 type TtlOptions = Pick<DnsOptions, 'nodeTtl' | 'serviceTtl' | 'soa'>

@@ -29,10 +29,11 @@
  * (arXiv:1707.00788) on false alarms caused by slow members; docs/development/membership.md for our tests of each claim. Next:
  * `members.ts`, `prober.ts`, and `gossip.ts`, which puts the parts together.
  */
+
+import { parseDuration } from '../formats/duration.ts'
 import { addressText } from '../io/address.ts'
 import type { Random } from '../io/random.ts'
 import type { Address, Member, Millis } from '../model.ts'
-import { parseDuration } from '../words/duration.ts'
 import type { Awareness } from './awareness.ts'
 import { BroadcastQueue } from './broadcast-queue.ts'
 import { type GossipConfig, suspicionTimeout, transmitLimit } from './config.ts'

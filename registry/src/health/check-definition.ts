@@ -1,5 +1,5 @@
 /** The definition of a check, as it was registered. Times are milliseconds. */
-import type { CheckKind } from '../check-types.ts'
+import type { CheckKind } from '../api/check-types.ts'
 import type { CheckId, CheckStatus, Millis, ServiceId } from '../model.ts'
 
 export interface CheckDefinition {

@@ -7,8 +7,8 @@
  * of DNS. It passes with `notAnsweredYetOutput` until the port has answered, and again when the agent cannot reach the port at all.
  */
 import { isDeepStrictEqual } from 'node:util'
-import { type CheckKind, runsProgram } from '../check-types.ts'
-import { defaultCheckId, notAnsweredYetOutput } from '../container-marks.ts'
+import { type CheckKind, runsProgram } from '../api/check-types.ts'
+import { defaultCheckId, notAnsweredYetOutput } from '../api/container-marks.ts'
 import type { ProbeOutcome, ProbeRequest } from '../io/io.ts'
 import type { Random } from '../io/random.ts'
 import type { CheckId, CheckStatus, Millis, ServiceId } from '../model.ts'

@@ -9,9 +9,9 @@ import { type AuthMethodDefinition, anonymousAccessor } from '../acl/model.ts'
 import type { AclTokenShape } from '../api/acl-shapes.ts'
 import type { AuthMethodShape, BindingRuleShape, LoginRequestShape } from '../api/login-shapes.ts'
 import { AclNotFound, BadRequest, PermissionDenied, Refused } from '../errors.ts'
+import { formatDuration } from '../formats/duration.ts'
 import type { RaftIndexes } from '../model.ts'
 import { methodKey, missingMethod } from '../store/logins.ts'
-import { formatDuration } from '../words/duration.ts'
 import {
   aclBody,
   aclId,

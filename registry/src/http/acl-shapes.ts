@@ -2,7 +2,7 @@
 import { type Digest, policyHash, roleHash, tokenHash } from '../acl/content-hash.ts'
 import { type ImpliedPolicy, impliedPolicies, policyDefinition } from '../acl/implied-policies.ts'
 import type { AclPolicy, AclRole, AclToken, AclView, Grants } from '../acl/model.ts'
-import { rfc3339Time } from '../go-time.ts'
+import { rfc3339Time } from '../formats/go-time.ts'
 import type { Millis } from '../model.ts'
 
 /** @param secret `<hidden>` for callers who may not see it */

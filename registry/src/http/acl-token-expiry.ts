@@ -1,9 +1,9 @@
 /** The expiry of a token: between a minute and a day after its creation, or never. */
 import type { AclToken } from '../acl/model.ts'
 import { Refused } from '../errors.ts'
-import { parseRfc3339 } from '../go-time.ts'
+import { formatDuration } from '../formats/duration.ts'
+import { parseRfc3339 } from '../formats/go-time.ts'
 import type { Millis } from '../model.ts'
-import { formatDuration } from '../words/duration.ts'
 import { decodeError, type JsonFields } from './decode-json.ts'
 import type { HttpServices } from './http-options.ts'
 

@@ -1,9 +1,9 @@
 /** Maintenance mode: a critical check that keeps traffic away from a node or service until it is removed. */
 
 import { BadRequest, NotFound } from '../errors.ts'
+import { typedTruth } from '../formats/typed-values.ts'
 import type { CheckDefinition } from '../health/check-definition.ts'
 import { nodeMaintenanceId, serviceMaintenancePrefix } from '../model.ts'
-import { typedTruth } from '../words/typed-values.ts'
 import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { localServices, ofLocalState, unknownIdMessage } from './local-services.ts'
 import { needsOnAgent, needsOnLocalService } from './permissions.ts'

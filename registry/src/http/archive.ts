@@ -4,8 +4,8 @@
  */
 import { pack } from 'msgpackr/pack'
 import { Refused } from '../errors.ts'
+import { isTarEnd, tarBlockBytes, tarEnd, tarEntry, tarHeader, tarPadding } from '../formats/tar.ts'
 import type { Compression } from '../io/io.ts'
-import { isTarEnd, tarBlockBytes, tarEnd, tarEntry, tarHeader, tarPadding } from './tar.ts'
 
 /** The content of `meta.json`, in Consul's order and spelling. */
 export interface ArchiveMeta {

@@ -2,10 +2,10 @@
  * Checks registered through the catalog: with their status, and a definition for external monitors such as consul-esm.
  */
 
+import { formatDuration } from '../formats/duration.ts'
+import { sorted } from '../formats/encode-json.ts'
 import type { CheckResult } from '../model.ts'
-import { formatDuration } from '../words/duration.ts'
 import { JsonFields } from './decode-json.ts'
-import { sorted } from './encode-json.ts'
 
 /** @throws BadRequest */
 export function catalogCheck(fields: JsonFields): CheckResult {

@@ -3,15 +3,15 @@
  * nothing else, so a client that passes the index on gets each event once: `docs/reference/events.md`.
  */
 
+import { shownCause } from '../api/secrets.ts'
 import type { ClusterEventShape } from '../api/shapes.ts'
 import { BadRequest, Refused } from '../errors.ts'
-import { parseRfc3339, rfc3339Time } from '../go-time.ts'
+import { parseDuration } from '../formats/duration.ts'
+import { parseRfc3339, rfc3339Time } from '../formats/go-time.ts'
 import { type ClusterEvent, clusterEventKinds, type Index } from '../model.ts'
 import { eventsLevel } from '../store/cluster-events.ts'
 import { folded } from '../store/table.ts'
 import type { Indexed, StoreView } from '../store/view.ts'
-import { parseDuration } from '../words/duration.ts'
-import { shownCause } from '../words/secrets.ts'
 import type { EndpointCall, Endpoints } from './endpoint.ts'
 import type { FilterSchema } from './filter-selector.ts'
 import { listResponse } from './list-response.ts'

@@ -3,7 +3,7 @@
  * There is no schema for each kind: a name has one type wherever it stands, and a field with an unknown name is kept as it is.
  */
 import { BadRequest } from '../errors.ts'
-import { formatDuration, parseDuration } from '../words/duration.ts'
+import { formatDuration, parseDuration } from '../formats/duration.ts'
 
 export type EntryFields = Record<string, unknown>
 

@@ -5,7 +5,8 @@
  */
 import { pack } from 'msgpackr/pack'
 import { BadRequest, Refused } from '../errors.ts'
-import { parseRfc3339 } from '../go-time.ts'
+import { parseRfc3339 } from '../formats/go-time.ts'
+import { MessagePackDecoder } from '../formats/message-pack-decoder.ts'
 import type { ConfigEntry, ConfigEntryDefinition, RaftIndexes } from '../model.ts'
 import { type IntentionSource, intentionsIn, intentionsKind } from '../store/intentions.ts'
 import { goTime, millisOf } from './acl-records.ts'
@@ -13,7 +14,6 @@ import { timeShape } from './acl-shapes.ts'
 import { type EntryFields, entryFields, fieldType, isObject, mapValues, nanosecondsOf } from './config-entry-fields.ts'
 import { entryDefinition } from './config-entry-rules.ts'
 import { JsonFields } from './decode-json.ts'
-import { MessagePackDecoder } from './message-pack-decoder.ts'
 
 export const configRecordKinds = { intention: 12, tableIndex: 16, entry: 22 } as const
 

@@ -4,10 +4,10 @@
  * fields are skipped: newer clients send many.
  */
 import { BadRequest } from '../errors.ts'
-import { endOf, isScalar, jsonToken } from '../json-tokens.ts'
+import { parseDuration } from '../formats/duration.ts'
+import { endOf, isScalar, jsonToken } from '../formats/json-tokens.ts'
+import { decodeTextFile } from '../lib/text-file.ts'
 import type { Millis } from '../model.ts'
-import { decodeTextFile } from '../text-file.ts'
-import { parseDuration } from '../words/duration.ts'
 import { isUint64 } from './store-reads.ts'
 
 const utf8 = new TextDecoder('utf-8', { fatal: true })

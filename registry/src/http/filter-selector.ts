@@ -1,5 +1,5 @@
 /** The fields that a `?filter` can select in each answer. */
-import type { FilterSchema } from '../filter-comparison.ts'
+import type { FilterSchema } from '../formats/filter-comparison.ts'
 
 export type { FilterSchema }
 

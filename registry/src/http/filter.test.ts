@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { mentioning } from '../../../test/mentions.ts'
-import { parseFilter } from '../filter-expression.ts'
+import { parseFilter } from '../formats/filter-expression.ts'
 import { checkServiceNodeSchema, serviceNodeSchema } from './filter-selector.ts'
 
 const row = {

@@ -1,6 +1,6 @@
 /** `?filter=`: a boolean expression over the rows of an answer in Consul's spelling. */
-import type { FilterSchema, RowFilter } from '../filter-comparison.ts'
-import { parseFilter } from '../filter-expression.ts'
+import type { FilterSchema, RowFilter } from '../formats/filter-comparison.ts'
+import { parseFilter } from '../formats/filter-expression.ts'
 
 /**
  * Undefined when the request has no filter.

@@ -2,10 +2,10 @@
 
 import type { CheckShape, ServiceEntryShape } from '../api/shapes.ts'
 import { BadRequest } from '../errors.ts'
+import { typedTruth } from '../formats/typed-values.ts'
 import type { Check, Instance } from '../model.ts'
 import { folded } from '../store/table.ts'
 import type { Indexed, StoreView, Topic } from '../store/view.ts'
-import { typedTruth } from '../words/typed-values.ts'
 import { catalogRead, noteFormerName, readsCatalog } from './catalog.ts'
 import { always, type EndpointCall, type Endpoints } from './endpoint.ts'
 import { checkSchema, checkServiceNodeSchema } from './filter-selector.ts'

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
+import { encode } from '../formats/encode-json.ts'
 import { type HostFacts, hostFacts } from '../io/node-host.ts'
-import { encode } from './encode-json.ts'
 import { hostShape } from './host.ts'
 
 /** The machine on which Consul 1.8.7 was recorded, as far as its answer shows it. */

@@ -1,8 +1,8 @@
 /** `GET /v1/agent/host`: facts about this machine in the shapes of gopsutil, as in Consul's answer. */
 
+import { exact } from '../formats/encode-json.ts'
 import type { HostFacts } from '../io/node-host.ts'
 import type { Millis } from '../model.ts'
-import { exact } from './encode-json.ts'
 import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { needs } from './permissions.ts'
 import { empty, json } from './response.ts'

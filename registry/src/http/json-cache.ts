@@ -1,6 +1,7 @@
 /** Caches JSON that many clients read at once: all blocking queries for a service get the same after a change. */
-import { BoundedCache } from '../bounded-cache.ts'
-import { encode } from './encode-json.ts'
+
+import { encode } from '../formats/encode-json.ts'
+import { BoundedCache } from '../lib/bounded-cache.ts'
 
 /** Size limit of the cache, in characters. */
 const sizeMax = 4 * 1024 * 1024

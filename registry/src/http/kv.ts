@@ -1,11 +1,11 @@
 /** `/v1/kv/`: keys and values, and locks on keys: `?acquire=` and `?release=` name a session. */
 import type { KvPairShape } from '../api/shapes.ts'
 import { BadRequest } from '../errors.ts'
+import { exact } from '../formats/encode-json.ts'
 import type { KvPair } from '../model.ts'
 import type { Command } from '../store/command.ts'
 import { base64Of } from '../store/value-encoding.ts'
 import { readBody, valueLimit } from './body.ts'
-import { exact } from './encode-json.ts'
 import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { listResponse } from './list-response.ts'
 import type { Permission } from './permissions.ts'

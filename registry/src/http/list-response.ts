@@ -4,9 +4,9 @@
  * and is in memory whole only when several clients share the response.
  */
 
+import { encode, Indenting } from '../formats/encode-json.ts'
 import { TimeSlice } from '../io/time-slice.ts'
 import type { Millis } from '../model.ts'
-import { encode, Indenting } from './encode-json.ts'
 import type { EndpointCall } from './endpoint.ts'
 import { filterOf } from './filter.ts'
 import type { FilterSchema } from './filter-selector.ts'

@@ -1,10 +1,10 @@
 /** Auth methods and binding rules in Consul's spelling: in requests and answers, and as records of its archives. */
 import type { AuthMethodDefinition, BindingRuleDefinition } from '../acl/model.ts'
 import type { AuthMethodRequest, BindingRuleRequest } from '../api/login-shapes.ts'
+import { formatDuration } from '../formats/duration.ts'
 import type { Millis, RaftIndexes } from '../model.ts'
 import type { ReplacementRow } from '../store/replacement.ts'
 import type { AclExport } from '../store/view.ts'
-import { formatDuration } from '../words/duration.ts'
 import type { JsonFields } from './decode-json.ts'
 
 export const loginKinds = { rule: 25, method: 27 } as const

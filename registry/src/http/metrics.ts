@@ -4,8 +4,8 @@
  */
 
 import { intervalLength, type MetricInterval, type ValueSummary } from '../agent/metrics/telemetry.ts'
-import { goTimeString } from '../go-time.ts'
-import { encode, sorted } from './encode-json.ts'
+import { encode, sorted } from '../formats/encode-json.ts'
+import { goTimeString } from '../formats/go-time.ts'
 import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { needsOnAgent } from './permissions.ts'
 import { consulFamilies, ownFamilies, prometheusPage } from './prometheus-page.ts'

@@ -5,9 +5,9 @@
  */
 
 import { BadRequest } from '../errors.ts'
+import { typedTruth } from '../formats/typed-values.ts'
 import type { LogLevel } from '../io/io.ts'
-import { oneLine } from '../one-line.ts'
-import { typedTruth } from '../words/typed-values.ts'
+import { oneLine } from '../lib/one-line.ts'
 import type { EndpointCall, Endpoints } from './endpoint.ts'
 import type { LogEntry } from './http-options.ts'
 import { needsOnAgent } from './permissions.ts'

@@ -1,8 +1,9 @@
 /** `/v1/rollcall/names`: how the cluster names the services of containers, and which application has a name. */
+
+import { isNamingScheme, markOf, namingSchemes } from '../api/container-marks.ts'
 import type { NameClaimsShape, NamesShape } from '../api/shapes.ts'
-import { isNamingScheme, markOf, namingSchemes } from '../container-marks.ts'
 import { BadRequest, Refused } from '../errors.ts'
-import { rfc3339Time } from '../go-time.ts'
+import { rfc3339Time } from '../formats/go-time.ts'
 import { namingLevel } from '../store/naming.ts'
 import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { operatorWrite } from './operator.ts'

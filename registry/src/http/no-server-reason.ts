@@ -5,8 +5,8 @@
 import { syncFaultOf } from '../agent/members/sync-faults.ts'
 import type { AgentSurface } from '../agent/surface.ts'
 import { triedReasons } from '../gossip/isolation.ts'
+import { count, listed, shortened } from '../lib/counts.ts'
 import { isLive } from '../model.ts'
-import { count, listed, shortened } from '../words/counts.ts'
 
 /** The reason in sentences. @param agent not restricted by a token */
 export function noServerReason(agent: Pick<AgentSurface, 'members' | 'ownMember' | 'poolFaults'>): string {

@@ -1,12 +1,12 @@
 /** `/v1/rollcall/notices`: a host's programs report to its agent. `/v1/rollcall/default-checks`: a registrator setting. */
 
 import { noticeShape } from '../api/notice-shape.ts'
+import type { Notice } from '../api/notices.ts'
 import type { DefaultChecksShape, NoticeShape } from '../api/shapes.ts'
 import { BadRequest, Refused } from '../errors.ts'
-import { parseRfc3339 } from '../go-time.ts'
-import type { Notice } from '../notices.ts'
+import { parseRfc3339 } from '../formats/go-time.ts'
+import { typedTruth } from '../formats/typed-values.ts'
 import { noticesLevel } from '../store/notices.ts'
-import { typedTruth } from '../words/typed-values.ts'
 import { readBody } from './body.ts'
 import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { operatorWrite } from './operator.ts'

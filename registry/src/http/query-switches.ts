@@ -2,7 +2,7 @@
  * Switch parameters, such as `?recurse`. Consul does not look at their value, so `?recurse=false` deletes a whole tree there.
  * Here such a parameter is removed when the query is parsed: permissions, endpoints and other datacenters see one query.
  */
-import { typedTruth } from '../words/typed-values.ts'
+import { typedTruth } from '../formats/typed-values.ts'
 
 const switches = 'cached consistent global keys logjson pretty prune raw recurse stale wan'.split(' ')
 

@@ -3,10 +3,10 @@
  * client has no permission. It ends with the registrator's next requests once none is refused any more, or with the lease of notices.
  */
 import type { AgentSurface } from '../agent/surface.ts'
-import { containerNotices } from '../container-marks.ts'
+import { containerNotices } from '../api/container-marks.ts'
+import type { Notice } from '../api/notices.ts'
 import { BadRequest } from '../errors.ts'
 import type { Millis } from '../model.ts'
-import type { Notice } from '../notices.ts'
 import type { EndpointCall, Step } from './endpoint.ts'
 import type { HttpServices } from './http-options.ts'
 import type { HttpResponse } from './response.ts'

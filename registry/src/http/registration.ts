@@ -4,12 +4,12 @@
  */
 
 import { isDeepStrictEqual } from 'node:util'
+import { checkFields, type GivenCheck, isPeriodic, kindOf, runsProgram } from '../api/check-types.ts'
 import type { ServiceRegistration } from '../api/shapes.ts'
-import { checkFields, type GivenCheck, isPeriodic, kindOf, runsProgram } from '../check-types.ts'
 import { BadRequest, Refused } from '../errors.ts'
+import { hostMistake, isHost } from '../formats/typed-values.ts'
 import type { CheckDefinition } from '../health/check-definition.ts'
 import type { CheckStatus, ServiceAddress, ServiceDefinition } from '../model.ts'
-import { hostMistake, isHost } from '../words/typed-values.ts'
 import { JsonFields } from './decode-json.ts'
 import { expectUsable, type OnDoubt, refuse, servicePlace } from './service-fields.ts'
 

@@ -1,7 +1,7 @@
 /** Durations of requests by endpoint and verb, until the response is ready. Blocking queries count with their whole wait. */
 
-import { type Metric, Tally } from '../counters.ts'
 import type { Clock } from '../io/io.ts'
+import { type Metric, Tally } from '../lib/counters.ts'
 import type { Millis } from '../model.ts'
 
 export class RequestTimes {

@@ -4,7 +4,7 @@
  */
 
 import type { Freshness, ReadResult } from '../agent/surface.ts'
-import { BoundedCache } from '../bounded-cache.ts'
+import { BoundedCache } from '../lib/bounded-cache.ts'
 import type { Topic } from '../store/view.ts'
 import type { Answer, EndpointCall } from './endpoint.ts'
 import type { HttpResponse } from './response.ts'

@@ -1,6 +1,6 @@
 /** Common headers and gzip for every response of an endpoint. A response may be shared, and is therefore not changed. */
 
-import { BoundedCache } from '../bounded-cache.ts'
+import { BoundedCache } from '../lib/bounded-cache.ts'
 import type { ApiContext } from './endpoint.ts'
 import type { HttpServices } from './http-options.ts'
 import type { HttpRequest } from './request.ts'

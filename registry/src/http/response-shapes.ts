@@ -4,6 +4,8 @@
  * answers of Consul 1.8, with fields of later versions added.
  */
 import type { LocalCheck } from '../agent/surface.ts'
+import { consulPort } from '../api/port-names.ts'
+import { sorted } from '../formats/encode-json.ts'
 import type {
   Check,
   Instance,
@@ -14,9 +16,7 @@ import type {
   ServiceAddress,
   ServiceDefinition,
 } from '../model.ts'
-import { consulPort } from '../port-names.ts'
 import type { Location } from '../store/view.ts'
-import { sorted } from './encode-json.ts'
 
 // There is no service mesh; these empty fields are part of the shape.
 const proxy = { MeshGateway: {}, Expose: {} }

@@ -1,5 +1,5 @@
 /** A response, whichever way it leaves, and functions that make simple ones. */
-import { encode, indented } from './encode-json.ts'
+import { encode, indented } from '../formats/encode-json.ts'
 import { expectConnected, type HttpClient } from './request.ts'
 
 /** Must not be changed once it is returned: many clients may share it. */

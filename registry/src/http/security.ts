@@ -3,11 +3,11 @@
  * and the secrets that a new host gets are in responses only, never in a log.
  */
 
+import { SecretAttempts } from '../acl/secret-attempts.ts'
 import type { JoinTokenRequest, SecurityShape } from '../api/shapes.ts'
 import { BadRequest, PermissionDenied, TooManyRequests } from '../errors.ts'
-import { SecretAttempts } from '../secret-attempts.ts'
+import { formatDuration, parseDuration } from '../formats/duration.ts'
 import { type SecurityStage, securityStages } from '../store/cluster-security.ts'
-import { formatDuration, parseDuration } from '../words/duration.ts'
 import { readBody } from './body.ts'
 import { JsonFields, parseJson } from './decode-json.ts'
 import { always, type EndpointCall, type Endpoints } from './endpoint.ts'

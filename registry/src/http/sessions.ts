@@ -5,10 +5,10 @@
 
 import type { SessionRequest, SessionShape } from '../api/shapes.ts'
 import { BadRequest, Refused } from '../errors.ts'
+import { formatDuration, parseDuration } from '../formats/duration.ts'
 import { type Millis, type Session, type SessionDefinition, serfHealthId } from '../model.ts'
 import { normalizedId, parseSessionId } from '../store/sessions.ts'
 import type { Indexed, SessionReads, StoreView } from '../store/view.ts'
-import { formatDuration, parseDuration } from '../words/duration.ts'
 import { readBody } from './body.ts'
 import { decodeError, JsonFields, parseJson } from './decode-json.ts'
 import type { EndpointCall, Endpoints } from './endpoint.ts'

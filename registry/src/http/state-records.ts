@@ -6,8 +6,10 @@
 
 import { pack } from 'msgpackr/pack'
 import type { StatePart } from '../agent/surface.ts'
-import { isNamingScheme } from '../container-marks.ts'
+import { isNamingScheme } from '../api/container-marks.ts'
 import { Refused } from '../errors.ts'
+import { parseDuration } from '../formats/duration.ts'
+import { MessagePackDecoder } from '../formats/message-pack-decoder.ts'
 import type {
   AutopilotConfiguration,
   Check,
@@ -23,14 +25,12 @@ import type { ReplacementPair, ReplacementRow } from '../store/replacement.ts'
 import { folded } from '../store/table.ts'
 import { emptyValue } from '../store/value-encoding.ts'
 import type { StateExport } from '../store/view.ts'
-import { parseDuration } from '../words/duration.ts'
 import { aclKinds, aclRecords, aclRow } from './acl-records.ts'
 import { registerCommand } from './catalog.ts'
 import { ConfigRecordReader, configRecordKinds, configRecords } from './config-records.ts'
 import { consulNodeCoordinate } from './coordinates.ts'
 import { JsonFields } from './decode-json.ts'
 import { loginKinds, loginRecords, loginRow } from './login-records.ts'
-import { MessagePackDecoder } from './message-pack-decoder.ts'
 import { configurationShape } from './operator.ts'
 import { consulQuery, queryDefinition } from './prepared-queries.ts'
 import { consulCheck, nodeService } from './response-shapes.ts'

@@ -5,9 +5,9 @@
 
 import type { AgentSurface, Freshness, ReadResult, StateSurface } from '../agent/surface.ts'
 import { BadRequest, NoLeader, NoPath, Refused } from '../errors.ts'
+import { parseDuration } from '../formats/duration.ts'
 import type { Index, Millis, Node } from '../model.ts'
 import type { Indexed, StoreView, Topic } from '../store/view.ts'
-import { parseDuration } from '../words/duration.ts'
 import type { EndpointCall } from './endpoint.ts'
 import { filterOf } from './filter.ts'
 import type { FilterSchema } from './filter-selector.ts'

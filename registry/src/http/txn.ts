@@ -4,9 +4,9 @@
  */
 import type { KvOperation } from '../api/shapes.ts'
 import { BadRequest } from '../errors.ts'
+import { readBase64 } from '../formats/base64.ts'
 import type { Applied } from '../store/command.ts'
 import type { Operation, OperationResult, ReadOperation } from '../store/operation.ts'
-import { readBase64 } from './base64.ts'
 import { readBody, transactionLimit, valueLimit } from './body.ts'
 import { catalogService, missingServiceName, nodeIdError, uuidError } from './catalog.ts'
 import { catalogCheck } from './catalog-check.ts'

@@ -1,9 +1,9 @@
 /** `/v1/internal/ui/`: undocumented endpoints of Consul's web page, which other dashboards use too. */
 import { BadRequest } from '../errors.ts'
+import { encode } from '../formats/encode-json.ts'
 import type { Check, Instance, Node, Service, ServiceName } from '../model.ts'
 import { byBytes } from '../store/table.ts'
 import type { CatalogReads, CatalogView, Indexed, Topic } from '../store/view.ts'
-import { encode } from './encode-json.ts'
 import type { EndpointCall, Endpoints } from './endpoint.ts'
 import { filterOf } from './filter.ts'
 import { checkSchema, checkServiceNodeSchema, type FilterSchema, serviceSchema } from './filter-selector.ts'

@@ -1,7 +1,7 @@
 /** Replaces the addresses in answers from other datacenters with their WAN addresses (`translate_wan_addrs`). */
 import { wanAddresses } from '../agent/datacenters/wan-addresses.ts'
 import type { ForwardedResponse } from '../agent/surface.ts'
-import { encode, indented } from './encode-json.ts'
+import { encode, indented } from '../formats/encode-json.ts'
 
 type Row = Record<string, unknown>
 /** Tagged addresses: strings for a node, address and port for a service. */

@@ -2,7 +2,7 @@
  * Interfaces to everything outside of the program: clock, randomness, disk, network, checks, log. `io/node.ts` implements them
  * with Node, and the simulator's `world.ts` with simulated ones.
  */
-import type { CheckKind } from '../check-types.ts'
+import type { CheckKind } from '../api/check-types.ts'
 import type { Address, Millis } from '../model.ts'
 import type { Random } from './random.ts'
 

@@ -1,6 +1,6 @@
 /** Failures of TLS in the words of Go's libraries, which Consul's users search for. */
 import { certificateFacts } from '../certificates/certificate-facts.ts'
-import { canonicalIp } from '../ip.ts'
+import { canonicalIp } from '../lib/ip.ts'
 
 /** Error codes for a certificate that no trusted authority has signed. */
 export const untrustedCodes: ReadonlySet<string> = new Set([

@@ -4,8 +4,8 @@
  */
 import { type ClientRequest, request as plainRequest, type RequestOptions } from 'node:http'
 import type { SecureContext } from 'node:tls'
+import { oneLine } from '../lib/one-line.ts'
 import type { Millis } from '../model.ts'
-import { oneLine } from '../one-line.ts'
 import { certificateAuthorities, secureContextOf } from './node-certificate-authorities.ts'
 
 export interface WebhookTarget {

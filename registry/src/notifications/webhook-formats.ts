@@ -1,5 +1,5 @@
 /** Messages as receivers take them: our JSON, the headers and text of ntfy, and the JSON of Slack and its relatives. */
-import { rfc3339Time } from '../go-time.ts'
+import { rfc3339Time } from '../formats/go-time.ts'
 import { messageStatus, messageText } from './message-text.ts'
 import type { NotificationMessage, ProblemNews } from './notification-state.ts'
 

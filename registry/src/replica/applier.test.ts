@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { SimulatedDisk } from '../../test/sim/disk.ts'
-import { Tally } from '../counters.ts'
 import { Random } from '../io/random.ts'
+import { Tally } from '../lib/counters.ts'
 import type { Entry } from '../raft/message.ts'
 import { Applier } from './applier.ts'
 import { SnapshotStore } from './snapshot-store.ts'

@@ -5,10 +5,10 @@
  * their turn.
  */
 
-import type { Tally } from '../counters.ts'
 import { assert, Corrupt } from '../errors.ts'
 import type { Io } from '../io/io.ts'
 import { TimeSlice } from '../io/time-slice.ts'
+import type { Tally } from '../lib/counters.ts'
 import type { Index, Millis, Term } from '../model.ts'
 import type { Entry, SnapshotMark } from '../raft/message.ts'
 import type { SnapshotStore } from './snapshot-store.ts'

@@ -1,6 +1,6 @@
 /** The measurements of a replica; `agent/metrics/agent-metrics.ts` reads them. */
 
-import { Tally } from '../counters.ts'
+import { Tally } from '../lib/counters.ts'
 import type { Index, Millis } from '../model.ts'
 import type { RaftEvent, Role } from '../raft/message.ts'
 

@@ -1,7 +1,7 @@
 /** Decides when a new snapshot of our own state is worth its cost, and writes it, one at a time and in small pieces. */
 
-import type { Tally } from '../counters.ts'
 import type { Io } from '../io/io.ts'
+import type { Tally } from '../lib/counters.ts'
 import type { Millis } from '../model.ts'
 import type { Raft } from '../raft/raft.ts'
 import { type Applier, entryOverhead } from './applier.ts'

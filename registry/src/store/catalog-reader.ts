@@ -1,5 +1,5 @@
 /** Answers questions about the catalog, each with its index. Frequent answers are cached until they change. */
-import { BoundedCache } from '../bounded-cache.ts'
+import { BoundedCache } from '../lib/bounded-cache.ts'
 import type { Check, Index, Instance, Node, NodeName, Service, ServiceName } from '../model.ts'
 import type { Catalog } from './catalog.ts'
 import type { NodeIndexes, ServiceCache, ServiceIndexes } from './change-indexes.ts'

@@ -4,7 +4,7 @@ import { byEffort } from '../../../test/effort.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { CatalogModel } from '../../test/store/catalog-model.ts'
 import { assertSizes, catalogCommand, check, Log, node, service } from '../../test/store/samples.ts'
-import { canonicalIp } from '../ip.ts'
+import { canonicalIp } from '../lib/ip.ts'
 import type { Command } from './command.ts'
 
 const alive = check('serfHealth', { status: 'passing' })

@@ -2,7 +2,7 @@
  * How the cluster names the services of containers, and which programs still ask for former names. From `namingLevel` on; a cluster
  * below it has the scheme `image`.
  */
-import { isNamingScheme, type NamingScheme, namingSchemes } from '../container-marks.ts'
+import { isNamingScheme, type NamingScheme, namingSchemes } from '../api/container-marks.ts'
 import type { Level } from '../levels.ts'
 import type { Millis, NodeName, ServiceName } from '../model.ts'
 import { expectIndex, expectText, type Fields, malformedField } from './command-validation.ts'

@@ -1,7 +1,8 @@
 /** The notices of all hosts, and whether ports of containers get a check by default. From `noticesLevel` on. */
+
+import { type Notice, noticeFactsMax, noticesMax, noticeTextMax } from '../api/notices.ts'
 import type { Level } from '../levels.ts'
 import type { NodeName } from '../model.ts'
-import { type Notice, noticeFactsMax, noticesMax, noticeTextMax } from '../notices.ts'
 import {
   expectBoolean,
   expectIndex,

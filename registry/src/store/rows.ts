@@ -3,7 +3,7 @@
  * case-folded name. Service and check ids are exact but sort by folded id first. Consul ignores their case altogether; here two
  * ids of one agent that differ only in case do not share a row.
  */
-import { canonicalIp } from '../ip.ts'
+import { canonicalIp } from '../lib/ip.ts'
 import type { Check, CheckId, Node, NodeId, NodeName, Service, ServiceId, ServiceName } from '../model.ts'
 import { folded, separator, sortKey, Table } from './table.ts'
 

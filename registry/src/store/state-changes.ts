@@ -6,7 +6,7 @@
  * The words made here are part of the replicated state: agents of all builds that share a level must write the same.
  */
 import { isDeepStrictEqual } from 'node:util'
-import { drainingOutput, isStarting, startedCause } from '../container-marks.ts'
+import { drainingOutput, isStarting, startedCause } from '../api/container-marks.ts'
 import { type Level, newerApiLevel } from '../levels.ts'
 import {
   type Check,

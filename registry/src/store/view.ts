@@ -4,7 +4,7 @@
  */
 
 import type { AclPolicy, AclRole, AclToken, AclView, AuthMethod, BindingRule } from '../acl/model.ts'
-import type { NamingScheme } from '../container-marks.ts'
+import type { NamingScheme } from '../api/container-marks.ts'
 import type { Level } from '../levels.ts'
 import type {
   Check,

@@ -4,8 +4,8 @@
  */
 import { html as honoHtml, type raw } from 'hono/html'
 import { momentText, type Span } from '../diagnosis/phrase.ts'
-import { rfc3339Time } from '../go-time.ts'
-import { withVisibleControls } from '../words/control-characters.ts'
+import { rfc3339Time } from '../formats/go-time.ts'
+import { withVisibleControls } from '../lib/control-characters.ts'
 
 /** Escaped HTML. */
 export type Html = ReturnType<typeof raw>

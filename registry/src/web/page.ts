@@ -3,8 +3,9 @@
  * browser without JavaScript, and every live update, so it must give the same text for the same state: times are written with
  * `diagnosis/phrase.ts`, which the browser turns into "4 minutes ago".
  */
+
+import type { SecretAttempts } from '../acl/secret-attempts.ts'
 import type { AgentSurface } from '../agent/surface.ts'
-import type { SecretAttempts } from '../secret-attempts.ts'
 import type { StoreView, Topic } from '../store/view.ts'
 import type { Html } from './html.ts'
 import type { PageAccess } from './page-access.ts'

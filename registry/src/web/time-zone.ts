@@ -1,5 +1,5 @@
 /** Dates and times in the reader's time zone, from `PageContext`. */
-import { parseRfc3339 } from '../go-time.ts'
+import { parseRfc3339 } from '../formats/go-time.ts'
 
 export class TimeZone {
   readonly #name: string

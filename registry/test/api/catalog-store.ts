@@ -1,8 +1,8 @@
 /** Stores with a catalog, made from the bodies of `PUT /v1/catalog/register`. */
 import assert from 'node:assert/strict'
+import { namedPort } from '../../src/api/port-names.ts'
 import type { PortShape } from '../../src/api/shapes.ts'
 import { newerApiLevel } from '../../src/levels.ts'
-import { namedPort } from '../../src/port-names.ts'
 import { encodeCommand, Store } from '../../src/store/store.ts'
 
 export interface Registration {

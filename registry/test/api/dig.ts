@@ -1,5 +1,5 @@
 /** Queries from the arguments of `dig`, and records in its output format. */
-import { type Message, type Name, type ResourceRecord, type Transport, types } from '../../src/dns/message.ts'
+import { type Message, type Name, type ResourceRecord, type Transport, types } from '../../src/formats/dns/message.ts'
 
 /** The query that `dig +noedns ARGUMENTS` sends. */
 export function digQuery(line: string): { query: Message; transport: Transport; ignoreTruncation: boolean } {

@@ -1,7 +1,8 @@
 /** A DNS query as a resolver sends it. */
-import { encode } from '../../src/dns/codec.ts'
-import { type Edns, queryMessage, types } from '../../src/dns/message.ts'
+
 import { nameFrom } from '../../src/dns/name.ts'
+import { encode } from '../../src/formats/dns/codec.ts'
+import { type Edns, queryMessage, types } from '../../src/formats/dns/message.ts'
 
 /** @param subnet the client's, as octets of the EDNS option; '' for a query without EDNS */
 export function dnsQuestion(text: string, id: number, type: number = types.A, subnet = ''): Uint8Array {

@@ -1,7 +1,7 @@
 /**
  * Invalid DNS packets: random bytes, and real queries that are damaged, truncated, concatenated or full of pointers.
  */
-import { encode } from '../../src/dns/codec.ts'
+import { encode } from '../../src/formats/dns/codec.ts'
 import type { Random } from '../../src/io/random.ts'
 import { damaged, noise } from '../damage.ts'
 import { digQuery } from './dig.ts'

@@ -5,16 +5,16 @@ import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { Telemetry } from '../../src/agent/metrics/telemetry.ts'
-import { statsdLines, statsdPackets } from '../../src/cli/agent-process/statsd.ts'
+import { statsdLines, statsdPackets } from '../../src/daemon/statsd.ts'
 import {
   isMetricAllowed,
   startTelemetry,
   type TelemetryConfig,
   telemetryDump,
-} from '../../src/cli/agent-process/telemetry-sinks.ts'
-import { type Metric, Tally } from '../../src/counters.ts'
+} from '../../src/daemon/telemetry-sinks.ts'
 import { RequestTimes } from '../../src/http/request-times.ts'
 import { NameResolver } from '../../src/io/node-name-resolver.ts'
+import { type Metric, Tally } from '../../src/lib/counters.ts'
 import { Page } from '../prometheus.ts'
 import { requestFor, SingleNode, settle } from './single-node.ts'
 

@@ -4,7 +4,7 @@ import { lookUp } from '../../src/agent/datacenters/lookup.ts'
 import type { DatacentersSurface } from '../../src/agent/surface.ts'
 import { answerRemote } from '../../src/dns/answer.ts'
 import { dnsDefaults, dnsSettings } from '../../src/dns/dns-options.ts'
-import { types } from '../../src/dns/message.ts'
+import { types } from '../../src/formats/dns/message.ts'
 import { Random } from '../../src/io/random.ts'
 import { SingleNode } from './single-node.ts'
 

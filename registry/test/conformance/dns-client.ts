@@ -1,8 +1,8 @@
 /** Sends queries as `dig` does, each from its own socket, and returns the replies in the form of `dig`'s output. */
 import { createSocket } from 'node:dgram'
 import { connect } from 'node:net'
-import { decode, encode } from '../../src/dns/codec.ts'
-import { type Message, type ResourceRecord, rcodes, type Transport } from '../../src/dns/message.ts'
+import { decode, encode } from '../../src/formats/dns/codec.ts'
+import { type Message, type ResourceRecord, rcodes, type Transport } from '../../src/formats/dns/message.ts'
 import type { Address } from '../../src/model.ts'
 import { digQuery, recordText } from '../api/dig.ts'
 

@@ -3,7 +3,7 @@
  * 1.8.7. Where ours differs on purpose, `dns-differences.json` has the reason and our reply.
  */
 import { readFileSync } from 'node:fs'
-import type { Transport } from '../../src/dns/message.ts'
+import type { Transport } from '../../src/formats/dns/message.ts'
 import type { Address } from '../../src/model.ts'
 import { digQuery } from '../api/dig.ts'
 import { type DnsAnswer, queryDns } from './dns-client.ts'

@@ -1,5 +1,5 @@
 /** The table of DNS questions in docs/compatibility/dns.md, made from the recordings and the known differences. */
-import { types } from '../../src/dns/message.ts'
+import { types } from '../../src/formats/dns/message.ts'
 import { digQuery } from '../api/dig.ts'
 import { dnsProfiles, dnsRecorded } from './dns-recordings.ts'
 import { dnsDifferences } from './dns-replay.ts'

@@ -1,8 +1,8 @@
 /** The recursor of the recorded agent: one address for every A query, and errors for names that begin with certain labels. */
 import { createSocket } from 'node:dgram'
 import { createServer, type Socket } from 'node:net'
-import { decode, encode } from '../../src/dns/codec.ts'
-import { rcodes, record, types } from '../../src/dns/message.ts'
+import { decode, encode } from '../../src/formats/dns/codec.ts'
+import { rcodes, record, types } from '../../src/formats/dns/message.ts'
 import type { Address } from '../../src/model.ts'
 
 export interface Recursor {

@@ -8,7 +8,7 @@ import { spawnSync } from 'node:child_process'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { parseHcl } from '../../src/hcl.ts'
+import { parseHcl } from '../../src/formats/hcl.ts'
 import { Random } from '../../src/io/random.ts'
 import { consulBinary } from './consul.ts'
 

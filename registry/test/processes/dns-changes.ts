@@ -3,8 +3,8 @@
  * digits, and a Gray code needs one check to change for the next number.
  */
 import { createSocket, type Socket } from 'node:dgram'
-import { decode, encode } from '../../src/dns/codec.ts'
-import { queryMessage, types } from '../../src/dns/message.ts'
+import { decode, encode } from '../../src/formats/dns/codec.ts'
+import { queryMessage, types } from '../../src/formats/dns/message.ts'
 import type { Host } from './cluster.ts'
 
 const digits = 10

@@ -1,8 +1,8 @@
 /** Two datacenters in one world: agents forward requests to each other while the link between them is cut and healed. */
 import assert from 'node:assert/strict'
 import { assertMentions, mentions } from '../../../test/mentions.ts'
-import { rcodes } from '../../src/dns/message.ts'
 import { DatacenterLost } from '../../src/errors.ts'
+import { rcodes } from '../../src/formats/dns/message.ts'
 import { Random } from '../../src/io/random.ts'
 import type { Millis } from '../../src/model.ts'
 import { Ledger } from './agent-ledger.ts'

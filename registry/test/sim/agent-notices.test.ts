@@ -1,9 +1,9 @@
 /** Notices on their way from one host to all, and the upgrade to the level that has them. */
 import assert from 'node:assert/strict'
 import { matchSnapshot } from '../../../test/snapshot.ts'
+import { noticeLease } from '../../src/api/notices.ts'
 import type { DefaultChecksShape, NameClaimsShape } from '../../src/api/shapes.ts'
 import { clusterState } from '../../src/diagnosis/cluster-state.ts'
-import { noticeLease } from '../../src/notices.ts'
 import { noticesLevel } from '../../src/store/notices.ts'
 import { Store } from '../../src/store/store.ts'
 import { cluster, servers } from './server-trio.ts'

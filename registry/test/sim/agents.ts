@@ -1,10 +1,10 @@
 /** Whole agents in a simulated world. Each runs as in its process, but its HTTP and DNS layers are called directly. */
 import { Agent, type AgentOptions } from '../../src/agent/agent.ts'
-import { decode } from '../../src/dns/codec.ts'
 import { dnsDefaults, dnsSettings } from '../../src/dns/dns-options.ts'
-import { type Message, types } from '../../src/dns/message.ts'
 import { RemoteDatacenters } from '../../src/dns/remote-datacenters.ts'
 import { dnsResponder, type Responder } from '../../src/dns/responder.ts'
+import { decode } from '../../src/formats/dns/codec.ts'
+import { type Message, types } from '../../src/formats/dns/message.ts'
 import { Dispatcher } from '../../src/http/dispatcher.ts'
 import type { Io } from '../../src/io/io.ts'
 import { Random } from '../../src/io/random.ts'

@@ -1,7 +1,7 @@
 /** Three simulated servers that have formed a cluster, with helpers for tests. */
 import assert from 'node:assert/strict'
 import type { ClusterStatusShape } from '../../src/api/shapes.ts'
-import { rcodes } from '../../src/dns/message.ts'
+import { rcodes } from '../../src/formats/dns/message.ts'
 import { Random } from '../../src/io/random.ts'
 import type { Level } from '../../src/levels.ts'
 import type { Millis } from '../../src/model.ts'

@@ -1,6 +1,6 @@
 /** The files that a browser loads have to arrive quickly over a slow line, too. */
 import assert from 'node:assert/strict'
-import { buildAssets } from '../../src/cli/web-page/build-assets.ts'
+import { buildAssets } from '../../src/daemon/web-page/build-assets.ts'
 
 describe('files of the web page, compressed', () => {
   it('scripts have at most 35 KB together, the style 8 KB', async () => {

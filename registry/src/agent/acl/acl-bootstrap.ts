@@ -6,9 +6,9 @@
 import type { AclTokenDefinition } from '../../acl/model.ts'
 import { Refused } from '../../errors.ts'
 import type { Io } from '../../io/io.ts'
+import { decodeTextFile } from '../../lib/text-file.ts'
 import type { Index } from '../../model.ts'
 import type { StoreView } from '../../store/view.ts'
-import { decodeTextFile } from '../../text-file.ts'
 import type { Forward } from '../rpc/forward.ts'
 
 const file = 'acl-bootstrap-reset'

@@ -4,10 +4,10 @@
  * secrets. While the URL does not answer, known keys go on working.
  */
 import { invalidMethod, isObject, type JwtConfig } from '../../acl/jwt-config.ts'
+import { SecretAttempts } from '../../acl/secret-attempts.ts'
 import { Refused } from '../../errors.ts'
 import type { Io, Issuers, PublicJwk } from '../../io/io.ts'
 import type { Millis } from '../../model.ts'
-import { SecretAttempts } from '../../secret-attempts.ts'
 
 /** A key that its issuer has withdrawn works for at most this long. */
 const keysLifetime: Millis = 10 * 60_000

@@ -3,7 +3,7 @@
 import { type Digest, tokenHash } from '../../acl/content-hash.ts'
 import type { AclPolicyDefinition, AclRoleDefinition, AclTokenDefinition, Grants } from '../../acl/model.ts'
 import type { AclGrantsShape, AclPolicyShape, AclRoleShape, AclTokenShape } from '../../api/acl-shapes.ts'
-import { parseRfc3339 } from '../../go-time.ts'
+import { parseRfc3339 } from '../../formats/go-time.ts'
 
 export function policyOf({ ID, Name, Description, Rules, Datacenters }: AclPolicyShape): AclPolicyDefinition {
   return { id: ID, name: Name, description: Description, rules: Rules ?? '', datacenters: Datacenters ?? [] }

@@ -1,8 +1,8 @@
 /** Which rows of the store one token may read. The rights are looked up for each check, so they are always current. */
 
 import type { Access, Authorizer, Resource } from '../../acl/access.ts'
+import type { Notice } from '../../api/notices.ts'
 import type { Check, ClusterEvent, Node, Service } from '../../model.ts'
-import type { Notice } from '../../notices.ts'
 import type { Indexed, Location } from '../../store/view.ts'
 import type { TokenAccess } from '../surface.ts'
 

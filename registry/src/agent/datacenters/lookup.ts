@@ -1,9 +1,10 @@
 /** Answers the catalog lookups of other datacenters' DNS servers. */
+
+import { askedInstances } from '../../api/port-names.ts'
 import { BadRequest } from '../../errors.ts'
 import { isHealthy } from '../../health/worst-status.ts'
 import type { Random } from '../../io/random.ts'
 import type { Instance } from '../../model.ts'
-import { askedInstances } from '../../port-names.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { LookupQuery, LookupResult } from '../surface.ts'
 

@@ -3,10 +3,10 @@
  * are regular expressions for the name of the node, its services and their tags; each agent evaluates them for itself.
  */
 import { BadRequest, Refused, Stopped } from '../../errors.ts'
+import { BadPattern, compilePattern, effortMax, type Pattern, PatternTooCostly } from '../../formats/pattern.ts'
 import type { Gossip } from '../../gossip/gossip.ts'
 import type { Io } from '../../io/io.ts'
 import type { Millis, NodeName, UserEvent } from '../../model.ts'
-import { BadPattern, compilePattern, effortMax, type Pattern, PatternTooCostly } from '../../pattern.ts'
 import type { Deadlines } from '../deadlines.ts'
 import type { EventsSurface, LocalService, UserEventDraft } from '../surface.ts'
 import { eventSizeError } from './event-size.ts'

@@ -7,7 +7,7 @@
  * accepted (`accepted-registrations.ts`). It never stands in for a token that exists and is denied.
  */
 
-import { notAnsweredYetOutput, startingOutput } from '../../container-marks.ts'
+import { notAnsweredYetOutput, startingOutput } from '../../api/container-marks.ts'
 import { AclNotFound, NoLeader, PermissionDenied, Refused, Stopped } from '../../errors.ts'
 import type { Log } from '../../io/io.ts'
 import { type Level, newerApiLevel, newestLevel } from '../../levels.ts'

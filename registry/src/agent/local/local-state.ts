@@ -3,15 +3,15 @@
  * Runs the checks when they are due. Does not write the catalog; `anti-entropy.ts` does so when `revision` has grown.
  */
 import { signInKey } from '../../acl/secret-hash.ts'
-import { type CheckKind, runsProgram, typeName } from '../../check-types.ts'
+import { type CheckKind, runsProgram, typeName } from '../../api/check-types.ts'
 import { BadRequest, NotFound } from '../../errors.ts'
+import { formatDuration } from '../../formats/duration.ts'
 import type { CheckDefinition } from '../../health/check-definition.ts'
 import { type CheckState, Checks, type OutputLimits } from '../../health/checks.ts'
 import type { Io, ProbeOutcome, ProbeRequest } from '../../io/io.ts'
 import { LogThrottle } from '../../io/log-throttle.ts'
 import type { CheckId, CheckResult, CheckStatus, Millis, NodeName, ServiceDefinition, ServiceId } from '../../model.ts'
 import { serfHealthId } from '../../model.ts'
-import { formatDuration } from '../../words/duration.ts'
 import type { LocalCheck, LocalService, LocalSurface } from '../surface.ts'
 import { AliasChecks, type AliasSources } from './alias-checks.ts'
 import { DefinitionFiles } from './definition-files.ts'

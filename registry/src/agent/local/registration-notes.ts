@@ -2,7 +2,7 @@
  * A text for each service and check that was registered here, changed or removed, until the catalog has the change: why
  * it was made, and which token removed it. Not on disk: differences found after a restart get another note.
  */
-import { BoundedCache } from '../../bounded-cache.ts'
+import { BoundedCache } from '../../lib/bounded-cache.ts'
 import type { CheckId, ServiceId } from '../../model.ts'
 
 /** The size limit of all notes: a registration that changes nothing in the catalog leaves its note here. */

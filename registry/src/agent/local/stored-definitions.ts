@@ -1,5 +1,5 @@
 /** Recognizes the definitions of services and checks among JSON documents of the data directory. */
-import { isCheckKind } from '../../check-types.ts'
+import { isCheckKind } from '../../api/check-types.ts'
 import type { CheckDefinition } from '../../health/check-definition.ts'
 import type { ServiceDefinition } from '../../model.ts'
 

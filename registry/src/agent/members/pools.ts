@@ -4,6 +4,7 @@
  */
 
 import { Refused } from '../../errors.ts'
+import { formatDuration } from '../../formats/duration.ts'
 import { Gossip, type GossipEvent, lanConfig, wanConfig } from '../../gossip/gossip.ts'
 import type { StateRecord } from '../../gossip/message.ts'
 import { addressText } from '../../io/address.ts'
@@ -11,7 +12,6 @@ import type { Io, Network } from '../../io/io.ts'
 import { type Level, newestLevel } from '../../levels.ts'
 import { isLive, type Member, type Millis, type NodeName } from '../../model.ts'
 import { majority } from '../../raft/quorum.ts'
-import { formatDuration } from '../../words/duration.ts'
 import type { AgentOptions } from '../agent-options.ts'
 import type { Deadlines } from '../deadlines.ts'
 import { EncryptedChannel } from '../encryption/encrypted-channel.ts'

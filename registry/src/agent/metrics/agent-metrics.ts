@@ -3,7 +3,7 @@
  * only read here.
  */
 
-import type { Metric, Tally } from '../../counters.ts'
+import type { Metric, Tally } from '../../lib/counters.ts'
 import { isLive } from '../../model.ts'
 import type { Replica } from '../../replica/replica.ts'
 import type { Store } from '../../store/store.ts'

@@ -1,6 +1,6 @@
 /** How long commands take on the leader, from the request until they are applied, under the names of Consul's metrics. */
 
-import { Tally } from '../../counters.ts'
+import { Tally } from '../../lib/counters.ts'
 import type { Millis } from '../../model.ts'
 import type { Command } from '../../store/command.ts'
 

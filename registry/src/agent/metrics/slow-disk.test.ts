@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict'
-import { Tally } from '../../counters.ts'
+import { Tally } from '../../lib/counters.ts'
 import { SlowDisk } from './slow-disk.ts'
 
 describe('the judgement of a disk', () => {

@@ -3,7 +3,7 @@
  * host, is no slow disk: the mean has to be high in several periods in a row. The disk is not probed, so without writes nothing is known.
  */
 
-import type { Tally } from '../../counters.ts'
+import type { Tally } from '../../lib/counters.ts'
 import type { Millis } from '../../model.ts'
 
 const slowAbove: Millis = 500

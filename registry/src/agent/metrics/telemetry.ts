@@ -3,8 +3,8 @@
  * each finished interval is sent to the configured sinks. Reads the values from sources; does not count itself.
  */
 
-import { Histogram, type Metric, type Tally } from '../../counters.ts'
 import type { Clock } from '../../io/io.ts'
+import { Histogram, type Metric, type Tally } from '../../lib/counters.ts'
 import type { Millis } from '../../model.ts'
 
 interface TelemetryOptions {

@@ -4,8 +4,8 @@
  * Error messages are Consul's.
  */
 import { Refused } from '../../errors.ts'
+import { BadPattern, type Captures, compileCaptures, PatternTooCostly } from '../../formats/pattern.ts'
 import type { PreparedQueryDefinition, PreparedQueryService } from '../../model.ts'
-import { BadPattern, type Captures, compileCaptures, PatternTooCostly } from '../../pattern.ts'
 
 /** A string split at its `${…}`. */
 type Text = readonly (string | Expression)[]

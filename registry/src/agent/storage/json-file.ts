@@ -9,9 +9,9 @@
  */
 import { crc32 } from 'node:zlib'
 import { Corrupt, TooNew } from '../../errors.ts'
+import { parseJsonText } from '../../formats/json-text.ts'
 import type { Disk } from '../../io/io.ts'
-import { parseJsonText } from '../../json-text.ts'
-import { decodeTextFile } from '../../text-file.ts'
+import { decodeTextFile } from '../../lib/text-file.ts'
 
 /** The newest format of these files that this build understands. */
 const newestFormat = 1

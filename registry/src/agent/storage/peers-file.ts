@@ -4,9 +4,10 @@
  * (`replica/recovery.ts`) and removes it. `raft/peers.info` describes the format.
  */
 import { BadRequest, Corrupt, Refused } from '../../errors.ts'
+import { parseJsonText } from '../../formats/json-text.ts'
 import { addressText, parseAddress } from '../../io/address.ts'
 import type { Io } from '../../io/io.ts'
-import { parseJsonText } from '../../json-text.ts'
+import { decodeTextFile } from '../../lib/text-file.ts'
 import type { Configuration, Server } from '../../raft/message.ts'
 import {
   describeRecovery,
@@ -16,7 +17,6 @@ import {
   recover,
 } from '../../replica/recovery.ts'
 import type { StateMachine } from '../../replica/state-machine.ts'
-import { decodeTextFile } from '../../text-file.ts'
 import { writeFileAtomically } from './json-file.ts'
 import type { NodeFile } from './node-file.ts'
 

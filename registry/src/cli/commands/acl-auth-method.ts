@@ -1,9 +1,9 @@
 /** `acl auth-method create`, `read`, `update`, `list` and `delete`: which JSON web tokens a login accepts. */
 import type { AuthMethodRequest, AuthMethodShape } from '../../api/login-shapes.ts'
 import { jsonText } from '../../client/client.ts'
-import { datacenterFlag, idleStaleFlag } from '../agent-connection.ts'
+import { datacenterFlag, idleStaleFlag } from '../../client/node/agent-connection.ts'
+import type { Flag } from '../../formats/flags.ts'
 import { type Command, during, type Invocation, RemediableError } from '../command.ts'
-import type { Flag } from '../flags.ts'
 import { printedAsJson } from '../format-flag.ts'
 import { requiredFlag } from '../required-flag.ts'
 import { aclFlags, textOrFile } from './shared/acl-flags.ts'

@@ -1,10 +1,10 @@
 /** `acl binding-rule create`, `read`, `update`, `list` and `delete`: what the token of a login gets. */
 import type { BindingRuleRequest, BindingRuleShape } from '../../api/login-shapes.ts'
-import { datacenterFlag, idleStaleFlag } from '../agent-connection.ts'
+import { datacenterFlag, idleStaleFlag } from '../../client/node/agent-connection.ts'
+import type { Flag } from '../../formats/flags.ts'
+import { keyValueFlag } from '../../formats/key-value-flags.ts'
 import { type Command, during, type Invocation, RemediableError, WrongUsage } from '../command.ts'
-import type { Flag } from '../flags.ts'
 import { printedAsJson } from '../format-flag.ts'
-import { keyValueFlag } from '../key-value-flags.ts'
 import { requiredFlag } from '../required-flag.ts'
 import { aclFlags } from './shared/acl-flags.ts'
 import { idWith } from './shared/acl-names.ts'

@@ -1,8 +1,9 @@
 /** `acl bootstrap`: makes the first management token of a cluster. */
+
+import { timing } from '../../client/node/command-timing.ts'
+import { decodeTextFile } from '../../lib/text-file.ts'
 import type { Millis } from '../../model.ts'
-import { decodeTextFile } from '../../text-file.ts'
 import { type Command, type Invocation, tooManyArguments } from '../command.ts'
-import { timing } from '../command-timing.ts'
 import { aclFlags } from './shared/acl-flags.ts'
 import { printToken } from './shared/acl-text.ts'
 

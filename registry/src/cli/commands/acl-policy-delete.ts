@@ -1,5 +1,5 @@
 /** `acl policy delete`: removes a policy, also from all tokens that have it. */
-import { datacenterFlag, idleStaleFlag } from '../agent-connection.ts'
+import { datacenterFlag, idleStaleFlag } from '../../client/node/agent-connection.ts'
 import { type Command, during, type Invocation, WrongUsage } from '../command.ts'
 import { namedBy, policyNamed, rowFlags } from './shared/acl-names.ts'
 

@@ -1,5 +1,5 @@
 /** `acl role delete`: removes a role, also from all tokens that have it. */
-import { datacenterFlag, idleStaleFlag } from '../agent-connection.ts'
+import { datacenterFlag, idleStaleFlag } from '../../client/node/agent-connection.ts'
 import { type Command, during, type Invocation, WrongUsage } from '../command.ts'
 import { namedBy, roleNamed, rowFlags } from './shared/acl-names.ts'
 

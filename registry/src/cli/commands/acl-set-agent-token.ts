@@ -1,5 +1,5 @@
 /** `acl set-agent-token`: gives an agent a token for its own work. */
-import { datacenterFlag, idleStaleFlag } from '../agent-connection.ts'
+import { datacenterFlag, idleStaleFlag } from '../../client/node/agent-connection.ts'
 import { type Command, during, type Invocation, WrongUsage } from '../command.ts'
 import { textOrFile } from './shared/acl-flags.ts'
 

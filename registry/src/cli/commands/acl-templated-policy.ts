@@ -1,6 +1,7 @@
 /** `acl templated-policy list`, `read` and `preview`: the templates that tokens and roles may name in place of rules. */
+
+import type { Flag } from '../../formats/flags.ts'
 import { type Command, type Invocation, WrongUsage } from '../command.ts'
-import type { Flag } from '../flags.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { givenVariable, variableFlag } from './shared/acl-grants.ts'
 import { isWithMeta, printPolicy } from './shared/acl-text.ts'

@@ -1,6 +1,6 @@
 /** `acl token create`: makes a token. */
 import type { AclTokenRequest } from '../../api/acl-shapes.ts'
-import { parseDuration } from '../../words/duration.ts'
+import { parseDuration } from '../../formats/duration.ts'
 import { type Command, during, type Invocation, WrongUsage } from '../command.ts'
 import { aclFlags } from './shared/acl-flags.ts'
 import { givenGrants, grantFlags, isWithoutGrants, roleFlags } from './shared/acl-grants.ts'

@@ -1,5 +1,5 @@
 /** `acl token delete`: ends a token. */
-import { datacenterFlag, idleStaleFlag } from '../agent-connection.ts'
+import { datacenterFlag, idleStaleFlag } from '../../client/node/agent-connection.ts'
 import { type Command, during, type Invocation, WrongUsage } from '../command.ts'
 import { accessorFlags, accessorGiven, tokenAccessor } from './shared/acl-names.ts'
 

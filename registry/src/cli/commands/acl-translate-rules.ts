@@ -1,6 +1,6 @@
 /** `acl translate-rules`: today's form of rules from before Consul 1.4. */
 import { translatedRules } from '../../acl/legacy-rules.ts'
-import { datacenterFlag, staleFlag } from '../agent-connection.ts'
+import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
 import { type Command, during, type Invocation, WrongUsage } from '../command.ts'
 import { textOrFile } from './shared/acl-flags.ts'
 import { legacyRules } from './shared/acl-rules-flags.ts'

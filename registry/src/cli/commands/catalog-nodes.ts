@@ -1,6 +1,6 @@
 /** `catalog nodes`: lists the nodes of a datacenter. */
 import type { NodeShape } from '../../api/shapes.ts'
-import { datacenterFlag, staleFlag } from '../agent-connection.ts'
+import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
 import { type Command, columns, type Invocation, tooManyArguments } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { nodeMetaFilters, nodeMetaFlag } from './shared/node-meta-flag.ts'

@@ -1,5 +1,5 @@
 /** `catalog services`: lists the services of a datacenter. */
-import { datacenterFlag, staleFlag } from '../agent-connection.ts'
+import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
 import { type Command, columns, type Invocation, tooManyArguments } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { nodeMetaFilters, nodeMetaFlag } from './shared/node-meta-flag.ts'

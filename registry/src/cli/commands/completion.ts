@@ -3,8 +3,8 @@
  * cursor in COMP_LINE.
  */
 
+import { oneLine } from '../../lib/one-line.ts'
 import type { Millis } from '../../model.ts'
-import { oneLine } from '../../one-line.ts'
 import { type Command, type Invocation, WrongUsage } from '../command.ts'
 import type { CommandTable } from '../command-table.ts'
 import { complete } from '../completion/candidates.ts'

@@ -1,12 +1,13 @@
 /** `config write`, `read`, `list` and `delete`: configuration entries, which are stored and have no effect. */
-import { parseHcl } from '../../hcl.ts'
+
+import { datacenterFlag, idleStaleFlag, staleFlag } from '../../client/node/agent-connection.ts'
+import type { Flag } from '../../formats/flags.ts'
+import { parseHcl } from '../../formats/hcl.ts'
+import { duplicateNames, parseJsonText } from '../../formats/json-text.ts'
 import { type EntryFields, entryFields } from '../../http/config-entry-fields.ts'
 import { entryName } from '../../http/config-entry-rules.ts'
-import { duplicateNames, parseJsonText } from '../../json-text.ts'
-import { decodeTextFile } from '../../text-file.ts'
-import { datacenterFlag, idleStaleFlag, staleFlag } from '../agent-connection.ts'
+import { decodeTextFile } from '../../lib/text-file.ts'
 import { type Command, CommandFailed, during, type Invocation, WrongUsage } from '../command.ts'
-import type { Flag } from '../flags.ts'
 
 const kindFlag: Flag = { name: 'kind', takes: 'value', value: 'kind', help: 'Such as service-defaults.' }
 const nameFlag: Flag = { name: 'name', takes: 'value', value: 'name', help: 'Of the entry.' }

@@ -8,12 +8,12 @@ import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { type Client, jsonText } from '../../client/client.ts'
-import { tarEnd, tarHeader, tarPadding } from '../../http/tar.ts'
+import { durationFlag } from '../../client/node/command-timing.ts'
+import { tarEnd, tarHeader, tarPadding } from '../../formats/tar.ts'
 import { compression } from '../../io/node-compression.ts'
 import { timerDelay } from '../../io/timer-delay.ts'
 import type { Millis } from '../../model.ts'
 import { type Command, type Invocation, WrongUsage } from '../command.ts'
-import { durationFlag } from '../command-timing.ts'
 
 const targets = ['metrics', 'logs', 'host', 'agent', 'cluster'] as const
 

@@ -4,6 +4,8 @@ import { join } from 'node:path'
 import { DnsStandby } from '../../agent/dns-standby.ts'
 import { loadIdentity } from '../../agent/security/host-identity.ts'
 import { tickInterval } from '../../agent/tick-schedule.ts'
+import { durationFlag, interruptSignal, timing } from '../../client/node/command-timing.ts'
+import { dnsOptionsOf } from '../../config/debug-dns-options.ts'
 import { type DnsServer, dnsServer } from '../../dns/server.ts'
 import { addressText, parseAddress } from '../../io/address.ts'
 import type { Log } from '../../io/io.ts'
@@ -13,8 +15,6 @@ import { credentialsOf, readIdentity } from '../../io/node-tls-credentials.ts'
 import type { RpcTlsSettings, TlsIdentity } from '../../io/tls-settings.ts'
 import type { Index } from '../../model.ts'
 import type { Command, Invocation } from '../command.ts'
-import { durationFlag, interruptSignal, timing } from '../command-timing.ts'
-import { dnsOptionsOf } from '../config/debug-dns-options.ts'
 
 export const dnsStandby: Command = {
   usage: 'dns-standby -listen=<address> [options]',

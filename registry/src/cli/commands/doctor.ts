@@ -1,8 +1,9 @@
 /** `doctor`: looks for what is wrong on this host, and says what to type. */
 import { env } from 'node:process'
 import { type Client, UnexpectedAnswer } from '../../client/client.ts'
+import { connect, connectionFlags } from '../../client/node/agent-connection.ts'
+import { InvalidConnection } from '../../client/node/invalid-connection.ts'
 import type { Millis } from '../../model.ts'
-import { connect, connectionFlags } from '../agent-connection.ts'
 import type { Command, Invocation } from '../command.ts'
 import { addressCheck } from '../doctor/address-check.ts'
 import { agentCheck } from '../doctor/agent-check.ts'
@@ -19,7 +20,6 @@ import { programCheck } from '../doctor/program-check.ts'
 import { servicesCheck } from '../doctor/services-check.ts'
 import { speedCheck } from '../doctor/speed-check.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
-import { InvalidConnection } from '../invalid-connection.ts'
 import { unservedReason } from '../unserved-agent.ts'
 
 const checks: readonly DoctorCheck[] = [

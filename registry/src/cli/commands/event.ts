@@ -1,5 +1,5 @@
 /** `event`: sends a user event to the agents of a datacenter. */
-import { datacenterFlag } from '../agent-connection.ts'
+import { datacenterFlag } from '../../client/node/agent-connection.ts'
 import { type Command, type Invocation, WrongUsage } from '../command.ts'
 import { confirmedForAll } from '../confirmation.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
+import { startingOutput } from '../../api/container-marks.ts'
 import { Client, type ClusterEventShape } from '../../client/client.ts'
-import { startingOutput } from '../../container-marks.ts'
 import type { Invocation } from '../command.ts'
 import { events } from './events.ts'
 

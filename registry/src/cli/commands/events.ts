@@ -1,13 +1,14 @@
 /** `events`: what happened in the cluster. With -f it goes on, even if the agent restarts. */
+
+import { startingOutput } from '../../api/container-marks.ts'
+import { causeInWords } from '../../api/event-causes.ts'
 import type { ClusterEventShape } from '../../api/shapes.ts'
 import { nextIndex, type QueryOptions, type ReadResult, UnexpectedAnswer } from '../../client/client.ts'
-import { startingOutput } from '../../container-marks.ts'
+import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
+import { interruptSignal, timing } from '../../client/node/command-timing.ts'
+import { oneLine } from '../../lib/one-line.ts'
 import { type ClusterEventKind, clusterEventKinds, type Index, type Millis } from '../../model.ts'
-import { oneLine } from '../../one-line.ts'
-import { causeInWords } from '../../words/event-causes.ts'
-import { datacenterFlag, staleFlag } from '../agent-connection.ts'
 import type { Command, Invocation } from '../command.ts'
-import { interruptSignal, timing } from '../command-timing.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { noEventsText } from './shared/no-events.ts'
 

@@ -1,12 +1,12 @@
 /** `exec`: makes agents run a command, in Consul's protocol; `remote-execution.ts` is the agent's side. */
 import { buffer } from 'node:stream/consumers'
 import { bytesOf, type Client, InvalidName, textOf } from '../../client/client.ts'
+import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
+import { durationFlag, interruptSignal, timing } from '../../client/node/command-timing.ts'
 import { isUnsafeInPath } from '../../client/path.ts'
 import { RenewedSession } from '../../client/renewed-session.ts'
 import type { Millis } from '../../model.ts'
-import { datacenterFlag, staleFlag } from '../agent-connection.ts'
 import { type Command, type Invocation, WrongUsage } from '../command.ts'
-import { durationFlag, interruptSignal, timing } from '../command-timing.ts'
 import { confirmedForAll } from '../confirmation.ts'
 import { filterMistake } from './shared/event-filters.ts'
 

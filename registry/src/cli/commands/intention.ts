@@ -1,13 +1,13 @@
 /** `intention create`, `check`, `match`, `get`, `list` and `delete`. Intentions are stored and have no effect, as their output says. */
 import type { IntentionRequest } from '../../api/config-shapes.ts'
 import type { IntentionName } from '../../client/mesh.ts'
+import { datacenterFlag, idleStaleFlag, staleFlag } from '../../client/node/agent-connection.ts'
+import { sorted } from '../../formats/encode-json.ts'
+import { parseJsonText } from '../../formats/json-text.ts'
+import { keyValueFlag } from '../../formats/key-value-flags.ts'
 import { JsonFields } from '../../http/decode-json.ts'
-import { sorted } from '../../http/encode-json.ts'
-import { parseJsonText } from '../../json-text.ts'
-import { decodeTextFile } from '../../text-file.ts'
-import { datacenterFlag, idleStaleFlag, staleFlag } from '../agent-connection.ts'
+import { decodeTextFile } from '../../lib/text-file.ts'
 import { type Command, CommandFailed, columns, during, type Invocation, WrongUsage } from '../command.ts'
-import { keyValueFlag } from '../key-value-flags.ts'
 import { intentionsWarning } from './config.ts'
 
 const readFlags = [datacenterFlag, staleFlag]

@@ -1,10 +1,10 @@
 /** `kv delete`: deletes a key, or all keys under a prefix. */
 
+import { datacenterFlag, idleStaleFlag } from '../../client/node/agent-connection.ts'
 import { isUnsafeInPath } from '../../client/path.ts'
-import { oneLine } from '../../one-line.ts'
-import { count, shortened } from '../../words/counts.ts'
-import { shellWord } from '../../words/shell-word.ts'
-import { datacenterFlag, idleStaleFlag } from '../agent-connection.ts'
+import { count, shortened } from '../../lib/counts.ts'
+import { oneLine } from '../../lib/one-line.ts'
+import { shellWord } from '../../lib/shell-word.ts'
 import { type Command, type Invocation, tooManyArguments, WrongUsage } from '../command.ts'
 import { confirmed } from '../confirmation.ts'
 import { transactOnKey } from './shared/unaddressable-keys.ts'

@@ -4,9 +4,9 @@
  */
 import type { KvPairShape } from '../../api/shapes.ts'
 import { type Client, isUnsafeInPath } from '../../client/client.ts'
-import { decodeTextFile } from '../../text-file.ts'
-import { shellWord } from '../../words/shell-word.ts'
-import { datacenterFlag } from '../agent-connection.ts'
+import { datacenterFlag } from '../../client/node/agent-connection.ts'
+import { shellWord } from '../../lib/shell-word.ts'
+import { decodeTextFile } from '../../lib/text-file.ts'
 import { type Command, type Invocation, RemediableError, tooManyArguments, WrongUsage } from '../command.ts'
 import { EditedFile } from '../edited-file.ts'
 import { changeText, guarded, isRemoval, type KeyChange, keyChanges } from './shared/key-changes.ts'

@@ -1,6 +1,7 @@
 /** `kv export`: keys, flags and values as Consul's JSON, byte for byte, so that Consul can import them, or as plain text. */
-import { escaped, exact } from '../../http/encode-json.ts'
-import { datacenterFlag, staleFlag } from '../agent-connection.ts'
+
+import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
+import { escaped, exact } from '../../formats/encode-json.ts'
 import { type Command, type Invocation, WrongUsage } from '../command.ts'
 import { keyText, keyTextRules } from './shared/key-text.ts'
 

@@ -1,9 +1,9 @@
 /** `kv get`: shows a value, or the keys and values under a prefix, once or whenever they change. */
 import type { KvPairShape } from '../../api/shapes.ts'
 import { jsonText } from '../../client/client.ts'
+import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
 import { isUnsafeInPath } from '../../client/path.ts'
-import { shellWord } from '../../words/shell-word.ts'
-import { datacenterFlag, staleFlag } from '../agent-connection.ts'
+import { shellWord } from '../../lib/shell-word.ts'
 import { type Command, type Invocation, RemediableError, tooManyArguments, WrongUsage } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { watchKeys } from './shared/key-watch.ts'

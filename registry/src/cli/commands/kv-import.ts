@@ -4,10 +4,10 @@
  */
 import type { KvOperation } from '../../api/shapes.ts'
 import type { Client } from '../../client/client.ts'
-import { readBase64 } from '../../http/base64.ts'
-import { parseJsonText } from '../../json-text.ts'
-import { decodeTextFile } from '../../text-file.ts'
-import { datacenterFlag, idleStaleFlag } from '../agent-connection.ts'
+import { datacenterFlag, idleStaleFlag } from '../../client/node/agent-connection.ts'
+import { readBase64 } from '../../formats/base64.ts'
+import { parseJsonText } from '../../formats/json-text.ts'
+import { decodeTextFile } from '../../lib/text-file.ts'
 import { type Command, type Invocation, tooManyArguments, WrongUsage } from '../command.ts'
 import { confirmedOrYes } from '../confirmation.ts'
 import {

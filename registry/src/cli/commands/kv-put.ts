@@ -1,6 +1,7 @@
 /** `kv put`: writes a value, with a lock or check-and-set if asked. */
-import { decodeTextFile } from '../../text-file.ts'
-import { datacenterFlag, idleStaleFlag } from '../agent-connection.ts'
+
+import { datacenterFlag, idleStaleFlag } from '../../client/node/agent-connection.ts'
+import { decodeTextFile } from '../../lib/text-file.ts'
 import { type Command, type Invocation, tooManyArguments, WrongUsage } from '../command.ts'
 
 export const kvPut: Command = {

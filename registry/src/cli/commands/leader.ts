@@ -1,6 +1,7 @@
 /** `leader`: which server leads, and since when; or why none does. */
+
+import { datacenterFlag } from '../../client/node/agent-connection.ts'
 import { consulServiceId } from '../../model.ts'
-import { datacenterFlag } from '../agent-connection.ts'
 import { type Command, columns, type Invocation } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { leaderlessCause } from './shared/known-servers.ts'

@@ -1,11 +1,11 @@
 /** `lock`: runs a program while it holds a lock or a slot of a semaphore. */
 import { acquire, type HeldLock } from '../../client/lock.ts'
+import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
+import { durationFlag, interruptSignal, timing } from '../../client/node/command-timing.ts'
 import { timerDelay } from '../../io/timer-delay.ts'
 import type { Millis } from '../../model.ts'
-import { datacenterFlag, staleFlag } from '../agent-connection.ts'
 import { Child } from '../child-process.ts'
 import { type Command, type Invocation, WrongUsage } from '../command.ts'
-import { durationFlag, interruptSignal, timing } from '../command-timing.ts'
 
 const releaseWithin: Millis = 10_000
 

@@ -1,11 +1,11 @@
 /** `login` exchanges a JSON web token for a token of the cluster, and `logout` ends that token. */
 import { mkdir, rename, rm, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
+import { datacenterFlag, idleStaleFlag } from '../../client/node/agent-connection.ts'
 import { UnexpectedAnswer } from '../../client/request.ts'
-import { decodeTextFile } from '../../text-file.ts'
-import { datacenterFlag, idleStaleFlag } from '../agent-connection.ts'
+import { keyValueFlag } from '../../formats/key-value-flags.ts'
+import { decodeTextFile } from '../../lib/text-file.ts'
 import { type Command, CommandFailed, during, type Invocation } from '../command.ts'
-import { keyValueFlag } from '../key-value-flags.ts'
 import { requiredFlag } from '../required-flag.ts'
 
 export const login: Command = {

@@ -1,10 +1,11 @@
 /** `maint`: maintenance mode, which takes the node or one of its services out of DNS and `?passing`. */
+
+import type { Flag } from '../../formats/flags.ts'
 import { isMaintenance } from '../../health/worst-status.ts'
 import { addressText } from '../../io/address.ts'
 import { nodeMaintenanceId } from '../../model.ts'
 import { type Command, during, type Invocation, tooManyArguments, WrongUsage } from '../command.ts'
 import { confirmedForAll } from '../confirmation.ts'
-import type { Flag } from '../flags.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { localServiceIds, serviceMistake } from './shared/local-service.ts'
 import { whatIfLines } from './what-if.ts'

@@ -1,6 +1,6 @@
 /** `members`: lists the members of a gossip pool. */
 import type { MemberShape } from '../../api/shapes.ts'
-import { BadPattern, compilePattern, type Pattern } from '../../pattern.ts'
+import { BadPattern, compilePattern, type Pattern } from '../../formats/pattern.ts'
 import { type Command, columns, type Invocation } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { withoutFormerNames } from '../known-servers.ts'

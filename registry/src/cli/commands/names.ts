@@ -1,7 +1,8 @@
 /** `names`: how the cluster names the services of containers, and the steps from names of images to names of projects. */
+
+import { isNamingScheme, type NamingScheme } from '../../api/container-marks.ts'
 import type { NamesShape } from '../../api/shapes.ts'
 import { UnexpectedAnswer } from '../../client/client.ts'
-import { isNamingScheme, type NamingScheme } from '../../container-marks.ts'
 import { type Command, columns, type Invocation, WrongUsage } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 

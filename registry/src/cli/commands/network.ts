@@ -1,9 +1,9 @@
 /** `network`: the hosts of the private network, and which of them reach each other. */
 
+import { placeText, projectOverviews } from '../../api/project-words.ts'
+import { readProjects } from '../../api/projects.ts'
 import type { ServiceEntryShape } from '../../api/shapes.ts'
 import { privateNetworkService } from '../../model.ts'
-import { readProjects } from '../../projects.ts'
-import { placeText, projectOverviews } from '../../words/project-words.ts'
 import { type Command, columns, type Invocation } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 

@@ -1,6 +1,6 @@
 /** `operator autopilot get-config`: shows the configuration of autopilot. */
 import type { AutopilotShape } from '../../api/shapes.ts'
-import { datacenterFlag, staleFlag } from '../agent-connection.ts'
+import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
 import type { Command, Invocation } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 

@@ -1,9 +1,9 @@
 /** `operator autopilot set-config`: changes the configuration of autopilot. */
 import type { AutopilotShape } from '../../api/shapes.ts'
-import { parseDuration } from '../../words/duration.ts'
-import { datacenterFlag, staleFlag } from '../agent-connection.ts'
+import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
+import { parseDuration } from '../../formats/duration.ts'
+import type { Flag } from '../../formats/flags.ts'
 import type { Command, Invocation } from '../command.ts'
-import type { Flag } from '../flags.ts'
 
 type Setting = { flag: Flag; field: keyof AutopilotShape; read: (text: string) => boolean | number | string }
 

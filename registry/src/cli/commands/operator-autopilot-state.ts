@@ -1,6 +1,6 @@
 /** `operator autopilot state`: what the leader knows of the servers, in the words of Consul from 1.9 on. */
 import type { AutopilotStateShape } from '../../api/shapes.ts'
-import { datacenterFlag, staleFlag } from '../agent-connection.ts'
+import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
 import type { Command, Invocation } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 

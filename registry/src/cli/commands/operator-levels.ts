@@ -1,7 +1,7 @@
 /** `operator levels`: the level of the cluster's formats, the builds of its agents, and what keeps it from a higher level. */
 import type { LevelsShape } from '../../api/shapes.ts'
 import { type Client, UnexpectedAnswer } from '../../client/client.ts'
-import { datacenterFlag } from '../agent-connection.ts'
+import { datacenterFlag } from '../../client/node/agent-connection.ts'
 import { type Command, columns, type Invocation } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 

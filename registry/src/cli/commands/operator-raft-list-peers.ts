@@ -1,5 +1,5 @@
 /** `operator raft list-peers`: the servers of the Raft configuration. */
-import { datacenterFlag, staleFlag } from '../agent-connection.ts'
+import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
 import { type Command, columns, type Invocation } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { rollcallAgents } from './shared/rollcall-agents.ts'

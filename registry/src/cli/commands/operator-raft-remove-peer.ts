@@ -1,5 +1,5 @@
 /** `operator raft remove-peer`: removes a server from the Raft configuration. */
-import { datacenterFlag, idleStaleFlag } from '../agent-connection.ts'
+import { datacenterFlag, idleStaleFlag } from '../../client/node/agent-connection.ts'
 import { type Command, type Invocation, WrongUsage } from '../command.ts'
 
 export const removePeer: Command = {

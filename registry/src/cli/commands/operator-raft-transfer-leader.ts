@@ -1,5 +1,5 @@
 /** `operator raft transfer-leader`: makes another server the leader. */
-import { datacenterFlag, idleStaleFlag } from '../agent-connection.ts'
+import { datacenterFlag, idleStaleFlag } from '../../client/node/agent-connection.ts'
 import type { Command, Invocation } from '../command.ts'
 
 export const transferLeader: Command = {

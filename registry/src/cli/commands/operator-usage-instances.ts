@@ -1,6 +1,6 @@
 /** `operator usage instances`: counts of services, instances and nodes, in the words of Consul from 1.14 on. */
 import type { UsageShape } from '../../api/shapes.ts'
-import { datacenterFlag, staleFlag } from '../agent-connection.ts'
+import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
 import { type Command, columns, type Invocation, tooManyArguments } from '../command.ts'
 
 export const usageInstances: Command = {

@@ -1,7 +1,7 @@
 /** `secure join`: gets a certificate, the gossip keys and tokens for a host before its agent starts. */
 import { parseJoinToken } from '../../agent/security/join-token.ts'
-import { decodeTextFile } from '../../text-file.ts'
-import { certificateMaker } from '../agent-process/certificate-maker.ts'
+import { certificateMaker } from '../../daemon/certificate-maker.ts'
+import { decodeTextFile } from '../../lib/text-file.ts'
 import { type Command, type Invocation, WrongUsage } from '../command.ts'
 import { requestAdmission } from './shared/admission-request.ts'
 import { hostFlags, hostOf, saveHostSecurity, withDataDirectory } from './shared/host-security.ts'

@@ -2,12 +2,12 @@
 
 import type { SecurityShape } from '../../api/shapes.ts'
 import { UnexpectedAnswer } from '../../client/client.ts'
+import { timing } from '../../client/node/command-timing.ts'
+import { count } from '../../lib/counts.ts'
 import type { Millis } from '../../model.ts'
 import { aclLevel } from '../../store/acl-commands.ts'
 import { securityStages } from '../../store/cluster-security.ts'
-import { count } from '../../words/counts.ts'
 import { type Command, columns, type Invocation } from '../command.ts'
-import { timing } from '../command-timing.ts'
 
 const pollInterval: Millis = 300
 /** After this time in one stage, say what it waits for: stages take a second or two. */

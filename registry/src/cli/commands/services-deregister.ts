@@ -1,7 +1,7 @@
 /** `services deregister`: removes services, given by id, by name or by the definitions of configuration files. */
 import { existsSync } from 'node:fs'
 import type { AgentServiceShape } from '../../api/shapes.ts'
-import { shellWord } from '../../words/shell-word.ts'
+import { shellWord } from '../../lib/shell-word.ts'
 import { type Command, type Invocation, WrongUsage } from '../command.ts'
 import { localServiceIds, serviceMistake } from './shared/local-service.ts'
 import { ignoredFlags, serviceField, serviceName, servicesInFiles } from './shared/service-files.ts'

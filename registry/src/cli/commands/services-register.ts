@@ -2,11 +2,11 @@
 
 import { existsSync } from 'node:fs'
 import type { ServiceRegistration } from '../../api/shapes.ts'
+import { keyValueFlag, listWarnings } from '../../formats/key-value-flags.ts'
+import { typedHost, typedText } from '../../formats/typed-values.ts'
 import { parseAddress } from '../../io/address.ts'
-import { shellWord } from '../../words/shell-word.ts'
-import { typedHost, typedText } from '../../words/typed-values.ts'
+import { shellWord } from '../../lib/shell-word.ts'
 import { type Command, type Invocation, WrongUsage } from '../command.ts'
-import { keyValueFlag, listWarnings } from '../key-value-flags.ts'
 import { ignoredFlags, serviceName, servicesInFiles } from './shared/service-files.ts'
 
 export const register: Command = {

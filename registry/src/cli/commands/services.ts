@@ -1,11 +1,12 @@
 /** `services`: all services with the health of their instances, or the instances of one. As `consul`, this is only a group of commands. */
+
+import { namedPort, portsText } from '../../api/port-names.ts'
 import type { InstanceStatusShape, ServiceInstancesShape } from '../../api/shapes.ts'
 import type { Client } from '../../client/client.ts'
+import { datacenterFlag } from '../../client/node/agent-connection.ts'
 import { addressText } from '../../io/address.ts'
-import { oneLine } from '../../one-line.ts'
-import { namedPort, portsText } from '../../port-names.ts'
+import { oneLine } from '../../lib/one-line.ts'
 import { instanceFilter } from '../../web/pages/services/service-search.ts'
-import { datacenterFlag } from '../agent-connection.ts'
 import type { TextStyle } from '../colour.ts'
 import { type Command, type Invocation, tooManyArguments } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'

@@ -1,5 +1,5 @@
 /** `snapshot decode`: prints the records of a snapshot as lines of JSON. */
-import { exact } from '../../http/encode-json.ts'
+import { exact } from '../../formats/encode-json.ts'
 import type { Command, Invocation } from '../command.ts'
 import { fileArgument, openSnapshot } from './shared/snapshot-file.ts'
 import { readRecords } from './shared/snapshot-records.ts'

@@ -1,5 +1,5 @@
 /** `snapshot inspect`: verifies a snapshot, and shows its metadata and what takes its space. */
-import { oneLine } from '../../one-line.ts'
+import { oneLine } from '../../lib/one-line.ts'
 import { type Command, columns, type Invocation, WrongUsage } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { fileArgument, openSnapshot } from './shared/snapshot-file.ts'

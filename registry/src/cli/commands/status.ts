@@ -3,13 +3,13 @@
  * listed; where there are many, the healthy ones are only counted.
  */
 import type { ClusterProblemShape, ClusterStatusShape, HostStatusShape } from '../../api/shapes.ts'
-import { oneLine } from '../../one-line.ts'
-import { ageText } from '../../words/age.ts'
-import { allOf, capitalized, count } from '../../words/counts.ts'
-import { datacenterFlag } from '../agent-connection.ts'
+import { datacenterFlag } from '../../client/node/agent-connection.ts'
+import { wrap } from '../../formats/flags.ts'
+import { ageText } from '../../lib/age.ts'
+import { allOf, capitalized, count } from '../../lib/counts.ts'
+import { oneLine } from '../../lib/one-line.ts'
 import type { TextStyle } from '../colour.ts'
 import type { Command, Invocation } from '../command.ts'
-import { wrap } from '../flags.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { unservedReason, unservedTitle } from '../unserved-agent.ts'
 import { absence, leaderlessNote, sinceText } from './shared/known-servers.ts'

@@ -1,11 +1,11 @@
 /** `validate`: reads configuration files like the agent, and reports the same mistakes and warnings. */
 
 import type { Definitions } from '../../agent/local/definitions.ts'
-import { AgentTls } from '../agent-process/agent-tls.ts'
+import type { AgentConfig } from '../../config/agent-config.ts'
+import { configure } from '../../config/configure.ts'
+import { systemWithInput } from '../../config/host-system.ts'
+import { AgentTls } from '../../daemon/agent-tls.ts'
 import { type Command, type Invocation, WrongUsage } from '../command.ts'
-import type { AgentConfig } from '../config/agent-config.ts'
-import { configure } from '../config/configure.ts'
-import { systemWithInput } from '../config/host-system.ts'
 
 export const validate: Command = {
   usage: 'validate [options] FILE_OR_FOLDER...',

@@ -1,9 +1,10 @@
 /** `version`: our version, that of the Consul whose API we speak, and which program this is. */
+
+import { consulVersion, rollcallVersion } from '../../api/versions.ts'
 import { noBuildDate } from '../../model.ts'
 import type { Command, Invocation } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { sourceHash } from '../source-hash.ts'
-import { consulVersion, rollcallVersion } from '../versions.ts'
 
 export const version: Command = {
   usage: 'version [options]',

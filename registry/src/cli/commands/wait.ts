@@ -2,19 +2,20 @@
  * `wait`: ends once services answer on any host. It reads what the leader knows, through blocking queries: after a
  * restart, the catalog of an agent without a leader may still list instances that are gone.
  */
+
+import { markOf, notAnsweredYetOutput } from '../../api/container-marks.ts'
 import type { ServiceEntryShape } from '../../api/shapes.ts'
 import { type Client, nextIndex, type QueryOptions, UnexpectedAnswer } from '../../client/client.ts'
 import { follow, pollWait } from '../../client/follow.ts'
-import { markOf, notAnsweredYetOutput } from '../../container-marks.ts'
+import { datacenterFlag } from '../../client/node/agent-connection.ts'
+import { durationFlag, timing } from '../../client/node/command-timing.ts'
 import { thereAre } from '../../diagnosis/missing-names.ts'
 import { checkText, decidingCheck, withoutTag } from '../../dns/instance-reasons.ts'
 import { nameFrom, subjectOf } from '../../dns/name.ts'
 import { timerDelay } from '../../io/timer-delay.ts'
+import { oneLine } from '../../lib/one-line.ts'
 import type { Index, Millis } from '../../model.ts'
-import { oneLine } from '../../one-line.ts'
-import { datacenterFlag } from '../agent-connection.ts'
 import { type Command, type Invocation, WrongUsage } from '../command.ts'
-import { durationFlag, timing } from '../command-timing.ts'
 import { abandonedText, type DoubtfulHosts, doubtfulHosts, reasonedInstance } from './shared/service-entries.ts'
 
 /** Longest pause between retries: no query can block until the asked agent, or an instance's, is back. */

@@ -1,13 +1,13 @@
 /** `watch`: shows a state of the agent, or runs a program each time it changes. */
 
+import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
+import { interruptSignal, timing } from '../../client/node/command-timing.ts'
 import { watch as follow, type WatchResult } from '../../client/watch.ts'
 import { watchTarget } from '../../client/watch-target.ts'
-import { shellWord } from '../../words/shell-word.ts'
-import { typedTruth } from '../../words/typed-values.ts'
-import { datacenterFlag, staleFlag } from '../agent-connection.ts'
+import { typedTruth } from '../../formats/typed-values.ts'
+import { shellWord } from '../../lib/shell-word.ts'
 import { Child } from '../child-process.ts'
 import { type Command, type Invocation, WrongUsage } from '../command.ts'
-import { interruptSignal, timing } from '../command-timing.ts'
 
 export const watch: Command = {
   usage: 'watch [options] [CHILD…]',

@@ -1,9 +1,10 @@
 /** Completions for the word at the cursor: a command, a flag, or a value. */
+
+import { connect, type Environment } from '../../client/node/agent-connection.ts'
+import type { Flag } from '../../formats/flags.ts'
 import type { Millis } from '../../model.ts'
-import { connect, type Environment } from '../agent-connection.ts'
 import type { CommandEntry, CommandTable } from '../command-table.ts'
 import { flagsOf, parseWords } from '../command-words.ts'
-import type { Flag } from '../flags.ts'
 import { commandIn, subcommandsOf } from '../help.ts'
 import { argumentValues, type Candidate, flagValues, type ValueSource } from './value-sources.ts'
 
@@ -43,7 +44,7 @@ export async function complete(words: readonly string[], last: string, caller: C
 }
 
 async function agentFlag(last: string): Promise<Completion> {
-  const { agentFlags } = await import('../config/configure.ts')
+  const { agentFlags } = await import('../../config/configure.ts')
   return last.startsWith('-') && !last.includes('=') ? { ...nothing, candidates: flagNames(agentFlags, last) } : files
 }
 

@@ -1,8 +1,8 @@
 /** Do other agents reach this one where it says that it is? */
 
-import { reachableAddresses } from '../config/addresses/agent-addresses.ts'
-import { hostAddresses } from '../config/addresses/host-addresses.ts'
-import { hostSystem } from '../config/host-system.ts'
+import { reachableAddresses } from '../../config/addresses/agent-addresses.ts'
+import { hostAddresses } from '../../config/addresses/host-addresses.ts'
+import { hostSystem } from '../../config/host-system.ts'
 import { agentPlace, isInContainer } from './agent-place.ts'
 import { withAgent } from './cluster-problems.ts'
 import { type DoctorCheck, type Finding, ok, skipped } from './finding.ts'

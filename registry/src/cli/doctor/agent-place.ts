@@ -1,6 +1,6 @@
 /** Where the asked agent runs, as this process sees it. That decides what `doctor` can inspect. */
-import { agentAddress } from '../agent-connection.ts'
-import { hostAddresses } from '../config/addresses/host-addresses.ts'
+import { agentAddress } from '../../client/node/agent-connection.ts'
+import { hostAddresses } from '../../config/addresses/host-addresses.ts'
 import type { DoctorContext } from './finding.ts'
 import { askedAgent, isAgent, type LocalAgent } from './local-agents.ts'
 

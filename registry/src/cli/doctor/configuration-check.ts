@@ -1,8 +1,9 @@
 /** Do the files of the agent have mistakes, and does the running agent have what they say? */
+
+import { consulVersion } from '../../api/versions.ts'
+import { configure } from '../../config/configure.ts'
+import { debugConfig } from '../../config/debug-config.ts'
 import { checksWithoutService } from '../commands/validate.ts'
-import { configure } from '../config/configure.ts'
-import { debugConfig } from '../config/debug-config.ts'
-import { consulVersion } from '../versions.ts'
 import { type ConfigSource, configSource } from './expected-config.ts'
 import { type DoctorCheck, type Finding, isRollcall, ok, skipped } from './finding.ts'
 import { askedAgent, systemIn } from './local-agents.ts'

@@ -1,9 +1,9 @@
 /** Are the containers of this host registered, and does the registrator run? */
 import { readdirSync, statSync } from 'node:fs'
 import type { AgentServiceShape } from '../../client/client.ts'
+import { transport } from '../../client/node/transport.ts'
+import { readableText } from '../../config/readable-text.ts'
 import type { Millis } from '../../model.ts'
-import { readableText } from '../readable-text.ts'
-import { transport } from '../transport.ts'
 import { problemsAbout, withAgent } from './cluster-problems.ts'
 import { type DoctorCheck, type DoctorContext, type Finding, ok, skipped } from './finding.ts'
 

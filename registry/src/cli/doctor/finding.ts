@@ -1,6 +1,6 @@
 /** Findings of the checks of `doctor`, and the facts that all checks share. */
 import type { Client, ClusterStatusShape, SelfShape } from '../../client/client.ts'
-import type { Environment } from '../agent-connection.ts'
+import type { Environment } from '../../client/node/agent-connection.ts'
 
 export interface Finding {
   /** `skipped`: it could not be inspected, and the text says why; that alone is no fault. */

@@ -1,9 +1,9 @@
 /** Disk, files, clock, backups, and the exposure of the agent's API. */
 import type { ClockShape } from '../../client/client.ts'
-import { agentAddress } from '../agent-connection.ts'
-import { networksByRfc, within } from '../config/addresses/address-filters.ts'
-import { hostAddresses } from '../config/addresses/host-addresses.ts'
-import { readableText } from '../readable-text.ts'
+import { agentAddress } from '../../client/node/agent-connection.ts'
+import { networksByRfc, within } from '../../config/addresses/address-filters.ts'
+import { hostAddresses } from '../../config/addresses/host-addresses.ts'
+import { readableText } from '../../config/readable-text.ts'
 import { agentPlace, isInContainer } from './agent-place.ts'
 import { problemsAbout } from './cluster-problems.ts'
 import { dataFolderOf, diskFindings, ownerFindings } from './data-folder.ts'

@@ -1,9 +1,9 @@
 /** Ports of this host that are taken, and by which process: from /proc, without a connection to anything. */
 import { readdirSync, readlinkSync } from 'node:fs'
 import { basename } from 'node:path'
-import { formatIp } from '../../ip.ts'
+import { readableText } from '../../config/readable-text.ts'
+import { formatIp } from '../../lib/ip.ts'
 import type { Address } from '../../model.ts'
-import { readableText } from '../readable-text.ts'
 
 export interface ListeningSocket extends Address {
   protocol: 'tcp' | 'udp'

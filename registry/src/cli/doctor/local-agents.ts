@@ -1,10 +1,10 @@
 /** Agents that run as processes of this host, found in /proc, with the configuration that their options and files give now. */
 import { readdirSync, readlinkSync } from 'node:fs'
 import { resolve } from 'node:path'
-import type { AgentConfig } from '../config/agent-config.ts'
-import { configure } from '../config/configure.ts'
-import { type HostSystem, hostSystem } from '../config/host-system.ts'
-import { readableText } from '../readable-text.ts'
+import type { AgentConfig } from '../../config/agent-config.ts'
+import { configure } from '../../config/configure.ts'
+import { type HostSystem, hostSystem } from '../../config/host-system.ts'
+import { readableText } from '../../config/readable-text.ts'
 import type { DoctorContext } from './finding.ts'
 
 export interface LocalAgent {

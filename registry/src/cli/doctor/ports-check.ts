@@ -1,9 +1,9 @@
 /** Are the ports of the agent free, or taken by it? */
 
+import type { AgentConfig } from '../../config/agent-config.ts'
+import { configure } from '../../config/configure.ts'
 import { addressText } from '../../io/address.ts'
 import type { Address } from '../../model.ts'
-import type { AgentConfig } from '../config/agent-config.ts'
-import { configure } from '../config/configure.ts'
 import { isOwnAddress } from './agent-place.ts'
 import { configSource } from './expected-config.ts'
 import { type DoctorCheck, type Finding, ok } from './finding.ts'

@@ -3,8 +3,8 @@ import { execFile } from 'node:child_process'
 import { accessSync, constants, existsSync, realpathSync } from 'node:fs'
 import { basename, delimiter, dirname, join } from 'node:path'
 import { promisify } from 'node:util'
+import { rollcallVersion } from '../../api/versions.ts'
 import type { Millis } from '../../model.ts'
-import { rollcallVersion } from '../versions.ts'
 import { type DoctorCheck, type Finding, ok } from './finding.ts'
 
 interface InstalledProgram {

@@ -1,9 +1,9 @@
 /** Do all services answer, and can everybody ask for them? */
 import type { CheckShape, ClusterProblemShape } from '../../client/client.ts'
+import { agentAddress } from '../../client/node/agent-connection.ts'
 import { addressWarnings, dnsWarnings } from '../../http/registration.ts'
+import { shellWord } from '../../lib/shell-word.ts'
 import { serviceMaintenancePrefix } from '../../model.ts'
-import { shellWord } from '../../words/shell-word.ts'
-import { agentAddress } from '../agent-connection.ts'
 import { problemsAbout, withAgent } from './cluster-problems.ts'
 import { type DoctorCheck, type Finding, ok } from './finding.ts'
 

@@ -1,6 +1,7 @@
 /** Backups of this agent that fail, did not come when they should have, or pile up. */
+
+import { shellWord } from '../../lib/shell-word.ts'
 import type { Millis } from '../../model.ts'
-import { shellWord } from '../../words/shell-word.ts'
 import { outputEnd } from '../output-line.ts'
 import type { OwnFacts, UndeletedFile } from '../own-facts.ts'
 import { phrase, time } from '../phrase.ts'

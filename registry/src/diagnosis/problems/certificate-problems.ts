@@ -1,6 +1,6 @@
 /** Certificates of this agent that expire soon, have expired, or are not valid yet: connections are then refused. */
 
-import { rfc3339Time } from '../../go-time.ts'
+import { rfc3339Time } from '../../formats/go-time.ts'
 import type { Millis } from '../../model.ts'
 import type { OwnFacts, PresentedCertificate } from '../own-facts.ts'
 import { code, phrase, time } from '../phrase.ts'

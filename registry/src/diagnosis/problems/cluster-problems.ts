@@ -1,8 +1,8 @@
 /** Servers that cannot agree, or could not after the next loss; an agent that does not reach them; and agents of different builds. */
 
 import { triedReasons } from '../../gossip/isolation.ts'
+import { count, listed, shortened } from '../../lib/counts.ts'
 import { majority } from '../../raft/quorum.ts'
-import { count, listed, shortened } from '../../words/counts.ts'
 import type { ClusterState, HostState } from '../cluster-state.ts'
 import { syncRemedies } from './host-problems.ts'
 import type { Problem } from './problem.ts'

@@ -1,9 +1,9 @@
 /** Containers that should be instances and are none, from the notices of registrators: they have crashed, or the agent refuses them. */
-import { containerNotices, markOf } from '../../container-marks.ts'
-import type { Notice } from '../../notices.ts'
+import { containerNotices, markOf } from '../../api/container-marks.ts'
+import type { Notice } from '../../api/notices.ts'
+import { count, shortened } from '../../lib/counts.ts'
+import { shellWord } from '../../lib/shell-word.ts'
 import { folded } from '../../store/table.ts'
-import { count, shortened } from '../../words/counts.ts'
-import { shellWord } from '../../words/shell-word.ts'
 import type { ClusterState, HostState } from '../cluster-state.ts'
 import { address, hostAddress, serviceAddress } from '../links.ts'
 import { outputEnd } from '../output-line.ts'

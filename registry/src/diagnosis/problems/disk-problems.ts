@@ -1,5 +1,5 @@
 /** The disks on which agents keep their data: a server with a full one cannot take part in what the cluster writes, and a slow one delays it. */
-import { sizeText } from '../../size-text.ts'
+import { sizeText } from '../../lib/size-text.ts'
 import type { ClusterState } from '../cluster-state.ts'
 import { hostAddress } from '../links.ts'
 import type { DiskSpace, OwnFacts } from '../own-facts.ts'

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { PageReader } from '../../../test/web/page-reader.ts'
-import type { Notice } from '../../notices.ts'
+import type { Notice } from '../../api/notices.ts'
 
 const notice = (given: Partial<Notice>): Notice => ({
   ...{ kind: '', subject: '', service: '', reason: '', since: 0, facts: {} },

@@ -2,8 +2,8 @@
  * Faults of a host that keep its containers from names or from other hosts. The starter, the registrator and the agent's DNS tell of them in
  * notices, once they have lasted.
  */
-import type { Notice } from '../../notices.ts'
-import { count, shortened } from '../../words/counts.ts'
+import type { Notice } from '../../api/notices.ts'
+import { count, shortened } from '../../lib/counts.ts'
 import type { ClusterState, HostState } from '../cluster-state.ts'
 import { registratorFault } from '../health.ts'
 import { address, hostAddress } from '../links.ts'

@@ -1,9 +1,9 @@
 /** Hosts that are silent, cannot write, are in maintenance or fail a check of their own, each with what that does to its instances. */
 
 import { cutOffCheckId, type SyncFault } from '../../agent/members/sync-faults.ts'
+import { count, shortened } from '../../lib/counts.ts'
+import { shellWord } from '../../lib/shell-word.ts'
 import type { Check, NodeName } from '../../model.ts'
-import { count, shortened } from '../../words/counts.ts'
-import { shellWord } from '../../words/shell-word.ts'
 import type { ChangeTimes, ClusterState, HostState } from '../cluster-state.ts'
 import { maintenanceReason, quotedCheck, registratorFault } from '../health.ts'
 import { address, hostAddress } from '../links.ts'

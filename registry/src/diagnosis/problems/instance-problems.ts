@@ -4,10 +4,10 @@
  * Neither does a container that waits for its first health check, unless that takes very long.
  */
 
-import { isStarting, isUnconfirmed } from '../../container-marks.ts'
+import { isStarting, isUnconfirmed } from '../../api/container-marks.ts'
+import { count, shortened } from '../../lib/counts.ts'
+import { shellWord } from '../../lib/shell-word.ts'
 import type { Check, Millis } from '../../model.ts'
-import { count, shortened } from '../../words/counts.ts'
-import { shellWord } from '../../words/shell-word.ts'
 import type { ChangeTimes, ClusterState, HostState, InstanceState, ServiceCounts } from '../cluster-state.ts'
 import { type Health, healthOf, isHeartbeat, maintenanceReason, quotedCheck, registratorFault } from '../health.ts'
 import { address, hostAddress, serviceAddress } from '../links.ts'

@@ -1,7 +1,7 @@
 /** Names that programs have been asking DNS for in vain for minutes. A service that has a problem of its own gets no second one. */
-import { markOf } from '../../container-marks.ts'
-import { count, shortened } from '../../words/counts.ts'
-import { shellWord } from '../../words/shell-word.ts'
+import { markOf } from '../../api/container-marks.ts'
+import { count, shortened } from '../../lib/counts.ts'
+import { shellWord } from '../../lib/shell-word.ts'
 import type { ClusterState } from '../cluster-state.ts'
 import { address } from '../links.ts'
 import { type MissingName, missingNames } from '../missing-names.ts'

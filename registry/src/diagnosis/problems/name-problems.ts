@@ -1,8 +1,8 @@
 /** Names that may lead to the wrong application, and programs that still ask for former names. */
-import { markOf } from '../../container-marks.ts'
+import { markOf } from '../../api/container-marks.ts'
+import { count, shortened } from '../../lib/counts.ts'
+import { shellWord } from '../../lib/shell-word.ts'
 import type { Service } from '../../model.ts'
-import { count, shortened } from '../../words/counts.ts'
-import { shellWord } from '../../words/shell-word.ts'
 import type { ClusterState } from '../cluster-state.ts'
 import { address, hostAddress, serviceAddress } from '../links.ts'
 import { code, phrase, time } from '../phrase.ts'

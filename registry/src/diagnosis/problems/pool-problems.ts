@@ -1,8 +1,8 @@
 /** Agents that do not reach each other, or do not let each other in, as this agent finds it. */
 import type { PoolFaults } from '../../agent/surface.ts'
 import { addressText, parseAddress } from '../../io/address.ts'
-import { shortened } from '../../words/counts.ts'
-import { shellWord } from '../../words/shell-word.ts'
+import { shortened } from '../../lib/counts.ts'
+import { shellWord } from '../../lib/shell-word.ts'
 import type { ClusterSurface } from '../cluster-state.ts'
 import type { Problem } from './problem.ts'
 

@@ -1,9 +1,9 @@
 /** The problems of the page as messages tell of them: in plain text, each by itself, and which of them may hide behind others. */
 
-import type { Notice } from '../../notices.ts'
+import type { Notice } from '../../api/notices.ts'
+import { shortened } from '../../lib/counts.ts'
 import type { ReportedProblem } from '../../notifications/notification-state.ts'
 import { folded } from '../../store/table.ts'
-import { shortened } from '../../words/counts.ts'
 import type { ClusterSurface } from '../cluster-state.ts'
 import { ChangeTimes, type ClusterState, type HostState } from '../cluster-state.ts'
 import { hostAddress, serviceAddress } from '../links.ts'

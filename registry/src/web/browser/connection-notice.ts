@@ -1,5 +1,5 @@
 /** Shows a notice while the agent does not answer, and greys out the page's content, with its age. */
-import { ageText } from '../../words/age.ts'
+import { ageText } from '../../lib/age.ts'
 
 /** Longest wait for the next page. After that, the browser only saved a file, or the user chose to stay. */
 const leavingMax = 2_000

@@ -1,6 +1,6 @@
 /** Writes the times of a page as people say them, by the agent's clock. The exact moment shows under the pointer. */
 
-import { ageText } from '../../words/age.ts'
+import { ageText } from '../../lib/age.ts'
 import { timeZoneCookie } from '../live/page-update.ts'
 
 const exact = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium', timeStyle: 'long' })

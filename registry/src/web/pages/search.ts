@@ -1,7 +1,7 @@
 /** One search for everything; Enter goes straight to an exact match. */
 
 import { address } from '../../diagnosis/links.ts'
-import { count } from '../../words/counts.ts'
+import { count } from '../../lib/counts.ts'
 import { type Html, html } from '../html.ts'
 import type { Page, PageContext, PageDefinition, Redirect } from '../page.ts'
 import { mark } from '../parts/marks.ts'

@@ -1,9 +1,9 @@
 /** Checks with their output, those that do not pass first. Those that pass are folded. */
 
-import { isStarting } from '../../container-marks.ts'
+import { isStarting } from '../../api/container-marks.ts'
 import { toneOf } from '../../diagnosis/health.ts'
+import { count } from '../../lib/counts.ts'
 import type { Check } from '../../model.ts'
-import { count } from '../../words/counts.ts'
 import { type Content, type Html, html } from '../html.ts'
 import { checkOutput } from './check-output.ts'
 import { mark } from './marks.ts'

@@ -1,7 +1,7 @@
 /** Commands to paste: what users wrote stays one word, and the agent's address is one that can be reached. */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
-import { shellWord } from '../../words/shell-word.ts'
+import { shellWord } from '../../lib/shell-word.ts'
 import { agentUrl } from './commands.ts'
 
 describe('commands to paste', () => {

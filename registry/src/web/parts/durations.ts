@@ -1,6 +1,7 @@
 /** Lengths of time in words. */
+
+import { count } from '../../lib/counts.ts'
 import type { Millis } from '../../model.ts'
-import { count } from '../../words/counts.ts'
 
 const units = [
   [3_600_000, 'hour'],

@@ -2,7 +2,7 @@
 
 import { eventSentence, eventTone, type TokenLink } from '../../diagnosis/event-sentence.ts'
 import { time } from '../../diagnosis/phrase.ts'
-import { rfc3339Time } from '../../go-time.ts'
+import { rfc3339Time } from '../../formats/go-time.ts'
 import type { ClusterEvent } from '../../model.ts'
 import { type Html, html } from '../html.ts'
 import { mark } from './marks.ts'

@@ -3,8 +3,8 @@
  * conditions apart, also without colours. The bar has whole cells, so that a page stays the same until the next cell begins.
  */
 import type { Condition, Period } from '../../diagnosis/service-history.ts'
+import { count, listed } from '../../lib/counts.ts'
 import type { Millis } from '../../model.ts'
-import { count, listed } from '../../words/counts.ts'
 import { type Html, html } from '../html.ts'
 
 /** Where a cell has several conditions, the one listed later shows: a short failure is seen in a month's bar. */

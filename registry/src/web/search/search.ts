@@ -4,11 +4,14 @@
  */
 
 import type { AgentSurface, SelfSurface, StateSurface } from '../../agent/surface.ts'
+import { withoutSecrets } from '../../api/secrets.ts'
 import type { Tone } from '../../diagnosis/health.ts'
 import { healthOf } from '../../diagnosis/health.ts'
 import { instanceName } from '../../diagnosis/instance-names.ts'
 import { address, hostAddress, keyAddress, serviceAddress, sessionAddress } from '../../diagnosis/links.ts'
 import { isHealthy } from '../../health/worst-status.ts'
+import { count } from '../../lib/counts.ts'
+import { nearestWord } from '../../lib/nearest-word.ts'
 import {
   type Check,
   consulServiceId,
@@ -18,10 +21,7 @@ import {
   type Session,
   serfHealthId,
 } from '../../model.ts'
-import { nearestWord } from '../../nearest-word.ts'
 import type { CatalogReads, CatalogView, StoreView } from '../../store/view.ts'
-import { count } from '../../words/counts.ts'
-import { withoutSecrets } from '../../words/secrets.ts'
 import { findKeys } from '../pages/keys/key-search.ts'
 import { instanceFilter } from '../pages/services/service-search.ts'
 import { NameMatcher, type Rank, ranks } from './name-matcher.ts'

@@ -1,8 +1,9 @@
 /** Flags that the `acl` commands have in common, and values that may come from a file. */
-import { decodeTextFile } from '../../../text-file.ts'
-import { datacenterFlag, staleFlag } from '../../agent-connection.ts'
+
+import { datacenterFlag, staleFlag } from '../../../client/node/agent-connection.ts'
+import type { Flag } from '../../../formats/flags.ts'
+import { decodeTextFile } from '../../../lib/text-file.ts'
 import type { Invocation } from '../../command.ts'
-import type { Flag } from '../../flags.ts'
 import { formatFlag } from '../../format-flag.ts'
 
 /** The flags of commands that print a token, a policy or a role. */

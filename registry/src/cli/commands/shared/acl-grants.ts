@@ -7,8 +7,8 @@ import type {
   ServiceIdentityShape,
   TemplatedPolicyShape,
 } from '../../../api/acl-shapes.ts'
+import type { Flag } from '../../../formats/flags.ts'
 import { CommandFailed, during, type Invocation } from '../../command.ts'
-import type { Flag } from '../../flags.ts'
 import { policyId, roleId } from './acl-names.ts'
 
 const more = 'May be given several times.'

@@ -1,7 +1,7 @@
 /** Finds tokens, policies and roles by what people type: the beginning of an id, or a name. */
 import type { AclClient } from '../../../client/acl.ts'
+import type { Flag } from '../../../formats/flags.ts'
 import { RemediableError } from '../../command.ts'
-import type { Flag } from '../../flags.ts'
 
 const idLength = 36
 

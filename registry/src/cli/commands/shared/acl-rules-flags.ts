@@ -1,8 +1,8 @@
 /** Flags of `acl policy create` and `acl policy update`, and where their rules come from. */
 import { translatedRules } from '../../../acl/legacy-rules.ts'
 import type { AclClient } from '../../../client/acl.ts'
+import type { Flag } from '../../../formats/flags.ts'
 import { CommandFailed, during, type Invocation } from '../../command.ts'
-import type { Flag } from '../../flags.ts'
 import { textOrFile } from './acl-flags.ts'
 import { tokenAccessor } from './acl-names.ts'
 

@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net'
 import { assertMentions } from '../../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import { certificateNames } from '../../../agent/security/identity-grants.ts'
-import { certificateMaker } from '../../agent-process/certificate-maker.ts'
+import { certificateMaker } from '../../../daemon/certificate-maker.ts'
 import { requestAdmission } from './admission-request.ts'
 
 /** Asks a host of the cluster, which answers as a server would. @returns what it has received */

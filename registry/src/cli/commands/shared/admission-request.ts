@@ -6,9 +6,9 @@ import { X509Certificate } from 'node:crypto'
 import { connect, createSecureContext, type DetailedPeerCertificate, type PeerCertificate } from 'node:tls'
 import type { Admission } from '../../../agent/surface.ts'
 import { certificateFacts } from '../../../certificates/certificate-facts.ts'
+import { transport } from '../../../client/node/transport.ts'
 import { parseAddress } from '../../../io/address.ts'
 import type { Millis } from '../../../model.ts'
-import { transport } from '../../transport.ts'
 
 interface AdmissionRequest {
   /** The server's address, with a port or without. */

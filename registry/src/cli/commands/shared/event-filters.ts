@@ -1,5 +1,5 @@
 /** -node, -service and -tag of `event` and `exec`, which choose the agents. */
-import { BadPattern, compilePattern } from '../../../pattern.ts'
+import { BadPattern, compilePattern } from '../../../formats/pattern.ts'
 
 /** Returns undefined for filters that an event can have. */
 export function filterMistake(filters: { node: string; service: string; tag: string }): string | undefined {

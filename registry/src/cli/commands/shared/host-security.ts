@@ -3,9 +3,9 @@ import type { Keyrings } from '../../../agent/encryption/keyring-file.ts'
 import { openKeyrings } from '../../../agent/encryption/keyring-file.ts'
 import { type HostIdentity, saveIdentity } from '../../../agent/security/host-identity.ts'
 import { type HostTokens, saveHostTokens } from '../../../agent/security/host-tokens.ts'
+import { hostSystem } from '../../../config/host-system.ts'
+import type { Flag } from '../../../formats/flags.ts'
 import { type NodeIo, openIo } from '../../../io/node.ts'
-import { hostSystem } from '../../config/host-system.ts'
-import type { Flag } from '../../flags.ts'
 
 export const hostFlags: readonly Flag[] = [
   {

@@ -3,7 +3,7 @@
  * stand below their key, between two marks. The text is exact: reading it gives the same bytes.
  */
 import type { KvOperation, KvPairShape } from '../../../api/shapes.ts'
-import { readBase64 } from '../../../http/base64.ts'
+import { readBase64 } from '../../../formats/base64.ts'
 import { keyMistake } from './key-names.ts'
 
 export const keyTextRules = `# One key a line: KEY = VALUE. What follows the "=" is the value as it stands; in double quotes it is read as JSON.

@@ -1,9 +1,9 @@
 /** The keys that `kv get -watch` shows, from now on until a signal. */
 import type { KvPairShape } from '../../../api/shapes.ts'
 import { InvalidName, isUnsafeInPath } from '../../../client/client.ts'
-import { watch } from '../../client-library.ts'
+import { watch } from '../../../client/node/client-library.ts'
+import { interruptSignal } from '../../../client/node/command-timing.ts'
 import type { Invocation } from '../../command.ts'
-import { interruptSignal } from '../../command-timing.ts'
 import { readFromFolder } from './unaddressable-keys.ts'
 
 /**

@@ -4,8 +4,8 @@
  */
 import type { KvOperation } from '../../../api/shapes.ts'
 import { type Client, UnexpectedAnswer } from '../../../client/client.ts'
+import { timing } from '../../../client/node/command-timing.ts'
 import type { Millis } from '../../../model.ts'
-import { timing } from '../../command-timing.ts'
 import { isAddressable } from './key-names.ts'
 
 interface FailedWrite {

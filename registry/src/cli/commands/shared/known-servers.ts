@@ -1,7 +1,7 @@
 /** The words of commands for the leader and the servers, also while there is no leader. */
 import type { KnownServersShape } from '../../../api/shapes.ts'
-import { ageText } from '../../../words/age.ts'
-import { allOf, capitalized } from '../../../words/counts.ts'
+import { ageText } from '../../../lib/age.ts'
+import { allOf, capitalized } from '../../../lib/counts.ts'
 
 /** `1 of 3 servers is away: host3`; undefined while all are there. */
 export function absence({ Servers: { Voters, Away } }: KnownServersShape): string | undefined {

@@ -1,7 +1,7 @@
 /** The words of `events` when it has none to show. */
 import { thereAre } from '../../../diagnosis/missing-names.ts'
 import { nearNames } from '../../../diagnosis/near-names.ts'
-import { oneLine } from '../../../one-line.ts'
+import { oneLine } from '../../../lib/one-line.ts'
 import type { Invocation } from '../../command.ts'
 
 /** The message, with the name that was probably meant; older agents do not tell that. */

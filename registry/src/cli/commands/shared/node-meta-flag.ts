@@ -1,7 +1,8 @@
 /** `-node-meta`, which limits commands of the catalog to some nodes. */
+
+import type { Flag } from '../../../formats/flags.ts'
+import { keyValueFlag } from '../../../formats/key-value-flags.ts'
 import type { Invocation } from '../../command.ts'
-import type { Flag } from '../../flags.ts'
-import { keyValueFlag } from '../../key-value-flags.ts'
 
 export const nodeMetaFlag: Flag = {
   name: 'node-meta',

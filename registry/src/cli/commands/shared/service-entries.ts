@@ -1,11 +1,11 @@
 /** Instances as `/v1/health/service` has them. */
 import { unconfirmedTag } from '../../../agent/local/container-guard.ts'
+import { namedPort } from '../../../api/port-names.ts'
 import type { ServiceEntryShape } from '../../../api/shapes.ts'
 import type { Client } from '../../../client/client.ts'
 import type { ReasonedInstance } from '../../../dns/instance-reasons.ts'
+import { oneLine } from '../../../lib/one-line.ts'
 import { serfHealthId } from '../../../model.ts'
-import { oneLine } from '../../../one-line.ts'
-import { namedPort } from '../../../port-names.ts'
 
 export function reasonedInstance({ Node, Service, Checks }: ServiceEntryShape): ReasonedInstance {
   return {

@@ -2,8 +2,8 @@
 
 import type { ServiceStatusShape, StatusWord } from '../../../api/shapes.ts'
 import type { Tone } from '../../../diagnosis/health.ts'
-import { oneLine } from '../../../one-line.ts'
-import { shortened } from '../../../words/counts.ts'
+import { shortened } from '../../../lib/counts.ts'
+import { oneLine } from '../../../lib/one-line.ts'
 import type { TextStyle } from '../../colour.ts'
 import { columns } from '../../command.ts'
 

@@ -2,7 +2,7 @@
 import { policyRules } from '../../../acl/policy-rules.ts'
 import type { Rule } from '../../../acl/rules.ts'
 import { roleLink } from '../../../diagnosis/links.ts'
-import { listed } from '../../../words/counts.ts'
+import { listed } from '../../../lib/counts.ts'
 import { html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { expectPermission } from '../../page-access.ts'

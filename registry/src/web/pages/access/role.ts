@@ -1,6 +1,6 @@
 /** A role: policies under one name, for several tokens. */
 
-import { count } from '../../../words/counts.ts'
+import { count } from '../../../lib/counts.ts'
 import { html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { expectPermission } from '../../page-access.ts'

@@ -1,7 +1,7 @@
 /** The tokens that have a policy or a role. */
 import type { AclToken } from '../../../acl/model.ts'
 import { tokenAddress } from '../../../diagnosis/links.ts'
-import { count } from '../../../words/counts.ts'
+import { count } from '../../../lib/counts.ts'
 import { type Html, html } from '../../html.ts'
 import { tokenName } from '../../parts/refusal.ts'
 

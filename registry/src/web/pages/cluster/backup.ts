@@ -3,7 +3,7 @@
 import type { AgentSurface } from '../../../agent/surface.ts'
 import type { BackupState, OwnFacts } from '../../../diagnosis/own-facts.ts'
 import { time } from '../../../diagnosis/phrase.ts'
-import { shellWord } from '../../../words/shell-word.ts'
+import { shellWord } from '../../../lib/shell-word.ts'
 import { type Html, html } from '../../html.ts'
 import type { PageContext } from '../../page.ts'
 import { copyButton } from '../../parts/copy.ts'

@@ -3,7 +3,7 @@
 import type { AgentSurface, SelfSurface } from '../../../agent/surface.ts'
 import { clusterState } from '../../../diagnosis/cluster-state.ts'
 import { isStillOpen } from '../../../diagnosis/problems/access-problems.ts'
-import { count, listed, spelled } from '../../../words/counts.ts'
+import { count, listed, spelled } from '../../../lib/counts.ts'
 import { answerOrUndefined } from '../../answer-or-undefined.ts'
 import { type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'

@@ -1,7 +1,7 @@
 /** Recovery from lost servers, for the cluster's current state: the steps of `docs/upgrade-and-recover.md`. */
 
-import { listed } from '../../../words/counts.ts'
-import { shellWord } from '../../../words/shell-word.ts'
+import { listed } from '../../../lib/counts.ts'
+import { shellWord } from '../../../lib/shell-word.ts'
 import { type Html, html } from '../../html.ts'
 import { copyButton } from '../../parts/copy.ts'
 import type { ServersState } from './servers.ts'

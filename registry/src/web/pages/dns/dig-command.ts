@@ -1,6 +1,6 @@
 /** The command that asks an agent the same question from its host. */
 import type { DnsFacts } from '../../../agent/dns-facts.ts'
-import { shellWord } from '../../../words/shell-word.ts'
+import { shellWord } from '../../../lib/shell-word.ts'
 
 export function digCommand(name: string, type: string, transport: 'udp' | 'tcp', facts: DnsFacts): string {
   const port = facts.port === 53 || facts.port < 0 ? [] : ['-p', String(facts.port)]

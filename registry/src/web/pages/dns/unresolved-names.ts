@@ -1,6 +1,6 @@
 /** Three questions that find nearly every reason why a container does not get a name, with their commands. */
 import type { DnsFacts } from '../../../agent/dns-facts.ts'
-import { shellWord } from '../../../words/shell-word.ts'
+import { shellWord } from '../../../lib/shell-word.ts'
 import { type Html, html } from '../../html.ts'
 import { copyButton } from '../../parts/copy.ts'
 import { digCommand, dnsHost } from './dig-command.ts'

@@ -1,13 +1,13 @@
 /** The events that the page's address selects, and the same selection for the API and the command line. */
 
-import { startedCause, startingOutput } from '../../../container-marks.ts'
+import { startedCause, startingOutput } from '../../../api/container-marks.ts'
 import { isCrash, isStart } from '../../../diagnosis/event-sentence.ts'
 import { address } from '../../../diagnosis/links.ts'
-import { parseRfc3339, rfc3339Time } from '../../../go-time.ts'
+import { parseDuration } from '../../../formats/duration.ts'
+import { parseRfc3339, rfc3339Time } from '../../../formats/go-time.ts'
+import { shellWord } from '../../../lib/shell-word.ts'
 import type { ClusterEvent, ClusterEventKind } from '../../../model.ts'
 import { folded } from '../../../store/table.ts'
-import { parseDuration } from '../../../words/duration.ts'
-import { shellWord } from '../../../words/shell-word.ts'
 import type { TimeZone } from '../../time-zone.ts'
 
 interface EventGroup {

@@ -2,9 +2,9 @@
 
 import { eventSentence, type TokenLink } from '../../../diagnosis/event-sentence.ts'
 import { time } from '../../../diagnosis/phrase.ts'
+import { count } from '../../../lib/counts.ts'
 import type { ClusterEvent } from '../../../model.ts'
 import { eventsLevel } from '../../../store/cluster-events.ts'
-import { count } from '../../../words/counts.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { copyButton } from '../../parts/copy.ts'

@@ -2,7 +2,7 @@
 import type { AgentSurface } from '../../../agent/surface.ts'
 import type { ClusterState, HostState } from '../../../diagnosis/cluster-state.ts'
 import { registratorFault } from '../../../diagnosis/health.ts'
-import { shellWord } from '../../../words/shell-word.ts'
+import { shellWord } from '../../../lib/shell-word.ts'
 import { type Html, html } from '../../html.ts'
 import { agentUrl, curl } from '../../parts/commands.ts'
 import { copyButton } from '../../parts/copy.ts'

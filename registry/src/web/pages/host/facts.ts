@@ -5,9 +5,9 @@ import type { ChangeTimes, HostState } from '../../../diagnosis/cluster-state.ts
 import { isHeartbeat, registratorFault } from '../../../diagnosis/health.ts'
 import { address, hostLink, sessionAddress } from '../../../diagnosis/links.ts'
 import { time } from '../../../diagnosis/phrase.ts'
+import { count } from '../../../lib/counts.ts'
 import { versionMetaKey } from '../../../model.ts'
 import type { SessionReads, StoreView } from '../../../store/view.ts'
-import { count } from '../../../words/counts.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import { roundTripText } from '../../parts/durations.ts'
 

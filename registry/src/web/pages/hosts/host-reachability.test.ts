@@ -4,8 +4,8 @@ import assert from 'node:assert/strict'
 import { assertMentions } from '../../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import { PageReader } from '../../../../test/web/page-reader.ts'
+import { type ProjectContainer, projectMeta } from '../../../api/projects.ts'
 import { privateNetworkService } from '../../../model.ts'
-import { type ProjectContainer, projectMeta } from '../../../projects.ts'
 
 type Containers = Record<string, Partial<ProjectContainer>>
 

@@ -1,11 +1,11 @@
 /** Which hosts reach each other in the private network of containers, as each of them says in a health check. */
 
+import { type ProjectOverview, placeText, projectOverviews } from '../../../api/project-words.ts'
+import { readProjects } from '../../../api/projects.ts'
 import type { HostState, InstanceState } from '../../../diagnosis/cluster-state.ts'
 import { hostLink } from '../../../diagnosis/links.ts'
+import { shortened, spelled } from '../../../lib/counts.ts'
 import { type Check, privateNetworkService } from '../../../model.ts'
-import { readProjects } from '../../../projects.ts'
-import { shortened, spelled } from '../../../words/counts.ts'
-import { type ProjectOverview, placeText, projectOverviews } from '../../../words/project-words.ts'
 import { type Html, html } from '../../html.ts'
 import { checkList } from '../../parts/check-list.ts'
 

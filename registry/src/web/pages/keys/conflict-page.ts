@@ -4,8 +4,8 @@
  */
 
 import { keyAddress } from '../../../diagnosis/links.ts'
+import { count } from '../../../lib/counts.ts'
 import type { KvPair } from '../../../model.ts'
-import { count } from '../../../words/counts.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import type { Page } from '../../page.ts'
 import { folderOf, nameOf, valueAddress } from './addresses.ts'

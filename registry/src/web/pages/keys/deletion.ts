@@ -6,9 +6,9 @@
 
 import { address, hostLink, keyAddress } from '../../../diagnosis/links.ts'
 import { LeadershipLost, NoLeader } from '../../../errors.ts'
+import { count } from '../../../lib/counts.ts'
 import type { Index } from '../../../model.ts'
 import type { SessionReads } from '../../../store/view.ts'
-import { count } from '../../../words/counts.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import type { FormRequest, FormResult, Page, PageContext } from '../../page.ts'
 import { expectPermission } from '../../page-access.ts'

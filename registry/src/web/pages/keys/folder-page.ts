@@ -1,7 +1,7 @@
 /** One level of the keys, with a search in all that is below it. */
 
 import { address } from '../../../diagnosis/links.ts'
-import { count, listed } from '../../../words/counts.ts'
+import { count, listed } from '../../../lib/counts.ts'
 import { type Html, html } from '../../html.ts'
 import type { Page, PageContext } from '../../page.ts'
 import { copyButton } from '../../parts/copy.ts'

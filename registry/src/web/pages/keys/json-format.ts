@@ -2,7 +2,7 @@
  * JSON indented for reading. Its words stay as they were typed: a parser would round long numbers, put keys that are numbers first
  * and drop all but the last of equal keys.
  */
-import { jsonTokens } from '../../../json-tokens.ts'
+import { jsonTokens } from '../../../formats/json-tokens.ts'
 
 /** Undefined if the text is not a JSON object or array. */
 export function formattedJson(text: string): string | undefined {

@@ -1,6 +1,6 @@
 /** Commands that read or write a key, to paste into a shell. */
 import type { AgentSurface } from '../../../agent/surface.ts'
-import { shellWord } from '../../../words/shell-word.ts'
+import { shellWord } from '../../../lib/shell-word.ts'
 import { agentUrl, curl } from '../../parts/commands.ts'
 
 /** `registry kv` drops a `/` at the beginning, as Consul's command does, and takes `-x` for a flag. */

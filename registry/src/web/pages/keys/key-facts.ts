@@ -1,9 +1,9 @@
 /** Facts about a key besides its value: its lock, when it changed, and how programs read it. */
 import type { AgentSurface } from '../../../agent/surface.ts'
 import { hostLink, keyAddress, sessionAddress } from '../../../diagnosis/links.ts'
+import { count } from '../../../lib/counts.ts'
 import type { KvPair, Session } from '../../../model.ts'
 import type { StoreView } from '../../../store/view.ts'
-import { count } from '../../../words/counts.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import { copyButton } from '../../parts/copy.ts'
 import { endings } from '../sessions/end-conditions.ts'

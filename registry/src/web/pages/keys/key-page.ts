@@ -1,9 +1,9 @@
 /** One key: its value as it is, and what else is known of it. */
 
 import { address, hostLink, keyAddress } from '../../../diagnosis/links.ts'
+import { count } from '../../../lib/counts.ts'
 import type { KvPair } from '../../../model.ts'
 import type { SessionReads, StoreView } from '../../../store/view.ts'
-import { count } from '../../../words/counts.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import type { Page, PageContext } from '../../page.ts'
 import { expectPermission } from '../../page-access.ts'

@@ -1,8 +1,8 @@
 /** Keys and folders in rows, each with the beginning of its value or the number of its keys. */
 
 import { hostLink, keyAddress } from '../../../diagnosis/links.ts'
+import { count } from '../../../lib/counts.ts'
 import type { KeyReads, SessionReads, StoreView } from '../../../store/view.ts'
-import { count } from '../../../words/counts.ts'
 import { type Html, html } from '../../html.ts'
 import { valueAddress } from './addresses.ts'
 import { countKeys } from './folder-listing.ts'

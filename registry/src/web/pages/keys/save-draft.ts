@@ -2,7 +2,7 @@
 
 import { keyAddress } from '../../../diagnosis/links.ts'
 import { BadRequest, Busy, LeadershipLost, NoLeader, PermissionDenied, Refused, TooLarge } from '../../../errors.ts'
-import { count } from '../../../words/counts.ts'
+import { count } from '../../../lib/counts.ts'
 import type { FormRequest, FormResult } from '../../page.ts'
 import { refusalText } from '../../parts/refusal.ts'
 import { valueAddress } from './addresses.ts'

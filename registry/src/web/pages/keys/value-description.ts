@@ -1,5 +1,5 @@
 /** Describes a value in words. */
-import { count } from '../../../words/counts.ts'
+import { count } from '../../../lib/counts.ts'
 import type { ValueText } from './value-text.ts'
 
 /** `12 lines of text in UTF-8, with Windows line breaks`. */

@@ -1,7 +1,7 @@
 /** Shown while there are no services: the steps that are done, and the commands for the next ones. */
 import type { AgentSurface } from '../../../agent/surface.ts'
 import type { ClusterState } from '../../../diagnosis/cluster-state.ts'
-import { count } from '../../../words/counts.ts'
+import { count } from '../../../lib/counts.ts'
 import { type Html, html } from '../../html.ts'
 import { copyButton } from '../../parts/copy.ts'
 import { mark } from '../../parts/marks.ts'

@@ -8,7 +8,7 @@ import type { Tone } from '../../../diagnosis/health.ts'
 import { unchecked } from '../../../diagnosis/health.ts'
 import { hostAddress, hostLink, serviceLink } from '../../../diagnosis/links.ts'
 import { time } from '../../../diagnosis/phrase.ts'
-import { count } from '../../../words/counts.ts'
+import { count } from '../../../lib/counts.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import { mark, uncheckedMark } from '../../parts/marks.ts'
 

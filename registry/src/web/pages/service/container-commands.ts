@@ -1,8 +1,8 @@
 /** Commands that show a container's log, and what the registrator makes of it. Both are typed on its host. */
-import { markOf } from '../../../container-marks.ts'
+import { markOf } from '../../../api/container-marks.ts'
 import { instanceName } from '../../../diagnosis/instance-names.ts'
+import { shellWord } from '../../../lib/shell-word.ts'
 import type { Service } from '../../../model.ts'
-import { shellWord } from '../../../words/shell-word.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import { copyButton } from '../../parts/copy.ts'
 

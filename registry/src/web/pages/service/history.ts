@@ -1,8 +1,8 @@
 /** The history of one service: the bar with its times, and the same as a list. */
 import { time } from '../../../diagnosis/phrase.ts'
 import type { Period } from '../../../diagnosis/service-history.ts'
-import { ageText } from '../../../words/age.ts'
-import { capitalized, count } from '../../../words/counts.ts'
+import { ageText } from '../../../lib/age.ts'
+import { capitalized, count } from '../../../lib/counts.ts'
 import { type Html, html } from '../../html.ts'
 import {
   conditionSample,

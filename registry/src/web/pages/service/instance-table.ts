@@ -1,13 +1,13 @@
 /** The instances of a service: health with the check that decides it, address, host, container and tags. */
 
+import { portsText } from '../../../api/port-names.ts'
 import { instanceHealth } from '../../../diagnosis/health.ts'
 import { instanceName } from '../../../diagnosis/instance-names.ts'
 import type { LastChanges } from '../../../diagnosis/last-changes.ts'
 import { hostLink } from '../../../diagnosis/links.ts'
 import { time } from '../../../diagnosis/phrase.ts'
+import { count } from '../../../lib/counts.ts'
 import { type Instance, type Service, serfHealthId } from '../../../model.ts'
-import { portsText } from '../../../port-names.ts'
-import { count } from '../../../words/counts.ts'
 import { type Html, html } from '../../html.ts'
 import { healthMark } from '../../parts/marks.ts'
 import { instanceTitle } from './container-commands.ts'

@@ -1,8 +1,8 @@
 /** The current DNS answer for a service, and the healthy instances that it leaves out. */
 import type { DnsFacts } from '../../../agent/dns-facts.ts'
 import { address } from '../../../diagnosis/links.ts'
+import { count, listed } from '../../../lib/counts.ts'
 import type { Instance } from '../../../model.ts'
-import { count, listed } from '../../../words/counts.ts'
 import { type Html, html } from '../../html.ts'
 import type { DnsAnswer, WebDns } from '../../web-dns.ts'
 import { leftOutNotes } from '../dns/answer-notes.ts'

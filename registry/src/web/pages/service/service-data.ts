@@ -1,9 +1,9 @@
 /** The Meta of a service's instances, and their whole data for programs. */
 
 import type { AgentSurface } from '../../../agent/surface.ts'
-import { markOf } from '../../../container-marks.ts'
+import { markOf } from '../../../api/container-marks.ts'
+import { shellWord } from '../../../lib/shell-word.ts'
 import type { Instance } from '../../../model.ts'
-import { shellWord } from '../../../words/shell-word.ts'
 import { type Html, html } from '../../html.ts'
 import { agentUrl, curl } from '../../parts/commands.ts'
 import { copyButton } from '../../parts/copy.ts'

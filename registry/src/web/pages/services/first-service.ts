@@ -1,6 +1,6 @@
 /** The commands that register a service, for pages that would show one. */
 import type { AgentSurface } from '../../../agent/surface.ts'
-import { shellWord } from '../../../words/shell-word.ts'
+import { shellWord } from '../../../lib/shell-word.ts'
 import { type Html, html } from '../../html.ts'
 import { agentUrl, curl } from '../../parts/commands.ts'
 import { copyButton } from '../../parts/copy.ts'

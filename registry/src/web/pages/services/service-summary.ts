@@ -1,10 +1,10 @@
 /** A service in one row: how many of its instances answer, where they are, and its tags. */
 
+import { shownTag } from '../../../api/secrets.ts'
 import { healthOf, uncheckedCount } from '../../../diagnosis/health.ts'
 import type { LastChanges } from '../../../diagnosis/last-changes.ts'
 import { isHealthy, worstStatus } from '../../../health/worst-status.ts'
 import type { Instance, ServiceName } from '../../../model.ts'
-import { shownTag } from '../../../words/secrets.ts'
 
 /** States, the worst first. `down`: none in DNS, or the last container crashed. `partly`: some left out. `starting`: only starting ones are. */
 export const states = ['down', 'partly', 'warning', 'starting', 'unchecked', 'passing'] as const

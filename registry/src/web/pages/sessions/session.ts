@@ -1,8 +1,8 @@
 /** One session: its locks, when it ends, and a form that ends it, which says first what that releases. */
 import { crc32 } from 'node:zlib'
 import { hostLink, keyAddress } from '../../../diagnosis/links.ts'
+import { count } from '../../../lib/counts.ts'
 import type { Session } from '../../../model.ts'
-import { count } from '../../../words/counts.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import type { FormRequest, FormResult, Page, PageContext, PageDefinition } from '../../page.ts'
 import { agentUrl, curl } from '../../parts/commands.ts'

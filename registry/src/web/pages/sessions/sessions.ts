@@ -1,8 +1,8 @@
 /** All sessions with the locks that they hold, those with locks first. */
 
 import { hostLink, keyAddress, sessionAddress } from '../../../diagnosis/links.ts'
+import { count } from '../../../lib/counts.ts'
 import type { Session } from '../../../model.ts'
-import { count } from '../../../words/counts.ts'
 import { type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { endings } from './end-conditions.ts'

@@ -1,0 +1,228 @@
+/** Resolves -bind, -advertise and -client to addresses of this host. */
+
+import { isIP } from 'node:net'
+import { BadRequest } from '../../errors.ts'
+import { typedText } from '../../formats/typed-values.ts'
+import type { HostSystem } from '../host-system.ts'
+import { isSpecial, networksByRfc, within } from './address-filters.ts'
+import { expandTemplates } from './address-templates.ts'
+import type { HostAddress } from './host-addresses.ts'
+
+const wildcards = ['0.0.0.0', '::']
+
+const isLoopback = (address: string) => address.startsWith('127.') || address === '::1'
+const isWide = (address: string) => address.includes(':')
+const isPrivate = within([...networksByRfc['1918']!, ...networksByRfc['6598']!])
+const isLinkLocal4 = within(networksByRfc['3927']!)
+const isLinkLocal = within([...networksByRfc['3927']!, 'fe80::/10'])
+
+interface AddressContext {
+  host: HostSystem
+  mistakes: string[]
+  warnings: string[]
+}
+
+/** Resolves one IP address or a template for one. A mistake lists the addresses to choose from. */
+export function oneAddress(key: string, given: string, host: HostSystem, mistakes: string[]): string {
+  const missed: string[] = []
+  const words = expandedWords(key, given, { host, mistakes, missed })
+  if (words === undefined) return given
+  const [word = '', ...others] = words
+  const bare = word.replace(/^\[(.*)\]$/, '$1')
+  if (others.length === 0 && isIP(bare) !== 0) return bare
+  if (missed.length > 0 && words.length === 0) mistakes.push(`${key}: ${nothingFound(missed, host)}`)
+  else if (words.length > 1 && words.every((each) => isIP(each) !== 0)) {
+    const found = words.join(' ') === given.trim() ? '' : `, which is ${words.join(' ')}`
+    mistakes.push(`${key} cannot contain multiple addresses, received "${given}"${found}; choose one of them`)
+  } else mistakes.push(`${key}: expected an IP address or one of ${examples}, received "${given}"`)
+  return given
+}
+
+const examples = '{{ GetPrivateIP }}, {{ GetPublicIP }} or {{ GetInterfaceIP "eth0" }}'
+
+/** Expands templates and splits at blanks, commas and semicolons. Undefined after an invalid template, which is in `mistakes` then. */
+function expandedWords(
+  key: string,
+  given: string,
+  { host, mistakes, missed }: { host: HostSystem; mistakes: string[]; missed: string[] },
+): string[] | undefined {
+  try {
+    return expandTemplates(typedText(given), given.includes('{{') ? host.addresses() : [], missed)
+      .split(/\s+/)
+      .flatMap((word) => (word.startsWith(socketScheme) ? word : word.split(/[,;]/).map(typedText)))
+      .filter((word) => word !== '')
+  } catch (error) {
+    if (!(error instanceof BadRequest)) throw error
+    mistakes.push(
+      `${key}: expected one of ${examples}, or another template that is known, received "${given}": ${error.message}`,
+    )
+    return undefined
+  }
+}
+
+function nothingFound(templates: readonly string[], host: HostSystem): string {
+  return `${templates.join(' ')} names no address of this host, which has ${listed(reachableAddresses(host))}`
+}
+
+/** All addresses except loopback and link-local ones. */
+export function reachableAddresses(host: Pick<HostSystem, 'addresses'>): HostAddress[] {
+  return host.addresses().filter((at) => !isLoopback(at.address) && !isLinkLocal(at))
+}
+
+/** Other hosts, each `host:port` or a template. One string may list several. */
+export function peerAddresses(
+  key: string,
+  given: readonly string[],
+  { host, mistakes, warnings }: AddressContext,
+): string[] {
+  // `ip address` prints 10.0.0.1/24. A server that finds nobody there would begin a cluster of its own.
+  const withoutNetwork = (word: string) => {
+    const address = word.replace(/\/\d+$/, '')
+    if (address === word || isIP(address) === 0) return word
+    warnings.push(`${key}: "${word}" is read as ${address}; leave out the length of the network`)
+    return address
+  }
+  return given.flatMap((each) => {
+    // Cloud auto-join: validation refuses it and shows the whole string.
+    if (/\bprovider=/.test(each)) return [each]
+    const missed: string[] = []
+    const words = expandedWords(key, each, { host, mistakes, missed }) ?? []
+    if (missed.length > 0) warnings.push(`${key}: ${nothingFound(missed, host)}; it is left out`)
+    // Keep an empty string, mostly an unset variable, for validation to report.
+    return words.length === 0 && missed.length === 0 ? [each] : words.map(withoutNetwork)
+  })
+}
+
+const socketScheme = 'unix://'
+
+/** The path of `unix:///path`; undefined for an IP address. */
+export function unixSocketPath(address: string): string | undefined {
+  return address.startsWith(socketScheme) ? address.slice(socketScheme.length) : undefined
+}
+
+/** Interface names as Linux allows them, but without dots: those are mistyped addresses or host names. */
+const interfaceName = /^[A-Za-z][\w-]{0,14}$/
+
+/**
+ * Resolves addresses separated by blanks like `oneAddress`; `sockets` allows `unix:///path`, `interfaces` names such as
+ * `docker0`. Skips a template that finds nothing if others remain: different hosts often share one file.
+ */
+export function severalAddresses(
+  key: string,
+  given: string,
+  {
+    host,
+    mistakes,
+    warnings,
+    sockets = false,
+    interfaces = false,
+  }: AddressContext & { sockets?: boolean; interfaces?: boolean },
+): string[] {
+  const missed: string[] = []
+  const words = expandedWords(key, given, { host, mistakes, missed })
+  if (words === undefined) return []
+  if (missed.length > 0) {
+    if (words.length === 0) mistakes.push(`${key}: ${nothingFound(missed, host)}`)
+    else warnings.push(`${key}: ${nothingFound(missed, host)}; it is left out`)
+  }
+  return words.map((word) => {
+    const path = unixSocketPath(word)
+    if (interfaces && interfaceName.test(word)) return word
+    if (path === undefined) return oneAddress(key, word, host, mistakes)
+    if (!sockets) mistakes.push(`${key} cannot be a unix socket, received "${word}"; addresses.http can`)
+    else if (!path.startsWith('/'))
+      mistakes.push(`${key}: expected a whole path such as unix:///run/consul.sock, received "${word}"`)
+    return word
+  })
+}
+
+/** The address given, else the bound one, else the private IPv4 address of this host, or its IPv6 address if it has no other kind. */
+export function advertiseAddress(given: string, bind: string, host: HostSystem, mistakes: string[]): string {
+  if (given !== '') {
+    const address = oneAddress('advertise_addr', given, host, mistakes)
+    rejectUnspecified('advertise_addr', address, mistakes)
+    return address
+  }
+  if (!wildcards.includes(bind)) return bind
+  const reached = reachableAddresses(host)
+  // Offline, or a container without a network. A link-local address still reaches a host on the same cable.
+  if (reached.length === 0) return host.addresses().find(isLinkLocal4)?.address ?? '127.0.0.1'
+  const narrow = reached.filter(({ address }) => !isWide(address))
+  if (narrow.length === 0 && bind === '::') return lastingAddress(reached, mistakes)
+  // Without private addresses, those of test networks.
+  const candidates = [isPrivate, isSpecial].map((kind) => narrow.filter(kind)).find((found) => found.length > 0) ?? []
+  if (candidates.length > 1) {
+    mistakes.push(
+      "Multiple private IPv4 addresses found. Please configure one with 'bind' and/or 'advertise'. " +
+        `Found: ${listed(candidates)}`,
+    )
+  }
+  if (candidates.length === 0) {
+    mistakes.push(
+      "No private IPv4 address found. Please configure one with 'bind' and/or 'advertise'. " +
+        `${narrow.length === 0 ? 'This host has IPv6 alone: -bind=:: uses it. ' : ''}Found: ${listed(reached)}`,
+    )
+  }
+  return candidates[0]?.address ?? ''
+}
+
+function lastingAddress(wide: readonly HostAddress[], mistakes: string[]): string {
+  const lasting = wide.filter(({ isTemporary }) => !isTemporary)
+  if (lasting.length !== 1) {
+    const [what, found] =
+      lasting.length === 0 ? ['No lasting IPv6 address', wide] : ['Multiple IPv6 addresses', lasting]
+    mistakes.push(`${what} found. Please configure one with 'bind' and/or 'advertise'. Found: ${listed(found)}`)
+  }
+  return lasting[0]?.address ?? ''
+}
+
+/** Others cannot connect to a wildcard address. */
+export function rejectUnspecified(key: string, address: string, mistakes: string[]): void {
+  if (wildcards.includes(address)) {
+    mistakes.push(
+      `Advertise address cannot be 0.0.0.0, :: or [::] (${key} is ${address}); give the one that others reach this host at`,
+    )
+  }
+}
+
+/**
+ * Warns of an advertised address that others probably cannot reach. An address that this host does not have is only a
+ * note: behind published ports or a NAT that is normal.
+ */
+export function reportAdvertiseAddress(given: {
+  bind: string
+  advertise: string
+  host: HostSystem
+  warnings: string[]
+  notes: string[]
+}): void {
+  const { bind, advertise, host, warnings, notes } = given
+  if (isIP(advertise) === 0 || isIP(bind) === 0) return
+  if (isLoopback(advertise) && !isLoopback(bind)) {
+    warnings.push(
+      `the advertised address ${advertise} is a loopback address: only agents on this host reach this one there; ` +
+        (reachableAddresses(host).length === 0
+          ? 'this host has no other. An agent with a data directory starts again by itself once there is one'
+          : 'choose another with -advertise'),
+    )
+  }
+  // :: accepts IPv4, too.
+  if (bind !== '::' && isWide(bind) !== isWide(advertise)) {
+    warnings.push(
+      `the advertised address ${advertise} is of another kind than ${bind}, which this agent listens on: nobody reaches it ` +
+        'there unless something between translates; give -bind and -advertise the same kind',
+    )
+  }
+  const own = host.addresses().some(({ address }) => address === advertise)
+  if (!own && !isLoopback(advertise)) {
+    notes.push(
+      `no interface of this host has the advertised address ${advertise}: others must reach this agent there through ` +
+        'published ports or a NAT',
+    )
+  }
+}
+
+function listed(addresses: readonly HostAddress[]): string {
+  if (addresses.length === 0) return 'none but loopback'
+  return addresses.map(({ interface: name, address }) => `${address} on ${name}`).join(', ')
+}

@@ -1,0 +1,37 @@
+/** Encryption of gossip. */
+
+import { parseKey } from '../../agent/encryption/keyring.ts'
+import type { BadRequest } from '../../errors.ts'
+import { typedText } from '../../formats/typed-values.ts'
+import type { AgentConfig } from '../agent-config.ts'
+import type { OptionReader } from '../option-reader.ts'
+
+export function validateEncryption({ text, isTrue }: OptionReader, mistakes: string[]): AgentConfig['encrypt'] {
+  return {
+    key: encryptKey(text('encrypt'), mistakes),
+    verifyIncoming: isTrue('encrypt_verify_incoming'),
+    verifyOutgoing: isTrue('encrypt_verify_outgoing'),
+    keepFile: !isTrue('disable_keyring_file'),
+  }
+}
+
+/** Ignores blanks, a byte-order mark and quotes around the key, which files and shells leave there. */
+function encryptKey(given: string, mistakes: string[]): string | undefined {
+  const key = typedText(given)
+  if (key === '') return undefined
+  try {
+    return parseKey(key).text
+  } catch (error) {
+    const { message } = error as BadRequest
+    const [, byte] = /input byte (\d+)$/.exec(message) ?? []
+    const found = byte === undefined ? undefined : key[Number(byte)]
+    const where = found === undefined || /[A-Za-z0-9+/=]/.test(found) ? '' : `, where ${JSON.stringify(found)} stands`
+    const remedy = key.startsWith('@')
+      ? `give what is in the file, as in -encrypt "$(cat ${key.slice(1)})"`
+      : /^([A-Za-z\d+/]{22}|[A-Za-z\d+/]{43})$/.test(key)
+        ? 'the "=" at its end is missing'
+        : '"registry keygen" makes one'
+    mistakes.push(`encrypt has invalid key: ${message}${where}; ${remedy}`)
+    return undefined
+  }
+}

@@ -1,0 +1,43 @@
+/** The agents to join, and the recursors of DNS. */
+
+import type { BadRequest } from '../../errors.ts'
+import { hostMistake, isHost } from '../../formats/typed-values.ts'
+import { parseAddress } from '../../io/address.ts'
+import { peerAddresses } from '../addresses/agent-addresses.ts'
+import type { OptionReader } from '../option-reader.ts'
+import type { ValidationContext } from './validation-context.ts'
+
+export function validateJoining({ list }: OptionReader, checking: ValidationContext, server: boolean) {
+  const { mistakes } = checking
+  const hosts = (key: 'start_join' | 'start_join_wan' | 'retry_join' | 'retry_join_wan' | 'recursors') => {
+    const addresses = peerAddresses(key, list(key), checking)
+    for (const address of addresses) checkAddress(key, address, checking)
+    return addresses
+  }
+  for (const key of ['start_join_wan', 'retry_join_wan'] as const) {
+    if (!server && list(key).length > 0) mistakes.push(`'${key}' requires 'server = true'`)
+  }
+  return {
+    join: hosts('start_join'),
+    joinWan: hosts('start_join_wan'),
+    retryJoin: hosts('retry_join'),
+    retryJoinWan: hosts('retry_join_wan'),
+    recursors: hosts('recursors'),
+  }
+}
+
+function checkAddress(key: string, address: string, { mistakes, warnings }: ValidationContext): void {
+  if (/\bprovider=/.test(address)) {
+    const instead = 'there is no cloud auto-join; give addresses, or a name that has them all'
+    const received = JSON.stringify(address)
+    mistakes.push(`${key}: ${instead}; received ${received}. In Kubernetes a headless service has such a name`)
+    return
+  }
+  try {
+    const { host } = parseAddress(address, 1)
+    // Only a warning: the agent may find its cluster by other addresses, or know it from before.
+    if (!isHost(host) && key !== 'recursors') warnings.push(`${key} ${hostMistake(host)}; no agent is found there`)
+  } catch (error) {
+    mistakes.push(`${key}: ${(error as BadRequest).message}`)
+  }
+}

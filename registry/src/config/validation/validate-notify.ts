@@ -1,0 +1,39 @@
+/** Messages about problems. Their files are not read here, so that a configuration can be validated on another machine. */
+import { type WebhookFormat, webhookFormats } from '../../notifications/webhook-formats.ts'
+import type { AgentConfig } from '../agent-config.ts'
+import type { OptionReader } from '../option-reader.ts'
+import type { ValidationContext } from './validation-context.ts'
+
+export function validateNotify(
+  { text, has, isTrue, duration }: OptionReader,
+  { mistakes, warnings }: Pick<ValidationContext, 'mistakes' | 'warnings'>,
+): AgentConfig['notify'] {
+  const pause = duration('notify.pause')
+  const format = text('notify.format').toLowerCase()
+  const isKnown = (word: string): word is WebhookFormat => (webhookFormats as readonly string[]).includes(word)
+  if (!isKnown(format)) {
+    mistakes.push(
+      `notify.format: expected ${webhookFormats.join(', ')}, received ${JSON.stringify(text('notify.format'))}`,
+    )
+    return undefined
+  }
+  if (!has('notify.url_file')) {
+    if (has('notify.headers_file') || format !== 'json' || isTrue('notify.check_output'))
+      warnings.push(
+        'notify.url_file is not given: no messages are sent, and the other options of notify have no effect',
+      )
+    return undefined
+  }
+  // The agent shows paths, so a secret URL or header must not be given in place of one.
+  if (/^\w+:\/\//.test(text('notify.url_file')))
+    mistakes.push('notify.url_file: expected the path of a file with the URL in it, received the URL itself')
+  if (/^[\w-]+:\s/.test(text('notify.headers_file')))
+    mistakes.push('notify.headers_file: expected the path of a file with the headers in it, received a header itself')
+  return {
+    urlFile: text('notify.url_file'),
+    headersFile: text('notify.headers_file') || undefined,
+    format,
+    pause,
+    withOutput: isTrue('notify.check_output'),
+  }
+}

@@ -1,0 +1,294 @@
+/**
+ * Messages about problems (`notify`). The leader reports those of the cluster, and notes in a key what it has reported,
+ * for the next leader. If it has no receiver or does not reach it, other agents take over, one after the other. Each
+ * agent reports the problems that only it knows (its certificates, its disk); while there is no leader, the live server
+ * with the smallest name reports that. `notifications/` decides what is news, and what is sent again.
+ */
+import type { Agent } from '../agent/agent.ts'
+import type { NotifyConfig } from '../config/agent-config.ts'
+import type { ClusterState } from '../diagnosis/cluster-state.ts'
+import type { OwnFacts } from '../diagnosis/own-facts.ts'
+import { PermissionDenied, Refused } from '../errors.ts'
+import type { Io } from '../io/io.ts'
+import { type WebhookAnswer, WebhookSender } from '../io/node-webhook.ts'
+import { TimeSlice } from '../io/time-slice.ts'
+import type { Millis } from '../model.ts'
+import { messageText } from '../notifications/message-text.ts'
+import {
+  agentKeysPrefix,
+  emptyState,
+  type NotificationMessage,
+  type NotificationState,
+  parseState,
+} from '../notifications/notification-state.ts'
+import { Notifier } from '../notifications/notifier.ts'
+import type { Turn } from '../notifications/problem-history.ts'
+import { webhookPayload } from '../notifications/webhook-formats.ts'
+import { filesReadableByAll, readWebhookTarget } from './webhook-target.ts'
+
+interface NotificationsOptions {
+  agent: Agent
+  io: Pick<Io, 'clock' | 'random' | 'log' | 'turn'>
+  facts: OwnFacts
+}
+
+const lookEvery: Millis = 2_000
+/** Looking for problems takes at most 1/`lookShare` of the time: with ten thousand instances it is slow. */
+const lookShare = 100
+/** Longest pause between two looks: on a busy host a look may only seem slow. */
+const lookPauseMax: Millis = 20_000
+const sliceLength: Millis = 4
+/** This agent delays a message by this time for each agent that comes before it. */
+const takeoverAfter: Millis = 60_000
+const clusterKey = `${agentKeysPrefix}notify/cluster`
+
+export class Notifications {
+  readonly #options: NotificationsOptions
+  readonly #timer: NodeJS.Timeout
+  readonly #sender = new WebhookSender()
+  #config: NotifyConfig | undefined
+  #cluster: Notifier
+  #own: Notifier
+  /** The state of this agent's own messages. A copy is in a key, if it may write one, and is read after a restart. */
+  #ownState: NotificationState | undefined
+  #savedState = emptyState
+  #isSaving = false
+  #isLooking = false
+  #lookFrom: Millis = 0
+  #wasRefused = false
+  #undelivered: { since: Millis; reason: string } | undefined
+  #isBusy = { cluster: false, own: false }
+
+  constructor(options: NotificationsOptions) {
+    this.#options = options
+    this.#cluster = this.#notifier()
+    this.#own = this.#notifier()
+    this.#timer = setInterval(() => void this.#look(), lookEvery).unref()
+  }
+
+  /** Without a configuration nothing is sent. Unusable files do not keep the agent from starting. */
+  start(config: NotifyConfig | undefined): void {
+    const { log } = this.#options.io
+    this.#config = config
+    if (config === undefined) return
+    for (const file of filesReadableByAll(config)) {
+      log('warn', 'agent', `${file} has secrets, and every user of this host can read it: chmod o-r`)
+    }
+    try {
+      readWebhookTarget(config)
+    } catch (error) {
+      log('error', 'agent', `no messages can be sent: ${(error as Error).message}`)
+    }
+  }
+
+  /** @returns a function that applies the configuration @throws BadRequest if its files cannot be used */
+  prepareReload(config: NotifyConfig | undefined): () => void {
+    if (config !== undefined) readWebhookTarget(config)
+    return () => {
+      this.#config = config
+      this.#undelivered = undefined
+      this.#cluster.retryNow()
+      this.#own.retryNow()
+    }
+  }
+
+  /** See `OwnFacts.undelivered`. */
+  get undelivered() {
+    return this.#config && this.#undelivered
+  }
+
+  close(): void {
+    clearInterval(this.#timer)
+  }
+
+  /** Sends a message at once, and returns what the receiver answers. @throws Refused if there is no receiver, or no answer */
+  async test(): Promise<WebhookAnswer> {
+    const config = this.#config
+    if (config === undefined) throw new Refused('notify.url_file is not set: this agent sends no messages')
+    const { clock, random } = this.#options.io
+    const at = clock.wall()
+    const title = 'This is a test'
+    const detail = `Messages about problems come here from ${this.#self.node}.`
+    const news = [{ id: 'test', state: 'new' as const, status: 'warning' as const, title, detail, since: at, times: 1 }]
+    try {
+      return await this.#post(config, { id: random.uuid(), at, by: this.#self.node, news }, true)
+    } catch (error) {
+      throw new Refused((error as Error).message, { cause: error })
+    }
+  }
+
+  get #self() {
+    const { name, datacenter } = this.#options.agent.identity
+    return { node: name, datacenter }
+  }
+
+  #notifier(): Notifier {
+    const { random } = this.#options.io
+    return new Notifier({
+      node: this.#self.node,
+      pause: () => this.#config?.pause ?? 0,
+      newId: () => random.uuid(),
+    })
+  }
+
+  async #post(config: NotifyConfig, message: NotificationMessage, isTest = false): Promise<WebhookAnswer> {
+    const target = readWebhookTarget(config)
+    const payload = (isShort: boolean) => webhookPayload(config.format, message, this.#self, { isTest, isShort })
+    const long = payload(false)
+    const answer = await this.#sender.send(target, long)
+    const short = payload(true)
+    const isTooLong = (answer.status === 400 || answer.status === 413) && short.body !== long.body
+    return isTooLong ? this.#sender.send(target, short) : answer
+  }
+
+  async #look(): Promise<void> {
+    const config = this.#config
+    if (config === undefined || this.#isLooking || this.#moment.now < this.#lookFrom) return
+    this.#isLooking = true
+    const { agent, facts } = this.#options
+    let began = this.#moment.now
+    try {
+      // Loaded lazily: an agent without notifications does not need this code in memory.
+      const { reportedProblems } = await import('../diagnosis/problems/reported-problems.ts')
+      await import('../diagnosis/cluster-state.ts')
+      // The one-time import does not count as time spent looking.
+      began = this.#moment.now
+      const problems = reportedProblems(agent, await this.#clusterState(config), facts)
+      const moment = this.#moment
+      this.#cluster.observe(moment, problems.cluster, problems.isCovered)
+      this.#own.observe(moment, problems.own, () => false)
+      const { speakers } = problems
+      const [first = ''] = speakers
+      const place = speakers.indexOf(agent.identity.name)
+      const patience = takeoverAfter * (place === -1 ? speakers.length : place)
+      void this.#once('cluster', () => this.#tellOfCluster(config, { patience, first }))
+      void this.#once('own', () =>
+        this.#tellOfOwn(config, { patience: 0, mayTell: (id) => id !== 'leader' || place === 0 }),
+      )
+    } catch (error) {
+      // A failure here must not end the agent.
+      this.#options.io.log('error', 'agent', `cannot look for problems: ${(error as Error).message}`)
+    } finally {
+      this.#lookFrom = this.#moment.now + Math.min(lookPauseMax, lookShare * (this.#moment.now - began))
+      this.#isLooking = false
+    }
+  }
+
+  /** Builds the cluster's state in steps, so that other work goes on meanwhile. */
+  async #clusterState({ withOutput }: NotifyConfig): Promise<ClusterState> {
+    const { agent, io } = this.#options
+    const { clusterStateSteps } = await import('../diagnosis/cluster-state.ts')
+    const slice = new TimeSlice(io, sliceLength)
+    const steps = clusterStateSteps(agent, agent.wholeCatalog(), !withOutput)
+    for (;;) {
+      const { done, value } = steps.next()
+      if (done === true) return value
+      if (slice.isOver) await slice.yield()
+    }
+  }
+
+  get #moment() {
+    const { clock } = this.#options.io
+    return { now: clock.now(), wall: clock.wall() }
+  }
+
+  /** Sends one message at a time. */
+  async #once(which: 'cluster' | 'own', act: () => Promise<void>): Promise<void> {
+    if (this.#isBusy[which]) return
+    this.#isBusy[which] = true
+    try {
+      await act()
+    } catch (error) {
+      const isFirst = error instanceof PermissionDenied && !this.#wasRefused
+      const remedy = isFirst ? '; docs/reference/notifications.md says what the token of this agent needs' : ''
+      this.#wasRefused ||= isFirst
+      const reason = (error as Error).message
+      this.#options.io.log(isFirst ? 'warn' : 'debug', 'agent', `messages about problems wait: ${reason}${remedy}`)
+    } finally {
+      this.#isBusy[which] = false
+    }
+  }
+
+  async #tellOfCluster(config: NotifyConfig, turn: Turn): Promise<void> {
+    const { agent } = this.#options
+    while (agent.leader() !== '') {
+      const { state, index } = this.#stateIn(clusterKey)
+      const next = this.#cluster.next(this.#moment, state, turn)
+      if (next === undefined) {
+        if (!(await this.#sendDue(config, this.#cluster, state, turn))) return
+        continue
+      }
+      const value = Buffer.from(JSON.stringify(next))
+      const command = { type: 'kv.set', key: clusterKey, value, flags: '0', cas: index } as const
+      const write = agent.isLeader ? agent.writeAsLeader(command) : agent.write(command, agent.acl.ownKey('work'))
+      // Another agent may have written the key meanwhile: the next look finds what is left to report.
+      if (!(await write).value) return
+    }
+  }
+
+  async #tellOfOwn(config: NotifyConfig, turn: Turn): Promise<void> {
+    for (;;) {
+      // After a restart, the state comes from the key.
+      const state = this.#ownState ?? this.#stateIn(this.#ownKey).state
+      const next = this.#own.next(this.#moment, state, turn)
+      if (next !== undefined) this.#ownState = next
+      else if (!(await this.#sendDue(config, this.#own, state, turn))) break
+    }
+    void this.#saveOwn()
+  }
+
+  /** @returns whether a message was delivered, so that there may be another one */
+  async #sendDue(config: NotifyConfig, notifier: Notifier, state: NotificationState, turn: Turn): Promise<boolean> {
+    const message = notifier.due(this.#moment, state, turn)
+    if (message === undefined) return false
+    const { log } = this.#options.io
+    const { title } = messageText(message)
+    const failed = (reason: string, retryAfter?: Millis) => {
+      this.#undelivered = { since: this.#undelivered?.since ?? this.#moment.wall, reason }
+      const wait = notifier.sent(this.#moment, message, false, retryAfter)
+      log('warn', 'agent', `a message could not be delivered: ${reason}; tried again in ${wait / 1000} s`, { title })
+      return false
+    }
+    try {
+      const { status, text, retryAfter } = await this.#post(config, message)
+      if (status < 200 || status > 299) return failed(`the receiver answered ${status} ${text}`.trimEnd(), retryAfter)
+    } catch (error) {
+      return failed((error as Error).message)
+    }
+    notifier.sent(this.#moment, message, true)
+    this.#undelivered = undefined
+    log('info', 'agent', 'message delivered', { title })
+    return true
+  }
+
+  #stateIn(key: string): { state: NotificationState; index: number } {
+    const pair = this.#options.agent.view.kv(key).value
+    const text = pair === undefined ? undefined : Buffer.from(pair.value).toString()
+    return { state: parseState(text), index: pair?.modifyIndex ?? 0 }
+  }
+
+  get #ownKey(): string {
+    return `${agentKeysPrefix}notify/agents/${this.#self.node}`
+  }
+
+  /** Saves the state of own messages. If the token may not, a restart repeats those about lasting problems. */
+  async #saveOwn(): Promise<void> {
+    const { agent } = this.#options
+    const state = this.#ownState
+    if (state === undefined || state === this.#savedState || this.#isSaving || agent.leader() === '') return
+    this.#isSaving = true
+    const key = this.#ownKey
+    const isEmpty = Object.keys(state.open).length === 0 && state.messages.length === 0
+    const value = Buffer.from(JSON.stringify(state))
+    try {
+      if (!isEmpty) await agent.write({ type: 'kv.set', key, value, flags: '0' }, agent.acl.ownKey('work'))
+      else if (agent.view.kv(key).value !== undefined)
+        await agent.write({ type: 'kv.delete', key }, agent.acl.ownKey('work'))
+    } catch (error) {
+      this.#options.io.log('debug', 'agent', `what was told is not kept: ${(error as Error).message}`)
+    } finally {
+      this.#savedState = state
+      this.#isSaving = false
+    }
+  }
+}

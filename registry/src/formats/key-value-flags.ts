@@ -1,0 +1,20 @@
+/** Flags such as `-meta key=value`, which may be repeated. */
+import type { Invocation } from '../cli/command.ts'
+
+/** @throws Error that names a value without `=` */
+export function keyValueFlag({ allValues }: Pick<Invocation, 'allValues'>, flag: string): Record<string, string> {
+  return Object.fromEntries(
+    allValues(flag).map((text) => {
+      const at = text.indexOf('=')
+      if (at < 1) throw new Error(`-${flag}: expected key=value, received "${text}"`)
+      return [text.slice(0, at), text.slice(at + 1)]
+    }),
+  )
+}
+
+/** Warns of values that look like a list; as in Consul, they are not split. @param several how a second item looks */
+export function listWarnings(flag: string, values: readonly string[], several: RegExp): string[] {
+  return values
+    .filter((value) => several.test(value))
+    .map((value) => `-${flag}: "${value}" is one value; for several, repeat the flag`)
+}
