@@ -1,5 +1,5 @@
 /**
- * One class for each reason that a caller can act on. `http/error-response.ts` alone turns them into status codes, and `dns/` into rcodes.
+ * One class for each reason that a caller can act on. `http/steps/error-response.ts` alone turns them into status codes, and `dns/` into rcodes.
  * Messages start in lower case unless Consul's clients match the text. The class names travel between agents.
  */
 import type { Need } from './acl/access.ts'

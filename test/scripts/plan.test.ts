@@ -60,7 +60,10 @@ describe('the plan of a test run', () => {
 describe('the tests that a change selects', () => {
   it('are the suites of a source file', () => {
     assert.deepEqual(selectedBy('registry/src/raft/raft.ts'), [seeded])
-    assert.deepEqual(selectedBy('registry/src/http/kv.ts', 'compose/examples/caddy/Caddyfile'), [peer, examples])
+    assert.deepEqual(selectedBy('registry/src/http/endpoints/kv.ts', 'compose/examples/caddy/Caddyfile'), [
+      peer,
+      examples,
+    ])
   })
 
   it('are the changed test itself, also when only its snapshots changed', () => {

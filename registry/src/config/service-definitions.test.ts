@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { matchSnapshot } from '../../../test/snapshot.ts'
-import { serviceRegistration } from '../http/registration.ts'
+import { serviceRegistration } from '../http/json/registration.ts'
 import { type ParsedFiles, readTextInto } from './config-files.ts'
 import { readDefinitions } from './service-definitions.ts'
 

@@ -13,8 +13,8 @@ import {
   type ScriptPolicy,
   type ServiceWithChecks,
   serviceRegistration,
-} from '../http/registration.ts'
-import { isProxyKind } from '../http/service-fields.ts'
+} from '../http/json/registration.ts'
+import { isProxyKind } from '../http/json/service-fields.ts'
 import { type CheckId, consulServiceId, type ServiceId } from '../model.ts'
 
 /** The value of `service`, `services`, `check` or `checks` in a file, not validated. */

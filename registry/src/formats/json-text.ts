@@ -1,5 +1,5 @@
 /**
- * Parses JSON written by hand, and reports mistakes with their line. For request bodies see `http/decode-json.ts`, whose errors
+ * Parses JSON written by hand, and reports mistakes with their line. For request bodies see `http/json/decode-json.ts`, whose errors
  * are worded like Go's.
  */
 import { BadRequest } from '../errors.ts'

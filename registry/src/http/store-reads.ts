@@ -9,8 +9,8 @@ import { parseDuration } from '../formats/duration.ts'
 import type { Index, Millis, Node } from '../model.ts'
 import type { Indexed, StoreView, Topic } from '../store/view.ts'
 import type { EndpointCall } from './endpoint.ts'
-import { filterOf } from './filter.ts'
-import type { FilterSchema } from './filter-selector.ts'
+import { filterOf } from './json/filter.ts'
+import type { FilterSchema } from './json/filter-selector.ts'
 import { ClientDisconnected } from './request.ts'
 
 export interface ReadOptions {

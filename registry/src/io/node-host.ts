@@ -1,4 +1,4 @@
-/** Facts about this machine as Linux reports them; `http/host.ts` converts them to Consul's format. */
+/** Facts about this machine as Linux reports them; `http/endpoints/agent/host.ts` converts them to Consul's format. */
 import { readdir, readFile, statfs } from 'node:fs/promises'
 import { arch, hostname, machine, release, type } from 'node:os'
 

@@ -42,7 +42,7 @@ describe('the index of user events', () => {
   })
 
   it('is the one Consul shows for the same events', async () => {
-    const { eventIndex } = await import('../../src/http/events.ts')
+    const { eventIndex } = await import('../../src/http/endpoints/events.ts')
     const known = { id: '5bd1b985-e007-24b8-ab9b-baa9863c2efa' } as UserEvent
     assert.equal(eventIndex([known]), 17314655206607882818n)
     assert.equal(eventIndex([{ id: '56ff88fb-ffaa-6a0b-24f9-4fbf2a23544c' } as UserEvent]), 8216473668638293575n)

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { pack } from 'msgpackr/pack'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
-import { StateReader } from '../../src/http/state-records.ts'
+import { StateReader } from '../../src/http/endpoints/snapshot/state-records.ts'
 import { newerApiLevel } from '../../src/levels.ts'
 import { SingleNode } from './single-node.ts'
 

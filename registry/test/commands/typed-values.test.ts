@@ -19,7 +19,7 @@ import { agentPath } from '../../src/client/path.ts'
 import { instanceReasons } from '../../src/dns/instance-reasons.ts'
 import { questionFrom } from '../../src/dns/question.ts'
 import { type Message, types } from '../../src/formats/dns/message.ts'
-import { dnsWarnings } from '../../src/http/registration.ts'
+import { dnsWarnings } from '../../src/http/json/registration.ts'
 import { lineWith, matchOutput } from './output.ts'
 
 /** The advised address, without the quotes, prefix length, port or scheme of the typed one. */

@@ -5,7 +5,7 @@
 import { hash } from 'node:crypto'
 import type { StatePart } from '../../src/agent/surface.ts'
 import { LeadershipLost } from '../../src/errors.ts'
-import { StateReader, statePieces } from '../../src/http/state-records.ts'
+import { StateReader, statePieces } from '../../src/http/endpoints/snapshot/state-records.ts'
 import type { KvInput, KvOutput, KvRecorder } from '../linearizability/kv.ts'
 import { type ClientsOptions, randomAgent } from './agent-client-options.ts'
 import { sharedKeys } from './agent-keys.ts'

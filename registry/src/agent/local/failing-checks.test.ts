@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../../../test/mentions.ts'
-import { checkRegistration } from '../../http/registration.ts'
+import { checkRegistration } from '../../http/json/registration.ts'
 import type { Disk, Io, Log, ProbeOutcome } from '../../io/io.ts'
 import { Random } from '../../io/random.ts'
 import { LocalState } from './local-state.ts'

@@ -4,8 +4,8 @@ import { datacenterFlag, idleStaleFlag, staleFlag } from '../../client/node/agen
 import type { Flag } from '../../formats/flags.ts'
 import { parseHcl } from '../../formats/hcl.ts'
 import { duplicateNames, parseJsonText } from '../../formats/json-text.ts'
-import { type EntryFields, entryFields } from '../../http/config-entry-fields.ts'
-import { entryName } from '../../http/config-entry-rules.ts'
+import { type EntryFields, entryFields } from '../../http/endpoints/mesh/config-entry-fields.ts'
+import { entryName } from '../../http/endpoints/mesh/config-entry-rules.ts'
 import { decodeTextFile } from '../../lib/text-file.ts'
 import { type Command, CommandFailed, during, type Invocation, WrongUsage } from '../command.ts'
 

@@ -5,7 +5,7 @@ import { datacenterFlag, idleStaleFlag, staleFlag } from '../../client/node/agen
 import { sorted } from '../../formats/encode-json.ts'
 import { parseJsonText } from '../../formats/json-text.ts'
 import { keyValueFlag } from '../../formats/key-value-flags.ts'
-import { JsonFields } from '../../http/decode-json.ts'
+import { JsonFields } from '../../http/json/decode-json.ts'
 import { decodeTextFile } from '../../lib/text-file.ts'
 import { type Command, CommandFailed, columns, during, type Invocation, WrongUsage } from '../command.ts'
 import { intentionsWarning } from './config.ts'

@@ -1,7 +1,7 @@
 /** Do all services answer, and can everybody ask for them? */
 import type { CheckShape, ClusterProblemShape } from '../../client/client.ts'
 import { agentAddress } from '../../client/node/agent-connection.ts'
-import { addressWarnings, dnsWarnings } from '../../http/registration.ts'
+import { addressWarnings, dnsWarnings } from '../../http/json/registration.ts'
 import { shellWord } from '../../lib/shell-word.ts'
 import { serviceMaintenancePrefix } from '../../model.ts'
 import { problemsAbout, withAgent } from './cluster-problems.ts'

@@ -1,7 +1,7 @@
 /** The names, metadata and data directory of the node. */
 
 import { typedText } from '../../formats/typed-values.ts'
-import { metadataPairError } from '../../http/registration.ts'
+import { metadataPairError } from '../../http/json/registration.ts'
 import type { OptionReader } from '../option-reader.ts'
 import type { ValidationContext } from './validation-context.ts'
 

@@ -1,0 +1,201 @@
+/**
+ * `/v1/rollcall/acl/why?request=GET%20/v1/kv/a`, or `?name=web.service.consul` for DNS: what the token of this request would need for
+ * that one, and which rule of which policy decides. `&accessor=ID` asks about another token. The request is tried on an agent that
+ * changes nothing (`dry-run.ts`), so the answer comes from the checks themselves. One that depends on its body is sent with POST.
+ */
+
+import type { Need, Ruling } from '../../../acl/access.ts'
+import { AskedAuthorizer, type AskedNeed } from '../../../acl/asked-authorizer.ts'
+import { isNameSecret } from '../../../acl/refusal-message.ts'
+import { tokenAuthorizer } from '../../../acl/token-authorizer.ts'
+import { DryRun, dryRunSurface } from '../../../agent/acl/dry-run.ts'
+import { restrictedSurface } from '../../../agent/acl/restricted-surface.ts'
+import type { AgentSurface, TokenAccess } from '../../../agent/surface.ts'
+import type { AclReasonShape } from '../../../api/acl-shapes.ts'
+import { AclNotFound, BadRequest, PermissionDenied } from '../../../errors.ts'
+import { readBody } from '../../body.ts'
+import type { EndpointCall, Endpoints } from '../../endpoint.ts'
+import { bufferedRequest } from '../../request.ts'
+import { parsePath, splitTarget } from '../../request-target.ts'
+import { accessOf } from '../../request-token.ts'
+import { type HttpResponse, json } from '../../response.ts'
+import { endpointCall } from '../../router.ts'
+import { FailedRead } from '../../store-reads.ts'
+import { aclId, expectAcl } from './acl-requests.ts'
+
+export const aclWhyEndpoints: Endpoints = {
+  'GET /v1/rollcall/acl/why': {
+    summary:
+      'Needs of a request (`?request=GET /v1/kv/a`) or of a DNS name (`?name=`), and the rules that decide. `?accessor=`: for another token.',
+    permission: 'open',
+    needsAcl: true,
+    answer: explain,
+  },
+  'POST /v1/rollcall/acl/why': {
+    summary: 'Needs of a request (`?request=`) whose body, which decides them, is sent along.',
+    permission: 'open',
+    needsAcl: true,
+    answer: explain,
+  },
+}
+
+/** The outcome of a dry run. */
+interface Attempt {
+  refused: Need | undefined
+  /** The missing permission as its check gave it, which says whether the name is from the state. */
+  missing?: Need | undefined
+  notes: string[]
+}
+
+async function explain(call: EndpointCall): Promise<HttpResponse<AclReasonShape>> {
+  const { acl } = call.surface
+  const [request, name] = [call.query.get('request') ?? '', call.query.get('name') ?? '']
+  if ((request === '') === (name === '')) {
+    throw new BadRequest('expected ?request=, such as GET /v1/kv/a, or ?name= with a name as DNS is asked for it')
+  }
+  const own = askedToken(call, name !== '')
+  const authorizer = new AskedAuthorizer(own.authorizer)
+  const access: TokenAccess = { ...own, authorizer }
+  const restricted = restrictedSurface(dryRunSurface(call.surface), access)
+  const attempt =
+    name === '' ? await tryRequest(call, request, restricted, authorizer) : tryName(name, restricted, authorizer)
+  const { asked } = authorizer
+  const isRefused =
+    attempt.refused !== undefined ||
+    asked.some(({ need, ruling }) => !ruling.allowed && need.access !== 'read') ||
+    (asked.length > 0 && asked.every(({ ruling }) => !ruling.allowed))
+  // The names of rows that the token may not read stay secret, unless the request itself has them.
+  const isTold = ({ need }: AskedNeed) => need.name === '' || `${request}${name}`.includes(need.name)
+  // The rights of the asking token count, not those of the token that it asks about.
+  const named =
+    attempt.missing && isNameSecret(attempt.missing, accessOf(call).authorizer) ? undefined : attempt.refused
+  const told = asked.filter((each) => each.ruling.allowed || each.need === named || isTold(each))
+  const leftOut = told.length < asked.length ? ['Rows that the token may not read are left out'] : []
+  // Neither a request nor DNS has one of the agent's other tokens.
+  const origin = access.origin as AclReasonShape['Token']['Origin']
+  return json(call, {
+    Token: { AccessorID: access.accessor, Description: access.description, Origin: origin },
+    DefaultPolicy: acl.defaultPolicy,
+    Allowed: !isRefused,
+    Needs: told.map(({ need, ruling }) => needShape(need, ruling)),
+    Notes: [...told.flatMap(manyNames), ...leftOut, ...attempt.notes],
+  })
+}
+
+/** @throws PermissionDenied, AclNotFound */
+function askedToken(call: EndpointCall, isDns: boolean): TokenAccess {
+  const { acl, view, identity } = call.surface
+  const accessor = call.query.get('accessor') ?? ''
+  if (accessor === '') return isDns ? acl.agentAccess('dns') : accessOf(call)
+  expectAcl(call, 'read')
+  const token = view.acl.token(aclId(accessor, 'failed acl token lookup'))
+  if (token === undefined) throw new AclNotFound()
+  const settings = { datacenter: identity.datacenter, allowsByDefault: acl.defaultPolicy === 'allow' }
+  const authorizer = tokenAuthorizer(token, view.acl, settings)
+  return { accessor: token.accessor, description: token.description, key: '', origin: 'request', authorizer }
+}
+
+/** @param asked `GET /v1/kv/a` */
+async function tryRequest(
+  call: EndpointCall,
+  asked: string,
+  restricted: AgentSurface,
+  authorizer: AskedAuthorizer,
+): Promise<Attempt> {
+  const [verb = '', target = ''] = asked.trim().split(/\s+/, 2)
+  const method = verb.toUpperCase()
+  const { path, query } = splitTarget(target)
+  const parsed = parsePath(path)
+  const route = parsed.kind === 'path' ? call.router.find(parsed.path) : undefined
+  if (parsed.kind !== 'path' || !route?.verbs.has(method)) {
+    throw new BadRequest(`there is no request ${JSON.stringify(asked)}: expected one such as GET /v1/kv/a`)
+  }
+  const request = bufferedRequest({ method, target, signal: call.request.client.signal })
+  const tried = endpointCall(call, route, request, parsed.path, query)
+  const { permission, subject } = tried.endpoint
+  if (permission === 'open') return { refused: undefined, notes: ['It needs no token'] }
+  const need = typeof permission === 'function' ? permission(tried) : permission
+  if (need !== 'rows') {
+    return { refused: authorizer.ask(need).allowed ? undefined : need, missing: need, notes: [] }
+  }
+  if (subject !== undefined && tried.name !== '')
+    authorizer.ask({ resource: subject, access: 'read', name: tried.name })
+  // The dry run must not block, nor be forwarded.
+  for (const parameter of ['index', 'wait', 'dc']) tried.query.delete(parameter)
+  const body = await readBody(call)
+  const headers = { 'content-length': String(body.length) }
+  return outcome({ ...tried, surface: restricted, request: { ...request, headers, body } }, authorizer)
+}
+
+/** @throws BadRequest when more depends on the body than was asked */
+async function outcome(call: EndpointCall, authorizer: AskedAuthorizer): Promise<Attempt> {
+  try {
+    const { stream } = await call.endpoint.answer(call)
+    await stream?.cancel()
+    return { refused: undefined, notes: [] }
+  } catch (thrown) {
+    const error = thrown instanceof FailedRead ? thrown.cause : thrown
+    if (error instanceof PermissionDenied) {
+      return { refused: refusedNeed(error, authorizer), missing: error.need, notes: [] }
+    }
+    if (error instanceof DryRun) return { refused: undefined, notes: [] }
+    const { message } = error as Error
+    if (error instanceof BadRequest && authorizer.asked.length === 0) {
+      const remedy = 'send its body to this address with POST'
+      throw new BadRequest(`what the request needs depends on its body: ${remedy} (${message})`, { cause: error })
+    }
+    return { refused: undefined, notes: [`The request itself fails: ${message}`] }
+  }
+}
+
+/** The refused permission: the same object as among the questions, if it was one of them. */
+function refusedNeed({ need }: PermissionDenied, authorizer: AskedAuthorizer): Need | undefined {
+  const isSame = (asked: Need) =>
+    asked.resource === need?.resource && asked.access === need.access && asked.name === need.name
+  const known = authorizer.asked.find((each) => !each.ruling.allowed && isSame(each.need))
+  if (known !== undefined || need === undefined) return known?.need
+  authorizer.ask(need)
+  return need
+}
+
+/** Labels of a name that say what it is about: `web.service`, `n1.node`, `q.query`, perhaps with a datacenter behind them. */
+const dnsName = /^(?:(?<before>.+)\.)?(?<name>[^.]+)\.(?<kind>service|node|query)(?:\.[^.]+)?$/i
+
+function tryName(asked: string, restricted: AgentSurface, authorizer: AskedAuthorizer): Attempt {
+  const { domain } = restricted.identity
+  const plain = asked.replace(/\.$/, '').toLowerCase()
+  const below = plain.endsWith(`.${domain}`) ? plain.slice(0, -domain.length - 1) : undefined
+  const { name = '', kind = '', before = '' } = dnsName.exec(below ?? '')?.groups ?? {}
+  switch (kind) {
+    case 'node':
+      authorizer.ask({ resource: 'node', access: 'read', name: before === '' ? name : `${before}.${name}` })
+      break
+    case 'service':
+      authorizer.ask({ resource: 'service', access: 'read', name })
+      restricted.view.instances(name)
+      break
+    case 'query': {
+      const query = restricted.queries.resolve(before === '' ? name : `${before}.${name}`)
+      if (query === undefined) return { refused: undefined, notes: ['There is no such query'] }
+      authorizer.ask({ resource: 'service', access: 'read', name: query.service.service })
+      restricted.view.instances(query.service.service)
+      break
+    }
+    default:
+      return {
+        refused: undefined,
+        notes: [`It is no name of a service, node or query under ${domain}: it needs no token`],
+      }
+  }
+  return { refused: undefined, notes: [] }
+}
+
+function needShape({ resource, access, name }: Need, { allowed, rule, source }: Ruling) {
+  const decided = { Rule: rule ?? null, Source: source ?? null }
+  return { Resource: resource, Access: access, Name: name, Allowed: allowed, ...decided }
+}
+
+function manyNames({ need: { resource, access, name }, names }: AskedNeed): string[] {
+  if (names.size === 1) return []
+  return [`${resource}:${access} is needed for ${names.size} names, of which ${JSON.stringify(name)} is one`]
+}

@@ -1,0 +1,106 @@
+/** `/v1/agent/health/service/`: the health of a local service as one word and a status code, for load balancers. */
+
+import type { AgentSurface, LocalCheck, SelfSurface } from '../../../agent/surface.ts'
+import { Refused } from '../../../errors.ts'
+import { isMaintenance } from '../../../health/worst-status.ts'
+import type { ServiceDefinition } from '../../../model.ts'
+import type { EndpointCall, Endpoints } from '../../endpoint.ts'
+import { agentCheck, agentService } from '../../json/response-shapes.ts'
+import { needsOnLocalService, needsOnName } from '../../permissions.ts'
+import { type HttpResponse, json } from '../../response.ts'
+import { ofLocalState, sortedById, sortedServices } from './local-services.ts'
+
+type Aggregated = 'passing' | 'warning' | 'critical' | 'maintenance'
+
+const statusCode: Readonly<Record<Aggregated, number>> = { passing: 200, warning: 429, critical: 503, maintenance: 503 }
+const severity: readonly Aggregated[] = ['passing', 'warning', 'critical', 'maintenance']
+
+export const agentHealthEndpoints: Endpoints = {
+  'GET /v1/agent/health/service/name/:service': {
+    summary:
+      'Health of a service of the agent: 200 passing, 429 warning, 503 critical, 404 unknown. `?format=text`: one word.',
+    permission: needsOnName('service', 'read'),
+    ...ofLocalState,
+    answer: byName,
+  },
+  'GET /v1/agent/health/service/id/:service_id': {
+    summary: 'Health of one instance of the agent, with the same status codes.',
+    permission: needsOnLocalService('read'),
+    ...ofLocalState,
+    takesId: true,
+    answer: byId,
+  },
+}
+
+function byName(call: EndpointCall): HttpResponse {
+  if (call.name === '') throw new Refused('Missing service Name')
+  const found = sortedServices(call.surface)
+    .filter(({ name }) => name === call.name)
+    .map((service) => healthOf(call.surface, service))
+  if (found.length === 0) return answer(call, 404, `ServiceName ${call.name} Not Found`, [])
+  const worst = found.map(({ AggregatedStatus }) => AggregatedStatus).reduce(moreSevere)
+  return answer(call, statusCode[worst], worst, found)
+}
+
+function byId(call: EndpointCall): HttpResponse {
+  if (call.name === '') throw new Refused('Missing serviceID')
+  const service = sortedServices(call.surface).find(({ id }) => id === call.name)
+  if (service === undefined) {
+    const nothing = { AggregatedStatus: 'critical', Service: null, Checks: null }
+    return answer(call, 404, `ServiceId ${call.name} not found`, nothing)
+  }
+  const health = healthOf(call.surface, service)
+  return answer(call, statusCode[health.AggregatedStatus], health.AggregatedStatus, health)
+}
+
+function healthOf(surface: AgentSurface, service: ServiceDefinition) {
+  const checks = sortedById(surface.local.healthChecks(service.id))
+  const own = checks.filter(({ result }) => result.serviceId !== '')
+  const first = [...own, ...checks.filter(({ result }) => result.serviceId === '')]
+  return {
+    AggregatedStatus: checks.map(statusOf).reduce(moreSevere, 'passing'),
+    Service: agentService(service, surface.identity.datacenter),
+    Checks: first.map((check) => shapedCheck(surface, check, service)),
+  }
+}
+
+/** On these paths Consul writes the definition with all its zero values, and leaves the type empty. */
+function shapedCheck(surface: SelfSurface, check: LocalCheck, service: ServiceDefinition) {
+  const ofService = check.result.serviceId === '' ? undefined : service
+  const shaped = agentCheck(surface.identity.name, check, ofService)
+  return {
+    ...shaped,
+    ServiceTags: shaped.ServiceTags.length === 0 ? null : shaped.ServiceTags,
+    Type: '',
+    Definition: {
+      Interval: '0s',
+      Timeout: '0s',
+      DeregisterCriticalServiceAfter: '0s',
+      HTTP: '',
+      Header: null,
+      Method: '',
+      Body: '',
+      TLSSkipVerify: false,
+      TCP: '',
+    },
+  }
+}
+
+function statusOf(check: LocalCheck): Aggregated {
+  if (isMaintenance(check.result.id)) return 'maintenance'
+  const { status } = check.result
+  return status === 'passing' || status === 'warning' ? status : 'critical'
+}
+
+function moreSevere(a: Aggregated, b: Aggregated): Aggregated {
+  return severity.indexOf(a) >= severity.indexOf(b) ? a : b
+}
+
+/** JSON, or one word when the client asks for text. */
+function answer(call: EndpointCall, status: number, reason: string, body: unknown): HttpResponse {
+  // Header values are limited to printable ASCII; names are not.
+  const headers = { 'X-Consul-Reason': reason.replace(/[^\x20-\x7e]/g, '?') }
+  const wantsText = call.query.get('format') === 'text' || (call.request.headers.accept ?? '').startsWith('text/plain')
+  if (!wantsText) return json(call, body, headers, status)
+  return { status, headers: { 'Content-Type': 'text/plain', ...headers }, body: reason }
+}

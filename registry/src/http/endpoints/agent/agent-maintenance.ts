@@ -1,0 +1,84 @@
+/** Maintenance mode: a critical check that keeps traffic away from a node or service until it is removed. */
+
+import { BadRequest, NotFound } from '../../../errors.ts'
+import { typedTruth } from '../../../formats/typed-values.ts'
+import type { CheckDefinition } from '../../../health/check-definition.ts'
+import { nodeMaintenanceId, serviceMaintenancePrefix } from '../../../model.ts'
+import type { EndpointCall, Endpoints } from '../../endpoint.ts'
+import { needsOnAgent, needsOnLocalService } from '../../permissions.ts'
+import { empty, type HttpResponse } from '../../response.ts'
+import { writeCause } from '../catalog/write-cause.ts'
+import { localServices, ofLocalState, unknownIdMessage } from './local-services.ts'
+
+export const maintenanceEndpoints: Endpoints = {
+  'PUT /v1/agent/maintenance': {
+    summary: 'Takes the node out of service with `?enable=true`, and back with `?enable=false`. `?reason=` is shown.',
+    permission: needsOnAgent('node', 'write'),
+    datacenter: 'agent',
+    answer: nodeMaintenance,
+  },
+  'PUT /v1/agent/service/maintenance/:service_id': {
+    summary: 'Takes a service out of service with `?enable=true`, and back with `?enable=false`. `?reason=` is shown.',
+    permission: needsOnLocalService('write'),
+    ...ofLocalState,
+    takesId: true,
+    answer: serviceMaintenance,
+  },
+}
+
+function nodeMaintenance(call: EndpointCall): Promise<HttpResponse> {
+  const { query } = call
+  return setMaintenance(call, {
+    ...maintenanceCheck('node', query),
+    id: nodeMaintenanceId,
+    name: 'Node Maintenance Mode',
+  })
+}
+
+function serviceMaintenance(call: EndpointCall): Promise<HttpResponse> {
+  const { surface, name, query } = call
+  if (name === '') throw new BadRequest('Missing service ID')
+  enableParameter(query)
+  if (!localServices(surface).has(name)) throw new NotFound(unknownIdMessage('service', name))
+  return setMaintenance(call, {
+    ...maintenanceCheck('service', query),
+    id: serviceMaintenancePrefix + name,
+    name: 'Service Maintenance Mode',
+    serviceId: name,
+  })
+}
+
+/** Enabling twice keeps the first reason, as in Consul. */
+async function setMaintenance(call: EndpointCall, check: CheckDefinition): Promise<HttpResponse> {
+  const { surface } = call
+  const enable = enableParameter(call.query)
+  const on = surface.local.checks().some(({ result }) => result.id === check.id)
+  if (enable && !on) await surface.local.registerCheck(check)
+  if (!enable && on) await surface.local.deregisterCheck(check.id, writeCause(call))
+  return empty()
+}
+
+function enableParameter(query: URLSearchParams): boolean {
+  const value = query.get('enable')
+  if (value === null || value === '') throw new BadRequest('Missing value for enable')
+  const truth = typedTruth(value).value
+  if (truth !== undefined) return truth
+  throw new BadRequest(`Invalid value for enable: ${JSON.stringify(value)}`)
+}
+
+function maintenanceCheck(what: 'node' | 'service', query: URLSearchParams): CheckDefinition {
+  return {
+    id: '',
+    name: '',
+    notes:
+      query.get('reason') ||
+      `Maintenance mode is enabled for this ${what}, but no reason was provided. This is a default message.`,
+    serviceId: '',
+    initialStatus: 'critical',
+    initialOutput: '',
+    successesBeforePassing: 0,
+    failuresBeforeCritical: 0,
+    deregisterServiceAfter: 0,
+    how: { type: 'maintenance' },
+  }
+}

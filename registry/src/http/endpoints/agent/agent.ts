@@ -1,0 +1,383 @@
+/**
+ * `/v1/agent/`: this node alone. Its registered services and checks (anti-entropy copies them into the catalog), the
+ * members as gossip reports them, and operations on the agent itself: join, leave, reload.
+ */
+
+import { hostTokenAccessors } from '../../../agent/security/host-tokens.ts'
+import type { AgentSurface, MembersSurface, SelfSurface, StateSurface } from '../../../agent/surface.ts'
+import type { AgentServiceShape, CheckShape, MemberShape, SelfShape } from '../../../api/shapes.ts'
+import { BadRequest, NotFound, PermissionDenied, Refused } from '../../../errors.ts'
+import { encode } from '../../../formats/encode-json.ts'
+import { typedTruth } from '../../../formats/typed-values.ts'
+import { isMaintenance } from '../../../health/worst-status.ts'
+import { BoundedCache } from '../../../lib/bounded-cache.ts'
+import { type CheckStatus, isLive, noBuildDate } from '../../../model.ts'
+import { readBody } from '../../body.ts'
+import type { EndpointCall, Endpoints } from '../../endpoint.ts'
+import { JsonFields, parseJson } from '../../json/decode-json.ts'
+import { filterOf } from '../../json/filter.ts'
+import { checkSchema, memberSchema, serviceSchema } from '../../json/filter-selector.ts'
+import {
+  checkRegistration,
+  dnsWarnings,
+  remoteScriptsDisabled,
+  type ScriptPolicy,
+  serviceRegistration,
+} from '../../json/registration.ts'
+import { agentCheck, agentService, consulMember } from '../../json/response-shapes.ts'
+import { needs, needsOnAgent, needsOnLocalService } from '../../permissions.ts'
+import { empty, type HttpResponse, json, text } from '../../response.ts'
+import { leftOutHeader, parseReadOptions, waitForChange } from '../../store-reads.ts'
+import { consulCoordinate } from '../catalog/coordinates.ts'
+import { logDroppedFields } from '../catalog/dropped-fields.ts'
+import { writeCause } from '../catalog/write-cause.ts'
+import { localServices, ofLocalState, sortedById, sortedServices, unknownIdMessage } from './local-services.ts'
+
+const readsAgent = { permission: needsOnAgent('agent', 'read'), datacenter: 'agent' } as const
+const changesAgent = { permission: needsOnAgent('agent', 'write'), datacenter: 'agent' } as const
+const ofRows = { permission: 'rows', ...ofLocalState } as const
+const ofOneRow = { ...ofRows, takesId: true } as const
+
+export const agentEndpoints: Endpoints = {
+  'GET /v1/agent/self': {
+    summary: 'Configuration, member and coordinate of the agent.',
+    ...readsAgent,
+    answer: (call) => json(call, selfShape(call.surface)),
+  },
+  'GET /v1/agent/version': {
+    summary: 'Version of the agent.',
+    ...readsAgent,
+    answer: (call) => json(call, version(call.surface)),
+  },
+  'GET /v1/agent/members': {
+    summary: 'Members that the agent knows by gossip. `?wan=1`: servers of all datacenters.',
+    permission: 'rows',
+    datacenter: 'agent',
+    answer: members,
+  },
+  'PUT /v1/agent/join/:address': {
+    summary: 'Makes the agent join another one. `?wan=1`: a server of another datacenter.',
+    ...changesAgent,
+    answer: join,
+  },
+  'PUT /v1/agent/leave': { summary: 'Makes the agent leave the cluster and end.', ...changesAgent, answer: leave },
+  'PUT /v1/agent/force-leave/:node': {
+    summary:
+      'Makes a failed member count as left. `?prune`: removes it at once. `?wan`: only among the servers of all datacenters.',
+    permission: needs('operator', 'write'),
+    datacenter: 'agent',
+    answer: forceLeave,
+  },
+  'PUT /v1/agent/reload': {
+    summary: 'Makes the agent read its configuration files again.',
+    ...changesAgent,
+    answer: reload,
+  },
+}
+
+export const refusalEndpoints: Endpoints = {
+  'GET /v1/rollcall/refusal': {
+    summary: 'Why the agent refused the last registration of the service `?id=`; an empty text if it did not.',
+    ...readsAgent,
+    answer: (call) => json(call, call.once(refusals).get(call.query.get('id') ?? '') ?? ''),
+  },
+}
+
+export const localEndpoints: Endpoints = {
+  'GET /v1/agent/services': { summary: 'Services that are registered with the agent.', ...ofRows, answer: services },
+  'GET /v1/agent/service/:service_id': {
+    summary: 'One service that is registered with the agent.',
+    ...ofOneRow,
+    permission: needsOnLocalService('read'),
+    answer: service,
+  },
+  'PUT /v1/agent/service/register': {
+    summary: 'Registers a service, with its checks. `?replace-existing-checks=true`: without those that it had.',
+    ...ofRows,
+    answer: registerService,
+  },
+  'PUT /v1/agent/service/deregister/:service_id': {
+    summary: 'Removes a service and its checks.',
+    ...ofOneRow,
+    answer: deregisterService,
+  },
+  'GET /v1/agent/checks': { summary: 'Checks that are registered with the agent.', ...ofRows, answer: checks },
+  'PUT /v1/agent/check/register': {
+    summary: 'Registers a check of the node, or of a service.',
+    ...ofRows,
+    answer: registerCheck,
+  },
+  'PUT /v1/agent/check/deregister/:check_id': { summary: 'Removes a check.', ...ofOneRow, answer: deregisterCheck },
+  'PUT /v1/agent/check/pass/:check_id': {
+    summary: 'Sets a TTL check to `passing`. `?note=`: its output.',
+    ...ofOneRow,
+    answer: (call) => updateTtl(call, 'passing'),
+  },
+  'PUT /v1/agent/check/warn/:check_id': {
+    summary: 'Sets a TTL check to `warning`. `?note=`: its output.',
+    ...ofOneRow,
+    answer: (call) => updateTtl(call, 'warning'),
+  },
+  'PUT /v1/agent/check/fail/:check_id': {
+    summary: 'Sets a TTL check to `critical`. `?note=`: its output.',
+    ...ofOneRow,
+    answer: (call) => updateTtl(call, 'critical'),
+  },
+  'PUT /v1/agent/check/update/:check_id': {
+    summary: 'Sets status and output of a TTL check, from the body.',
+    ...ofOneRow,
+    answer: updateCheck,
+  },
+}
+
+function selfShape(surface: AgentSurface) {
+  const { identity } = surface
+  const own = surface.ownMember()
+  const configuration = surface.configuration()
+  return {
+    Config: {
+      Datacenter: identity.datacenter,
+      PrimaryDatacenter: String(configuration.PrimaryDatacenter ?? identity.datacenter),
+      NodeName: identity.name,
+      NodeID: identity.id,
+      Revision: '',
+      Server: identity.server,
+      Version: identity.version,
+      BuildDate: noBuildDate,
+    },
+    DebugConfig: { ...configuration, NodeID: identity.id },
+    Coord: consulCoordinate(surface.coordinates.own),
+    Member: own === undefined ? null : consulMember(own),
+    Stats: surface.statistics(),
+    Meta: identity.meta,
+  } satisfies Omit<SelfShape, 'Member'> & Record<'Coord' | 'Member', unknown>
+}
+
+/** The version endpoint of Consul 1.11 and later. There is no build date or commit: the agent runs from source. */
+function version({ identity }: SelfSurface): unknown {
+  return { SHA: '', BuildDate: noBuildDate, HumanVersion: identity.version, FIPS: '' }
+}
+
+function members(call: EndpointCall): HttpResponse<MemberShape[]> {
+  const { surface, query } = call
+  const segment = query.get('segment') ?? ''
+  if (segment !== '' && segment !== '_all') {
+    throw new Refused('Network segments are not supported in this version of Consul')
+  }
+  // As in Consul 1.8, `?wan` without a value selects the LAN.
+  const pool = query.get('wan') ? 'wan' : 'lan'
+  const keep = filterOf(query, memberSchema)
+  const all = surface.members(pool).map(consulMember)
+  // This agent is a member itself: without any, the token may read none.
+  const headers = pool === 'lan' && all.length === 0 ? leftOutHeader({ leftOut: true }) : {}
+  return json(call, keep === undefined ? all : all.filter(keep), headers)
+}
+
+function services(call: EndpointCall): HttpResponse<Record<string, AgentServiceShape>> {
+  const keep = filterOf(call.query, serviceSchema)
+  const all = sortedServices(call.surface).map((each) => agentService(each, call.surface.identity.datacenter))
+  const kept = keep === undefined ? all : all.filter(keep)
+  return json(call, Object.fromEntries(kept.map((each) => [each.ID, each])))
+}
+
+function checks(call: EndpointCall): HttpResponse<Record<string, CheckShape>> {
+  const { surface } = call
+  let keep: ReturnType<typeof filterOf>
+  try {
+    keep = filterOf(call.query, checkSchema)
+  } catch (error) {
+    // On this path alone, Consul leaves out the prefix of the message.
+    throw new Refused((error as Error).message.replace(/^Failed to create boolean expression evaluator: /, ''))
+  }
+  const services = localServices(surface)
+  const all = sortedById(surface.local.checks()).map((check) =>
+    agentCheck(surface.identity.name, check, services.get(check.result.serviceId)),
+  )
+  const kept = keep === undefined ? all : all.filter(keep)
+  return json(call, Object.fromEntries(kept.map((each) => [each.CheckID, each])))
+}
+
+/** One service; with `?hash=`, waits until its content hash differs. */
+async function service(call: EndpointCall): Promise<HttpResponse<AgentServiceShape>> {
+  const { surface, name, query } = call
+  const look = () => {
+    const found = localServices(surface).get(name)
+    if (found === undefined) throw new NotFound(`unknown service ID: ${name}`)
+    const shaped = agentService(found, surface.identity.datacenter)
+    return { shaped, hash: contentHash(encode(shaped)) }
+  }
+  const read = parseReadOptions(call)
+  const known = query.get('hash') ?? ''
+  let found = look()
+  if (known === found.hash) {
+    // A local registration wakes this wait when anti-entropy has written it to the catalog.
+    const topics = [{ kind: 'node' as const, node: surface.identity.name }]
+    found = await waitForChange(call, read.wait, topics, (over) => {
+      const now = look()
+      return over || now.hash !== known ? now : undefined
+    })
+  }
+  const { shaped, hash } = found
+  return json(call, { ...shaped, ContentHash: hash }, { 'X-Consul-Contenthash': hash })
+}
+
+/** FNV-1a, 64 bits: detects changes, is no protection against forgery. */
+function contentHash(content: string): string {
+  let hash = 0xcbf29ce484222325n
+  for (const byte of Buffer.from(content)) hash = ((hash ^ BigInt(byte)) * 0x100000001b3n) & 0xffff_ffff_ffff_ffffn
+  return hash.toString(16).padStart(16, '0')
+}
+
+/** Why the last registration with each id was refused. */
+const refusals = () => new BoundedCache<string, string>(256 * 1024)
+
+async function registerService(call: EndpointCall): Promise<HttpResponse> {
+  const body = parseJson(await readBody(call))
+  const { ID: id } = (body ?? {}) as { ID?: unknown }
+  try {
+    const { service, checks } = serviceRegistration(body, scriptsOf(call))
+    for (const warning of dnsWarnings(service)) call.services.log('warn', 'agent', warning)
+    const replace = typedTruth(call.query.get('replace-existing-checks') ?? '').value === true
+    await call.surface.local.registerService(service, checks, replace, writeCause(call))
+    call.once(refusals).delete(service.id)
+    logDroppedFields(call, body, 'service', 'agent')
+    return empty()
+  } catch (error) {
+    const { message } = error as Error
+    if (typeof id === 'string') call.once(refusals).set(id, message, 100 + id.length + message.length)
+    throw error
+  }
+}
+
+function scriptsOf({ settings }: EndpointCall): ScriptPolicy {
+  return settings.remoteScripts ? 'allowed' : remoteScriptsDisabled
+}
+
+/** As in Consul 1.8, an unknown id is no error: clients often deregister twice when they stop. */
+async function deregisterService(call: EndpointCall): Promise<HttpResponse> {
+  const { surface, name } = call
+  if (name === '') throw new Refused('ServiceID missing')
+  await ignoreNotFound(surface.local.deregisterService(name, writeCause(call)))
+  return empty()
+}
+
+async function registerCheck(call: EndpointCall): Promise<HttpResponse> {
+  const body = parseJson(await readBody(call))
+  await call.surface.local.registerCheck(checkRegistration(body, scriptsOf(call)))
+  logDroppedFields(call, body, 'check', 'agent')
+  return empty()
+}
+
+async function deregisterCheck({ surface, name }: EndpointCall): Promise<HttpResponse> {
+  if (name === '') throw new Refused('CheckID missing')
+  await ignoreNotFound(surface.local.deregisterCheck(name))
+  return empty()
+}
+
+async function ignoreNotFound(done: Promise<void>): Promise<void> {
+  try {
+    await done
+  } catch (error) {
+    if (!(error instanceof NotFound)) throw error
+  }
+}
+
+async function updateCheck(call: EndpointCall): Promise<HttpResponse> {
+  const fields = new JsonFields(parseJson(await readBody(call)), 'checkUpdate')
+  const status = fields.text('Status')
+  if (status !== 'passing' && status !== 'warning' && status !== 'critical') {
+    throw new BadRequest(`Invalid check status: '${status}'`)
+  }
+  return updateTtl(call, status, fields.text('Output'))
+}
+
+async function updateTtl(
+  { surface, name: id, query }: EndpointCall,
+  status: CheckStatus,
+  output = query.get('note') ?? '',
+): Promise<HttpResponse> {
+  const withoutTtl = `CheckID ${JSON.stringify(id)} does not have associated TTL`
+  if (isMaintenance(id)) throw new Refused(withoutTtl)
+  try {
+    await surface.local.updateTtl(id, status, output, query.get('reason') ?? undefined)
+  } catch (error) {
+    if (!(error instanceof NotFound || error instanceof BadRequest)) throw error
+    // Clients register again upon the status and the words of Consul 1.8, and npm's `consul` drops texts of 80 characters or more.
+    // So the hint of later Consuls follows only where it names the mistake.
+    const isName = surface.local.checks().some(({ definition }) => [definition.name, definition.serviceId].includes(id))
+    const isMistaken = error instanceof NotFound && id !== '' && isName
+    throw new Refused(isMistaken ? `${withoutTtl}. ${unknownIdMessage('check', id)}` : withoutTtl)
+  }
+  return empty()
+}
+
+async function join({ surface, name, query }: EndpointCall): Promise<HttpResponse> {
+  const pool = query.get('wan') ? 'wan' : 'lan'
+  if (pool === 'wan' && !surface.identity.server) throw new Refused('Must be a server to join WAN cluster')
+  if (name === '') throw joinFailed(['Failed to resolve : lookup : no such host'])
+  try {
+    await surface.join([name], pool)
+  } catch (error) {
+    const host = name.replace(/^\[(.*)\](:\d+)?$|^([^:]*):\d+$/, '$1$3')
+    const causes: unknown[] = error instanceof AggregateError ? error.errors : [error]
+    throw joinFailed(
+      causes.map((cause) => {
+        const reason = cause instanceof Error ? cause.message : String(cause)
+        return reason.startsWith('Failed to') ? reason : `Failed to join ${host}: ${reason}`
+      }),
+    )
+  }
+  return empty()
+}
+
+/** Errors in the format of Go's multierror, which ends with an empty line. */
+function joinFailed(reasons: string[]): Refused {
+  const count = reasons.length === 1 ? '1 error' : `${reasons.length} errors`
+  return new Refused(`${count} occurred:\n${reasons.map((reason) => `\t* ${reason}\n`).join('')}\n`)
+}
+
+async function reload({ services }: EndpointCall): Promise<HttpResponse> {
+  if (services.reload === undefined) return empty(404)
+  await services.reload()
+  return empty()
+}
+
+async function leave({ surface }: EndpointCall): Promise<HttpResponse> {
+  await surface.leave(true)
+  return empty()
+}
+
+async function forceLeave({ surface, name, query }: EndpointCall): Promise<HttpResponse> {
+  const onlyWan = query.has('wan')
+  const tokens = query.has('prune') && !onlyWan ? hostTokenAccessors(name, surface.view.acl) : []
+  try {
+    const done = await surface.forceLeave(name, query.has('prune'), onlyWan)
+    // Consul's answer is empty, and clients ignore the body.
+    if (done === 'stays') {
+      return text(200, `${name} is alive and stays a member; let it leave by itself, or stop it and ask again`)
+    }
+  } catch (error) {
+    if (!(error instanceof NotFound)) throw error
+    // The node's tokens may outlast its gossip entry.
+    if (tokens.length === 0) throw new Refused(`agent: No node found with name '${name}'`)
+  }
+  return tokens.length === 0 ? empty() : removeTokens(surface, name, tokens)
+}
+
+/** Deletes the tokens that the cluster gave to a host that is gone. */
+async function removeTokens(
+  surface: StateSurface & MembersSurface,
+  host: string,
+  accessors: readonly string[],
+): Promise<HttpResponse> {
+  if (surface.members('lan').some((member) => member.name === host && isLive(member))) {
+    return text(200, `${host} is not known to have failed yet, so it keeps its tokens; ask again when it is`)
+  }
+  try {
+    for (const accessor of accessors) await surface.write({ type: 'acl.token.delete', accessor })
+  } catch (error) {
+    if (!(error instanceof PermissionDenied)) throw error
+    return text(200, `${host} is no member any more, but its tokens stay: to remove them takes acl:write`)
+  }
+  return empty()
+}

@@ -1,0 +1,81 @@
+/**
+ * `GET /v1/agent/metrics`: the last ten seconds as JSON, or everything since the start for Prometheus, both with Consul's names.
+ * `GET /metrics`, where Prometheus looks by default: our own names (`agent/metrics/prometheus-names.ts`).
+ */
+
+import { intervalLength, type MetricInterval, type ValueSummary } from '../../../agent/metrics/telemetry.ts'
+import { encode, sorted } from '../../../formats/encode-json.ts'
+import { goTimeString } from '../../../formats/go-time.ts'
+import type { EndpointCall, Endpoints } from '../../endpoint.ts'
+import { needsOnAgent } from '../../permissions.ts'
+import { empty, type HttpResponse, json } from '../../response.ts'
+import { consulFamilies, ownFamilies, prometheusPage } from './prometheus-page.ts'
+
+export const metricsEndpoints: Endpoints = {
+  'GET /v1/agent/metrics': {
+    summary: 'Metrics of the last ten seconds. `?format=prometheus`: since the start, with the names of Consul.',
+    permission: needsOnAgent('agent', 'read'),
+    datacenter: 'agent',
+    answer: metrics,
+  },
+  'GET /v1/agent/metrics/stream': {
+    summary: 'The same every ten seconds, a line of JSON each, for as long as the client is connected.',
+    permission: needsOnAgent('agent', 'read'),
+    datacenter: 'agent',
+    answer: metricsStream,
+  },
+}
+
+export const prometheusEndpoints: Endpoints = {
+  'GET /metrics': {
+    summary: 'Metrics for Prometheus, since the start of the agent.',
+    permission: needsOnAgent('agent', 'read'),
+    answer: ({ services: { telemetry } }) =>
+      telemetry === undefined ? empty(404) : prometheusPage(ownFamilies(telemetry.unprefixedSeries())),
+  },
+}
+
+function metrics(call: EndpointCall) {
+  const { telemetry } = call.services
+  if (telemetry === undefined) return empty(404)
+  if (call.query.get('format') !== 'prometheus') return json(call, intervalShape(telemetry.latest))
+  return prometheusPage(consulFamilies(telemetry.series()))
+}
+
+/** A client that reads too slowly misses intervals: nothing is kept for it. */
+function metricsStream({ services: { telemetry } }: EndpointCall): HttpResponse {
+  if (telemetry === undefined) return empty(404)
+  const stream = new ReadableStream<Uint8Array>(
+    {
+      pull: async (controller) => {
+        controller.enqueue(Buffer.from(`${encode(intervalShape(await telemetry.nextInterval()))}\n`))
+      },
+    },
+    { highWaterMark: 0 },
+  )
+  return { status: 200, headers: {}, body: '', stream }
+}
+
+function intervalShape({ at, gauges, counters, samples }: MetricInterval) {
+  const shaped = (each: { name: string; labels: Readonly<Record<string, string>>; spread: ValueSummary }) => {
+    const { count, sum, min, max, mean, deviation } = each.spread
+    return {
+      Name: each.name,
+      Count: count,
+      Rate: sum / (intervalLength / 1000),
+      Sum: sum,
+      Min: min,
+      Max: max,
+      Mean: mean,
+      Stddev: deviation,
+      Labels: sorted(each.labels),
+    }
+  }
+  return {
+    Timestamp: goTimeString(at),
+    Gauges: gauges.map(({ name, value, labels }) => ({ Name: name, Value: value, Labels: sorted(labels) })),
+    Points: [],
+    Counters: counters.map(shaped),
+    Samples: samples.map(shaped),
+  }
+}

@@ -1,0 +1,67 @@
+/** Logs, once for each field, the fields of an accepted registration that the catalog does not keep. */
+
+import { newerApiLevel } from '../../../levels.ts'
+import type { EndpointCall } from '../../endpoint.ts'
+
+type Row = 'node' | 'service' | 'check'
+
+const ofEnterprise = ['Namespace', 'Partition', 'PeerName']
+const neverKept: Readonly<Record<Row, readonly string[]>> = {
+  node: [...ofEnterprise, 'Locality'],
+  service: [...ofEnterprise, 'Kind', 'Proxy', 'Connect', 'AI'],
+  check: [...ofEnterprise, 'ExposedPort', 'Definition.SessionName'],
+}
+/** Fields that the catalog keeps from `newerApiLevel` on. Until then only the agent keeps them. */
+const keptLater: Readonly<Record<Row, readonly string[]>> = {
+  node: [],
+  service: ['Ports', 'SocketPath', 'Locality'],
+  check: ['Interval', 'Timeout'],
+}
+
+/** Members that hold rows, by their names in lower case. */
+const rowsByName = new Map<string, Row>([
+  ['node', 'node'],
+  ['service', 'service'],
+  ['check', 'check'],
+  ['checks', 'check'],
+])
+
+const said = () => new Set<string>()
+
+/** @param body as it was sent @param row the kind of its top level; operations of a transaction name their own */
+export function logDroppedFields(call: EndpointCall, body: unknown, row: Row, to: 'agent' | 'catalog'): void {
+  const isEarly = to === 'catalog' && call.surface.view.level < newerApiLevel
+  for (const [kind, path] of givenFields(body, row)) {
+    const isIt = (name: string) => name.toLowerCase() === path
+    const never = neverKept[kind].find(isIt)
+    const field = never ?? (isEarly ? keptLater[kind].find(isIt) : undefined)
+    const subject = `${field} of a ${kind}`
+    if (field === undefined || call.once(said).has(subject)) continue
+    call.once(said).add(subject)
+    const reason = never
+      ? 'it has no meaning here'
+      : `the catalog has it from level ${newerApiLevel} on. Register again when "registry operator levels" shows that`
+    call.services.log('warn', 'agent', `${subject} was registered and is not kept: ${reason}`)
+  }
+}
+
+/** Names, in lower case, of the fields that have a value. */
+function* givenFields(value: unknown, row: Row, prefix = '', depth = 0): Generator<[Row, string]> {
+  if (typeof value !== 'object' || value === null || depth > depthMax) return
+  for (const [key, member] of Object.entries(value)) {
+    const name = key.toLowerCase().replaceAll('_', '')
+    const inner = Array.isArray(value) ? row : rowsByName.get(name)
+    if (inner !== undefined) yield* givenFields(member, inner, '', depth + 1)
+    else if (name === 'definition') yield* givenFields(member, row, 'definition.', depth + 1)
+    else if (hasValue(member, depth)) yield [row, prefix + name]
+  }
+}
+
+/** Limit of the nesting that is inspected: a body may nest as deeply as it is long. */
+const depthMax = 8
+
+/** Clients send zero values at every depth, and `default` for the only namespace and partition. */
+function hasValue(value: unknown, depth: number): boolean {
+  if (typeof value !== 'object' || value === null) return Boolean(value) && value !== 'default'
+  return depth > depthMax || Object.values(value).some((member) => hasValue(member, depth + 1))
+}

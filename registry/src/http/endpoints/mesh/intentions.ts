@@ -1,0 +1,295 @@
+/**
+ * `/v1/connect/intentions`: by the names of source and destination, or by id as before Consul 1.9. Both forms change the entry
+ * `service-intentions` of the destination. Intentions have no effect here: `check` says what a mesh would do.
+ */
+import type { IntentionRequest, IntentionShape } from '../../../api/config-shapes.ts'
+import { BadRequest, PermissionDenied, Refused } from '../../../errors.ts'
+import type { ConfigEntry } from '../../../model.ts'
+import {
+  type Intention,
+  type IntentionQuery,
+  type IntentionSource,
+  intentionsKind,
+  isLocalSource,
+} from '../../../store/intentions.ts'
+import type { StoreView } from '../../../store/view.ts'
+import { readBody } from '../../body.ts'
+import type { EndpointCall, Endpoints } from '../../endpoint.ts'
+import { JsonFields, parseJson } from '../../json/decode-json.ts'
+import type { FilterSchema } from '../../json/filter-selector.ts'
+import { listResponse } from '../../json/list-response.ts'
+import type { Permission } from '../../permissions.ts'
+import { expectConnected } from '../../request.ts'
+import { type HttpResponse, json, text } from '../../response.ts'
+import { readStore } from '../../store-reads.ts'
+import { timeShape } from '../acl/acl-shapes.ts'
+import { readEntries, warnOfNoEffect } from './config-entries.ts'
+import { entryFields } from './config-entry-fields.ts'
+import { entryDefinition, expectDefault, isAction, nameMistake } from './config-entry-rules.ts'
+
+const writes = { permission: 'rows', datacenter: 'checked' } as const
+
+/** A missing destination is left to the endpoint. */
+function onDestination(resource: 'service' | 'intention', access: 'read' | 'write'): Permission {
+  return ({ query }) => {
+    const name = query.get('destination')
+    return name ? { resource, access, name: name.replace(defaultNamespace, '') } : 'rows'
+  }
+}
+
+export const intentionEndpoints: Endpoints = {
+  'GET /v1/connect/intentions': {
+    summary: 'All intentions, the highest precedence first. `?filter`.',
+    permission: 'rows',
+    answer: list,
+  },
+  'POST /v1/connect/intentions': { summary: 'Makes an intention with an id.', ...writes, answer: create },
+  'GET /v1/connect/intentions/match': {
+    summary: 'The intentions that can count for each `?name=`, as `?by=source` or `?by=destination`.',
+    permission: 'rows',
+    answer: match,
+  },
+  'GET /v1/connect/intentions/check': {
+    summary: 'Whether a service mesh would let `?source=` connect to `?destination=`.',
+    permission: onDestination('service', 'read'),
+    answer: check,
+  },
+  'GET /v1/connect/intentions/exact': {
+    summary: 'The intention of `?source=` and `?destination=`.',
+    permission: 'rows',
+    answer: async (call) => one(call, { by: 'names', ...namesOf(call) }),
+  },
+  'PUT /v1/connect/intentions/exact': {
+    summary: 'Makes or replaces the intention of `?source=` and `?destination=`.',
+    ...writes,
+    permission: onDestination('intention', 'write'),
+    answer: setByNames,
+  },
+  'DELETE /v1/connect/intentions/exact': {
+    summary: 'Removes the intention of `?source=` and `?destination=`.',
+    ...writes,
+    permission: onDestination('intention', 'write'),
+    answer: removeByNames,
+  },
+  'GET /v1/connect/intentions/:intention': {
+    summary: 'The intention with this id.',
+    permission: 'rows',
+    answer: async (call) => one(call, byId(call)),
+  },
+  'PUT /v1/connect/intentions/:intention': {
+    summary: 'Replaces it; its destination stays.',
+    ...writes,
+    answer: update,
+  },
+  'DELETE /v1/connect/intentions/:intention': { summary: 'Removes it.', ...writes, answer: remove },
+}
+
+const texts = 'ID Description SourceNS SourceName SourcePeer DestinationNS DestinationName SourceType Action'.split(' ')
+const filterSchema: FilterSchema = {
+  fields: { ...Object.fromEntries(texts.map((name) => [name, 'text'])), Meta: { map: 'text' }, Precedence: 'whole' },
+}
+
+async function list(call: EndpointCall): Promise<HttpResponse<IntentionShape[]>> {
+  const { value, headers } = await readStore(call, {
+    topics: [{ kind: 'configEntries' }],
+    read: (view) => view.intentions({ by: 'nothing' }),
+    filterSchema,
+  })
+  return listResponse(call, { rows: value, toJson: (each) => intentionShape(call, each), filterSchema }, headers)
+}
+
+async function one(call: EndpointCall, query: IntentionQuery): Promise<HttpResponse<IntentionShape>> {
+  const { value, headers } = await readEntries(call, (view) => view.intentions(query))
+  if (value[0] === undefined) return text(404, 'Intention not found', headers)
+  return json(call, intentionShape(call, value[0]), headers)
+}
+
+async function match(call: EndpointCall): Promise<HttpResponse<Record<string, IntentionShape[]>>> {
+  const by = required(call, 'by')
+  if (by !== 'source' && by !== 'destination') {
+    throw new Refused("'by' parameter must be one of 'source' or 'destination'")
+  }
+  required(call, 'name')
+  const names = [...new Set(call.query.getAll('name'))]
+  const { value, headers } = await readEntries(call, (view) => {
+    const found = names.map((name) => view.intentions({ by, name: serviceIn(name) }))
+    return { index: found[0]!.index, value: found }
+  })
+  const shapes = value.map((found, at) => [names[at], found.value.map((each) => intentionShape(call, each))])
+  return json(call, Object.fromEntries(shapes), headers)
+}
+
+async function check(call: EndpointCall): Promise<HttpResponse<{ Allowed: boolean }>> {
+  const { source: name, destination } = namesOf(call)
+  const { value } = await readEntries(call, (view) => view.intentions({ by: 'destination', name: destination }))
+  const found = value.find(({ source }) => isLocalSource(source, name) || isLocalSource(source, '*'))
+  const { enabled, defaultPolicy } = call.surface.acl
+  const byDefault = call.settings.defaultIntentionPolicy ?? (enabled ? defaultPolicy : 'allow')
+  call.once(warnOfNoEffect)
+  // An intention with `Permissions` has no action, and allows no connection as a whole.
+  return json(call, { Allowed: (found === undefined ? byDefault : found.source.Action) === 'allow' })
+}
+
+async function setByNames(call: EndpointCall): Promise<HttpResponse<boolean>> {
+  const { source: Name, destination } = namesOf(call)
+  const { Meta, SourcePeer, source } = await requested(call)
+  if (Meta !== undefined) throw new Refused('Meta must not be specified')
+  if (SourcePeer !== '') throw new Refused(peerRefusal)
+  await changeSources(call, destination, (all) => [
+    ...all.filter((each) => !isLocalSource(each, Name)),
+    { ...source, Name },
+  ])
+  return json(call, true)
+}
+
+async function removeByNames(call: EndpointCall): Promise<HttpResponse<boolean>> {
+  const { source, destination } = namesOf(call)
+  await changeSources(call, destination, (all) => all.filter((each) => !isLocalSource(each, source)))
+  return json(call, true)
+}
+
+async function create(call: EndpointCall): Promise<HttpResponse<{ ID: string }>> {
+  const { source, destination } = await requestedWithId(call)
+  const ID = call.services.random.uuid()
+  const made = { ...source, LegacyID: ID, LegacyCreateTime: source.LegacyUpdateTime }
+  await changeSources(call, destination, (all) => [...all, made])
+  return json(call, { ID })
+}
+
+async function update(call: EndpointCall): Promise<HttpResponse<{ ID: string }>> {
+  const { source, destination } = await requestedWithId(call)
+  await changeById(call, 'modify', ({ LegacyCreateTime }, known) => {
+    if (known === destination)
+      return [{ ...source, LegacyID: call.name, ...(LegacyCreateTime && { LegacyCreateTime }) }]
+    throw new Refused('Cannot modify Destination partition/namespace/name for an intention once it exists.')
+  })
+  return json(call, { ID: call.name })
+}
+
+async function remove(call: EndpointCall): Promise<HttpResponse<boolean>> {
+  await changeById(call, 'delete', () => [])
+  return json(call, true)
+}
+
+async function changeById(
+  call: EndpointCall,
+  verb: string,
+  change: (source: IntentionSource, destination: string) => IntentionSource[],
+): Promise<void> {
+  const { view } = await call.surface.read('default')
+  const missing = new Refused(`Cannot ${verb} non-existent intention: '${call.name}'`)
+  const destination = view.intentions(byId(call)).value[0]?.entry.name
+  if (destination === undefined) throw missing
+  await changeSources(call, destination, (all) => {
+    if (!all.some(({ LegacyID }) => LegacyID === call.name)) throw missing
+    return all.flatMap((each) => (each.LegacyID === call.name ? change(each, destination) : each))
+  })
+}
+
+/** Writes with check-and-set, and retries after a conflict. The entry is deleted with its last source. */
+async function changeSources(
+  call: EndpointCall,
+  name: string,
+  change: (sources: IntentionSource[]) => IntentionSource[],
+): Promise<void> {
+  const { surface, request } = call
+  for (;;) {
+    const known = entryToChange((await surface.read('default')).view, name)
+    const fields = known === undefined ? { Kind: intentionsKind, Name: name, Sources: [] } : JSON.parse(known.json)
+    const Sources = change(fields.Sources)
+    if (known === undefined && Sources.length === 0) return
+    const cas = known?.modifyIndex ?? 0
+    const { value } = await surface.write(
+      Sources.length === 0
+        ? { type: 'config.delete', kind: intentionsKind, name, cas }
+        : { type: 'config.set', entry: entryDefinition(entryFields({ ...fields, Sources })), cas },
+    )
+    if (value === true) return call.once(warnOfNoEffect)
+    expectConnected(request.client)
+  }
+}
+
+/** @throws PermissionDenied that asks for `write`, as `read` would not help */
+function entryToChange(view: StoreView, name: string): ConfigEntry | undefined {
+  try {
+    return view.configEntry(intentionsKind, name).value
+  } catch (error) {
+    if (!(error instanceof PermissionDenied)) throw error
+    throw new PermissionDenied(undefined, { resource: 'intention', access: 'write', name })
+  }
+}
+
+const peerRefusal = 'SourcePeer field is not supported on this endpoint. Use config entries instead'
+
+async function requested(call: EndpointCall) {
+  const body = new JsonFields<keyof IntentionRequest | 'SourcePeer'>(parseJson(await readBody(call)), 'Intention')
+  for (const field of ['SourceNS', 'DestinationNS'] as const) expectDefault(field, body.text(field))
+  const [Action, Description, Permissions] = [body.text('Action'), body.text('Description'), body.list('Permissions')]
+  const source: IntentionSource = {
+    Name: body.text('SourceName'),
+    ...(Action && { Action }),
+    ...(Permissions.length > 0 && { Permissions }),
+    Type: body.text('SourceType'),
+    ...(Description && { Description }),
+  }
+  const meta = body.textMap('Meta') ?? {}
+  const Meta = Object.keys(meta).length > 0 ? meta : undefined
+  return { source, destination: body.text('DestinationName'), Meta, SourcePeer: body.text('SourcePeer') }
+}
+
+async function requestedWithId(call: EndpointCall) {
+  const { source, destination, Meta, SourcePeer } = await requested(call)
+  if (SourcePeer !== '') throw new Refused(peerRefusal)
+  const mistakes = [
+    nameMistake('SourceName', source.Name),
+    nameMistake('DestinationName', destination),
+    !isAction(source.Action) && "Action must be set to 'allow' or 'deny'",
+    source.Permissions && 'Permissions must not be set when using the legacy APIs',
+    source.Type && source.Type !== 'consul' && "SourceType must be set to 'consul'",
+  ].flatMap((mistake) => (mistake ? `\t* ${mistake}\n` : []))
+  if (mistakes.length > 0) {
+    throw new Refused(`${mistakes.length} error${mistakes.length > 1 ? 's' : ''} occurred:\n${mistakes.join('')}\n`)
+  }
+  const LegacyUpdateTime = timeShape(call.services.clock.wall())
+  return { source: { ...source, ...(Meta && { LegacyMeta: Meta }), LegacyUpdateTime }, destination }
+}
+
+function byId({ name: id }: EndpointCall): IntentionQuery {
+  if (id.length === 36) return { by: 'id', id }
+  throw new BadRequest('failed config entry lookup: index error: UUID must be 36 characters')
+}
+
+function required({ query }: EndpointCall, name: string): string {
+  const value = query.get(name)
+  if (!value) throw new Refused(`required query parameter '${name}' not set`)
+  return value
+}
+
+function namesOf(call: EndpointCall): { source: string; destination: string } {
+  return { source: serviceIn(required(call, 'source')), destination: serviceIn(required(call, 'destination')) }
+}
+
+/** Clients may put partition and namespace before a name. */
+const defaultNamespace = /^(?:default\/){1,2}/
+const serviceIn = (name: string) => name.replace(defaultNamespace, '')
+
+function intentionShape({ surface }: EndpointCall, { entry, source }: Intention): IntentionShape {
+  const { LegacyID: ID, LegacyCreateTime: CreatedAt, LegacyUpdateTime: UpdatedAt } = source
+  return {
+    ...(ID && { CreatedAt, UpdatedAt, ID }),
+    Description: source.Description || undefined,
+    SourceNS: 'default',
+    SourceName: source.Name,
+    DestinationNS: 'default',
+    DestinationName: entry.name,
+    SourcePeer: source.Peer || undefined,
+    SourceType: 'consul',
+    Action: source.Action || undefined,
+    Permissions: source.Permissions ?? undefined,
+    Meta: source.LegacyMeta ?? undefined,
+    Precedence: source.Precedence ?? 0,
+    ...(ID && { Hash: Buffer.from(surface.acl.digest(JSON.stringify(source)), 'hex').toString('base64') }),
+    CreateIndex: entry.createIndex,
+    ModifyIndex: entry.modifyIndex,
+  }
+}

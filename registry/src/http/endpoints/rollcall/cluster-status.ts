@@ -1,0 +1,65 @@
+/**
+ * `/v1/rollcall/status`, `instances` and `what-if`: problems, hosts and services, as `diagnosis/` finds them. They never
+ * wait for a leader. That room is loaded at the first request: an agent that nobody asks does not need it in memory.
+ */
+
+import type { ClusterStatusShape, ServiceInstancesShape } from '../../../api/shapes.ts'
+import type { WhatIfShape } from '../../../api/what-if-shape.ts'
+import { BadRequest } from '../../../errors.ts'
+import type { EndpointCall, Endpoints } from '../../endpoint.ts'
+import { forEachSliced } from '../../json/list-response.ts'
+import { type HttpResponse, json } from '../../response.ts'
+import { leftOutHeader } from '../../store-reads.ts'
+
+export const clusterStatusEndpoints: Endpoints = {
+  'GET /v1/rollcall/status': {
+    summary: 'Problems, hosts and services, as the web page shows them.',
+    permission: 'rows',
+    datacenter: 'checked',
+    answer: status,
+  },
+  'GET /v1/rollcall/instances': {
+    summary: 'Instances of a service (`?service=`), as the web page shows them.',
+    permission: 'rows',
+    datacenter: 'checked',
+    answer: instances,
+  },
+  'GET /v1/rollcall/what-if': {
+    summary: 'Services, writes and locks without some hosts (`?host=`, repeated; default: this one).',
+    permission: 'rows',
+    datacenter: 'checked',
+    answer: whatIf,
+  },
+}
+
+async function status(call: EndpointCall): Promise<HttpResponse<ClusterStatusShape | undefined>> {
+  const { clock, facts = { clock } } = call.services
+  const { clusterStatusSteps } = await import('../../../diagnosis/cluster-status.ts')
+  let found: ClusterStatusShape | undefined
+  await forEachSliced(call, clusterStatusSteps(call.surface, facts), (step) => {
+    found = step
+  })
+  return json(call, found, filteredHeader(found))
+}
+
+async function instances(call: EndpointCall): Promise<HttpResponse<ServiceInstancesShape>> {
+  const service = call.query.get('service') ?? ''
+  if (service === '') throw new BadRequest('Missing service name: expected ?service=NAME')
+  const { serviceStatus } = await import('../../../diagnosis/service-status.ts')
+  const found = serviceStatus(call.surface, service, call.services.clock.wall())
+  return json(call, found, filteredHeader(found))
+}
+
+async function whatIf(call: EndpointCall): Promise<HttpResponse<WhatIfShape | undefined>> {
+  const hosts = call.query.has('host') ? call.query.getAll('host') : [call.surface.identity.name]
+  const { whatIfSteps } = await import('../../../diagnosis/what-if.ts')
+  let found: WhatIfShape | undefined
+  await forEachSliced(call, whatIfSteps(call.surface, hosts), (step) => {
+    found = step
+  })
+  return json(call, found, filteredHeader(found))
+}
+
+function filteredHeader(found: { ResultsFilteredByACLs: boolean } | undefined): Record<string, string> {
+  return leftOutHeader(found?.ResultsFilteredByACLs ? { leftOut: true } : {})
+}

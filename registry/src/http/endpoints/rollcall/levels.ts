@@ -1,0 +1,37 @@
+/** `/v1/rollcall/levels`: which formats the cluster uses, which builds its agents run, and what keeps it from the next level. */
+
+import type { LevelStatus } from '../../../agent/surface.ts'
+import type { LevelsShape } from '../../../api/shapes.ts'
+import type { Endpoints } from '../../endpoint.ts'
+import { whileAclEnabled } from '../../permissions.ts'
+import { json } from '../../response.ts'
+import { operatorRead, operatorWrite } from '../operator.ts'
+
+export const levelEndpoints: Endpoints = {
+  'GET /v1/rollcall/levels': {
+    summary: 'Formats that the cluster uses, and agents that hold newer ones back.',
+    ...operatorRead,
+    answer: async (call) => json(call, levelShape(await call.surface.levels.status(call.query.has('stale')))),
+  },
+  'PUT /v1/rollcall/levels/raise': {
+    summary: 'Lets the cluster use the newest formats that all agents know.',
+    ...operatorWrite,
+    needsServer: whileAclEnabled,
+    answer: async (call) => json(call, { Level: await call.surface.levels.raise() }),
+  },
+}
+
+function levelShape({ level, newest, agents, obstacles }: LevelStatus): LevelsShape {
+  return {
+    Level: level,
+    NewestLevel: newest,
+    Obstacles: obstacles,
+    Agents: agents.map(({ name, status, server, build, level: known }) => ({
+      Name: name,
+      Status: status === 'suspect' ? 'alive' : status,
+      Server: server,
+      Build: build,
+      Level: known,
+    })),
+  }
+}

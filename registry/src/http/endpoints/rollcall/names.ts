@@ -1,0 +1,88 @@
+/** `/v1/rollcall/names`: how the cluster names the services of containers, and which application has a name. */
+
+import { isNamingScheme, markOf, namingSchemes } from '../../../api/container-marks.ts'
+import type { NameClaimsShape, NamesShape } from '../../../api/shapes.ts'
+import { BadRequest, Refused } from '../../../errors.ts'
+import { rfc3339Time } from '../../../formats/go-time.ts'
+import { namingLevel } from '../../../store/naming.ts'
+import type { EndpointCall, Endpoints } from '../../endpoint.ts'
+import { empty, type HttpResponse, json } from '../../response.ts'
+import { operatorWrite } from '../operator.ts'
+
+export const namingEndpoints: Endpoints = {
+  'GET /v1/rollcall/names': {
+    summary: 'How containers are named, which names a change replaces, and which programs still ask for those.',
+    permission: 'rows',
+    datacenter: 'checked',
+    answer: names,
+  },
+  'PUT /v1/rollcall/names': {
+    summary: 'Changes how containers are named: `?scheme=image`, `both` or `project`.',
+    ...operatorWrite,
+    datacenter: 'checked',
+    answer: setScheme,
+  },
+  'GET /v1/rollcall/names/claims': {
+    summary:
+      'For registrators: the scheme, and the applications that have each `?name=`. `?seen=1`: their services are up to date.',
+    permission: 'rows',
+    datacenter: 'agent',
+    answer: claims,
+  },
+}
+
+async function names(call: EndpointCall): Promise<HttpResponse<NamesShape>> {
+  const { view } = await call.surface.read(call.query.has('stale') ? 'stale' : 'default')
+  const renamed = new Map<string, Set<string>>()
+  for (const instances of view.catalogSnapshot().everyInstance()) {
+    for (const { service } of instances) {
+      const newName = markOf(service, 'newName')
+      if (newName !== undefined) renamed.set(service.name, (renamed.get(service.name) ?? new Set()).add(newName))
+    }
+  }
+  return json(call, {
+    Scheme: view.naming.scheme,
+    FormerNames: [...renamed].map(([Name, newNames]) => ({
+      Name,
+      NewNames: [...newNames].filter((name) => name !== '').sort(),
+    })),
+    Uses: view.naming.uses.map(({ name, node, client, askedAt }) => ({
+      Name: name,
+      Node: node,
+      Client: client,
+      Time: rfc3339Time(askedAt),
+    })),
+  })
+}
+
+async function setScheme({ surface, query }: EndpointCall): Promise<HttpResponse> {
+  const scheme = query.get('scheme') ?? ''
+  if (!isNamingScheme(scheme)) {
+    throw new BadRequest(
+      `expected ?scheme= to be one of ${namingSchemes.join(', ')}, received ${JSON.stringify(scheme)}`,
+    )
+  }
+  const { level } = (await surface.read('default')).view
+  if (level >= namingLevel) await surface.write({ type: 'naming.set', scheme })
+  else if (scheme !== 'image') {
+    throw new Refused(
+      `other names need level ${namingLevel} of the cluster, which has level ${level}; once all hosts are upgraded: registry operator levels -raise`,
+    )
+  }
+  return empty()
+}
+
+function claims(call: EndpointCall): HttpResponse<NameClaimsShape> {
+  const { names } = call.surface
+  if (call.query.get('seen') === '1') names.noteContainersSeen()
+  const Claims = call.query.getAll('name').map((Name) => {
+    const { holders, isFormer, isRouted } = names.claimOf(Name)
+    const Holders = holders.map(({ application, serviceId, isAlive }) => ({
+      Application: application,
+      ServiceID: serviceId,
+      IsAlive: isAlive,
+    }))
+    return { Name, Holders, IsFormer: isFormer, IsRouted: isRouted }
+  })
+  return json(call, { Scheme: names.scheme ?? null, DefaultChecks: call.surface.view.hasDefaultChecks, Claims })
+}

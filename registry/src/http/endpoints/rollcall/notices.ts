@@ -1,0 +1,85 @@
+/** `/v1/rollcall/notices`: a host's programs report to its agent. `/v1/rollcall/default-checks`: a registrator setting. */
+
+import { noticeShape } from '../../../api/notice-shape.ts'
+import type { Notice } from '../../../api/notices.ts'
+import type { DefaultChecksShape, NoticeShape } from '../../../api/shapes.ts'
+import { BadRequest, Refused } from '../../../errors.ts'
+import { parseRfc3339 } from '../../../formats/go-time.ts'
+import { typedTruth } from '../../../formats/typed-values.ts'
+import { noticesLevel } from '../../../store/notices.ts'
+import { readBody } from '../../body.ts'
+import type { EndpointCall, Endpoints } from '../../endpoint.ts'
+import { empty, type HttpResponse, json } from '../../response.ts'
+import { operatorWrite } from '../operator.ts'
+
+export const noticeEndpoints: Endpoints = {
+  'PUT /v1/rollcall/notices/:program': {
+    summary:
+      'For registrators: replaces the list of facts that this program knows of its host. It ends after five minutes. Needs `write` on all services, or on the agent.',
+    permission: 'rows',
+    datacenter: 'agent',
+    answer: tell,
+  },
+  'GET /v1/rollcall/notices/:program': {
+    summary: 'That list, for a program that has restarted.',
+    permission: 'rows',
+    datacenter: 'agent',
+    answer: (call) => json(call, call.surface.notices.toldBy(call.name).map(noticeShape)),
+  },
+  'GET /v1/rollcall/default-checks': {
+    summary: 'Whether TCP ports of containers get a check by default.',
+    permission: 'rows',
+    datacenter: 'checked',
+    answer: defaultChecks,
+  },
+  'PUT /v1/rollcall/default-checks': {
+    summary: 'Changes that: `?enable=true` or `false`.',
+    ...operatorWrite,
+    datacenter: 'checked',
+    answer: setDefaultChecks,
+  },
+}
+
+async function tell(call: EndpointCall): Promise<HttpResponse> {
+  if (!/^[\w-]{1,40}$/.test(call.name))
+    throw new BadRequest(`expected the name of a program after notices/, received ${JSON.stringify(call.name)}`)
+  call.surface.notices.tellFor(call.name, noticesOf(Buffer.from(await readBody(call)).toString()))
+  return empty()
+}
+
+function noticesOf(body: string): Notice[] {
+  const expected =
+    'expected a JSON list of notices: texts Kind, Subject, Service, Reason, a time Since, and Facts of texts'
+  try {
+    return (JSON.parse(body) as Partial<NoticeShape>[]).map((shape) => {
+      const { Kind: kind = '', Subject: subject = '', Service: service = '', Reason: reason = '' } = shape
+      const facts = shape.Facts ?? {}
+      const since = parseRfc3339(shape.Since ?? '')
+      const isText = [kind, subject, service, reason, ...Object.values(facts)].every((each) => typeof each === 'string')
+      if (!isText || kind === '' || since === undefined) throw new TypeError(expected)
+      return { kind, subject, service, reason, since, facts }
+    })
+  } catch (error) {
+    throw new BadRequest(`${expected}; received ${JSON.stringify(body.slice(0, 80))}`, { cause: error })
+  }
+}
+
+async function defaultChecks(call: EndpointCall): Promise<HttpResponse<DefaultChecksShape>> {
+  const { view } = await call.surface.read(call.query.has('stale') ? 'stale' : 'default')
+  return json(call, { Enabled: view.hasDefaultChecks })
+}
+
+async function setDefaultChecks({ surface, query }: EndpointCall): Promise<HttpResponse> {
+  const text = query.get('enable') ?? ''
+  const isOn = typedTruth(text).value
+  if (text === '' || isOn === undefined)
+    throw new BadRequest(`expected ?enable= to be true or false, received ${JSON.stringify(text)}`)
+  const { level } = (await surface.read('default')).view
+  if (level >= noticesLevel) await surface.write({ type: 'defaultChecks.set', isOn })
+  else if (isOn) {
+    throw new Refused(
+      `default checks need level ${noticesLevel} of the cluster, which has level ${level}; once all hosts are upgraded: registry operator levels -raise`,
+    )
+  }
+  return empty()
+}

@@ -1,0 +1,18 @@
+/** `/v1/status/`: the leader and the voters. Works without a leader. */
+import type { Endpoints } from '../endpoint.ts'
+import { json } from '../response.ts'
+
+export const statusEndpoints: Endpoints = {
+  'GET /v1/status/leader': {
+    summary: 'Address of the leader.',
+    permission: 'open',
+    datacenter: 'checked',
+    answer: (call) => json(call, call.surface.leader()),
+  },
+  'GET /v1/status/peers': {
+    summary: 'Addresses of the servers that vote.',
+    permission: 'open',
+    datacenter: 'checked',
+    answer: (call) => json(call, call.surface.peers()),
+  },
+}
