@@ -9,12 +9,13 @@ import type { Client } from 'registry/client'
 import { asProgram, connect } from 'registry/connection'
 import type { Millis } from 'registry/model'
 import { rollcallVersion } from 'registry/versions'
-import { dockerEngine, isStaleSocket, socketOf } from './docker.ts'
-import { containerCalled, explanation, projectExplanation } from './explain.ts'
-import { watchHost } from './host-watch.ts'
+import { dockerEngine, isStaleSocket, socketOf } from './docker/docker.ts'
+import { socketProxy } from './docker/socket-proxy.ts'
+import { StaleSocketTimer } from './docker/stale-socket.ts'
 import { createLog, type Log, withoutSecrets } from './log.ts'
 import { Metrics, prometheusText } from './metrics.ts'
 import { hasToken, networkUsage, parseNetworkOptions, runNetwork } from './network/network-command.ts'
+import { watchHost } from './notices/host-watch.ts'
 import {
   type CommandLineOptions,
   parseOptions,
@@ -23,11 +24,10 @@ import {
   usage,
   withRunningOptions,
 } from './options.ts'
-import { Registrator } from './registrator.ts'
-import { waitForRegistry } from './registry-wait.ts'
-import { ServiceSync, type SyncOptions } from './service-sync.ts'
-import { socketProxy } from './socket-proxy.ts'
-import { StaleSocketTimer } from './stale-socket.ts'
+import { containerCalled, explanation, projectExplanation } from './sync/explain.ts'
+import { Registrator } from './sync/registrator.ts'
+import { waitForRegistry } from './sync/registry-wait.ts'
+import { ServiceSync, type SyncOptions } from './sync/service-sync.ts'
 
 /** `/readyz` fails when engine or registry has not answered for this long. */
 const readyWithin: Millis = 30_000

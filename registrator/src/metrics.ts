@@ -1,6 +1,6 @@
 /** The registrator's metrics, and their output in Prometheus' text format 0.0.4. */
 import type { Millis } from 'registry/model'
-import type { Step } from './plan.ts'
+import type { Step } from './sync/plan.ts'
 
 type Operation = Step['kind']
 

@@ -7,9 +7,9 @@ import { namingSchemes } from 'registry/container-marks'
 import type { Millis } from 'registry/model'
 import { typedText, typedTruth } from 'registry/typed-values'
 import { type Level, type LogOptions, levels } from './log.ts'
-import { servicePrefix } from './metadata.ts'
-import { type LabelProgram, labelPrograms } from './program-labels.ts'
-import type { GivenRules } from './service-sync.ts'
+import { servicePrefix } from './services/metadata.ts'
+import { type LabelProgram, labelPrograms } from './services/program-labels.ts'
+import type { GivenRules } from './sync/service-sync.ts'
 
 export interface CommandLineOptions {
   /** `http://host:port`, `https://host:port` or `unix:///path`. */

@@ -2,13 +2,13 @@
 
 import { Client } from 'registry/client'
 import { AgentDouble } from '../../test/double/agent.ts'
-import type { Container } from '../src/container.ts'
-import { type Engine, InspectError, type OnEngineEvent, type Subscription, usualSetUp } from '../src/engine.ts'
+import type { Container } from '../src/docker/container.ts'
+import { type Engine, InspectError, type OnEngineEvent, type Subscription, usualSetUp } from '../src/docker/engine.ts'
+import { signalNumber } from '../src/docker/signals.ts'
+import type { SwarmService } from '../src/docker/swarm.ts'
 import { Metrics } from '../src/metrics.ts'
-import { Registrator, type RegistratorOptions } from '../src/registrator.ts'
-import { ServiceSync } from '../src/service-sync.ts'
-import { signalNumber } from '../src/signals.ts'
-import type { SwarmService } from '../src/swarm.ts'
+import { Registrator, type RegistratorOptions } from '../src/sync/registrator.ts'
+import { ServiceSync } from '../src/sync/service-sync.ts'
 import { usualRules } from './rules.ts'
 
 /** The registration that results from `bench.engine.run('redis.0', 10_000)`. */

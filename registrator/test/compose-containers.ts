@@ -1,6 +1,6 @@
 /** Containers as Compose makes them, and the services that they become. */
-import type { Container, ExposedPort, Protocol } from '../src/container.ts'
-import { desiredServices, type ServiceRules } from '../src/desired-services.ts'
+import type { Container, ExposedPort, Protocol } from '../src/docker/container.ts'
+import { desiredServices, type ServiceRules } from '../src/services/desired-services.ts'
 import { imageRules } from './rules.ts'
 
 export const projectRules: ServiceRules = {

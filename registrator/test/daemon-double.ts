@@ -7,7 +7,7 @@ import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type { InspectResponse } from '../src/container.ts'
+import type { InspectResponse } from '../src/docker/container.ts'
 
 /** Folder with a certificate for 127.0.0.1, its key and its CA, named as in DOCKER_CERT_PATH. Valid until 2126. */
 export const certificates = fileURLToPath(new URL('./data/tls/', import.meta.url))

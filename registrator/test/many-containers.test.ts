@@ -3,9 +3,9 @@ import assert from 'node:assert/strict'
 import { Client } from 'registry/client'
 import { AgentDouble } from '../../test/double/agent.ts'
 import { until } from '../../test/until.ts'
-import { dockerEngine } from '../src/docker.ts'
+import { dockerEngine } from '../src/docker/docker.ts'
 import { parseOptions } from '../src/options.ts'
-import { Registrator } from '../src/registrator.ts'
+import { Registrator } from '../src/sync/registrator.ts'
 import { ManyContainersDouble } from './many-containers-double.ts'
 
 describe('many containers', () => {

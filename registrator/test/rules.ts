@@ -1,5 +1,5 @@
-import type { ServiceRules } from '../src/desired-services.ts'
-import type { RegistratorOptions } from '../src/registrator.ts'
+import type { ServiceRules } from '../src/services/desired-services.ts'
+import type { RegistratorOptions } from '../src/sync/registrator.ts'
 
 /** The registrator's rules with default options. */
 export const usualRules: RegistratorOptions['rules'] = {

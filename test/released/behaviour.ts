@@ -1,6 +1,6 @@
 /** The behaviour of the released surface: settings, containers and requests, each with its result. */
-import { containerFromInspect, type InspectResponse } from '../../registrator/src/container.ts'
-import { desiredServices } from '../../registrator/src/desired-services.ts'
+import { containerFromInspect, type InspectResponse } from '../../registrator/src/docker/container.ts'
+import { desiredServices } from '../../registrator/src/services/desired-services.ts'
 import { imageRules } from '../../registrator/test/rules.ts'
 import { configure } from '../../registry/src/config/configure.ts'
 import { debugConfig } from '../../registry/src/config/debug-config.ts'

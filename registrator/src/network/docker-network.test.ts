@@ -3,8 +3,8 @@ import { once } from 'node:events'
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { json } from 'node:stream/consumers'
+import { parseSubnet } from '../subnet.ts'
 import { DockerNetwork } from './docker-network.ts'
-import { parseSubnet } from './subnet.ts'
 
 describe('the Docker network, on engines that the tests do not have', () => {
   let server: Server

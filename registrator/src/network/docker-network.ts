@@ -1,10 +1,10 @@
 /** The Docker network `rollcall` of this host, whose containers other hosts reach. */
 import type Docker from 'dockerode'
-import { dockerAtHost } from '../docker.ts'
+import { dockerAtHost } from '../docker/docker.ts'
+import { networkName } from '../docker/private-address.ts'
+import { parseSubnet, type Subnet, subnetText } from '../subnet.ts'
 import { bridge } from './kernel-state.ts'
 import { keeperName, NetworkKeeper } from './network-keeper.ts'
-import { networkName } from './private-address.ts'
-import { parseSubnet, type Subnet, subnetText } from './subnet.ts'
 
 /** The label that marks the network as ours, and containers as its guests. */
 const mark = 'rollcall.network'

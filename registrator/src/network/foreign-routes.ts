@@ -4,8 +4,9 @@
  * The kernel takes the narrower of two routes. So a broad one, such as 10.0.0.0/8 into a company's VPN, does no
  * harm: only the subnets of the private network's hosts are taken from it.
  */
+
+import { overlaps, pool, type Subnet, subnetText } from '../subnet.ts'
 import { bridge, type KernelState, type Route, tunnel } from './kernel-state.ts'
-import { overlaps, pool, type Subnet, subnetText } from './subnet.ts'
 
 /** Which addresses of the private network are somewhere else already, as seen from this host. */
 export function foreignRoutes({ routes }: Pick<KernelState, 'routes'>): Route[] {

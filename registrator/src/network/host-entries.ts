@@ -9,7 +9,7 @@ import { isDeepStrictEqual } from 'node:util'
 import type { AgentServiceShape, CatalogServiceShape, ServiceRegistration } from 'registry/client'
 import { parseIp } from 'registry/ip'
 import { privateNetworkService } from 'registry/model'
-import { addressIn, isHostSubnet, parseSubnet, type Subnet } from './subnet.ts'
+import { addressIn, isHostSubnet, parseSubnet, type Subnet } from '../subnet.ts'
 
 interface Peer {
   /** The host's WireGuard key, as Base64. */

@@ -1,8 +1,9 @@
 /** Which other hosts this one reaches, and why not the others, as the output of its health check. Pure. */
+
+import { subnetText } from '../subnet.ts'
 import { obstacleTo } from './foreign-routes.ts'
 import type { HostEntry } from './host-entries.ts'
 import type { Route, TunnelPeer } from './kernel-state.ts'
-import { subnetText } from './subnet.ts'
 
 /** A handshake is valid for this many seconds: WireGuard renews it every two minutes, and gives up after three. */
 export const handshakeLasts = 180

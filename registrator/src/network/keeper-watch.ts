@@ -1,8 +1,8 @@
 /** Decides when the network's keeper starts, and when it looks up a name. The network works even if it fails. */
 import type { Millis } from 'registry/model'
 import type { Log } from '../log.ts'
+import type { Subnet } from '../subnet.ts'
 import type { NetworkKeeper } from './network-keeper.ts'
-import type { Subnet } from './subnet.ts'
 
 interface KeeperWatchOptions {
   log: Log

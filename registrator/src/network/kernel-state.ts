@@ -1,5 +1,5 @@
 /** The private network's state in this host's kernel, read from the output of `ip`, `wg` and `iptables-save`. Pure. */
-import { parseSubnet, type Subnet } from './subnet.ts'
+import { parseSubnet, type Subnet } from '../subnet.ts'
 
 /** Name of the WireGuard interface that leads to the other hosts. */
 export const tunnel = 'rollcall'

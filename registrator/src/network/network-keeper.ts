@@ -4,8 +4,8 @@
  */
 import { once } from 'node:events'
 import type Docker from 'dockerode'
-import { networkName } from './private-address.ts'
-import { addressIn, type Subnet } from './subnet.ts'
+import { networkName } from '../docker/private-address.ts'
+import { addressIn, type Subnet } from '../subnet.ts'
 
 export const keeperName = 'rollcall-network-keeper'
 const image = 'rollcall/network'

@@ -3,13 +3,13 @@
  * in line. Pure; remembers nothing of earlier commands. Touches only the tunnel, routes through it, and chains of its own.
  */
 
+import { addressIn, overlaps, parseSubnet, pool, type Subnet, subnetText } from '../subnet.ts'
 import type { HostEntry } from './host-entries.ts'
 import { handshakeLasts } from './host-reachability.ts'
 import { bridge, type KernelState, type Table, type Tunnel, tables, tunnel } from './kernel-state.ts'
 import { type Chain, projectChainPrefix } from './projects/project-rules.ts'
 import type { ProjectGoal } from './projects/projects.ts'
 import { projectPool } from './projects/tunnel-addresses.ts'
-import { addressIn, overlaps, parseSubnet, pool, type Subnet, subnetText } from './subnet.ts'
 
 export interface Command {
   program: 'ip' | 'wg' | 'iptables-restore'

@@ -3,14 +3,14 @@ import type { CatalogServiceShape } from 'registry/client'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { imageRules } from '../../test/rules.ts'
-import { containerFromInspect } from '../container.ts'
-import { desiredServices } from '../desired-services.ts'
+import { containerFromInspect } from '../docker/container.ts'
+import { desiredServices } from '../services/desired-services.ts'
+import { freeSubnet, parseSubnet, type Subnet, subnetText } from '../subnet.ts'
 import { foreignRoutes, noSubnetText } from './foreign-routes.ts'
 import { readHostEntries } from './host-entries.ts'
 import { type Hearing, waysToHosts } from './host-reachability.ts'
 import { type KernelState, readRoutes, readRules, readTunnel, type Tunnel } from './kernel-state.ts'
 import { type Command, networkPlan, removalPlan } from './network-plan.ts'
-import { freeSubnet, parseSubnet, type Subnet, subnetText } from './subnet.ts'
 
 const subnet = (text: string): Subnet => parseSubnet(text) ?? assert.fail(text)
 const key = (letter: string) => `${letter.repeat(43)}=`

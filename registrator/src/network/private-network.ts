@@ -11,6 +11,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { type CatalogServiceShape, type Client, nextIndex } from 'registry/client'
 import { type Millis, privateNetworkService } from 'registry/model'
 import type { Log } from '../log.ts'
+import { addressIn, freeSubnet, overlaps, type Subnet, subnetText } from '../subnet.ts'
 import type { DockerNetwork } from './docker-network.ts'
 import { foreignRoutes, noSubnetText, obstacleTo } from './foreign-routes.ts'
 import { type HostEntry, isSameEntry, readHostEntries, registrationOf } from './host-entries.ts'
@@ -20,7 +21,6 @@ import { KeeperWatch } from './keeper-watch.ts'
 import { type KernelState, type Route, settingsOf } from './kernel-state.ts'
 import { type Command, networkPlan, removalPlan, withoutDnsPlan } from './network-plan.ts'
 import type { Projects } from './projects/projects.ts'
-import { addressIn, freeSubnet, overlaps, type Subnet, subnetText } from './subnet.ts'
 
 interface PrivateNetworkOptions {
   client: Client

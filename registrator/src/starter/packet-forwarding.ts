@@ -5,7 +5,7 @@
 import { once } from 'node:events'
 import { readFile } from 'node:fs/promises'
 import { connect } from 'node:net'
-import type { HostFault } from '../lasting-faults.ts'
+import type { HostFault } from '../notices/lasting-faults.ts'
 
 /** `translated`: a NAT rule led it into a container. `direct`: a host program, such as Docker's proxy, took it. */
 export type ConnectionWay = 'translated' | 'direct' | 'unknown'

@@ -1,7 +1,7 @@
 /** This host's containers of the projects that it has named, from Docker's answers. Pure. */
 import type { NameFault, ProjectContainer } from 'registry/projects'
-import { composeServiceOf } from '../../compose-labels.ts'
-import { parseSubnet } from '../subnet.ts'
+import { composeServiceOf } from '../../docker/compose-labels.ts'
+import { parseSubnet } from '../../subnet.ts'
 
 export interface ListedNetwork {
   Id: string

@@ -2,7 +2,7 @@
 import type { IncomingMessage } from 'node:http'
 import type Docker from 'dockerode'
 import type { Millis } from 'registry/model'
-import { dockerAtHost } from '../../docker.ts'
+import { dockerAtHost } from '../../docker/docker.ts'
 import type { InspectedContainer, ListedNetwork } from './local-containers.ts'
 
 interface DockerState {

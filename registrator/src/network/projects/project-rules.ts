@@ -7,8 +7,8 @@
  * lives to keep it up to date. Only packets of the tunnel and questions for names come to these chains.
  */
 import { mayTalk, type ProjectContainer } from 'registry/projects'
+import { subnetText } from '../../subnet.ts'
 import { type Table, tunnel } from '../kernel-state.ts'
-import { subnetText } from '../subnet.ts'
 import type { Endpoint } from './local-containers.ts'
 import { projectPool } from './tunnel-addresses.ts'
 

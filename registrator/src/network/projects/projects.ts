@@ -6,10 +6,10 @@ import type { Millis } from 'registry/model'
 import { nameFaultTexts } from 'registry/project-words'
 import { type ProjectContainer, projectMeta, readProjects } from 'registry/projects'
 import { nameservers } from 'registry/resolv-conf'
+import { overlaps, parseSubnet, pool, type Subnet } from '../../subnet.ts'
 import type { HostEntry } from '../host-entries.ts'
 import type { HostTools } from '../host-tools.ts'
 import type { Route } from '../kernel-state.ts'
-import { overlaps, parseSubnet, pool, type Subnet } from '../subnet.ts'
 import {
   isNdots,
   type LocalContainer,

@@ -5,7 +5,7 @@
  * anew. An address goes to another name only when all are given, and then the one that was not in use for longest: other hosts and open
  * connections have forgotten it by then.
  */
-import { addressIn, pool, type Subnet } from '../subnet.ts'
+import { addressIn, pool, type Subnet } from '../../subnet.ts'
 
 /** The addresses for projects: right after `pool`, and twice its size. */
 export const projectPool: Subnet = { first: 0x0ad4_0000, bits: 14 }
