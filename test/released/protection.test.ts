@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { rmSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { aclLevel } from '../../registry/src/store/acl-commands.ts'
+import { aclLevel } from '../../registry/src/store/acl/acl-commands.ts'
 import { run } from '../../registry/test/processes/cluster.ts'
 import { presentAgent } from '../../registry/test/processes/program.ts'
 import { assertMentions } from '../mentions.ts'

@@ -3,7 +3,7 @@
  * a Unix socket in a volume that both have, so it needs no port, and no firewall is in the way.
  *
  * A connection carries one query. Messages are framed as in DNS over TCP: first `udp ADDRESS` or `tcp ADDRESS`, then the query; replies come back
- * the same way. They are not parsed here. `registry/src/dns/recursor-client.ts` is the other side.
+ * the same way. They are not parsed here. `registry/src/dns/recursors/recursor-client.ts` is the other side.
  */
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'

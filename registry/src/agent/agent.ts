@@ -35,7 +35,7 @@ import {
 } from '../model.ts'
 import type { Replica } from '../replica/replica.ts'
 import { expectKnownLevel } from '../replica/restore.ts'
-import { aclLevel } from '../store/acl-commands.ts'
+import { aclLevel } from '../store/acl/acl-commands.ts'
 import type { Command } from '../store/command.ts'
 import { Store } from '../store/store.ts'
 import type { CatalogView, StoreView, Topic } from '../store/view.ts'

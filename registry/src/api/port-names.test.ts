@@ -8,7 +8,7 @@ import { answered } from '../../test/commands/answered.ts'
 import { PageReader } from '../../test/web/page-reader.ts'
 import { services } from '../cli/commands/services.ts'
 import { serviceStatus } from '../diagnosis/service-status.ts'
-import { rcodeText } from '../dns/presentation.ts'
+import { rcodeText } from '../dns/explain/presentation.ts'
 import { decode } from '../formats/dns/codec.ts'
 import { types } from '../formats/dns/message.ts'
 

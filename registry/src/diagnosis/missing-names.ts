@@ -18,7 +18,7 @@ export interface MissingName {
   name: string
   /** The service, the host or the prepared query in the name. */
   wanted: string
-  /** The missing part, as in `Absence` of `dns/name-absence.ts`; `health`: all instances are left out. */
+  /** The missing part, as in `Absence` of `dns/explain/name-absence.ts`; `health`: all instances are left out. */
   lacking: string
   /** A lower bound of how often the name was asked for. */
   times: number

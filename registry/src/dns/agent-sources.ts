@@ -4,10 +4,10 @@ import type { AgentSurface, DatacentersSurface, NamesSurface, QueriesSurface } f
 import type { Io } from '../io/io.ts'
 import type { DnsSettings } from './dns-options.ts'
 import { PreparedQueries } from './prepared-queries.ts'
-import type { RecursorLookup } from './recursors.ts'
+import type { RecursorLookup } from './recursors/recursors.ts'
 import { RemoteDatacenters } from './remote-datacenters.ts'
 import type { ResponderOptions } from './responder.ts'
-import { hasLeaderContact, type LeaderContact } from './staleness-stage.ts'
+import { hasLeaderContact, type LeaderContact } from './stages/staleness-stage.ts'
 import type { Doubts } from './tracked-catalog.ts'
 
 /** The parts of an agent that DNS answers from; some are optional. */

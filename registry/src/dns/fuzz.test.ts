@@ -9,7 +9,7 @@ import { decode, encode } from '../formats/dns/codec.ts'
 import type { Message } from '../formats/dns/message.ts'
 import { Random } from '../io/random.ts'
 import { dnsDefaults, dnsSettings } from './dns-options.ts'
-import { Recursors } from './recursors.ts'
+import { Recursors } from './recursors/recursors.ts'
 
 const inputs = Number(env.FUZZ ?? 10_000)
 const store = storeWithCatalog(

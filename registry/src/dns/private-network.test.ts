@@ -4,7 +4,7 @@ import { digQuery } from '../../test/api/dig.ts'
 import { responderOf } from '../../test/api/dns-responder.ts'
 import { decode, encode } from '../formats/dns/codec.ts'
 import { type Message, rcodes } from '../formats/dns/message.ts'
-import { recordText } from './presentation.ts'
+import { recordText } from './explain/presentation.ts'
 
 const redis = {
   Service: 'redis',

@@ -22,7 +22,7 @@ import {
 import type { DnsSettings } from './dns-options.ts'
 import { type PreparedQueries, type PreparedQueryOutcome, subnetAddress } from './prepared-queries.ts'
 import type { Query } from './query.ts'
-import type { RecursorLookup } from './recursors.ts'
+import type { RecursorLookup } from './recursors/recursors.ts'
 import type { RemoteDatacenters } from './remote-datacenters.ts'
 import { type Doubts, TrackedCatalog } from './tracked-catalog.ts'
 

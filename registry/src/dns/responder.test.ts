@@ -6,7 +6,7 @@ import { responderOf } from '../../test/api/dns-responder.ts'
 import { decode, encode } from '../formats/dns/codec.ts'
 import { type Message, rcodes, record, type Transport } from '../formats/dns/message.ts'
 import type { DnsOptions } from './dns-options.ts'
-import { type Exchange, Recursors } from './recursors.ts'
+import { type Exchange, Recursors } from './recursors/recursors.ts'
 import type { Responder } from './responder.ts'
 
 const many = Array.from({ length: 40 }, (_, at) => ({

@@ -12,12 +12,12 @@
 
 import type { Transport } from '../formats/dns/message.ts'
 import type { Clock } from '../io/io.ts'
-import { AnsweringStage } from './answering-stage.ts'
-import { type Counters, CountingStage } from './counting-stage.ts'
-import { ForwardingStage } from './forwarding-stage.ts'
 import type { Query } from './query.ts'
 import type { ResolverOptions } from './resolver.ts'
-import { type LeaderContact, StalenessStage, unlimitedStaleness } from './staleness-stage.ts'
+import { AnsweringStage } from './stages/answering-stage.ts'
+import { type Counters, CountingStage } from './stages/counting-stage.ts'
+import { ForwardingStage } from './stages/forwarding-stage.ts'
+import { type LeaderContact, StalenessStage, unlimitedStaleness } from './stages/staleness-stage.ts'
 
 /** The reply's packet; undefined: nothing is to be sent. */
 export type Reply = Uint8Array | undefined

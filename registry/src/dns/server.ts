@@ -16,12 +16,12 @@ import type { Transport } from '../formats/dns/message.ts'
 import type { Io } from '../io/io.ts'
 import type { Address, Millis } from '../model.ts'
 import { type AnsweringAgent, agentSources } from './agent-sources.ts'
-import type { Counters } from './counting-stage.ts'
 import { type DnsOptions, dnsSettings } from './dns-options.ts'
 import { covers, ipv4Addresses, ipv6Addresses } from './interfaces.ts'
 import { RateLimiter } from './rate-limiter.ts'
-import { RecursorClient } from './recursor-client.ts'
+import { RecursorClient } from './recursors/recursor-client.ts'
 import { dnsResponder, type Responder } from './responder.ts'
+import type { Counters } from './stages/counting-stage.ts'
 
 const rescanEvery: Millis = 2000
 /** A TCP connection without a message for this long is closed (RFC 7766 §6.2.3 recommends a few seconds). */

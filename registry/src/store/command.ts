@@ -23,7 +23,7 @@ import type {
   SessionDefinition,
   SessionId,
 } from '../model.ts'
-import { type AclCommand, aclLevel, aclShapes, isOfNewerApi } from './acl-commands.ts'
+import { type AclCommand, aclLevel, aclShapes, isOfNewerApi } from './acl/acl-commands.ts'
 import { type SecurityCommand, securityShapes } from './cluster-security.ts'
 import {
   excerpt,
@@ -44,11 +44,11 @@ import {
   validateSession,
 } from './command-validation.ts'
 import { type ConfigCommand, configShapes } from './config-entries.ts'
+import { writtenCommand } from './kv/value-encoding.ts'
 import { type NamingCommand, namingLevel, namingShapes } from './naming.ts'
 import { type NoticeCommand, noticeShapes, noticesLevel } from './notices.ts'
 import { type Operation, type OperationError, type OperationResult, validateOperation } from './operation.ts'
 import { type ReplacementPair, type ReplacementRow, replacementRows } from './replacement.ts'
-import { writtenCommand } from './value-encoding.ts'
 import type { WriteId } from './write-deduplication.ts'
 
 /** Context for the event log (`cluster-events.ts`), written from its level on. Commands without `at` make no events. */

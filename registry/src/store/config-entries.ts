@@ -3,10 +3,10 @@
  * to read it again. The faces know their kinds and contents. From `newerApiLevel` on.
  */
 import type { ConfigEntry, ConfigEntryDefinition, Index } from '../model.ts'
+import { rowKey } from './catalog/rows.ts'
 import type { Result } from './command.ts'
 import { expectIndex, expectRecord, expectText, type Fields } from './command-validation.ts'
 import { type Intention, type IntentionQuery, intentionsIn } from './intentions.ts'
-import { rowKey } from './rows.ts'
 import { Table } from './table.ts'
 import type { Indexed } from './view.ts'
 import type { Watchers } from './watchers.ts'

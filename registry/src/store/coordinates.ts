@@ -1,7 +1,7 @@
 /** The last reported network coordinate of each node. It requires a registered node, as in Consul, and is removed with it. */
 import type { Index, NodeCoordinate, NodeName } from '../model.ts'
+import type { CatalogRows } from './catalog/rows.ts'
 import type { Result } from './command.ts'
-import type { CatalogRows } from './rows.ts'
 import { folded, separator, sortKey, Table } from './table.ts'
 import type { Indexed } from './view.ts'
 import type { Watchers } from './watchers.ts'

@@ -29,7 +29,7 @@ import {
   validateNode,
   validateService,
 } from './command-validation.ts'
-import { readValue } from './value-encoding.ts'
+import { readValue } from './kv/value-encoding.ts'
 
 /** An operation that changes nothing: any store that is fresh enough can answer it without the log. */
 export type ReadOperation =

@@ -5,8 +5,8 @@
  */
 import type { Index, PreparedQuery, PreparedQueryDefinition, SessionId } from '../model.ts'
 import type { Result } from './command.ts'
+import { normalizedId, parseSessionId, type Sessions } from './kv/sessions.ts'
 import { queryWithoutSecret, type Sha256 } from './secrets.ts'
-import { normalizedId, parseSessionId, type Sessions } from './sessions.ts'
 import { folded, separator, sortKey, Table } from './table.ts'
 import type { Watchers } from './watchers.ts'
 

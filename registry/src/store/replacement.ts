@@ -10,9 +10,9 @@
  */
 import { newerApiLevel } from '../levels.ts'
 import type { Index, RaftIndexes, Session, SessionId } from '../model.ts'
-import { restoredAclState } from './acls.ts'
+import { restoredAclState } from './acl/acls.ts'
 import type { Command } from './command.ts'
-import { type LockDelay, type LocksState, lockDelayMax } from './locks.ts'
+import { type LockDelay, type LocksState, lockDelayMax } from './kv/locks.ts'
 import type { StoreState } from './snapshot.ts'
 import { sortKey, Table } from './table.ts'
 

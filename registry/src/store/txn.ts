@@ -5,14 +5,14 @@
  * reported, with its error texts.
  */
 import type { Check, Index, KvPair, Node, NodeName, Service } from '../model.ts'
-import type { Catalog } from './catalog.ts'
+import type { Catalog } from './catalog/catalog.ts'
 import type { Applied, Command, Result } from './command.ts'
 import type { Coordinates } from './coordinates.ts'
-import type { Kv } from './kv.ts'
+import type { Kv } from './kv/kv.ts'
+import { missingSession, normalizedId, type Sessions } from './kv/sessions.ts'
+import { base64Length, compact, emptyValue } from './kv/value-encoding.ts'
 import type { Operation, OperationError, OperationResult, ReadOperation } from './operation.ts'
 import type { PreparedQueryTable } from './prepared-queries.ts'
-import { missingSession, normalizedId, type Sessions } from './sessions.ts'
-import { base64Length, compact, emptyValue } from './value-encoding.ts'
 
 /**
  * The limit for results of a transaction that went through the log: they travel to the agent that sent it, and are stored until

@@ -9,7 +9,7 @@
 import type { Level } from '../levels.ts'
 import type { Index } from '../model.ts'
 import type { Result } from './command.ts'
-import { readResult, writtenResult } from './value-encoding.ts'
+import { readResult, writtenResult } from './kv/value-encoding.ts'
 
 /** A random text for each start of an agent. */
 export type OriginId = string

@@ -1,4 +1,4 @@
-/** Questions to DNS, as pages ask them. `dns/inquiries.ts` answers. */
+/** Questions to DNS, as pages ask them. `dns/explain/inquiries.ts` answers. */
 
 export interface DnsInquiry {
   /** `web`, `web.service.consul` or an address. */

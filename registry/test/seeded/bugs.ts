@@ -278,13 +278,13 @@ export const bugs: readonly SeededBug[] = [
     hunters: ['agents'],
     edits: [
       {
-        file: 'store/catalog.ts',
+        file: 'store/catalog/catalog.ts',
         find: 'if (this.rows.hasInstances(name)) this.changeIndexes.serviceChanged(index, node, name)',
         replace: 'if (this.rows.hasInstances(name)) return',
       },
       // The checks of an instance are deleted with it.
       {
-        file: 'store/catalog.ts',
+        file: 'store/catalog/catalog.ts',
         find: 'this.changeIndexes.checkChanged(index, check, undefined)\n    this.#healthChanged(index, check)\n',
         replace: 'this.changeIndexes.checkChanged(index, check, undefined)\n',
       },

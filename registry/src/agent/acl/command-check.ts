@@ -4,7 +4,7 @@
  */
 import { refusalMessage } from '../../acl/refusal-message.ts'
 import { PermissionDenied, Refused } from '../../errors.ts'
-import { aclLevel } from '../../store/acl-commands.ts'
+import { aclLevel } from '../../store/acl/acl-commands.ts'
 import type { Command } from '../../store/command.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { AccessControl } from './access-control.ts'

@@ -15,8 +15,8 @@ import {
   type SessionId,
 } from '../../model.ts'
 import type { Command } from '../../store/command.ts'
+import { normalizedId } from '../../store/kv/sessions.ts'
 import type { Operation } from '../../store/operation.ts'
-import { normalizedId } from '../../store/sessions.ts'
 import type { CatalogReads, SessionReads, StoreView } from '../../store/view.ts'
 import { hostOf } from '../security/host-tokens.ts'
 import { missingForEntry } from './config-permissions.ts'

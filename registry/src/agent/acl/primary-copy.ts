@@ -19,7 +19,7 @@ import {
 } from '../../acl/model.ts'
 import type { AclPolicyShape, AclRoleShape, AclTokenShape } from '../../api/acl-shapes.ts'
 import { type Level, newerApiLevel } from '../../levels.ts'
-import type { AclCommand } from '../../store/acl-commands.ts'
+import type { AclCommand } from '../../store/acl/acl-commands.ts'
 import type { Result } from '../../store/command.ts'
 import type { PrimaryReader } from './primary-reader.ts'
 import { grantsOf, policyOf, roleOf, tokenOf, wallTime } from './primary-rows.ts'

@@ -6,7 +6,7 @@
 
 import type { Access, Resource } from '../../acl/access.ts'
 import { PermissionDenied } from '../../errors.ts'
-import { aclLevel } from '../../store/acl-commands.ts'
+import { aclLevel } from '../../store/acl/acl-commands.ts'
 import { attributed, type Command } from '../../store/command.ts'
 import { noPoolFaults } from '../members/pool-faults.ts'
 import type {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { session, sessionUuid } from '../../../test/store/samples.ts'
 import type { Session, Term } from '../../model.ts'
-import type { LockDelay } from '../../store/locks.ts'
+import type { LockDelay } from '../../store/kv/locks.ts'
 import { SessionTimers } from './session-timers.ts'
 
 const one = sessionUuid(1)

@@ -7,7 +7,7 @@
  * expire, so a long gap between two ticks counts as a short one.
  */
 import type { Index, Millis, Session, SessionId, Term } from '../../model.ts'
-import type { LockDelay } from '../../store/locks.ts'
+import type { LockDelay } from '../../store/kv/locks.ts'
 
 /** A session expires after this multiple of its TTL, as in Consul: a client may renew one TTL late. */
 const ttlMultiplier = 2

@@ -44,7 +44,7 @@ import {
   neededLevel,
   type Result,
 } from '../../store/command.ts'
-import { bytesLevel, readResult, writtenResult } from '../../store/value-encoding.ts'
+import { bytesLevel, readResult, writtenResult } from '../../store/kv/value-encoding.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { WriteId } from '../../store/write-deduplication.ts'
 import type { Deadlines } from '../deadlines.ts'

@@ -8,7 +8,7 @@ import type { Io, PeerProof } from '../../io/io.ts'
 import { canonicalIp } from '../../lib/ip.ts'
 import { Reconciler } from '../../lib/reconciler.ts'
 import type { Member, Millis, NodeName } from '../../model.ts'
-import { aclLevel } from '../../store/acl-commands.ts'
+import { aclLevel } from '../../store/acl/acl-commands.ts'
 import {
   type ClusterSecurity,
   type SecurityCommand,

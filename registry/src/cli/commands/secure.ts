@@ -5,7 +5,7 @@ import { UnexpectedAnswer } from '../../client/client.ts'
 import { timing } from '../../client/node/command-timing.ts'
 import { count } from '../../lib/counts.ts'
 import type { Millis } from '../../model.ts'
-import { aclLevel } from '../../store/acl-commands.ts'
+import { aclLevel } from '../../store/acl/acl-commands.ts'
 import { securityStages } from '../../store/cluster-security.ts'
 import { type Command, columns, type Invocation } from '../command.ts'
 

@@ -3,8 +3,8 @@ import type { Agent } from '../../agent/agent.ts'
 import type { AgentConfig } from '../../config/agent-config.ts'
 import { agentDnsOptions } from '../../config/agent-dns-options.ts'
 import { dnsSettings } from '../../dns/dns-options.ts'
-import type { Inquiries } from '../../dns/inquiries.ts'
-import { RecursorClient } from '../../dns/recursor-client.ts'
+import type { Inquiries } from '../../dns/explain/inquiries.ts'
+import { RecursorClient } from '../../dns/recursors/recursor-client.ts'
 import type { NodeIo } from '../../io/node.ts'
 import type { WebDns } from '../../web/web-dns.ts'
 
@@ -15,7 +15,7 @@ export function pageDns(config: AgentConfig, agent: Agent, io: NodeIo, closers: 
   // Loaded at the first question, as is the page itself.
   let opened: Promise<Inquiries> | undefined
   const open = async () => {
-    const { Inquiries } = await import('../../dns/inquiries.ts')
+    const { Inquiries } = await import('../../dns/explain/inquiries.ts')
     const settings = dnsSettings(agentDnsOptions(config))
     const { clock, log } = io
     const recursors = client.recursors(settings, io)

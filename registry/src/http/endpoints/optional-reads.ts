@@ -6,8 +6,8 @@
 import { BadRequest, Busy } from '../../errors.ts'
 import type { KvPair } from '../../model.ts'
 import type { Applied } from '../../store/command.ts'
+import { emptyValue } from '../../store/kv/value-encoding.ts'
 import type { Operation, OperationError, OperationResult, ReadOperation } from '../../store/operation.ts'
-import { emptyValue } from '../../store/value-encoding.ts'
 import type { StoreView } from '../../store/view.ts'
 
 /** Returns an empty pair when the key does not exist. */

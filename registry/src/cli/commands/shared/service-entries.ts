@@ -3,7 +3,7 @@ import { unconfirmedTag } from '../../../agent/local/container-guard.ts'
 import { namedPort } from '../../../api/port-names.ts'
 import type { ServiceEntryShape } from '../../../api/shapes.ts'
 import type { Client } from '../../../client/client.ts'
-import type { ReasonedInstance } from '../../../dns/instance-reasons.ts'
+import type { ReasonedInstance } from '../../../dns/explain/instance-reasons.ts'
 import { oneLine } from '../../../lib/one-line.ts'
 import { serfHealthId } from '../../../model.ts'
 

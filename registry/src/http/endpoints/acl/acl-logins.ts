@@ -11,7 +11,7 @@ import type { AuthMethodShape, BindingRuleShape, LoginRequestShape } from '../..
 import { AclNotFound, BadRequest, PermissionDenied, Refused } from '../../../errors.ts'
 import { formatDuration } from '../../../formats/duration.ts'
 import type { RaftIndexes } from '../../../model.ts'
-import { methodKey, missingMethod } from '../../../store/logins.ts'
+import { methodKey, missingMethod } from '../../../store/acl/logins.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
 import { whileAclEnabled } from '../../permissions.ts'
 import { requestSecret } from '../../request-token.ts'

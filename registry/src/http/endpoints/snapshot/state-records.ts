@@ -21,9 +21,9 @@ import type {
   Session,
 } from '../../../model.ts'
 import type { AutopilotRow } from '../../../store/autopilot.ts'
+import { emptyValue } from '../../../store/kv/value-encoding.ts'
 import type { ReplacementPair, ReplacementRow } from '../../../store/replacement.ts'
 import { folded } from '../../../store/table.ts'
-import { emptyValue } from '../../../store/value-encoding.ts'
 import type { StateExport } from '../../../store/view.ts'
 import { JsonFields } from '../../json/decode-json.ts'
 import { consulCheck, nodeService } from '../../json/response-shapes.ts'
