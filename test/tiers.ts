@@ -1,6 +1,6 @@
 /**
  * Assigns every test file to a tier and a suite, and every other file to the suites that a change to it selects.
- * `scripts/test/plan.ts` turns the tables into a run, and `test/house/tiers.test.ts` fails for a file that is in neither.
+ * `scripts/test/plan.ts` turns the tables into a run, and `test/architecture/tiers.test.ts` fails for a file that is in neither.
  *
  * In patterns, `*` matches within one part of a path, `**` across parts, and `{a,b}` either text. The first matching row counts.
  */

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { root, sourceFiles, target } from '../../test/house/source.ts'
+import { root, sourceFiles, target } from '../../test/architecture/source.ts'
 
 describe('the modules of the registrator', () => {
   it('include no command of the registry', () => {

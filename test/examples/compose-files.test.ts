@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { root } from '../house/source.ts'
+import { root } from '../architecture/source.ts'
 
 const files = globSync('compose/examples/**/*.yml', { cwd: root })
   .filter((path) => /^services:/m.test(readFileSync(join(root, path), 'utf8')))

@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process'
 import { chmodSync, copyFileSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { Cluster, freshAddresses, Process } from '../../registry/test/processes/cluster.ts'
-import { root } from '../house/source.ts'
+import { root } from '../architecture/source.ts'
 import { until } from '../until.ts'
 
 const program = '/usr/bin/patroni'

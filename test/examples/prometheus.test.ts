@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import { prometheusNames } from '../../registry/src/agent/metrics/prometheus-names.ts'
 import { Cluster, Process } from '../../registry/test/processes/cluster.ts'
 import { Page } from '../../registry/test/prometheus.ts'
-import { root } from '../house/source.ts'
+import { root } from '../architecture/source.ts'
 import { until } from '../until.ts'
 
 const folder = join(root, 'compose/examples/prometheus')

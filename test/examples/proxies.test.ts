@@ -5,7 +5,7 @@ import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { Cluster, Process } from '../../registry/test/processes/cluster.ts'
-import { root } from '../house/source.ts'
+import { root } from '../architecture/source.ts'
 import { until } from '../until.ts'
 
 interface Proxy {

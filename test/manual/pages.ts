@@ -1,7 +1,7 @@
 /** The pages of the manual that have commands, and the state in which each page expects its hosts. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { root } from '../house/source.ts'
+import { root } from '../architecture/source.ts'
 import { type Step, stepsOf } from './manual-page.ts'
 
 /**

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { allFiles, root, sourceFiles } from '../house/source.ts'
+import { allFiles, root, sourceFiles } from '../architecture/source.ts'
 import { pages } from './pages.ts'
 
 /** The runs of plain words in a text. Punctuation, numbers, paths, options and variables end a run. */

@@ -23,7 +23,7 @@ import { gunzipSync } from 'node:zlib'
 import { transform } from 'esbuild'
 import { DaemonDouble } from '../../registrator/test/daemon-double.ts'
 import { freshAddresses, Process } from '../../registry/test/processes/cluster.ts'
-import { root } from '../house/source.ts'
+import { root } from '../architecture/source.ts'
 import { assertMentions } from '../mentions.ts'
 import { matchSnapshot } from '../snapshot.ts'
 

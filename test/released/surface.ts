@@ -14,7 +14,7 @@ import { type AgentOption, optionTable, retiredFlags } from '../../registry/src/
 import { unsupportedFlags, unsupportedOptions } from '../../registry/src/config/unsupported-options.ts'
 import type { Flag } from '../../registry/src/formats/flags.ts'
 import { SingleNode } from '../../registry/test/api/single-node.ts'
-import { root } from '../house/source.ts'
+import { root } from '../architecture/source.ts'
 import * as library from './library.ts'
 
 export type Surface = Record<string, unknown>

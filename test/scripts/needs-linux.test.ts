@@ -1,7 +1,7 @@
 /** Scripts that need Linux, on a system that says it is another one. */
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
-import { root } from '../house/source.ts'
+import { root } from '../architecture/source.ts'
 import { assertMentions } from '../mentions.ts'
 import { matchSnapshot } from '../snapshot.ts'
 

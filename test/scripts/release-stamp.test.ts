@@ -4,7 +4,7 @@ import { execFileSync, spawnSync } from 'node:child_process'
 import { cpSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { root } from '../house/source.ts'
+import { root } from '../architecture/source.ts'
 import { assertMentions } from '../mentions.ts'
 
 describe('the tests that scripts/release.sh requires', () => {
