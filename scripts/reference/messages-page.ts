@@ -42,8 +42,7 @@ const isUseful = ({ text, remedy }: Message) => /\w{2,} \w/.test(text) && /\w{3}
 
 function placeOf({ file }: Message): string {
   if (/^registry\/src\/(http|store)\/(?!server\/)/.test(file)) return requests
-  const isOfCommands =
-    /^registry\/src\/(client\/|dns-exchange|cli\/(?!agent-process|config|web-page|commands\/agent\.ts))/.test(file)
+  const isOfCommands = /^registry\/src\/(client|cli|formats\/(key-value-)?flags)\b/.test(file)
   return isOfCommands ? commands : agent
 }
 

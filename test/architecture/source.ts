@@ -1,4 +1,4 @@
-/** The source files of the house and what they import, for the rules of the house. */
+/** Lists the source files and their imports for the architecture tests. */
 import { readdirSync, readFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'

@@ -10,7 +10,7 @@ import {
 } from '../../scripts/test/plan.ts'
 import { testImports } from '../../scripts/test/repository.ts'
 
-const unit = 'registry/src/words/count.test.ts'
+const unit = 'registry/src/lib/count.test.ts'
 const seeded = 'registry/src/raft/random.test.ts'
 const browser = 'registry/test/web/web.test.ts'
 const peer = 'registry/test/peer/calls.test.ts'

@@ -1,11 +1,10 @@
 /** The checked configuration of an agent. */
 import type { AgentTokenKind } from '../agent/acl/agent-tokens.ts'
 import type { Definitions, ScriptRules } from '../agent/local/definitions.ts'
-import type { TelemetryConfig } from '../daemon/telemetry-sinks.ts'
 import type { DnsOptions } from '../dns/dns-options.ts'
 import type { RequestRates } from '../http/request-limit.ts'
 import type { RpcTlsSettings, TlsFiles, TlsSettings } from '../io/tls-settings.ts'
-import type { AutopilotConfiguration, Millis } from '../model.ts'
+import type { Address, AutopilotConfiguration, Millis } from '../model.ts'
 import type { WebhookFormat } from '../notifications/webhook-formats.ts'
 import type { TableSettings } from './table-settings.ts'
 import type { PoolSettings } from './validation/validate-gossip.ts'
@@ -180,4 +179,17 @@ export interface AgentConfig extends TableSettings {
   warnings: string[]
   /** Messages that are logged at INFO: worth knowing, but mostly intended. */
   notes: string[]
+}
+
+export interface TelemetryConfig {
+  /** Above 0: Prometheus scrapes several agents, so names need the host. */
+  prometheusRetention: Millis
+  prefix: string
+  disableHostname: boolean
+  statsd: Address | undefined
+  statsite: Address | undefined
+  /** Whether metrics without a matching rule are kept. */
+  filterDefault: boolean
+  /** `+` or `-` and a prefix; the longest match decides. */
+  prefixFilter: string[]
 }

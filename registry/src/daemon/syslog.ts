@@ -1,14 +1,7 @@
 /** Sends the log to syslog through `logger` of util-linux: Node cannot write to `/dev/log`. */
 import { spawn } from 'node:child_process'
+import { facilities } from '../config/validation/validate-logging.ts'
 import type { LogLevel } from '../io/io.ts'
-
-/** The facility numbers of RFC 5424. */
-export const facilities: ReadonlyMap<string, number> = new Map([
-  ...['KERN', 'USER', 'MAIL', 'DAEMON', 'AUTH', 'SYSLOG', 'LPR', 'NEWS', 'UUCP', 'CRON', 'AUTHPRIV', 'FTP'].map(
-    (name, number) => [name, number] as const,
-  ),
-  ...Array.from({ length: 8 }, (_, nth) => [`LOCAL${nth}`, 16 + nth] as const),
-])
 
 const severities: Record<LogLevel, number> = { trace: 7, debug: 7, info: 6, warn: 4, error: 3 }
 

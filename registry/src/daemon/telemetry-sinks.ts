@@ -1,23 +1,10 @@
 /** Applies the `telemetry` options: names and filters of metrics, and where to send them. */
 import type { LookupFunction } from 'node:net'
 import { type MetricInterval, Telemetry, type ValueSummary } from '../agent/metrics/telemetry.ts'
+import type { TelemetryConfig } from '../config/agent-config.ts'
 import { goTimeString } from '../formats/go-time.ts'
 import type { Clock, Log } from '../io/io.ts'
-import type { Address, Millis } from '../model.ts'
 import { flatName, type MetricsSink, statsd, statsite } from './statsd.ts'
-
-export interface TelemetryConfig {
-  /** Above 0: Prometheus scrapes several agents, so names need the host. */
-  prometheusRetention: Millis
-  prefix: string
-  disableHostname: boolean
-  statsd: Address | undefined
-  statsite: Address | undefined
-  /** Whether metrics without a matching rule are kept. */
-  filterDefault: boolean
-  /** `+` or `-` and a prefix; the longest match decides. */
-  prefixFilter: string[]
-}
 
 export function startTelemetry(
   config: TelemetryConfig,

@@ -1,8 +1,10 @@
 /** Flags such as `-meta key=value`, which may be repeated. */
-import type { Invocation } from '../cli/command.ts'
 
 /** @throws Error that names a value without `=` */
-export function keyValueFlag({ allValues }: Pick<Invocation, 'allValues'>, flag: string): Record<string, string> {
+export function keyValueFlag(
+  { allValues }: { allValues(flag: string): readonly string[] },
+  flag: string,
+): Record<string, string> {
   return Object.fromEntries(
     allValues(flag).map((text) => {
       const at = text.indexOf('=')

@@ -5,13 +5,9 @@ import { once } from 'node:events'
 import { createServer } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { Telemetry } from '../../src/agent/metrics/telemetry.ts'
+import type { TelemetryConfig } from '../../src/config/agent-config.ts'
 import { statsdLines, statsdPackets } from '../../src/daemon/statsd.ts'
-import {
-  isMetricAllowed,
-  startTelemetry,
-  type TelemetryConfig,
-  telemetryDump,
-} from '../../src/daemon/telemetry-sinks.ts'
+import { isMetricAllowed, startTelemetry, telemetryDump } from '../../src/daemon/telemetry-sinks.ts'
 import { RequestTimes } from '../../src/http/request-times.ts'
 import { NameResolver } from '../../src/io/node-name-resolver.ts'
 import { type Metric, Tally } from '../../src/lib/counters.ts'

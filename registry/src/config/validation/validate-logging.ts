@@ -1,5 +1,4 @@
 /** The level and the outputs of the log. */
-import { facilities } from '../../daemon/syslog.ts'
 import type { AgentConfig } from '../agent-config.ts'
 import type { OptionReader } from '../option-reader.ts'
 
@@ -33,4 +32,12 @@ const levels = new Map<string, AgentConfig['logLevel']>([
   ['WARN', 'warn'],
   ['ERR', 'error'],
   ['ERROR', 'error'],
+])
+
+/** The facility numbers of RFC 5424. */
+export const facilities: ReadonlyMap<string, number> = new Map([
+  ...['KERN', 'USER', 'MAIL', 'DAEMON', 'AUTH', 'SYSLOG', 'LPR', 'NEWS', 'UUCP', 'CRON', 'AUTHPRIV', 'FTP'].map(
+    (name, number) => [name, number] as const,
+  ),
+  ...Array.from({ length: 8 }, (_, nth) => [`LOCAL${nth}`, 16 + nth] as const),
 ])
