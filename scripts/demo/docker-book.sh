@@ -176,7 +176,9 @@ docker_story() {
   step 'With registrators beside: exactly four instances, also after a registrator restart'
   until_so 10 'exactly four instances of distributed_app' exactly_four
   on host1 docker restart host1_registrator >/dev/null
-  until_so 20 'the restarted registrator at work' dns_has host1 redis.service.consul 10.0.77.17
+  on host1 docker run -d -p 10001:6379 --name probe -e SERVICE_NAME=probe rollcall/redis >/dev/null
+  until_so 20 'a service from the restarted registrator' dns_has host1 probe.service.consul 10.0.77.22
+  on host1 docker rm -f probe >/dev/null
   until_so 20 'exactly four instances of distributed_app after a registrator restart' exactly_four
   say 'host1/server1/2001 host1/server2/2002 host2/server1/2001 host2/server2/2002'
 

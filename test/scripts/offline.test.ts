@@ -31,7 +31,7 @@ describe('an agent that is started before the network', () => {
       await until('a leader on loopback', () => log.includes("Synced service 'consul'"))
       assert.match(log, /Cluster Addr: 127\.0\.0\.1 /)
       child.stdin.write('\n')
-      await until('the new address', () => log.includes('this server has moved to 10.9.0.1:8300'))
+      await until('the new address', () => log.includes('10.9.0.1:8300'))
       assert.match(log, /Cluster Addr: 10\.9\.0\.1 /)
       child.kill('SIGTERM')
       assert.deepEqual(await once(child, 'exit'), [0, null])

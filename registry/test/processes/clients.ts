@@ -1,6 +1,8 @@
 /** Programs that use keys of real agents over HTTP and record their requests and answers for the checker. */
+
 import { Agent, request as send } from 'node:http'
 import { Random } from '../../src/io/random.ts'
+import { isBehindLeader, isUnknownOutcome } from '../known-failures.ts'
 import type { Found, KvInput, KvOutput, KvRecorder, TxnInput } from '../linearizability/kv.ts'
 import type { Host } from './cluster.ts'
 
@@ -245,7 +247,8 @@ export class Client {
 
 /** Expects a failure of the cluster with a reason, not a refusal of the request. @throws Error otherwise */
 export function expectNamed(what: string, host: Host, { status, text }: { status: number; text: string }): void {
-  if (status === 503 || (status === 500 && text !== '')) return
+  const isKnown = text === 'No cluster leader' || isUnknownOutcome(text) || isBehindLeader(text)
+  if (status === 503 || (status === 500 && isKnown)) return
   throw new Error(`${what} at ${host.name} was answered ${status} ${text}`)
 }
 

@@ -161,6 +161,7 @@ async function outcome(host: Host, file: string, damaged: Buffer, what: string):
   const { code } = await started.ended
   const said = started.output.trim().split('\n').at(-1) ?? ''
   assert.equal(code, 1, `${what}: ${started.output}`)
+  assert.match(started.output, /restore|remove/i, `${what} does not say what to do: ${started.output}`)
   assert.doesNotMatch(started.output, /^\s+at .*:\d+:\d+\)?$/m, `${what} ends with a stack trace instead of a refusal`)
   assert.ok(
     started.output.includes(file) || started.output.includes('raft/'),

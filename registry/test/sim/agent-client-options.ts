@@ -1,6 +1,7 @@
 /** Shared code of the clients of simulated agents: choosing an agent, and judging answers. */
 import { LeadershipLost, NoLeader, Refused } from '../../src/errors.ts'
 import type { Random } from '../../src/io/random.ts'
+import { isBehindLeader, isUnknownOutcome } from '../known-failures.ts'
 import type { Ledger } from './agent-ledger.ts'
 import { Violation } from './agent-ledger.ts'
 import type { AgentAnswer } from './agent-requests.ts'
@@ -38,10 +39,8 @@ export function expectKnownOutcome(answer: AgentAnswer | undefined, what: string
 }
 
 function hasKnownReason({ error, text }: AgentAnswer): boolean {
-  // The outcome is unknown.
-  if (error instanceof LeadershipLost) return true
-  // The agent is behind the leader.
-  if (error instanceof NoLeader) return text.includes('?stale')
+  if (error instanceof LeadershipLost) return isUnknownOutcome(text)
+  if (error instanceof NoLeader) return isBehindLeader(text)
   // The leader's disk is full; no other refusal of a write names a server's address.
   if (error instanceof Refused) return text.includes(':8300')
   // Local registrations must be saved on the agent's disk.
