@@ -7,6 +7,7 @@ import { crc32 } from 'node:zlib'
 import { type Client, UnexpectedAnswer } from 'registry/client'
 import { containerNotices } from 'registry/container-marks'
 import type { Millis } from 'registry/model'
+import { NoticeDebouncer } from 'registry/notice-debouncer'
 import type { Notice } from 'registry/notices'
 import type { Owner } from '../services/owner.ts'
 import { type Clocks, Crashes } from './crashes.ts'
@@ -14,7 +15,7 @@ import { type Clocks, Crashes } from './crashes.ts'
 /** Notices are sent again at this interval: well within their lease, and soon enough for an agent that lost them. */
 const repeatInterval: Millis = 30_000
 /** A refusal must last this long for a notice: an agent that starts or stops may refuse a registration once. */
-const refusalMin: Millis = 5_000
+const refusalGracePeriod: Millis = 5_000
 
 export interface Refusal {
   /** The container's name. */
@@ -27,8 +28,8 @@ export class ContainerNotices {
   readonly crashes: Crashes
   readonly #client: Client
   readonly #clocks: Clocks
-  /** The refusals by the name of the container. */
-  #refusals = new Map<string, Refusal & { since: Millis; firstAt: Millis; lastAt: Millis }>()
+  readonly #debouncer = new NoticeDebouncer(refusalGracePeriod)
+  #refusals: Notice[] = []
   /** The notices that were sent last; undefined until the former registrator's list was fetched from the agent. */
   #told: readonly unknown[] | undefined
   #toldAt: Millis = Number.NEGATIVE_INFINITY
@@ -41,18 +42,16 @@ export class ContainerNotices {
 
   /** @param refusals all of one reconciliation */
   setRefusals(refusals: readonly Refusal[]): void {
-    const lastAt = this.#clocks.clock()
-    const start = { since: this.#clocks.wallClock(), firstAt: lastAt }
-    // A container's main port has the shortest service name.
+    // The last refusal of a container counts, and its main port has the shortest service name.
     const sorted = refusals.toSorted(
       (one, other) => other.service.length - one.service.length || (one.service < other.service ? 1 : -1),
     )
-    this.#refusals = new Map(
-      sorted.map((refusal) => [
-        refusal.container,
-        { ...(this.#refusals.get(refusal.container) ?? start), ...refusal, lastAt },
-      ]),
-    )
+    const conditions = sorted.map(({ container, ...rest }) => ({
+      kind: containerNotices.refusal,
+      subject: container,
+      ...rest,
+    }))
+    this.#refusals = this.#debouncer.update(conditions, this.#clocks.clock(), this.#clocks.wallClock())
   }
 
   /** @throws Error when the agent does not answer, or refuses */
@@ -66,21 +65,13 @@ export class ContainerNotices {
       this.crashes.restore(former)
       this.#told = former
     }
-    const notices = [...this.crashes.notices(), ...this.#refusalNotices()]
+    const notices = [...this.crashes.notices(), ...this.#refusals]
     const isRepeatDue = notices.length > 0 && now - this.#toldAt >= repeatInterval
     if (!isRepeatDue && isDeepStrictEqual(notices, this.#told)) return
     await agent.tellNotices(source, notices).catch(unlessUnknown)
     this.#told = notices
     this.#toldAt = now
     await this.crashes.dismissReplaced(async () => Object.keys((await catalog.services()).value))
-  }
-
-  #refusalNotices(): Notice[] {
-    return [...this.#refusals.values()]
-      .filter(({ firstAt, lastAt }) => lastAt - firstAt >= refusalMin)
-      .map(({ container: subject, service, reason, since }) => {
-        return { kind: containerNotices.refusal, subject, service, reason, since, facts: {} }
-      })
   }
 }
 

@@ -2,24 +2,25 @@ import assert from 'node:assert/strict'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
+import type { Condition } from 'registry/notice-debouncer'
 import type { Notice } from 'registry/notices'
 import { EngineTimeout, usualSetUp } from '../docker/engine.ts'
 import { engineFaults, firewallFaults } from './host-faults.ts'
 import { reachesDns } from './host-watch.ts'
-import { type HostFault, LastingFaults } from './lasting-faults.ts'
+import { ProblemPoller } from './lasting-faults.ts'
 
 /** A watch with a clock that moves by its pauses. */
-function watch(find: () => Promise<HostFault[]>) {
+function watch(find: () => Promise<Condition[]>) {
   const agent = { lists: [] as Notice[][], failure: undefined as object | undefined }
   let now = 0
   const tell = async (notices: Notice[]) => {
     agent.lists.push(notices)
     if (agent.failure !== undefined) throw agent.failure
   }
-  const faults = new LastingFaults({ find, tell, wall: () => now })
+  const poller = new ProblemPoller({ find, report: tell, wall: () => now })
   /** @returns the kinds that were told last */
   const after = async (seconds: number) => {
-    for (const end = now + seconds * 1000; now < end; ) now += await faults.look()
+    for (const end = now + seconds * 1000; now < end; ) now += await poller.poll()
     return agent.lists.at(-1)?.map(({ kind }) => kind)
   }
   return { agent, after }

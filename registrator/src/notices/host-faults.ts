@@ -3,8 +3,8 @@
  * `registry/src/diagnosis/problems/docker-host-problems.ts`.
  */
 import type { Millis } from 'registry/model'
+import type { Condition } from 'registry/notice-debouncer'
 import { type Engine, EngineTimeout } from '../docker/engine.ts'
-import type { HostFault } from './lasting-faults.ts'
 
 export interface WatchedEngine {
   /** The engine's name; '' if it is the only one. */
@@ -17,14 +17,14 @@ export interface WatchedEngine {
 /** Docker may be unreachable this long without a notice, as during its upgrade. */
 const engineGrace: Millis = 120_000
 
-export async function engineFaults({ name, engine, isInSync }: WatchedEngine): Promise<HostFault[]> {
+export async function engineFaults({ name, engine, isInSync }: WatchedEngine): Promise<Condition[]> {
   try {
     if (!isInSync()) await engine.list()
     return []
   } catch (error) {
     // The engine of a busy host is slow.
     if (error instanceof EngineTimeout) return []
-    return [{ kind: 'engine-unusable', subject: name, reason: (error as Error).message, grace: engineGrace }]
+    return [{ kind: 'engine-unusable', subject: name, reason: (error as Error).message, gracePeriod: engineGrace }]
   }
 }
 
@@ -40,7 +40,7 @@ interface FirewallProbes {
 /** From this release on, packets to a port that another network has published pass no rules for incoming traffic, but the registrator's do. */
 const forwardingRelease = 29
 
-export async function firewallFaults(probes: FirewallProbes): Promise<HostFault[]> {
+export async function firewallFaults(probes: FirewallProbes): Promise<Condition[]> {
   const { address, engine, reachesDns, reachesAgent } = probes
   if ((await reachesDns()) || !(await reachesAgent())) return []
   const { release = forwardingRelease } = await engine.setUp()

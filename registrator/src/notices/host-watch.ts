@@ -6,7 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import type { Client } from 'registry/client'
 import type { Millis } from 'registry/model'
 import { engineFaults, firewallFaults, type WatchedEngine } from './host-faults.ts'
-import { LastingFaults } from './lasting-faults.ts'
+import { ProblemPoller } from './lasting-faults.ts'
 
 const firstPause: Millis = 5_000
 const probeTimeout: Millis = 1_000
@@ -20,15 +20,15 @@ export async function watchHost(client: Client, engines: readonly WatchedEngine[
     reachesDns: () => reachesDns(address),
     reachesAgent: () => succeeds(client.status.leader()),
   }
-  const faults = new LastingFaults({
+  const poller = new ProblemPoller({
     find: async () => [
       ...(await Promise.all(engines.map(engineFaults))).flat(),
       ...(address === '' ? [] : await firewallFaults(probes)),
     ],
-    tell: (notices) => client.agent.tellNotices('registrator-host', notices),
+    report: (notices) => client.agent.tellNotices('registrator-host', notices),
     wall: Date.now,
   })
-  for (let time = firstPause; ; time = await faults.look()) await pause(time)
+  for (let time = firstPause; ; time = await poller.poll()) await pause(time)
 }
 
 /** An empty connection first: the agent counts each query as a container's. A firewall may let in UDP alone, though. */

@@ -1,55 +1,47 @@
 /**
- * Turns faults of the host into notices once they have lasted: much is wrong for a moment while a host boots or is upgraded. Counts its own pauses and
- * reads no clock for that, so that a process that stood still reports nothing.
+ * Polls for problems of the host and reports those that last to the agent. Time is the sum of the poll intervals and not a
+ * clock, so a process that was suspended reports nothing early.
  */
 import type { Millis } from 'registry/model'
+import { type Condition, NoticeDebouncer } from 'registry/notice-debouncer'
 import type { Notice } from 'registry/notices'
 
-export interface HostFault extends Pick<Notice, 'kind'>, Partial<Pick<Notice, 'subject' | 'reason'>> {
-  /** How long the fault may last without a notice. */
-  grace?: Millis
-}
-
-interface LastingFaultsOptions {
-  find(): Promise<HostFault[]>
-  tell(notices: Notice[]): Promise<void>
+interface ProblemPollerOptions {
+  find(): Promise<Condition[]>
+  report(notices: Notice[]): Promise<void>
   wall(): Millis
 }
 
-const calmPause: Millis = 15_000
-const faultPause: Millis = 5_000
-const usualGrace: Millis = 20_000
+const idleInterval: Millis = 15_000
+const problemInterval: Millis = 5_000
+const gracePeriod: Millis = 20_000
 
-export class LastingFaults {
-  readonly #options: LastingFaultsOptions
-  #seen = new Map<string, { notice: Notice; graceLeft: Millis }>()
-  /** Whether the agent may hold notices; at first it may have those of a former run. */
-  #agentHasSome = true
+export class ProblemPoller {
+  readonly #options: ProblemPollerOptions
+  readonly #debouncer = new NoticeDebouncer(gracePeriod)
+  #elapsed: Millis = 0
+  /** True at first, because the agent may hold notices from a previous run. */
+  #agentHasNotices = true
 
-  constructor(options: LastingFaultsOptions) {
+  constructor(options: ProblemPollerOptions) {
     this.#options = options
   }
 
-  /** @returns the pause until the next look */
-  async look(): Promise<Millis> {
-    const { find, tell, wall } = this.#options
-    const seen = (await find()).map(({ grace = usualGrace, ...fault }) => {
-      const key = `${fault.kind}/${fault.subject}`
-      const former = this.#seen.get(key)
-      const since = former?.notice.since ?? wall()
-      const notice = { subject: '', service: '', reason: '', facts: {}, ...fault, since }
-      return [key, { notice, graceLeft: former === undefined ? grace : former.graceLeft - faultPause }] as const
-    })
-    this.#seen = new Map(seen)
-    const notices = [...this.#seen.values()].filter(({ graceLeft }) => graceLeft <= 0).map(({ notice }) => notice)
-    this.#agentHasSome ||= notices.length > 0
+  /** @returns the delay until the next poll */
+  async poll(): Promise<Millis> {
+    const { find, report, wall } = this.#options
+    const problems = await find()
+    const notices = this.#debouncer.update(problems, this.#elapsed, wall())
+    this.#agentHasNotices ||= notices.length > 0
     try {
-      if (this.#agentHasSome) await tell(notices)
-      this.#agentHasSome = notices.length > 0
+      if (this.#agentHasNotices) await report(notices)
+      this.#agentHasNotices = notices.length > 0
     } catch (error) {
-      // Consul and older agents take no notices, and some tokens may tell none. After other failures the next look tries again.
-      if ([403, 404].includes((error as { status?: number }).status ?? 0)) this.#agentHasSome = false
+      // Consul and older agents accept no notices, and a token may lack the permission. The next poll retries other failures.
+      if ([403, 404].includes((error as { status?: number }).status ?? 0)) this.#agentHasNotices = false
     }
-    return seen.length > 0 ? faultPause : calmPause
+    const delay = problems.length > 0 ? problemInterval : idleInterval
+    this.#elapsed += delay
+    return delay
   }
 }

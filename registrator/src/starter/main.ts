@@ -12,7 +12,7 @@ import { statSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { setTimeout as pause } from 'node:timers/promises'
 import { relayOf } from 'registry/resolv-conf'
-import { LastingFaults } from '../notices/lasting-faults.ts'
+import { ProblemPoller } from '../notices/lasting-faults.ts'
 import { dnsRelay } from './dns-relay.ts'
 import { FailedContainers } from './failed-containers.ts'
 import { HostNameservers } from './host-nameservers.ts'
@@ -41,12 +41,12 @@ function watchForwarding(): void {
     setting: () => readFile('/proc/sys/net/ipv4/ip_forward', 'utf8'),
     way: () => connectionWay(DNS_BIND, 53),
   })
-  const faults = new LastingFaults({
+  const poller = new ProblemPoller({
     find: () => forwarding.faults(),
-    tell: (notices) => tellAgent(AGENT_URL, process.env, notices),
+    report: (notices) => tellAgent(AGENT_URL, process.env, notices),
     wall: Date.now,
   })
-  const look = async (): Promise<void> => void setTimeout(look, await faults.look())
+  const look = async (): Promise<void> => void setTimeout(look, await poller.poll())
   setTimeout(look, every)
 }
 

@@ -5,7 +5,7 @@
 import { once } from 'node:events'
 import { readFile } from 'node:fs/promises'
 import { connect } from 'node:net'
-import type { HostFault } from '../notices/lasting-faults.ts'
+import type { Condition } from 'registry/notice-debouncer'
 
 /** `translated`: a NAT rule led it into a container. `direct`: a host program, such as Docker's proxy, took it. */
 export type ConnectionWay = 'translated' | 'direct' | 'unknown'
@@ -26,7 +26,7 @@ export class PacketForwarding {
     this.#probes = probes
   }
 
-  async faults(): Promise<HostFault[]> {
+  async faults(): Promise<Condition[]> {
     const [setting, way] = await Promise.all([this.#probes.setting().catch(() => ''), this.#probes.way()])
     this.#hadRules ||= way === 'translated'
     return [

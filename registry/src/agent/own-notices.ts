@@ -3,7 +3,7 @@
  * slow disk. Their words are in `diagnosis/problems/registration-problems.ts` and `disk-problems.ts`.
  */
 
-import type { Notice } from '../api/notices.ts'
+import { type Condition, NoticeDebouncer } from '../api/notice-debouncer.ts'
 import { AclNotFound, NoTokensYet } from '../errors.ts'
 import type { Clock } from '../io/io.ts'
 import type { Tally } from '../lib/counters.ts'
@@ -23,20 +23,17 @@ interface OwnNoticesOptions {
   diskWrites: readonly Tally[]
 }
 
-type Observation = Omit<Notice, 'since'>
-
-const lookEvery: Millis = 5_000
+const pollInterval: Millis = 5_000
 /** The delay before a problem becomes a notice: tokens arrive some seconds after a start, and are recreated after a restore. */
-const patience: Millis = 30_000
+const gracePeriod: Millis = 30_000
 const watchedTokens = ['agent', 'dns', 'default'] as const satisfies readonly AgentTokenKind[]
 export type WatchedToken = (typeof watchedTokens)[number]
 
 export class OwnNotices {
   readonly #options: OwnNoticesOptions
   readonly #disk: SlowDisk
-  /** When each observation that still lasts was first made. */
-  #firstSeen = new Map<string, { now: Millis; wall: Millis }>()
-  #nextLook: Millis = Number.NEGATIVE_INFINITY
+  readonly #debouncer = new NoticeDebouncer(gracePeriod)
+  #nextPoll: Millis = Number.NEGATIVE_INFINITY
 
   constructor(options: OwnNoticesOptions) {
     this.#options = options
@@ -44,24 +41,15 @@ export class OwnNotices {
   }
 
   tick(now: Millis): void {
-    if (now < this.#nextLook) return
-    this.#nextLook = now + lookEvery
+    if (now < this.#nextPoll) return
+    this.#nextPoll = now + pollInterval
     this.#disk.tick(now)
     const { clock, notices } = this.#options
-    const before = this.#firstSeen
-    this.#firstSeen = new Map()
-    const lasting = this.#observations().flatMap((observation): Notice[] => {
-      const key = `${observation.kind} ${observation.subject}`
-      const first = before.get(key) ?? { now, wall: clock.wall() }
-      this.#firstSeen.set(key, first)
-      return now - first.now < patience ? [] : [{ ...observation, since: first.wall }]
-    })
-    notices.tell('agent', lasting)
+    notices.tell('agent', this.#debouncer.update(this.#conditions(), now, clock.wall()))
   }
 
-  /** The current observations; those of the whole host come first, since a long list is cut. */
-  #observations(): Observation[] {
-    const ofHost = (kind: string, facts: Notice['facts']) => ({ kind, subject: '', service: '', reason: '', facts })
+  /** Conditions of the whole host come first, because a long list is truncated. */
+  #conditions(): Condition[] {
     const { writeTime } = this.#disk
     const missing = watchedTokens.filter((kind) => this.#isMissing(kind))
     // Skip refusals that the missing token causes.
@@ -69,15 +57,9 @@ export class OwnNotices {
       .refusedWrites()
       .filter(({ origin }) => origin !== 'agent' || !missing.includes('agent'))
     return [
-      ...(writeTime === undefined ? [] : [ofHost('slow-disk', { millis: String(Math.round(writeTime)) })]),
-      ...(missing.length === 0 ? [] : [ofHost('missing-token', { kinds: missing.join() })]),
-      ...refused.map(({ subject, service, ...facts }) => ({
-        kind: 'refused-write',
-        subject,
-        service,
-        reason: '',
-        facts,
-      })),
+      ...(writeTime === undefined ? [] : [{ kind: 'slow-disk', facts: { millis: String(Math.round(writeTime)) } }]),
+      ...(missing.length === 0 ? [] : [{ kind: 'missing-token', facts: { kinds: missing.join() } }]),
+      ...refused.map(({ subject, service, ...facts }) => ({ kind: 'refused-write', subject, service, facts })),
     ]
   }
 

@@ -2,8 +2,9 @@
  * `agent`: reads the configuration, opens disk and network, starts the node and listens for clients; at the end closes all
  * of it in reverse.
  */
-import { rmSync, writeFileSync } from 'node:fs'
+import { existsSync, rmSync, writeFileSync } from 'node:fs'
 import { flushCompileCache } from 'node:module'
+import { join } from 'node:path'
 import { Agent, type AgentOptions } from '../agent/agent.ts'
 import type { Telemetry } from '../agent/metrics/telemetry.ts'
 import { type Founding, loadFounding } from '../agent/security/founding.ts'
@@ -12,6 +13,7 @@ import type { AgentConfig } from '../config/agent-config.ts'
 import { type ConfigureResult, configure } from '../config/configure.ts'
 import { hostSystem } from '../config/host-system.ts'
 import type { OwnFacts } from '../diagnosis/own-facts.ts'
+import { BadRequest } from '../errors.ts'
 import type { Log, LogLevel } from '../io/io.ts'
 import { type NodeIo, openIo } from '../io/node.ts'
 import { ProcessRunner } from '../io/node-process-runner.ts'
@@ -23,19 +25,19 @@ import { certificateMaker } from './certificate-maker.ts'
 import { CertificateWatch } from './certificate-watch.ts'
 import { ConfigReload } from './config-reload.ts'
 import { ConfiguredWatches } from './configured-watches.ts'
-import { refuseConsulDataDirectory } from './consul-data-directory.ts'
 import { DiskSpaceWatch } from './disk-space.ts'
 import { withUsableDnsPort } from './dns-port.ts'
 import { inProcessClients } from './in-process-clients.ts'
 import { joinAtStart, retryJoins } from './join-cluster.ts'
 import { type ListeningPorts, openListeners } from './listeners.ts'
-import { type LogOutput, openLogOutputs } from './log-outputs.ts'
+import { LogFile } from './log-file.ts'
 import { type Logger, logger } from './logger.ts'
 import { Notifications } from './notifications.ts'
 import { openPorts } from './open-ports.ts'
 import { ProcessMetrics } from './process-metrics.ts'
 import { executeRemotely } from './remote-execution.ts'
 import { openNotifySocket, ServiceManager, startAgain } from './service-manager.ts'
+import { openSyslog, type Syslog } from './syslog.ts'
 import { startTelemetry } from './telemetry-sinks.ts'
 import { startTickTimer } from './tick-timer.ts'
 import { untilOnline } from './until-online.ts'
@@ -377,4 +379,33 @@ function summary(config: AgentConfig, ports: ListeningPorts, { encrypted }: Agen
     `    Gossip encrypt: ${encrypted}, RPC-TLS: ${outgoing}, TLS-Incoming: ${incoming}`,
     `           Encrypt: Gossip: ${encrypted}, TLS-Outgoing: ${outgoing}, TLS-Incoming: ${incoming}, Auto-Encrypt-TLS: false`,
   ]
+}
+
+/** Files of every Consul data directory; ours have `node.json` instead. */
+const consulFiles = ['node-id', 'raft/raft.db']
+
+/**
+ * A user who replaces Consul with this program would otherwise get an empty cluster.
+ * @throws BadRequest for the data directory of a Consul agent that was never used by one of ours
+ */
+function refuseConsulDataDirectory(dataDir: string): void {
+  const found = consulFiles.find((name) => existsSync(join(dataDir, name)))
+  if (found === undefined || existsSync(join(dataDir, 'node.json'))) return
+  throw new BadRequest(
+    `${dataDir} has the state of a Consul agent (${found}), which this one cannot read: give it a folder of its own with ` +
+      '-data-dir. Keys and the catalog come along with "consul snapshot save FILE" while Consul still runs, and ' +
+      '"registry snapshot restore FILE" here',
+  )
+}
+
+type LogOutput = Syslog
+
+/** @throws Error when a log file cannot be created */
+function openLogOutputs({ logFile, syslog }: AgentConfig): LogOutput[] {
+  const outputs: LogOutput[] = []
+  if (logFile !== undefined) outputs.push(new LogFile({ ...logFile, wall: () => Date.now() }))
+  if (syslog !== undefined) {
+    outputs.push(openSyslog(syslog, 'consul', (reason) => console.error(`==> syslog gets no more lines: ${reason}`)))
+  }
+  return outputs
 }

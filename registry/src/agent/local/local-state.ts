@@ -3,7 +3,7 @@
  * Runs the checks when they are due. Does not write the catalog; `anti-entropy.ts` does so when `revision` has grown.
  */
 import { signInKey } from '../../acl/secret-hash.ts'
-import { type CheckKind, runsProgram, typeName } from '../../api/check-types.ts'
+import { type CheckKind, isCheckKind, runsProgram, typeName } from '../../api/check-types.ts'
 import { BadRequest, NotFound } from '../../errors.ts'
 import { formatDuration } from '../../formats/duration.ts'
 import type { CheckDefinition } from '../../health/check-definition.ts'
@@ -17,7 +17,6 @@ import { AliasChecks, type AliasSources } from './alias-checks.ts'
 import { DefinitionFiles } from './definition-files.ts'
 import { type Definitions, noDefinitions, noScripts, type ScriptRules } from './definitions.ts'
 import { type Registered, RegistrationNotes } from './registration-notes.ts'
-import { isCheckDefinition, isServiceDefinition } from './stored-definitions.ts'
 import { SyncedTags } from './synced-tags.ts'
 import { isCheckStatus, TtlStatuses } from './ttl-statuses.ts'
 
@@ -540,4 +539,21 @@ function expectFree(id: CheckId): void {
 function takenCheck(id: CheckId, serviceId: ServiceId): BadRequest {
   const owner = serviceId === '' ? 'the node' : `service "${serviceId}"`
   return new BadRequest(`check id "${id}" is already used by ${owner}; choose another CheckID`)
+}
+
+type Fields = Record<string, unknown>
+const isRecord = (value: unknown): value is Fields =>
+  value !== null && typeof value === 'object' && !Array.isArray(value)
+
+/** Checks the fields that this agent uses; the others are only passed on to the catalog. */
+function isServiceDefinition(value: unknown): value is ServiceDefinition {
+  if (!isRecord(value) || !isRecord(value.weights)) return false
+  const texts = [value.id, value.name, value.address, ...(Array.isArray(value.tags) ? value.tags : [undefined])]
+  return texts.every((text) => typeof text === 'string') && Number.isSafeInteger(value.port) && value.id !== ''
+}
+
+function isCheckDefinition(value: unknown): value is CheckDefinition {
+  if (!isRecord(value) || !isRecord(value.how) || value.id === '') return false
+  const texts = [value.id, value.name, value.notes, value.serviceId, value.initialStatus, value.initialOutput]
+  return texts.every((text) => typeof text === 'string') && isCheckKind(value.how)
 }

@@ -2,10 +2,10 @@
 
 import { isStarting } from '../../api/container-marks.ts'
 import { toneOf } from '../../diagnosis/health.ts'
+import { outputLine, plainOutput } from '../../diagnosis/output-line.ts'
 import { count } from '../../lib/counts.ts'
 import type { Check } from '../../model.ts'
 import { type Content, type Html, html } from '../html.ts'
-import { checkOutput } from './check-output.ts'
 import { mark } from './marks.ts'
 
 const checksMax = 100
@@ -41,4 +41,18 @@ function item(check: Check, { placeOf, sinceOf }: CheckListOptions): Html {
   const since = status === 'passing' ? undefined : sinceOf?.(check)
   return html`<li id="check-${node}/${id}">${mark(toneOf(status))}<div><b>${name || id}</b> ${status}${since !== undefined && [' ', since]} <span class="soft">· ${placeOf(check)}</span>
 ${notes !== '' && html`<p>${notes}</p>`}${checkOutput(output)}</div></li>`
+}
+
+const linesMax = 12
+const lengthMax = 1_500
+
+/** The whole output; a long one opens with a click. */
+function checkOutput(output: string): Html | undefined {
+  const text = plainOutput(output)
+  if (text === '') return undefined
+  const lines = text.split('\n').length
+  if (lines <= linesMax && text.length <= lengthMax) return html`<pre>${text}</pre>`
+  const size =
+    lines > 1 ? `${lines.toLocaleString('en-US')} lines` : `${text.length.toLocaleString('en-US')} characters`
+  return html`<details><summary>${outputLine(text.split('\n', 1).join())} · ${size}</summary><pre>${text}</pre></details>`
 }
