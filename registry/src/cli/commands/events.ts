@@ -6,11 +6,12 @@ import type { ClusterEventShape } from '../../api/shapes.ts'
 import { nextIndex, type QueryOptions, type ReadResult, UnexpectedAnswer } from '../../client/client.ts'
 import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
 import { interruptSignal, timing } from '../../client/node/command-timing.ts'
+import { thereAre } from '../../diagnosis/missing-names.ts'
+import { nearNames } from '../../diagnosis/near-names.ts'
 import { oneLine } from '../../lib/one-line.ts'
 import { type ClusterEventKind, clusterEventKinds, type Index, type Millis } from '../../model.ts'
 import type { Command, Invocation } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
-import { noEventsText } from './shared/no-events.ts'
 
 const limitDefault = 50
 const pollWait: Millis = 60_000
@@ -186,4 +187,16 @@ function zone(): string {
   const [hours, rest] = [Math.trunc(Math.abs(minutes) / 60), Math.abs(minutes) % 60]
   const offset = `${minutes < 0 ? '-' : '+'}${hours}${rest === 0 ? '' : `:${String(rest).padStart(2, '0')}`}`
   return minutes === 0 ? 'UTC' : `UTC${offset}`
+}
+
+/** The message for an empty result. Suggests similar names if the agent is new enough to list them. */
+async function noEventsText({ client: { operator }, flagValues }: Invocation): Promise<string> {
+  const { service, node } = Object.fromEntries(flagValues)
+  const { Services = [], Hosts = [] } = ((service || node) && (await operator.status().catch(() => undefined))) || {}
+  const unknown = (kind: string, name: string | undefined, rows: readonly { Name: string }[]) => {
+    const names = rows.map(({ Name }) => oneLine(Name))
+    if (!name || names.length === 0 || names.some((each) => each.toLowerCase() === name.toLowerCase())) return ''
+    return ` No ${kind} is called ${name}.${thereAre(nearNames(name, names))}`
+  }
+  return `Nothing happened that these options ask for.${unknown('service', service, Services)}${unknown('host', node, Hosts)}`
 }

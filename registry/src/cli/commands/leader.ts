@@ -4,7 +4,7 @@ import { datacenterFlag } from '../../client/node/agent-connection.ts'
 import { consulServiceId } from '../../model.ts'
 import { type Command, columns, type Invocation } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
-import { leaderlessCause } from './shared/known-servers.ts'
+import { leaderlessCause } from '../known-servers.ts'
 import { upgradeAdvice } from './shared/upgrade-advice.ts'
 
 export const leader: Command = {
