@@ -4,7 +4,7 @@ import { Resolver } from 'node:dns/promises'
 import { hostname, networkInterfaces } from 'node:os'
 import { createAdaptorServer } from '@hono/node-server'
 import type { Client } from 'registry/client'
-import { asProgram, connect } from 'registry/connection'
+import { asProgram, connect } from 'registry/connect'
 import type { Dns } from './discovery.ts'
 import { Master } from './master.ts'
 import { type AppOptions, parseOptions, usage } from './options.ts'
@@ -29,7 +29,7 @@ else runWorker(number, parsed.options)
 /** Ends the process if a variable or a file for the connection is wrong. */
 function clientOf({ registry }: AppOptions): Client {
   try {
-    return connect(new Map([['http-addr', registry]]), process.env, 2000, asProgram('distributed_app'))
+    return connect({ address: registry, timeout: 2000 }, process.env, asProgram('distributed_app'))
   } catch (error) {
     console.error(`distributed_app: ${(error as Error).message}`)
     process.exit(1)

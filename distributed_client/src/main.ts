@@ -3,7 +3,7 @@
 import { getServers } from 'node:dns'
 import DNS from 'dns2'
 import type { Client } from 'registry/client'
-import { asProgram, connect } from 'registry/connection'
+import { asProgram, connect } from 'registry/connect'
 import { parseOptions, type ReportOptions, usage } from './options.ts'
 import { failureLine, linesOf } from './report.ts'
 import { queryService, type Resolve } from './service-query.ts'
@@ -40,7 +40,7 @@ async function run(options: ReportOptions): Promise<void> {
 /** Ends the process if a variable or a file for the connection is wrong. */
 function clientOf({ registry }: ReportOptions): Client {
   try {
-    return connect(new Map([['http-addr', registry]]), process.env, 2000, asProgram('distributed_client'))
+    return connect({ address: registry, timeout: 2000 }, process.env, asProgram('distributed_client'))
   } catch (error) {
     console.error(`distributed_client: ${(error as Error).message}`)
     process.exit(1)

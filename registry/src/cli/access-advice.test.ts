@@ -2,6 +2,7 @@ import assert from 'node:assert/strict'
 import { assertMentions, mentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { Client, UnexpectedAnswer } from '../client/client.ts'
+import type { ConnectOptions } from '../client/node/connect-options.ts'
 import { filteredAdvice, refusalAdvice } from './access-advice.ts'
 import { AccessNotes } from './access-notes.ts'
 
@@ -27,7 +28,7 @@ describe('advice on refusals', () => {
     }: {
       status?: number
       missing?: string
-      given?: Record<string, string>
+      given?: ConnectOptions
       environment?: Record<string, string>
       self?: { AccessorID: string; Description: string } | string | null
       path?: string
@@ -46,7 +47,7 @@ describe('advice on refusals', () => {
               text: async () => JSON.stringify(self),
             }),
           }),
-        given: new Map(Object.entries(given)),
+        connection: given,
         environment,
       },
     )
@@ -104,7 +105,7 @@ describe('advice on refusals', () => {
     for (const [given, environment, source] of [
       [{ token: 'x' }, {}, '-token'],
       [{ token: 'x' }, file, 'CONSUL_HTTP_TOKEN_FILE /run/token'],
-      [{ token: 'x', 'token-file': '/a' }, file, '-token-file /a'],
+      [{ token: 'x', tokenFile: '/a' }, file, '-token-file /a'],
       [{}, { CONSUL_HTTP_TOKEN: 'x' }, 'CONSUL_HTTP_TOKEN'],
     ] as const) {
       const lines = await advice('ACL not found', { given, environment, self: null })
@@ -174,7 +175,7 @@ describe('advice on lists without the rows that a token may not read', () => {
   })
 
   it('names the token and the command that says more', () => {
-    const line = filteredAdvice('GET /v1/catalog/nodes', { given: new Map([['token', 'x']]), environment: {} })
+    const line = filteredAdvice('GET /v1/catalog/nodes', { connection: { token: 'x' }, environment: {} })
     assertMentions(line, '-token', 'acl why "GET /v1/catalog/nodes"')
     matchSnapshot(line)
   })

@@ -7,18 +7,19 @@ import { anonymousAccessor } from '../acl/model.ts'
 import { needText, secretName } from '../acl/refusal-message.ts'
 import { allowingRule } from '../acl/rules.ts'
 import type { Client, UnexpectedAnswer } from '../client/client.ts'
-import { type Environment, tokenOrigin } from '../client/node/agent-credentials.ts'
+import { tokenOrigin } from '../client/node/agent-credentials.ts'
+import type { ConnectOptions, Environment } from '../client/node/connect-options.ts'
 import type { AccessNotes } from './access-notes.ts'
 
 interface Asked {
   client: () => Client
-  given: ReadonlyMap<string, string>
+  connection: ConnectOptions
   environment: Environment
 }
 
 /** Advice for a list that is empty only because access control hid its rows. */
-export function filteredAdvice(request: string, { given, environment }: Omit<Asked, 'client'>): string {
-  const origin = tokenOrigin(given, environment)
+export function filteredAdvice(request: string, { connection, environment }: Omit<Asked, 'client'>): string {
+  const origin = tokenOrigin(connection, environment)
   const token = origin === undefined ? 'requests without a token' : `the token from ${origin}`
   return `There are rows that ${token} may not read; see: acl why ${JSON.stringify(request)}`
 }
@@ -27,7 +28,7 @@ export function filteredAdvice(request: string, { given, environment }: Omit<Ask
 export async function refusalAdvice(
   { status, text }: UnexpectedAnswer,
   { missing, path }: AccessNotes,
-  { client, given, environment }: Asked,
+  { client, connection, environment }: Asked,
 ): Promise<string[] | undefined> {
   if (text.includes('ACL support disabled')) return [isOff]
   const reset = /no longer allowed \(reset index: (\d+)\)/.exec(text)
@@ -36,7 +37,7 @@ export async function refusalAdvice(
   if (text.includes('has not reached a server')) return text.endsWith('knows no tokens') ? [noServer] : []
   const need = missing === undefined ? needInText(text) : needInHeader(missing)
   if (need === undefined && (status !== 403 || !/ACL not found|Permission denied/.test(text))) return undefined
-  const origin = tokenOrigin(given, environment)
+  const origin = tokenOrigin(connection, environment)
   const self = await client()
     .acl.token.self()
     .catch(() => undefined)

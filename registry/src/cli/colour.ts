@@ -3,7 +3,7 @@
  * word by itself.
  */
 
-import type { Environment } from '../client/node/agent-credentials.ts'
+import type { Environment } from '../client/node/connect-options.ts'
 import type { Tone } from '../diagnosis/health.ts'
 
 /** The styles for the text of one stream. */

@@ -2,17 +2,20 @@
 
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Fetch } from '../client/client.ts'
-import { asProgram, connect, type Environment, staleFlag } from '../client/node/agent-connection.ts'
+import { asProgram, connect } from '../client/node/connect.ts'
+import type { Environment } from '../client/node/connect-options.ts'
+import { readConnectOptions, staleFlag } from '../client/node/connection-flags.ts'
 import { InvalidConnection } from '../client/node/invalid-connection.ts'
 import { homePath } from '../config/host-system.ts'
 import { unknownFlag } from '../formats/flags.ts'
+import { readFlags } from '../formats/typed-flags.ts'
 import { typedTruth } from '../formats/typed-values.ts'
 import type { Millis } from '../model.ts'
 import { AccessNotes } from './access-notes.ts'
 import { plainStyle, styleFor } from './colour.ts'
 import { type Command, CommandFailed, type Invocation, RemediableError, WrongUsage } from './command.ts'
 import { type CommandEntry, commands, commandTable } from './command-table.ts'
-import { flagsOf, parseWords, runsProgram, textPositions } from './command-words.ts'
+import { asksForHelp, flagsOf, parseWords, runsProgram, textPositions } from './command-words.ts'
 import { containerAdvice, isFileError } from './container-advice.ts'
 import { commandHelp, commandIn, groupHelp } from './help.ts'
 import { ProgressLine, type Terminal } from './progress.ts'
@@ -104,8 +107,7 @@ async function call(
   for (const given of parsed.values) {
     if (flags.some(({ name, value }) => name === given.name && value === 'path')) given.value = homePath(given.value)
   }
-  const flagValues = new Map(parsed.values.map(({ name, value }) => [name, value]))
-  if (flagValues.has('help') || flagValues.has('h')) {
+  if (asksForHelp(parsed)) {
     out(commandHelp(row, command, calledAs))
     return 0
   }
@@ -115,10 +117,11 @@ async function call(
     return 1
   }
   if (command.takesNoArguments && !acceptsArguments(row, command, parsed.args, around)) return 1
+  const connection = readConnectOptions(parsed.values)
   const access = new AccessNotes()
   const output = outputs(around, access)
   const named = asProgram('command')
-  const adviser = () => connect(flagValues, environment, adviceTimeout, named)
+  const adviser = () => connect({ ...connection, timeout: adviceTimeout }, environment, named)
   // A program that the command runs has the terminal. As `consul`, a command waits as long as Consul's.
   const isPatient = calledAs === 'consul' || runsProgram(command)
   const attend = (fetch: Fetch) =>
@@ -131,19 +134,16 @@ async function call(
     const code = await command.run({
       ...output,
       get client() {
-        return connect(flagValues, environment, undefined, (fetch) =>
-          named(access.around(isPatient ? fetch : attend(fetch))),
-        )
+        return connect(connection, environment, (fetch) => named(access.around(isPatient ? fetch : attend(fetch))))
       },
-      flagValues,
-      allValues: (flag) => parsed.values.filter(({ name }) => name === flag).map(({ value }) => value),
+      ...readFlags(flags, parsed.values),
       args: parsed.args,
     })
     for (const line of oddWords(command, parsed.args, code, calledAs)) err(line)
     const hidden = command.tellsOfHiddenRows ? access.filtered : access.hidden
     if (hidden !== undefined) {
       const { filteredAdvice } = await import('./access-advice.ts')
-      err(filteredAdvice(hidden, { given: flagValues, environment }))
+      err(filteredAdvice(hidden, { connection, environment }))
     }
     return code
   } catch (error) {
@@ -163,9 +163,9 @@ async function call(
     if (remedy !== undefined) for (const line of [whole, remedy]) err(line)
     else if (command.offline) err(whole)
     else {
-      const canBeStale = flags.includes(staleFlag) && flagValues.get('stale') !== 'true'
+      const canBeStale = flags.includes(staleFlag) && !connection.stale
       const { explained } = await import('./failure-advice.ts')
-      const invocation = { calledAs, client: adviser, given: flagValues, environment, canBeStale, access }
+      const invocation = { calledAs, client: adviser, connection, environment, canBeStale, access }
       for await (const line of explained(whole, error, invocation)) err(line)
     }
     return 1

@@ -164,7 +164,7 @@ here, and these there.
   { name: 'tls cert', summary: 'Certificates of agents and clients' },
 ]
 
-export const commands: readonly CommandEntry[] = [
+const commandRows = [
   {
     name: 'acl auth-method create',
     summary: 'Makes an auth method',
@@ -749,6 +749,11 @@ export const commands: readonly CommandEntry[] = [
     readOnly: true,
     load: async () => (await import('./commands/what-if.ts')).whatIf,
   },
-]
+] satisfies CommandEntry[]
+
+/** The name of a flag of any command. */
+export type FlagName = Awaited<ReturnType<(typeof commandRows)[number]['load']>>['flags'][number]['name']
+
+export const commands: readonly CommandEntry[] = commandRows
 
 export const commandTable: CommandTable = { commands, groups: commandGroups, topics: commandTopics }

@@ -1,10 +1,14 @@
 /** The words behind the name of a command: its flags with their values, and its arguments. */
-import { connectionFlags } from '../client/node/agent-connection.ts'
-import { type Flag, type ParsedFlags, parseFlags } from '../formats/flags.ts'
+import { connectionFlags } from '../client/node/connection-flags.ts'
+import { type ParsedFlags, parseFlags } from '../formats/flags.ts'
+import { booleanFlag, stringFlag, type TypedFlag } from '../formats/typed-flags.ts'
 import type { Command, Invocation } from './command.ts'
 
 /** All flags of a command, including the connection flags. */
-export const flagsOf = ({ flags, offline }: Command): readonly Flag[] => [...flags, ...(offline ? [] : connectionFlags)]
+export const flagsOf = ({ flags, offline }: Command): readonly TypedFlag[] => [
+  ...flags,
+  ...(offline ? [] : connectionFlags),
+]
 
 /** As `consul`, options end at the first argument, as in Go: words Consul ignores or refuses must change nothing. */
 export function parseWords(
@@ -29,9 +33,12 @@ export function parseWords(
   return { ...parsed, values: parsed.values.filter((given) => !isIdle(given)) }
 }
 
-const enterpriseFlags = ['namespace', 'partition'].map((name) => ({ name, takes: 'value', help: '' }) as const)
+const enterpriseFlags = [stringFlag('namespace', 'value', ''), stringFlag('partition', 'value', '')]
 
-const helpFlags = ['help', 'h'].map((name) => ({ name, takes: 'nothing', help: 'Show this.' }) as const)
+const helpFlags = [booleanFlag('help', 'Show this.'), booleanFlag('h', 'Show this.')]
+
+export const asksForHelp = ({ values }: ParsedFlags): boolean =>
+  values.some(({ name }) => helpFlags.some((flag) => flag.name === name))
 
 /** Whether the command runs a program, whose options are not its own. */
 export const runsProgram = ({ usage }: Command): boolean => usage.includes('…')

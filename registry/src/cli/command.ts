@@ -1,18 +1,16 @@
 /** A command of the command line, and what it is given to run. */
 import { stripVTControlCharacters } from 'node:util'
 import type { Client } from '../client/client.ts'
+import type { connectionFlags } from '../client/node/connection-flags.ts'
 import type { Flag } from '../formats/flags.ts'
+import type { FlagValues, GivenFlags, TypedFlag } from '../formats/typed-flags.ts'
 import type { TextStyle } from './colour.ts'
 import type { ShowProgress } from './progress.ts'
 
-export interface Invocation {
+export interface Invocation<Flags = object> extends GivenFlags<Flags> {
   client: Client
   /** The program's name. As `consul`, some output is Consul's, for scripts that parse it. */
   calledAs: 'consul' | 'registry'
-  /** The last value of each flag given. */
-  flagValues: ReadonlyMap<string, string>
-  /** All values of a flag that may be repeated, in the order given. */
-  allValues: (flag: string) => string[]
   /** The words after the flags. */
   args: readonly string[]
   out: (line: string) => void
@@ -36,8 +34,11 @@ export interface Invocation {
   progress: ShowProgress
 }
 
+/** The invocation of a command that has at least the flags of the table. */
+export type InvocationWith<Table extends readonly TypedFlag[]> = Invocation<FlagValues<Table>>
+
 /** A command; `command-table.ts` has its name and summary. */
-export interface Command {
+export interface Command<FlagName extends string = string> {
   /** `kv get [options] [KEY_OR_PREFIX]` */
   usage: string
   /** Paragraphs below the summary, with examples. */
@@ -50,11 +51,24 @@ export interface Command {
   tellsOfHiddenRows?: true
   /** Arguments after the flags get a warning. */
   takesNoArguments?: true
-  flags: readonly Flag[]
-  /** Flags that Consul accepts without effect, and scripts pass to all commands. Not in the help or in `flagValues`. */
+  flags: readonly TypedFlag<FlagName>[]
+  /** Flags that Consul accepts without effect, and scripts pass to all commands. Not in the help or in `Invocation.flags`. */
   idleFlags?: readonly Flag[]
   /** @returns the exit code: 0 done, 1 failed, 2 nothing matched */
   run(call: Invocation): Promise<number>
+}
+
+interface CommandDefinition<Table extends readonly TypedFlag[], Offline> extends Omit<Command, 'offline' | 'run'> {
+  flags: Table
+  offline?: Offline
+  run(call: InvocationWith<Offline extends true ? Table : Table | typeof connectionFlags>): Promise<number>
+}
+
+/** Infers the type of `flags` in `run` from the command's flag table. */
+export function defineCommand<Table extends readonly TypedFlag[], Offline extends true | undefined = undefined>(
+  definition: CommandDefinition<Table, Offline>,
+): Command<Table[number]['name']> {
+  return definition as Command<Table[number]['name']>
 }
 
 /** Ends a command with exactly this message, where it is not the same for all of its requests. The cause gets advice. */

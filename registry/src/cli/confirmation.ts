@@ -28,10 +28,10 @@ export async function confirmed(
 
 /** Confirms where no script relies on going on: without a terminal it takes `-yes`. @returns whether to go on */
 export async function confirmedOrYes(
-  { prompt, err, flagValues }: Pick<Invocation, 'prompt' | 'err' | 'flagValues'>,
+  { prompt, err, flags }: Invocation<{ yes: boolean }>,
   question: string,
 ): Promise<boolean> {
-  if (flagValues.get('yes') === 'true') return true
+  if (flags.yes) return true
   if (prompt !== undefined && (await prompt(`${question} Type "yes" to do it: `)).trim() === 'yes') return true
   err(
     prompt === undefined
@@ -42,11 +42,11 @@ export async function confirmedOrYes(
 }
 
 /** Asks when a flag that narrows the targets of a command is empty, as from an unset variable. */
-export async function confirmedForAll(
-  call: Pick<Invocation, 'prompt' | 'err' | 'flagValues'>,
-  flags: readonly string[],
+export async function confirmedForAll<Name extends string>(
+  call: Invocation<Record<NoInfer<Name>, string | undefined>>,
+  names: readonly Name[],
   consequence: string,
 ): Promise<boolean> {
-  const empty = flags.find((flag) => call.flagValues.get(flag) === '')
+  const empty = names.find((name) => call.flags[name] === '')
   return empty === undefined || confirmed(call, { warning: `-${empty} is empty, so ${consequence}` })
 }

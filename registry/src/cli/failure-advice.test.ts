@@ -35,12 +35,9 @@ describe('what to do when a command fails', () => {
         text: async () => JSON.stringify(url.endsWith('/v1/status/peers') ? peers : members),
       }),
     })
-    const given = new Map([
-      ['http-addr', address],
-      ...(datacenter === undefined ? [] : [['datacenter', datacenter] as const]),
-    ])
+    const connection = { address, datacenter }
     const access = new AccessNotes()
-    const invocation = { calledAs, client: () => client, given, environment: {}, canBeStale, access }
+    const invocation = { calledAs, client: () => client, connection, environment: {}, canBeStale, access }
     const printed: string[] = []
     for await (const line of explained(`Error reading: ${(error as Error).message}`, error, invocation))
       printed.push(line)

@@ -1,6 +1,7 @@
 /** Advice about a failed request, printed below the error. */
 import { type Client, InvalidName, UnexpectedAnswer, Unreachable } from '../client/client.ts'
-import { type Environment, hostWithoutPort } from '../client/node/agent-connection.ts'
+import { hostWithoutPort } from '../client/node/connect.ts'
+import type { ConnectOptions, Environment } from '../client/node/connect-options.ts'
 import { allOf } from '../lib/counts.ts'
 import { refusalAdvice } from './access-advice.ts'
 import type { AccessNotes } from './access-notes.ts'
@@ -11,7 +12,7 @@ interface FailedInvocation {
   calledAs: 'consul' | 'registry'
   /** A new client: the failure may have been one of the connection. */
   client: () => Client
-  given: ReadonlyMap<string, string>
+  connection: ConnectOptions
   environment: Environment
   /** The command takes -stale, and it was not given. */
   canBeStale: boolean
@@ -22,13 +23,13 @@ interface FailedInvocation {
 export async function* explained(
   message: string,
   error: unknown,
-  { calledAs, client, given, environment, canBeStale, access }: FailedInvocation,
+  { calledAs, client, connection, environment, canBeStale, access }: FailedInvocation,
 ): AsyncGenerator<string> {
   const failure = failedRequest(error)
   // With more text behind these words, the agent itself says why it reaches no leader.
   const isWithoutLeader = failure instanceof UnexpectedAnswer && /No cluster leader(?!: this agent)/.test(failure.text)
   if (isWithoutLeader) {
-    const { reason, remedy, hasData } = await aboutServers(client(), given.get('datacenter'))
+    const { reason, remedy, hasData } = await aboutServers(client(), connection.datacenter)
     const stale = canBeStale && hasData ? '; -stale still reads' : ''
     // The reason stands in place of the status code.
     if (calledAs === 'registry') yield message.replace(failure.message, reason + stale)
@@ -44,9 +45,9 @@ export async function* explained(
     for (const [said, remedy] of tlsRemedies) if (failure.text.includes(said)) yield remedy
     const known = remedies.find(([said]) => failure.text.includes(said))
     if (known !== undefined && calledAs === 'registry') yield known[1]
-    yield* (await refusalAdvice(failure, access, { client, given, environment })) ?? []
+    yield* (await refusalAdvice(failure, access, { client, connection, environment })) ?? []
   }
-  const host = hostWithoutPort(given, environment)
+  const host = hostWithoutPort(connection, environment)
   if (host !== undefined) yield `No port was given, so port 80 was asked; agents listen on 8500: ${host}:8500`
 }
 

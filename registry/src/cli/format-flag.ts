@@ -1,19 +1,18 @@
 /** `-format=json`: the response of the HTTP API instead of lines for people. */
 import { jsonText } from '../client/client.ts'
-import type { Flag } from '../formats/flags.ts'
-import type { Invocation } from './command.ts'
+import { stringFlag } from '../formats/typed-flags.ts'
+import type { InvocationWith } from './command.ts'
 
-export const formatFlag: Flag = {
-  name: 'format',
-  takes: 'value',
-  value: 'pretty|json',
+export const formatFlag = {
+  ...stringFlag('format', 'pretty|json', 'Lines for people, or what the HTTP API answers. Default: pretty.'),
   oneOf: ['pretty', 'json'],
-  help: 'Lines for people, or what the HTTP API answers. Default: pretty.',
 }
 
+export type FormatInvocation = InvocationWith<[typeof formatFlag]>
+
 /** Prints the value as JSON if `-format=json` is given. @returns whether it did */
-export function printedAsJson({ flagValues, out }: Pick<Invocation, 'flagValues' | 'out'>, value: unknown): boolean {
-  if (flagValues.get('format') !== 'json') return false
+export function printedAsJson({ flags, out }: Pick<FormatInvocation, 'flags' | 'out'>, value: unknown): boolean {
+  if (flags.format !== 'json') return false
   out(jsonText(value, 4))
   return true
 }

@@ -1,5 +1,5 @@
 /** The text of `-help` for a command, for a group of commands and for all of them. */
-import { connectionFlags } from '../client/node/agent-connection.ts'
+import { connectionFlags } from '../client/node/connection-flags.ts'
 import { type Flag, flagsHelp, wrap } from '../formats/flags.ts'
 import type { Command } from './command.ts'
 import type { CommandEntry, CommandTable } from './command-table.ts'

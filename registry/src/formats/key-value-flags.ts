@@ -1,12 +1,12 @@
 /** Flags such as `-meta key=value`, which may be repeated. */
 
 /** @throws Error that names a value without `=` */
-export function keyValueFlag(
-  { allValues }: { allValues(flag: string): readonly string[] },
-  flag: string,
+export function keyValueFlag<Name extends string>(
+  flags: Record<NoInfer<Name>, readonly string[]>,
+  flag: Name,
 ): Record<string, string> {
   return Object.fromEntries(
-    allValues(flag).map((text) => {
+    flags[flag].map((text) => {
       const at = text.indexOf('=')
       if (at < 1) throw new Error(`-${flag}: expected key=value, received "${text}"`)
       return [text.slice(0, at), text.slice(at + 1)]

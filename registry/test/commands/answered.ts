@@ -1,21 +1,31 @@
 /** Runs one command against a fake agent whose answers the test provides. */
 
+import assert from 'node:assert/strict'
 import { plainStyle } from '../../src/cli/colour.ts'
 import type { Command, Invocation } from '../../src/cli/command.ts'
+import { flagsOf, parseWords } from '../../src/cli/command-words.ts'
 import { Client } from '../../src/client/client.ts'
+import { type GivenFlags, readFlags } from '../../src/formats/typed-flags.ts'
 
 /** Answers by path, without the query; a number is a status without a body. */
 export type Answers = Readonly<Record<string, unknown>>
 
 interface Place {
   args?: string[]
-  flags?: Record<string, string>
+  flags?: string[]
   calledAs?: Invocation['calledAs']
   screenHeight?: number
 }
 
+/** The part of an invocation that the flags on a command line produce. */
+export function parsedFlags(command: Command, args: readonly string[] = []): GivenFlags<object> {
+  const { values, mistakes } = parseWords(command, args)
+  assert.deepEqual(mistakes, [])
+  return readFlags(flagsOf(command), values)
+}
+
 export async function answered(command: Command, answers: Answers, place: Place = {}) {
-  const { args = [], flags = {}, calledAs = 'registry', screenHeight } = place
+  const { args = [], flags = [], calledAs = 'registry', screenHeight } = place
   const [out, err, asked]: [string[], string[], string[]] = [[], [], []]
   const client = new Client({
     base: 'http://registry:8500',
@@ -29,7 +39,7 @@ export async function answered(command: Command, answers: Answers, place: Place 
   })
   const code = await command.run({
     ...{ client, calledAs, args, screenHeight, style: { out: plainStyle, err: plainStyle } },
-    flagValues: new Map(Object.entries(flags)),
+    ...parsedFlags(command, flags),
     out: (line: string) => out.push(line),
     err: (line: string) => err.push(line),
   } as unknown as Invocation)

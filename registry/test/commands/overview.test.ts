@@ -107,7 +107,7 @@ describe('status', () => {
   })
 
   it('is the answer of the agent with -format=json, and names the upgrade that an older agent needs', async () => {
-    const { out } = await answered(status, statusAnswer(well), { flags: { format: 'json' } })
+    const { out } = await answered(status, statusAnswer(well), { flags: ['-format=json'] })
     assert.deepEqual(JSON.parse(out.join('')), well)
     await assert.rejects(answered(status, {}), matchSnapshot)
   })
@@ -226,7 +226,7 @@ describe('members -health', () => {
   }
 
   it('has the slow one first', async () => {
-    const { out } = await answered(members, answers, { flags: { health: 'true' } })
+    const { out } = await answered(members, answers, { flags: ['-health'] })
     assertMentions(out[1], /^host3 .* 13 ms +0 +81 ms$/)
     assertMentions(out[2], /^host1 +leader .* - +0 +1\.0 ms$/)
     assertMentions(out[3], /^host2 .* 13 ms +2 +1\.0 ms$/)
@@ -238,7 +238,7 @@ describe('members -health', () => {
     const { out } = await answered(
       members,
       { ...answers, '/v1/agent/members': [...many(3, member), former] },
-      { flags: { health: 'true' } },
+      { flags: ['-health'] },
     )
     assert.deepEqual(
       out.slice(1).map((line) => line.split(' ')[0]),
@@ -248,7 +248,7 @@ describe('members -health', () => {
 
   it('names the right that a token lacks for the logs of the servers', async () => {
     const refused = { ...answers, '/v1/operator/autopilot/state': 403 }
-    const { code, err } = await answered(members, refused, { flags: { health: 'true' } })
+    const { code, err } = await answered(members, refused, { flags: ['-health'] })
     assert.equal(code, 0)
     assertMentions(err, 'operator:read')
     matchSnapshot(err)
@@ -258,18 +258,14 @@ describe('members -health', () => {
     const { code, out } = await answered(
       members,
       { '/v1/agent/members': [member(1)], '/v1/status/leader': '', '/v1/coordinate/nodes': 500 },
-      { flags: { health: 'true' } },
+      { flags: ['-health'] },
     )
     assert.equal(code, 0)
     matchSnapshot(lineWith(out[1], /^host1 .* - +- +-$/))
   })
 
   it('does without what only a leader knows', async () => {
-    const { code, out, err } = await answered(
-      members,
-      { ...answers, '/v1/status/leader': '' },
-      { flags: { health: 'true' } },
-    )
+    const { code, out, err } = await answered(members, { ...answers, '/v1/status/leader': '' }, { flags: ['-health'] })
     assert.equal(code, 0)
     matchSnapshot([lineWith(out[1], /^host3 .* - +- +81 ms$/), ...err])
   })
@@ -322,9 +318,9 @@ describe('commands of newer Consuls', () => {
   it('operator usage instances has their tables', async () => {
     const counts = { Services: 10, ServiceInstances: 35, BillableServiceInstances: 20, Nodes: 3 }
     const Usage = { dc1: { ...counts, ConnectServiceInstances: { 'mesh-gateway': 0, 'connect-proxy': 0 } } }
-    const shown = async (flags: Record<string, string>) =>
+    const shown = async (flags: string[]) =>
       (await answered(usageInstances, { '/v1/operator/usage': { Usage } }, { flags })).out
-    assert.deepEqual(await shown({ billable: 'true', 'all-datacenters': 'true' }), [
+    assert.deepEqual(await shown(['-billable', '-all-datacenters']), [
       'Billable Service Instances Total: 20',
       'dc1 Billable Service Instances: 20',
       '',
@@ -334,7 +330,7 @@ describe('commands of newer Consuls', () => {
       '                              ',
       'Total           10            20',
     ])
-    assert.deepEqual(await shown({ connect: 'true' }), [
+    assert.deepEqual(await shown(['-connect']), [
       'Connect Services',
       'Type               Service instances',
       'connect-proxy      0',

@@ -20,6 +20,7 @@ import { instanceReasons } from '../../src/dns/explain/instance-reasons.ts'
 import { questionFrom } from '../../src/dns/explain/question.ts'
 import { type Message, types } from '../../src/formats/dns/message.ts'
 import { dnsWarnings } from '../../src/http/json/registration.ts'
+import { parsedFlags } from './answered.ts'
 import { lineWith, matchOutput } from './output.ts'
 
 /** The advised address, without the quotes, prefix length, port or scheme of the typed one. */
@@ -33,13 +34,12 @@ describe('values as people type them', () => {
     return join(folder, 'file')
   }
   const run = async (command: Command, words: string[], more: object = {}) => {
-    const { values, args } = parseWords(command, words)
+    const { args } = parseWords(command, words)
     const lines: string[] = []
     const code = await command.run({
       calledAs: 'registry',
       args,
-      flagValues: new Map(values.map(({ name, value }) => [name, value])),
-      allValues: (flag: string) => values.filter(({ name }) => name === flag).map(({ value }) => value),
+      ...parsedFlags(command, words),
       out: (line: string) => lines.push(line),
       err: (line: string) => lines.push(line),
       ...more,
@@ -117,14 +117,14 @@ describe('values as people type them', () => {
 
   it('a token is found among quotes, line ends, comments, and the output of acl token create', () => {
     const secret = '6eeb2086-4ebf-46fb-ba99-62e689855188'
-    assert.equal(tokenSource(new Map(), { CONSUL_HTTP_TOKEN: `"${secret}"\r` })(), secret)
-    const inFile = (text: string) => tokenSource(new Map([['token-file', file(text)]]), {})()
+    assert.equal(tokenSource({}, { CONSUL_HTTP_TOKEN: `"${secret}"\r` })(), secret)
+    const inFile = (text: string) => tokenSource({ tokenFile: file(text) }, {})()
     for (const text of [`${secret}\n# host1\n`, `# host1\r\n"${secret}"`, `AccessorID:  a\nSecretID:    ${secret}\n`]) {
       assert.equal(inFile(text), secret, text)
     }
     assert.equal(inFile('#secret\n'), '#secret')
     assert.throws(() => inFile('one\ntwo\n'), mentioning(folder, 2))
-    matchSnapshot(tokenOrigin(new Map([['token-file', file('\n')]]), {})?.replace(folder, '<folder>'))
+    matchSnapshot(tokenOrigin({ tokenFile: file('\n') }, {})?.replace(folder, '<folder>'))
   })
 
   it('the address of the agent may have blanks, capitals, or be that of the web page', () => {
@@ -134,7 +134,7 @@ describe('values as people type them', () => {
   })
 
   it('rules that are the name of a file are told of @', async () => {
-    const call = { flagValues: new Map([['rules', 'web.hcl']]) } as unknown as Invocation
+    const call = { flags: { rules: 'web.hcl' } } as Parameters<typeof rulesGiven>[0]
     await assert.rejects(rulesGiven(call), mentioning('-rules=@web.hcl'))
   })
 

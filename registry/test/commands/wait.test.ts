@@ -12,6 +12,7 @@ import { wait } from '../../src/cli/commands/wait.ts'
 import { Client } from '../../src/client/client.ts'
 import { Cluster, type Host, until } from '../processes/cluster.ts'
 import { typed } from '../processes/typed.ts'
+import { parsedFlags } from './answered.ts'
 import { lineWith } from './output.ts'
 
 /** Runs `wait` until its timeout against an agent that does not have the service. */
@@ -27,7 +28,7 @@ async function waitForAbsent(name: string, NearNames: string[] = []) {
     },
   })
   const lines: string[] = []
-  const call = { client, args: [name], flagValues: new Map([['timeout', '1ms']]), err: lines.push.bind(lines) }
+  const call = { client, args: [name], ...parsedFlags(wait, ['-timeout=1ms']), err: lines.push.bind(lines) }
   return { code: await wait.run(call as unknown as Invocation), lines, asked }
 }
 
@@ -181,7 +182,7 @@ describe('wait', () => {
     })
     const lines: string[] = []
     const say = lines.push.bind(lines)
-    const call = { client, args: ['db'], flagValues: new Map(), out: say, err: say }
+    const call = { client, args: ['db'], ...parsedFlags(wait), out: say, err: say }
     assert.equal(await wait.run(call as unknown as Invocation), 0)
     assert.equal(lines.length, 2)
     matchSnapshot(lines)

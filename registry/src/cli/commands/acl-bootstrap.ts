@@ -3,11 +3,11 @@
 import { timing } from '../../client/node/command-timing.ts'
 import { decodeTextFile } from '../../lib/text-file.ts'
 import type { Millis } from '../../model.ts'
-import { type Command, type Invocation, tooManyArguments } from '../command.ts'
+import { defineCommand, type Invocation, tooManyArguments } from '../command.ts'
 import { aclFlags } from './shared/acl-flags.ts'
 import { printToken } from './shared/acl-text.ts'
 
-export const aclBootstrap: Command = {
+export const aclBootstrap = defineCommand({
   usage: 'acl bootstrap [options] [SECRET_FILE]',
   help: `The token may do everything. It is made once: keep its SecretID, for it is not shown again.
 SECRET_FILE, or "-" for standard input, has the secret that the token gets, a UUID; by default it is random.
@@ -15,7 +15,7 @@ SECRET_FILE, or "-" for standard input, has the secret that the token gets, a UU
     $ registry acl bootstrap`,
   errorPrefix: 'Failed ACL bootstrapping',
   flags: aclFlags,
-  async run(call: Invocation) {
+  async run(call) {
     const { client, args, readBytes } = call
     const [path] = args
     if (args.length > 1) return tooManyArguments(call, '0 or 1')
@@ -23,7 +23,7 @@ SECRET_FILE, or "-" for standard input, has the secret that the token gets, a UU
     printToken(call, await whenReady(() => client.acl.bootstrap(secret), call))
     return 0
   },
-}
+})
 
 const patience: Millis = 20_000
 const retryPause: Millis = 250

@@ -1,6 +1,6 @@
 /** `acl set-agent-token`: gives an agent a token for its own work. */
-import { datacenterFlag, idleStaleFlag } from '../../client/node/agent-connection.ts'
-import { type Command, during, type Invocation, WrongUsage } from '../command.ts'
+import { datacenterFlag, idleStaleFlag } from '../../client/node/connection-flags.ts'
+import { defineCommand, during, WrongUsage } from '../command.ts'
 import { textOrFile } from './shared/acl-flags.ts'
 
 /** The HTTP API's names of the kinds of tokens, by the names that users type. */
@@ -14,7 +14,7 @@ const kinds: ReadonlyMap<string, string> = new Map([
   ['config_file_service_registration', 'config_file_service_registration'],
 ])
 
-export const aclSetAgentToken: Command = {
+export const aclSetAgentToken = defineCommand({
   usage: 'acl set-agent-token [options] KIND SECRET',
   help: `KIND is one of:
 
@@ -30,7 +30,7 @@ acl.enable_token_persistence.
 
     $ registry acl set-agent-token agent @/run/secrets/agent-token`,
   flags: [datacenterFlag, idleStaleFlag],
-  async run(call: Invocation) {
+  async run(call) {
     const { client, args, out } = call
     const [kind, secret] = args
     if (kind === undefined || secret === undefined)
@@ -44,4 +44,4 @@ acl.enable_token_persistence.
     out(`ACL token "${kind}" set successfully`)
     return 0
   },
-}
+})

@@ -1,33 +1,34 @@
 /** `acl templated-policy list`, `read` and `preview`: the templates that tokens and roles may name in place of rules. */
 
-import type { Flag } from '../../formats/flags.ts'
-import { type Command, type Invocation, WrongUsage } from '../command.ts'
+import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
+import { defineCommand, type InvocationWith } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
+import { requiredFlag } from '../required-flag.ts'
 import { givenVariable, variableFlag } from './shared/acl-grants.ts'
-import { isWithMeta, printPolicy } from './shared/acl-text.ts'
+import { printPolicy } from './shared/acl-text.ts'
 
-const nameFlag: Flag = { name: 'name', takes: 'value', value: 'name', help: 'Of the template, such as builtin/dns.' }
+const nameFlag = stringFlag('name', 'name', 'Of the template, such as builtin/dns.')
 
-export const aclTemplatedPolicyList: Command = {
+export const aclTemplatedPolicyList = defineCommand({
   usage: 'acl templated-policy list [options]',
   help: '    $ registry acl templated-policy list',
   takesNoArguments: true,
   errorPrefix: 'Failed to retrieve the templated policies list',
   flags: [formatFlag],
-  async run(call: Invocation) {
+  async run(call) {
     const templates = await call.client.acl.template.list()
     if (!printedAsJson(call, templates)) call.out([...Object.keys(templates).sort(), ''].join('\n'))
     return 0
   },
-}
+})
 
-export const aclTemplatedPolicyRead: Command = {
+export const aclTemplatedPolicyRead = defineCommand({
   usage: 'acl templated-policy read -name NAME [options]',
   help: '    $ registry acl templated-policy read -name=builtin/service',
   takesNoArguments: true,
   errorPrefix: 'Error reading templated policy',
-  flags: [formatFlag, nameFlag, { name: 'meta', takes: 'nothing', help: 'The schema and the rules as well.' }],
-  async run(call: Invocation) {
+  flags: [formatFlag, nameFlag, booleanFlag('meta', 'The schema and the rules as well.')],
+  async run(call) {
     const template = await call.client.acl.template.read(givenName(call))
     if (printedAsJson(call, template)) return 0
     const { TemplateName, Description, Schema, Template } = template
@@ -39,28 +40,25 @@ export const aclTemplatedPolicyRead: Command = {
       `Input variables:${hasVariable ? '\n\tName: String - Required' : ' None'}`,
       'Example usage:',
       `\t${call.calledAs} acl token create -templated-policy ${TemplateName}${hasVariable ? ' -var name:web' : ''}`,
-      ...(isWithMeta(call) ? meta : []),
+      ...(call.flags.meta ? meta : []),
     ]
     call.out([...lines, ''].join('\n'))
     return 0
   },
-}
+})
 
-export const aclTemplatedPolicyPreview: Command = {
+export const aclTemplatedPolicyPreview = defineCommand({
   usage: 'acl templated-policy preview -name NAME [options]',
   help: '    $ registry acl templated-policy preview -name=builtin/service -var=name:web',
   takesNoArguments: true,
   errorPrefix: 'Failed to generate the templated policy preview',
   flags: [formatFlag, nameFlag, variableFlag],
-  async run(call: Invocation) {
-    const name = givenVariable(call)
+  async run(call) {
+    const name = givenVariable(call.flags)
     printPolicy(call, await call.client.acl.template.preview(givenName(call), name === undefined ? {} : { name }))
     return 0
   },
-}
+})
 
-function givenName({ flagValues }: Invocation): string {
-  const name = flagValues.get('name') ?? ''
-  if (name === '') throw new WrongUsage('Must specify the -name parameter')
-  return name
-}
+const givenName = (call: InvocationWith<[typeof nameFlag]>): string =>
+  requiredFlag(call, 'name', 'Must specify the -name parameter')

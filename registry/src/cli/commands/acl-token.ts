@@ -1,8 +1,9 @@
 /** `acl token create`, `clone`, `read`, `list`, `delete` and `update`: the credentials of clients and agents. */
 import type { AclTokenRequest, AclTokenShape } from '../../api/acl-shapes.ts'
-import { datacenterFlag, idleStaleFlag } from '../../client/node/agent-connection.ts'
+import { datacenterFlag, idleStaleFlag } from '../../client/node/connection-flags.ts'
 import { parseDuration } from '../../formats/duration.ts'
-import { type Command, CommandFailed, during, type Invocation, WrongUsage } from '../command.ts'
+import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
+import { CommandFailed, defineCommand, during, type Invocation, type InvocationWith, WrongUsage } from '../command.ts'
 import { confirmed } from '../confirmation.ts'
 import { printExpandedToken } from './shared/acl-expanded-text.ts'
 import { aclFlags } from './shared/acl-flags.ts'
@@ -19,7 +20,7 @@ import {
 import { accessorFlags, accessorGiven, tokenAccessor } from './shared/acl-names.ts'
 import { printToken, printTokens } from './shared/acl-text.ts'
 
-export const aclTokenCreate: Command = {
+export const aclTokenCreate = defineCommand({
   usage: 'acl token create [options]',
   help: `Clients send the SecretID; the AccessorID is the token's public name.
 
@@ -32,28 +33,26 @@ export const aclTokenCreate: Command = {
     ...aclFlags,
     ...grantFlags,
     ...roleFlags,
-    { name: 'accessor', takes: 'value', value: 'uuid', help: 'Default: random.' },
-    { name: 'secret', takes: 'value', value: 'uuid', help: 'Default: random.' },
-    { name: 'name', takes: 'value', value: 'text', help: 'A short name beside the description.' },
-    { name: 'description', takes: 'value', value: 'text', help: 'What the token is for.' },
-    { name: 'expires-ttl', takes: 'value', value: '8h', help: 'Ends after this time, 1m to 24h. Default: never.' },
-    { name: 'local', takes: 'nothing', help: 'Counts in this datacenter only.' },
+    stringFlag('accessor', 'uuid', 'Default: random.'),
+    stringFlag('secret', 'uuid', 'Default: random.'),
+    stringFlag('name', 'text', 'A short name beside the description.'),
+    stringFlag('description', 'text', 'What the token is for.'),
+    stringFlag('expires-ttl', '8h', 'Ends after this time, 1m to 24h. Default: never.'),
+    booleanFlag('local', 'Counts in this datacenter only.'),
   ],
-  async run(call: Invocation) {
-    const { client, flagValues } = call
+  async run(call) {
+    const { client, flags } = call
     const grants = await givenGrants(call)
     if (isWithoutGrants(grants))
       throw new WrongUsage(
         'Cannot create a token without specifying -policy-name, -policy-id, -role-name, -role-id, -service-identity, or -node-identity at least once',
       )
-    const [name, accessor, secret, ttl] = ['name', 'accessor', 'secret', 'expires-ttl'].map(
-      (flag) => flagValues.get(flag) ?? '',
-    )
+    const { name, accessor, secret, 'expires-ttl': ttl } = flags
     if (ttl) await during('-expires-ttl', () => parseDuration(ttl))
     const token: AclTokenRequest = {
       ...grants,
-      Description: flagValues.get('description') ?? '',
-      Local: flagValues.get('local') === 'true',
+      Description: flags.description ?? '',
+      Local: flags.local,
       ...(name ? { Name: name } : {}),
       ...(accessor ? { AccessorID: accessor } : {}),
       ...(secret ? { SecretID: secret } : {}),
@@ -62,31 +61,27 @@ export const aclTokenCreate: Command = {
     printToken(call, await during('Failed to create new token', client.acl.token.create(token)))
     return 0
   },
-}
+})
 
-export const aclTokenClone: Command = {
+export const aclTokenClone = defineCommand({
   usage: 'acl token clone -id ACCESSOR [options]',
   help: `The new token has a secret of its own, and ends when the old one does.
 
     $ registry acl token clone -id=4be56c77 -description="web on host2"`,
   takesNoArguments: true,
-  flags: [
-    ...aclFlags,
-    ...accessorFlags,
-    { name: 'description', takes: 'value', value: 'text', help: 'Default: that of the old token.' },
-  ],
-  async run(call: Invocation) {
-    const { client, flagValues } = call
-    const given = accessorGiven(flagValues)
+  flags: [...aclFlags, ...accessorFlags, stringFlag('description', 'text', 'Default: that of the old token.')],
+  async run(call) {
+    const { client, flags } = call
+    const given = accessorGiven(flags)
     if (given === '') throw new WrongUsage('Cannot clone a token without specifying the -id parameter')
     const accessor = await during('Error determining token ID', tokenAccessor(client.acl, given))
-    const description = flagValues.get('description') ?? ''
+    const description = flags.description ?? ''
     printToken(call, await during('Error cloning token', client.acl.token.clone(accessor, description)))
     return 0
   },
-}
+})
 
-export const aclTokenRead: Command = {
+export const aclTokenRead = defineCommand({
   usage: 'acl token read (-id ACCESSOR | -self) [options]',
   help: `    $ registry acl token read -id=4be56c77
     $ registry acl token read -id=4be56c77 -expanded
@@ -95,33 +90,27 @@ export const aclTokenRead: Command = {
   flags: [
     ...aclFlags,
     ...accessorFlags,
-    {
-      name: 'expanded',
-      takes: 'nothing',
-      help: 'With the rules of all its policies, roles and identities. Needs acl:read.',
-    },
-    { name: 'self', takes: 'nothing', help: 'The token that this command uses.' },
+    booleanFlag('expanded', 'With the rules of all its policies, roles and identities. Needs acl:read.'),
+    booleanFlag('self', 'The token that this command uses.'),
   ],
-  async run(call: Invocation) {
-    const { client, flagValues } = call
-    const isExpanded = flagValues.get('expanded') === 'true'
-    const own =
-      flagValues.get('self') === 'true' ? await during('Error reading token', client.acl.token.self()) : undefined
-    if (own !== undefined && !isExpanded) {
+  async run(call) {
+    const { client, flags } = call
+    const own = flags.self ? await during('Error reading token', client.acl.token.self()) : undefined
+    if (own !== undefined && !flags.expanded) {
       printToken(call, own)
       return 0
     }
-    const given = own?.AccessorID ?? accessorGiven(flagValues)
+    const given = own?.AccessorID ?? accessorGiven(flags)
     if (given === '') throw new WrongUsage('Must specify the -id parameter')
     const accessor = await during('Error determining token ID', tokenAccessor(client.acl, given))
     const failure = `Error reading token "${accessor}"`
-    if (isExpanded) printExpandedToken(call, await during(failure, client.acl.token.expanded(accessor)))
+    if (flags.expanded) printExpandedToken(call, await during(failure, client.acl.token.expanded(accessor)))
     else printToken(call, await during(failure, client.acl.token.read(accessor)))
     return 0
   },
-}
+})
 
-export const aclTokenList: Command = {
+export const aclTokenList = defineCommand({
   usage: 'acl token list [options]',
   takesNoArguments: true,
   help: `Secrets are shown to a token that may write ACLs; others read <hidden>.
@@ -130,28 +119,28 @@ export const aclTokenList: Command = {
     $ registry acl token list -format=json`,
   errorPrefix: 'Failed to retrieve the token list',
   flags: aclFlags,
-  async run(call: Invocation) {
+  async run(call) {
     printTokens(call, await call.client.acl.token.list())
     return 0
   },
-}
+})
 
-export const aclTokenDelete: Command = {
+export const aclTokenDelete = defineCommand({
   usage: 'acl token delete -id ACCESSOR [options]',
   takesNoArguments: true,
   help: `Requests with its secret are refused from then on. The beginning of its AccessorID is enough:
 
     $ registry acl token delete -id=4be56c77`,
   flags: [datacenterFlag, idleStaleFlag, ...accessorFlags],
-  async run({ client, flagValues, out }: Invocation) {
-    const given = accessorGiven(flagValues)
+  async run({ client, flags, out }) {
+    const given = accessorGiven(flags)
     if (given === '') throw new WrongUsage('Must specify the -id parameter')
     const accessor = await during('Error determining token ID', tokenAccessor(client.acl, given))
     await during(`Error deleting token "${accessor}"`, client.acl.token.delete(accessor))
     out(`Token "${accessor}" deleted successfully`)
     return 0
   },
-}
+})
 
 /** The parts of a token, in the words of -merge-policies. */
 const kinds = {
@@ -164,7 +153,25 @@ const kinds = {
 type Kind = keyof typeof kinds
 const allKinds = Object.keys(kinds) as Kind[]
 
-export const aclTokenUpdate: Command = {
+const updateFlags = [
+  ...aclFlags,
+  ...accessorFlags,
+  ...grantFlags,
+  ...roleFlags,
+  ...appendFlags,
+  replaceTemplateFlag,
+  ...Object.values(kinds).map((name) =>
+    booleanFlag(`merge-${name}`, `Keep the ${name.replace('-', ' ')} that the token has.`),
+  ),
+  stringFlag('name', 'text', 'A short name beside the description.'),
+  stringFlag('description', 'text', 'What the token is for.'),
+  booleanFlag(
+    'upgrade-legacy',
+    'Replace the rules of a token from before Consul 1.4 by what is given. The secret stays.',
+  ),
+]
+
+export const aclTokenUpdate = defineCommand({
   usage: 'acl token update -id ACCESSOR [options]',
   help: `As in Consul, the token has afterwards what is given here and nothing else. To add to what it has, use the options that begin
 with "append"; to change the description alone, those that begin with "merge".
@@ -172,53 +179,32 @@ with "append"; to change the description alone, those that begin with "merge".
     $ registry acl token update -id=4be56c77 -append-policy-name=kv-web
     $ registry acl token update -id=4be56c77 -policy-name=kv-web -role-name=web`,
   takesNoArguments: true,
-  flags: [
-    ...aclFlags,
-    ...accessorFlags,
-    ...grantFlags,
-    ...roleFlags,
-    ...appendFlags,
-    replaceTemplateFlag,
-    ...Object.values(kinds).map((name) => ({
-      name: `merge-${name}`,
-      takes: 'nothing' as const,
-      help: `Keep the ${name.replace('-', ' ')} that the token has.`,
-    })),
-    { name: 'name', takes: 'value', value: 'text', help: 'A short name beside the description.' },
-    { name: 'description', takes: 'value', value: 'text', help: 'What the token is for.' },
-    {
-      name: 'upgrade-legacy',
-      takes: 'nothing',
-      help: 'Replace the rules of a token from before Consul 1.4 by what is given. The secret stays.',
-    },
-  ],
-  async run(call: Invocation) {
-    const { client, flagValues, err } = call
-    const given = accessorGiven(flagValues)
+  flags: updateFlags,
+  async run(call) {
+    const { client, flags, err } = call
+    const given = accessorGiven(flags)
     if (given === '') throw new WrongUsage('Cannot update a token without specifying the -id parameter')
     const accessor = await during('Error determining token ID', tokenAccessor(client.acl, given))
     const token = await during('Error when retrieving current token', client.acl.token.read(accessor))
-    const isUpgrade = flagValues.get('upgrade-legacy') === 'true'
-    if (isUpgrade && !token.Rules) {
+    if (flags['upgrade-legacy'] && !token.Rules) {
       err("Can't use -upgrade-legacy on a non-legacy token")
       return 1
     }
     const grants = await updatedGrants(call, token)
     if (!(await losesAsMeant(call, token, grants))) return 1
-    const changed = { ...token, ...grants, Description: flagValues.get('description') || token.Description }
-    const name = flagValues.get('name')
-    if (name) changed.Name = name
-    if (isUpgrade) delete changed.Rules
+    const changed = { ...token, ...grants, Description: flags.description || token.Description }
+    if (flags.name) changed.Name = flags.name
+    if (flags['upgrade-legacy']) delete changed.Rules
     printToken(call, await during(`Failed to update token ${accessor}`, client.acl.token.update(accessor, changed)))
     return 0
   },
-}
+})
 
-async function updatedGrants(call: Invocation, token: AclTokenShape): Promise<Grants> {
+async function updatedGrants(call: InvocationWith<typeof updateFlags>, token: AclTokenShape): Promise<Grants> {
   const [grants, appended] = [await givenGrants(call), await givenGrants(call, 'append-')]
   const merged = mergedGrants(token, grants)
   if (isWithoutGrants(appended)) {
-    const kept = allKinds.filter((kind) => call.flagValues.get(`merge-${kinds[kind]}`) === 'true')
+    const kept = allKinds.filter((kind) => call.flags[`merge-${kinds[kind]}`])
     return { ...grants, ...Object.fromEntries(kept.map((kind) => [kind, merged[kind]])) }
   }
   const both = allKinds.find((kind) => appended[kind].length > 0 && grants[kind].length > 0)

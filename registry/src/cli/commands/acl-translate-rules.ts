@@ -1,11 +1,12 @@
 /** `acl translate-rules`: today's form of rules from before Consul 1.4. */
 import { translatedRules } from '../../acl/legacy-rules.ts'
-import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
-import { type Command, during, type Invocation, WrongUsage } from '../command.ts'
+import { datacenterFlag, staleFlag } from '../../client/node/connection-flags.ts'
+import { booleanFlag } from '../../formats/typed-flags.ts'
+import { defineCommand, during, WrongUsage } from '../command.ts'
 import { textOrFile } from './shared/acl-flags.ts'
 import { legacyRules } from './shared/acl-rules-flags.ts'
 
-export const aclTranslateRules: Command = {
+export const aclTranslateRules = defineCommand({
   usage: 'acl translate-rules [options] RULES',
   help: `RULES are text, @FILE, or "-" for standard input. Before Consul 1.4, key "app/" covered all keys that begin so.
 
@@ -14,12 +15,12 @@ export const aclTranslateRules: Command = {
   flags: [
     datacenterFlag,
     staleFlag,
-    { name: 'token-accessor', takes: 'nothing', help: 'RULES is the accessor of a token that has such rules.' },
-    { name: 'token-secret', takes: 'nothing', help: 'RULES is the secret of such a token.' },
+    booleanFlag('token-accessor', 'RULES is the accessor of a token that has such rules.'),
+    booleanFlag('token-secret', 'RULES is the secret of such a token.'),
   ],
-  async run(call: Invocation) {
-    const { client, flagValues, args, out } = call
-    const [isSecret, isAccessor] = ['token-secret', 'token-accessor'].map((flag) => flagValues.get(flag) === 'true')
+  async run(call) {
+    const { client, flags, args, out } = call
+    const { 'token-secret': isSecret, 'token-accessor': isAccessor } = flags
     const [given] = args
     if (isSecret && isAccessor) throw new WrongUsage('Error - cannot specify both -token-secret and -token-accessor')
     if (given === undefined || args.length > 1)
@@ -35,4 +36,4 @@ export const aclTranslateRules: Command = {
     } else out(await during('Error translating rules', () => translatedRules(text)))
     return 0
   },
-}
+})

@@ -3,13 +3,14 @@ import type { Access, Resource } from '../../acl/access.ts'
 import { needText } from '../../acl/refusal-message.ts'
 import { allowingRule } from '../../acl/rules.ts'
 import type { AclReasonShape } from '../../api/acl-shapes.ts'
-import { datacenterFlag } from '../../client/node/agent-connection.ts'
-import { type Command, CommandFailed, during, type Invocation, WrongUsage } from '../command.ts'
+import { datacenterFlag } from '../../client/node/connection-flags.ts'
+import { stringFlag } from '../../formats/typed-flags.ts'
+import { CommandFailed, defineCommand, during, WrongUsage } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { textOrFile } from './shared/acl-flags.ts'
 import { accessorFlags, accessorGiven, tokenAccessor } from './shared/acl-names.ts'
 
-export const aclWhy: Command = {
+export const aclWhy = defineCommand({
   usage: 'acl why [options] REQUEST',
   help: `REQUEST is the verb and path of an HTTP request, or a name as DNS is asked for it. Nothing is sent but this question. The
 token is the one that this command uses, or that of -id; DNS uses the agent's own. The exit code is 2 if it is refused.
@@ -22,25 +23,23 @@ token is the one that this command uses, or that of -id; DNS uses the agent's ow
     datacenterFlag,
     formatFlag,
     ...accessorFlags,
-    {
-      name: 'data',
-      takes: 'value',
-      value: 'text',
-      help: 'The body of the request, where it says what is changed. Also @file, or "-" for standard input.',
-    },
+    stringFlag(
+      'data',
+      'text',
+      'The body of the request, where it says what is changed. Also @file, or "-" for standard input.',
+    ),
   ],
-  async run(call: Invocation) {
-    const { client, flagValues, args, out } = call
+  async run(call) {
+    const { client, flags, args, out } = call
     const asked = args.join(' ').trim()
     if (asked === '')
       throw new WrongUsage(
         'Missing REQUEST: expected a request such as "GET /v1/kv/a", or a name such as web.service.consul',
       )
-    const given = accessorGiven(flagValues)
+    const given = accessorGiven(flags)
     const accessor =
       given === '' ? undefined : await during('Error determining token ID', tokenAccessor(client.acl, given))
-    const data = flagValues.get('data')
-    const body = data === undefined ? {} : { body: await textOrFile(call, data) }
+    const body = flags.data === undefined ? {} : { body: await textOrFile(call, flags.data) }
     const question = /^[A-Za-z]+ +\//.test(asked)
       ? { request: asked, ...body }
       : asked.startsWith('/')
@@ -57,7 +56,7 @@ token is the one that this command uses, or that of -id; DNS uses the agent's ow
     if (!printedAsJson(call, reason)) for (const line of explanation(asked, reason)) out(line)
     return reason.Allowed ? 0 : 2
   },
-}
+})
 
 const origins = {
   request: '',

@@ -1,9 +1,9 @@
 /** `catalog datacenters`: lists the datacenters, nearest first. */
-import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
-import { type Command, type Invocation, tooManyArguments } from '../command.ts'
+import { datacenterFlag, staleFlag } from '../../client/node/connection-flags.ts'
+import { defineCommand, tooManyArguments } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 
-export const datacenters: Command = {
+export const datacenters = defineCommand({
   usage: 'catalog datacenters [options]',
   help: `The nearest first, after the own one.
 
@@ -11,10 +11,10 @@ export const datacenters: Command = {
   errorPrefix: 'Error listing datacenters',
   idleFlags: [datacenterFlag, staleFlag],
   flags: [formatFlag],
-  async run(call: Invocation) {
+  async run(call) {
     if (call.args.length > 0) return tooManyArguments(call, '0')
     const { value } = await call.client.catalog.datacenters()
     if (!printedAsJson(call, value)) for (const name of value) call.out(name)
     return 0
   },
-}
+})

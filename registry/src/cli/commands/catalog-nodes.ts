@@ -1,11 +1,12 @@
 /** `catalog nodes`: lists the nodes of a datacenter. */
 import type { NodeShape } from '../../api/shapes.ts'
-import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
-import { type Command, columns, type Invocation, tooManyArguments } from '../command.ts'
+import { datacenterFlag, staleFlag } from '../../client/node/connection-flags.ts'
+import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
+import { columns, defineCommand, type Invocation, tooManyArguments } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { nodeMetaFilters, nodeMetaFlag } from './shared/node-meta-flag.ts'
 
-export const nodes: Command = {
+export const nodes = defineCommand({
   usage: 'catalog nodes [options]',
   help: `    $ registry catalog nodes -near=_agent
     $ registry catalog nodes -service=web -node-meta=rack=r1
@@ -15,16 +16,16 @@ export const nodes: Command = {
     datacenterFlag,
     staleFlag,
     formatFlag,
-    { name: 'detailed', takes: 'nothing', help: 'Whole ids, tagged addresses and metadata as well.' },
-    { name: 'filter', takes: 'value', value: 'expression', help: 'Only nodes for which this is true.' },
-    { name: 'near', takes: 'value', value: 'node', help: 'Nearest to this node first; _agent is the one asked.' },
+    booleanFlag('detailed', 'Whole ids, tagged addresses and metadata as well.'),
+    stringFlag('filter', 'expression', 'Only nodes for which this is true.'),
+    stringFlag('near', 'node', 'Nearest to this node first; _agent is the one asked.'),
     nodeMetaFlag,
-    { name: 'service', takes: 'value', value: 'name', help: 'Only nodes that have this service.' },
+    stringFlag('service', 'name', 'Only nodes that have this service.'),
   ],
-  async run(call: Invocation) {
-    const { client, flagValues, out, err } = call
+  async run(call) {
+    const { client, flags, out, err } = call
     if (call.args.length > 0) return tooManyArguments(call, '0')
-    const [filter = '', near = '', service = ''] = ['filter', 'near', 'service'].map((flag) => flagValues.get(flag))
+    const { filter = '', near = '', service = '' } = flags
     const options = {
       ...(filter === '' ? {} : { filter }),
       ...(near === '' ? {} : { near }),
@@ -36,10 +37,10 @@ export const nodes: Command = {
       err('No nodes match the given query - try expanding your search.')
       return 0
     }
-    for (const line of columns(flagValues.get('detailed') === 'true' ? detailed(found) : plain(found))) out(line)
+    for (const line of columns(flags.detailed ? detailed(found) : plain(found))) out(line)
     return 0
   },
-}
+})
 
 /** The nodes of a service, without duplicates. */
 async function nodesOf(

@@ -1,10 +1,11 @@
 /** `catalog services`: lists the services of a datacenter. */
-import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
-import { type Command, columns, type Invocation, tooManyArguments } from '../command.ts'
+import { datacenterFlag, staleFlag } from '../../client/node/connection-flags.ts'
+import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
+import { columns, defineCommand, type Invocation, tooManyArguments } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { nodeMetaFilters, nodeMetaFlag } from './shared/node-meta-flag.ts'
 
-export const services: Command = {
+export const services = defineCommand({
   usage: 'catalog services [options]',
   help: `    $ registry catalog services -tags
     $ registry catalog services -node=host1`,
@@ -13,18 +14,16 @@ export const services: Command = {
     datacenterFlag,
     staleFlag,
     formatFlag,
-    { name: 'node', takes: 'value', value: 'name', help: 'Only services of this node, named or by its id.' },
+    stringFlag('node', 'name', 'Only services of this node, named or by its id.'),
     nodeMetaFlag,
-    { name: 'tags', takes: 'nothing', help: 'Tags as well.' },
+    booleanFlag('tags', 'Tags as well.'),
   ],
-  async run(call: Invocation) {
-    const { client, flagValues, out, err } = call
+  async run(call) {
+    const { client, flags, out, err } = call
     if (call.args.length > 0) return tooManyArguments(call, '0')
-    const node = flagValues.get('node') ?? ''
-    const found =
-      node === ''
-        ? (await client.catalog.services({ nodeMeta: nodeMetaFilters(call) })).value
-        : await servicesOf(call, node)
+    const found = flags.node
+      ? await servicesOf(call, flags.node)
+      : (await client.catalog.services({ nodeMeta: nodeMetaFilters(call) })).value
     if (printedAsJson(call, found)) return 0
     const names = Object.keys(found).sort()
     if (names.length === 0) {
@@ -32,10 +31,10 @@ export const services: Command = {
       return 0
     }
     const rows = names.map((name) => [name, [...(found[name] ?? [])].sort().join(',')])
-    for (const line of flagValues.get('tags') === 'true' ? columns(rows, 6) : names) out(line)
+    for (const line of flags.tags ? columns(rows, 6) : names) out(line)
     return 0
   },
-}
+})
 
 /** The services of a node by name, with the tags of all instances. */
 async function servicesOf({ client }: Invocation, node: string): Promise<Record<string, string[]>> {

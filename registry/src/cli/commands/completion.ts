@@ -5,7 +5,7 @@
 
 import { oneLine } from '../../lib/one-line.ts'
 import type { Millis } from '../../model.ts'
-import { type Command, type Invocation, WrongUsage } from '../command.ts'
+import { type Command, WrongUsage } from '../command.ts'
 import type { CommandTable } from '../command-table.ts'
 import { complete } from '../completion/candidates.ts'
 import { type TypedLine, typedLine } from '../completion/typed-line.ts'
@@ -45,7 +45,8 @@ end
 complete -c ${name} -f -a '(__complete_${name})'`,
 }
 
-export const completion = (table: CommandTable): Command => ({
+/** @param timeout how long to wait for names from the cluster; users do not wait long for a completion */
+export const completion = (table: CommandTable, timeout: Millis = 250): Command<never> => ({
   usage: 'completion bash|zsh|fish',
   help: `Write what it says into the start-up file of the shell:
 
@@ -54,10 +55,10 @@ export const completion = (table: CommandTable): Command => ({
     $ registry completion fish > ~/.config/fish/completions/registry.fish`,
   offline: true,
   flags: [],
-  async run({ args, calledAs, out }: Invocation) {
+  async run({ args, calledAs, out }) {
     const [first = '', shell, replaced] = args
     if (first === 'words') {
-      const caller = { table, calledAs, environment: process.env, patience }
+      const caller = { table, calledAs, environment: process.env, patience: timeout }
       const { COMP_LINE = '', COMP_TYPE } = process.env
       const line = typedLine(COMP_LINE)
       const { candidates, takesFiles } = await complete(line.words.slice(1), line.last, caller)
@@ -76,9 +77,6 @@ export const completion = (table: CommandTable): Command => ({
     return 0
   },
 })
-
-/** Timeout for names from the cluster: nobody waits longer for a completion. */
-const patience: Millis = 250
 
 /** COMP_TYPE when bash shows all candidates, and inserts none: the code of `?`. */
 const listing = '63'

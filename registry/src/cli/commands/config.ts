@@ -1,30 +1,31 @@
 /** `config write`, `read`, `list` and `delete`: configuration entries, which are stored and have no effect. */
 
-import { datacenterFlag, idleStaleFlag, staleFlag } from '../../client/node/agent-connection.ts'
-import type { Flag } from '../../formats/flags.ts'
+import { datacenterFlag, idleStaleFlag, staleFlag } from '../../client/node/connection-flags.ts'
 import { parseHcl } from '../../formats/hcl.ts'
 import { duplicateNames, parseJsonText } from '../../formats/json-text.ts'
+import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { type EntryFields, entryFields } from '../../http/endpoints/mesh/config-entry-fields.ts'
 import { entryName } from '../../http/endpoints/mesh/config-entry-rules.ts'
 import { decodeTextFile } from '../../lib/text-file.ts'
-import { type Command, CommandFailed, during, type Invocation, WrongUsage } from '../command.ts'
+import { CommandFailed, defineCommand, during, type Invocation, type InvocationWith, WrongUsage } from '../command.ts'
+import { requiredFlag } from '../required-flag.ts'
 
-const kindFlag: Flag = { name: 'kind', takes: 'value', value: 'kind', help: 'Such as service-defaults.' }
-const nameFlag: Flag = { name: 'name', takes: 'value', value: 'name', help: 'Of the entry.' }
-const writeFlags: readonly Flag[] = [
+const kindFlag = stringFlag('kind', 'kind', 'Such as service-defaults.')
+const nameFlag = stringFlag('name', 'name', 'Of the entry.')
+const writeFlags = [
   datacenterFlag,
   idleStaleFlag,
-  { name: 'cas', takes: 'nothing', help: 'Only if the entry has not changed since -modify-index.' },
-  { name: 'modify-index', takes: 'value', value: 'index', help: 'For -cas. With 0, only a new entry is written.' },
+  booleanFlag('cas', 'Only if the entry has not changed since -modify-index.'),
+  stringFlag('modify-index', 'index', 'For -cas. With 0, only a new entry is written.', { default: '0' }),
 ]
 
-export const configWrite: Command = {
+export const configWrite = defineCommand({
   usage: 'config write [options] FILE',
   help: `FILE is HCL or JSON; - is standard input. The entry is stored and given back. It has no effect: there is no service mesh here.
 
     $ registry config write web-defaults.hcl`,
   flags: writeFlags,
-  async run(call: Invocation) {
+  async run(call) {
     const [file, ...more] = call.args
     if (file === undefined || more.length > 0) {
       throw new WrongUsage('Must provide exactly one positional argument to specify the config entry to write')
@@ -44,38 +45,38 @@ export const configWrite: Command = {
     )
     return 0
   },
-}
+})
 
 export const intentionsWarning =
   'Warning: intentions have no effect: there is no service mesh here, and "deny" stops no connection.'
 
-export const configRead: Command = {
+export const configRead = defineCommand({
   usage: 'config read [options]',
   takesNoArguments: true,
   help: '    $ registry config read -kind=service-defaults -name=web',
   flags: [datacenterFlag, staleFlag, kindFlag, nameFlag],
-  async run(call: Invocation) {
+  async run(call) {
     const [kind, name] = [required(call, 'kind'), required(call, 'name')]
     const entry = await during(`Error reading config entry ${kind}/${name}`, call.client.mesh.entry.read(kind, name))
     call.out(JSON.stringify(entry, undefined, 4))
     return 0
   },
-}
+})
 
-export const configList: Command = {
+export const configList = defineCommand({
   usage: 'config list [options]',
   takesNoArguments: true,
   help: '    $ registry config list -kind=service-defaults',
   flags: [datacenterFlag, staleFlag, kindFlag],
-  async run(call: Invocation) {
+  async run(call) {
     const kind = required(call, 'kind')
     const entries = await during(`Error listing config entries for kind "${kind}"`, call.client.mesh.entry.list(kind))
     for (const { Kind, Name = Kind } of entries) call.out(Name)
     return 0
   },
-}
+})
 
-export const configDelete: Command = {
+export const configDelete = defineCommand({
   usage: 'config delete [options]',
   takesNoArguments: true,
   help: '    $ registry config delete -kind=service-defaults -name=web',
@@ -83,15 +84,15 @@ export const configDelete: Command = {
     ...writeFlags,
     kindFlag,
     nameFlag,
-    { name: 'filename', takes: 'value', value: 'file', help: 'Has the entry, in place of -kind and -name.' },
+    stringFlag('filename', 'file', 'Has the entry, in place of -kind and -name.'),
   ],
-  async run(call: Invocation) {
-    const { flagValues, client, out } = call
-    const file = flagValues.get('filename')
-    if (file && (flagValues.has('kind') || flagValues.has('name'))) {
+  async run(call) {
+    const { flags, isGiven, client, out } = call
+    const file = flags.filename
+    if (file && (isGiven('kind') || isGiven('name'))) {
       throw new WrongUsage("filename can't be used with kind or name")
     }
-    if (!file && !flagValues.get('kind')) throw new WrongUsage('Must specify the -kind or -filename parameter')
+    if (!file && !flags.kind) throw new WrongUsage('Must specify the -kind or -filename parameter')
     const cas = casOf(call)
     if (cas === '0') throw new WrongUsage('Must specify a -modify-index greater than 0 with -cas')
     const { kind, name } = file
@@ -105,18 +106,17 @@ export const configDelete: Command = {
     out(`Config entry deleted: ${kind}/${name}`)
     return 0
   },
-}
+})
 
-function required({ flagValues }: Invocation, flag: string): string {
-  const value = flagValues.get(flag)
-  if (!value) throw new WrongUsage(`Must specify the -${flag} parameter`)
-  return value
-}
+const required = <Name extends string>(
+  call: Invocation<Record<NoInfer<Name>, string | undefined>>,
+  name: Name,
+): string => requiredFlag(call, name, `Must specify the -${name} parameter`)
 
-function casOf({ flagValues }: Invocation): string | undefined {
-  const index = flagValues.get('modify-index') ?? '0'
+function casOf({ flags }: InvocationWith<typeof writeFlags>): string | undefined {
+  const index = flags['modify-index']
   if (!/^\d+$/.test(index)) throw new WrongUsage(`-modify-index: expected a whole number, received "${index}"`)
-  if (flagValues.get('cas') === 'true') return index
+  if (flags.cas) return index
   if (index !== '0') throw new WrongUsage('Cannot specify -modify-index without -cas')
   return undefined
 }

@@ -10,14 +10,27 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { type Client, jsonText } from '../../client/client.ts'
 import { durationFlag } from '../../client/node/command-timing.ts'
 import { tarEnd, tarHeader, tarPadding } from '../../formats/tar.ts'
+import { booleanFlag, listFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { compression } from '../../io/node-compression.ts'
 import { timerDelay } from '../../io/timer-delay.ts'
 import type { Millis } from '../../model.ts'
-import { type Command, type Invocation, WrongUsage } from '../command.ts'
+import { defineCommand, type Invocation, type InvocationWith, WrongUsage } from '../command.ts'
 
 const targets = ['metrics', 'logs', 'host', 'agent', 'cluster'] as const
 
-export const debug: Command = {
+const debugFlags = [
+  booleanFlag('archive', 'One .tar.gz; false leaves a folder. Default: true.', { default: true }),
+  {
+    ...listFlag('capture', targets.join('|'), 'Only this; may be given several times. Default: everything.'),
+    oneOf: [...targets, 'pprof'],
+  },
+  stringFlag('duration', '2m', 'How long to record. Default: 2m.', { default: '2m' }),
+  stringFlag('interval', '30s', 'How often to read the metrics. Default: 30s.', { default: '30s' }),
+  stringFlag('output', 'path', 'Without .tar.gz; - is standard output. Default: consul-debug-TIME, here.'),
+  stringFlag('since', '1h', 'Accepted with a warning: the recording begins now.'),
+]
+
+export const debug = defineCommand({
   usage: 'debug [options]',
   help: `The archive has what the agent says of itself and its machine (agent.json, host.json), of its company (cluster.json,
 members.json, raft.json), and for each interval its metrics and its log, from DEBUG on. No keys and values are in it, but names and
@@ -26,30 +39,12 @@ addresses are: look at it before you hand it on.
     $ registry debug -duration=1m -interval=20s
     $ registry debug -capture=agent -capture=cluster -duration=1s -output=/tmp/now`,
   errorPrefix: 'Error recording',
-  flags: [
-    { name: 'archive', takes: 'nothing', help: 'One .tar.gz; false leaves a folder. Default: true.' },
-    {
-      name: 'capture',
-      takes: 'value',
-      value: targets.join('|'),
-      oneOf: [...targets, 'pprof'],
-      help: 'Only this; may be given several times. Default: everything.',
-    },
-    { name: 'duration', takes: 'value', value: '2m', help: 'How long to record. Default: 2m.' },
-    { name: 'interval', takes: 'value', value: '30s', help: 'How often to read the metrics. Default: 30s.' },
-    {
-      name: 'output',
-      takes: 'value',
-      value: 'path',
-      help: 'Without .tar.gz; - is standard output. Default: consul-debug-TIME, here.',
-    },
-    { name: 'since', takes: 'value', value: '1h', help: 'Accepted with a warning: the recording begins now.' },
-  ],
-  async run(call: Invocation) {
+  flags: debugFlags,
+  async run(call) {
     const name = `consul-debug-${seconds()}`
-    const output = call.flagValues.get('output') ?? name
+    const output = call.flags.output ?? name
     if (output !== '-') return record(call, output)
-    if (process.stdout.isTTY || call.flagValues.get('archive') === 'false') {
+    if (process.stdout.isTTY || !call.flags.archive) {
       throw new WrongUsage('-output=- writes an archive: expected a file or a program behind it, and no -archive=false')
     }
     const scratch = await mkdtemp(join(tmpdir(), 'rollcall-'))
@@ -62,20 +57,22 @@ addresses are: look at it before you hand it on.
       await rm(scratch, { recursive: true })
     }
   },
-}
+})
 
-async function record({ client, flagValues, allValues, args, out, err }: Invocation, output: string): Promise<number> {
-  const [duration, interval] = [durationFlag(flagValues, 'duration', '2m'), durationFlag(flagValues, 'interval', '30s')]
+async function record(
+  { client, flags, args, out, err }: InvocationWith<typeof debugFlags>,
+  output: string,
+): Promise<number> {
+  const [duration, interval] = [durationFlag(flags, 'duration'), durationFlag(flags, 'interval')]
   if (typeof duration === 'string') throw new WrongUsage(duration)
   if (typeof interval === 'string') throw new WrongUsage(interval)
   const folder = output.replace(/(\.tar\.gz|\/+)$/, '')
-  const archived = flagValues.get('archive') !== 'false'
-  const target = archived ? `${folder}.tar.gz` : folder
-  const captured = targets.filter((name) => allValues('capture').length === 0 || allValues('capture').includes(name))
+  const target = flags.archive ? `${folder}.tar.gz` : folder
+  const captured = targets.filter((name) => flags.capture.length === 0 || flags.capture.includes(name))
   if (args.length > 0) throw new Error(`expected no arguments, received ${args.length}`)
   if (duration <= 0 || interval <= 0) throw new Error('-duration and -interval must be longer than 0s')
-  if (allValues('capture').includes('pprof')) err('[WARN] There are no profiles of this agent to capture.')
-  if (flagValues.has('since')) {
+  if (flags.capture.includes('pprof')) err('[WARN] There are no profiles of this agent to capture.')
+  if (flags.since !== undefined) {
     err('[WARN] -since has no effect: the recording begins now. "events" and "monitor" show what has happened before.')
   }
   const { value: self } = await client.agent.self()
@@ -87,8 +84,8 @@ async function record({ client, flagValues, allValues, args, out, err }: Invocat
   out('==> Starting debugger and capturing static information...')
   const facts = {
     'Agent Version': self.Config.Version,
-    Interval: flagValues.get('interval') ?? '30s',
-    Duration: flagValues.get('duration') ?? '2m',
+    Interval: flags.interval,
+    Duration: flags.duration,
     Output: target,
     Capture: captured.join(', '),
   }
@@ -112,7 +109,7 @@ async function record({ client, flagValues, allValues, args, out, err }: Invocat
     Targets: captured,
   }
   await recording.keep('index.json', async () => index)
-  if (archived) {
+  if (flags.archive) {
     await pack(folder, target)
     await rm(folder, { recursive: true })
   }

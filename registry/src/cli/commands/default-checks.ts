@@ -1,8 +1,8 @@
 /** `default-checks`: whether registrators check the TCP ports of containers that have no check. */
 import { UnexpectedAnswer } from '../../client/client.ts'
-import { type Command, type Invocation, WrongUsage } from '../command.ts'
+import { defineCommand, WrongUsage } from '../command.ts'
 
-export const defaultChecks: Command = {
+export const defaultChecks = defineCommand({
   usage: 'default-checks [options] [on|off]',
   help: `With default checks, a TCP port of a container that has no check gets one: a connection every 30 s. It counts only once the
 port has answered. New clusters have them, upgraded ones do not. SERVICE_CHECK_TCP=false spares one container.
@@ -11,7 +11,7 @@ Without an argument it shows the setting. All registrators follow a change withi
 
     $ registry default-checks on`,
   flags: [],
-  async run({ client, args, out }: Invocation) {
+  async run({ client, args, out }) {
     const word = args.join(' ').toLowerCase()
     if (!['', 'on', 'off'].includes(word)) throw new WrongUsage(`expected on or off, received "${args.join(' ')}"`)
     try {
@@ -31,4 +31,4 @@ Without an argument it shows the setting. All registrators follow a change withi
       })
     }
   },
-}
+})

@@ -5,8 +5,10 @@ import { DnsStandby } from '../../agent/dns-standby.ts'
 import { loadIdentity } from '../../agent/security/host-identity.ts'
 import { tickInterval } from '../../agent/tick-schedule.ts'
 import { durationFlag, interruptSignal, timing } from '../../client/node/command-timing.ts'
+import type { connectionFlags } from '../../client/node/connection-flags.ts'
 import { dnsOptionsOf } from '../../config/debug-dns-options.ts'
 import { type DnsServer, dnsServer } from '../../dns/server.ts'
+import { type FlagValues, stringFlag } from '../../formats/typed-flags.ts'
 import { addressText, parseAddress } from '../../io/address.ts'
 import type { Log } from '../../io/io.ts'
 import { openIo } from '../../io/node.ts'
@@ -14,9 +16,9 @@ import type { PeerTls } from '../../io/node-peer-tls.ts'
 import { credentialsOf, readIdentity } from '../../io/node-tls-credentials.ts'
 import type { RpcTlsSettings, TlsIdentity } from '../../io/tls-settings.ts'
 import type { Index } from '../../model.ts'
-import type { Command, Invocation } from '../command.ts'
+import { defineCommand, type Invocation } from '../command.ts'
 
-export const dnsStandby: Command = {
+export const dnsStandby = defineCommand({
   usage: 'dns-standby -listen=<address> [options]',
   help: `Copies the state of the cluster and the DNS options of the agent, and goes on to answer when the agent is gone.
 scripts/upgrade.sh runs it while a host gets another build:
@@ -26,30 +28,28 @@ scripts/upgrade.sh runs it while a host gets another build:
 Where agents speak TLS to servers, it does so with -ca-file, -client-cert and -client-key, or their variables.`,
   takesNoArguments: true,
   flags: [
-    { name: 'listen', takes: 'value', value: 'address', help: 'Address and port to answer at, UDP and TCP. Required.' },
-    {
-      name: 'listen-network',
-      takes: 'value',
-      value: 'address',
-      help: 'Address and port to answer at for containers of the private network, in place of -dns-network-port of the agent.',
-    },
-    {
-      name: 'data-dir',
-      takes: 'value',
-      value: 'path',
-      help: 'The data directory of the agent, whose certificate the servers of a protected cluster want to see.',
-    },
-    { name: 'for', takes: 'value', value: 'duration', help: 'End after this time. Default: 15m.' },
+    stringFlag('listen', 'address', 'Address and port to answer at, UDP and TCP. Required.'),
+    stringFlag(
+      'listen-network',
+      'address',
+      'Address and port to answer at for containers of the private network, in place of -dns-network-port of the agent.',
+    ),
+    stringFlag(
+      'data-dir',
+      'path',
+      'The data directory of the agent, whose certificate the servers of a protected cluster want to see.',
+    ),
+    stringFlag('for', 'duration', 'End after this time. Default: 15m.', { default: '15m' }),
   ],
-  async run(call: Invocation) {
-    const { flagValues, out, err } = call
-    const duration = durationFlag(flagValues, 'for', '15m')
-    const listen = flagValues.get('listen')
+  async run(call) {
+    const { flags, out, err } = call
+    const duration = durationFlag(flags, 'for')
+    const listen = flags.listen
     if (typeof duration === 'string' || listen === undefined) {
       err(typeof duration === 'string' ? duration : '-listen is required: where to answer, such as 172.17.0.1:8653')
       return 1
     }
-    const listenNetwork = flagValues.get('listen-network')
+    const listenNetwork = flags['listen-network']
     const places = [
       { place: parseAddress(listen), privateNetwork: false },
       ...(listenNetwork === undefined ? [] : [{ place: parseAddress(listenNetwork), privateNetwork: true }]),
@@ -81,10 +81,13 @@ Where agents speak TLS to servers, it does so with -ca-file, -client-cert and -c
     }
     return 0
   },
-}
+})
 
 /** The agent's facts about itself and its cluster. @throws Error when it has no cluster */
-async function factsOf({ client, flagValues }: Invocation) {
+async function factsOf({
+  client,
+  flags,
+}: Invocation<FlagValues<typeof connectionFlags> & { 'data-dir': string | undefined }>) {
   const { Config, DebugConfig, Stats } = (await client.agent.self()).value
   const servers = (await client.status.peers()).value.map((each) => parseAddress(each))
   if (servers.length === 0) throw new Error('the agent has no cluster yet, so there is nothing to copy')
@@ -92,10 +95,10 @@ async function factsOf({ client, flagValues }: Invocation) {
   const applied: Index = Number(Stats.raft?.applied_index ?? (await client.catalog.nodes({ stale: true })).index)
   const { Datacenter: datacenter, NodeName: node } = Config
   const dns = dnsOptionsOf(datacenter, DebugConfig)
-  const identity = await clusterIdentity(flagValues.get('data-dir'))
+  const identity = await clusterIdentity(flags['data-dir'])
   const verifies = DebugConfig.VerifyOutgoing === true
   const hasServerNames = identity !== undefined || DebugConfig.VerifyServerHostname === true
-  const presented = identity ?? (verifies ? readIdentity(certificateFiles(flagValues)) : undefined)
+  const presented = identity ?? (verifies ? readIdentity(certificateFiles(flags)) : undefined)
   const tls = presented && serverTls(datacenter, dns.domain, hasServerNames, presented)
   return { node, datacenter, servers, index: applied, dns, tls }
 }
@@ -112,13 +115,12 @@ async function clusterIdentity(dataDir: string | undefined): Promise<TlsIdentity
 }
 
 /** The certificate that the command line shows to the agent. */
-function certificateFiles(flagValues: ReadonlyMap<string, string>) {
-  const path = (flag: string, variable: string) => flagValues.get(flag) || process.env[variable] || ''
+function certificateFiles(flags: FlagValues<typeof connectionFlags>) {
   return {
-    caFile: path('ca-file', 'CONSUL_CACERT'),
-    caPath: path('ca-path', 'CONSUL_CAPATH'),
-    certFile: path('client-cert', 'CONSUL_CLIENT_CERT'),
-    keyFile: path('client-key', 'CONSUL_CLIENT_KEY'),
+    caFile: flags['ca-file'] || process.env.CONSUL_CACERT || '',
+    caPath: flags['ca-path'] || process.env.CONSUL_CAPATH || '',
+    certFile: flags['client-cert'] || process.env.CONSUL_CLIENT_CERT || '',
+    keyFile: flags['client-key'] || process.env.CONSUL_CLIENT_KEY || '',
   }
 }
 

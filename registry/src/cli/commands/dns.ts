@@ -3,24 +3,26 @@ import { env } from 'node:process'
 import { type DnsFacts, dnsFacts } from '../../agent/dns-facts.ts'
 import { containerPortService } from '../../api/port-names.ts'
 import type { Client } from '../../client/client.ts'
-import { agentAddress } from '../../client/node/agent-connection.ts'
+import { agentAddress } from '../../client/node/connect.ts'
+import { connectOptions } from '../../client/node/connection-flags.ts'
 import { thereAre } from '../../diagnosis/missing-names.ts'
 import { type InstanceReason, instanceReasons } from '../../dns/explain/instance-reasons.ts'
 import { messageLines, rcodeText, recordText, typeText } from '../../dns/explain/presentation.ts'
 import { questionFrom } from '../../dns/explain/question.ts'
 import { nameFrom, type Subject, subjectOf, textOf } from '../../dns/name.ts'
 import { type Message, type Question, rcodes, types } from '../../formats/dns/message.ts'
+import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { addressText } from '../../io/address.ts'
 import { formatIp } from '../../lib/ip.ts'
 import { oneLine } from '../../lib/one-line.ts'
-import { type Command, columns, type Invocation } from '../command.ts'
+import { columns, defineCommand } from '../command.ts'
 import { askDns, dnsServerOf } from '../dns-exchange.ts'
-import { formatFlag, printedAsJson } from '../format-flag.ts'
+import { type FormatInvocation, formatFlag, printedAsJson } from '../format-flag.ts'
 import { missingServiceLines } from './shared/missing-service.ts'
 import { abandonedText, doubtfulHosts, reasonedInstance } from './shared/service-entries.ts'
 import { upgradeAdvice } from './shared/upgrade-advice.ts'
 
-export const dns: Command = {
+export const dns = defineCommand({
   usage: 'dns [options] [NAME [TYPE]]',
   errorPrefix: 'Error asking',
   help: `Asks the agent's DNS as a resolver would, and says of each instance of the service why it is in the answer or not:
@@ -31,17 +33,12 @@ export const dns: Command = {
 
 Without a name, it lists the names that programs on all hosts asked for in the last hour and that nobody has.`,
   flags: [
-    {
-      name: 'dns-addr',
-      takes: 'value',
-      value: 'address',
-      help: 'Address and port to ask. Default: where the agent says that it answers DNS.',
-    },
-    { name: 'tcp', takes: 'nothing', help: 'Ask over TCP, where the answer is always whole.' },
+    stringFlag('dns-addr', 'address', 'Address and port to ask. Default: where the agent says that it answers DNS.'),
+    booleanFlag('tcp', 'Ask over TCP, where the answer is always whole.'),
     formatFlag,
   ],
-  async run(call: Invocation) {
-    const { client, flagValues, args, out, err } = call
+  async run(call) {
+    const { client, flags, args, out, err } = call
     const [name, type] = args
     if (name === undefined) return listMissingNames(call)
     const { Config, DebugConfig } = (await client.agent.self()).value
@@ -54,9 +51,9 @@ Without a name, it lists the names that programs on all hosts asked for in the l
       err(question)
       return 1
     }
-    const { base, socketPath } = agentAddress(flagValues, env)
-    const server = dnsServerOf(flagValues.get('dns-addr'), facts, socketPath === undefined ? base : undefined)
-    const tcp = flagValues.get('tcp') === 'true'
+    const { base, socketPath } = agentAddress(connectOptions(flags), env)
+    const server = dnsServerOf(flags['dns-addr'], facts, socketPath === undefined ? base : undefined)
+    const { tcp } = flags
     let { message, over } = await askDns(server, question, { tcp })
     // Some hosts have only IPv6 addresses.
     if (type === undefined && question.type === types.A && isEmpty(message)) {
@@ -83,9 +80,9 @@ Without a name, it lists the names that programs on all hosts asked for in the l
     for (const line of columns(instances.map(({ node, id, where, why }) => [node, id, where, why]))) out(line)
     return message.answers.length === 0 ? 2 : 0
   },
-}
+})
 
-async function listMissingNames(call: Invocation): Promise<number> {
+async function listMissingNames(call: FormatInvocation): Promise<number> {
   const { client, out, err, calledAs } = call
   const { MissingNames: names, ResultsFilteredByACLs } = await upgradeAdvice(client.operator.status())
   if (names === undefined) throw new Error('the agent runs an older release, which counts no names: upgrade it first')

@@ -1,10 +1,13 @@
 /** `doctor`: looks for what is wrong on this host, and says what to type. */
 import { env } from 'node:process'
 import { type Client, UnexpectedAnswer } from '../../client/client.ts'
-import { connect, connectionFlags } from '../../client/node/agent-connection.ts'
+import { connect } from '../../client/node/connect.ts'
+import type { ConnectOptions } from '../../client/node/connect-options.ts'
+import { connectOptions } from '../../client/node/connection-flags.ts'
 import { InvalidConnection } from '../../client/node/invalid-connection.ts'
+import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
 import type { Millis } from '../../model.ts'
-import type { Command, Invocation } from '../command.ts'
+import { defineCommand } from '../command.ts'
 import { addressCheck } from '../doctor/address-check.ts'
 import { agentCheck } from '../doctor/agent-check.ts'
 import { configurationCheck } from '../doctor/configuration-check.ts'
@@ -27,9 +30,10 @@ const checks: readonly DoctorCheck[] = [
   ...[leaderCheck, speedCheck, dnsCheck, servicesCheck, dockerCheck, hostCheck],
 ]
 
-const agentTimeout: Millis = 3_000
+/** Timeout of each request to the agent. */
+const timeout: Millis = 3_000
 
-export const doctor: Command = {
+export const doctor = defineCommand({
   usage: 'doctor [options]',
   takesNoArguments: true,
   help: `Checks this host and its agent, with and without one that runs, and changes nothing. Prints one line if all is well.
@@ -39,37 +43,35 @@ export const doctor: Command = {
 
 Ends with 0 when all is well, 1 with warnings and 2 with errors.`,
   flags: [
-    { name: 'verbose', takes: 'nothing', help: 'Also what is well, and what could not be looked at.' },
-    {
-      name: 'config-dir',
-      takes: 'value',
-      value: 'path',
-      help: 'Folder or file with the options of the agent. Default: those of the agent that runs here, or /etc/rollcall.',
-    },
+    booleanFlag('verbose', 'Also what is well, and what could not be looked at.'),
+    stringFlag(
+      'config-dir',
+      'path',
+      'Folder or file with the options of the agent. Default: those of the agent that runs here, or /etc/rollcall.',
+    ),
     formatFlag,
   ],
-  async run(call: Invocation) {
-    const { flagValues: given, out } = call
-    const connection = connectionFor(given)
-    const reports = await diagnose(checks, { ...connection, agent: askAgent(connection.client) })
+  async run(call) {
+    const { flags, isGiven, out } = call
+    const context = connectionFor(connectOptions(flags), isGiven('http-addr'))
+    const configDir = flags['config-dir']
+    const reports = await diagnose(checks, { ...context, configDir, agent: askAgent(context.client) })
     if (!printedAsJson(call, diagnosisShape(reports))) {
-      for (const line of diagnosisLines(reports, given.get('verbose') === 'true')) out(line)
+      for (const line of diagnosisLines(reports, flags.verbose)) out(line)
     }
     return exitCodeOf(reports)
   },
-}
+})
 
 /** Falls back to the default connection if the given one is invalid: that is a finding, and no reason to stop. */
-function connectionFor(given: ReadonlyMap<string, string>): Omit<DoctorContext, 'agent'> {
+function connectionFor(connection: ConnectOptions, hasAddressFlag: boolean): Omit<DoctorContext, 'agent'> {
   try {
-    return { given, environment: env, client: connect(given, env, agentTimeout) }
+    return { connection, hasAddressFlag, environment: env, client: connect({ ...connection, timeout }, env) }
   } catch (error) {
     if (!(error instanceof InvalidConnection)) throw error
     const isOther = ([name]: [string, unknown]) => !/^CONSUL_/.test(name)
     const environment = Object.fromEntries(Object.entries(env).filter(isOther))
-    const others = new Map([...given].filter(([name]) => !connectionFlags.some((flag) => flag.name === name)))
-    const client = connect(others, environment, agentTimeout)
-    return { connectionMistake: error.message, given: others, environment, client }
+    return { connectionMistake: error.message, connection: {}, environment, client: connect({ timeout }, environment) }
   }
 }
 

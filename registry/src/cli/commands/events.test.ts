@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
+import { parsedFlags } from '../../../test/commands/answered.ts'
 import { startingOutput } from '../../api/container-marks.ts'
 import { Client, type ClusterEventShape } from '../../client/client.ts'
 import type { Invocation } from '../command.ts'
@@ -25,7 +26,13 @@ async function printed(list: ClusterEventShape[], flags: Record<string, string> 
   })
   const notes: string[] = []
   const call = {
-    ...{ client, flagValues: new Map(Object.entries(flags)) },
+    ...{
+      client,
+      ...parsedFlags(
+        events,
+        Object.entries(flags).map(([name, value]) => `-${name}=${value}`),
+      ),
+    },
     ...{ out: (line: string) => lines.push(line), err: (line: string) => notes.push(line) },
   }
   assert.equal(await events.run(call as unknown as Invocation), 0)

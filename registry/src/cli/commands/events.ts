@@ -4,20 +4,21 @@ import { startingOutput } from '../../api/container-marks.ts'
 import { causeInWords } from '../../api/event-causes.ts'
 import type { ClusterEventShape } from '../../api/shapes.ts'
 import { nextIndex, type QueryOptions, type ReadResult, UnexpectedAnswer } from '../../client/client.ts'
-import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
 import { interruptSignal, timing } from '../../client/node/command-timing.ts'
+import { datacenterFlag, staleFlag } from '../../client/node/connection-flags.ts'
 import { thereAre } from '../../diagnosis/missing-names.ts'
 import { nearNames } from '../../diagnosis/near-names.ts'
+import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { oneLine } from '../../lib/one-line.ts'
 import { type ClusterEventKind, clusterEventKinds, type Index, type Millis } from '../../model.ts'
-import type { Command, Invocation } from '../command.ts'
+import { defineCommand, type Invocation } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 
 const limitDefault = 50
 const pollWait: Millis = 60_000
 const retryPause: Millis = 1_000
 
-export const events: Command = {
+export const events = defineCommand({
   usage: 'events [options]',
   takesNoArguments: true,
   help: `Hosts that failed or came back, services that were registered or went, checks that turned, leaders, maintenance, lost locks:
@@ -27,60 +28,47 @@ each with its cause, the newest at the end. What happens again and again is one 
     $ registry events -f -service=web`,
   errorPrefix: 'Error reading events',
   flags: [
-    {
-      name: 'f',
-      takes: 'nothing',
-      help: 'Follow: show what happens from now on, too, until a signal. With -format=json, each event is a line.',
-    },
-    {
-      name: 'since',
-      takes: 'value',
-      value: 'duration|time',
-      help: 'Only events that are not older: 1h30m, or 2026-01-31T03:00:00Z.',
-    },
-    { name: 'service', takes: 'value', value: 'name', help: 'Only events of this service.' },
-    { name: 'node', takes: 'value', value: 'name', help: 'Only events of this host.' },
-    { name: 'kind', takes: 'value', help: `Only these, separated by commas: ${clusterEventKinds.join(', ')}.` },
-    {
-      name: 'filter',
-      takes: 'value',
-      value: 'expression',
-      help: "Only events that match, as in the HTTP API: 'Status == critical and Node != host1'.",
-    },
-    {
-      name: 'limit',
-      takes: 'value',
-      value: 'number',
-      help: `The latest so many. Default: ${limitDefault}, and all of them with -since.`,
-    },
+    booleanFlag(
+      'f',
+      'Follow: show what happens from now on, too, until a signal. With -format=json, each event is a line.',
+    ),
+    stringFlag('since', 'duration|time', 'Only events that are not older: 1h30m, or 2026-01-31T03:00:00Z.'),
+    stringFlag('service', 'name', 'Only events of this service.'),
+    stringFlag('node', 'name', 'Only events of this host.'),
+    stringFlag('kind', 'value', `Only these, separated by commas: ${clusterEventKinds.join(', ')}.`),
+    stringFlag(
+      'filter',
+      'expression',
+      "Only events that match, as in the HTTP API: 'Status == critical and Node != host1'.",
+    ),
+    stringFlag('limit', 'number', `The latest so many. Default: ${limitDefault}, and all of them with -since.`),
     datacenterFlag,
     staleFlag,
     formatFlag,
   ],
-  async run(call: Invocation) {
-    const { client, flagValues, out, err } = call
-    const [since, service, node, kind] = ['since', 'service', 'node', 'kind'].map((name) => flagValues.get(name))
-    const limit = flagValues.get('limit') ?? (since === undefined ? limitDefault : undefined)
+  async run(call) {
+    const { client, flags, out, err } = call
+    const { since, service, node, kind, filter } = flags
+    const limit = flags.limit ?? (since === undefined ? limitDefault : undefined)
     const which = { service, node, kind }
-    const filter = flagValues.get('filter')
     const expression = filter === undefined ? {} : { filter }
     const first = await client.operator.events({ ...which, since, limit }, expression)
     const table = new EventTable()
-    if (flagValues.get('f') !== 'true') {
+    if (!flags.f) {
       if (printedAsJson(call, first.value)) return 0
-      if (first.value.length === 0) err(await noEventsText(call))
+      if (first.value.length === 0) err(await noEventsText(call, which))
       for (const line of table.lines(first.value)) out(line)
       return 0
     }
     const show = (news: readonly ClusterEventShape[]) => {
-      const lines = flagValues.get('format') === 'json' ? news.map((event) => JSON.stringify(event)) : table.lines(news)
+      const lines = flags.format === 'json' ? news.map((event) => JSON.stringify(event)) : table.lines(news)
       for (const line of lines) out(line)
     }
     show(first.value)
     await follow(call, (options) => client.operator.events(which, { ...options, ...expression }), first.index, show)
     return 0
   },
-}
+})
 
 /** Every agent has the same events at the same indexes, so the index is good for the next one that answers, too. */
 async function follow(
@@ -190,8 +178,10 @@ function zone(): string {
 }
 
 /** The message for an empty result. Suggests similar names if the agent is new enough to list them. */
-async function noEventsText({ client: { operator }, flagValues }: Invocation): Promise<string> {
-  const { service, node } = Object.fromEntries(flagValues)
+async function noEventsText(
+  { client: { operator } }: Invocation,
+  { service, node }: Record<'service' | 'node', string | undefined>,
+): Promise<string> {
   const { Services = [], Hosts = [] } = ((service || node) && (await operator.status().catch(() => undefined))) || {}
   const unknown = (kind: string, name: string | undefined, rows: readonly { Name: string }[]) => {
     const names = rows.map(({ Name }) => oneLine(Name))

@@ -1,16 +1,17 @@
 /** `exec`: makes agents run a command, in Consul's protocol; `remote-execution.ts` is the agent's side. */
 import { buffer } from 'node:stream/consumers'
 import { bytesOf, type Client, InvalidName, textOf } from '../../client/client.ts'
-import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
 import { durationFlag, interruptSignal, timing } from '../../client/node/command-timing.ts'
+import { datacenterFlag, staleFlag } from '../../client/node/connection-flags.ts'
 import { isUnsafeInPath } from '../../client/path.ts'
 import { RenewedSession } from '../../client/renewed-session.ts'
+import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
 import type { Millis } from '../../model.ts'
-import { type Command, type Invocation, WrongUsage } from '../command.ts'
+import { defineCommand, type Invocation, WrongUsage } from '../command.ts'
 import { confirmedForAll } from '../confirmation.ts'
-import { filterMistake } from './shared/event-filters.ts'
+import { eventFilters, filterMistake } from './shared/event-filters.ts'
 
-export const exec: Command = {
+export const exec = defineCommand({
   usage: 'exec [options] COMMAND… | -',
   help: `Agents take part that run with disable_remote_exec = false. With "-" the standard input is a script. Interrupted, or when
 this program is gone, the agents end what still runs.
@@ -22,53 +23,44 @@ Exit codes: 0 all that began ended with 0, 1 it could not be asked for, 2 it fai
   errorPrefix: 'Error',
   idleFlags: [staleFlag],
   flags: [
-    { name: 'node', takes: 'value', value: 'pattern', help: 'Only nodes whose name matches.' },
-    { name: 'service', takes: 'value', value: 'pattern', help: 'Only nodes with a service that matches.' },
-    { name: 'tag', takes: 'value', value: 'pattern', help: 'Only where such a service has such a tag; with -service.' },
-    { name: 'shell', takes: 'nothing', help: 'Run it through a shell there. Default: true.' },
-    {
-      name: 'wait',
-      takes: 'value',
-      value: 'duration',
-      help: 'End when no node says anything for so long. Default: 2s.',
-    },
-    {
-      name: 'wait-repl',
-      takes: 'value',
-      value: 'duration',
-      help: 'Time for the job to reach all servers before nodes look for it. Default: 200ms.',
-    },
-    { name: 'prefix', takes: 'value', help: 'Where in the key-value store it is done. Default: _rexec.' },
+    stringFlag('node', 'pattern', 'Only nodes whose name matches.'),
+    stringFlag('service', 'pattern', 'Only nodes with a service that matches.'),
+    stringFlag('tag', 'pattern', 'Only where such a service has such a tag; with -service.'),
+    booleanFlag('shell', 'Run it through a shell there. Default: true.', { default: true }),
+    stringFlag('wait', 'duration', 'End when no node says anything for so long. Default: 2s.', { default: '2s' }),
+    stringFlag(
+      'wait-repl',
+      'duration',
+      'Time for the job to reach all servers before nodes look for it. Default: 200ms.',
+      { default: '200ms' },
+    ),
+    stringFlag('prefix', 'value', 'Where in the key-value store it is done. Default: _rexec.'),
     datacenterFlag,
-    { name: 'verbose', takes: 'nothing', help: 'Say what happens.' },
+    booleanFlag('verbose', 'Say what happens.'),
   ],
-  async run(call: Invocation) {
-    const { client, flagValues, args, out, err } = call
+  async run(call) {
+    const { client, flags, args, out, err } = call
     const [first = ''] = args
     if (first === '') throw new WrongUsage('Must specify a command to execute')
-    const filters = {
-      node: flagValues.get('node') ?? '',
-      service: flagValues.get('service') ?? '',
-      tag: flagValues.get('tag') ?? '',
-    }
-    const wait = durationFlag(flagValues, 'wait', '2s')
-    const replication = durationFlag(flagValues, 'wait-repl', '200ms')
+    const filters = eventFilters(flags)
+    const wait = durationFlag(flags, 'wait')
+    const replication = durationFlag(flags, 'wait-repl')
     const mistake = filterMistake(filters) ?? [wait, replication].find((each) => typeof each === 'string')
     if (mistake !== undefined) {
       err(String(mistake))
       return 1
     }
     if (!(await confirmedForAll(call, ['node', 'service', 'tag'], 'it chooses all'))) return 1
-    const prefix = flagValues.get('prefix') || '_rexec'
+    const prefix = flags.prefix || '_rexec'
     if (isUnsafeInPath(`${prefix}/job`)) throw new InvalidName(prefix)
-    const say = flagValues.get('verbose') === 'true' ? out : () => {}
+    const say = flags.verbose ? out : () => {}
     const signal = interruptSignal()
     const what =
       first === '-' && args.length === 1
         ? { Script: (await buffer(process.stdin)).toString('base64') }
-        : flagValues.get('shell') === 'false'
-          ? { Args: args }
-          : { Command: args.join(' ') }
+        : flags.shell
+          ? { Command: args.join(' ') }
+          : { Args: args }
 
     const began = timing.now()
     const session = await RenewedSession.create(client, timing, 'Remote Exec', 'delete')
@@ -96,7 +88,7 @@ Exit codes: 0 all that began ended with 0, 1 it could not be asked for, 2 it fai
       await client.kv.delete(base, { recurse: true })
     }
   },
-}
+})
 
 interface FollowOptions {
   base: string

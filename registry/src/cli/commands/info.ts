@@ -1,15 +1,15 @@
 /** `info`: the facts of `Stats` in /v1/agent/self. */
-import type { Command, Invocation } from '../command.ts'
+import { defineCommand } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 
-export const info: Command = {
+export const info = defineCommand({
   usage: 'info [options]',
   takesNoArguments: true,
   help: `    $ registry info
     $ registry info -format=json`,
   errorPrefix: 'Error querying agent',
   flags: [formatFlag],
-  async run(call: Invocation) {
+  async run(call) {
     const { client, out } = call
     const { value } = await client.agent.self()
     if (printedAsJson(call, value.Stats)) return 0
@@ -19,4 +19,4 @@ export const info: Command = {
     }
     return 0
   },
-}
+})

@@ -1,44 +1,52 @@
 /** `intention create`, `check`, `match`, `get`, `list` and `delete`. Intentions are stored and have no effect, as their output says. */
 import type { IntentionRequest } from '../../api/config-shapes.ts'
 import type { IntentionName } from '../../client/mesh.ts'
-import { datacenterFlag, idleStaleFlag, staleFlag } from '../../client/node/agent-connection.ts'
+import { datacenterFlag, idleStaleFlag, staleFlag } from '../../client/node/connection-flags.ts'
 import { sorted } from '../../formats/encode-json.ts'
 import { parseJsonText } from '../../formats/json-text.ts'
 import { keyValueFlag } from '../../formats/key-value-flags.ts'
+import { booleanFlag, listFlag } from '../../formats/typed-flags.ts'
 import { JsonFields } from '../../http/json/decode-json.ts'
 import { decodeTextFile } from '../../lib/text-file.ts'
-import { type Command, CommandFailed, columns, during, type Invocation, WrongUsage } from '../command.ts'
+import {
+  CommandFailed,
+  columns,
+  defineCommand,
+  during,
+  type Invocation,
+  type InvocationWith,
+  WrongUsage,
+} from '../command.ts'
 import { intentionsWarning } from './config.ts'
 
 const readFlags = [datacenterFlag, staleFlag]
-const isOn = ({ flagValues }: Invocation, flag: string) => flagValues.get(flag) === 'true'
 
-export const intentionCreate: Command = {
+const createFlags = [
+  datacenterFlag,
+  idleStaleFlag,
+  booleanFlag('allow', 'The action is allow, as by default.'),
+  booleanFlag('deny', 'The action is deny.'),
+  booleanFlag('file', 'The arguments are files, each with an intention in JSON.'),
+  listFlag('meta', 'key=value', 'May be given several times.'),
+  booleanFlag('replace', 'Replaces an intention of the same source and destination.'),
+]
+
+export const intentionCreate = defineCommand({
   usage: 'intention create [options] SOURCE DESTINATION',
   help: `A name may be * for all services. There is no service mesh here: -deny stops no connection.
 
     $ registry intention create web db`,
-  flags: [
-    datacenterFlag,
-    idleStaleFlag,
-    { name: 'allow', takes: 'nothing', help: 'The action is allow, as by default.' },
-    { name: 'deny', takes: 'nothing', help: 'The action is deny.' },
-    { name: 'file', takes: 'nothing', help: 'The arguments are files, each with an intention in JSON.' },
-    { name: 'meta', takes: 'value', value: 'key=value', help: 'May be given several times.' },
-    { name: 'replace', takes: 'nothing', help: 'Replaces an intention of the same source and destination.' },
-  ],
-  async run(call: Invocation) {
+  flags: createFlags,
+  async run(call) {
     const { intention } = call.client.mesh
-    if (isOn(call, 'allow') && isOn(call, 'deny')) throw new WrongUsage('Only one of -allow or -deny may be specified.')
-    const wanted = isOn(call, 'file')
+    if (call.flags.allow && call.flags.deny) throw new WrongUsage('Only one of -allow or -deny may be specified.')
+    const wanted = call.flags.file
       ? await Promise.all(call.args.map((file) => inFile(call, file)))
       : fromArguments(call)
     if (wanted.length === 0) throw new WrongUsage('Error: Must specify two arguments: source and destination')
     for (const each of wanted) {
       const names = { source: each.SourceName, destination: each.DestinationName }
-      const known = isOn(call, 'replace')
-        ? await during('Error looking up intention', intention.read(names))
-        : undefined
+      const known = call.flags.replace ? await during('Error looking up intention', intention.read(names)) : undefined
       if (known === undefined) {
         await during(`Error creating intention "${line(each)}"`, intention.create(each))
         call.out(`Created: ${line(each)}`)
@@ -52,12 +60,12 @@ export const intentionCreate: Command = {
     call.err(intentionsWarning)
     return 0
   },
-}
+})
 
-function fromArguments(call: Invocation): IntentionRequest[] {
+function fromArguments(call: InvocationWith<typeof createFlags>): IntentionRequest[] {
   const [SourceName = '', DestinationName = ''] = call.args
-  const Action = isOn(call, 'deny') ? 'deny' : 'allow'
-  return call.args.length === 2 ? [{ SourceName, DestinationName, Action, Meta: keyValueFlag(call, 'meta') }] : []
+  const Action = call.flags.deny ? 'deny' : 'allow'
+  return call.args.length === 2 ? [{ SourceName, DestinationName, Action, Meta: keyValueFlag(call.flags, 'meta') }] : []
 }
 
 async function inFile({ readBytes }: Invocation, file: string): Promise<IntentionRequest> {
@@ -70,13 +78,13 @@ async function inFile({ readBytes }: Invocation, file: string): Promise<Intentio
   })
 }
 
-export const intentionCheck: Command = {
+export const intentionCheck = defineCommand({
   usage: 'intention check [options] SOURCE DESTINATION',
   help: `Ends with 0 for Allowed, 1 for Denied, 2 for an error. There is no service mesh here: the connection is not stopped.
 
     $ registry intention check web db`,
   flags: readFlags,
-  async run({ client, args, out, err }: Invocation) {
+  async run({ client, args, out, err }) {
     const [source = '', destination = ''] = args
     try {
       if (args.length !== 2) throw new Error('command requires exactly two arguments: src and dst')
@@ -89,9 +97,9 @@ export const intentionCheck: Command = {
       return 2
     }
   },
-}
+})
 
-export const intentionMatch: Command = {
+export const intentionMatch = defineCommand({
   usage: 'intention match [options] NAME',
   help: `The first one that fits a connection counts.
 
@@ -99,29 +107,29 @@ export const intentionMatch: Command = {
   errorPrefix: 'Error matching the connection',
   flags: [
     ...readFlags,
-    { name: 'destination', takes: 'nothing', help: 'NAME is the destination, as by default.' },
-    { name: 'source', takes: 'nothing', help: 'NAME is the source.' },
+    booleanFlag('destination', 'NAME is the destination, as by default.'),
+    booleanFlag('source', 'NAME is the source.'),
   ],
-  async run(call: Invocation) {
+  async run(call) {
     const [name, ...more] = call.args
     if (name === undefined || more.length > 0)
       throw new WrongUsage('Error: command requires exactly one argument: src or dst')
-    if (isOn(call, 'source') && isOn(call, 'destination')) {
+    if (call.flags.source && call.flags.destination) {
       throw new WrongUsage('Error: only one of -source or -destination may be specified')
     }
-    const found = await call.client.mesh.intention.match(isOn(call, 'source') ? 'source' : 'destination', name)
+    const found = await call.client.mesh.intention.match(call.flags.source ? 'source' : 'destination', name)
     for (const each of Object.values(found).flat()) call.out(line(each))
     call.err(intentionsWarning)
     return 0
   },
-}
+})
 
-export const intentionGet: Command = {
+export const intentionGet = defineCommand({
   usage: 'intention get [options] SOURCE DESTINATION | ID',
   help: '    $ registry intention get web db',
   errorPrefix: 'Error reading the intention',
   flags: readFlags,
-  async run({ client, args, out, err }: Invocation) {
+  async run({ client, args, out, err }) {
     const which = namedBy(args)
     const found = await client.mesh.intention.read(which)
     if (found === undefined) {
@@ -140,15 +148,15 @@ export const intentionGet: Command = {
     err(intentionsWarning)
     return 0
   },
-}
+})
 
-export const intentionList: Command = {
+export const intentionList = defineCommand({
   usage: 'intention list [options]',
   takesNoArguments: true,
   help: '    $ registry intention list',
   errorPrefix: 'Failed to retrieve the intentions list',
   flags: readFlags,
-  async run({ client, out, err }: Invocation) {
+  async run({ client, out, err }) {
     const all = await client.mesh.intention.list()
     const rows = all.map((each) => [
       each.ID ?? '',
@@ -162,19 +170,19 @@ export const intentionList: Command = {
     err(rows.length > 0 ? intentionsWarning : 'There are no intentions.')
     return rows.length > 0 ? 0 : 2
   },
-}
+})
 
-export const intentionDelete: Command = {
+export const intentionDelete = defineCommand({
   usage: 'intention delete [options] SOURCE DESTINATION | ID',
   help: '    $ registry intention delete web db',
   errorPrefix: 'Error deleting the intention',
   flags: [datacenterFlag, idleStaleFlag],
-  async run({ client, args, out }: Invocation) {
+  async run({ client, args, out }) {
     await client.mesh.intention.delete(namedBy(args))
     out('Intention deleted.')
     return 0
   },
-}
+})
 
 function namedBy([first, destination, ...more]: readonly string[]): IntentionName {
   if (first === undefined || more.length > 0) throw new WrongUsage('command requires exactly 1 or 2 arguments')

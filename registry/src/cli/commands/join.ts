@@ -1,20 +1,22 @@
 /** `join`: makes the agent join a cluster. */
-import { type Command, CommandFailed, type Invocation, WrongUsage } from '../command.ts'
 
-export const join: Command = {
+import { booleanFlag } from '../../formats/typed-flags.ts'
+import { CommandFailed, defineCommand, WrongUsage } from '../command.ts'
+
+export const join = defineCommand({
   usage: 'join [options] address ...',
   help: `One address of a member is enough, and both clusters become one. "agent -retry-join" does it at every start.
 
     $ registry join 10.0.0.1
     $ registry join -wan 10.1.0.1`,
-  flags: [{ name: 'wan', takes: 'nothing', help: 'Join servers of another datacenter.' }],
-  async run({ client, flagValues, args, out, err }: Invocation) {
+  flags: [booleanFlag('wan', 'Join servers of another datacenter.')],
+  async run({ client, flags, args, out, err }) {
     if (args.length === 0) throw new WrongUsage('At least one address to join must be specified.')
     let joined = 0
     let cause: unknown
     for (const target of args) {
       try {
-        await client.agent.join(target, flagValues.get('wan') === 'true' ? 'wan' : 'lan')
+        await client.agent.join(target, flags.wan ? 'wan' : 'lan')
         joined++
       } catch (error) {
         err(`Error joining address '${target}': ${(error as Error).message}`)
@@ -25,4 +27,4 @@ export const join: Command = {
     out(`Successfully joined cluster by contacting ${joined} nodes.`)
     return 0
   },
-}
+})

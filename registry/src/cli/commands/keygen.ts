@@ -1,10 +1,10 @@
 /** `keygen`: a new key for gossip encryption. */
 import { randomBytes } from 'node:crypto'
-import type { Command, Invocation } from '../command.ts'
+import { defineCommand } from '../command.ts'
 
 const keyBytes = 32
 
-export const keygen: Command = {
+export const keygen = defineCommand({
   usage: 'keygen',
   takesNoArguments: true,
   help: `Every agent of the cluster gets the same key:
@@ -12,8 +12,8 @@ export const keygen: Command = {
     $ registry keygen`,
   offline: true,
   flags: [],
-  async run({ out }: Invocation) {
+  async run({ out }) {
     out(randomBytes(keyBytes).toString('base64'))
     return 0
   },
-}
+})

@@ -1,41 +1,40 @@
 /** `kv delete`: deletes a key, or all keys under a prefix. */
 
-import { datacenterFlag, idleStaleFlag } from '../../client/node/agent-connection.ts'
+import { datacenterFlag, idleStaleFlag } from '../../client/node/connection-flags.ts'
 import { isUnsafeInPath } from '../../client/path.ts'
+import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { count, shortened } from '../../lib/counts.ts'
 import { oneLine } from '../../lib/one-line.ts'
 import { shellWord } from '../../lib/shell-word.ts'
-import { type Command, type Invocation, tooManyArguments, WrongUsage } from '../command.ts'
+import { defineCommand, tooManyArguments, WrongUsage } from '../command.ts'
 import { confirmed } from '../confirmation.ts'
 import { transactOnKey } from './shared/unaddressable-keys.ts'
 
-export const kvDelete: Command = {
+export const kvDelete = defineCommand({
   usage: 'kv delete [options] KEY_OR_PREFIX',
   help: `    $ registry kv delete app/color
     $ registry kv delete -recurse app/`,
   errorPrefix: 'Error! Failed deleting',
   flags: [
-    { name: 'cas', takes: 'nothing', help: 'Only if the key is still at -modify-index.' },
+    booleanFlag('cas', 'Only if the key is still at -modify-index.'),
     datacenterFlag,
     idleStaleFlag,
-    { name: 'modify-index', takes: 'value', help: 'For -cas.' },
-    { name: 'recurse', takes: 'nothing', help: 'Every key that begins with the given text.' },
-    { name: 'yes', takes: 'nothing', help: 'Delete all keys there are without asking.' },
+    stringFlag('modify-index', 'value', 'For -cas.'),
+    booleanFlag('recurse', 'Every key that begins with the given text.'),
+    booleanFlag('yes', 'Delete all keys there are without asking.'),
   ],
-  async run(call: Invocation) {
-    const { client, calledAs, flagValues, args, out, err } = call
-    const recurse = flagValues.get('recurse') === 'true'
-    const cas = flagValues.get('cas') === 'true'
+  async run(call) {
+    const { client, calledAs, flags, args, out, err } = call
+    const { recurse, cas, 'modify-index': modifyIndex } = flags
     const [text] = args
     if (args.length > 1) return tooManyArguments(call, '1', 'Error! ')
     if (text === undefined && !recurse) throw new WrongUsage('Error! Missing KEY argument')
     const key = (text ?? '').replace(/^\//, '')
-    const modifyIndex = flagValues.get('modify-index')
     if (cas && recurse) throw new WrongUsage('Cannot specify both -cas and -recurse!')
     if (!cas && modifyIndex !== undefined) throw new WrongUsage('Cannot specify -modify-index without -cas!')
     if (cas && (modifyIndex === undefined || !/^\d+$/.test(modifyIndex)))
       throw new WrongUsage('Must specify -modify-index with -cas!')
-    if (recurse && key === '' && flagValues.get('yes') !== 'true') {
+    if (recurse && key === '' && !flags.yes) {
       const detail = async () => `: ${(await client.kv.keys('')).value.length}`
       if (!(await confirmed(call, { warning: 'the prefix is empty, so this deletes all keys', detail }))) return 1
     }
@@ -60,7 +59,7 @@ export const kvDelete: Command = {
     if (keys !== undefined) err(deletedText(key, keys))
     return 0
   },
-}
+})
 
 /** As in Consul, the prefix `site` takes `sites/b`, too. */
 function deletedText(prefix: string, keys: readonly string[]): string {

@@ -4,17 +4,17 @@
  */
 import type { KvPairShape } from '../../api/shapes.ts'
 import { type Client, isUnsafeInPath } from '../../client/client.ts'
-import { datacenterFlag } from '../../client/node/agent-connection.ts'
+import { datacenterFlag } from '../../client/node/connection-flags.ts'
 import { shellWord } from '../../lib/shell-word.ts'
 import { decodeTextFile } from '../../lib/text-file.ts'
-import { type Command, type Invocation, RemediableError, tooManyArguments, WrongUsage } from '../command.ts'
+import { defineCommand, type Invocation, RemediableError, tooManyArguments, WrongUsage } from '../command.ts'
 import { EditedFile } from '../edited-file.ts'
 import { changeText, guarded, isRemoval, type KeyChange, keyChanges } from './shared/key-changes.ts'
 import { keyText, keyTextRules, parseKeyText } from './shared/key-text.ts'
 import { isConflict, writeKeys } from './shared/key-writes.ts'
 import { transactOnKey } from './shared/unaddressable-keys.ts'
 
-export const kvEdit: Command = {
+export const kvEdit = defineCommand({
   usage: 'kv edit [options] KEY | PREFIX/',
   help: `Opens the editor that VISUAL or EDITOR names. With a slash at the end, all keys below are lines of one text: change,
 add or remove some. A key that somebody else has changed meanwhile is not written over, and the text is kept.
@@ -24,7 +24,7 @@ add or remove some. A key that somebody else has changed meanwhile is not writte
     $ EDITOR="code --wait" registry kv edit site/`,
   errorPrefix: 'Error! Failed editing',
   flags: [datacenterFlag],
-  async run(call: Invocation) {
+  async run(call) {
     const { client, args, err, prompt } = call
     const [name] = args
     if (name === undefined) throw new WrongUsage('Error! Missing KEY argument')
@@ -52,7 +52,7 @@ add or remove some. A key that somebody else has changed meanwhile is not writte
       }
     }
   },
-}
+})
 
 /** @throws RemediableError for a folder without its slash */
 async function valueAt(client: Client, key: string): Promise<KeyDocument> {

@@ -1,11 +1,12 @@
 /** `kv export`: keys, flags and values as Consul's JSON, byte for byte, so that Consul can import them, or as plain text. */
 
-import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
+import { datacenterFlag, staleFlag } from '../../client/node/connection-flags.ts'
 import { escaped, exact } from '../../formats/encode-json.ts'
-import { type Command, type Invocation, WrongUsage } from '../command.ts'
+import { stringFlag } from '../../formats/typed-flags.ts'
+import { defineCommand, WrongUsage } from '../command.ts'
 import { keyText, keyTextRules } from './shared/key-text.ts'
 
-export const kvExport: Command = {
+export const kvExport = defineCommand({
   usage: 'kv export [options] [KEY_OR_PREFIX]',
   help: `Consul's JSON, which the import of either takes, or plain text, which people can read and edit:
 
@@ -16,18 +17,19 @@ export const kvExport: Command = {
   flags: [
     datacenterFlag,
     {
-      name: 'format',
-      takes: 'value',
-      value: 'json|text',
+      ...stringFlag(
+        'format',
+        'json|text',
+        'With text, a line for each key, which "kv import" takes, too. Default: json.',
+      ),
       oneOf: ['json', 'text'],
-      help: 'With text, a line for each key, which "kv import" takes, too. Default: json.',
     },
     staleFlag,
   ],
-  async run({ client, flagValues, args, out, writeBytes }: Invocation) {
+  async run({ client, flags, args, out, writeBytes }) {
     if (args.length > 1) throw new WrongUsage(`Too many arguments (expected 1, got ${args.length})`)
     const { value: pairs } = await client.kv.list((args[0] ?? '').replace(/^\//, ''))
-    if (flagValues.get('format') === 'text') {
+    if (flags.format === 'text') {
       await writeBytes(Buffer.from(keyTextRules + keyText(pairs)))
       return 0
     }
@@ -39,4 +41,4 @@ export const kvExport: Command = {
     out(escaped(JSON.stringify(entries, null, '\t')))
     return 0
   },
-}
+})

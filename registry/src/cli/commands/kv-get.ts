@@ -1,15 +1,16 @@
 /** `kv get`: shows a value, or the keys and values under a prefix, once or whenever they change. */
 import type { KvPairShape } from '../../api/shapes.ts'
 import { jsonText } from '../../client/client.ts'
-import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
+import { datacenterFlag, staleFlag } from '../../client/node/connection-flags.ts'
 import { isUnsafeInPath } from '../../client/path.ts'
+import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { shellWord } from '../../lib/shell-word.ts'
-import { type Command, type Invocation, RemediableError, tooManyArguments, WrongUsage } from '../command.ts'
+import { defineCommand, RemediableError, tooManyArguments, WrongUsage } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { watchKeys } from './shared/key-watch.ts'
 import { transactOnKey } from './shared/unaddressable-keys.ts'
 
-export const kvGet: Command = {
+export const kvGet = defineCommand({
   usage: 'kv get [options] [KEY_OR_PREFIX]',
   help: `With -watch, goes on until a signal: shows each new value as it comes, also across a restart of the agent.
 
@@ -18,56 +19,52 @@ export const kvGet: Command = {
     $ registry kv get -watch site/motd`,
   errorPrefix: 'Error querying Consul agent',
   flags: [
-    { name: 'base64', takes: 'nothing', help: 'Values as base64.' },
+    booleanFlag('base64', 'Values as base64.'),
     datacenterFlag,
-    { name: 'detailed', takes: 'nothing', help: 'Indexes and flags as well.' },
+    booleanFlag('detailed', 'Indexes and flags as well.'),
     formatFlag,
-    { name: 'keys', takes: 'nothing', help: 'Names only, folded at the separator.' },
-    {
-      name: 'raw',
-      takes: 'nothing',
-      help: 'The value alone, without a line end after it. With -format=json: values as text, not as base64.',
-    },
-    { name: 'recurse', takes: 'nothing', help: 'Every key that begins with the given text.' },
-    { name: 'separator', takes: 'value', help: 'Where -keys folds names. Default: /' },
+    booleanFlag('keys', 'Names only, folded at the separator.'),
+    booleanFlag(
+      'raw',
+      'The value alone, without a line end after it. With -format=json: values as text, not as base64.',
+    ),
+    booleanFlag('recurse', 'Every key that begins with the given text.'),
+    stringFlag('separator', 'value', 'Where -keys folds names. Default: /', { default: '/' }),
     staleFlag,
-    {
-      name: 'watch',
-      takes: 'nothing',
-      help: 'Show each new value, too. With -format=json: a line each, {"Key": …, "Deleted": true} for a key that is gone.',
-    },
+    booleanFlag(
+      'watch',
+      'Show each new value, too. With -format=json: a line each, {"Key": …, "Deleted": true} for a key that is gone.',
+    ),
   ],
-  async run(call: Invocation) {
-    const { client, flagValues, args, out, writeBytes } = call
-    const is = (flag: string) => flagValues.get(flag) === 'true'
-    const isTextInJson = is('raw') && flagValues.get('format') === 'json'
+  async run(call) {
+    const { client, flags, args, out, writeBytes } = call
+    const isTextInJson = flags.raw && flags.format === 'json'
     if (args.length > 1) return tooManyArguments(call, '1', 'Error! ')
     const key = (args[0] ?? '').replace(/^\//, '')
-    if (is('keys') && is('watch'))
+    if (flags.keys && flags.watch)
       throw new WrongUsage('Cannot specify both -keys and -watch: expected -recurse for the keys under a prefix')
-    if (is('keys')) {
-      const { value } = await client.kv.keys(key, flagValues.get('separator') ?? '/')
+    if (flags.keys) {
+      const { value } = await client.kv.keys(key, flags.separator)
       if (printedAsJson(call, value)) return 0
       for (const name of value) out(name)
       return 0
     }
-    const format = is('base64') ? (pair: KvPairShape) => Buffer.from(pair.Value ?? '') : bytesOf
-    if (is('watch') && (is('recurse') || key !== '')) {
+    const format = flags.base64 ? (pair: KvPairShape) => Buffer.from(pair.Value ?? '') : bytesOf
+    if (flags.watch && (flags.recurse || key !== '')) {
       return watchKeys(call, key, (pair) => {
-        if (flagValues.get('format') === 'json')
-          return Buffer.from(`${jsonText(isTextInJson ? withText(pair) : pair)}\n`)
-        if (is('detailed')) return Buffer.from(`${detailed(pair, is('base64')).join('\n')}\n`)
-        const name = Buffer.from(is('recurse') ? `${pair.Key}:` : '')
-        return Buffer.concat([name, format(pair), Buffer.from(is('raw') && !is('recurse') ? '' : '\n')])
+        if (flags.format === 'json') return Buffer.from(`${jsonText(isTextInJson ? withText(pair) : pair)}\n`)
+        if (flags.detailed) return Buffer.from(`${detailed(pair, flags.base64).join('\n')}\n`)
+        const name = Buffer.from(flags.recurse ? `${pair.Key}:` : '')
+        return Buffer.concat([name, format(pair), Buffer.from(flags.raw && !flags.recurse ? '' : '\n')])
       })
     }
-    if (is('recurse')) {
+    if (flags.recurse) {
       const { value } = await client.kv.list(key)
       if (printedAsJson(call, isTextInJson ? value.map(withText) : value)) return 0
       for (const [at, pair] of value.entries()) {
-        if (is('detailed')) {
+        if (flags.detailed) {
           if (at > 0) out('')
-          for (const line of detailed(pair, is('base64'))) out(line)
+          for (const line of detailed(pair, flags.base64)) out(line)
         } else await writeBytes(Buffer.concat([Buffer.from(`${pair.Key}:`), format(pair), Buffer.from('\n')]))
       }
       return 0
@@ -82,11 +79,11 @@ export const kvGet: Command = {
       )
     }
     if (printedAsJson(call, [isTextInJson ? withText(pair) : pair])) return 0
-    if (is('detailed')) for (const line of detailed(pair, is('base64'))) out(line)
-    else writeBytes(is('raw') ? format(pair) : Buffer.concat([format(pair), Buffer.from('\n')]))
+    if (flags.detailed) for (const line of detailed(pair, flags.base64)) out(line)
+    else writeBytes(flags.raw ? format(pair) : Buffer.concat([format(pair), Buffer.from('\n')]))
     return 0
   },
-}
+})
 
 /** @throws Error for a value that is not UTF-8 */
 function withText(pair: KvPairShape): KvPairShape {

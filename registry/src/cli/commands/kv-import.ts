@@ -4,11 +4,12 @@
  */
 import type { KvOperation } from '../../api/shapes.ts'
 import type { Client } from '../../client/client.ts'
-import { datacenterFlag, idleStaleFlag } from '../../client/node/agent-connection.ts'
+import { datacenterFlag, idleStaleFlag } from '../../client/node/connection-flags.ts'
 import { readBase64 } from '../../formats/base64.ts'
 import { parseJsonText } from '../../formats/json-text.ts'
+import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { decodeTextFile } from '../../lib/text-file.ts'
-import { type Command, type Invocation, tooManyArguments, WrongUsage } from '../command.ts'
+import { defineCommand, type Invocation, tooManyArguments, WrongUsage } from '../command.ts'
 import { confirmedOrYes } from '../confirmation.ts'
 import {
   changeCounts,
@@ -24,7 +25,7 @@ import { isAddressable, keyMistake } from './shared/key-names.ts'
 import { type KeyOperations, parseKeyText } from './shared/key-text.ts'
 import { writeKeys } from './shared/key-writes.ts'
 
-export const kvImport: Command = {
+export const kvImport = defineCommand({
   usage: 'kv import [options] DATA',
   help: `DATA is what "kv export", with -format=text or without, or GET /v1/kv/?recurse say: the JSON itself, @file, or - for
 standard input. Keys that are there are overwritten, others stay. When something in DATA is wrong nothing is written.
@@ -36,22 +37,21 @@ standard input. Keys that are there are overwritten, others stay. When something
   errorPrefix: 'Error! Failed writing data',
   flags: [
     datacenterFlag,
-    {
-      name: 'delete-missing',
-      takes: 'nothing',
-      help: 'Also delete keys that DATA does not have, in the folder that all keys of DATA are in.',
-    },
-    { name: 'dry-run', takes: 'nothing', help: 'Show what would change, and write nothing.' },
-    { name: 'prefix', takes: 'value', value: 'text', help: 'Put before every key.' },
+    booleanFlag(
+      'delete-missing',
+      'Also delete keys that DATA does not have, in the folder that all keys of DATA are in.',
+    ),
+    booleanFlag('dry-run', 'Show what would change, and write nothing.'),
+    stringFlag('prefix', 'text', 'Put before every key.'),
     idleStaleFlag,
-    { name: 'yes', takes: 'nothing', help: 'Delete what is missing without asking.' },
+    booleanFlag('yes', 'Delete what is missing without asking.'),
   ],
-  async run(call: Invocation) {
-    const { client, flagValues, out, err, progress } = call
+  async run(call) {
+    const { client, flags, out, err, progress } = call
     const operations = await operationsIn(call)
     if (operations === undefined) return 1
-    const deletesMissing = flagValues.get('delete-missing') === 'true'
-    if (flagValues.get('dry-run') === 'true') {
+    const deletesMissing = flags['delete-missing']
+    if (flags['dry-run']) {
       const changes = await changesBy(operations, client, deletesMissing)
       for (const change of changes) out(changeText(change))
       out(`${changeCounts(changes)}; nothing was written`)
@@ -71,10 +71,15 @@ standard input. Keys that are there are overwritten, others stay. When something
     for (const { key, reason } of failures) err(`Error! Failed writing data for key ${key}: ${reason}`)
     return failures.length === 0 ? 0 : 1
   },
-}
+})
 
 /** The operations in DATA, one for each key. Undefined after mistakes, which are printed. */
-async function operationsIn({ flagValues, args, err, readBytes }: Invocation): Promise<KvOperation[] | undefined> {
+async function operationsIn({
+  flags,
+  args,
+  err,
+  readBytes,
+}: Invocation<{ prefix: string | undefined }>): Promise<KvOperation[] | undefined> {
   const [data] = args
   if (data === undefined) throw new WrongUsage('Error! Missing DATA argument')
   if (args.length > 1) tooManyArguments({ args }, '1', 'Error! ')
@@ -85,7 +90,7 @@ async function operationsIn({ flagValues, args, err, readBytes }: Invocation): P
   }
   const path = data === '-' ? '-' : data.slice(1)
   const text = named ? decodeTextFile(await readBytes(path), path === '-' ? 'standard input' : path) : data
-  const { operations, mistakes } = parseKeys(text, flagValues.get('prefix') ?? '')
+  const { operations, mistakes } = parseKeys(text, flags.prefix ?? '')
   if (mistakes.length > 0) {
     for (const mistake of mistakes) err(mistake)
     err('Nothing was imported.')
@@ -107,8 +112,12 @@ async function changesBy(operations: readonly KvOperation[], client: Client, rem
   return keyChanges(present, operations).filter((change) => removes || !isRemoval(change))
 }
 
-async function mayRemove(call: Invocation, removals: readonly KeyChange[], operations: readonly KvOperation[]) {
-  if (call.flagValues.get('yes') !== 'true') for (const removal of removals) call.err(changeText(removal))
+async function mayRemove(
+  call: Invocation<{ yes: boolean }>,
+  removals: readonly KeyChange[],
+  operations: readonly KvOperation[],
+) {
+  if (!call.flags.yes) for (const removal of removals) call.err(changeText(removal))
   const folder = commonFolder(operations.map(({ Key }) => Key))
   const place = folder === '' ? 'of all keys there are' : `under ${folder}`
   return confirmedOrYes(call, `DATA does not have these keys ${place}: ${removals.length} would be deleted.`)

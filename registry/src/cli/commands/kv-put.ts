@@ -1,10 +1,11 @@
 /** `kv put`: writes a value, with a lock or check-and-set if asked. */
 
-import { datacenterFlag, idleStaleFlag } from '../../client/node/agent-connection.ts'
+import { datacenterFlag, idleStaleFlag } from '../../client/node/connection-flags.ts'
+import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { decodeTextFile } from '../../lib/text-file.ts'
-import { type Command, type Invocation, tooManyArguments, WrongUsage } from '../command.ts'
+import { defineCommand, tooManyArguments, WrongUsage } from '../command.ts'
 
-export const kvPut: Command = {
+export const kvPut = defineCommand({
   usage: 'kv put [options] KEY [DATA]',
   help: `DATA is the value itself, @FILE, or - for standard input.
 
@@ -13,27 +14,24 @@ export const kvPut: Command = {
     $ registry kv put -cas -modify-index=0 app/color red`,
   errorPrefix: 'Error! Failed writing data',
   flags: [
-    { name: 'acquire', takes: 'nothing', help: 'Take the lock on the key for -session.' },
-    { name: 'base64', takes: 'nothing', help: 'DATA is base64.' },
-    { name: 'cas', takes: 'nothing', help: 'Only if the key is still at -modify-index.' },
+    booleanFlag('acquire', 'Take the lock on the key for -session.'),
+    booleanFlag('base64', 'DATA is base64.'),
+    booleanFlag('cas', 'Only if the key is still at -modify-index.'),
     datacenterFlag,
     idleStaleFlag,
-    { name: 'flags', takes: 'value', help: 'An unsigned number to keep with the value.' },
-    { name: 'modify-index', takes: 'value', help: 'For -cas; 0 is "only if there is no such key".' },
-    { name: 'release', takes: 'nothing', help: 'Let go of the lock that -session holds.' },
-    { name: 'session', takes: 'value', help: 'For -acquire and -release: the id of a session.' },
+    stringFlag('flags', 'value', 'An unsigned number to keep with the value.'),
+    stringFlag('modify-index', 'value', 'For -cas; 0 is "only if there is no such key".'),
+    booleanFlag('release', 'Let go of the lock that -session holds.'),
+    stringFlag('session', 'value', 'For -acquire and -release: the id of a session.'),
   ],
-  async run(call: Invocation) {
-    const { client, flagValues, args, out, err, readBytes, hasInput } = call
+  async run(call) {
+    const { client, flags, args, out, err, readBytes, hasInput } = call
     const [key, data = ''] = args
     if (key === undefined) throw new WrongUsage('Error! Missing KEY argument')
     if (args.length > 2) return tooManyArguments(call, '1 or 2', 'Error! ')
-    const cas = flagValues.get('cas') === 'true'
-    const modifyIndex = flagValues.get('modify-index')
+    const { cas, 'modify-index': modifyIndex, session = '' } = flags
     // As in Consul, -acquire wins over -release.
-    const lock =
-      flagValues.get('acquire') === 'true' ? 'acquire' : flagValues.get('release') === 'true' ? 'release' : undefined
-    const session = flagValues.get('session') ?? ''
+    const lock = flags.acquire ? 'acquire' : flags.release ? 'release' : undefined
     if (lock !== undefined && session === '')
       throw new WrongUsage('Error! Missing -session (required with -acquire and -release)')
     if (cas && modifyIndex === undefined) throw new WrongUsage('Must specify -modify-index with -cas!')
@@ -44,7 +42,7 @@ export const kvPut: Command = {
     if (args.length === 1 && hasInput?.()) {
       err('Warning: no DATA was given, so the value is empty; "-" as DATA reads it from standard input')
     }
-    if (flagValues.get('base64') === 'true') {
+    if (flags.base64) {
       const text = decodeTextFile(value, 'DATA').trim()
       if (!/^(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?$/.test(text)) {
         err('Error! Cannot base 64 decode data: expected standard base64 with padding')
@@ -52,10 +50,9 @@ export const kvPut: Command = {
       }
       value = Buffer.from(text, 'base64')
     }
-    const flags = flagValues.get('flags')
     const name = key.replace(/^\//, '')
     const done = await client.kv.put(name, new Uint8Array(value), {
-      ...(flags === undefined ? {} : { flags }),
+      ...(flags.flags === undefined ? {} : { flags: flags.flags }),
       ...(cas ? { cas: Number(modifyIndex) } : lock === undefined ? {} : { [lock]: session }),
     })
     if (lock !== undefined && !cas) {
@@ -70,4 +67,4 @@ export const kvPut: Command = {
     out(`Success! Data written to: ${key}`)
     return 0
   },
-}
+})

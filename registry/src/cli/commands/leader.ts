@@ -1,13 +1,13 @@
 /** `leader`: which server leads, and since when; or why none does. */
 
-import { datacenterFlag } from '../../client/node/agent-connection.ts'
+import { datacenterFlag } from '../../client/node/connection-flags.ts'
 import { consulServiceId } from '../../model.ts'
-import { type Command, columns, type Invocation } from '../command.ts'
+import { columns, defineCommand } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { leaderlessCause } from '../known-servers.ts'
 import { upgradeAdvice } from './shared/upgrade-advice.ts'
 
-export const leader: Command = {
+export const leader = defineCommand({
   usage: 'leader [options]',
   takesNoArguments: true,
   help: `Ends with 1 when there is none, and says why.
@@ -15,7 +15,7 @@ export const leader: Command = {
     $ registry leader`,
   errorPrefix: 'Error reading the leader',
   flags: [datacenterFlag, formatFlag],
-  async run(call: Invocation) {
+  async run(call) {
     const { client, out, err } = call
     // The answer about any service begins with the servers. The status describes the whole cluster, which may be large.
     const found = await upgradeAdvice(client.operator.instances(consulServiceId))
@@ -30,4 +30,4 @@ export const leader: Command = {
     for (const line of columns([['Node', 'Address', 'Since', 'Term'], row])) out(line)
     return exitCode
   },
-}
+})

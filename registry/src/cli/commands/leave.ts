@@ -1,18 +1,18 @@
 /** `leave`: makes the agent leave the cluster and end. */
-import { type Command, type Invocation, WrongUsage } from '../command.ts'
+import { defineCommand, WrongUsage } from '../command.ts'
 
-export const leave: Command = {
+export const leave = defineCommand({
   usage: 'leave [options]',
   help: `The host is no member any more, and its services are gone from the catalog. To stop an agent for a while, stop its process.
 
     $ registry leave`,
   errorPrefix: 'Error leaving',
   flags: [],
-  async run({ client, args, out }: Invocation) {
+  async run({ client, args, out }) {
     // With the name of a node the user means that node, not this agent.
     if (args.length > 0) throw new WrongUsage(`Error found unexpected args: [${args.join(' ')}]`)
     await client.agent.leave()
     out('Graceful leave complete')
     return 0
   },
-}
+})

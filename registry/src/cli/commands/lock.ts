@@ -1,15 +1,34 @@
 /** `lock`: runs a program while it holds a lock or a slot of a semaphore. */
 import { acquire, type HeldLock } from '../../client/lock.ts'
-import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
 import { durationFlag, interruptSignal, timing } from '../../client/node/command-timing.ts'
+import { datacenterFlag, staleFlag } from '../../client/node/connection-flags.ts'
+import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { timerDelay } from '../../io/timer-delay.ts'
 import type { Millis } from '../../model.ts'
 import { Child } from '../child-process.ts'
-import { type Command, type Invocation, WrongUsage } from '../command.ts'
+import { defineCommand, type InvocationWith, WrongUsage } from '../command.ts'
 
 const releaseWithin: Millis = 10_000
 
-export const lock: Command = {
+const lockFlags = [
+  stringFlag('n', 'int', 'How many may hold it at once. Default: 1.', { default: '1' }),
+  stringFlag('name', 'value', 'Name of the session. Default: made of the child and the prefix.'),
+  stringFlag('timeout', 'duration', 'How long to wait for it, such as 30s. Default: for ever.', { default: '0' }),
+  stringFlag('try', 'duration', 'Former name of -timeout.', { default: '0' }),
+  stringFlag(
+    'monitor-retry',
+    'int',
+    'How many failures of the agent in a row are ridden out, a second apart, before the lock counts as lost. Default: 3.',
+    { default: '3' },
+  ),
+  booleanFlag('child-exit-code', 'Exit with 2 when the child fails.'),
+  booleanFlag('pass-stdin', 'The child reads the standard input.'),
+  booleanFlag('shell', 'Run the child through a shell, $SHELL or /bin/sh. Default: true.', { default: true }),
+  datacenterFlag,
+  booleanFlag('verbose', 'Say what happens.'),
+]
+
+export const lock = defineCommand({
   usage: 'lock [options] PREFIX CHILD…',
   help: `The child runs once PREFIX/.lock is held, and the lock is let go when it ends. When the lock is lost before, the child
 and all it started get SIGTERM, and SIGKILL 5 seconds later. The wait for the lock goes on while the agent is away.
@@ -25,39 +44,18 @@ each later holder, and what is written to can refuse numbers below the highest i
 Exit codes: 0 the child ran, 1 it did not, or the lock was lost; with -child-exit-code 2 when it failed.`,
   errorPrefix: 'Lock acquisition failed',
   idleFlags: [staleFlag],
-  flags: [
-    { name: 'n', takes: 'value', value: 'int', help: 'How many may hold it at once. Default: 1.' },
-    { name: 'name', takes: 'value', help: 'Name of the session. Default: made of the child and the prefix.' },
-    {
-      name: 'timeout',
-      takes: 'value',
-      value: 'duration',
-      help: 'How long to wait for it, such as 30s. Default: for ever.',
-    },
-    { name: 'try', takes: 'value', value: 'duration', help: 'Former name of -timeout.' },
-    {
-      name: 'monitor-retry',
-      takes: 'value',
-      value: 'int',
-      help: 'How many failures of the agent in a row are ridden out, a second apart, before the lock counts as lost. Default: 3.',
-    },
-    { name: 'child-exit-code', takes: 'nothing', help: 'Exit with 2 when the child fails.' },
-    { name: 'pass-stdin', takes: 'nothing', help: 'The child reads the standard input.' },
-    { name: 'shell', takes: 'nothing', help: 'Run the child through a shell, $SHELL or /bin/sh. Default: true.' },
-    datacenterFlag,
-    { name: 'verbose', takes: 'nothing', help: 'Say what happens.' },
-  ],
-  async run(call: Invocation) {
-    const { client, flagValues, args, out, err } = call
+  flags: lockFlags,
+  async run(call) {
+    const { client, flags, args, out, err } = call
     const [prefix = '', ...words] = args
     if (prefix === '' || words.length === 0) throw new WrongUsage('Key prefix and child command must be specified')
-    const read = settings(flagValues)
+    const read = settings(call)
     if (typeof read === 'string') {
       err(read)
       return 1
     }
     const { limit, retries, timeout } = read
-    const say = flagValues.get('verbose') === 'true' ? out : () => {}
+    const say = flags.verbose ? out : () => {}
     const interrupted = interruptSignal()
     const waits = timeout === undefined ? [] : [AbortSignal.timeout(timerDelay(timeout))]
     const signal = AbortSignal.any([interrupted, ...waits])
@@ -75,7 +73,7 @@ Exit codes: 0 the child ran, 1 it did not, or the lock was lost; with -child-exi
     }
     let held: HeldLock
     try {
-      const name = flagValues.get('name') || `Consul lock for '${words.join(' ')}' at '${path}'`
+      const name = flags.name || `Consul lock for '${words.join(' ')}' at '${path}'`
       held = await acquire(client, { prefix: path, limit, name, retries, signal, timing, onFailure })
     } catch (error) {
       if (!signal.aborted) throw error
@@ -93,7 +91,7 @@ Exit codes: 0 the child ran, 1 it did not, or the lock was lost; with -child-exi
     }
     return code
   },
-}
+})
 
 /** Timeout for releasing the lock at an agent that does not respond. */
 async function releaseTimeout(): Promise<never> {
@@ -109,15 +107,15 @@ interface LockOutput {
 async function whileHeld(
   { fencingToken, lost }: HeldLock,
   words: readonly string[],
-  { flagValues, err }: Invocation,
+  { flags, err }: InvocationWith<typeof lockFlags>,
   { say, interrupted }: LockOutput,
 ): Promise<number> {
   say('Starting handler')
   try {
     const child = new Child(words, {
-      shell: flagValues.get('shell') !== 'false',
+      shell: flags.shell,
       environment: { CONSUL_LOCK_HELD: 'true', CONSUL_LOCK_INDEX: String(fencingToken) },
-      input: flagValues.get('pass-stdin') === 'true' ? 'inherited' : undefined,
+      input: flags['pass-stdin'] ? 'inherited' : undefined,
     })
     const ended = child.ended.then((failure) => ({ failure }))
     const shutdown = new Promise<string>((resolve) => {
@@ -137,7 +135,7 @@ async function whileHeld(
     }
     if (first.failure !== undefined) err(`Error running handler: ${first.failure}`)
     say('Child terminated, releasing lock')
-    return first.failure !== undefined && flagValues.get('child-exit-code') === 'true' ? 2 : 0
+    return first.failure !== undefined && flags['child-exit-code'] ? 2 : 0
   } catch (error) {
     err(`Error starting handler: ${(error as Error).message}`)
     return 1
@@ -152,17 +150,14 @@ interface Settings {
 }
 
 /** @returns an error message for invalid flags */
-function settings(given: ReadonlyMap<string, string>): Settings | string {
-  const whole = (name: string, otherwise: number) => {
-    const text = given.get(name) ?? String(otherwise)
-    return /^-?\d+$/.test(text) ? Number(text) : Number.NaN
-  }
-  const limit = whole('n', 1)
-  const retries = whole('monitor-retry', 3)
-  if (Number.isNaN(limit)) return `-n: expected a whole number, received "${given.get('n')}"`
-  if (Number.isNaN(retries)) return `-monitor-retry: expected a whole number, received "${given.get('monitor-retry')}"`
+function settings({ flags, isGiven }: InvocationWith<typeof lockFlags>): Settings | string {
+  const whole = (text: string) => (/^-?\d+$/.test(text) ? Number(text) : Number.NaN)
+  const limit = whole(flags.n)
+  const retries = whole(flags['monitor-retry'])
+  if (Number.isNaN(limit)) return `-n: expected a whole number, received "${flags.n}"`
+  if (Number.isNaN(retries)) return `-monitor-retry: expected a whole number, received "${flags['monitor-retry']}"`
   if (limit < 1) return 'Lock holder limit must be positive'
   if (retries < 0) return "Number for 'monitor-retry' must be >= 0"
-  const timeout = durationFlag(given, given.has('timeout') ? 'timeout' : 'try', '0')
+  const timeout = durationFlag(flags, isGiven('timeout') ? 'timeout' : 'try')
   return typeof timeout === 'string' ? timeout : { limit, retries, timeout: timeout === 0 ? undefined : timeout }
 }

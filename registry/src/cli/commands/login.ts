@@ -1,14 +1,15 @@
 /** `login` exchanges a JSON web token for a token of the cluster, and `logout` ends that token. */
 import { mkdir, rename, rm, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
-import { datacenterFlag, idleStaleFlag } from '../../client/node/agent-connection.ts'
+import { datacenterFlag, idleStaleFlag } from '../../client/node/connection-flags.ts'
 import { UnexpectedAnswer } from '../../client/request.ts'
 import { keyValueFlag } from '../../formats/key-value-flags.ts'
+import { listFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { decodeTextFile } from '../../lib/text-file.ts'
-import { type Command, CommandFailed, during, type Invocation } from '../command.ts'
+import { CommandFailed, defineCommand, during } from '../command.ts'
 import { requiredFlag } from '../required-flag.ts'
 
-export const login: Command = {
+export const login = defineCommand({
   usage: 'login -method NAME -bearer-token-file FILE -token-sink-file FILE [options]',
   help: `Other commands use the token with -token-file.
 
@@ -17,35 +18,19 @@ export const login: Command = {
   flags: [
     datacenterFlag,
     idleStaleFlag,
-    { name: 'method', takes: 'value', value: 'name', help: 'Name of the auth method.' },
-    {
-      name: 'type',
-      takes: 'value',
-      value: 'jwt',
-      oneOf: ['jwt', 'kubernetes'],
-      help: 'Has no effect: the method has the type.',
-    },
-    { name: 'bearer-token-file', takes: 'value', value: 'file', help: 'Has the JSON web token; - is standard input.' },
-    {
-      name: 'token-sink-file',
-      takes: 'value',
-      value: 'file',
-      help: 'Gets the secret; its owner alone can read it. - is standard output.',
-    },
-    {
-      name: 'meta',
-      takes: 'value',
-      value: 'key=value',
-      help: 'For the description of the token. May be given several times.',
-    },
+    stringFlag('method', 'name', 'Name of the auth method.'),
+    { ...stringFlag('type', 'jwt', 'Has no effect: the method has the type.'), oneOf: ['jwt', 'kubernetes'] },
+    stringFlag('bearer-token-file', 'file', 'Has the JSON web token; - is standard input.'),
+    stringFlag('token-sink-file', 'file', 'Gets the secret; its owner alone can read it. - is standard output.'),
+    listFlag('meta', 'key=value', 'For the description of the token. May be given several times.'),
   ],
-  async run(call: Invocation) {
+  async run(call) {
     const AuthMethod = requiredFlag(call, 'method')
     const sink = requiredFlag(call, 'token-sink-file')
     const source = requiredFlag(call, 'bearer-token-file')
     const BearerToken = decodeTextFile(await call.readBytes(source), source).trim()
     if (BearerToken === '') throw new CommandFailed(`No bearer token found in ${source}`)
-    const request = { AuthMethod, BearerToken, Meta: keyValueFlag(call, 'meta') }
+    const request = { AuthMethod, BearerToken, Meta: keyValueFlag(call.flags, 'meta') }
     const { SecretID = '' } = await asked('Error logging in', call.client.acl.login(request))
     try {
       if (sink === '-') call.out(SecretID)
@@ -57,18 +42,18 @@ export const login: Command = {
     }
     return 0
   },
-}
+})
 
-export const logout: Command = {
+export const logout = defineCommand({
   usage: 'logout [options]',
   help: '    $ registry logout -token-file=token',
   takesNoArguments: true,
   flags: [datacenterFlag, idleStaleFlag],
-  async run({ client }: Invocation) {
+  async run({ client }) {
     await asked('Error destroying token', client.acl.logout())
     return 0
   },
-}
+})
 
 /** A refusal says all there is to say: the usual advice after a 403, about the rights of a token, would mislead. */
 function asked<T>(step: string, request: Promise<T>): Promise<T> {

@@ -1,29 +1,36 @@
 /** `maint`: maintenance mode, which takes the node or one of its services out of DNS and `?passing`. */
 
-import type { Flag } from '../../formats/flags.ts'
+import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { isMaintenance } from '../../health/worst-status.ts'
 import { addressText } from '../../io/address.ts'
 import { nodeMaintenanceId } from '../../model.ts'
-import { type Command, during, type Invocation, tooManyArguments, WrongUsage } from '../command.ts'
+import {
+  type Command,
+  defineCommand,
+  during,
+  type Invocation,
+  type InvocationWith,
+  tooManyArguments,
+  WrongUsage,
+} from '../command.ts'
 import { confirmedForAll } from '../confirmation.ts'
-import { formatFlag, printedAsJson } from '../format-flag.ts'
+import { type FormatInvocation, formatFlag, printedAsJson } from '../format-flag.ts'
 import { localServiceIds, serviceMistake } from './shared/local-service.ts'
 import { whatIfLines } from './what-if.ts'
 
 const errorPrefix = 'Error querying the agent'
 
-const reasonFlag: Flag = { name: 'reason', takes: 'value', value: 'text', help: 'For those who wonder.' }
-const nodeFlag: Flag = {
-  name: 'node',
-  takes: 'value',
-  value: 'name',
-  help: 'The node that is meant. An agent only does this for its own; for another one the command is shown.',
-}
+const reasonFlag = stringFlag('reason', 'text', 'For those who wonder.')
+const nodeFlag = stringFlag(
+  'node',
+  'name',
+  'The node that is meant. An agent only does this for its own; for another one the command is shown.',
+)
 
 /** Arguments that the user expects to change something. Any other, such as `status`, shows what is in maintenance. */
 const stateWords: readonly string[] = ['enable', 'disable']
 
-export const maint: Command = {
+export const maint = defineCommand({
   usage: 'maint [-enable | -disable] [options]',
   takesNoArguments: true,
   help: `Nobody is sent to what is in maintenance; it stays registered. Without -enable or -disable, shows what is. "maint on" and
@@ -35,39 +42,34 @@ export const maint: Command = {
   errorPrefix,
   flags: [
     formatFlag,
-    { name: 'disable', takes: 'nothing', help: 'End it.' },
-    { name: 'enable', takes: 'nothing', help: 'Begin it.' },
+    booleanFlag('disable', 'End it.'),
+    booleanFlag('enable', 'Begin it.'),
     nodeFlag,
     { ...reasonFlag, help: 'For those who wonder; with -enable.' },
-    { name: 'service', takes: 'value', value: 'id', help: 'Only this service of the agent, by id.' },
+    stringFlag('service', 'id', 'Only this service of the agent, by id.'),
   ],
-  async run(call: Invocation) {
-    const { flagValues, args } = call
-    const [enable, disable] = [flagValues.get('enable') === 'true', flagValues.get('disable') === 'true']
-    const { reason = '', service = '' } = Object.fromEntries(flagValues)
-    const mistake =
-      enable && disable
-        ? 'Only one of -enable or -disable may be provided'
-        : !enable && reason !== ''
-          ? 'Reason may only be provided with -enable'
-          : !enable && !disable && service !== ''
-            ? 'Service requires either -enable or -disable'
-            : !enable && !disable && stateWords.includes(args[0] ?? '')
-              ? `"${args[0]}" does nothing: expected -enable or -disable, or "maint on"`
-              : undefined
-    if (mistake !== undefined) throw new WrongUsage(mistake)
+  async run(call) {
+    const { enable, disable, reason = '', service = '' } = call.flags
+    const [word = ''] = call.args
+    const isChange = enable || disable
+    if (enable && disable) throw new WrongUsage('Only one of -enable or -disable may be provided')
+    if (!enable && reason !== '') throw new WrongUsage('Reason may only be provided with -enable')
+    if (!isChange && service !== '') throw new WrongUsage('Service requires either -enable or -disable')
+    if (!isChange && stateWords.includes(word)) {
+      throw new WrongUsage(`"${word}" does nothing: expected -enable or -disable, or "maint on"`)
+    }
     if (!(await isOwnNode(call))) return 1
     if (!(await confirmedForAll(call, ['service'], 'this is for the whole node'))) return 1
-    return enable || disable ? maintain(call, enable, service) : show(call)
+    return isChange ? maintain(call, enable, service) : show(call)
   },
-}
+})
 
 export const maintOn = stateCommand(true)
 export const maintOff = stateCommand(false)
 
-function stateCommand(enable: boolean): Command {
+function stateCommand(enable: boolean): Command<'node' | 'reason'> {
   const name = enable ? 'maint on' : 'maint off'
-  return {
+  return defineCommand({
     usage: `${name} [options] [SERVICE]`,
     help: `For the node of the agent, or only for one of its services, which is named by its id. The name will do when it has one instance
 there.
@@ -76,7 +78,7 @@ there.
     $ registry ${name} web`,
     errorPrefix,
     flags: enable ? [nodeFlag, reasonFlag] : [nodeFlag],
-    async run(call: Invocation) {
+    async run(call) {
       const [service] = call.args
       if (call.args.length > 1) return tooManyArguments(call, '0 or 1')
       if (service === '') {
@@ -89,16 +91,16 @@ there.
       call.err(`Error: ${serviceMistake(service, ids)}`)
       return 1
     },
-  }
+  })
 }
 
 /** @param service an id; '' for the whole node */
-async function maintain(call: Invocation, enable: boolean, service: string): Promise<number> {
-  const { client, calledAs, flagValues, out, err } = call
+async function maintain(call: InvocationWith<[typeof reasonFlag]>, enable: boolean, service: string): Promise<number> {
+  const { client, calledAs, flags, out, err } = call
   if (enable && service === '' && calledAs === 'registry') await tellLostServices(call)
   const step = `${enable ? 'enabling' : 'disabling'} ${service === '' ? 'node' : 'service'} maintenance`
   const { agent } = client
-  const reason = flagValues.get('reason') ?? ''
+  const reason = flags.reason ?? ''
   await during(
     `Error ${step}`,
     service === '' ? agent.maintain(enable, reason) : agent.maintainService(service, enable, reason),
@@ -125,8 +127,8 @@ async function tellLostServices({ client, err, style }: Invocation): Promise<voi
 }
 
 /** Whether the agent that is asked is the one of `-node`. Otherwise shows how to reach the other one. */
-async function isOwnNode({ client, calledAs, flagValues, err }: Invocation): Promise<boolean> {
-  const wanted = flagValues.get('node')
+async function isOwnNode({ client, calledAs, flags, err }: InvocationWith<[typeof nodeFlag]>): Promise<boolean> {
+  const wanted = flags.node
   if (wanted === undefined) return true
   const isWanted = (name: string) => name.toLowerCase() === wanted.toLowerCase()
   const [self, members] = await Promise.all([client.agent.self(), client.agent.members()])
@@ -142,7 +144,7 @@ async function isOwnNode({ client, calledAs, flagValues, err }: Invocation): Pro
   return false
 }
 
-async function show(call: Invocation): Promise<number> {
+async function show(call: FormatInvocation): Promise<number> {
   const { client, calledAs, out, err } = call
   const { value } = await client.agent.checks()
   const found = Object.values(value).filter(({ CheckID }) => isMaintenance(CheckID))

@@ -3,10 +3,10 @@
 import { isNamingScheme, type NamingScheme } from '../../api/container-marks.ts'
 import type { NamesShape } from '../../api/shapes.ts'
 import { UnexpectedAnswer } from '../../client/client.ts'
-import { type Command, columns, type Invocation, WrongUsage } from '../command.ts'
+import { columns, defineCommand, WrongUsage } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 
-export const names: Command = {
+export const names = defineCommand({
   usage: 'names [options] [image|both|project]',
   help: `A cluster has one way to name the services of containers, which all its registrators follow within seconds:
 
@@ -20,7 +20,7 @@ Without an argument it shows the way, the names that would change, and with "bot
     $ registry names
     $ registry names project`,
   flags: [formatFlag],
-  async run(call: Invocation) {
+  async run(call) {
     const { client, args, out } = call
     const [scheme] = args
     if (args.length > 1 || (scheme !== undefined && !isNamingScheme(scheme))) {
@@ -40,7 +40,7 @@ Without an argument it shows the way, the names that would change, and with "bot
       throw new Error(message, { cause: error })
     }
   },
-}
+})
 
 const descriptions: Readonly<Record<NamingScheme, string[]>> = {
   project: ['Containers are named after project and service of Compose, such as blog-db.'],

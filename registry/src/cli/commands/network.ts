@@ -4,10 +4,10 @@ import { placeText, projectOverviews } from '../../api/project-words.ts'
 import { readProjects } from '../../api/projects.ts'
 import type { ServiceEntryShape } from '../../api/shapes.ts'
 import { privateNetworkService } from '../../model.ts'
-import { type Command, columns, type Invocation } from '../command.ts'
+import { columns, defineCommand } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 
-export const network: Command = {
+export const network = defineCommand({
   usage: 'network [options]',
   takesNoArguments: true,
   help: `Shows the private network in which containers of all hosts reach each other at their own addresses: which host has which
@@ -16,7 +16,7 @@ addresses, and what it says of the ways to the others; and the containers of pro
     $ registry network`,
   errorPrefix: 'Error',
   flags: [formatFlag],
-  async run(call: Invocation) {
+  async run(call) {
     const { client, out, err } = call
     const entries = (await client.health.service(privateNetworkService)).value
     if (printedAsJson(call, entries)) return 0
@@ -53,6 +53,6 @@ addresses, and what it says of the ways to the others; and the containers of pro
     }
     return hosts.every(isWell) ? 0 : 2
   },
-}
+})
 
 const isWell = ({ Checks }: ServiceEntryShape): boolean => Checks.every(({ Status }) => Status === 'passing')

@@ -1,23 +1,23 @@
 /** `operator autopilot get-config`: shows the configuration of autopilot. */
 import type { AutopilotShape } from '../../api/shapes.ts'
-import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
-import type { Command, Invocation } from '../command.ts'
+import { datacenterFlag, staleFlag } from '../../client/node/connection-flags.ts'
+import { defineCommand } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 
-export const getAutopilot: Command = {
+export const getAutopilot = defineCommand({
   usage: 'operator autopilot get-config [options]',
   takesNoArguments: true,
   help: '    $ registry operator autopilot get-config',
   errorPrefix: 'Error querying Autopilot configuration',
   flags: [datacenterFlag, staleFlag, formatFlag],
-  async run(call: Invocation) {
+  async run(call) {
     const { client, out } = call
     const { value } = await client.operator.autopilot()
     if (printedAsJson(call, value)) return 0
     for (const line of lines(value)) out(line)
     return 0
   },
-}
+})
 
 const lines = (config: AutopilotShape): string[] => [
   `CleanupDeadServers = ${config.CleanupDeadServers}`,

@@ -1,55 +1,40 @@
 /** `operator autopilot set-config`: changes the configuration of autopilot. */
 import type { AutopilotShape } from '../../api/shapes.ts'
-import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
+import { datacenterFlag, staleFlag } from '../../client/node/connection-flags.ts'
 import { parseDuration } from '../../formats/duration.ts'
-import type { Flag } from '../../formats/flags.ts'
-import type { Command, Invocation } from '../command.ts'
+import { booleanFlag, stringFlag, type TypedFlag } from '../../formats/typed-flags.ts'
+import { defineCommand } from '../command.ts'
 
-type Setting = { flag: Flag; field: keyof AutopilotShape; read: (text: string) => boolean | number | string }
-
-const settings: readonly Setting[] = [
-  setting('cleanup-dead-servers', 'CleanupDeadServers', '', 'Let dead servers go. True or false.', isTrue),
-  setting('disable-upgrade-migration', 'DisableUpgradeMigration', '', 'Kept, and without effect here.', isTrue),
-  setting(
+const settingFlags = {
+  CleanupDeadServers: booleanFlag('cleanup-dead-servers', 'Let dead servers go. True or false.'),
+  DisableUpgradeMigration: booleanFlag('disable-upgrade-migration', 'Kept, and without effect here.'),
+  LastContactThreshold: stringFlag(
     'last-contact-threshold',
-    'LastContactThreshold',
     '200ms',
     'Who has not answered the leader for longer is not healthy.',
-    duration,
   ),
-  setting(
+  MaxTrailingLogs: stringFlag(
     'max-trailing-logs',
-    'MaxTrailingLogs',
     'number',
     "Who lacks more of the leader's last entries is not healthy.",
-    whole,
   ),
-  setting('min-quorum', 'MinQuorum', 'number', 'Let nobody go when fewer voters than this would be left.', whole),
-  setting('redundancy-zone-tag', 'RedundancyZoneTag', 'tag', 'Kept, and without effect here.', String),
-  setting(
+  MinQuorum: stringFlag('min-quorum', 'number', 'Let nobody go when fewer voters than this would be left.'),
+  RedundancyZoneTag: stringFlag('redundancy-zone-tag', 'tag', 'Kept, and without effect here.'),
+  ServerStabilizationTime: stringFlag(
     'server-stabilization-time',
-    'ServerStabilizationTime',
     '10s',
     'For so long a new server must have been healthy before it votes.',
-    duration,
   ),
-  setting('upgrade-version-tag', 'UpgradeVersionTag', 'tag', 'Kept, and without effect here.', String),
-]
+  UpgradeVersionTag: stringFlag('upgrade-version-tag', 'tag', 'Kept, and without effect here.'),
+} satisfies Partial<Record<keyof AutopilotShape, TypedFlag>>
 
-function setting(
-  name: string,
-  field: keyof AutopilotShape,
-  value: string,
-  help: string,
-  read: Setting['read'],
-): Setting {
-  const flag: Flag = value === '' ? { name, takes: 'nothing', help } : { name, takes: 'value', value, help }
-  return { flag, field, read }
-}
-
-function isTrue(text: string): boolean {
-  return text === 'true'
-}
+/** Parsers of the settings that are neither booleans nor free text. */
+const parsers: Readonly<Record<string, (text: string) => number | string>> = {
+  LastContactThreshold: duration,
+  MaxTrailingLogs: whole,
+  MinQuorum: whole,
+  ServerStabilizationTime: duration,
+} satisfies Partial<Record<keyof typeof settingFlags, unknown>>
 
 function duration(text: string): string {
   parseDuration(text)
@@ -61,7 +46,7 @@ function whole(text: string): number {
   return Number(text)
 }
 
-export const setAutopilot: Command = {
+export const setAutopilot = defineCommand({
   usage: 'operator autopilot set-config [options]',
   takesNoArguments: true,
   help: `What is not given stays.
@@ -70,16 +55,16 @@ export const setAutopilot: Command = {
     $ registry operator autopilot set-config -min-quorum=3`,
   errorPrefix: 'Error setting Autopilot configuration',
   idleFlags: [staleFlag],
-  flags: [datacenterFlag, ...settings.map(({ flag }) => flag)],
-  async run({ client, flagValues, out, err }: Invocation) {
-    const changes: [string, boolean | number | string][] = []
-    for (const { flag, field, read } of settings) {
-      const text = flagValues.get(flag.name)
-      if (text === undefined) continue
+  flags: [datacenterFlag, ...Object.values(settingFlags)],
+  async run({ client, flags, isGiven, out, err }) {
+    const changes: [string, unknown][] = []
+    for (const [field, { name }] of Object.entries(settingFlags)) {
+      if (!isGiven(name)) continue
+      const text = String(flags[name])
       try {
-        changes.push([field, read(text)])
+        changes.push([field, parsers[field]?.(text) ?? flags[name]])
       } catch (error) {
-        err(`invalid value ${JSON.stringify(text)} for flag -${flag.name}: ${(error as Error).message}`)
+        err(`invalid value ${JSON.stringify(text)} for flag -${name}: ${(error as Error).message}`)
         return 1
       }
     }
@@ -93,4 +78,4 @@ export const setAutopilot: Command = {
     out('Configuration updated!')
     return 0
   },
-}
+})

@@ -1,10 +1,10 @@
 /** `operator autopilot state`: what the leader knows of the servers, in the words of Consul from 1.9 on. */
 import type { AutopilotStateShape } from '../../api/shapes.ts'
-import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
-import type { Command, Invocation } from '../command.ts'
+import { datacenterFlag, staleFlag } from '../../client/node/connection-flags.ts'
+import { defineCommand } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 
-export const autopilotState: Command = {
+export const autopilotState = defineCommand({
   usage: 'operator autopilot state [options]',
   takesNoArguments: true,
   help: '    $ registry operator autopilot state',
@@ -14,13 +14,13 @@ export const autopilotState: Command = {
     { ...staleFlag, help: 'Accepted, and without effect: only the leader knows this.' },
     formatFlag,
   ],
-  async run(call: Invocation) {
+  async run(call) {
     const { value } = await call.client.operator.autopilotState()
     if (printedAsJson(call, value)) return 0
     for (const line of lines(value)) call.out(line)
     return 0
   },
-}
+})
 
 type ServerState = AutopilotStateShape['Servers'][string]
 

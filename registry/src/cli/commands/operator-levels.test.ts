@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict'
 import { assertMentions, mentions } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
+import { parsedFlags } from '../../../test/commands/answered.ts'
 import { Client } from '../../client/client.ts'
 import type { Invocation } from '../command.ts'
 import { levels } from './operator-levels.ts'
@@ -13,8 +14,12 @@ const answering = (status: number, body: string) =>
 
 describe('operator levels', () => {
   it('says which agent to ask when the one asked is of the first release', async () => {
-    for (const flagValues of [new Map(), new Map([['raise', 'true']])]) {
-      const call = { client: answering(404, ''), flagValues, out: assert.fail } as unknown as Invocation
+    for (const args of [[], ['-raise']]) {
+      const call = {
+        client: answering(404, ''),
+        ...parsedFlags(levels, args),
+        out: assert.fail,
+      } as unknown as Invocation
       await assert.rejects(
         async () => levels.run(call),
         (error) => mentions(error, '0.1.0', '-http-addr') && matchSnapshot(error),
@@ -34,7 +39,7 @@ describe('operator levels', () => {
     const client = answering(200, JSON.stringify({ Level: 2, NewestLevel: 2, Obstacles: [], Agents }))
     const printed: string[] = []
     const out = (line: string) => printed.push(line)
-    await levels.run({ client, flagValues: new Map(), out } as unknown as Invocation)
+    await levels.run({ client, ...parsedFlags(levels), out } as unknown as Invocation)
     assertMentions(printed[0], 2)
     assertMentions(printed[1], 'host2', '0.1.0', 1)
     matchSnapshot(printed.slice(0, 2))

@@ -1,11 +1,12 @@
 /** `operator levels`: the level of the cluster's formats, the builds of its agents, and what keeps it from a higher level. */
 import type { LevelsShape } from '../../api/shapes.ts'
 import { type Client, UnexpectedAnswer } from '../../client/client.ts'
-import { datacenterFlag } from '../../client/node/agent-connection.ts'
-import { type Command, columns, type Invocation } from '../command.ts'
+import { datacenterFlag } from '../../client/node/connection-flags.ts'
+import { booleanFlag } from '../../formats/typed-flags.ts'
+import { columns, defineCommand } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 
-export const levels: Command = {
+export const levels = defineCommand({
   usage: 'operator levels [options]',
   takesNoArguments: true,
   help: `While hosts are upgraded one after the other, agents of two builds work together. So everything is stored and sent in the
@@ -18,16 +19,16 @@ The cluster rises by itself after a day in which all agents know the next level 
   flags: [
     datacenterFlag,
     formatFlag,
-    { name: 'raise', takes: 'nothing', help: 'Raise the cluster now to the highest level that all agents know.' },
+    booleanFlag('raise', 'Raise the cluster now to the highest level that all agents know.'),
   ],
-  async run(call: Invocation) {
-    const { client, flagValues, out } = call
-    const status = await levelsOf(client, flagValues.get('raise') === 'true')
+  async run(call) {
+    const { client, flags, out } = call
+    const status = await levelsOf(client, flags.raise)
     if (printedAsJson(call, status)) return 0
     for (const line of lines(status)) out(line)
     return 0
   },
-}
+})
 
 async function levelsOf(client: Client, raise: boolean): Promise<LevelsShape> {
   try {

@@ -1,10 +1,10 @@
 /** `operator raft list-peers`: the servers of the Raft configuration. */
-import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
-import { type Command, columns, type Invocation } from '../command.ts'
+import { datacenterFlag, staleFlag } from '../../client/node/connection-flags.ts'
+import { columns, defineCommand } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { rollcallAgents } from './shared/rollcall-agents.ts'
 
-export const listPeers: Command = {
+export const listPeers = defineCommand({
   usage: 'operator raft list-peers [options]',
   takesNoArguments: true,
   help: `Without a leader, -stale shows what the agent knows.
@@ -13,7 +13,7 @@ export const listPeers: Command = {
     $ registry operator raft list-peers -stale`,
   errorPrefix: 'Error getting peers: Failed to retrieve raft configuration',
   flags: [datacenterFlag, staleFlag, formatFlag],
-  async run(call: Invocation) {
+  async run(call) {
     const { client, calledAs, out, err, style } = call
     const isLeaderless = calledAs === 'registry' && (await client.status.leader()).value === ''
     const { value } = await client.operator.raftConfiguration(isLeaderless ? { stale: true } : {})
@@ -48,6 +48,6 @@ export const listPeers: Command = {
     for (const line of columns([titles, ...rows])) out(line)
     return 0
   },
-}
+})
 
 const commits = (number: number) => `${number} ${number === 1 ? 'commit' : 'commits'}`

@@ -1,8 +1,9 @@
 /** `operator raft remove-peer`: removes a server from the Raft configuration. */
-import { datacenterFlag, idleStaleFlag } from '../../client/node/agent-connection.ts'
-import { type Command, type Invocation, WrongUsage } from '../command.ts'
+import { datacenterFlag, idleStaleFlag } from '../../client/node/connection-flags.ts'
+import { stringFlag } from '../../formats/typed-flags.ts'
+import { defineCommand, WrongUsage } from '../command.ts'
 
-export const removePeer: Command = {
+export const removePeer = defineCommand({
   usage: 'operator raft remove-peer (-address ADDRESS | -id ID) [options]',
   takesNoArguments: true,
   help: `For a server that is lost for good, while the others still have a leader. Without one, see "registry recover -help".
@@ -12,12 +13,11 @@ export const removePeer: Command = {
   flags: [
     datacenterFlag,
     idleStaleFlag,
-    { name: 'address', takes: 'value', value: 'host:port', help: 'Address of the server, as list-peers shows it.' },
-    { name: 'id', takes: 'value', value: 'id', help: 'Node id of the server.' },
+    stringFlag('address', 'host:port', 'Address of the server, as list-peers shows it.'),
+    stringFlag('id', 'id', 'Node id of the server.'),
   ],
-  async run({ client, flagValues, out }: Invocation) {
-    const address = flagValues.get('address') ?? ''
-    const id = flagValues.get('id') ?? ''
+  async run({ client, flags, out }) {
+    const { address = '', id = '' } = flags
     if (address === '' && id === '') {
       throw new WrongUsage('Error removing peer: an address or id is required for the peer to remove')
     }
@@ -26,4 +26,4 @@ export const removePeer: Command = {
     out(`Removed peer with ${id === '' ? `address "${address}"` : `id "${id}"`}`)
     return 0
   },
-}
+})

@@ -1,8 +1,9 @@
 /** `operator raft transfer-leader`: makes another server the leader. */
-import { datacenterFlag, idleStaleFlag } from '../../client/node/agent-connection.ts'
-import type { Command, Invocation } from '../command.ts'
+import { datacenterFlag, idleStaleFlag } from '../../client/node/connection-flags.ts'
+import { stringFlag } from '../../formats/typed-flags.ts'
+import { defineCommand } from '../command.ts'
 
-export const transferLeader: Command = {
+export const transferLeader = defineCommand({
   usage: 'operator raft transfer-leader [options]',
   takesNoArguments: true,
   help: `For the time before a leader is stopped: nobody waits for an election then.
@@ -13,11 +14,11 @@ export const transferLeader: Command = {
   flags: [
     datacenterFlag,
     idleStaleFlag,
-    { name: 'id', takes: 'value', value: 'id', help: 'Node id of the server that shall lead. Default: any other.' },
+    stringFlag('id', 'id', 'Node id of the server that shall lead. Default: any other.'),
   ],
-  async run({ client, flagValues, out }: Invocation) {
-    await client.operator.transferLeader(flagValues.get('id') || undefined)
+  async run({ client, flags, out }) {
+    await client.operator.transferLeader(flags.id || undefined)
     out('Success')
     return 0
   },
-}
+})

@@ -1,40 +1,38 @@
 /** `operator usage instances`: counts of services, instances and nodes, in the words of Consul from 1.14 on. */
 import type { UsageShape } from '../../api/shapes.ts'
-import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
-import { type Command, columns, type Invocation, tooManyArguments } from '../command.ts'
+import { datacenterFlag, staleFlag } from '../../client/node/connection-flags.ts'
+import { booleanFlag } from '../../formats/typed-flags.ts'
+import { columns, defineCommand, tooManyArguments } from '../command.ts'
 
-export const usageInstances: Command = {
+export const usageInstances = defineCommand({
   usage: 'operator usage instances [options]',
   help: '    $ registry operator usage instances',
   errorPrefix: 'Error fetching usage information',
   flags: [
-    { name: 'all-datacenters', takes: 'nothing', help: 'Of all datacenters, each with its own counts.' },
-    { name: 'billable', takes: 'nothing', help: 'Only services, without those of the servers themselves.' },
-    { name: 'connect', takes: 'nothing', help: 'Only the service mesh, of which there is none here.' },
+    booleanFlag('all-datacenters', 'Of all datacenters, each with its own counts.'),
+    booleanFlag('billable', 'Only services, without those of the servers themselves.'),
+    booleanFlag('connect', 'Only the service mesh, of which there is none here.'),
     datacenterFlag,
     staleFlag,
   ],
-  async run(call: Invocation) {
-    const { client, flagValues, out, err } = call
+  async run(call) {
+    const { client, flags, out, err } = call
     if (call.args.length > 0) return tooManyArguments(call, '0')
-    const [isGlobal, onlyBillable, onlyConnect] = ['all-datacenters', 'billable', 'connect'].map(
-      (name) => flagValues.get(name) === 'true',
-    )
+    const { 'all-datacenters': isGlobal, billable: onlyBillable, connect: onlyConnect } = flags
     if (onlyBillable && onlyConnect) {
       err('Cannot specify both -billable and -connect flags')
       return 1
     }
-    const { Usage } = (await client.operator.usage(isGlobal === true)).value
+    const { Usage } = (await client.operator.usage(isGlobal)).value
     const datacenters = Object.entries(Usage).sort(([one], [other]) => (one < other ? -1 : 1))
-    const tables = [
-      ...(onlyConnect ? [] : [[...totals(datacenters), '', 'Billable Services', ...billable(datacenters, isGlobal)]]),
-      ...(onlyConnect || onlyBillable ? [] : [['Nodes', ...nodes(datacenters)]]),
-      ...(onlyBillable ? [] : [['Connect Services', ...connect(datacenters, isGlobal)]]),
-    ]
-    for (const line of tables.flatMap((table, at) => (at === 0 ? table : ['', ...table]))) out(line)
+    const lines: string[] = []
+    if (!onlyConnect) lines.push(...totals(datacenters), '', 'Billable Services', ...billable(datacenters, isGlobal))
+    if (!onlyConnect && !onlyBillable) lines.push('', 'Nodes', ...nodes(datacenters), '')
+    if (!onlyBillable) lines.push('Connect Services', ...connect(datacenters, isGlobal))
+    for (const line of lines) out(line)
     return 0
   },
-}
+})
 
 type Datacenters = readonly (readonly [name: string, usage: UsageShape['Usage'][string]])[]
 
@@ -55,7 +53,7 @@ const table = (rows: readonly (readonly (string | number)[])[]) =>
     6,
   )
 
-function billable(datacenters: Datacenters, isGlobal = false): string[] {
+function billable(datacenters: Datacenters, isGlobal: boolean): string[] {
   const rows = datacenters.map(([name, usage]) => [name, usage.Services, usage.BillableServiceInstances] as const)
   if (!isGlobal) return table([['Services', 'Service instances'], ...rows.map(([, ...counts]) => counts)])
   const all = ['Total', sum(rows.map(([, services]) => services)), sum(rows.map(([, , instances]) => instances))]
@@ -67,7 +65,7 @@ function nodes(datacenters: Datacenters): string[] {
   return table([['Datacenter', 'Count'], ...rows, ['', ''], ['Total', sum(rows.map(([, count]) => count))]])
 }
 
-function connect(datacenters: Datacenters, isGlobal = false): string[] {
+function connect(datacenters: Datacenters, isGlobal: boolean): string[] {
   const rows = datacenters.flatMap(([name, { ConnectServiceInstances }]) =>
     Object.entries(ConnectServiceInstances)
       .sort(([one], [other]) => (one < other ? -1 : 1))

@@ -5,42 +5,37 @@
 import { createInterface } from 'node:readline/promises'
 import { openNodeFile } from '../../agent/storage/node-file.ts'
 import { BadRequest } from '../../errors.ts'
+import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { addressText, parseAddress } from '../../io/address.ts'
 import type { Log } from '../../io/io.ts'
 import { openIo } from '../../io/node.ts'
 import { describeRecovery, planAlone, recover } from '../../replica/recovery.ts'
 import { Store } from '../../store/store.ts'
-import { type Command, type Invocation, WrongUsage } from '../command.ts'
+import { defineCommand, WrongUsage } from '../command.ts'
 
-export const recoverCommand: Command = {
+export const recoverCommand = defineCommand({
   usage: 'recover -data-dir=<path> [options]',
   help: `For when a majority of the servers is lost for good. Stop the agent of this server first. Nothing is changed before you say yes.
 
     $ registry recover -data-dir=/var/lib/rollcall`,
   offline: true,
   flags: [
-    {
-      name: 'data-dir',
-      takes: 'value',
-      value: 'path',
-      help: 'The data directory of the server that goes on. Required.',
-    },
-    {
-      name: 'advertise',
-      takes: 'value',
-      value: 'address',
-      help: 'Where others will reach this server, host:port of its server port. Default: as the cluster knew it.',
-    },
-    { name: 'yes', takes: 'nothing', help: 'Do it without asking.' },
+    stringFlag('data-dir', 'path', 'The data directory of the server that goes on. Required.'),
+    stringFlag(
+      'advertise',
+      'address',
+      'Where others will reach this server, host:port of its server port. Default: as the cluster knew it.',
+    ),
+    booleanFlag('yes', 'Do it without asking.'),
   ],
-  async run({ flagValues, args }: Invocation) {
-    const dataDir = flagValues.get('data-dir')
+  async run({ flags, args }) {
+    const dataDir = flags['data-dir']
     const mistakes = args.map((word) => `unexpected argument: ${word}`)
     if (dataDir === undefined) mistakes.push('-data-dir is required: the folder the agent keeps its state in')
     if (dataDir === undefined || mistakes.length > 0) throw new WrongUsage(mistakes.join('\n'))
-    return recoverIn(dataDir, flagValues.get('advertise'), flagValues.get('yes') === 'true')
+    return recoverIn(dataDir, flags.advertise, flags.yes)
   },
-}
+})
 
 async function recoverIn(dataDir: string, advertise: string | undefined, agreed: boolean): Promise<number> {
   const log: Log = (level, _area, message) => {

@@ -1,7 +1,7 @@
 /** `reload`: makes the agent read its configuration again. */
-import type { Command, Invocation } from '../command.ts'
+import { defineCommand } from '../command.ts'
 
-export const reload: Command = {
+export const reload = defineCommand({
   usage: 'reload [options]',
   takesNoArguments: true,
   help: `Some options count at the next start only: the log of the agent names them.
@@ -9,9 +9,9 @@ export const reload: Command = {
     $ registry reload`,
   errorPrefix: 'Error reloading',
   flags: [],
-  async run({ client, out }: Invocation) {
+  async run({ client, out }) {
     await client.agent.reload()
     out('Configuration reload triggered')
     return 0
   },
-}
+})

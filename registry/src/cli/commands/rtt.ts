@@ -1,12 +1,13 @@
 /** `rtt`: estimates the round trip between two nodes from their coordinates. */
 import type { Client } from '../../client/client.ts'
+import { booleanFlag } from '../../formats/typed-flags.ts'
 import { roundTrip } from '../../gossip/coordinate.ts'
 import type { Coordinate } from '../../model.ts'
-import { type Command, during, type Invocation, RemediableError, WrongUsage } from '../command.ts'
+import { defineCommand, during, RemediableError, WrongUsage } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { coordinatesBySegment } from './shared/coordinates.ts'
 
-export const rtt: Command = {
+export const rtt = defineCommand({
   usage: 'rtt [options] node1 [node2]',
   help: `An estimate: nothing is sent between the nodes. With one name, the other one is the node of this agent.
 
@@ -16,17 +17,13 @@ export const rtt: Command = {
   errorPrefix: 'Error getting coordinates',
   flags: [
     formatFlag,
-    {
-      name: 'wan',
-      takes: 'nothing',
-      help: 'Between servers of any datacenters, named node.datacenter, by WAN coordinates.',
-    },
+    booleanFlag('wan', 'Between servers of any datacenters, named node.datacenter, by WAN coordinates.'),
   ],
-  async run(call: Invocation) {
-    const { client, flagValues, args, out, err } = call
+  async run(call) {
+    const { client, flags, args, out, err } = call
     const [from, second] = args
     if (from === undefined || args.length > 2) throw new WrongUsage('One or two node names must be specified')
-    const wan = flagValues.get('wan') === 'true'
+    const { wan } = flags
     const to = second ?? (await during('Unable to look up agent info', agentName(client, wan)))
     if (wan && [from, to].some((name) => serverName(name) === undefined))
       throw new WrongUsage('Node names must be specified as <node name>.<datacenter> with -wan')
@@ -48,7 +45,7 @@ export const rtt: Command = {
     out(`Estimated ${from} <-> ${to} rtt: ${estimated.toFixed(3)} ms (using ${wan ? 'WAN' : 'LAN'} coordinates)`)
     return 0
   },
-}
+})
 
 async function agentName(client: Client, wan: boolean): Promise<string> {
   const { NodeName, Datacenter } = (await client.agent.self()).value.Config

@@ -5,15 +5,16 @@ import { loadIdentity } from '../../agent/security/host-identity.ts'
 import { certificateNames } from '../../agent/security/identity-grants.ts'
 import { loadJson } from '../../agent/storage/json-file.ts'
 import { certificateMaker } from '../../daemon/certificate-maker.ts'
+import { stringFlag } from '../../formats/typed-flags.ts'
 import { securityStages } from '../../store/cluster-security.ts'
-import type { Command, Invocation } from '../command.ts'
+import { defineCommand } from '../command.ts'
 import { hostFlags, hostOf, saveHostSecurity, withDataDirectory } from './shared/host-security.ts'
 
 const gossipKeyBytes = 32
 /** Lifetime of the first certificate. The agent gets a longer one as soon as the cluster has begun. */
 const firstCertificateDays = 30
 
-export const secureInit: Command = {
+export const secureInit = defineCommand({
   usage: 'secure init -data-dir=<path> [options]',
   help: `Before the first start of the first host: makes the authority of the cluster, the key for gossip, and the management token, which is
 printed and not shown again. The cluster begins with this host alone; others join it.
@@ -27,13 +28,13 @@ A cluster that runs already is protected by "registry secure".`,
   takesNoArguments: true,
   flags: [
     ...hostFlags,
-    { name: 'datacenter', takes: 'value', value: 'name', help: 'As the agent will have it. Default: dc1.' },
-    { name: 'domain', takes: 'value', value: 'name', help: 'As the agent will have it. Default: consul.' },
+    stringFlag('datacenter', 'name', 'As the agent will have it. Default: dc1.'),
+    stringFlag('domain', 'name', 'As the agent will have it. Default: consul.'),
   ],
-  async run({ flagValues, out, err }: Invocation) {
-    const { dataDir, node } = hostOf(flagValues)
-    const datacenter = (flagValues.get('datacenter') || 'dc1').toLowerCase()
-    const domain = (flagValues.get('domain') || 'consul').replace(/\.$/, '')
+  async run({ flags, out, err }) {
+    const { dataDir, node } = hostOf(flags)
+    const datacenter = (flags.datacenter || 'dc1').toLowerCase()
+    const domain = (flags.domain || 'consul').replace(/\.$/, '')
     return withDataDirectory(dataDir, async (io) => {
       if ((await loadIdentity(io.disk)) !== undefined) {
         err(`${dataDir} belongs to a protected cluster already. Nothing was done.`)
@@ -71,4 +72,4 @@ A cluster that runs already is protected by "registry secure".`,
       return 0
     })
   },
-}
+})

@@ -1,7 +1,9 @@
 /** `secure join-token`: what another host needs to join a protected cluster. */
-import type { Command, Invocation } from '../command.ts'
 
-export const secureJoinToken: Command = {
+import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
+import { defineCommand } from '../command.ts'
+
+export const secureJoinToken = defineCommand({
   usage: 'secure join-token [options]',
   help: `Prints the command for the other host. The token counts for one host and one hour, unless said otherwise, and for servers.
 
@@ -9,25 +11,23 @@ export const secureJoinToken: Command = {
     $ registry secure join-token -client -uses=20 -ttl=24h`,
   takesNoArguments: true,
   flags: [
-    { name: 'client', takes: 'nothing', help: 'For agents that are no servers.' },
-    { name: 'uses', takes: 'value', value: 'number', help: 'How many hosts may use it. Default: 1.' },
-    { name: 'ttl', takes: 'value', value: 'duration', help: 'How long it counts, at most 720h. Default: 1h.' },
-    { name: 'token-only', takes: 'nothing', help: 'Print the token alone, for scripts.' },
+    booleanFlag('client', 'For agents that are no servers.'),
+    stringFlag('uses', 'number', 'How many hosts may use it. Default: 1.', { default: '1' }),
+    stringFlag('ttl', 'duration', 'How long it counts, at most 720h. Default: 1h.', { default: '1h' }),
+    booleanFlag('token-only', 'Print the token alone, for scripts.'),
   ],
-  async run({ client, flagValues, out, err }: Invocation) {
-    const uses = flagValues.get('uses') ?? '1'
+  async run({ client, flags, out, err }) {
+    const { uses, ttl, client: isClient } = flags
     if (!/^[1-9]\d{0,5}$/.test(uses)) {
       err(`-uses: expected a number from 1, received "${uses}"`)
       return 1
     }
-    const isClient = flagValues.get('client') === 'true'
-    const ttl = flagValues.get('ttl') ?? '1h'
     const token = await client.security.joinToken({
       Role: isClient ? 'client' : 'server',
       Uses: Number(uses),
       TTL: ttl,
     })
-    if (flagValues.get('token-only') === 'true') {
+    if (flags['token-only']) {
       out(token)
       return 0
     }
@@ -37,4 +37,4 @@ export const secureJoinToken: Command = {
     err(`For ${hosts}, for ${ttl}, before the ${isClient ? 'agent' : 'server'} is started there for the first time.`)
     return 0
   },
-}
+})

@@ -2,11 +2,11 @@
 import { parseJoinToken } from '../../agent/security/join-token.ts'
 import { certificateMaker } from '../../daemon/certificate-maker.ts'
 import { decodeTextFile } from '../../lib/text-file.ts'
-import { type Command, type Invocation, WrongUsage } from '../command.ts'
+import { defineCommand, type Invocation, WrongUsage } from '../command.ts'
 import { requestAdmission } from './shared/admission-request.ts'
 import { hostFlags, hostOf, saveHostSecurity, withDataDirectory } from './shared/host-security.ts'
 
-export const secureJoin: Command = {
+export const secureJoin = defineCommand({
   usage: 'secure join -data-dir=<path> [options] ADDRESS TOKEN',
   help: `ADDRESS is a server of the cluster, and TOKEN what "registry secure join-token" printed there; "-" reads it from standard input and
 @FILE from a file, where other users of this host do not see it. Before the token is sent, the server has to prove that it belongs to that cluster.
@@ -16,14 +16,14 @@ export const secureJoin: Command = {
 Also for a host that was off for so long that its certificate has expired.`,
   offline: true,
   flags: hostFlags,
-  async run({ args, flagValues, readBytes, out }: Invocation) {
+  async run({ args, flags, readBytes, out }) {
     const [address, given, ...rest] = args
     const mistakes = rest.map((word) => `"${word}" is not expected`)
     if (address === undefined || given === undefined) mistakes.push('expected the address of a server and a join token')
     if (address === undefined || given === undefined || mistakes.length > 0) {
       throw new WrongUsage(mistakes.join('\n'))
     }
-    const { dataDir, node } = hostOf(flagValues)
+    const { dataDir, node } = hostOf(flags)
     const { role, secret, fingerprint } = parseJoinToken(await tokenText(given, readBytes))
     return withDataDirectory(dataDir, async (io) => {
       const key = certificateMaker.newKey()
@@ -41,7 +41,7 @@ Also for a host that was off for so long that its certificate has expired.`,
       return 0
     })
   },
-}
+})
 
 async function tokenText(given: string, readBytes: Invocation['readBytes']): Promise<string> {
   if (given !== '-' && !given.startsWith('@')) return given

@@ -3,18 +3,19 @@
 import type { SecurityShape } from '../../api/shapes.ts'
 import { UnexpectedAnswer } from '../../client/client.ts'
 import { timing } from '../../client/node/command-timing.ts'
+import { booleanFlag } from '../../formats/typed-flags.ts'
 import { count } from '../../lib/counts.ts'
 import type { Millis } from '../../model.ts'
 import { aclLevel } from '../../store/acl/acl-commands.ts'
 import { securityStages } from '../../store/cluster-security.ts'
-import { type Command, columns, type Invocation } from '../command.ts'
+import { columns, defineCommand, type Invocation } from '../command.ts'
 
 const pollInterval: Millis = 300
 /** After this time in one stage, say what it waits for: stages take a second or two. */
 const impatience: Millis = 5_000
 const patience: Millis = 20_000
 
-export const secure: Command = {
+export const secure = defineCommand({
   usage: 'secure [options]',
   help: `Every agent gets a certificate, connections between hosts are encrypted, and requests can be told apart by their tokens. Clients go on as
 before: what no token forbids stays allowed, until you say that tokens are required. It may be interrupted and run again.
@@ -24,15 +25,14 @@ before: what no token forbids stays allowed, until you say that tokens are requi
     $ registry secure -require-tokens   # when all clients have their tokens`,
   takesNoArguments: true,
   flags: [
-    {
-      name: 'require-tokens',
-      takes: 'nothing',
-      help: 'Refuse requests without a token, and what its policies do not allow. The cluster does not go back.',
-    },
+    booleanFlag(
+      'require-tokens',
+      'Refuse requests without a token, and what its policies do not allow. The cluster does not go back.',
+    ),
   ],
-  async run(call: Invocation) {
-    const { client, flagValues, out } = call
-    const target = flagValues.get('require-tokens') === 'true' ? securityStages.deny : securityStages.tokens
+  async run(call) {
+    const { client, flags, out } = call
+    const target = flags['require-tokens'] ? securityStages.deny : securityStages.tokens
     const before = await patiently(() => client.security.status()).catch((error: Error) => {
       if (!(error instanceof UnexpectedAnswer) || error.status !== 404) throw error
       throw new Error('this agent, or the server that answers for it, runs an older release: upgrade all agents first')
@@ -52,7 +52,7 @@ before: what no token forbids stays allowed, until you say that tokens are requi
     for (const line of [...clientsWithoutToken(status), ...nextSteps(status.Stage)]) out(line)
     return 0
   },
-}
+})
 
 const stageTexts: Readonly<Record<number, string>> = {
   1: 'agents get certificates and the key for gossip',

@@ -1,22 +1,23 @@
 /** `services deregister`: removes services, given by id, by name or by the definitions of configuration files. */
 import { existsSync } from 'node:fs'
 import type { AgentServiceShape } from '../../api/shapes.ts'
+import { stringFlag } from '../../formats/typed-flags.ts'
 import { shellWord } from '../../lib/shell-word.ts'
-import { type Command, type Invocation, WrongUsage } from '../command.ts'
+import { defineCommand, WrongUsage } from '../command.ts'
 import { localServiceIds, serviceMistake } from './shared/local-service.ts'
 import { ignoredFlags, serviceField, serviceName, servicesInFiles } from './shared/service-files.ts'
 
-export const deregister: Command = {
+export const deregister = defineCommand({
   usage: 'services deregister [options] [NAME | FILE...]',
   help: `Ask the agent that the service was registered with. A name will do when there is one instance of it there.
 
     $ registry services deregister web
     $ registry services deregister -id=web
     $ registry services deregister web.json`,
-  flags: [...ignoredFlags, { name: 'id', takes: 'value', value: 'id', help: 'Required without a FILE.' }],
-  async run(call: Invocation) {
-    const { client, calledAs, flagValues, args, out, err, readBytes } = call
-    const id = flagValues.get('id') ?? ''
+  flags: [...ignoredFlags, stringFlag('id', 'id', 'Required without a FILE.')],
+  async run(call) {
+    const { client, calledAs, flags, args, out, err, readBytes } = call
+    const id = flags.id ?? ''
     if (args.length === 0 && id === '')
       throw new WrongUsage('Service deregistration requires at least one argument or -id.')
     if (args.length > 0 && id !== '')
@@ -36,9 +37,9 @@ export const deregister: Command = {
     if (files.length > 0 && !defined?.length) {
       // The user may not have thought of a file of that name.
       const file = files.find((path) => localServiceIds(registered ?? {}, path).length > 0)
-      const flags = localServiceIds(registered ?? {}, file ?? '').map((each) => `-id=${shellWord(each)}`)
+      const idFlags = localServiceIds(registered ?? {}, file ?? '').map((each) => `-id=${shellWord(each)}`)
       if (file !== undefined)
-        err(`Error: "${file}" is a file or folder here; the service is named by ${flags.join(' or ')}`)
+        err(`Error: "${file}" is a file or folder here; the service is named by ${idFlags.join(' or ')}`)
       if (file !== undefined || defined === undefined) return 1
     }
     const definedIds = (defined ?? []).map((service) => serviceField(service, 'id') || serviceName(service))
@@ -63,7 +64,7 @@ export const deregister: Command = {
     }
     return 0
   },
-}
+})
 
 function notRegistered(id: string, registered: Readonly<Record<string, AgentServiceShape>>): string {
   const named = localServiceIds(registered, id)

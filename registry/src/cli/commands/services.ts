@@ -3,19 +3,19 @@
 import { namedPort, portsText } from '../../api/port-names.ts'
 import type { InstanceStatusShape, ServiceInstancesShape } from '../../api/shapes.ts'
 import type { Client } from '../../client/client.ts'
-import { datacenterFlag } from '../../client/node/agent-connection.ts'
+import { datacenterFlag } from '../../client/node/connection-flags.ts'
 import { addressText } from '../../io/address.ts'
 import { oneLine } from '../../lib/one-line.ts'
 import { instanceFilter } from '../../web/pages/services/service-search.ts'
 import type { TextStyle } from '../colour.ts'
-import { type Command, type Invocation, tooManyArguments } from '../command.ts'
-import { formatFlag, printedAsJson } from '../format-flag.ts'
+import { defineCommand, type Invocation, tooManyArguments } from '../command.ts'
+import { type FormatInvocation, formatFlag, printedAsJson } from '../format-flag.ts'
 import { leaderlessNote, sinceText } from '../known-servers.ts'
 import { missingServiceLines } from './shared/missing-service.ts'
 import { namedColumns, serviceTable, tones, uncheckedLines } from './shared/service-table.ts'
 import { upgradeAdvice } from './shared/upgrade-advice.ts'
 
-export const services: Command = {
+export const services = defineCommand({
   usage: 'services [options] [NAME | SEARCH...]',
   help: `All services with the health of their instances, or the instances of one, with the reason why some do not answer. A name that is that
 of a subcommand stands behind two dashes.
@@ -37,17 +37,17 @@ Two subcommands change what the agent has:
   errorPrefix: 'Error reading the services',
   tellsOfHiddenRows: true,
   flags: [datacenterFlag, formatFlag],
-  async run(call: Invocation) {
+  async run(call) {
     const { args } = call
     if (args.length > 1) return args.some(isSearch) ? all(call, args) : tooManyArguments(call, '1')
     const [name] = args
     return name === undefined || name === '' ? all(call) : one(call, name)
   },
-}
+})
 
 const isSearch = (word: string) => /[:|]/.test(word)
 
-async function all(call: Invocation, search: readonly string[] = []): Promise<number> {
+async function all(call: FormatInvocation, search: readonly string[] = []): Promise<number> {
   const { client, out, err, style } = call
   const found = await upgradeAdvice(client.operator.status())
   const names = await matchingNames(client, search)
@@ -77,7 +77,7 @@ async function matchingNames({ catalog }: Client, search: readonly string[]): Pr
   return names
 }
 
-async function one(call: Invocation, name: string): Promise<number> {
+async function one(call: FormatInvocation, name: string): Promise<number> {
   const { client, out, err, style } = call
   const found = await upgradeAdvice(client.operator.instances(name))
   if (found.Instances.length === 0 && ['list', 'ls'].includes(name)) return all(call)

@@ -1,10 +1,10 @@
 /** `snapshot decode`: prints the records of a snapshot as lines of JSON. */
 import { exact } from '../../formats/encode-json.ts'
-import type { Command, Invocation } from '../command.ts'
+import { defineCommand } from '../command.ts'
 import { fileArgument, openSnapshot } from './shared/snapshot-file.ts'
 import { readRecords } from './shared/snapshot-records.ts'
 
-export const decodeSnapshot: Command = {
+export const decodeSnapshot = defineCommand({
   usage: 'snapshot decode [options] FILE',
   help: `One line of JSON for each record, with values of keys in base64. Secrets of tokens are shown, too. The file is verified at its
 end: the lines count when the exit code is 0.
@@ -13,7 +13,7 @@ end: the lines count when the exit code is 0.
   offline: true,
   errorPrefix: 'Error decoding snapshot',
   flags: [],
-  async run({ args, err, writeBytes }: Invocation) {
+  async run({ args, err, writeBytes }) {
     const archive = await openSnapshot(fileArgument(args), err)
     if (archive === undefined) return 1
     const { fault } = await readRecords(archive, ({ type, data }) =>
@@ -22,7 +22,7 @@ end: the lines count when the exit code is 0.
     if (fault !== undefined) throw new Error(fault)
     return 0
   },
-}
+})
 
 /** Bytes in base64, and numbers with all their digits. */
 function asInGo(this: Record<string, unknown>, name: string, value: unknown): unknown {

@@ -1,11 +1,13 @@
 /** `snapshot inspect`: verifies a snapshot, and shows its metadata and what takes its space. */
+
+import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { oneLine } from '../../lib/one-line.ts'
-import { type Command, columns, type Invocation, WrongUsage } from '../command.ts'
+import { columns, defineCommand, WrongUsage } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { fileArgument, openSnapshot } from './shared/snapshot-file.ts'
 import { readRecords } from './shared/snapshot-records.ts'
 
-export const inspectSnapshot: Command = {
+export const inspectSnapshot = defineCommand({
   usage: 'snapshot inspect [options] FILE',
   help: `Verifies the file, too.
 
@@ -14,17 +16,16 @@ export const inspectSnapshot: Command = {
   offline: true,
   errorPrefix: 'Error verifying snapshot',
   flags: [
-    { name: 'kvdetails', takes: 'nothing', help: 'Also the space that keys take, by their first parts.' },
-    { name: 'kvdepth', takes: 'value', value: 'number', help: 'Parts of a key for -kvdetails. Default: 2.' },
-    { name: 'kvfilter', takes: 'value', value: 'prefix', help: 'For -kvdetails: only keys that begin with it.' },
+    booleanFlag('kvdetails', 'Also the space that keys take, by their first parts.'),
+    stringFlag('kvdepth', 'number', 'Parts of a key for -kvdetails. Default: 2.', { default: '2' }),
+    stringFlag('kvfilter', 'prefix', 'For -kvdetails: only keys that begin with it.'),
     { ...formatFlag, help: 'Lines for people, or JSON. Default: pretty.' },
   ],
-  async run({ flagValues, args, out, err }: Invocation) {
+  async run({ flags, isGiven, args, out, err }) {
     const file = fileArgument(args)
-    const depth = flagValues.get('kvdepth') ?? '2'
+    const { kvdepth: depth, kvfilter: prefix = '' } = flags
     if (!/^\d+$/.test(depth)) throw new WrongUsage(`-kvdepth: expected a number of parts, received "${depth}"`)
-    const prefix = flagValues.get('kvfilter') ?? ''
-    const hasKeys = (flagValues.get('kvdetails') ?? String(flagValues.has('kvdepth') || prefix !== '')) === 'true'
+    const hasKeys = isGiven('kvdetails') ? flags.kvdetails : isGiven('kvdepth') || prefix !== ''
     const archive = await openSnapshot(file, err)
     if (archive === undefined) return 1
     const [types, keys] = [new SpaceTable(), new SpaceTable()]
@@ -42,12 +43,12 @@ export const inspectSnapshot: Command = {
     const Meta = { ID, Size, Index, Term, Version }
     const StatsKV = hasKeys ? keys.rows() : null
     const whole = { Meta, Stats: types.rows(), StatsKV, TotalSize: types.bytes, TotalSizeKV: keys.bytes }
-    if (printedAsJson({ flagValues, out }, whole)) return 0
+    if (printedAsJson({ flags, out }, whole)) return 0
     for (const [name, value] of Object.entries(Meta)) out(`${name.padEnd(13)}${value}`)
     for (const line of [...types.lines('Type'), ...(hasKeys ? keys.lines('Key Name') : [])]) out(line)
     return 0
   },
-}
+})
 
 /** Counts records and their bytes by name. */
 class SpaceTable {

@@ -3,13 +3,14 @@ import { createReadStream } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { Readable } from 'node:stream'
 import { type Client, UnexpectedAnswer } from '../../client/client.ts'
-import { datacenterFlag, idleStaleFlag } from '../../client/node/agent-connection.ts'
+import { datacenterFlag, idleStaleFlag } from '../../client/node/connection-flags.ts'
+import { booleanFlag } from '../../formats/typed-flags.ts'
 import { readArchive } from '../../http/endpoints/snapshot/archive.ts'
 import { compression } from '../../io/node-compression.ts'
 import { shortened } from '../../lib/counts.ts'
 import { oneLine } from '../../lib/one-line.ts'
 import { consulServiceId } from '../../model.ts'
-import type { Command, Invocation } from '../command.ts'
+import { defineCommand } from '../command.ts'
 import { confirmedOrYes } from '../confirmation.ts'
 import { fileArgument, openSnapshot } from './shared/snapshot-file.ts'
 
@@ -55,19 +56,15 @@ async function hostsWithoutAgent({ operator }: Client): Promise<string[]> {
   return Hosts.filter(({ Name, Role }) => Role === 'external' && used.has(Name)).map(({ Name }) => oneLine(Name))
 }
 
-export const restoreSnapshot: Command = {
+export const restoreSnapshot = defineCommand({
   usage: 'snapshot restore [options] FILE',
   help: `What the cluster has now is replaced on all servers, at once or not at all. What is registered with agents that run
 is back in the catalog a moment later. A terminal is asked first. With "-" the snapshot is read from standard input.
 
     $ registry snapshot restore backup.snap`,
   errorPrefix: 'Error restoring snapshot',
-  flags: [
-    datacenterFlag,
-    idleStaleFlag,
-    { name: 'yes', takes: 'nothing', help: 'Restore without asking. Only a terminal is asked.' },
-  ],
-  async run(call: Invocation) {
+  flags: [datacenterFlag, idleStaleFlag, booleanFlag('yes', 'Restore without asking. Only a terminal is asked.')],
+  async run(call) {
     const { client, calledAs, args, out, err, prompt, progress } = call
     const file = fileArgument(args)
     const bytes = await openSnapshot(file, err)
@@ -76,7 +73,7 @@ is back in the catalog a moment later. A terminal is asked first. With "-" the s
     const found = file === '-' ? undefined : await stat(file)
     const total = found?.isFile() ? found.size : undefined
     // Consul never asks.
-    if (prompt !== undefined && calledAs === 'registry' && call.flagValues.get('yes') !== 'true') {
+    if (prompt !== undefined && calledAs === 'registry' && !call.flags.yes) {
       const origin = total === undefined ? 'the snapshot' : await originOf(file)
       const question = `${await presentState(client)} are replaced by those of ${origin}.`
       if (!(await confirmedOrYes(call, question))) {
@@ -110,4 +107,4 @@ is back in the catalog a moment later. A terminal is asked first. With "-" the s
     }
     return 0
   },
-}
+})

@@ -2,15 +2,16 @@
 import { createReadStream } from 'node:fs'
 import { open, rename, rm, stat } from 'node:fs/promises'
 import { extname } from 'node:path'
-import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
+import { datacenterFlag, staleFlag } from '../../client/node/connection-flags.ts'
+import { stringFlag } from '../../formats/typed-flags.ts'
 import { type ArchiveMeta, readArchive } from '../../http/endpoints/snapshot/archive.ts'
 import { compression } from '../../io/node-compression.ts'
 import { sizeText } from '../../lib/size-text.ts'
-import { type Command, type Invocation, WrongUsage } from '../command.ts'
+import { defineCommand, type Invocation, WrongUsage } from '../command.ts'
 import { containerAdvice } from '../container-advice.ts'
 import { fileArgument } from './shared/snapshot-file.ts'
 
-export const saveSnapshot: Command = {
+export const saveSnapshot = defineCommand({
   usage: 'snapshot save [options] FILE',
   help: `The file has its name only when it is whole and verified. With "-" the snapshot goes to standard output.
 
@@ -18,17 +19,16 @@ export const saveSnapshot: Command = {
     $ registry snapshot save - | ssh backups 'cat > backup.snap'`,
   errorPrefix: 'Error saving snapshot',
   flags: [
-    {
-      name: 'append-filename',
-      takes: 'value',
-      value: 'version,dc,node,status',
-      help: 'Adds these facts of the agent to the name of the file: backup-1.14.11-dc1-host1-leader.snap.',
-    },
+    stringFlag(
+      'append-filename',
+      'version,dc,node,status',
+      'Adds these facts of the agent to the name of the file: backup-1.14.11-dc1-host1-leader.snap.',
+    ),
     datacenterFlag,
     staleFlag,
   ],
-  async run({ client, calledAs, flagValues, args, out, err, writeBytes, progress, isInContainer }: Invocation) {
-    const file = await withFacts(fileArgument(args), flagValues, { client, err })
+  async run({ client, calledAs, flags, args, out, err, writeBytes, progress, isInContainer }) {
+    const file = await withFacts(fileArgument(args), flags, { client, err })
     if (file === '-' && process.stdout.isTTY) {
       throw new Error('a terminal cannot take a snapshot; send it to a file or a program')
     }
@@ -48,15 +48,15 @@ export const saveSnapshot: Command = {
     if (file !== '-' && (await isInContainer?.())) err(containerAdvice(calledAs, 'snapshot save'))
     return 0
   },
-}
+})
 
 /** The file name for `-append-filename`. As in Consul, the order of the facts is fixed. */
 async function withFacts(
   file: string,
-  flagValues: Invocation['flagValues'],
+  flags: Record<'append-filename' | 'datacenter', string | undefined>,
   { client, err }: Pick<Invocation, 'client' | 'err'>,
 ): Promise<string> {
-  const wanted = (flagValues.get('append-filename') ?? '')
+  const wanted = (flags['append-filename'] ?? '')
     .split(',')
     .map((word) => word.trim())
     .filter((word) => word !== '')
@@ -65,7 +65,7 @@ async function withFacts(
   const { Config, Stats } = (await client.agent.self()).value
   const facts = {
     version: Config.Version,
-    dc: flagValues.get('datacenter') || Config.Datacenter,
+    dc: flags.datacenter || Config.Datacenter,
     node: Config.NodeName,
     status: Stats.consul?.leader === 'true' ? 'leader' : 'follower',
   }

@@ -3,13 +3,13 @@
  * listed; where there are many, the healthy ones are only counted.
  */
 import type { ClusterProblemShape, ClusterStatusShape, HostStatusShape } from '../../api/shapes.ts'
-import { datacenterFlag } from '../../client/node/agent-connection.ts'
+import { datacenterFlag } from '../../client/node/connection-flags.ts'
 import { wrap } from '../../formats/flags.ts'
 import { ageText } from '../../lib/age.ts'
 import { allOf, capitalized, count } from '../../lib/counts.ts'
 import { oneLine } from '../../lib/one-line.ts'
 import type { TextStyle } from '../colour.ts'
-import type { Command, Invocation } from '../command.ts'
+import { defineCommand } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { absence, leaderlessNote, sinceText } from '../known-servers.ts'
 import { unservedReason, unservedTitle } from '../unserved-agent.ts'
@@ -26,7 +26,7 @@ const blankLine = 1
 /** A sentence of the summary that the line about the servers repeats. */
 const spareSentence = / \w+ of the \d+ servers may fail\./
 
-export const status: Command = {
+export const status = defineCommand({
   usage: 'status [options]',
   takesNoArguments: true,
   help: `Ends with 2 when something needs attention, and with 1 when that cannot be told. Below each problem stands the command for the next step. The agent answers from what it
@@ -36,12 +36,11 @@ knows itself, so this works without a leader, too.
   errorPrefix: 'Error reading the status',
   tellsOfHiddenRows: true,
   flags: [datacenterFlag, formatFlag],
-  async run(call: Invocation) {
+  async run(call) {
     const { client, out, err, style, screenHeight = Number.POSITIVE_INFINITY } = call
     const found = await upgradeAdvice(client.operator.status()).catch((error) => {
       const reason = unservedReason(error)
-      if (reason === undefined || call.flagValues.get('format') === 'json' || call.flagValues.has('datacenter'))
-        throw error
+      if (reason === undefined || call.flags.format === 'json' || call.isGiven('datacenter')) throw error
       return reason
     })
     if (typeof found === 'string') {
@@ -70,7 +69,7 @@ knows itself, so this works without a leader, too.
     if (note !== undefined) err(`\n${note}`)
     return exitCode
   },
-}
+})
 
 /** A token that may see no host must not make a script believe that all is well. */
 function exitCodeOf({ Problems, Hosts, ResultsFilteredByACLs }: ClusterStatusShape): 0 | 1 | 2 {

@@ -1,10 +1,11 @@
 /** `tls ca create`: a certificate authority for the TLS of a cluster. */
 import { existsSync } from 'node:fs'
 import { createCertificateAuthority } from '../../certificates/certificate-authority.ts'
-import { type Command, type Invocation, RemediableError, WrongUsage } from '../command.ts'
+import { booleanFlag, listFlag, stringFlag } from '../../formats/typed-flags.ts'
+import { defineCommand, RemediableError, WrongUsage } from '../command.ts'
 import { daysOf, nameFlag, writeCertificate } from './shared/certificate-files.ts'
 
-export const createCa: Command = {
+export const createCa = defineCommand({
   usage: 'tls ca create [options]',
   help: `Writes two files into the current folder. Every agent and every client gets the first. The second is the private key: whoever has it can
 make certificates that the cluster trusts, so keep it away from the hosts.
@@ -15,40 +16,32 @@ make certificates that the cluster trusts, so keep it away from the hosts.
   offline: true,
   takesNoArguments: true,
   flags: [
-    {
-      name: 'days',
-      takes: 'value',
-      value: 'number',
-      help: 'Valid for so many days from now on. Default: 1825, five years.',
-    },
-    {
-      name: 'domain',
-      takes: 'value',
-      value: 'name',
-      help: 'The domain of the cluster, with which the names of the files begin. Default: consul.',
-    },
-    {
-      name: 'name-constraint',
-      takes: 'nothing',
-      help: 'The authority can sign only for localhost, the domain, and names below it. This cannot be changed later.',
-    },
-    {
-      name: 'additional-name-constraint',
-      takes: 'value',
-      value: 'domain',
-      help: 'Another domain for -name-constraint, such as that of the web page. May be repeated.',
-    },
-    { name: 'common-name', takes: 'value', value: 'text', help: 'Default: Consul Agent CA and the serial number.' },
-    {
-      name: 'cluster-id',
-      takes: 'value',
-      value: 'id',
-      help: 'Adds the address spiffe://<id>.<domain> to the certificate, for a service mesh of Consul.',
-    },
+    stringFlag('days', 'number', 'Valid for so many days from now on. Default: 1825, five years.', { default: '1825' }),
+    stringFlag(
+      'domain',
+      'name',
+      'The domain of the cluster, with which the names of the files begin. Default: consul.',
+      { default: 'consul' },
+    ),
+    booleanFlag(
+      'name-constraint',
+      'The authority can sign only for localhost, the domain, and names below it. This cannot be changed later.',
+    ),
+    listFlag(
+      'additional-name-constraint',
+      'domain',
+      'Another domain for -name-constraint, such as that of the web page. May be repeated.',
+    ),
+    stringFlag('common-name', 'text', 'Default: Consul Agent CA and the serial number.'),
+    stringFlag(
+      'cluster-id',
+      'id',
+      'Adds the address spiffe://<id>.<domain> to the certificate, for a service mesh of Consul.',
+    ),
   ],
-  async run({ flagValues, allValues, out }: Invocation) {
-    const domain = nameFlag('domain', flagValues.get('domain') ?? 'consul')
-    const days = daysOf(flagValues.get('days') ?? '1825')
+  async run({ flags, out }) {
+    const domain = nameFlag('domain', flags.domain)
+    const days = daysOf(flags.days)
     const [certificateFile, keyFile] = [`${domain}-agent-ca.pem`, `${domain}-agent-ca-key.pem`]
     const existing = [certificateFile, keyFile].find((file) => existsSync(file))
     if (existing !== undefined) {
@@ -57,12 +50,11 @@ make certificates that the cluster trusts, so keep it away from the hosts.
         '"tls cert create" signs with it. Another authority is made in another folder.',
       )
     }
-    const constrained = flagValues.get('name-constraint') === 'true'
-    const additional = allValues('additional-name-constraint')
+    const constrained = flags['name-constraint']
+    const additional = flags['additional-name-constraint']
     if (!constrained && additional.length > 0)
       throw new WrongUsage('-additional-name-constraint needs -name-constraint')
-    const clusterId = flagValues.get('cluster-id')
-    const commonName = flagValues.get('common-name')
+    const { 'cluster-id': clusterId, 'common-name': commonName } = flags
     const authority = await createCertificateAuthority({
       days,
       now: Date.now(),
@@ -75,4 +67,4 @@ make certificates that the cluster trusts, so keep it away from the hosts.
     out(`==> Saved ${keyFile}`)
     return 0
   },
-}
+})

@@ -2,7 +2,8 @@
 import { existsSync } from 'node:fs'
 import { type CertificateRequest, issueCertificate, newPrivateKey } from '../../certificates/certificate-authority.ts'
 import { certificateFacts } from '../../certificates/certificate-facts.ts'
-import { type Command, type Invocation, WrongUsage } from '../command.ts'
+import { booleanFlag, listFlag, stringFlag } from '../../formats/typed-flags.ts'
+import { defineCommand, type InvocationWith, WrongUsage } from '../command.ts'
 import { daysOf, nameFlag, readPem, writeCertificate } from './shared/certificate-files.ts'
 
 type Kind = 'server' | 'client' | 'cli'
@@ -13,7 +14,29 @@ const serverWarning = `==> WARNING: Server Certificates grants authority to beco
     and all ACL tokens. Do not distribute them to production hosts
     that are not server nodes. Store them as securely as CA keys.`
 
-export const createCert: Command = {
+const certificateFlags = [
+  booleanFlag('server', 'For a server: it has the name server.<dc>.<domain>.'),
+  booleanFlag('client', 'For an agent that is no server: client.<dc>.<domain>.'),
+  booleanFlag('cli', 'For people and programs that send requests to agents.'),
+  stringFlag('dc', 'name', 'The datacenter. Default: dc1.', { default: 'dc1' }),
+  stringFlag('domain', 'name', 'The domain of the cluster. Default: consul.', { default: 'consul' }),
+  stringFlag('node', 'name', 'With -server: adds <node>.server.<dc>.<domain>.'),
+  stringFlag('days', 'number', 'Valid for so many days from now on. Default: 365.', { default: '365' }),
+  listFlag(
+    'additional-dnsname',
+    'name',
+    'Another name under which clients ask for the agent, beside localhost. May be repeated.',
+  ),
+  listFlag(
+    'additional-ipaddress',
+    'address',
+    'Another address under which clients ask for the agent, beside 127.0.0.1. May be repeated.',
+  ),
+  stringFlag('ca', 'path', 'Certificate of the authority. Default: <domain>-agent-ca.pem.'),
+  stringFlag('key', 'path', 'Private key of the authority. Default: <domain>-agent-ca-key.pem.'),
+]
+
+export const createCert = defineCommand({
   usage: 'tls cert create -server|-client|-cli [options]',
   help: `Writes a certificate and its private key into the current folder, signed by the authority of "tls ca create". An agent reads them with
 cert_file and key_file, a command with -client-cert and -client-key.
@@ -23,50 +46,18 @@ cert_file and key_file, a command with -client-cert and -client-key.
     $ registry tls cert create -cli`,
   offline: true,
   takesNoArguments: true,
-  flags: [
-    { name: 'server', takes: 'nothing', help: 'For a server: it has the name server.<dc>.<domain>.' },
-    { name: 'client', takes: 'nothing', help: 'For an agent that is no server: client.<dc>.<domain>.' },
-    { name: 'cli', takes: 'nothing', help: 'For people and programs that send requests to agents.' },
-    { name: 'dc', takes: 'value', value: 'name', help: 'The datacenter. Default: dc1.' },
-    { name: 'domain', takes: 'value', value: 'name', help: 'The domain of the cluster. Default: consul.' },
-    { name: 'node', takes: 'value', value: 'name', help: 'With -server: adds <node>.server.<dc>.<domain>.' },
-    { name: 'days', takes: 'value', value: 'number', help: 'Valid for so many days from now on. Default: 365.' },
-    {
-      name: 'additional-dnsname',
-      takes: 'value',
-      value: 'name',
-      help: 'Another name under which clients ask for the agent, beside localhost. May be repeated.',
-    },
-    {
-      name: 'additional-ipaddress',
-      takes: 'value',
-      value: 'address',
-      help: 'Another address under which clients ask for the agent, beside 127.0.0.1. May be repeated.',
-    },
-    {
-      name: 'ca',
-      takes: 'value',
-      value: 'path',
-      help: 'Certificate of the authority. Default: <domain>-agent-ca.pem.',
-    },
-    {
-      name: 'key',
-      takes: 'value',
-      value: 'path',
-      help: 'Private key of the authority. Default: <domain>-agent-ca-key.pem.',
-    },
-  ],
-  async run(call: Invocation) {
-    const { flagValues, out, err } = call
-    const kinds = (['server', 'client', 'cli'] as const).filter((kind) => flagValues.get(kind) === 'true')
+  flags: certificateFlags,
+  async run(call) {
+    const { flags, out, err } = call
+    const kinds = (['server', 'client', 'cli'] as const).filter((kind) => flags[kind])
     const [kind] = kinds
     if (kind === undefined || kinds.length > 1) throw new WrongUsage('Please provide either -server, -client, or -cli')
-    if (flagValues.get('node') && kind !== 'server') throw new WrongUsage('-node requires -server')
-    const datacenter = nameFlag('dc', flagValues.get('dc') ?? 'dc1')
-    const domain = nameFlag('domain', flagValues.get('domain') ?? 'consul')
+    if (flags.node && kind !== 'server') throw new WrongUsage('-node requires -server')
+    const datacenter = nameFlag('dc', flags.dc)
+    const domain = nameFlag('domain', flags.domain)
     const request = requestOf(call, kind, `${datacenter}.${domain}`)
-    const caFile = flagValues.get('ca') || `${domain}-agent-ca.pem`
-    const caKeyFile = flagValues.get('key') || `${domain}-agent-ca-key.pem`
+    const caFile = flags.ca || `${domain}-agent-ca.pem`
+    const caKeyFile = flags.key || `${domain}-agent-ca-key.pem`
     let authority: { certificate: string; privateKey: string }
     try {
       authority = { certificate: readPem('CA', caFile), privateKey: readPem('CA key', caKeyFile) }
@@ -88,25 +79,25 @@ cert_file and key_file, a command with -client-cert and -client-key.
     out(`==> Saved ${files.keyFile}`)
     return 0
   },
-}
+})
 
 /** Names and purposes are Consul's for each kind: `verify_server_hostname` wants `server.<dc>.<domain>`. */
-function requestOf({ flagValues, allValues }: Invocation, kind: Kind, suffix: string): CertificateRequest {
-  const given = (flag: string) => allValues(flag).flatMap((value) => value.trim() || [])
-  const node = flagValues.get('node')
+function requestOf({ flags }: InvocationWith<typeof certificateFlags>, kind: Kind, suffix: string): CertificateRequest {
+  const trimmed = (values: readonly string[]) => values.flatMap((value) => value.trim() || [])
+  const { node } = flags
   const commonName = `${kind}.${suffix}`
   return {
     key: newPrivateKey(),
     commonName,
     dnsNames: [
-      ...given('additional-dnsname'),
+      ...trimmed(flags['additional-dnsname']),
       ...(node ? [`${nameFlag('node', node)}.server.${suffix}`] : []),
       commonName,
       'localhost',
     ],
-    addresses: [...given('additional-ipaddress'), ...(kind === 'cli' ? [] : ['127.0.0.1'])],
+    addresses: [...trimmed(flags['additional-ipaddress']), ...(kind === 'cli' ? [] : ['127.0.0.1'])],
     usages: kind === 'cli' ? [] : kind === 'server' ? ['server', 'client'] : ['client', 'server'],
-    days: daysOf(flagValues.get('days') ?? '365'),
+    days: daysOf(flags.days),
     now: Date.now(),
   }
 }

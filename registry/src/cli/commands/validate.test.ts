@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { assertMentions } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
+import { parsedFlags } from '../../../test/commands/answered.ts'
 import type { Invocation } from '../command.ts'
 import { validate } from './validate.ts'
 
@@ -16,7 +17,7 @@ describe('validate', () => {
     writeFileSync(path, text)
     const [said, complained]: [string[], string[]] = [[], []]
     const call: Partial<Invocation> = {
-      flagValues: new Map(),
+      ...parsedFlags(validate),
       args: [path],
       out: (line) => said.push(line),
       err: (line) => complained.push(line),

@@ -5,9 +5,10 @@ import type { AgentConfig } from '../../config/agent-config.ts'
 import { configure } from '../../config/configure.ts'
 import { systemWithInput } from '../../config/host-system.ts'
 import { AgentTls } from '../../daemon/agent-tls.ts'
-import { type Command, type Invocation, WrongUsage } from '../command.ts'
+import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
+import { defineCommand, WrongUsage } from '../command.ts'
 
-export const validate: Command = {
+export const validate = defineCommand({
   usage: 'validate [options] FILE_OR_FOLDER...',
   help: `Every mistake is named with its file and key. What the agent would be given as flags is missing here: all that must be known,
 such as data_dir, has to stand in the files. Certificates and keys are read too; one that cannot be opened here gets a warning.
@@ -17,19 +18,15 @@ such as data_dir, has to stand in the files. Certificates and keys are read too;
   offline: true,
   flags: [
     {
-      name: 'config-format',
-      takes: 'value',
-      value: 'json|hcl',
+      ...stringFlag('config-format', 'json|hcl', 'Format of all files. Default: as the name of a file ends.'),
       oneOf: ['json', 'hcl'],
-      help: 'Format of all files. Default: as the name of a file ends.',
     },
-    { name: 'quiet', takes: 'nothing', help: 'Say nothing when all is well.' },
+    booleanFlag('quiet', 'Say nothing when all is well.'),
   ],
-  async run({ flagValues, args, out, err, readBytes }: Invocation) {
+  async run({ flags, args, out, err, readBytes }) {
     if (args.length === 0) throw new WrongUsage('Must specify at least one config file or directory')
     const words = args.map((path) => `-config-file=${path}`)
-    const format = flagValues.get('config-format')
-    if (format !== undefined) words.push(`-config-format=${format}`)
+    if (flags['config-format'] !== undefined) words.push(`-config-format=${flags['config-format']}`)
     const configured = configure(words, await systemWithInput(args, readBytes), false)
     if ('help' in configured) return 0
     const { mistakes, warnings } = 'config' in configured ? findingsOf(configured.config) : configured
@@ -37,12 +34,12 @@ such as data_dir, has to stand in the files. Certificates and keys are read too;
       err(`Config validation failed: ${[...mistakes, ...warnings].join('\n')}`)
       return 1
     }
-    if (flagValues.get('quiet') === 'true') return 0
+    if (flags.quiet) return 0
     for (const warning of warnings) err(warning)
     out('Configuration is valid!')
     return 0
   },
-}
+})
 
 /** Mistakes and warnings; also reads certificates, as the agent does at its start. */
 function findingsOf(config: AgentConfig): { mistakes: string[]; warnings: string[] } {

@@ -2,17 +2,17 @@
 
 import { consulVersion, rollcallVersion } from '../../api/versions.ts'
 import { noBuildDate } from '../../model.ts'
-import type { Command, Invocation } from '../command.ts'
+import { defineCommand } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { sourceHash } from '../source-hash.ts'
 
-export const version: Command = {
+export const version = defineCommand({
   usage: 'version [options]',
   help: `    $ registry version
     $ registry version -format=json`,
   offline: true,
   flags: [formatFlag],
-  async run(call: Invocation) {
+  async run(call) {
     const { calledAs, out } = call
     const program = process.argv[1] ?? process.execPath
     const sources = sourceHash()
@@ -37,4 +37,4 @@ export const version: Command = {
     out(`Runs from ${program} with Node ${process.version}; hash of the sources: ${sources ?? 'unknown'}`)
     return 0
   },
-}
+})

@@ -7,21 +7,22 @@ import { markOf, notAnsweredYetOutput } from '../../api/container-marks.ts'
 import type { ServiceEntryShape } from '../../api/shapes.ts'
 import { type Client, nextIndex, type QueryOptions, UnexpectedAnswer } from '../../client/client.ts'
 import { follow, pollWait } from '../../client/follow.ts'
-import { datacenterFlag } from '../../client/node/agent-connection.ts'
 import { durationFlag, timing } from '../../client/node/command-timing.ts'
+import { datacenterFlag } from '../../client/node/connection-flags.ts'
 import { thereAre } from '../../diagnosis/missing-names.ts'
 import { checkText, decidingCheck, withoutTag } from '../../dns/explain/instance-reasons.ts'
 import { nameFrom, subjectOf } from '../../dns/name.ts'
+import { stringFlag } from '../../formats/typed-flags.ts'
 import { timerDelay } from '../../io/timer-delay.ts'
 import { oneLine } from '../../lib/one-line.ts'
 import type { Index, Millis } from '../../model.ts'
-import { type Command, type Invocation, WrongUsage } from '../command.ts'
+import { defineCommand, type Invocation, WrongUsage } from '../command.ts'
 import { abandonedText, type DoubtfulHosts, doubtfulHosts, reasonedInstance } from './shared/service-entries.ts'
 
 /** Longest pause between retries: no query can block until the asked agent, or an instance's, is back. */
 const retryMax: Millis = 2_000
 
-export const wait: Command = {
+export const wait = defineCommand({
   usage: 'wait [options] NAME...',
   help: `Ends with 0 once each of these services has had an instance that answers, on any host, and with 2 after -timeout. An instance answers
 when no check of it fails; with the default check, its port must have taken a connection. One without a check counts once it is registered.
@@ -31,12 +32,12 @@ The wait goes on while the agent is away or has no leader.
     $ registry wait -timeout=5m blog-db.service.consul primary.redis.service.consul`,
   errorPrefix: 'Error waiting',
   flags: [
-    { name: 'timeout', takes: 'value', value: 'duration', help: 'How long to wait, such as 5m. Default: without end.' },
+    stringFlag('timeout', 'duration', 'How long to wait, such as 5m. Default: without end.', { default: '0s' }),
     datacenterFlag,
   ],
-  async run(call: Invocation) {
-    const { flagValues, args, err } = call
-    const timeout = durationFlag(flagValues, 'timeout', '0s')
+  async run(call) {
+    const { flags, args, err } = call
+    const timeout = durationFlag(flags, 'timeout')
     if (typeof timeout === 'string') throw new WrongUsage(timeout)
     if (args.length === 0) throw new WrongUsage('Missing NAME argument')
     const targets = [...new Set(args)].map(targetOf)
@@ -45,14 +46,14 @@ The wait goes on while the agent is away or has no leader.
     try {
       const missing = await Promise.all(targets.map((target) => awaitAnswer(call, target, end.signal)))
       const lines = missing.filter((line) => line !== undefined)
-      for (const line of lines) err(`Gave up after ${flagValues.get('timeout')} on ${line}`)
+      for (const line of lines) err(`Gave up after ${flags.timeout} on ${line}`)
       return lines.length === 0 ? 0 : 2
     } finally {
       clearTimeout(timer)
       end.abort()
     }
   },
-}
+})
 
 interface Target {
   typed: string

@@ -1,15 +1,31 @@
 /** `watch`: shows a state of the agent, or runs a program each time it changes. */
 
-import { datacenterFlag, staleFlag } from '../../client/node/agent-connection.ts'
 import { interruptSignal, timing } from '../../client/node/command-timing.ts'
+import { datacenterFlag, staleFlag } from '../../client/node/connection-flags.ts'
 import { watch as follow, type WatchResult } from '../../client/watch.ts'
 import { watchTarget } from '../../client/watch-target.ts'
+import { booleanFlag, listFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { typedTruth } from '../../formats/typed-values.ts'
 import { shellWord } from '../../lib/shell-word.ts'
 import { Child } from '../child-process.ts'
-import { type Command, type Invocation, WrongUsage } from '../command.ts'
+import { defineCommand, type Invocation, type InvocationWith, WrongUsage } from '../command.ts'
 
-export const watch: Command = {
+const watchFlags = [
+  stringFlag('type', 'value', 'key, keyprefix, services, nodes, service, checks, event or agent_service.'),
+  stringFlag('key', 'value', 'The key; for key.'),
+  stringFlag('prefix', 'value', 'What the keys begin with; for keyprefix.'),
+  stringFlag('service', 'name', 'The service; for service and checks, and its id for agent_service.'),
+  listFlag('tag', 'value', 'Only instances with it; for service. May be repeated.'),
+  stringFlag('passingonly', 'true|false', 'Only healthy instances; for service.'),
+  stringFlag('state', 'value', 'passing, warning, critical or any; for checks.'),
+  stringFlag('name', 'value', 'Only events of that name; for event.'),
+  stringFlag('filter', 'expression', 'Only rows that match it; for services, nodes, service and checks.'),
+  booleanFlag('shell', 'Run the child through a shell, $SHELL or /bin/sh. Default: true.', { default: true }),
+  datacenterFlag,
+  staleFlag,
+]
+
+export const watch = defineCommand({
   usage: 'watch [options] [CHILD…]',
   help: `Without a child the present state is shown as JSON. With one, it is run at once and after each change: it reads the
 state from its standard input, and finds its index in CONSUL_INDEX. While it runs nothing else is started; then it gets
@@ -19,105 +35,92 @@ the newest state. An agent that goes away is waited for. A child that fails ends
     $ registry watch -type=service -service=web -passingonly=true
     $ registry watch -type=event -name=deploy ./deploy.sh`,
   errorPrefix: 'Error querying Consul agent',
-  flags: [
-    {
-      name: 'type',
-      takes: 'value',
-      help: 'key, keyprefix, services, nodes, service, checks, event or agent_service.',
-    },
-    { name: 'key', takes: 'value', help: 'The key; for key.' },
-    { name: 'prefix', takes: 'value', help: 'What the keys begin with; for keyprefix.' },
-    {
-      name: 'service',
-      takes: 'value',
-      value: 'name',
-      help: 'The service; for service and checks, and its id for agent_service.',
-    },
-    { name: 'tag', takes: 'value', help: 'Only instances with it; for service. May be repeated.' },
-    { name: 'passingonly', takes: 'value', value: 'true|false', help: 'Only healthy instances; for service.' },
-    { name: 'state', takes: 'value', help: 'passing, warning, critical or any; for checks.' },
-    { name: 'name', takes: 'value', help: 'Only events of that name; for event.' },
-    {
-      name: 'filter',
-      takes: 'value',
-      value: 'expression',
-      help: 'Only rows that match it; for services, nodes, service and checks.',
-    },
-    { name: 'shell', takes: 'nothing', help: 'Run the child through a shell, $SHELL or /bin/sh. Default: true.' },
-    datacenterFlag,
-    staleFlag,
-  ],
-  async run({ client, calledAs, flagValues, allValues, args, out, err }: Invocation) {
-    const only = flagValues.get('passingonly') ?? ''
-    if (only !== '' && typedTruth(only).value === undefined)
-      throw new WrongUsage(`-passingonly: expected true or false, received "${only}"`)
-    const type = flagValues.get('type')
-    const parameters = {
-      type,
-      key: flagValues.get('key'),
-      prefix: flagValues.get('prefix'),
-      [type === 'agent_service' ? 'service_id' : 'service']: flagValues.get('service'),
-      tag: allValues('tag').length === 0 ? undefined : allValues('tag'),
-      passingonly: typedTruth(only).value,
-      state: flagValues.get('state'),
-      name: flagValues.get('name'),
-      filter: flagValues.get('filter'),
-    }
-    let target: ReturnType<typeof watchTarget>
-    try {
-      target = watchTarget(parameters)
-    } catch (error) {
-      err((error as Error).message)
-      const [word = '', key = 'KEY'] = args
-      if (type === undefined && word === 'key') {
-        err(
-          `"${calledAs} kv get -watch ${shellWord(key)}" shows the value and each new one; here it is -type=key -key=${shellWord(key)}`,
-        )
-      } else if (type === undefined && word !== '') err(`"${word}" is the program to run here; a type is -type=${word}`)
-      return 1
-    }
+  flags: watchFlags,
+  async run(call) {
+    const { client, args, out, err } = call
+    const target = targetOf(call)
+    if (target === undefined) return 1
     const signal = interruptSignal()
-    let child: Child | undefined
-    let ending: Promise<void> | undefined
-    signal.addEventListener('abort', () => {
-      ending = child?.end()
-    })
-    let reached = false
-    const states = follow(client, target, {
-      signal,
-      pause: (wait) => timing.pause(wait, signal),
-      onError: (error, wait) => {
-        // Fail at once until the agent has answered: its address may be mistyped.
-        if (!reached) throw error
-        err(`Watch errored: ${error.message}; again in ${wait / 1000}s`)
-      },
-    })
-    for await (const seen of states) {
-      reached = true
-      if (args.length === 0) {
-        out(JSON.stringify(seen.value, null, 4))
-        return 0
-      }
-      child = handler(args, seen, flagValues.get('shell') !== 'false')
-      let failure: string | undefined
-      try {
-        failure = await child.ended
-      } catch (error) {
-        err(`Error starting handler: ${(error as Error).message}`)
-        return 1
-      }
-      // The system may reuse its pid.
-      child = undefined
-      if (failure !== undefined && !signal.aborted) {
-        err(`Error executing handler: ${failure}`)
-        return 1
-      }
+    const states = statesOf({ client, err }, target, signal)
+    if (args.length > 0) return runHandlers(call, states, signal)
+    for await (const { value } of states) {
+      out(JSON.stringify(value, null, 4))
+      break
     }
-    await ending
     return 0
   },
+})
+
+type WatchInvocation = InvocationWith<typeof watchFlags>
+type Target = ReturnType<typeof watchTarget>
+
+/** Prints an error and returns undefined if the flags select no target. */
+function targetOf({ calledAs, flags, args, err }: WatchInvocation): Target | undefined {
+  const { type, key, prefix, state, name, filter, passingonly: text = '' } = flags
+  const passingonly = typedTruth(text).value
+  if (text !== '' && passingonly === undefined)
+    throw new WrongUsage(`-passingonly: expected true or false, received "${text}"`)
+  const service = { [type === 'agent_service' ? 'service_id' : 'service']: flags.service }
+  const tag = flags.tag.length === 0 ? undefined : flags.tag
+  try {
+    return watchTarget({ type, key, prefix, ...service, tag, passingonly, state, name, filter })
+  } catch (error) {
+    err((error as Error).message)
+    if (type === undefined && args[0]) err(missingTypeAdvice(args, calledAs))
+    return undefined
+  }
 }
 
-function handler(words: readonly string[], { index, value }: WatchResult, shell: boolean): Child {
-  return new Child(words, { shell, environment: { CONSUL_INDEX: index }, input: `${JSON.stringify(value)}\n` })
+function missingTypeAdvice([word, key = 'KEY']: readonly string[], calledAs: string): string {
+  if (word !== 'key') return `"${word}" is the program to run here; a type is -type=${word}`
+  return `"${calledAs} kv get -watch ${shellWord(key)}" shows the value and each new one; here it is -type=key -key=${shellWord(key)}`
+}
+
+/** Retries failed requests only after the first response: the agent's address may be mistyped. */
+async function* statesOf(
+  { client, err }: Pick<Invocation, 'client' | 'err'>,
+  target: Target,
+  signal: AbortSignal,
+): AsyncGenerator<WatchResult> {
+  let reached = false
+  const onError = (error: Error, wait: number) => {
+    if (!reached) throw error
+    err(`Watch errored: ${error.message}; again in ${wait / 1000}s`)
+  }
+  for await (const state of follow(client, target, { signal, pause: (wait) => timing.pause(wait, signal), onError })) {
+    reached = true
+    yield state
+  }
+}
+
+/** Runs the child once for each state, until the child fails or the signal aborts. */
+async function runHandlers(
+  { flags, args, err }: WatchInvocation,
+  states: AsyncIterable<WatchResult>,
+  signal: AbortSignal,
+): Promise<number> {
+  let child: Child | undefined
+  let ending: Promise<void> | undefined
+  signal.addEventListener('abort', () => {
+    ending = child?.end()
+  })
+  for await (const { index, value } of states) {
+    const input = `${JSON.stringify(value)}\n`
+    child = new Child(args, { shell: flags.shell, environment: { CONSUL_INDEX: index }, input })
+    let failure: string | undefined
+    try {
+      failure = await child.ended
+    } catch (error) {
+      err(`Error starting handler: ${(error as Error).message}`)
+      return 1
+    }
+    // The system may reuse its pid.
+    child = undefined
+    if (failure !== undefined && !signal.aborted) {
+      err(`Error executing handler: ${failure}`)
+      return 1
+    }
+  }
+  await ending
+  return 0
 }

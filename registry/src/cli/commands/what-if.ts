@@ -1,18 +1,18 @@
 /** `what-if`: the effect of losing some hosts. It changes nothing. */
 import type { WhatIfShape } from '../../api/what-if-shape.ts'
-import { datacenterFlag } from '../../client/node/agent-connection.ts'
+import { datacenterFlag } from '../../client/node/connection-flags.ts'
 import { wrap } from '../../formats/flags.ts'
 import { listed } from '../../lib/counts.ts'
 import { oneLine } from '../../lib/one-line.ts'
 import type { TextStyle } from '../colour.ts'
-import type { Command, Invocation } from '../command.ts'
+import { defineCommand } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { tones } from './shared/service-table.ts'
 import { upgradeAdvice } from './shared/upgrade-advice.ts'
 
 const width = 76
 
-export const whatIf: Command = {
+export const whatIf = defineCommand({
   usage: 'what-if [options] [HOST...]',
   help: `Which services would have no instance left, which go on elsewhere, whether writes go on, and which locks are held from there.
 Without HOST it is the host of the agent. Changes nothing. Ends with 2 when a service or the writes would be lost, and with 1 when
@@ -23,7 +23,7 @@ that cannot be told.
   errorPrefix: 'Error reading the cluster',
   tellsOfHiddenRows: true,
   flags: [datacenterFlag, formatFlag],
-  async run(call: Invocation) {
+  async run(call) {
     const { client, args, out, err, style } = call
     const found = await upgradeAdvice(client.operator.whatIf(args))
     for (const mistake of found.Mistakes) err(mistake)
@@ -33,7 +33,7 @@ that cannot be told.
     // A service that the token may not read could be lost.
     return found.ResultsFilteredByACLs ? 1 : 0
   },
-}
+})
 
 export function whatIfLines({ Hosts, Consequences }: WhatIfShape, { strong, health }: TextStyle): string[] {
   const lines = Consequences.map(({ Status, Text }) => `  ${health(tones[Status], wrap(Text, width, '    ').trim())}`)

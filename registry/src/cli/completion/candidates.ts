@@ -1,12 +1,14 @@
 /** Completions for the word at the cursor: a command, a flag, or a value. */
 
-import { connect, type Environment } from '../../client/node/agent-connection.ts'
+import { connect } from '../../client/node/connect.ts'
+import type { ConnectOptions, Environment } from '../../client/node/connect-options.ts'
+import { readConnectOptions } from '../../client/node/connection-flags.ts'
 import type { Flag } from '../../formats/flags.ts'
 import type { Millis } from '../../model.ts'
 import type { CommandEntry, CommandTable } from '../command-table.ts'
 import { flagsOf, parseWords } from '../command-words.ts'
 import { commandIn, subcommandsOf } from '../help.ts'
-import { argumentValues, type Candidate, flagValues, type ValueSource } from './value-sources.ts'
+import { argumentValues, type Candidate, flagValueSource, type ValueSource } from './value-sources.ts'
 
 interface Completion {
   /** The completions, as whole words. */
@@ -57,8 +59,7 @@ async function valuesOf(
   const command = await load()
   const flags = flagsOf(command)
   const { args, values } = parseWords(command, words)
-  const given = new Map(values.map((each) => [each.name, each.value]))
-  const asked: Asked = { given, environment, patience }
+  const asked: Asked = { connection: readConnectOptions(values), environment, patience }
   // `-node=ho`, or `-node ho`.
   const [, joined, begun = ''] = /^(--?[^=]+=)(.*)$/s.exec(last) ?? []
   const before = flagNamed(flags, words.at(-1))
@@ -79,7 +80,7 @@ const flagNamed = (flags: readonly Flag[], word = '') =>
 function sourceOf(command: string, { name, value = '', oneOf, takes }: Flag): ValueSource {
   if (takes === 'nothing') return ['true', 'false']
   const alternatives = /^\w+(\|\w+)+$/.test(value) ? value.split('|') : undefined
-  return oneOf ?? flagValues(command, name) ?? alternatives ?? (value === 'path' ? 'files' : [])
+  return oneOf ?? flagValueSource(command, name) ?? alternatives ?? (value === 'path' ? 'files' : [])
 }
 
 /** Two dashes are as good as one. */
@@ -90,20 +91,19 @@ function flagNames(flags: readonly Flag[], last: string): Candidate[] {
 }
 
 interface Asked extends Pick<Caller, 'environment' | 'patience'> {
-  /** Flags that say where the agent is, and with which token it is asked. */
-  given: ReadonlyMap<string, string>
+  connection: ConnectOptions
 }
 
 async function fromSource(
   source: ValueSource,
   typed: string,
-  { given, environment, patience }: Asked,
+  { connection, environment, patience }: Asked,
 ): Promise<Completion> {
   if (source === 'files') return files
   if (typeof source !== 'function') return { ...nothing, candidates: matching(typed, source) }
   try {
     // Any server may answer: names are wanted at once, also without a leader.
-    const client = connect(new Map([...given, ['stale', 'true']]), environment, patience)
+    const client = connect({ ...connection, stale: true, timeout: patience }, environment)
     const found = (await source(client, typed)).filter(isOneLine)
     const exact = found.filter(({ value }) => value.startsWith(typed))
     return { ...nothing, candidates: exact.length > 0 ? exact : found.filter(({ name }) => name?.startsWith(typed)) }

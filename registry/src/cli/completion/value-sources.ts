@@ -1,5 +1,6 @@
 /** Completions for flags and arguments, from the agent: names of services, nodes, keys, policies, tokens. */
 import type { Client } from '../../client/client.ts'
+import type { FlagName } from '../command-table.ts'
 
 /** A possible completion. */
 export interface Candidate {
@@ -89,9 +90,9 @@ const ofFlags: Readonly<Record<string, ValueSource>> = {
   'watch prefix': keys,
   'watch state': ['passing', 'warning', 'critical', 'any'],
   'watch type': ['key', 'keyprefix', 'services', 'nodes', 'service', 'agent_service', 'checks', 'event'],
-}
+} satisfies Partial<Record<FlagName | `${string} ${FlagName}`, ValueSource>>
 
-export function flagValues(command: string, flag: string): ValueSource | undefined {
+export function flagValueSource(command: string, flag: string): ValueSource | undefined {
   const words = command.split(' ')
   for (let count = words.length; count >= 0; count--) {
     const name = [...words.slice(0, count), flag].join(' ')

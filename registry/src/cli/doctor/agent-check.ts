@@ -1,14 +1,13 @@
 /** Is there an agent where commands look for it, and is it the one of this host? */
 import { existsSync } from 'node:fs'
 import { rollcallVersion } from '../../api/versions.ts'
-import { agentAddress } from '../../client/node/agent-connection.ts'
+import { agentAddress } from '../../client/node/connect.ts'
 import type { AgentConfig } from '../../config/agent-config.ts'
 import { addressText } from '../../io/address.ts'
 import { listed } from '../../lib/counts.ts'
 import { unservedTitle } from '../unserved-agent.ts'
 import { isOwnAddress } from './agent-place.ts'
-import type { AgentAnswer, DoctorCheck, Finding } from './finding.ts'
-import { isRollcall, ok } from './finding.ts'
+import { type AgentAnswer, type DoctorCheck, type Finding, isRollcall, ok } from './finding.ts'
 import { configOf, localAgents } from './local-agents.ts'
 
 type AnsweringAgent = Extract<AgentAnswer, { kind: 'agent' }>
@@ -36,8 +35,8 @@ const defaultAddress = '127.0.0.1:8500'
 
 export const agentCheck: DoctorCheck = {
   name: 'agent',
-  async run({ agent, given, environment, connectionMistake }) {
-    const { base, socketPath } = agentAddress(given, environment)
+  async run({ agent, connection, environment, hasAddressFlag, connectionMistake }) {
+    const { base, socketPath } = agentAddress(connection, environment)
     const { host } = new URL(base)
     const found = localAgents()
     const configs = found.flatMap((each) => (each.isContained ? [] : (configOf(each) ?? [])))
@@ -45,8 +44,8 @@ export const agentCheck: DoctorCheck = {
     const findings = judgeAgent({
       answer: await agent,
       address,
-      source: given.has('http-addr') ? '-http-addr' : environment.CONSUL_HTTP_ADDR ? 'CONSUL_HTTP_ADDR' : undefined,
-      isHere: isOwnAddress({ given, environment }),
+      source: hasAddressFlag ? '-http-addr' : environment.CONSUL_HTTP_ADDR ? 'CONSUL_HTTP_ADDR' : undefined,
+      isHere: isOwnAddress({ connection, environment }),
       local: configs.flatMap(httpAddressOf),
       retryJoin: configs.flatMap((config) => (httpAddressOf(config).includes(address) ? config.retryJoin : [])),
       contained: found.filter(({ isContained }) => isContained).length,

@@ -1,5 +1,5 @@
 /** Where the asked agent runs, as this process sees it. That decides what `doctor` can inspect. */
-import { agentAddress } from '../../client/node/agent-connection.ts'
+import { agentAddress } from '../../client/node/connect.ts'
 import { hostAddresses } from '../../config/addresses/host-addresses.ts'
 import type { DoctorContext } from './finding.ts'
 import { askedAgent, isAgent, type LocalAgent } from './local-agents.ts'
@@ -11,15 +11,17 @@ type AgentPlace =
   | { kind: 'container' }
   | { kind: 'elsewhere' }
 
-export async function agentPlace(context: Pick<DoctorContext, 'agent' | 'given' | 'environment'>): Promise<AgentPlace> {
+export async function agentPlace(
+  context: Pick<DoctorContext, 'agent' | 'connection' | 'environment'>,
+): Promise<AgentPlace> {
   const agent = await askedAgent(context)
   if (agent !== undefined) return { kind: 'process', agent }
   return isOwnAddress(context) ? { kind: 'container' } : { kind: 'elsewhere' }
 }
 
 /** Whether commands ask at an address or socket of this host. */
-export function isOwnAddress({ given, environment }: Pick<DoctorContext, 'given' | 'environment'>): boolean {
-  const { base, socketPath } = agentAddress(given, environment)
+export function isOwnAddress({ connection, environment }: Pick<DoctorContext, 'connection' | 'environment'>): boolean {
+  const { base, socketPath } = agentAddress(connection, environment)
   const host = new URL(base).hostname.replace(/^\[|\]$/g, '')
   return (
     socketPath !== undefined ||

@@ -6,7 +6,7 @@ import { diagnose, diagnosisLines, diagnosisShape, exitCodeOf } from './diagnosi
 import { type DoctorCheck, type DoctorContext, type Finding, ok, skipped } from './finding.ts'
 
 const context: DoctorContext = {
-  given: new Map(),
+  connection: {},
   environment: {},
   client: new Client({ base: 'http://agent', fetch: () => Promise.reject(new Error('nobody asks here')) }),
   agent: Promise.resolve({ kind: 'silent', reason: 'connection refused' }),

@@ -1,6 +1,6 @@
 /** Do the agent, the resolvers of this host and the recursors of the agent answer? */
 import { dnsFacts } from '../../agent/dns-facts.ts'
-import { agentAddress } from '../../client/node/agent-connection.ts'
+import { agentAddress } from '../../client/node/connect.ts'
 import { hostAddresses } from '../../config/addresses/host-addresses.ts'
 import { readableText } from '../../config/readable-text.ts'
 import { recordText } from '../../dns/explain/presentation.ts'
@@ -50,7 +50,7 @@ export const dnsCheck: DoctorCheck = {
   run: (context) =>
     withAgent(context, async ({ self, status }) => {
       const facts = dnsFacts(self.DebugConfig)
-      const { base, socketPath } = agentAddress(context.given, context.environment)
+      const { base, socketPath } = agentAddress(context.connection, context.environment)
       const name = `consul.service.${facts.domain}`
       const ask = (server: Address) => outcomeOf(server, name, types.A)
       const { kind } = await agentPlace(context)

@@ -19,9 +19,9 @@ export interface ConfigSource {
 
 /** Undefined if the place of the agent's files is unknown. */
 export async function configSource(context: DoctorContext): Promise<ConfigSource | undefined> {
-  const given = context.given.get('config-dir')
-  if (given !== undefined)
-    return { words: [`-config-dir=${given}`], folder: process.cwd(), isHidden: false, isRunning: false }
+  const { configDir } = context
+  if (configDir !== undefined)
+    return { words: [`-config-dir=${configDir}`], folder: process.cwd(), isHidden: false, isRunning: false }
   const running = (await askedAgent(context)) ?? localAgents().find(({ isContained }) => !isContained)
   if (running !== undefined) {
     const folder = folderOf(running)

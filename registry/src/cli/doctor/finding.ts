@@ -1,6 +1,6 @@
 /** Findings of the checks of `doctor`, and the facts that all checks share. */
 import type { Client, ClusterStatusShape, SelfShape } from '../../client/client.ts'
-import type { Environment } from '../../client/node/agent-connection.ts'
+import type { ConnectOptions, Environment } from '../../client/node/connect-options.ts'
 
 export interface Finding {
   /** `skipped`: it could not be inspected, and the text says why; that alone is no fault. */
@@ -32,7 +32,11 @@ export type AgentAnswer =
 export interface DoctorContext {
   /** Why the connection's options or variables are unusable; the other fields ignore them then. */
   connectionMistake?: string | undefined
-  given: ReadonlyMap<string, string>
+  connection: ConnectOptions
+  /** Whether the address comes from `-http-addr`. */
+  hasAddressFlag?: boolean
+  /** The value of `-config-dir`. */
+  configDir?: string | undefined
   environment: Environment
   /** A client with a short timeout. */
   client: Client

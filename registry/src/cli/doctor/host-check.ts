@@ -1,6 +1,6 @@
 /** Disk, files, clock, backups, and the exposure of the agent's API. */
 import type { ClockShape } from '../../client/client.ts'
-import { agentAddress } from '../../client/node/agent-connection.ts'
+import { agentAddress } from '../../client/node/connect.ts'
 import { networksByRfc, within } from '../../config/addresses/address-filters.ts'
 import { hostAddresses } from '../../config/addresses/host-addresses.ts'
 import { readableText } from '../../config/readable-text.ts'
@@ -106,8 +106,8 @@ interface HttpSocket {
   hosts: string[]
 }
 
-function httpSocket({ given, environment }: Pick<DoctorContext, 'given' | 'environment'>): HttpSocket {
-  const { base } = agentAddress(given, environment)
+function httpSocket({ connection, environment }: Pick<DoctorContext, 'connection' | 'environment'>): HttpSocket {
+  const { base } = agentAddress(connection, environment)
   const port = Number(new URL(base).port || 80)
   const sockets = listeningSockets().filter((socket) => socket.protocol === 'tcp' && socket.port === port)
   return { port, hosts: sockets.map(({ host }) => host) }

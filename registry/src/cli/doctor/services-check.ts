@@ -1,6 +1,6 @@
 /** Do all services answer, and can everybody ask for them? */
 import type { CheckShape, ClusterProblemShape } from '../../client/client.ts'
-import { agentAddress } from '../../client/node/agent-connection.ts'
+import { agentAddress } from '../../client/node/connect.ts'
 import { addressWarnings, dnsWarnings } from '../../http/json/registration.ts'
 import { shellWord } from '../../lib/shell-word.ts'
 import { serviceMaintenancePrefix } from '../../model.ts'
@@ -9,11 +9,11 @@ import { type DoctorCheck, type Finding, ok } from './finding.ts'
 
 export const servicesCheck: DoctorCheck = {
   name: 'services',
-  run: ({ agent, client, given, environment }) =>
+  run: ({ agent, client, connection, environment }) =>
     withAgent({ agent }, async (answer) => {
       const checks = Object.values((await client.agent.checks().catch(() => ({ value: {} }))).value)
       const local = Object.values((await client.agent.services().catch(() => ({ value: {} }))).value)
-      const { base, socketPath } = agentAddress(given, environment)
+      const { base, socketPath } = agentAddress(connection, environment)
       const url = socketPath === undefined ? base : `--unix-socket ${shellWord(socketPath)} http://agent`
       const names = (answer.status?.Services ?? []).map(({ Name }) => Name)
       const found = [

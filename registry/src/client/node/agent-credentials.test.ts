@@ -16,7 +16,7 @@ import {
   newPrivateKey,
 } from '../../certificates/certificate-authority.ts'
 import { agentAddress, connect } from './agent-connection.ts'
-import type { Environment } from './agent-credentials.ts'
+import type { Environment } from './connect-options.ts'
 
 const day = 86_400_000
 

@@ -1,5 +1,5 @@
 /**
- * A client's credentials and trusted authorities: the token, certificates and keys from flags, environment and files.
+ * A client's credentials and trusted authorities: the token, certificates and keys from options, environment and files.
  * Files are read again for every request, so a token or a certificate that was renewed needs no restart of the program.
  */
 
@@ -10,9 +10,8 @@ import { certificatesIn, keyFault, privateKeyIn } from '../../certificates/pem.t
 import { typedText, typedTruth } from '../../formats/typed-values.ts'
 import { certificateAuthorities, isCertificate, secureContextOf } from '../../io/node-certificate-authorities.ts'
 import { decodeTextFile } from '../../lib/text-file.ts'
+import type { ConnectOptions, Environment } from './connect-options.ts'
 import { InvalidConnection } from './invalid-connection.ts'
-
-export type Environment = Readonly<Record<string, string | undefined>>
 
 /** TLS options for `https.request`. */
 export interface TlsSettings {
@@ -27,15 +26,15 @@ export interface TlsSettings {
  * over `-token`: so does Consul.
  * @throws InvalidConnection if a file cannot be read now; later the last token counts until it can
  */
-export function tokenSource(given: ReadonlyMap<string, string>, environment: Environment): () => string {
-  const token = setting(given, environment, 'token', 'CONSUL_HTTP_TOKEN') ?? ''
-  const path = setting(given, environment, 'token-file', 'CONSUL_HTTP_TOKEN_FILE')
+export function tokenSource(options: ConnectOptions, environment: Environment): () => string {
+  const token = setting(options.token, environment.CONSUL_HTTP_TOKEN) ?? ''
+  const path = setting(options.tokenFile, environment.CONSUL_HTTP_TOKEN_FILE)
   return path === undefined ? () => token : lastSuccess(() => tokenIn(path) || token)
 }
 
-/** The value of a flag, else of its variable. */
-const setting = (given: ReadonlyMap<string, string>, environment: Environment, flag: string, variable: string) =>
-  typedText(given.get(flag) || environment[variable] || '') || undefined
+/** The value of an option, or else of its variable. */
+const setting = (option: string | undefined, variable: string | undefined): string | undefined =>
+  typedText(option || variable || '') || undefined
 
 /** The token in a file, which may also have comments or all output of `acl token create`; '' for an empty file. */
 function tokenIn(path: string): string {
@@ -58,10 +57,10 @@ function emptyNote(path: string): string {
 }
 
 /** The origin of the token, for messages: `CONSUL_HTTP_TOKEN`. Undefined without a token. */
-export function tokenOrigin(given: ReadonlyMap<string, string>, environment: Environment): string | undefined {
+export function tokenOrigin(options: ConnectOptions, environment: Environment): string | undefined {
   const { CONSUL_HTTP_TOKEN_FILE: file, CONSUL_HTTP_TOKEN: token } = environment
-  const isFlag = Boolean(given.get('token'))
-  const flagFile = given.get('token-file')
+  const isFlag = Boolean(options.token)
+  const flagFile = options.tokenFile
   if (flagFile) return `-token-file ${flagFile}${emptyNote(flagFile)}`
   if (file) return `CONSUL_HTTP_TOKEN_FILE ${file}${emptyNote(file) || (isFlag ? ', which counts before -token' : '')}`
   if (isFlag) return '-token'
@@ -69,13 +68,12 @@ export function tokenOrigin(given: ReadonlyMap<string, string>, environment: Env
 }
 
 /** Like `tokenSource`, for TLS. @throws InvalidConnection also for a certificate without a key, or a bad boolean */
-export function tlsSource(given: ReadonlyMap<string, string>, environment: Environment): () => TlsSettings {
-  const value = (flag: string, name: string) => setting(given, environment, flag, name)
-  const caFile = value('ca-file', 'CONSUL_CACERT')
-  const caPath = value('ca-path', 'CONSUL_CAPATH')
-  const certFile = value('client-cert', 'CONSUL_CLIENT_CERT')
-  const keyFile = value('client-key', 'CONSUL_CLIENT_KEY')
-  const servername = value('tls-server-name', 'CONSUL_TLS_SERVER_NAME')
+export function tlsSource(options: ConnectOptions, environment: Environment): () => TlsSettings {
+  const caFile = setting(options.caFile, environment.CONSUL_CACERT)
+  const caPath = setting(options.caPath, environment.CONSUL_CAPATH)
+  const certFile = setting(options.clientCert, environment.CONSUL_CLIENT_CERT)
+  const keyFile = setting(options.clientKey, environment.CONSUL_CLIENT_KEY)
+  const servername = setting(options.tlsServerName, environment.CONSUL_TLS_SERVER_NAME)
   if ((certFile === undefined) !== (keyFile === undefined)) {
     const missing = keyFile === undefined ? '-client-key or CONSUL_CLIENT_KEY' : '-client-cert or CONSUL_CLIENT_CERT'
     throw new InvalidConnection(`both client cert and client key must be provided; ${missing} is missing`)

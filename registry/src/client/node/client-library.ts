@@ -7,8 +7,9 @@ import type { Index, Millis } from '../../model.ts'
 import { type Client, nextIndex, type QueryOptions, type ReadResult } from '../client.ts'
 import { follow, pollWait } from '../follow.ts'
 import { acquire } from '../lock.ts'
-import { connect as connectByFlags } from './agent-connection.ts'
 import { timing } from './command-timing.ts'
+import { connect as connectWith } from './connect.ts'
+import type { ConnectOptions } from './connect-options.ts'
 
 export type * from '../../api/acl-shapes.ts'
 export * from '../../api/shapes.ts'
@@ -24,54 +25,18 @@ export {
   Unreachable,
 } from '../client.ts'
 export { LockConflict } from '../lock-protocol.ts'
+export type { ConnectOptions } from './connect-options.ts'
 export { InvalidConnection } from './invalid-connection.ts'
-
-/** Absent options come from the environment variables named with them, as for the command line. */
-export interface ConnectOptions {
-  /** The agent: `127.0.0.1:8500`, `https://…` or `unix:///path`. Default: CONSUL_HTTP_ADDR, else this host's agent. */
-  address?: string
-  /** The token that is sent with every request. Default: CONSUL_HTTP_TOKEN. */
-  token?: string
-  /** A file with the token, which is read again for every request. Default: CONSUL_HTTP_TOKEN_FILE. */
-  tokenFile?: string
-  /** The cluster's certificate authority for https: a file, or a folder of files. CONSUL_CACERT, CONSUL_CAPATH. */
-  caFile?: string
-  caPath?: string
-  /** Files with a certificate and its key, for an agent that verifies its clients. CONSUL_CLIENT_CERT, CONSUL_CLIENT_KEY. */
-  clientCert?: string
-  clientKey?: string
-  /** The name that the agent's certificate must have. Default: CONSUL_TLS_SERVER_NAME, else the host of the address. */
-  tlsServerName?: string
-  /** The datacenter of requests that name none. Default: that of the agent. */
-  datacenter?: string
-  /** Whether reads may be stale: any server answers from its own copy. */
-  stale?: boolean
-  /** How long a request may take; a blocking query may take its `wait` on top. Default: 30 s. */
-  timeout?: Millis
-}
 
 /**
  * A client of one agent. Nothing is sent yet.
  * @throws InvalidConnection for an invalid address, and for files that cannot be read
  */
 export function connect(options: ConnectOptions = {}): Client {
-  const flags: Record<string, string | undefined> = {
-    'http-addr': options.address,
-    token: options.token,
-    'token-file': options.tokenFile,
-    'ca-file': options.caFile,
-    'ca-path': options.caPath,
-    'client-cert': options.clientCert,
-    'client-key': options.clientKey,
-    'tls-server-name': options.tlsServerName,
-    datacenter: options.datacenter,
-    stale: options.stale === undefined ? undefined : String(options.stale),
-  }
-  const given = Object.entries(flags).filter((flag): flag is [string, string] => flag[1] !== undefined)
   // For commands, CONSUL_HTTP_TOKEN_FILE overrides `-token`. Here a token that the program passes wins.
   const { CONSUL_HTTP_TOKEN_FILE: _, ...withoutTokenFile } = process.env
   const environment = options.token === undefined ? process.env : withoutTokenFile
-  return connectByFlags(new Map(given), environment, options.timeout)
+  return connectWith(options, environment)
 }
 
 const repeatDelay: Millis = 1_000

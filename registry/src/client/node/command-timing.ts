@@ -18,8 +18,8 @@ export function interruptSignal(): AbortSignal {
 }
 
 /** The value of a flag, or an error message. */
-export function durationFlag(given: ReadonlyMap<string, string>, name: string, otherwise: string): Millis | string {
-  const text = given.get(name) ?? otherwise
+export function durationFlag<Name extends string>(flags: Record<NoInfer<Name>, string>, name: Name): Millis | string {
+  const text = flags[name]
   try {
     const duration = parseDuration(text)
     if (duration >= 0) return duration

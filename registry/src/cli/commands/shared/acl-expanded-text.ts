@@ -1,12 +1,13 @@
 /** A token with the rules of all that it has, as Consul's `acl token read -expanded` prints it. */
 import { identityPolicy, templatePolicy } from '../../../acl/implied-policies.ts'
 import type { AclGrantsShape, AclTokenShape, ExpandedTokenShape } from '../../../api/acl-shapes.ts'
-import { CommandFailed, type Invocation } from '../../command.ts'
+import { CommandFailed } from '../../command.ts'
 import { printedAsJson } from '../../format-flag.ts'
-import { datacentersText, isWithMeta, nodeText, serviceText, tokenHead } from './acl-text.ts'
+import type { AclInvocation } from './acl-flags.ts'
+import { datacentersText, nodeText, serviceText, tokenHead } from './acl-text.ts'
 
 /** @throws CommandFailed for the answer of an agent that cannot expand: the token would seem to have no rights */
-export function printExpandedToken(call: Invocation, token: AclTokenShape | ExpandedTokenShape): void {
+export function printExpandedToken(call: AclInvocation, token: AclTokenShape | ExpandedTokenShape): void {
   if (!('ExpandedPolicies' in token)) {
     throw new CommandFailed('The servers are too old for -expanded: upgrade them, or use "acl policy read"')
   }
@@ -16,7 +17,7 @@ export function printExpandedToken(call: Invocation, token: AclTokenShape | Expa
     ...indented([`ID: ${role.ID}`, `Description: ${role.Description}`, ...grantLines(role, token)]),
   ])
   const lines = [
-    ...tokenHead(token, isWithMeta(call)),
+    ...tokenHead(token, call.flags.meta),
     ...grantLines(token, token),
     ...block('Roles', roles),
     ...(token.Rules ? ['Rules:', token.Rules] : []),

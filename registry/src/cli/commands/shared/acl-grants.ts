@@ -7,63 +7,61 @@ import type {
   ServiceIdentityShape,
   TemplatedPolicyShape,
 } from '../../../api/acl-shapes.ts'
-import type { Flag } from '../../../formats/flags.ts'
+import { type FlagValues, listFlag, type TypedFlag } from '../../../formats/typed-flags.ts'
 import { CommandFailed, during, type Invocation } from '../../command.ts'
 import { policyId, roleId } from './acl-names.ts'
 
 const more = 'May be given several times.'
 
-const kindFlags: readonly Flag[] = [
-  { name: 'policy-id', takes: 'value', value: 'id', help: `A policy; a unique beginning is enough. ${more}` },
-  { name: 'policy-name', takes: 'value', value: 'name', help: `A policy. ${more}` },
-  {
-    name: 'service-identity',
-    takes: 'value',
-    value: 'service[:dc1,dc2]',
-    help: `What an instance of this service needs: to register it, and to find others. ${more}`,
-  },
-  {
-    name: 'node-identity',
-    takes: 'value',
-    value: 'node:datacenter',
-    help: `What the agent of this node needs. ${more}`,
-  },
-  {
-    name: 'templated-policy',
-    takes: 'value',
-    value: 'name',
-    help: `The rules of a template, such as builtin/dns; see "acl templated-policy list". ${more}`,
-  },
+const templateFlag = listFlag(
+  'templated-policy',
+  'name',
+  `The rules of a template, such as builtin/dns; see "acl templated-policy list". ${more}`,
+)
+
+const kindFlags = [
+  listFlag('policy-id', 'id', `A policy; a unique beginning is enough. ${more}`),
+  listFlag('policy-name', 'name', `A policy. ${more}`),
+  listFlag(
+    'service-identity',
+    'service[:dc1,dc2]',
+    `What an instance of this service needs: to register it, and to find others. ${more}`,
+  ),
+  listFlag('node-identity', 'node:datacenter', `What the agent of this node needs. ${more}`),
+  templateFlag,
 ]
 
-export const variableFlag: Flag = {
-  name: 'var',
-  takes: 'value',
-  value: 'name:value',
-  help: 'The variable of the templated policy, as in name:web.',
-}
+export const variableFlag = listFlag('var', 'name:value', 'The variable of the templated policy, as in name:web.')
 
-export const grantFlags: readonly Flag[] = [...kindFlags, variableFlag]
+export const grantFlags = [...kindFlags, variableFlag]
 
 /** A flag of commands that change a token or a role. */
-export const replaceTemplateFlag: Flag = {
-  name: 'replace-templated-policy',
-  takes: 'value',
-  value: 'name',
-  help: `As -templated-policy, in place of the templated policies that it has. ${more}`,
-}
+export const replaceTemplateFlag = listFlag(
+  'replace-templated-policy',
+  'name',
+  `As -templated-policy, in place of the templated policies that it has. ${more}`,
+)
 
-export const roleFlags: readonly Flag[] = [
-  { name: 'role-id', takes: 'value', value: 'id', help: `A role; a unique beginning is enough. ${more}` },
-  { name: 'role-name', takes: 'value', value: 'name', help: `A role. ${more}` },
+export const roleFlags = [
+  listFlag('role-id', 'id', `A role; a unique beginning is enough. ${more}`),
+  listFlag('role-name', 'name', `A role. ${more}`),
 ]
 
-/** Flags that add to a token's grants, as in newer Consuls. */
-export const appendFlags: readonly Flag[] = [...kindFlags, ...roleFlags].map((flag) => ({
-  ...flag,
-  name: `append-${flag.name}`,
-  help: `As -${flag.name}, and it keeps what it has of the kind.`,
-}))
+/** Derives the flag that adds to existing grants, as in newer Consuls. */
+const appendFlag = <Name extends string>({
+  name,
+  value = '',
+}: TypedFlag<Name>): TypedFlag<`append-${Name}`, string[]> =>
+  listFlag(`append-${name}`, value, `As -${name}, and it keeps what it has of the kind.`)
+
+export const appendTemplateFlag = appendFlag(templateFlag)
+export const appendFlags = [...kindFlags, ...roleFlags].map((flag) => appendFlag(flag))
+
+/** Only some commands have the flags for roles and for updates. */
+type GrantFlags = FlagValues<typeof grantFlags> &
+  Partial<FlagValues<typeof roleFlags | typeof appendFlags | [typeof replaceTemplateFlag]>>
+
+type GrantKind = (typeof kindFlags | typeof roleFlags)[number]['name']
 
 /** The given grants; the servers resolve their names. */
 export interface Grants {
@@ -75,10 +73,13 @@ export interface Grants {
 }
 
 /** @param variant `append-` for `-append-policy-name` @throws CommandFailed in Consul's words */
-export async function givenGrants(call: Invocation, variant: '' | 'append-' = ''): Promise<Grants> {
-  const { client, allValues } = call
-  const given = (flag: string) => allValues(`${variant}${flag}`)
-  const variables = templateVariables(call)
+export async function givenGrants(
+  call: Pick<Invocation<GrantFlags>, 'client' | 'flags'>,
+  variant: '' | 'append-' = '',
+): Promise<Grants> {
+  const { client, flags } = call
+  const given = (kind: GrantKind) => flags[`${variant}${kind}`] ?? []
+  const variables = templateVariables(flags)
   const links = async (kind: 'policy' | 'role', idOf: typeof policyId): Promise<AclLink[]> => {
     const found = given(`${kind}-name`).map((Name): AclLink => ({ Name }))
     for (const prefix of given(`${kind}-id`)) {
@@ -91,7 +92,7 @@ export async function givenGrants(call: Invocation, variant: '' | 'append-' = ''
     NodeIdentities: given('node-identity').map(nodeIdentity),
     TemplatedPolicies: [
       ...given('templated-policy'),
-      ...(variant === '' ? allValues(replaceTemplateFlag.name) : []),
+      ...(variant === '' ? (flags['replace-templated-policy'] ?? []) : []),
     ].map((TemplateName) => ({ TemplateName, ...variables })),
     Policies: await links('policy', policyId),
     Roles: await links('role', roleId),
@@ -100,17 +101,19 @@ export async function givenGrants(call: Invocation, variant: '' | 'append-' = ''
 
 export const isWithoutGrants = (grants: Grants): boolean => Object.values(grants).every((list) => list.length === 0)
 
-function templateVariables(call: Invocation): Pick<TemplatedPolicyShape, 'TemplateVariables'> {
-  const name = givenVariable(call)
+function templateVariables(flags: GrantFlags): Pick<TemplatedPolicyShape, 'TemplateVariables'> {
+  const name = givenVariable(flags)
   if (name === undefined) return {}
-  const { length } = ['', 'append-', 'replace-'].flatMap((variant) => call.allValues(`${variant}templated-policy`))
+  const { length } = (['', 'append-', 'replace-'] as const).flatMap(
+    (variant) => flags[`${variant}templated-policy`] ?? [],
+  )
   if (length !== 1) throw new CommandFailed(`Expected -var with one templated policy, received ${length}`)
   return { TemplateVariables: { name } }
 }
 
 /** The value of `-var name:web`, the only variable that templates have. @throws CommandFailed */
-export function givenVariable({ allValues }: Invocation): string | undefined {
-  const [text, second] = allValues('var')
+export function givenVariable(flags: FlagValues<[typeof variableFlag]>): string | undefined {
+  const [text, second] = flags.var
   if (second !== undefined) throw new CommandFailed(`Expected one -var, received "${text}" and "${second}"`)
   if (text !== undefined && !/^name:/i.test(text)) throw malformed('var', text)
   return text?.slice('name:'.length)
@@ -129,7 +132,7 @@ function nodeIdentity(text: string): NodeIdentityShape {
   return { NodeName, Datacenter }
 }
 
-function malformed(flag: string, text: string): CommandFailed {
+function malformed(flag: keyof GrantFlags, text: string): CommandFailed {
   const form = grantFlags.find(({ name }) => name === flag)?.value
   return new CommandFailed(`Malformed -${flag} argument: "${text}"; expected ${form}`)
 }

@@ -1,7 +1,7 @@
 /** Finds tokens, policies and roles by what people type: the beginning of an id, or a name. */
 import type { AclClient } from '../../../client/acl.ts'
-import type { Flag } from '../../../formats/flags.ts'
-import { RemediableError } from '../../command.ts'
+import { type FlagValues, stringFlag } from '../../../formats/typed-flags.ts'
+import { RemediableError, WrongUsage } from '../../command.ts'
 
 const idLength = 36
 
@@ -56,27 +56,24 @@ export const roleNotFound = (by: 'ID' | 'name', value: string) =>
   new RemediableError(`Role not found with ${by} "${value}"`, seeList('role'))
 
 /** -id and -name, by which policies and roles are found. */
-export const rowFlags = (kind: 'policy' | 'role'): readonly Flag[] => [
-  { name: 'id', takes: 'value', value: 'id', help: `ID of the ${kind}; a unique beginning is enough.` },
-  { name: 'name', takes: 'value', value: 'name', help: `Name of the ${kind}.` },
+export const rowFlags = (kind: 'policy' | 'role') => [
+  stringFlag('id', 'id', `ID of the ${kind}; a unique beginning is enough.`),
+  stringFlag('name', 'name', `Name of the ${kind}.`),
 ]
 
-/** The values of -id and -name; undefined if neither is given. */
-export function namedBy(flagValues: ReadonlyMap<string, string>): { id: string; name: string } | undefined {
-  const [id = '', name = ''] = [flagValues.get('id'), flagValues.get('name')]
-  return id === '' && name === '' ? undefined : { id, name }
+/** The values of -id and -name. @throws WrongUsage if both are empty */
+export function namedBy(
+  { id = '', name = '' }: FlagValues<ReturnType<typeof rowFlags>>,
+  missing = 'Must specify either the -id or -name parameters',
+): { id: string; name: string } {
+  if (id === '' && name === '') throw new WrongUsage(missing)
+  return { id, name }
 }
 
 /** The flags for a token's accessor, in the spelling of Consul 1.8 and that of later ones. */
-export const accessorFlags: readonly Flag[] = [
-  { name: 'id', takes: 'value', value: 'accessor', help: 'Accessor ID of the token; a unique beginning is enough.' },
-  {
-    name: 'accessor-id',
-    takes: 'value',
-    value: 'accessor',
-    help: 'Accessor ID of the token, as newer Consuls call -id.',
-  },
+export const accessorFlags = [
+  stringFlag('id', 'accessor', 'Accessor ID of the token; a unique beginning is enough.'),
+  stringFlag('accessor-id', 'accessor', 'Accessor ID of the token, as newer Consuls call -id.'),
 ]
 
-export const accessorGiven = (flagValues: ReadonlyMap<string, string>): string =>
-  flagValues.get('id') || flagValues.get('accessor-id') || ''
+export const accessorGiven = (flags: FlagValues<typeof accessorFlags>): string => flags.id || flags['accessor-id'] || ''

@@ -1,38 +1,41 @@
 /** Flags of `acl policy create` and `acl policy update`, and where their rules come from. */
 import { translatedRules } from '../../../acl/legacy-rules.ts'
 import type { AclClient } from '../../../client/acl.ts'
-import type { Flag } from '../../../formats/flags.ts'
+import { booleanFlag, type FlagValues, listFlag, stringFlag } from '../../../formats/typed-flags.ts'
 import { CommandFailed, during, type Invocation } from '../../command.ts'
 import { textOrFile } from './acl-flags.ts'
 import { tokenAccessor } from './acl-names.ts'
 
-export const policyFlags: readonly Flag[] = [
-  { name: 'description', takes: 'value', value: 'text', help: 'What the policy is for.' },
-  {
-    name: 'rules',
-    takes: 'value',
-    value: 'text',
-    help: 'HCL or JSON. Also @file, or "-" for standard input.',
-  },
-  {
-    name: 'valid-datacenter',
-    takes: 'value',
-    value: 'name',
-    help: 'Counts there only. May be given several times. Default: everywhere.',
-  },
+export const policyFlags = [
+  stringFlag('description', 'text', 'What the policy is for.'),
+  stringFlag('rules', 'text', 'HCL or JSON. Also @file, or "-" for standard input.'),
+  listFlag('valid-datacenter', 'name', 'Counts there only. May be given several times. Default: everywhere.'),
 ]
 
+export const fromTokenFlags = [
+  stringFlag(
+    'from-token',
+    'accessor',
+    'Instead of -rules: those of a token from before Consul 1.4, translated. Also @file, or "-".',
+  ),
+  booleanFlag('token-secret', '-from-token is the secret of the token.'),
+]
+
+type RulesFlags = FlagValues<typeof policyFlags> & Partial<FlagValues<typeof fromTokenFlags>>
+
 /** The rules of -rules or -from-token; '' without either. */
-export async function rulesGiven(call: Invocation): Promise<string> {
-  const { client, flagValues } = call
-  const [rules = '', token = ''] = ['rules', 'from-token'].map((flag) => flagValues.get(flag))
+export async function rulesGiven(
+  call: Pick<Invocation<RulesFlags>, 'client' | 'flags' | 'readBytes'>,
+): Promise<string> {
+  const { client, flags } = call
+  const { rules = '', 'from-token': token = '' } = flags
   if (rules !== '' && token !== '') throw new Error('Cannot specify both -rules and -from-token')
   if (/^[\w./~-]+\.(hcl|json)$/i.test(rules)) {
     throw new Error(`expected rules, received "${rules}"; a file is named with "@": -rules=@${rules}`)
   }
   if (token === '') return textOrFile(call, rules)
   const named = (await textOrFile(call, token)).trim()
-  return legacyRules(client.acl, flagValues.get('token-secret') === 'true' ? { secret: named } : { accessor: named })
+  return legacyRules(client.acl, flags['token-secret'] ? { secret: named } : { accessor: named })
 }
 
 /** The rules of a token from before Consul 1.4, translated. */

@@ -7,8 +7,8 @@ import type {
   NodeIdentityShape,
   ServiceIdentityShape,
 } from '../../../api/acl-shapes.ts'
-import type { Invocation } from '../../command.ts'
 import { printedAsJson } from '../../format-flag.ts'
+import type { AclInvocation } from './acl-flags.ts'
 
 type Row = { Hash?: string; CreateIndex: number; ModifyIndex: number }
 
@@ -21,32 +21,30 @@ const metaOf = ({ Hash = '', CreateIndex, ModifyIndex }: Row): [string, string][
 export const fields = (rows: readonly [label: string, text: string][], width: number) =>
   rows.map(([label, text]) => `${`${label}:`.padEnd(width)}${text}`)
 
-export const isWithMeta = ({ flagValues }: Pick<Invocation, 'flagValues'>): boolean => flagValues.get('meta') === 'true'
-
 /** The index rows that `-meta` adds for entries without a hash. */
-export const indexRows = (call: Invocation, row: Row): [string, string][] =>
-  isWithMeta(call) ? metaOf(row).slice(1) : []
+export const indexRows = (call: AclInvocation, row: Row): [string, string][] =>
+  call.flags.meta ? metaOf(row).slice(1) : []
 
 /** A token with the fields in Consul's order. */
 const tokenJson = ({ CreateIndex, ModifyIndex, ...token }: AclTokenShape) => ({ CreateIndex, ModifyIndex, ...token })
 
-export function printToken(call: Invocation, token: AclTokenShape): void {
+export function printToken(call: AclInvocation, token: AclTokenShape): void {
   if (printedAsJson(call, tokenJson(token))) return
-  call.out([...tokenLines(token, isWithMeta(call)), ''].join('\n'))
+  call.out([...tokenLines(token, call.flags.meta), ''].join('\n'))
 }
 
-export function printTokens(call: Invocation, tokens: readonly AclTokenShape[]): void {
+export function printTokens(call: AclInvocation, tokens: readonly AclTokenShape[]): void {
   const listed = tokens.map((token) => ({ ...token, Legacy: token.Legacy ?? false }))
   if (printedAsJson(call, listed.map(tokenJson))) return
-  for (const token of listed) call.out([...tokenLines(token, isWithMeta(call)), ''].join('\n'))
+  for (const token of listed) call.out([...tokenLines(token, call.flags.meta), ''].join('\n'))
 }
 
-function tokenLines(token: AclTokenShape, isWithMeta: boolean): string[] {
+function tokenLines(token: AclTokenShape, isWithMeta = false): string[] {
   const { Roles, Rules } = token
   return [...tokenHead(token, isWithMeta), ...grantLines(token, Roles), ...(Rules ? ['Rules:', Rules] : [])]
 }
 
-export function tokenHead(token: AclTokenShape, isWithMeta: boolean): string[] {
+export function tokenHead(token: AclTokenShape, isWithMeta = false): string[] {
   const { AuthMethod, ExpirationTime } = token
   const rows: [string, string | undefined][] = [
     ['AccessorID', token.AccessorID],
@@ -66,7 +64,7 @@ export function tokenHead(token: AclTokenShape, isWithMeta: boolean): string[] {
   )
 }
 
-export function printPolicy(call: Invocation, policy: AclPolicyShape): void {
+export function printPolicy(call: AclInvocation, policy: AclPolicyShape): void {
   const { ID, Name, Description, Rules, Datacenters = null, Warnings = [], ...row } = policy
   for (const warning of Warnings) call.err(`Warning: ${warning}`)
   if (printedAsJson(call, { ID, Name, Description, Rules, Datacenters, ...row })) return
@@ -74,7 +72,7 @@ export function printPolicy(call: Invocation, policy: AclPolicyShape): void {
   call.out([...fields(rows, 14), 'Rules:', policy.Rules ?? ''].join('\n'))
 }
 
-export function printPolicies(call: Invocation, policies: readonly AclPolicyShape[]): void {
+export function printPolicies(call: AclInvocation, policies: readonly AclPolicyShape[]): void {
   if (printedAsJson(call, policies)) return
   const blocks = policies.flatMap((policy) => [
     `${policy.Name}:`,
@@ -83,19 +81,19 @@ export function printPolicies(call: Invocation, policies: readonly AclPolicyShap
   call.out([...blocks, ''].join('\n'))
 }
 
-const policyRows = (call: Invocation, policy: AclPolicyShape): [string, string][] => [
+const policyRows = (call: AclInvocation, policy: AclPolicyShape): [string, string][] => [
   ['Description', policy.Description],
   ['Datacenters', (policy.Datacenters ?? []).join(', ')],
-  ...(isWithMeta(call) ? metaOf(policy) : []),
+  ...(call.flags.meta ? metaOf(policy) : []),
 ]
 
-export function printRole(call: Invocation, role: AclRoleShape): void {
+export function printRole(call: AclInvocation, role: AclRoleShape): void {
   if (printedAsJson(call, role)) return
   const rows: [string, string][] = [['ID', role.ID], ['Name', role.Name], ...roleRows(call, role)]
   call.out([...fields(rows, 14), ...grantLines(role), ''].join('\n'))
 }
 
-export function printRoles(call: Invocation, roles: readonly AclRoleShape[]): void {
+export function printRoles(call: AclInvocation, roles: readonly AclRoleShape[]): void {
   if (printedAsJson(call, roles)) return
   const blocks = roles.flatMap((role) => [
     `${role.Name}:`,
@@ -104,9 +102,9 @@ export function printRoles(call: Invocation, roles: readonly AclRoleShape[]): vo
   call.out([...blocks, ''].join('\n'))
 }
 
-const roleRows = (call: Invocation, role: AclRoleShape): [string, string][] => [
+const roleRows = (call: AclInvocation, role: AclRoleShape): [string, string][] => [
   ['Description', role.Description],
-  ...(isWithMeta(call) ? metaOf(role) : []),
+  ...(call.flags.meta ? metaOf(role) : []),
 ]
 
 export const indented = (lines: readonly string[]) => lines.map((line) => `   ${line}`)

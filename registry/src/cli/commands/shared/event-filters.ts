@@ -1,8 +1,18 @@
 /** -node, -service and -tag of `event` and `exec`, which choose the agents. */
 import { BadPattern, compilePattern } from '../../../formats/pattern.ts'
 
+type EventFilters = Record<'node' | 'service' | 'tag', string>
+
+export function eventFilters({
+  node = '',
+  service = '',
+  tag = '',
+}: Record<keyof EventFilters, string | undefined>): EventFilters {
+  return { node, service, tag }
+}
+
 /** Returns undefined for filters that an event can have. */
-export function filterMistake(filters: { node: string; service: string; tag: string }): string | undefined {
+export function filterMistake(filters: EventFilters): string | undefined {
   for (const [name, pattern] of Object.entries(filters)) {
     try {
       compilePattern(pattern)

@@ -1,25 +1,14 @@
 /** The data directory of a host that is to be protected, before its first start. */
-import type { Keyrings } from '../../../agent/encryption/keyring-file.ts'
-import { openKeyrings } from '../../../agent/encryption/keyring-file.ts'
+import { type Keyrings, openKeyrings } from '../../../agent/encryption/keyring-file.ts'
 import { type HostIdentity, saveIdentity } from '../../../agent/security/host-identity.ts'
 import { type HostTokens, saveHostTokens } from '../../../agent/security/host-tokens.ts'
 import { hostSystem } from '../../../config/host-system.ts'
-import type { Flag } from '../../../formats/flags.ts'
+import { type FlagValues, stringFlag } from '../../../formats/typed-flags.ts'
 import { type NodeIo, openIo } from '../../../io/node.ts'
 
-export const hostFlags: readonly Flag[] = [
-  {
-    name: 'data-dir',
-    takes: 'value',
-    value: 'path',
-    help: 'The data directory of the agent that will be started here. Required.',
-  },
-  {
-    name: 'node',
-    takes: 'value',
-    value: 'name',
-    help: "The name of this host in the cluster. Default: the host's name.",
-  },
+export const hostFlags = [
+  stringFlag('data-dir', 'path', 'The data directory of the agent that will be started here. Required.'),
+  stringFlag('node', 'name', "The name of this host in the cluster. Default: the host's name."),
 ]
 
 interface HostFlags {
@@ -28,10 +17,9 @@ interface HostFlags {
 }
 
 /** @throws Error that names what is missing */
-export function hostOf(given: ReadonlyMap<string, string>): HostFlags {
-  const dataDir = given.get('data-dir')
+export function hostOf({ 'data-dir': dataDir, node }: FlagValues<typeof hostFlags>): HostFlags {
   if (!dataDir) throw new Error('-data-dir is required: the folder in which the agent will keep its state')
-  return { dataDir, node: given.get('node') || hostSystem.hostname() }
+  return { dataDir, node: node || hostSystem.hostname() }
 }
 
 /** @throws BadRequest also while the agent runs */

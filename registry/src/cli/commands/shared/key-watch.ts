@@ -11,18 +11,17 @@ import { readFromFolder } from './unaddressable-keys.ts'
  * @param printed what is shown of a key: it is shown again when this changes
  */
 export async function watchKeys(
-  { client, flagValues, out, err, writeBytes }: Invocation,
+  { client, flags, out, err, writeBytes }: Invocation<{ recurse: boolean; format: string | undefined }>,
   key: string,
   printed: (pair: KvPairShape) => Uint8Array,
 ): Promise<number> {
-  const isTree = flagValues.get('recurse') === 'true'
   const signal = interruptSignal()
   let shown: Map<string, Uint8Array> | undefined
   let isAway = false
-  const isUnaddressable = !isTree && isUnsafeInPath(key)
+  const isUnaddressable = !flags.recurse && isUnsafeInPath(key)
   const states = watch<KvPairShape[] | KvPairShape | undefined>(
     (query) => {
-      if (isTree) return client.kv.list(key, query)
+      if (flags.recurse) return client.kv.list(key, query)
       return isUnaddressable ? readFromFolder(client, key, query) : client.kv.get(key, query)
     },
     {
@@ -47,7 +46,7 @@ export async function watchKeys(
     }
     for (const name of shown?.keys() ?? []) {
       if (present.has(name)) continue
-      if (flagValues.get('format') === 'json') out(JSON.stringify({ Key: name, Deleted: true }))
+      if (flags.format === 'json') out(JSON.stringify({ Key: name, Deleted: true }))
       else err(`Deleted: ${name}`)
     }
     shown = present

@@ -11,7 +11,7 @@ import { oneLine } from '../../../lib/one-line.ts'
 import type { Coordinate, Millis } from '../../../model.ts'
 import type { TextStyle } from '../../colour.ts'
 import { columns, type Invocation } from '../../command.ts'
-import { printedAsJson } from '../../format-flag.ts'
+import { type FormatInvocation, printedAsJson } from '../../format-flag.ts'
 import { coordinatesBySegment } from './coordinates.ts'
 
 /** A member's health, with the names of the HTTP API, for `-format=json`. */
@@ -30,7 +30,7 @@ interface MemberHealth {
 const statuses = ['none', 'alive', 'leaving', 'left', 'failed']
 
 /** @param members the members to show */
-export async function showMemberHealth(call: Invocation, members: readonly MemberShape[]): Promise<void> {
+export async function showMemberHealth(call: FormatInvocation, members: readonly MemberShape[]): Promise<void> {
   const { client, out, err, style } = call
   const [state, coordinates] = await Promise.all([serverState(client, err), coordinatesOf(client)])
   const distances = medianDistances(members, coordinates)

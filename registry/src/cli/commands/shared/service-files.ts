@@ -1,14 +1,13 @@
 /** The definition files of `services register` and `services deregister`. */
 import type { ServiceRegistration } from '../../../api/shapes.ts'
-import { datacenterFlag, staleFlag } from '../../../client/node/agent-connection.ts'
+import { datacenterFlag, staleFlag } from '../../../client/node/connection-flags.ts'
 import { type ParsedFiles, readPathInto } from '../../../config/config-files.ts'
 import { systemWithInput } from '../../../config/host-system.ts'
 import { asRegistration, readDefinitions } from '../../../config/service-definitions.ts'
-import type { Flag } from '../../../formats/flags.ts'
 import type { Invocation } from '../../command.ts'
 
 /** Flags accepted without effect, as in Consul: the request is about the agent itself. */
-export const ignoredFlags: readonly Flag[] = [datacenterFlag, staleFlag].map((flag) => ({
+export const ignoredFlags = [datacenterFlag, staleFlag].map((flag) => ({
   ...flag,
   help: 'Without effect here.',
 }))
