@@ -145,7 +145,7 @@ export const pathRows: readonly PathRow[] = [
   ['test/{*.ts,scripts/*/*}'],
   ['registry/test/data/**', 'consul'],
   ['registrator/test/data/**', 'registrator'],
-  ['registry/test/{api,conformance,certificates,scenarios}/**'],
+  ['registry/test/{api,commands,conformance,certificates,scenarios}/**'],
   ['registry/test/{explore,seeded}/*', 'consensus'],
   ['registry/test/processes/*', 'agents'],
   ['registry/test/web/*', 'web'],

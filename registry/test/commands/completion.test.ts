@@ -4,8 +4,10 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { Cluster, type Host, program, run, until } from '../processes/cluster.ts'
+import { Cluster, type Host, run, until } from '../processes/cluster.ts'
 import { requireProgram } from './require-program.ts'
+
+const program = join(import.meta.dirname, 'completion-program.ts')
 
 /** Each shell's start-up file, and the lines there that make the prompt. */
 const shells = {
@@ -24,6 +26,7 @@ describe('completion at a terminal', () => {
     CONSUL_HTTP_ADDR: `${host.address}:8500`,
     TERM: 'xterm',
     LC_ALL: 'C.UTF-8',
+    NODE_COMPILE_CACHE: join(cluster.folder, 'compiled'),
   })
   const got = join(cluster.folder, 'got')
   before(async () => {
@@ -37,7 +40,7 @@ describe('completion at a terminal', () => {
     const stand = join(cluster.folder, 'registry')
     writeFileSync(
       stand,
-      `#!/bin/bash\n[ "$1" = completion ] && exec '${program}' "$@"\nprintf '%s\\n' "\${@: -1}" >>'${got}'\n`,
+      `#!/bin/bash\n[ "$1" = completion ] && exec '${process.execPath}' '${program}' "$@"\nprintf '%s\\n' "\${@: -1}" >>'${got}'\n`,
     )
     chmodSync(stand, 0o755)
     // Without it fish reads all manual pages first, for completions of its own.
@@ -62,16 +65,11 @@ describe('completion at a terminal', () => {
     try {
       let typed = 0
       for (const [line, expected] of Object.entries(cases)) {
-        let word: string | undefined
-        // On a busy machine the agent may not answer within the time that completion gives it.
-        for (let tries = 0; tries < 10 && word !== expected; tries++) {
-          typed++
-          await until(`prompt ${typed}`, () => output.split('ready> ').length > typed)
-          terminal.stdin.write(`${line}\t\r`)
-          await until(`the end of ${line}`, () => words().length === typed)
-          word = words().at(-1)
-        }
-        assert.equal(word, expected, line)
+        typed++
+        await until(`prompt ${typed}`, () => output.split('ready> ').length > typed)
+        terminal.stdin.write(`${line}\t\r`)
+        await until(`the end of ${line}`, () => words().length === typed)
+        assert.equal(words().at(-1), expected, line)
       }
     } catch (error) {
       throw new Error(`${(error as Error).message}; the terminal:\n${output}`)
