@@ -6,7 +6,7 @@ import type { AddressInfo } from 'node:net'
 import { hostname, uptime } from 'node:os'
 import { basename } from 'node:path'
 import type { Client } from 'registry/client'
-import { asProgram, connect } from 'registry/connection'
+import { asProgram, connect } from 'registry/connect'
 import type { Millis } from 'registry/model'
 import { rollcallVersion } from 'registry/versions'
 import { dockerEngine, isStaleSocket, socketOf } from './docker/docker.ts'
@@ -113,9 +113,7 @@ function exitOnError<T>(made: () => T): T {
 }
 
 function clientOf({ registry }: Pick<CommandLineOptions, 'registry'>): Client {
-  return exitOnError(() =>
-    connect(new Map([['http-addr', registry]]), process.env, answerWithin, asProgram('registrator')),
-  )
+  return exitOnError(() => connect({ address: registry, timeout: answerWithin }, process.env, asProgram('registrator')))
 }
 
 function runSocketProxy({ host, port }: { host: string; port: number }): void {
