@@ -4,7 +4,7 @@ import { dockerAtHost } from '../docker/docker.ts'
 import { networkName } from '../docker/private-address.ts'
 import { parseSubnet, type Subnet, subnetText } from '../subnet.ts'
 import { bridge } from './kernel-state.ts'
-import { keeperName, NetworkKeeper } from './network-keeper.ts'
+import { keeperName, NetworkKeeper } from './placeholder-container.ts'
 
 /** The label that marks the network as ours, and containers as its guests. */
 const mark = 'rollcall.network'

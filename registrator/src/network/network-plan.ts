@@ -5,8 +5,8 @@
 
 import { addressIn, overlaps, parseSubnet, pool, type Subnet, subnetText } from '../subnet.ts'
 import type { HostEntry } from './host-entries.ts'
-import { handshakeLasts } from './host-reachability.ts'
 import { bridge, type KernelState, type Table, type Tunnel, tables, tunnel } from './kernel-state.ts'
+import { handshakeLasts } from './peer-reachability.ts'
 import { type Chain, projectChainPrefix } from './projects/project-rules.ts'
 import type { ProjectGoal } from './projects/projects.ts'
 import { projectPool } from './projects/tunnel-addresses.ts'

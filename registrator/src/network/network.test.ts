@@ -8,9 +8,9 @@ import { desiredServices } from '../services/desired-services.ts'
 import { freeSubnet, parseSubnet, type Subnet, subnetText } from '../subnet.ts'
 import { foreignRoutes, noSubnetText } from './foreign-routes.ts'
 import { readHostEntries } from './host-entries.ts'
-import { type Hearing, waysToHosts } from './host-reachability.ts'
 import { type KernelState, readRoutes, readRules, readTunnel, type Tunnel } from './kernel-state.ts'
 import { type Command, networkPlan, removalPlan } from './network-plan.ts'
+import { type Hearing, waysToHosts } from './peer-reachability.ts'
 
 const subnet = (text: string): Subnet => parseSubnet(text) ?? assert.fail(text)
 const key = (letter: string) => `${letter.repeat(43)}=`

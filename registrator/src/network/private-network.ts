@@ -15,11 +15,11 @@ import { addressIn, freeSubnet, overlaps, type Subnet, subnetText } from '../sub
 import type { DockerNetwork } from './docker-network.ts'
 import { foreignRoutes, noSubnetText, obstacleTo } from './foreign-routes.ts'
 import { type HostEntry, isSameEntry, readHostEntries, registrationOf } from './host-entries.ts'
-import { type Hearing, waysToHosts } from './host-reachability.ts'
 import type { HostTools } from './host-tools.ts'
-import { KeeperWatch } from './keeper-watch.ts'
 import { type KernelState, type Route, settingsOf } from './kernel-state.ts'
 import { type Command, networkPlan, removalPlan, withoutDnsPlan } from './network-plan.ts'
+import { type Hearing, waysToHosts } from './peer-reachability.ts'
+import { KeeperWatch } from './placeholder-monitor.ts'
 import type { Projects } from './projects/projects.ts'
 
 interface PrivateNetworkOptions {

@@ -6,7 +6,7 @@ import type { CheckRegistration } from 'registry/client'
 import { defaultCheckId } from 'registry/container-marks'
 import type { Container } from '../docker/container.ts'
 import { authorityOf, type CheckTarget } from './configured-check.ts'
-import type { Endpoint } from './endpoints.ts'
+import type { Endpoint } from './service-ports.ts'
 
 /** MySQL and MariaDB, SSH and VNC log each connection that says nothing, and lock out its address after some of them. */
 const touchyPorts = new Set([3306, 33060, 22, 2222, 5900])

@@ -1,6 +1,6 @@
 /**
  * The services that should be registered for an engine's containers: a pure function of the containers and the options. One service for
- * each port that other hosts reach (`endpoints.ts`), under the names of `service-names.ts`; settings (`SERVICE_…`) in environment and
+ * each port that other hosts reach (`service-ports.ts`), under the names of `service-names.ts`; settings (`SERVICE_…`) in environment and
  * labels change or suppress it. With names of images the rules are those of gliderlabs/registrator, except where its result could not
  * work; the test against its recorded results lists these cases.
  */
@@ -14,7 +14,6 @@ import { swarmServiceId } from '../docker/swarm.ts'
 import { type CheckTarget, configuredCheck } from './configured-check.ts'
 import { defaultCheck } from './default-check.ts'
 import { type DockerCheckResult, type DockerCheckRules, dockerCheckResult } from './docker-check.ts'
-import { type AddressRules, type Endpoint, endpointsOf } from './endpoints.ts'
 import { databasePorts, isOfOtherProtocol } from './known-ports.ts'
 import { isTrue, type Metadata, metadataOf, misspelledSettings, splitList } from './metadata.ts'
 import { Neighbours } from './neighbours.ts'
@@ -22,6 +21,7 @@ import { type Owner, ownerMeta } from './owner.ts'
 import { additionsFromLabels, type LabelAdditions } from './program-labels.ts'
 import { serviceMeta } from './service-meta.ts'
 import { type Candidate, type NamingRules, type PortNames, type ServiceName, serviceNames } from './service-names.ts'
+import { type AddressRules, type Endpoint, endpointsOf } from './service-ports.ts'
 import { createCommonTags, type PageOf } from './tags.ts'
 import { hiddenTag } from './traefik-labels.ts'
 

@@ -9,9 +9,9 @@ import { crc32 } from 'node:zlib'
 import type { NamingScheme } from 'registry/container-marks'
 import { composeServiceOf } from '../docker/compose-labels.ts'
 import type { Container } from '../docker/container.ts'
-import type { Endpoint } from './endpoints.ts'
 import { mainPort, portRanges, rangeReason } from './known-ports.ts'
 import { metadataOf, splitList } from './metadata.ts'
+import type { Endpoint } from './service-ports.ts'
 
 export interface NamingRules {
   naming: NamingScheme

@@ -2,7 +2,7 @@
 import type { Millis } from 'registry/model'
 import type { Log } from '../log.ts'
 import type { Subnet } from '../subnet.ts'
-import type { NetworkKeeper } from './network-keeper.ts'
+import type { NetworkKeeper } from './placeholder-container.ts'
 
 interface KeeperWatchOptions {
   log: Log

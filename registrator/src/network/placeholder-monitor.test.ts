@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { pool } from '../subnet.ts'
-import { KeeperWatch } from './keeper-watch.ts'
+import { KeeperWatch } from './placeholder-monitor.ts'
 
 function watched() {
   const world = { now: 1, exists: true, finds: true, refusal: '', lookups: 0, starts: 0, logged: [] as string[] }
