@@ -22,23 +22,23 @@ function plannedChains(): Map<string, string[]> {
   const local = [
     {
       ...container('host1', 'blog', '10.212.2.1'),
-      endpoints: [shared, { bridge: 'br-blog', address: '172.20.0.2', isOwn: true }],
+      attachments: [shared, { bridge: 'br-blog', address: '172.20.0.2', isOwn: true }],
     },
     {
       ...container('host1', 'forum', '10.212.2.2'),
-      endpoints: [{ bridge: 'br-forum', address: '172.21.0.2', isOwn: true }],
+      attachments: [{ bridge: 'br-forum', address: '172.21.0.2', isOwn: true }],
     },
   ]
   const remote = [container('host2', 'blog', '10.212.4.1'), container('host2', 'forum', '10.212.4.2')]
   const listener = { address: '172.17.0.1', udp: 1001, tcp: 1002, servers: ['172.17.0.1'] }
   const projects = { ...projectRules(local, remote, ['br-blog', 'br-forum'], listener), blocks: new Map() }
-  const goal = {
+  const desired = {
     ...{ subnet: subnet('10.210.1.0/24'), port: 51820, mtu: 1420, privateKeyFile: '', publicKey: '', projects },
     ...{ dns: '172.17.0.1:8654', guests: ['172.18.0.2'], needsMasquerade: true },
     ...{ others: [], moved: new Set<string>(), now: 0 },
   }
   const tunnel = readTunnel('[{"mtu":1420,"flags":["UP"]}]', '\t\t1\toff')
-  const commands = networkPlan(goal, { tunnel, routes: [], rules: { filter: [], nat: [] } })
+  const commands = networkPlan(desired, { tunnel, routes: [], rules: { filter: [], nat: [] } })
   const lines = commands.find(({ program }) => program === 'iptables-restore')?.input ?? []
   const rulesOf = (chain: string) => lines.filter((line) => line.startsWith(`-A ${chain} `))
   return new Map(lines.flatMap((line) => /^:(\S+)/.exec(line)?.[1] ?? []).map((chain) => [chain, rulesOf(chain)]))

@@ -25,7 +25,7 @@ describe('the Docker network, on engines that the tests do not have', () => {
     })
     await once(server.listen(0, '127.0.0.1'), 'listening')
     const docker = new DockerNetwork(`tcp://127.0.0.1:${(server.address() as AddressInfo).port}`)
-    await docker.expect(parseSubnet('10.210.1.0/24') ?? assert.fail(), 1420)
+    await docker.ensure(parseSubnet('10.210.1.0/24') ?? assert.fail(), 1420)
     return { options: Object.values(network?.Options ?? {}), needsMasquerade: await docker.needsMasquerade() }
   }
 

@@ -4,10 +4,10 @@ import { dockerAtHost } from '../docker/docker.ts'
 import { networkName } from '../docker/private-address.ts'
 import { parseSubnet, type Subnet, subnetText } from '../subnet.ts'
 import { bridge } from './kernel-state.ts'
-import { keeperName, NetworkKeeper } from './placeholder-container.ts'
+import { PlaceholderContainer, placeholderName } from './placeholder-container.ts'
 
 /** The label that marks the network as ours, and containers as its guests. */
-const mark = 'rollcall.network'
+const networkLabel = 'rollcall.network'
 const masquerade = 'com.docker.network.bridge.enable_ip_masquerade'
 
 interface InspectedNetwork {
@@ -18,30 +18,30 @@ interface InspectedNetwork {
 }
 
 export class DockerNetwork {
-  readonly keeper: NetworkKeeper
+  readonly placeholder: PlaceholderContainer
   readonly #docker: Docker
 
   /** @param host like DOCKER_HOST @throws Error when it has another form */
   constructor(host: string | undefined) {
     this.#docker = dockerAtHost(host)
-    this.keeper = new NetworkKeeper(this.#docker)
+    this.placeholder = new PlaceholderContainer(this.#docker)
   }
 
   /** The network's subnet; undefined if there is no such network. */
   async subnet(): Promise<Subnet | undefined> {
-    const there = await this.#inspect()
-    return there?.Labels?.[mark] === 'yes' ? parseSubnet(there.IPAM.Config?.[0]?.Subnet ?? '') : undefined
+    const existing = await this.#inspect()
+    return existing?.Labels?.[networkLabel] === 'yes' ? parseSubnet(existing.IPAM.Config?.[0]?.Subnet ?? '') : undefined
   }
 
   /**
    * Makes the network, anew when it has other addresses.
    * @throws Error when containers are in such a network, or when it belongs to somebody else
    */
-  async expect(subnet: Subnet, mtu: number): Promise<void> {
+  async ensure(subnet: Subnet, mtu: number): Promise<void> {
     const range = subnetText(subnet)
-    const there = await this.#inspect()
-    if (there?.Labels?.[mark] === 'yes' && there.IPAM.Config?.[0]?.Subnet === range) return
-    if (there !== undefined) await this.#remove(there)
+    const existing = await this.#inspect()
+    if (existing?.Labels?.[networkLabel] === 'yes' && existing.IPAM.Config?.[0]?.Subnet === range) return
+    if (existing !== undefined) await this.#remove(existing)
     const { FirewallBackend } = (await this.#docker.info()) as { FirewallBackend?: { Driver: string } }
     const create = (options: Record<string, string>) =>
       this.#docker.createNetwork({
@@ -49,7 +49,7 @@ export class DockerNetwork {
         CheckDuplicate: true,
         Driver: 'bridge',
         IPAM: { Driver: 'default', Config: [{ Subnet: range }] },
-        Labels: { [mark]: 'yes' },
+        Labels: { [networkLabel]: 'yes' },
         Options: {
           'com.docker.network.bridge.name': bridge,
           'com.docker.network.driver.mtu': String(mtu),
@@ -75,7 +75,7 @@ export class DockerNetwork {
 
   /** Addresses of running containers with the label `rollcall.network=guest`, in the networks that they are in. */
   async guests(): Promise<string[]> {
-    const containers = await this.#docker.listContainers({ filters: { label: [`${mark}=guest`] } })
+    const containers = await this.#docker.listContainers({ filters: { label: [`${networkLabel}=guest`] } })
     return containers
       .flatMap(({ NetworkSettings }) => Object.values(NetworkSettings?.Networks ?? {}))
       .flatMap(({ IPAddress }) => (IPAddress === '' ? [] : [IPAddress]))
@@ -84,8 +84,8 @@ export class DockerNetwork {
 
   /** Removes the network, if there is one. @throws Error when containers are in it */
   async remove(): Promise<void> {
-    const there = await this.#inspect()
-    if (there?.Labels?.[mark] === 'yes') await this.#remove(there)
+    const existing = await this.#inspect()
+    if (existing?.Labels?.[networkLabel] === 'yes') await this.#remove(existing)
   }
 
   async #inspect(): Promise<InspectedNetwork | undefined> {
@@ -98,19 +98,19 @@ export class DockerNetwork {
   }
 
   async #remove({ Labels, Containers, IPAM }: InspectedNetwork): Promise<void> {
-    if (Labels?.[mark] !== 'yes') {
+    if (Labels?.[networkLabel] !== 'yes') {
       throw new Error(
         `Docker has a network "${networkName}" already, made by somebody else; "docker network rm ${networkName}" removes it`,
       )
     }
-    const names = Object.values(Containers ?? {}).flatMap(({ Name }) => (Name === keeperName ? [] : [Name]))
+    const names = Object.values(Containers ?? {}).flatMap(({ Name }) => (Name === placeholderName ? [] : [Name]))
     if (names.length > 0) {
       const range = IPAM.Config?.[0]?.Subnet
       throw new Error(
         `containers are in the network "${networkName}" (${range}), which has to go: stop ${names.join(', ')}`,
       )
     }
-    await this.keeper.remove()
+    await this.placeholder.remove()
     await this.#docker.getNetwork(networkName).remove()
   }
 }

@@ -23,7 +23,7 @@ export function foreignRoutes({ routes }: Pick<KernelState, 'routes'>): Route[] 
 }
 
 /** The route that takes packets for another host, or some of them, elsewhere. */
-export function obstacleTo(subnet: Subnet, routes: readonly Route[]): Route | undefined {
+export function conflictingRoute(subnet: Subnet, routes: readonly Route[]): Route | undefined {
   return routes.find((route) => route.subnet.bits >= subnet.bits && overlaps(route.subnet, subnet))
 }
 

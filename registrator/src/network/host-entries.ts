@@ -27,7 +27,7 @@ export interface HostEntry extends Peer {
 
 const idOf = (subnet: Subnet): string => `${privateNetworkService}-${addressIn(subnet, 0)}`
 /** The TTL of a host's entry: it counts as right this long without confirmation. */
-const entryLasts = '60s'
+const entryTtl = '60s'
 
 /** @param check what the entry says of the ways to other hosts */
 export function registrationOf(
@@ -40,7 +40,7 @@ export function registrationOf(
     Address: address,
     Port: port,
     Meta: { ...meta, 'public-key': publicKey },
-    Check: { Name: 'Ways to the other hosts', TTL: entryLasts, Status: check.status, Notes: check.notes },
+    Check: { Name: 'Ways to the other hosts', TTL: entryTtl, Status: check.status, Notes: check.notes },
   }
 }
 

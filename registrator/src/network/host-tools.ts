@@ -69,9 +69,9 @@ export class HostTools {
     return this.state()
   }
 
-  async execute({ program, words, input = [] }: Command): Promise<void> {
+  async execute({ program, args, input = [] }: Command): Promise<void> {
     const name = program === 'iptables-restore' ? await this.#iptablesProgram(program) : program
-    await run(name, words, input.map((line) => `${line}\n`).join(''))
+    await run(name, args, input.map((line) => `${line}\n`).join(''))
   }
 
   /** @throws Error when the kernel has no WireGuard and wireguard-go does not run either */
@@ -98,7 +98,7 @@ export class HostTools {
       const outcome = await Promise.race([ended, new Promise((next) => setTimeout(next, 50, 'waiting'))])
       if (outcome !== 'waiting')
         throw new Error(`wireguard-go does not run: ${outcome}, see above. It needs /dev/net/tun`)
-      // Each look takes processes, which the new one would have to share the processor with.
+      // Each poll starts processes, which the new one would have to share the processor with.
       const made = existsSync(userspaceSocket) ? await this.state().catch(() => undefined) : undefined
       if (made?.tunnel !== undefined) return made.tunnel
     }
@@ -133,7 +133,7 @@ export class HostTools {
     await rename(`${file}.new`, file)
   }
 
-  forget(file: string): Promise<void> {
+  remove(file: string): Promise<void> {
     return rm(file, { force: true })
   }
 
@@ -142,10 +142,10 @@ export class HostTools {
     return largestPacket(address, most)
   }
 
-  /** @param place `address:port` */
-  async askDns(place: string): Promise<'found' | 'answered' | 'silent'> {
+  /** @param server `address:port` */
+  async queryDns(server: string): Promise<'found' | 'answered' | 'silent'> {
     const resolver = new Resolver({ timeout: 1000, tries: 2 })
-    resolver.setServers([place])
+    resolver.setServers([server])
     const silent = new Set(['ETIMEOUT', 'ECONNREFUSED', 'ECANCELLED'])
     return resolver.resolveSrv('consul.service.consul').then(
       () => 'found',
@@ -162,8 +162,8 @@ export class HostTools {
   }
 }
 
-async function run(program: string, words: readonly string[], input = ''): Promise<string> {
-  const child = spawn(program, words, { stdio: 'pipe' })
+async function run(program: string, args: readonly string[], input = ''): Promise<string> {
+  const child = spawn(program, args, { stdio: 'pipe' })
   const failed = once(child, 'error').then(([error]) => Promise.reject(error as Error))
   child.stdin.on('error', () => {})
   child.stdin.end(input)
@@ -172,7 +172,7 @@ async function run(program: string, words: readonly string[], input = ''): Promi
     Promise.all([text(child.stdout), text(child.stderr), ended]),
     failed,
   ])
-  const subject = program === 'sh' ? 'reading routes, rules and tunnel' : `"${program} ${words.join(' ')}"`
+  const subject = program === 'sh' ? 'reading routes, rules and tunnel' : `"${program} ${args.join(' ')}"`
   if (code !== 0) throw new Error(`${subject} failed: ${errors.trim() || `code ${code}`}`)
   return output
 }

@@ -1,51 +1,51 @@
 /**
  * Notices, mostly within half a second, that an interface or an address of this host is gone, back or new: after a cut cable, with another address, or without
- * the tunnel. It looks only after `ip monitor` has printed something, and all the time if that program does not run.
+ * the tunnel. It polls only after `ip monitor` has printed something, and all the time if that program does not run.
  */
 import { spawn } from 'node:child_process'
 import { networkInterfaces } from 'node:os'
 import type { Millis } from 'registry/model'
 
-const lookEvery: Millis = 500
+const pollIntervalMin: Millis = 500
 /** Polling takes at most this share of a core, so a host with hundreds of containers is polled less often. */
 const coreShareMax = 0.002
-const lookEveryMax: Millis = 15_000
+const pollIntervalMax: Millis = 15_000
 
-export class HostChange {
+export class InterfaceMonitor {
   #before = addressesText()
   #change = new AbortController()
-  #pause = lookEvery
-  #nextLook: NodeJS.Timeout | undefined
+  #pollInterval = pollIntervalMin
+  #timer: NodeJS.Timeout | undefined
   #isMonitored = true
 
   /** Watches until the process ends. */
   constructor() {
     const monitor = spawn('ip', ['monitor', 'link', 'address'], { stdio: ['ignore', 'pipe', 'ignore'] })
     process.on('exit', () => monitor.kill())
-    monitor.stdout.on('data', () => this.#lookSoon())
+    monitor.stdout.on('data', () => this.#schedulePoll())
     monitor
       .on('error', () => {})
       .on('close', () => {
         this.#isMonitored = false
-        this.#lookSoon()
+        this.#schedulePoll()
       })
     // For changes before the monitor listens.
-    this.#lookSoon()
+    this.#schedulePoll()
   }
 
-  #lookSoon(): void {
-    this.#nextLook ??= setTimeout(() => this.#look(), this.#pause)
+  #schedulePoll(): void {
+    this.#timer ??= setTimeout(() => this.#poll(), this.#pollInterval)
   }
 
-  #look(): void {
-    this.#nextLook = undefined
+  #poll(): void {
+    this.#timer = undefined
     const before = process.cpuUsage()
     const now = addressesText()
     const { user, system } = process.cpuUsage(before)
     if (now !== this.#before) this.#change.abort()
     this.#before = now
-    this.#pause = Math.min(lookEveryMax, Math.max(lookEvery, (user + system) / 1000 / coreShareMax))
-    if (!this.#isMonitored) this.#lookSoon()
+    this.#pollInterval = Math.min(pollIntervalMax, Math.max(pollIntervalMin, (user + system) / 1000 / coreShareMax))
+    if (!this.#isMonitored) this.#schedulePoll()
   }
 
   /** Fires at the next change. */
@@ -54,15 +54,15 @@ export class HostChange {
   }
 
   /** Fires the signal for a change that was noticed elsewhere. */
-  tell(): void {
+  notify(): void {
     this.#change.abort()
   }
 
-  /** Whether there was a change since the last call. */
-  isDue(): boolean {
-    const isDue = this.#change.signal.aborted
-    if (isDue) this.#change = new AbortController()
-    return isDue
+  /** Renews the signal if it has fired. @returns whether there was a change since the last call */
+  takeChange(): boolean {
+    const hasChanged = this.#change.signal.aborted
+    if (hasChanged) this.#change = new AbortController()
+    return hasChanged
   }
 }
 

@@ -50,7 +50,7 @@ export function settingsOf({ tunnel, ...rest }: KernelState): unknown {
   return { ...rest, ...tunnel, peers }
 }
 
-interface InterfaceFacts {
+interface InterfaceJson {
   mtu: number
   flags: string[]
   addr_info?: { local: string }[]
@@ -61,7 +61,7 @@ interface InterfaceFacts {
  * @param dump by `wg show … dump`
  */
 export function readTunnel(shown: string, dump: string): Tunnel {
-  const [{ mtu, flags, addr_info = [] }] = JSON.parse(shown) as [InterfaceFacts]
+  const [{ mtu, flags, addr_info = [] }] = JSON.parse(shown) as [InterfaceJson]
   const [own = '', ...peers] = dump.trim().split('\n')
   const [, publicKey = '', port] = own.split('\t')
   return {

@@ -10,7 +10,7 @@ import { isProjectName } from 'registry/projects'
 import type { Log } from '../log.ts'
 import { DockerNetwork } from './docker-network.ts'
 import { HostTools } from './host-tools.ts'
-import { HostChange } from './interface-monitor.ts'
+import { InterfaceMonitor } from './interface-monitor.ts'
 import { PrivateNetwork, projectMemoryOf } from './private-network.ts'
 import { NameListener } from './projects/name-listener.ts'
 import { ProjectDocker } from './projects/project-docker.ts'
@@ -113,7 +113,7 @@ export async function runNetwork(options: NetworkOptions, client: Client, log: L
     await network
       .reconnect()
       .catch((error: Error) => log('warn', `not in line with the containers yet: ${error.message}`))
-    change.tell()
+    change.notify()
   })
   const projects = hasProjects && isProtected ? projectsOf(options, tools, onChange) : undefined
   const network = new PrivateNetwork({
@@ -133,12 +133,12 @@ export async function runNetwork(options: NetworkOptions, client: Client, log: L
   if (remove) return network.remove()
   const stopped = new AbortController()
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => stopped.abort())
-  const change = new HostChange()
+  const change = new InterfaceMonitor()
   await network.restore().catch((error: Error) => log('warn', `not as it was: ${error.message}`))
   let last = ''
   for (let failures = 0; !stopped.signal.aborted; ) {
     try {
-      if (change.isDue()) network.hurry()
+      if (change.takeChange()) network.hurry()
       await network.round(AbortSignal.any([stopped.signal, change.signal]))
       if (last !== '') log('info', 'the network is as it has to be')
       last = ''

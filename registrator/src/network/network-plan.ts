@@ -6,19 +6,19 @@
 import { addressIn, overlaps, parseSubnet, pool, type Subnet, subnetText } from '../subnet.ts'
 import type { HostEntry } from './host-entries.ts'
 import { bridge, type KernelState, type Table, type Tunnel, tables, tunnel } from './kernel-state.ts'
-import { handshakeLasts } from './peer-reachability.ts'
+import { handshakeLifetime } from './peer-reachability.ts'
 import { type Chain, projectChainPrefix } from './projects/project-rules.ts'
-import type { ProjectGoal } from './projects/projects.ts'
+import type { DesiredProjects } from './projects/projects.ts'
 import { projectPool } from './projects/tunnel-addresses.ts'
 
 export interface Command {
   program: 'ip' | 'wg' | 'iptables-restore'
-  words: string[]
+  args: string[]
   /** Standard input, one instruction a line: on a busy host, starting a process takes longer than its work. */
   input?: string[]
 }
 
-interface NetworkGoal {
+interface DesiredNetwork {
   subnet: Subnet
   port: number
   mtu: number
@@ -32,7 +32,7 @@ interface NetworkGoal {
   needsMasquerade: boolean
   others: readonly HostEntry[]
   /** Undefined: this host has named no projects. */
-  projects?: ProjectGoal | undefined
+  projects?: DesiredProjects | undefined
   /** Hosts that gave another address since the last plan. */
   moved: ReadonlySet<string>
   /** The current time in seconds since 1970. */
@@ -48,16 +48,16 @@ const standbyChain = 'ROLLCALL-DNS'
 const keepaliveSeconds = 25
 
 /** @param state with a tunnel: making one is not a matter of commands alone */
-export function networkPlan(goal: NetworkGoal, state: KernelState & { tunnel: Tunnel }): Command[] {
+export function networkPlan(desired: DesiredNetwork, state: KernelState & { tunnel: Tunnel }): Command[] {
   return [
-    ...peerCommands(goal, state.tunnel),
-    ...ipCommands([...tunnelLines(goal, state.tunnel), ...routeLines(goal, state)]),
-    ...ruleCommands((table) => ruleLines(goal, state, table)),
+    ...peerCommands(desired, state.tunnel),
+    ...ipCommands([...tunnelLines(desired, state.tunnel), ...routeLines(desired, state)]),
+    ...ruleCommands((table) => ruleLines(desired, state, table)),
   ]
 }
 
 const ipCommands = (lines: string[]): Command[] =>
-  lines.length === 0 ? [] : [{ program: 'ip', words: ['-batch', '-'], input: lines }]
+  lines.length === 0 ? [] : [{ program: 'ip', args: ['-batch', '-'], input: lines }]
 
 /** Applies each table's rules atomically, so that no packet passes half of them. */
 function ruleCommands(linesOf: (table: Table) => string[]): Command[] {
@@ -65,13 +65,13 @@ function ruleCommands(linesOf: (table: Table) => string[]): Command[] {
     const lines = linesOf(table)
     return lines.length === 0 ? [] : [`*${table}`, ...lines, 'COMMIT']
   })
-  return input.length === 0 ? [] : [{ program: 'iptables-restore', words: ['--noflush', '--wait'], input }]
+  return input.length === 0 ? [] : [{ program: 'iptables-restore', args: ['--noflush', '--wait'], input }]
 }
 
-/** Leaves the containers' questions to the host's own resolver, until the next plan. */
+/** Leaves the containers' DNS queries to the host's own resolver, until the next plan. */
 export function withoutDnsPlan({ rules }: Pick<KernelState, 'rules'>): Command[] {
-  const isLed = rules.nat.some((line) => line.startsWith(`-A ${dnsChain} `))
-  return ruleCommands((table) => (isLed && table === 'nat' ? [`-F ${dnsChain}`] : []))
+  const isRedirected = rules.nat.some((line) => line.startsWith(`-A ${dnsChain} `))
+  return ruleCommands((table) => (isRedirected && table === 'nat' ? [`-F ${dnsChain}`] : []))
 }
 
 /** Removes everything that `networkPlan` makes. */
@@ -83,44 +83,45 @@ export function removalPlan(state: KernelState): Command[] {
 }
 
 /** The addresses of another host. */
-function rangesOf({ projects }: NetworkGoal, { host, subnet }: Pick<HostEntry, 'host' | 'subnet'>): string[] {
+function rangesOf({ projects }: DesiredNetwork, { host, subnet }: Pick<HostEntry, 'host' | 'subnet'>): string[] {
   return [subnet, projects?.blocks.get(host) ?? []].flat().map(subnetText)
 }
 
-function peerCommands(goal: NetworkGoal, actual: Tunnel): Command[] {
+function peerCommands(desired: DesiredNetwork, actual: Tunnel): Command[] {
   const settings: string[] = []
-  if (actual.publicKey !== goal.publicKey) settings.push('private-key', goal.privateKeyFile)
-  if (actual.port !== goal.port) settings.push('listen-port', String(goal.port))
-  const wanted = new Map(goal.others.map((entry) => [entry.publicKey, entry]))
+  if (actual.publicKey !== desired.publicKey) settings.push('private-key', desired.privateKeyFile)
+  if (actual.port !== desired.port) settings.push('listen-port', String(desired.port))
+  const wanted = new Map(desired.others.map((entry) => [entry.publicKey, entry]))
   for (const { publicKey } of actual.peers) if (!wanted.has(publicKey)) settings.push('peer', publicKey, 'remove')
   for (const [publicKey, { host, address, port, subnet }] of wanted) {
-    const there = actual.peers.find((each) => each.publicKey === publicKey)
-    const range = rangesOf(goal, { host, subnet }).sort().join()
+    const existing = actual.peers.find((each) => each.publicKey === publicKey)
+    const range = rangesOf(desired, { host, subnet }).sort().join()
     const endpoint = address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`
-    const words: string[] = []
+    const args: string[] = []
     // The kernel answers a host where it was heard last, which is not the address that a host behind translation knows of itself.
-    const isHeard = there !== undefined && goal.now - there.handshakeAt < handshakeLasts && !goal.moved.has(host)
-    if (there?.endpoint !== endpoint && !isHeard) words.push('endpoint', endpoint)
-    if (there?.keepalive !== true) words.push('persistent-keepalive', String(keepaliveSeconds))
-    if (there?.subnets.toSorted().join() !== range) words.push('allowed-ips', range)
-    if (words.length > 0) settings.push('peer', publicKey, ...words)
+    const isConnected =
+      existing !== undefined && desired.now - existing.handshakeAt < handshakeLifetime && !desired.moved.has(host)
+    if (existing?.endpoint !== endpoint && !isConnected) args.push('endpoint', endpoint)
+    if (existing?.keepalive !== true) args.push('persistent-keepalive', String(keepaliveSeconds))
+    if (existing?.subnets.toSorted().join() !== range) args.push('allowed-ips', range)
+    if (args.length > 0) settings.push('peer', publicKey, ...args)
   }
-  return settings.length === 0 ? [] : [{ program: 'wg', words: ['set', tunnel, ...settings] }]
+  return settings.length === 0 ? [] : [{ program: 'wg', args: ['set', tunnel, ...settings] }]
 }
 
 /** Lines for `ip -batch`, like those of `routeLines`. */
-function tunnelLines(goal: NetworkGoal, actual: Tunnel): string[] {
-  const own = addressIn(goal.subnet, 1)
+function tunnelLines(desired: DesiredNetwork, actual: Tunnel): string[] {
+  const own = addressIn(desired.subnet, 1)
   const others = actual.addresses.filter((address) => !address.includes(':') && address !== own)
   const lines = others.map((address) => `address delete ${address}/32 dev ${tunnel}`)
   if (!actual.addresses.includes(own)) lines.push(`address add ${own}/32 dev ${tunnel}`)
-  if (actual.mtu !== goal.mtu) lines.push(`link set dev ${tunnel} mtu ${goal.mtu}`)
+  if (actual.mtu !== desired.mtu) lines.push(`link set dev ${tunnel} mtu ${desired.mtu}`)
   if (!actual.isUp) lines.push(`link set dev ${tunnel} up`)
   return lines
 }
 
-function routeLines(goal: NetworkGoal, { routes }: KernelState): string[] {
-  const wanted = new Set(goal.others.flatMap((entry) => rangesOf(goal, entry)))
+function routeLines(desired: DesiredNetwork, { routes }: KernelState): string[] {
+  const wanted = new Set(desired.others.flatMap((entry) => rangesOf(desired, entry)))
   const actual = new Set(routes.filter(({ device }) => device === tunnel).map(({ subnet }) => subnetText(subnet)))
   // The kernel takes only one route to the same addresses, and an operator set this one. The health check names it.
   const elsewhere = new Set(routes.filter(({ device }) => device !== tunnel).map(({ subnet }) => subnetText(subnet)))
@@ -131,14 +132,14 @@ function routeLines(goal: NetworkGoal, { routes }: KernelState): string[] {
   ]
 }
 
-/** A chain of our own, and the rule that leads there from a chain that others use, too. */
+/** A chain of our own, and the rule that jumps to it from a chain that others use, too. */
 interface OwnChain extends Chain {
   /** The rule is in the first of these chains that exists. */
   from: readonly string[]
   condition: string
 }
 
-function chainsOf({ subnet, dns, guests, needsMasquerade, projects }: NetworkGoal): OwnChain[] {
+function chainsOf({ subnet, dns, guests, needsMasquerade, projects }: DesiredNetwork): OwnChain[] {
   const ofBridge = `-i ${bridge} `
   const all = subnetText(pool)
   return [
@@ -191,33 +192,33 @@ function chainsOf({ subnet, dns, guests, needsMasquerade, projects }: NetworkGoa
 }
 
 /** Lines for `iptables-restore`. */
-function ruleLines(goal: NetworkGoal, { rules }: KernelState, table: Table): string[] {
-  const there = rules[table]
-  const contents = Map.groupBy(there, (line) => line.split(' ', 2)[1])
+function ruleLines(desired: DesiredNetwork, { rules }: KernelState, table: Table): string[] {
+  const existing = rules[table]
+  const contents = Map.groupBy(existing, (line) => line.split(' ', 2)[1])
   const fill = ({ name, rules: wanted }: Chain): string[] => {
     const lines = wanted.map((rule) => `-A ${name} ${rule}`)
     // The first line makes the chain, or empties it.
     return contents.get(name)?.join('\n') === [`-N ${name}`, ...lines].join('\n') ? [] : [`:${name} - [0:0]`, ...lines]
   }
-  const ofProjects = goal.projects?.chains.filter((chain) => chain.table === table) ?? []
-  const own = chainsOf(goal).flatMap((chain) => {
+  const ofProjects = desired.projects?.chains.filter((chain) => chain.table === table) ?? []
+  const own = chainsOf(desired).flatMap((chain) => {
     const { name, from, condition } = chain
     if (chain.table !== table) return []
     const changes = fill(chain)
-    const parent = from.find((chain) => there.includes(`-N ${chain}`)) ?? (from.at(-1) as string)
+    const parent = from.find((chain) => existing.includes(`-N ${chain}`)) ?? (from.at(-1) as string)
     // Our jump goes in front: Docker's own rules translate and drop.
-    const [first, second] = there.filter((line) => line.startsWith(`-A ${parent} `))
+    const [first, second] = existing.filter((line) => line.startsWith(`-A ${parent} `))
     const isStandby = first === `-A ${parent} -j ${standbyChain}`
     if ((isStandby ? second : first) !== `-A ${parent} ${condition}-j ${name}`) {
-      const place = isStandby ? `${parent} 2` : parent
-      changes.push(...jumps(name, there).map(removed), `-I ${place} ${condition}-j ${name}`)
+      const position = isStandby ? `${parent} 2` : parent
+      changes.push(...jumps(name, existing).map(removed), `-I ${position} ${condition}-j ${name}`)
     }
     return changes
   })
-  const unused = chainNames(there).filter(
+  const unused = chainNames(existing).filter(
     (name) => name.startsWith(projectChainPrefix) && !ofProjects.some((chain) => chain.name === name),
   )
-  return [...ofProjects.flatMap(fill), ...own, ...removedChains(unused, there)]
+  return [...ofProjects.flatMap(fill), ...own, ...removedChains(unused, existing)]
 }
 
 const jumps = (name: string, rules: readonly string[]): string[] =>

@@ -10,7 +10,7 @@ import { foreignRoutes, noSubnetText } from './foreign-routes.ts'
 import { readHostEntries } from './host-entries.ts'
 import { type KernelState, readRoutes, readRules, readTunnel, type Tunnel } from './kernel-state.ts'
 import { type Command, networkPlan, removalPlan } from './network-plan.ts'
-import { type Hearing, waysToHosts } from './peer-reachability.ts'
+import { type PeerLiveness, peerReachability } from './peer-reachability.ts'
 
 const subnet = (text: string): Subnet => parseSubnet(text) ?? assert.fail(text)
 const key = (letter: string) => `${letter.repeat(43)}=`
@@ -54,7 +54,7 @@ describe('subnets of the private network', () => {
 })
 
 describe('the plan for the kernel of a host', () => {
-  const goal = {
+  const desired = {
     ...{ subnet: subnet('10.210.1.0/24'), port: 51820, mtu: 1420, privateKeyFile: '/key', publicKey: key('a') },
     ...{ dns: '172.17.0.1:8654', guests: ['172.18.0.2'], needsMasquerade: false, moved: new Set<string>(), now: 1000 },
     others: [
@@ -70,7 +70,7 @@ describe('the plan for the kernel of a host', () => {
       nat: ['-N POSTROUTING', '-N PREROUTING', '-A POSTROUTING -s 10.210.1.0/24 ! -o rollcall0 -j MASQUERADE'],
     },
   }
-  /** The kernel's state after `networkPlan(goal, bare)`. */
+  /** The kernel's state after `networkPlan(desired, bare)`. */
   const right: KernelState & { tunnel: Tunnel } = {
     tunnel: readTunnel(
       '[{"mtu":1420,"flags":["POINTOPOINT","UP"],"addr_info":[{"local":"10.210.1.1"}]}]',
@@ -105,17 +105,17 @@ COMMIT
 `),
   }
   const lines = (commands: Command[]) =>
-    commands.flatMap(({ program, words, input }) => (program === 'wg' ? [`wg ${words.join(' ')}`] : (input ?? [])))
+    commands.flatMap(({ program, args, input }) => (program === 'wg' ? [`wg ${args.join(' ')}`] : (input ?? [])))
 
   it('translates what goes outside where Docker does not, and only that', () => {
-    assert.deepEqual(lines(networkPlan({ ...goal, needsMasquerade: true }, right)).slice(2, -1), [
+    assert.deepEqual(lines(networkPlan({ ...desired, needsMasquerade: true }, right)).slice(2, -1), [
       '-A ROLLCALL-SOURCE -s 10.210.1.0/24 -d 10.210.0.0/15 -j ACCEPT',
       '-A ROLLCALL-SOURCE -s 10.210.1.0/24 ! -o rollcall0 -j MASQUERADE',
     ])
   })
 
   it('makes everything, and finds nothing to do afterwards', () => {
-    assert.deepEqual(lines(networkPlan(goal, bare)), [
+    assert.deepEqual(lines(networkPlan(desired, bare)), [
       `wg set rollcall private-key /key listen-port 51820 peer ${key('b')} endpoint 10.0.77.16:51820 persistent-keepalive 25 allowed-ips 10.210.2.0/24`,
       'address add 10.210.1.1/32 dev rollcall',
       'link set dev rollcall up',
@@ -134,37 +134,37 @@ COMMIT
       '-I DOCKER-USER -j ROLLCALL',
       'COMMIT',
     ])
-    assert.deepEqual(networkPlan(goal, right), [])
+    assert.deepEqual(networkPlan(desired, right), [])
   })
 
   it('takes away a host that is gone: its key, and the route to it', () => {
-    assert.deepEqual(lines(networkPlan({ ...goal, others: [] }, right)), [
+    assert.deepEqual(lines(networkPlan({ ...desired, others: [] }, right)), [
       `wg set rollcall peer ${key('b')} remove`,
       'route delete 10.210.2.0/24 dev rollcall',
     ])
   })
 
   it('follows a host that moved, and leaves one behind address translation where it is heard', () => {
-    const [host2] = goal.others
+    const [host2] = desired.others
     assert.ok(host2)
     const others = [{ ...host2, address: '10.0.77.99' }]
-    assert.deepEqual(networkPlan({ ...goal, others }, right), [])
+    assert.deepEqual(networkPlan({ ...desired, others }, right), [])
     const set = [`wg set rollcall peer ${key('b')} endpoint 10.0.77.99:51820`]
-    assert.deepEqual(lines(networkPlan({ ...goal, others, moved: new Set(['host2']) }, right)), set)
-    assert.deepEqual(lines(networkPlan({ ...goal, others, now: 2000 }, right)), set)
+    assert.deepEqual(lines(networkPlan({ ...desired, others, moved: new Set(['host2']) }, right)), set)
+    assert.deepEqual(lines(networkPlan({ ...desired, others, now: 2000 }, right)), set)
   })
 
   it("leaves a route alone that leads another host's addresses elsewhere", () => {
     const routes = readRoutes('[{"dst":"10.210.2.0/24","dev":"eth1"}]')
-    assert.deepEqual(networkPlan(goal, { ...right, routes }), [])
+    assert.deepEqual(networkPlan(desired, { ...right, routes }), [])
     const broad = readRoutes('[{"dst":"10.0.0.0/8","dev":"eth1"}]')
-    assert.deepEqual(lines(networkPlan(goal, { ...right, routes: broad })), ['route add 10.210.2.0/24 dev rollcall'])
+    assert.deepEqual(lines(networkPlan(desired, { ...right, routes: broad })), ['route add 10.210.2.0/24 dev rollcall'])
   })
 
   it('puts its rules in front again when Docker has put its own there', () => {
     const nat = right.rules.nat.filter((line) => line !== '-A POSTROUTING -j ROLLCALL-SOURCE')
     const later = { ...right, rules: { ...right.rules, nat: [...nat, '-A POSTROUTING -j ROLLCALL-SOURCE'] } }
-    assert.deepEqual(lines(networkPlan(goal, later)), [
+    assert.deepEqual(lines(networkPlan(desired, later)), [
       '*nat',
       '-D POSTROUTING -j ROLLCALL-SOURCE',
       '-I POSTROUTING -j ROLLCALL-SOURCE',
@@ -175,10 +175,10 @@ COMMIT
   it('leaves the rules in front that answer names while the agent is replaced', () => {
     const standby = '-A PREROUTING -j ROLLCALL-DNS'
     const during = { ...right, rules: { ...right.rules, nat: [standby, ...right.rules.nat] } }
-    assert.deepEqual(networkPlan(goal, during), [])
+    assert.deepEqual(networkPlan(desired, during), [])
     const own = '-A PREROUTING -i rollcall0 -j ROLLCALL-NAMES'
     const nat = during.rules.nat.filter((line) => line !== own)
-    assert.deepEqual(lines(networkPlan(goal, { ...during, rules: { ...during.rules, nat } })), [
+    assert.deepEqual(lines(networkPlan(desired, { ...during, rules: { ...during.rules, nat } })), [
       '*nat',
       '-I PREROUTING 2 -i rollcall0 -j ROLLCALL-NAMES',
       'COMMIT',
@@ -213,7 +213,7 @@ describe('the ways to other hosts', () => {
     { host: 'host3', subnet: subnet('10.210.3.0/24'), publicKey: key('c'), address: '10.0.77.17', port: 51820 },
   ]
   const peer = { endpoint: '10.0.77.16:51820', subnets: [], received: 12_300_000, sent: 500_000, keepalive: true }
-  const facts = {
+  const input = {
     others,
     peers: [
       { ...peer, publicKey: key('b'), handshakeAt: 990 },
@@ -225,69 +225,69 @@ describe('the ways to other hosts', () => {
       ['host2', 1420],
       ['host3', 1420],
     ]),
-    ...{ mtu: 1420, before: new Map<string, Hearing>(), now: 1000, timeText: String },
+    ...{ mtu: 1420, before: new Map<string, PeerLiveness>(), now: 1000, timeText: String },
   }
   const lineOf = (host: string, { output }: { output: string }) =>
     output.split('\n').find((line) => line.startsWith(host))
 
   /** The line of host2 while it is silent. */
-  const silentLine = () => lineOf('host2', waysToHosts({ ...facts, peers: [] }))
+  const silentLine = () => lineOf('host2', peerReachability({ ...input, peers: [] }))
 
   it('are well while all hosts are heard, and say since when', () => {
-    const first = waysToHosts(facts)
+    const first = peerReachability(input)
     assert.equal(first.status, 'passing')
     matchSnapshot(first.output)
-    const peers = facts.peers.map((each) => ({ ...each, handshakeAt: 1005 }))
-    assertMentions(waysToHosts({ ...facts, peers, before: first.hearings, now: 1010 }).output, 990)
+    const peers = input.peers.map((each) => ({ ...each, handshakeAt: 1005 }))
+    assertMentions(peerReachability({ ...input, peers, before: first.liveness, now: 1010 }).output, 990)
   })
 
   it('name the port, as long as a host is silent that is alive', () => {
-    const peers = facts.peers.map((each) => (each.publicKey === key('c') ? { ...each, handshakeAt: 0 } : each))
+    const peers = input.peers.map((each) => (each.publicKey === key('c') ? { ...each, handshakeAt: 0 } : each))
     const largest = new Map([['host2', 1420]])
-    const silent = waysToHosts({ ...facts, peers, largest })
+    const silent = peerReachability({ ...input, peers, largest })
     assert.equal(silent.status, 'warning')
     assertMentions(silent.output.split('\n')[0], 'host3', 51820, '10.0.77.17')
-    const off = waysToHosts({ ...facts, peers, largest, alive: new Set(['host2']) })
+    const off = peerReachability({ ...input, peers, largest, alive: new Set(['host2']) })
     assert.notEqual(lineOf('host3', off), lineOf('host3', silent))
-    matchSnapshot([silent, off].map((ways) => [lineOf('host3', ways), ways.notes]))
+    matchSnapshot([silent, off].map((result) => [lineOf('host3', result), result.notes]))
   })
 
   it('count as interrupted when nothing came for longer than the other host is ever quiet', () => {
-    const first = waysToHosts({ ...facts, largest: new Map() })
-    const later = (now: number, received: number, before: ReadonlyMap<string, Hearing>) =>
-      waysToHosts({
-        ...{ ...facts, now, before, largest: new Map() },
-        peers: facts.peers.map((each) => ({ ...each, received })),
+    const first = peerReachability({ ...input, largest: new Map() })
+    const later = (now: number, received: number, before: ReadonlyMap<string, PeerLiveness>) =>
+      peerReachability({
+        ...{ ...input, now, before, largest: new Map() },
+        peers: input.peers.map((each) => ({ ...each, received })),
       })
-    assert.equal(later(1039, 12_300_000, first.hearings).status, 'passing')
-    const quiet = later(1040, 12_300_000, first.hearings)
+    assert.equal(later(1039, 12_300_000, first.liveness).status, 'passing')
+    const quiet = later(1040, 12_300_000, first.liveness)
     assert.equal(lineOf('host2', quiet), silentLine())
-    assertMentions(lineOf('host2', later(1050, 12_300_032, quiet.hearings)), 1050)
+    assertMentions(lineOf('host2', later(1050, 12_300_032, quiet.liveness)), 1050)
   })
 
   it('count as interrupted when a host answers no longer, though it tries to get through itself', () => {
-    const first = waysToHosts(facts)
-    const peers = facts.peers.map((each) => ({ ...each, received: 13_000_000 }))
-    const later = { ...facts, peers, before: first.hearings, largest: new Map([['host3', 1420]]) }
-    assertMentions(lineOf('host2', waysToHosts({ ...later, now: 1019 })), 990)
-    assert.equal(lineOf('host2', waysToHosts({ ...later, now: 1020 })), silentLine())
+    const first = peerReachability(input)
+    const peers = input.peers.map((each) => ({ ...each, received: 13_000_000 }))
+    const later = { ...input, peers, before: first.liveness, largest: new Map([['host3', 1420]]) }
+    assertMentions(lineOf('host2', peerReachability({ ...later, now: 1019 })), 990)
+    assert.equal(lineOf('host2', peerReachability({ ...later, now: 1020 })), silentLine())
   })
 
   it('say what to set when large packets get lost', () => {
-    const largest = new Map([...facts.largest, ['host3', 1280]])
-    const ways = waysToHosts({ ...facts, largest })
-    assert.equal(ways.status, 'warning')
-    assertMentions(lineOf('host3', ways), 'NETWORK_MTU=1280')
-    matchSnapshot(lineOf('host3', ways))
-    assertMentions(lineOf('host2', ways), 990)
+    const largest = new Map([...input.largest, ['host3', 1280]])
+    const result = peerReachability({ ...input, largest })
+    assert.equal(result.status, 'warning')
+    assertMentions(lineOf('host3', result), 'NETWORK_MTU=1280')
+    matchSnapshot(lineOf('host3', result))
+    assertMentions(lineOf('host2', result), 990)
   })
 
   it('name the route of this host that leads elsewhere', () => {
     const foreign = readRoutes('[{"dst":"10.210.3.128/25","dev":"eth1"},{"dst":"10.210.0.0/16","dev":"eth2"}]')
-    const ways = waysToHosts({ ...facts, foreign })
-    assertMentions(lineOf('host3', ways), 'ip route delete 10.210.3.128/25 dev eth1')
-    matchSnapshot(lineOf('host3', ways))
-    assertMentions(lineOf('host2', ways), 990)
+    const result = peerReachability({ ...input, foreign })
+    assertMentions(lineOf('host3', result), 'ip route delete 10.210.3.128/25 dev eth1')
+    matchSnapshot(lineOf('host3', result))
+    assertMentions(lineOf('host2', result), 990)
   })
 })
 

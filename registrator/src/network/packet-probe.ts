@@ -9,7 +9,7 @@ import type { Millis } from 'registry/model'
 
 /** The port at which traceroute begins: programs avoid it. */
 const unusedPort = 33434
-const answersWithin: Millis = 1_000
+const replyTimeout: Millis = 1_000
 /** The answer to a datagram may get lost, and kernels limit how many they send. */
 const attempts = 3
 const headers = 28
@@ -33,7 +33,7 @@ async function isAnswered(address: string, size: number): Promise<boolean> {
 function isAnsweredOnce(address: string, size: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = createSocket('udp4')
-    const timer = setTimeout(end, answersWithin, false)
+    const timer = setTimeout(end, replyTimeout, false)
     function end(answer: boolean): void {
       clearTimeout(timer)
       socket.removeAllListeners().on('error', () => {})

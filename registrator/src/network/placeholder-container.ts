@@ -7,25 +7,28 @@ import type Docker from 'dockerode'
 import { networkName } from '../docker/private-address.ts'
 import { addressIn, type Subnet } from '../subnet.ts'
 
-export const keeperName = 'rollcall-network-keeper'
+export const placeholderName = 'rollcall-network-keeper'
 const image = 'rollcall/network'
 
-export class NetworkKeeper {
+export class PlaceholderContainer {
   readonly #docker: Docker
-  /** This process has started the keeper. That of an earlier process may have an earlier image. */
+  /** This process has started the placeholder. That of an earlier process may have an earlier image. */
   #isStarted = false
 
   constructor(docker: Docker) {
     this.#docker = docker
   }
 
-  /** Starts the keeper, unless it runs. @throws Error when the engine refuses */
-  async expect(subnet: Subnet): Promise<void> {
-    if (this.#isStarted && (await this.#docker.listContainers({ filters: { name: [`^/?${keeperName}$`] } })).length > 0)
+  /** Starts the placeholder, unless it runs. @throws Error when the engine refuses */
+  async ensure(subnet: Subnet): Promise<void> {
+    if (
+      this.#isStarted &&
+      (await this.#docker.listContainers({ filters: { name: [`^/?${placeholderName}$`] } })).length > 0
+    )
       return
     await this.remove()
     const container = await this.#docker.createContainer({
-      name: keeperName,
+      name: placeholderName,
       Image: image,
       Entrypoint: ['sleep', 'infinity'],
       User: '10001:10001',
@@ -45,9 +48,9 @@ export class NetworkKeeper {
     this.#isStarted = true
   }
 
-  /** Whether the keeper resolves a registry name, like any container without --dns. @throws Error if it does not run */
-  async findsNames(): Promise<boolean> {
-    const lookup = await this.#docker.getContainer(keeperName).exec({
+  /** Whether the placeholder resolves a registry name, like any container without --dns. @throws Error if it does not run */
+  async resolvesNames(): Promise<boolean> {
+    const lookup = await this.#docker.getContainer(placeholderName).exec({
       Cmd: ['getent', 'hosts', 'consul.service.consul.'],
       AttachStdout: true,
     })
@@ -60,7 +63,7 @@ export class NetworkKeeper {
 
   async remove(): Promise<void> {
     try {
-      await this.#docker.getContainer(keeperName).remove({ force: true, v: true })
+      await this.#docker.getContainer(placeholderName).remove({ force: true, v: true })
     } catch (error) {
       if ((error as { statusCode?: number }).statusCode !== 404) throw error
     }

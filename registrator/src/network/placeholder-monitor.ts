@@ -1,14 +1,14 @@
-/** Decides when the network's keeper starts, and when it looks up a name. The network works even if it fails. */
+/** Decides when the network's placeholder starts, and when it looks up a name. The network works even if it fails. */
 import type { Millis } from 'registry/model'
 import type { Log } from '../log.ts'
 import type { Subnet } from '../subnet.ts'
-import type { NetworkKeeper } from './placeholder-container.ts'
+import type { PlaceholderContainer } from './placeholder-container.ts'
 
-interface KeeperWatchOptions {
+interface PlaceholderMonitorOptions {
   log: Log
   now: () => Millis
-  /** Whether the registry has the name that the keeper looks for, where containers are meant to ask. */
-  registryFinds: () => Promise<boolean>
+  /** Whether the registry has the name that the placeholder looks for, where containers are meant to ask. */
+  registryResolves: () => Promise<boolean>
 }
 
 const startRetry: Millis = 30_000
@@ -16,16 +16,16 @@ const lookupPauses = { found: 600_000, missed: 10_000, lacking: 60_000 }
 /** This many lookups must miss before names count as lacking: a single one may meet a restart of the registry. */
 const missesMin = 2
 
-export class KeeperWatch {
-  readonly #keeper: Pick<NetworkKeeper, 'expect' | 'findsNames'>
-  readonly #options: KeeperWatchOptions
+export class PlaceholderMonitor {
+  readonly #placeholder: Pick<PlaceholderContainer, 'ensure' | 'resolvesNames'>
+  readonly #options: PlaceholderMonitorOptions
   #startAt: Millis = 0
   #startFailure = ''
   #lookupAt: Millis = 0
   #misses = 0
 
-  constructor(keeper: Pick<NetworkKeeper, 'expect' | 'findsNames'>, options: KeeperWatchOptions) {
-    this.#keeper = keeper
+  constructor(placeholder: Pick<PlaceholderContainer, 'ensure' | 'resolvesNames'>, options: PlaceholderMonitorOptions) {
+    this.#placeholder = placeholder
     this.#options = options
   }
 
@@ -35,11 +35,11 @@ export class KeeperWatch {
   }
 
   /** To be called while the registry answers. Does not wait for a lookup. @throws Error when Docker is away */
-  async tend(subnet: Subnet): Promise<void> {
+  async ensureRunning(subnet: Subnet): Promise<void> {
     const { log, now } = this.#options
     if (now() < this.#startAt) return
     try {
-      await this.#keeper.expect(subnet)
+      await this.#placeholder.ensure(subnet)
     } catch (error) {
       const { message, syscall } = error as NodeJS.ErrnoException
       if (syscall === 'connect') throw error
@@ -53,8 +53,8 @@ export class KeeperWatch {
 
   async #lookUp(): Promise<void> {
     this.#lookupAt = Number.POSITIVE_INFINITY
-    const canBeFound = await this.#options.registryFinds()
-    const isFound = canBeFound ? await this.#keeper.findsNames().catch(() => undefined) : undefined
+    const canBeFound = await this.#options.registryResolves()
+    const isFound = canBeFound ? await this.#placeholder.resolvesNames().catch(() => undefined) : undefined
     if (isFound !== undefined) this.#misses = isFound ? 0 : this.#misses + 1
     this.#lookupAt =
       this.#options.now() + lookupPauses[isFound === true ? 'found' : this.lacksNames ? 'lacking' : 'missed']

@@ -23,11 +23,11 @@ function lonelyHost(files: Record<string, string>, answersDns: boolean, projects
   const tools = {
     state: async () => state,
     makeTunnel: async () => readTunnel('[{"mtu":1420,"flags":[],"addr_info":[]}]', '(none)\t(none)\t40000\toff\n'),
-    async execute({ program, words, input = [] }: Command) {
-      commands.push(`${program} ${words.join(' ')}`, ...input)
+    async execute({ program, args, input = [] }: Command) {
+      commands.push(`${program} ${args.join(' ')}`, ...input)
     },
     publicKey: async () => key('a'),
-    askDns: async () => (answersDns ? 'found' : 'silent'),
+    queryDns: async () => (answersDns ? 'found' : 'silent'),
     read: async (file: string) => files[file] ?? assert.fail('no such file'),
   }
   const network = new PrivateNetwork({
@@ -67,10 +67,10 @@ describe('a host of the private network for which all is well', () => {
     const network = new PrivateNetwork({
       client: { catalog, agent } as unknown as Client,
       docker: {
-        expect: nothing,
+        ensure: nothing,
         guests: async () => world.guests,
         needsMasquerade: nothing,
-        keeper: { expect: nothing },
+        placeholder: { ensure: nothing },
       } as never,
       tools: { state, recentState: state, execute, publicKey: async () => key('a'), write: nothing } as never,
       ...{ log: () => {}, port: 51820, mtu: 1420, privateKeyFile: '/key', dns: undefined, projects },

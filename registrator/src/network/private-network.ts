@@ -13,13 +13,13 @@ import { type Millis, privateNetworkService } from 'registry/model'
 import type { Log } from '../log.ts'
 import { addressIn, freeSubnet, overlaps, type Subnet, subnetText } from '../subnet.ts'
 import type { DockerNetwork } from './docker-network.ts'
-import { foreignRoutes, noSubnetText, obstacleTo } from './foreign-routes.ts'
+import { conflictingRoute, foreignRoutes, noSubnetText } from './foreign-routes.ts'
 import { type HostEntry, isSameEntry, readHostEntries, registrationOf } from './host-entries.ts'
 import type { HostTools } from './host-tools.ts'
 import { type KernelState, type Route, settingsOf } from './kernel-state.ts'
 import { type Command, networkPlan, removalPlan, withoutDnsPlan } from './network-plan.ts'
-import { type Hearing, waysToHosts } from './peer-reachability.ts'
-import { KeeperWatch } from './placeholder-monitor.ts'
+import { type PeerLiveness, peerReachability } from './peer-reachability.ts'
+import { PlaceholderMonitor } from './placeholder-monitor.ts'
 import type { Projects } from './projects/projects.ts'
 
 interface PrivateNetworkOptions {
@@ -67,7 +67,7 @@ export class PrivateNetwork {
   #addresses = new Map<string, string>()
   /** Addresses of the guests that the rules let in. */
   #guests: readonly string[] = []
-  #hearings: ReadonlyMap<string, Hearing> = new Map()
+  #liveness: ReadonlyMap<string, PeerLiveness> = new Map()
   #largest = new Map<string, number>()
   #probe: Promise<void> | undefined
   #isCalm = false
@@ -75,7 +75,7 @@ export class PrivateNetwork {
   #settled: { at: Millis; settings: unknown; entry: () => Omit<HostEntry, 'host'> } | undefined
   /** Status and notes with which the health check was registered last. */
   #check: Parameters<typeof registrationOf>[1]
-  readonly #keeper: KeeperWatch
+  readonly #placeholder: PlaceholderMonitor
   /** When the agent stopped answering DNS. */
   #silentSince: Millis | undefined
   /** The kernel is read and changed by one caller at a time. */
@@ -89,8 +89,8 @@ export class PrivateNetwork {
     this.#options = options
     this.#ledDns = options.dns
     const { docker, tools, dns, log, now } = options
-    const registryFinds = async () => dns !== undefined && (await tools.askDns(dns)) === 'found'
-    this.#keeper = new KeeperWatch(docker.keeper, { log, now, registryFinds })
+    const registryResolves = async () => dns !== undefined && (await tools.queryDns(dns)) === 'found'
+    this.#placeholder = new PlaceholderMonitor(docker.placeholder, { log, now, registryResolves })
   }
 
   /** Waits for news of other hosts, some seconds at most. @throws Error when something has to be tried again */
@@ -141,7 +141,7 @@ export class PrivateNetwork {
     await this.#announce(entry())
     // Another host may have claimed the subnet at the same moment: the catalog decides.
     if (!isHeld) return
-    await docker.expect(subnet, mtu)
+    await docker.ensure(subnet, mtu)
     await this.#remember({ host, instances })
     this.#settled = { at: now(), settings: settingsOf(state), entry }
     const connected = await this.#connect(dns)
@@ -168,7 +168,7 @@ export class PrivateNetwork {
   /** After a failed round: the ways to other hosts stay, and containers find names outside, unless the agent is back in a moment. */
   async keep(): Promise<void> {
     const { tools, dns, now } = this.#options
-    const isAnswered = dns !== undefined && (await tools.askDns(dns)) !== 'silent'
+    const isAnswered = dns !== undefined && (await tools.queryDns(dns)) !== 'silent'
     this.#silentSince = isAnswered ? undefined : (this.#silentSince ?? now())
     const isAway = this.#silentSince !== undefined && now() - this.#silentSince >= restartLasts
     const state = await this.#look()
@@ -181,8 +181,8 @@ export class PrivateNetwork {
     const { docker, tools } = this.#options
     await docker.remove()
     await this.#execute(removalPlan(await tools.state()))
-    await tools.forget(this.#memory)
-    await tools.forget(projectMemoryOf(this.#options.privateKeyFile))
+    await tools.remove(this.#memory)
+    await tools.remove(projectMemoryOf(this.#options.privateKeyFile))
     await this.#withdraw('')
   }
 
@@ -256,32 +256,32 @@ export class PrivateNetwork {
     return state
   }
 
-  /** Looks after the keeper, and tells the cluster which hosts this one reaches. */
+  /** Looks after the placeholder, and tells the cluster which hosts this one reaches. */
   async #report(entry: () => Omit<HostEntry, 'host'>, state: KernelState): Promise<void> {
     const { client, mtu, now, timeText, projects, projectRefusal } = this.#options
     const { others } = this.#entries()
-    await this.#keeper.tend(entry().subnet)
+    await this.#placeholder.ensureRunning(entry().subnet)
     if (state.tunnel === undefined) return
     const foreign = foreignRoutes(state)
     const members = (await client.agent.members()).value
     const alive = new Set(members.filter(({ Status }) => Status === 1).map(({ Name }) => Name))
     if (projects !== undefined) projects.alive = alive
     // A packet that gets no answer takes seconds, for which no change of the network should wait.
-    this.#probe ??= this.#measure(others.filter(({ subnet }) => obstacleTo(subnet, foreign) === undefined)).finally(
-      () => {
-        this.#probe = undefined
-      },
-    )
+    this.#probe ??= this.#measure(
+      others.filter(({ subnet }) => conflictingRoute(subnet, foreign) === undefined),
+    ).finally(() => {
+      this.#probe = undefined
+    })
     const { peers } = state.tunnel
-    const facts = { others, peers, foreign, alive, largest: this.#largest, mtu, before: this.#hearings }
-    const { status, output, notes, hearings } = waysToHosts({
+    const facts = { others, peers, foreign, alive, largest: this.#largest, mtu, before: this.#liveness }
+    const { status, output, notes, liveness } = peerReachability({
       ...facts,
-      lacksNames: this.#keeper.lacksNames,
-      projectTroubles: [this.#projectFailure ?? projectRefusal ?? projects?.troubles ?? []].flat(),
+      lacksNames: this.#placeholder.lacksNames,
+      projectWarnings: [this.#projectFailure ?? projectRefusal ?? projects?.warnings ?? []].flat(),
       now: now() / 1000,
       timeText,
     })
-    this.#hearings = hearings
+    this.#liveness = liveness
     this.#isCalm = status === 'passing' && others.every(({ host }) => this.#largest.has(host))
     const registration = registrationOf(entry(), { status, notes })
     await client.agent.updateCheck(`service:${registration.ID}`, status, output)
@@ -328,9 +328,9 @@ export class PrivateNetwork {
   async #execute(commands: readonly Command[]): Promise<void> {
     for (const command of commands) {
       this.#settled = undefined
-      const { program, words, input = [] } = command
+      const { program, args, input = [] } = command
       const shown = input.length > loggedLinesMax ? [`${input.length} lines`] : input
-      this.#options.log('info', [`${program} ${words.join(' ')}`, ...shown].join('\n  '))
+      this.#options.log('info', [`${program} ${args.join(' ')}`, ...shown].join('\n  '))
       await this.#options.tools.execute(command)
     }
   }

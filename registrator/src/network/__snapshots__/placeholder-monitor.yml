@@ -1,2 +1,2 @@
-the keeper of the network that cannot start is tried twice a minute, and named once:
+the placeholder container that cannot start is tried twice a minute, and named once:
   - '"docker network prune" may remove the network: No such image'

@@ -13,7 +13,7 @@ export interface ListedNetwork {
   Options?: Record<string, string> | null
 }
 
-interface InspectedEndpoint {
+interface InspectedAttachment {
   IPAddress?: string
   Aliases?: string[] | null
   DNSNames?: string[] | null
@@ -26,11 +26,11 @@ export interface InspectedContainer {
   State: { Running: boolean }
   Config: { Labels?: Record<string, string> | null }
   HostConfig: { Dns?: string[] | null; DnsOptions?: string[] | null; DnsSearch?: string[] | null }
-  NetworkSettings?: { Networks?: Record<string, InspectedEndpoint | null> | null } | null
+  NetworkSettings?: { Networks?: Record<string, InspectedAttachment | null> | null } | null
 }
 
-/** A place from which the packets of a container may come. */
-export interface Endpoint {
+/** A container's address in one bridge network. */
+export interface NetworkAttachment {
   bridge: string
   address: string
   /** The network is the project's own: no container of another project has this address later. */
@@ -38,8 +38,8 @@ export interface Endpoint {
 }
 
 export interface LocalContainer extends Omit<ProjectContainer, 'host' | 'address'> {
-  /** The container's endpoints; the first has its default route. None while it does not run. */
-  endpoints: Endpoint[]
+  /** The container's attachments; the first has its default route. None while it does not run. */
+  attachments: NetworkAttachment[]
 }
 
 export interface ResolverSettings {
@@ -77,17 +77,17 @@ export function localContainers(
     if (compose === undefined || !projects.includes(compose.project)) return []
     const { project, service } = compose
     const name = Name.replace(/^\//, '')
-    const places = Object.entries(NetworkSettings?.Networks ?? {})
-      .flatMap(([each, endpoint]) =>
-        byName.has(each) ? { network: byName.get(each) as ListedNetwork, ...endpoint } : [],
+    const attached = Object.entries(NetworkSettings?.Networks ?? {})
+      .flatMap(([each, attachment]) =>
+        byName.has(each) ? { network: byName.get(each) as ListedNetwork, ...attachment } : [],
       )
       .sort(byDefaultRoute)
-    const endpoints = places.flatMap(({ network, IPAddress: address = '' }) => {
+    const attachments = attached.flatMap(({ network, IPAddress: address = '' }) => {
       const bridge = bridgeOf(network)
       const isUsable = State.Running && bridge !== undefined && parseSubnet(address) !== undefined
       return isUsable ? { bridge, address, isOwn: projectOf(network) === project } : []
     })
-    const own = places
+    const own = attached
       .filter(({ network }) => projectOf(network) === project && network.Driver === 'bridge')
       .map(({ network, Aliases, DNSNames }) => {
         const given = [...(Aliases ?? []), ...(DNSNames ?? [])]
@@ -97,14 +97,14 @@ export function localContainers(
           .map((each) => each.toLowerCase())
         return { name: network.Name, aliases: [...new Set(aliases)], isInternal: network.Internal }
       })
-    const nameFault = nameFaultOf(HostConfig, resolver)
-    return [{ project, name, isRunning: State.Running, nameFault, networks: own, endpoints }]
+    const nameFault = nameProblemOf(HostConfig, resolver)
+    return [{ project, name, isRunning: State.Running, nameFault, networks: own, attachments }]
   })
   return found.sort((one, other) => (one.name < other.name ? -1 : 1))
 }
 
 /** Orders networks as Docker does when it chooses the default route. */
-function byDefaultRoute(...both: (InspectedEndpoint & { network: ListedNetwork })[]): number {
+function byDefaultRoute(...both: (InspectedAttachment & { network: ListedNetwork })[]): number {
   const [one, other] = both as [(typeof both)[0], (typeof both)[0]]
   return (
     (other.GwPriority ?? 0) - (one.GwPriority ?? 0) ||
@@ -115,7 +115,7 @@ function byDefaultRoute(...both: (InspectedEndpoint & { network: ListedNetwork }
 
 export const isNdots = (option: string): boolean => option.startsWith('ndots:')
 
-function nameFaultOf(
+function nameProblemOf(
   { Dns, DnsOptions, DnsSearch }: InspectedContainer['HostConfig'],
   resolver: ResolverSettings,
 ): NameFault | undefined {

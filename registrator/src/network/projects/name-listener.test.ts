@@ -11,7 +11,7 @@ describe('the listener for names of projects', () => {
   const names: Record<string, string[]> = { db: ['10.212.4.1', '10.212.6.1'], stopped: [], many }
   let upstreams: number[] = []
   const listener = new NameListener({
-    addresses: async (asker, name) => (asker === '127.0.0.1' ? names[name] : undefined),
+    addresses: async (client, name) => (client === '127.0.0.1' ? names[name] : undefined),
     upstreams: () => upstreams.map((port) => ({ address: '127.0.0.1', port })),
   })
   /** Stands for the registry. */

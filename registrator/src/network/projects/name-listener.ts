@@ -1,5 +1,5 @@
 /**
- * Answers the questions of a project's containers for their neighbours on other hosts, over UDP and TCP, and passes all others on as they
+ * Answers the DNS queries of a project's containers for their neighbours on other hosts, over UDP and TCP, and passes all others on as they
  * are. It listens in the host's network, where it sees the address of the container that asks.
  */
 import { createSocket, type Socket as UdpSocket } from 'node:dgram'
@@ -14,12 +14,12 @@ import { lease } from './project-rules.ts'
 
 export interface NameSource {
   /** Empty for a project's name without running containers; undefined if no remote neighbour has the name. */
-  addresses(asker: string, name: string): Promise<readonly string[] | undefined>
-  /** The servers for all other questions; the next is asked when one is away. */
-  upstreams(asker: string): readonly { address: string; port: number }[]
+  addresses(client: string, name: string): Promise<readonly string[] | undefined>
+  /** The servers for all other queries; the next is asked when one is away. */
+  upstreams(client: string): readonly { address: string; port: number }[]
 }
 
-/** TTL of answers in seconds. A container keeps its address, so this only delays news of further instances. */
+/** TTL of answers in seconds. A container keeps its address, so this only delays the discovery of further instances. */
 const ttl = 5
 /** Timeout for upstream servers. Docker waits 4 s for a server, and then asks the next. */
 const upstreamTimeout: Millis = 5_000
@@ -34,7 +34,7 @@ export class NameListener {
   #sockets: { udp: UdpSocket; tcp: Server } | undefined
   #pending = 0
   #renewal: NodeJS.Timeout | undefined
-  /** Why the kernel leads no questions here; '' while it does. */
+  /** Why the kernel leads no queries here; '' while it does. */
   leaseFailure = ''
 
   constructor(source: NameSource) {
@@ -43,24 +43,24 @@ export class NameListener {
 
   /**
    * Does nothing while it listens.
-   * @param former the ports of the last run, to which conntrack leads some questions for half a minute more. Without these, or where they
+   * @param previous the ports of the last run, to which conntrack leads some queries for half a minute more. Without these, or where they
    * are taken, the system chooses
    */
-  async listen(address: string, former?: Record<Transport, number>): Promise<Record<Transport, number>> {
+  async listen(address: string, previous?: Record<Transport, number>): Promise<Record<Transport, number>> {
     if (this.#sockets === undefined) {
-      const udp = createSocket('udp4').on('message', async (packet, { address: asker, port }) => {
-        const reply = await this.#reply(packet, asker, 'udp')
-        if (reply !== undefined && port !== 0) udp.send(reply, port, asker, () => {})
+      const udp = createSocket('udp4').on('message', async (packet, { address: client, port }) => {
+        const reply = await this.#reply(packet, client, 'udp')
+        if (reply !== undefined && port !== 0) udp.send(reply, port, client, () => {})
       })
       const tcp = createServer({ allowHalfOpen: true }, (socket) => this.#serve(socket))
       tcp.maxConnections = pendingMax
       this.#sockets = { udp, tcp }
       try {
-        await once(udp.bind(former?.udp ?? 0, address), 'listening')
-        await once(tcp.listen(former?.tcp ?? 0, address), 'listening')
+        await once(udp.bind(previous?.udp ?? 0, address), 'listening')
+        await once(tcp.listen(previous?.tcp ?? 0, address), 'listening')
       } catch (error) {
         this.close()
-        if (former !== undefined) return this.listen(address)
+        if (previous !== undefined) return this.listen(address)
         throw error
       }
       for (const each of [udp, tcp]) each.on('error', () => {})
@@ -110,16 +110,18 @@ export class NameListener {
     })
   }
 
-  async #reply(packet: Buffer, asker: string, transport: Transport): Promise<Uint8Array | undefined> {
+  async #reply(packet: Buffer, client: string, transport: Transport): Promise<Uint8Array | undefined> {
     const query = decode(packet)
     if (query === undefined || query.response || this.#pending >= pendingMax) return undefined
     this.#pending++
     try {
       const [question] = query.questions
       const isPlain = query.opcode === opcodes.QUERY && query.questions.length === 1 && question?.class === classes.IN
-      const addresses = isPlain ? await this.#source.addresses(asker, question.name.join('.').toLowerCase()) : undefined
+      const addresses = isPlain
+        ? await this.#source.addresses(client, question.name.join('.').toLowerCase())
+        : undefined
       if (addresses !== undefined) return answer(query, addresses, transport)
-      const upstreams = this.#source.upstreams(asker)
+      const upstreams = this.#source.upstreams(client)
       for (const upstream of upstreams) {
         const isLast = upstream === upstreams.at(-1)
         const reply = await exchange(packet, upstream, transport, isLast ? upstreamTimeout : nextUpstreamAfter)

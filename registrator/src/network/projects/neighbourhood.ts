@@ -8,19 +8,19 @@ import { blockOf, projectPool } from './tunnel-addresses.ts'
 
 export class Neighbourhood {
   readonly #all: readonly ProjectContainer[]
-  readonly #askers: ReadonlyMap<string, ProjectContainer>
+  readonly #clients: ReadonlyMap<string, ProjectContainer>
   readonly #remoteNames: ReadonlySet<string>
   readonly #shared: ReadonlySet<string>
   readonly #destinations = new Map<ProjectContainer, Map<string, Destination>>()
 
   constructor(
-    local: readonly (ProjectContainer & Pick<LocalContainer, 'endpoints'>)[],
+    local: readonly (ProjectContainer & Pick<LocalContainer, 'attachments'>)[],
     remote: readonly ProjectContainer[],
   ) {
     this.#all = [...local, ...remote]
-    this.#askers = new Map(local.flatMap((each) => each.endpoints.map(({ address }) => [address, each])))
+    this.#clients = new Map(local.flatMap((each) => each.attachments.map(({ address }) => [address, each])))
     this.#shared = new Set(
-      local.flatMap(({ endpoints }) => endpoints.flatMap(({ address, isOwn }) => (isOwn ? [] : address))),
+      local.flatMap(({ attachments }) => attachments.flatMap(({ address, isOwn }) => (isOwn ? [] : address))),
     )
     this.#remoteNames = new Set(
       remote.flatMap(({ name, networks }) => [name.toLowerCase(), ...networks.flatMap(({ aliases }) => aliases)]),
@@ -31,8 +31,8 @@ export class Neighbourhood {
     return this.#remoteNames.has(name)
   }
 
-  hasAsker(address: string): boolean {
-    return this.#askers.has(address)
+  hasClient(address: string): boolean {
+    return this.#clients.has(address)
   }
 
   /** Whether the address belongs to a network that is not the project's own. */
@@ -41,10 +41,10 @@ export class Neighbourhood {
   }
 
   destination(address: string, name: string): Destination | undefined {
-    const asker = this.#askers.get(address)
-    if (asker === undefined) return undefined
-    if (!this.#destinations.has(asker)) this.#destinations.set(asker, destinationsOf(asker, this.#all))
-    return this.#destinations.get(asker)?.get(name)
+    const client = this.#clients.get(address)
+    if (client === undefined) return undefined
+    if (!this.#destinations.has(client)) this.#destinations.set(client, destinationsOf(client, this.#all))
+    return this.#destinations.get(client)?.get(name)
   }
 }
 
@@ -52,7 +52,7 @@ interface RemoteContainers {
   remote: ProjectContainer[]
   /** Address blocks of the hosts with which this one shares a project. */
   blocks: Map<string, Subnet>
-  troubles: string[]
+  warnings: string[]
 }
 
 export function remoteContainers(
@@ -60,17 +60,17 @@ export function remoteContainers(
   others: readonly HostEntry[],
   routes: readonly Route[],
 ): RemoteContainers {
-  const found: RemoteContainers = { remote: [], blocks: new Map(), troubles: [] }
+  const found: RemoteContainers = { remote: [], blocks: new Map(), warnings: [] }
   for (const { host, subnet, meta } of others) {
     const { projects, containers } = readProjects(host, meta)
     if (!projects.some((project) => names.includes(project))) continue
     const block = blockOf(subnet)
-    const obstacle = routes.find(
+    const conflict = routes.find(
       (route) => route.device !== tunnel && route.subnet.bits >= projectPool.bits && overlaps(route.subnet, block),
     )
-    if (obstacle !== undefined) {
-      found.troubles.push(
-        `the projects of ${host} (${subnetText(block)}) are not reached: this host routes ${subnetText(obstacle.subnet)} to ${obstacle.device}`,
+    if (conflict !== undefined) {
+      found.warnings.push(
+        `the projects of ${host} (${subnetText(block)}) are not reached: this host routes ${subnetText(conflict.subnet)} to ${conflict.device}`,
       )
       continue
     }

@@ -1,4 +1,4 @@
-/** Asks Docker for the containers and networks of projects, and hears when they change. */
+/** Asks Docker for the containers and networks of projects, and subscribes to their changes. */
 import type { IncomingMessage } from 'node:http'
 import type Docker from 'dockerode'
 import type { Millis } from 'registry/model'
@@ -10,7 +10,7 @@ interface DockerState {
   networks: ListedNetwork[]
 }
 
-const answerWithin: Millis = 10_000
+const requestTimeout: Millis = 10_000
 const events = {
   type: ['container', 'network'],
   event: ['create', 'start', 'die', 'destroy', 'rename', 'connect', 'disconnect'],
@@ -19,7 +19,7 @@ const events = {
 export class ProjectDocker {
   readonly #docker: Docker
   /** Inspected containers by id, each with what the list said of it at that time. */
-  #inspected = new Map<string, { facts: string; container: InspectedContainer }>()
+  #inspected = new Map<string, { fingerprint: string; container: InspectedContainer }>()
   #isSubscribed = false
 
   /** @param host like DOCKER_HOST */
@@ -41,17 +41,17 @@ export class ProjectDocker {
   }
 
   async state(projects: readonly string[]): Promise<DockerState> {
-    const abortSignal = AbortSignal.timeout(answerWithin)
+    const abortSignal = AbortSignal.timeout(requestTimeout)
     const label = 'com.docker.compose.project'
     const listed = await this.#docker.listContainers({ all: true, filters: { label: [label] }, abortSignal })
     const networks = (await this.#docker.listNetworks({ abortSignal })) as ListedNetwork[]
-    const inspected = new Map<string, { facts: string; container: InspectedContainer }>()
+    const inspected = new Map<string, { fingerprint: string; container: InspectedContainer }>()
     for (const { Id, Names, State, Labels, NetworkSettings } of listed) {
       if (!projects.includes(Labels[label] ?? '')) continue
-      const facts = JSON.stringify([Names, State, NetworkSettings])
+      const fingerprint = JSON.stringify([Names, State, NetworkSettings])
       const known = this.#inspected.get(Id)
-      const container = known?.facts === facts ? known.container : await this.#inspect(Id)
-      if (container !== undefined) inspected.set(Id, { facts, container })
+      const container = known?.fingerprint === fingerprint ? known.container : await this.#inspect(Id)
+      if (container !== undefined) inspected.set(Id, { fingerprint, container })
     }
     this.#inspected = inspected
     return { containers: [...inspected.values()].map(({ container }) => container), networks }
@@ -60,7 +60,7 @@ export class ProjectDocker {
   /** Undefined if the container was removed a moment ago. */
   async #inspect(id: string): Promise<InspectedContainer | undefined> {
     try {
-      const abortSignal = AbortSignal.timeout(answerWithin)
+      const abortSignal = AbortSignal.timeout(requestTimeout)
       const { Id, Name, State, Config, HostConfig, NetworkSettings } = (await this.#docker
         .getContainer(id)
         .inspect({ abortSignal })) as InspectedContainer

@@ -4,12 +4,12 @@
  * Containers stay in their own networks. The host translates their addresses at the tunnel, and lets through what goes between
  * neighbours; the other host checks the same. Rules name the bridge as well as the address: a network that is made anew has another bridge, so
  * a rule that is out of date leads to no other project. In a network that projects share, a rule holds only while this program
- * lives to keep it up to date. Only packets of the tunnel and questions for names come to these chains.
+ * lives to keep it up to date. Only packets of the tunnel and queries for names come to these chains.
  */
 import { mayTalk, type ProjectContainer } from 'registry/projects'
 import { subnetText } from '../../subnet.ts'
 import { type Table, tunnel } from '../kernel-state.ts'
-import type { Endpoint } from './local-containers.ts'
+import type { NetworkAttachment } from './local-containers.ts'
 import { projectPool } from './tunnel-addresses.ts'
 
 export interface Chain {
@@ -27,17 +27,17 @@ export interface ProjectRules {
   destination: string[]
 }
 
-interface ListenerPlace {
+interface ListenerAddress {
   address: string
   udp: number
   tcp: number
-  /** Questions for these name servers go to the listener. */
+  /** Queries for these name servers go to the listener. */
   servers: readonly string[]
 }
 
 export const projectChainPrefix = 'ROLLCALL-P-'
 
-/** A list of the kernel's module `recent`. Questions go to the listener only while it renews its entry there, so none goes to one that was killed. */
+/** A list of the kernel's module `recent`. Queries go to the listener only while it renews its entry there, so none goes to one that was killed. */
 export const lease = { name: 'rollcall', seconds: 2 }
 
 const isAlive = `-m recent --rcheck --seconds ${lease.seconds} --name ${lease.name} --mask 0.0.0.0 --rsource`
@@ -49,25 +49,25 @@ const chain = (table: Table, name: string, rules: readonly string[]): Chain => (
 })
 const jump = ({ name }: Chain): string => `-j ${name}`
 
-type Placed = ProjectContainer & { endpoints: readonly Endpoint[] }
+type AttachedContainer = ProjectContainer & { attachments: readonly NetworkAttachment[] }
 
 /** @param bridges the bridges of the projects' own networks */
 export function projectRules(
-  local: readonly Placed[],
+  local: readonly AttachedContainer[],
   remote: readonly ProjectContainer[],
   bridges: readonly string[],
-  listener: ListenerPlace | undefined,
+  listener: ListenerAddress | undefined,
 ): ProjectRules {
   const byProject = Map.groupBy(remote, ({ project }) => project)
   /** Chains that accept neighbours, by the addresses of the neighbours. */
   const lists = new Map<string, Chain>()
   const rules = { out: [] as string[], in: [] as string[], source: [] as string[], target: [] as string[] }
   for (const container of local) {
-    const { endpoints } = container
+    const { attachments } = container
     const neighbours = (byProject.get(container.project) ?? [])
       .filter((each) => mayTalk(container, each))
       .map(({ address }) => address)
-    const target = endpoints.find(({ isOwn }) => isOwn)
+    const target = attachments.find(({ isOwn }) => isOwn)
     if (neighbours.length === 0 || target === undefined) continue
     const accepted = neighbours.flatMap((address) => [
       `-d ${address}/32 -o ${tunnel} -j ACCEPT`,
@@ -75,7 +75,7 @@ export function projectRules(
     ])
     const list = lists.get(`${neighbours}`) ?? chain('filter', `${lists.size + 1}`, accepted)
     lists.set(`${neighbours}`, list)
-    for (const { bridge, address, isOwn } of endpoints) {
+    for (const { bridge, address, isOwn } of attachments) {
       const outcome = isOwn ? jump(list) : `${isAlive} ${jump(list)}`
       rules.out.push(`-s ${address}/32 -i ${bridge} ${outcome}`)
       rules.in.push(`-d ${address}/32 -o ${bridge} ${outcome}`)
@@ -83,7 +83,7 @@ export function projectRules(
     }
     rules.target.push(`-d ${container.address}/32 -j DNAT --to-destination ${target.address}`)
     // The container's answers would leave through another network than the one through which it was asked.
-    if (target !== endpoints[0]) rules.source.push(`-d ${target.address}/32 -j MASQUERADE`)
+    if (target !== attachments[0]) rules.source.push(`-d ${target.address}/32 -j MASQUERADE`)
   }
   // Open connections of TCP pass two rules. Datagrams are checked each: their receiver may have changed.
   const open = ['-p tcp -m conntrack --ctstate ESTABLISHED -j ACCEPT', '-m conntrack --ctstate RELATED -j ACCEPT']
@@ -102,8 +102,8 @@ export function projectRules(
   }
 }
 
-/** The ports to which these rules of the table `nat` lead questions. */
-export function listenerPorts(nat: readonly string[]): Pick<ListenerPlace, 'udp' | 'tcp'> | undefined {
+/** The ports to which these rules of the table `nat` lead queries. */
+export function listenerPorts(nat: readonly string[]): Pick<ListenerAddress, 'udp' | 'tcp'> | undefined {
   const [udp, tcp] = ['udp', 'tcp'].map((protocol) => {
     const rule = nat.find((line) => line.startsWith(`-A ${projectChainPrefix}LISTENER -p ${protocol} `))
     return Number(rule?.split(':').at(-1))
@@ -111,27 +111,31 @@ export function listenerPorts(nat: readonly string[]): Pick<ListenerPlace, 'udp'
   return udp && tcp ? { udp, tcp } : undefined
 }
 
-function nameChains(local: readonly Placed[], bridges: readonly string[], place: ListenerPlace): Chain[] {
+function nameChains(
+  local: readonly AttachedContainer[],
+  bridges: readonly string[],
+  listenerAddress: ListenerAddress,
+): Chain[] {
   const protocols = ['udp', 'tcp'] as const
   const listener = chain(
     'nat',
     'LISTENER',
-    protocols.map((each) => `-p ${each} -j DNAT --to-destination ${place.address}:${place[each]}`),
+    protocols.map((each) => `-p ${each} -j DNAT --to-destination ${listenerAddress.address}:${listenerAddress[each]}`),
   )
   // A whole bridge, so that the first question of a new container comes here, too.
-  const elsewhere = local.flatMap(({ endpoints }) => endpoints.filter(({ bridge }) => !bridges.includes(bridge)))
+  const elsewhere = local.flatMap(({ attachments }) => attachments.filter(({ bridge }) => !bridges.includes(bridge)))
   const from = [
     ...bridges.map((bridge) => `-i ${bridge}`),
     ...elsewhere.map(({ bridge, address }) => `-s ${address}/32 -i ${bridge}`),
   ]
-  const askers = chain(
+  const clients = chain(
     'nat',
     'ASKERS',
     from.map((each) => `${each} ${jump(listener)}`),
   )
-  const questions = place.servers.flatMap((server) =>
-    protocols.map((each) => `-d ${server}/32 -p ${each} -m ${each} --dport 53 ${isAlive} ${jump(askers)}`),
+  const queries = listenerAddress.servers.flatMap((server) =>
+    protocols.map((each) => `-d ${server}/32 -p ${each} -m ${each} --dport 53 ${isAlive} ${jump(clients)}`),
   )
   // scripts/host/dns-standby.sh knows this name.
-  return [listener, askers, chain('nat', 'NAMES', questions)]
+  return [listener, clients, chain('nat', 'NAMES', queries)]
 }

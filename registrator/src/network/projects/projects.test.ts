@@ -8,8 +8,8 @@ import { type KernelState, readRoutes, readTunnel, type Table } from '../kernel-
 import { parseNetworkOptions } from '../network-command.ts'
 import { networkPlan, removalPlan } from '../network-plan.ts'
 import type { InspectedContainer, ListedNetwork } from './local-containers.ts'
-import { type ProjectGoal, Projects } from './projects.ts'
-import { addressCount, blockOf, placesFor } from './tunnel-addresses.ts'
+import { type DesiredProjects, Projects } from './projects.ts'
+import { addressCount, assignSlots, blockOf } from './tunnel-addresses.ts'
 
 const subnet = (text: string) => parseSubnet(text) as Subnet
 const network = (Name: string, project?: string): ListedNetwork => ({
@@ -30,11 +30,11 @@ function inspected(
   HostConfig = {},
 ): InspectedContainer {
   const Labels = { 'com.docker.compose.project': project, 'com.docker.compose.service': service }
-  const endpoints = Object.entries(addresses).map(([name, IPAddress]) => [
+  const attachments = Object.entries(addresses).map(([name, IPAddress]) => [
     name,
     { IPAddress, Aliases: ['0123456789ab', service] },
   ])
-  const NetworkSettings = { Networks: Object.fromEntries(endpoints) }
+  const NetworkSettings = { Networks: Object.fromEntries(attachments) }
   return {
     Id: '0123456789abcdef',
     Name: `/${project}-${service}-1`,
@@ -106,7 +106,7 @@ function host(containers: InspectedContainer[], files: Record<string, string> = 
 const webs = ['blog', 'forum', 'app'].map((project, at) =>
   inspected(project, 'web', { [`${project}_default`]: `172.2${at}.0.2` }),
 )
-const rulesOf = ({ chains }: ProjectGoal, name: string) =>
+const rulesOf = ({ chains }: DesiredProjects, name: string) =>
   chains.find((each) => each.name === `ROLLCALL-P-${name}`)?.rules
 
 describe('the projects that a host has named', () => {
@@ -115,7 +115,7 @@ describe('the projects that a host has named', () => {
     await apply()
     assert.deepEqual(published(), ['blog-web-1 10.212.2.1', 'forum-web-1 10.212.2.2'])
     const found = await Promise.all(
-      ['172.20.0.2', '172.21.0.2', '172.22.0.2'].map((asker) => projects.addresses(asker, 'db')),
+      ['172.20.0.2', '172.21.0.2', '172.22.0.2'].map((client) => projects.addresses(client, 'db')),
     )
     assert.deepEqual(found, [['10.212.4.1'], ['10.212.4.2'], undefined])
     assert.equal(await projects.addresses('172.20.0.2', 'forum-db-2'), undefined)
@@ -195,12 +195,12 @@ describe('the projects that a host has named', () => {
 
   it('an address is given again only when all are given, the one that was not in use for longest first', () => {
     const all = Array.from({ length: addressCount }, (_, at) => `c${at}`)
-    const places = placesFor(
+    const places = assignSlots(
       ['new', ...all.slice(2)],
-      placesFor(all.slice(2), placesFor(all.toSpliced(1, 1), placesFor(all, []))),
+      assignSlots(all.slice(2), assignSlots(all.toSpliced(1, 1), assignSlots(all, []))),
     )
     assert.deepEqual([new Map(places).get('new'), new Map(places).get('c0')], [2, 1])
-    assert.equal(new Map(placesFor([...all, 'late'], [])).has('late'), false)
+    assert.equal(new Map(assignSlots([...all, 'late'], [])).has('late'), false)
     assert.equal(subnetText(blockOf(subnet('10.211.255.0/24'))), '10.215.254.0/23')
   })
 
@@ -208,9 +208,9 @@ describe('the projects that a host has named', () => {
     const { projects, apply } = host(webs, { '/etc/resolv.conf': 'nameserver 172.17.0.1\noptions timeout:1 ndots:1\n' })
     const goal = await apply([host2], '[{"dst":"10.212.0.0/16","dev":"eth1"}]')
     assert.deepEqual([...goal.blocks], [])
-    assertMentions(projects.troubles[0], 'host2', '10.212.0.0/16', 'eth1')
-    assertMentions(projects.troubles[1], 'ndots', 'daemon.json')
-    matchSnapshot(projects.troubles)
+    assertMentions(projects.warnings[0], 'host2', '10.212.0.0/16', 'eth1')
+    assertMentions(projects.warnings[1], 'ndots', 'daemon.json')
+    matchSnapshot(projects.warnings)
   })
 
   it("hears questions for the registry, and for the host's servers where containers ask those first", async () => {
@@ -280,7 +280,7 @@ describe('the chains of projects', () => {
       now: 0,
     }
     const bare = { filter: [], nat: [] }
-    const lines = (rules: KernelState['rules'], projects?: ProjectGoal) =>
+    const lines = (rules: KernelState['rules'], projects?: DesiredProjects) =>
       restored(networkPlan({ ...base, projects }, { tunnel, routes: [], rules }))
     let rules: KernelState['rules'] = bare
     for (const projects of [

@@ -21,7 +21,7 @@ import type { NameListener, NameSource } from './name-listener.ts'
 import { Neighbourhood, remoteContainers } from './neighbourhood.ts'
 import type { ProjectDocker } from './project-docker.ts'
 import { listenerPorts, type ProjectRules, projectRules } from './project-rules.ts'
-import { addressCount, addressesOf, type Places, placesFor } from './tunnel-addresses.ts'
+import { addressCount, addressesOf, assignSlots, type Slots } from './tunnel-addresses.ts'
 
 interface ProjectsOptions {
   names: readonly string[]
@@ -39,7 +39,7 @@ interface ProjectsOptions {
   now: () => Millis
 }
 
-export interface ProjectGoal extends ProjectRules {
+export interface DesiredProjects extends ProjectRules {
   /** Address blocks of the hosts with which this one shares a project. */
   blocks: ReadonlyMap<string, Subnet>
 }
@@ -56,10 +56,10 @@ export class Projects implements NameSource {
   readonly #options: ProjectsOptions
   readonly #listener: ReturnType<ProjectsOptions['listenerFor']>
   #resolver: ResolverSettings | undefined
-  #places: Places | undefined
+  #places: Slots | undefined
   #docker: LocalState | undefined
   /** The last goal, and its inputs. */
-  #last: { docker: LocalState; facts: string; goal: ProjectGoal } | undefined
+  #last: { docker: LocalState; facts: string; goal: DesiredProjects } | undefined
   #rereadAt: Millis = Number.NEGATIVE_INFINITY
   #hasNews = true
   /** News of Docker was read, and the kernel does not have it yet. */
@@ -68,7 +68,7 @@ export class Projects implements NameSource {
   #applied = new Neighbourhood([], [])
   #planned = this.#applied
   #nextApplied = Promise.withResolvers<void>()
-  #troubles: string[] = []
+  #warnings: string[] = []
   /** The projects and their containers, as Meta of this host's entry. */
   meta: Readonly<Record<string, string>> = {}
   /** Hosts that gossip takes for alive; undefined while that is not known. */
@@ -80,10 +80,10 @@ export class Projects implements NameSource {
   }
 
   /** Sentences for the health check of this host. */
-  get troubles(): string[] {
+  get warnings(): string[] {
     const { leaseFailure } = this.#listener
     const lease = leaseFailure === '' ? [] : [`containers of projects find no names of other hosts: ${leaseFailure}`]
-    return [...lease, ...this.#troubles]
+    return [...lease, ...this.#warnings]
   }
 
   /** Docker has been read since its last news, and is not due to be read again. */
@@ -97,7 +97,7 @@ export class Projects implements NameSource {
     others: readonly HostEntry[],
     routes: readonly Route[],
     nat: readonly string[] = [],
-  ): Promise<ProjectGoal> {
+  ): Promise<DesiredProjects> {
     const resolver = await this.#resolverSettings()
     const failure = await this.#readDocker(resolver).catch((error: Error) => error)
     // An engine that does not answer starts no containers, and those that run go on.
@@ -120,10 +120,12 @@ export class Projects implements NameSource {
     others: readonly HostEntry[],
     routes: readonly Route[],
     nat: readonly string[],
-  ): Promise<ProjectGoal> {
+  ): Promise<DesiredProjects> {
     const { names, dns } = this.#options
-    const wanting = containers.filter(({ endpoints }) => endpoints.some(({ isOwn }) => isOwn)).map(({ name }) => name)
-    const addresses = addressesOf(await this.#placesFor(wanting), own.subnet)
+    const wanting = containers
+      .filter(({ attachments }) => attachments.some(({ isOwn }) => isOwn))
+      .map(({ name }) => name)
+    const addresses = addressesOf(await this.#assignSlots(wanting), own.subnet)
     const placed = containers.map((each) => ({
       ...each,
       host: own.host,
@@ -136,13 +138,13 @@ export class Projects implements NameSource {
     this.meta = meta
     // Read back as other hosts read it, so that both compare the same names.
     const published = new Map(readProjects(own.host, meta).containers.map((each) => [each.name, each]))
-    const local = containers.flatMap(({ name, endpoints }) =>
-      published.has(name) ? { ...(published.get(name) as ProjectContainer), endpoints } : [],
+    const local = containers.flatMap(({ name, attachments }) =>
+      published.has(name) ? { ...(published.get(name) as ProjectContainer), attachments } : [],
     )
-    const { remote, blocks, troubles } = remoteContainers(names, others, routes)
+    const { remote, blocks, warnings } = remoteContainers(names, others, routes)
     const unplaced = Math.max(leftOut, wanting.length - addressCount)
-    this.#troubles = [
-      ...troubles,
+    this.#warnings = [
+      ...warnings,
       ...(resolver.options.some(isNdots) && local.some(({ nameFault }) => nameFault === 'ndots')
         ? [`containers of projects get ndots from this host: ${nameFaultTexts.ndots}`]
         : []),
@@ -173,26 +175,26 @@ export class Projects implements NameSource {
     this.#listener.close()
   }
 
-  async addresses(asker: string, name: string): Promise<readonly string[] | undefined> {
+  async addresses(client: string, name: string): Promise<readonly string[] | undefined> {
     if (!this.#applied.hasRemote(name)) return undefined
     // A program may ask in its first millisecond, before Docker has told of its container.
     let patience: Promise<'over'> | undefined
-    // In a network that projects share, the asker's address may have been another project's a moment ago.
-    const isInDoubt = () => this.#applied.isShared(asker) && (this.#hasNews || this.#isApplying)
-    while (!this.#applied.hasAsker(asker) || isInDoubt()) {
+    // In a network that projects share, the client's address may have been another project's a moment ago.
+    const isInDoubt = () => this.#applied.isShared(client) && (this.#hasNews || this.#isApplying)
+    while (!this.#applied.hasClient(client) || isInDoubt()) {
       patience ??= this.#options.patience().then(() => 'over')
       if ((await Promise.race([this.#nextApplied.promise, patience])) === 'over') break
     }
-    const { outcome, containers = [] } = this.#applied.destination(asker, name) ?? {}
+    const { outcome, containers = [] } = this.#applied.destination(client, name) ?? {}
     if (outcome === 'stopped') return []
     if (outcome !== 'other-hosts') return undefined
     const living = containers.filter(({ host }) => this.alive?.has(host) ?? true)
     return (living.length > 0 ? living : containers).map(({ address }) => address)
   }
 
-  upstreams(asker: string): { address: string; port: number }[] {
+  upstreams(client: string): { address: string; port: number }[] {
     const { dns } = this.#options
-    const place = parseSubnet(asker)
+    const place = parseSubnet(client)
     const servers = (this.#resolver?.servers ?? []).map((address) => ({ address, port: 53 }))
     return place !== undefined && overlaps(place, pool) ? [dns, ...servers.slice(1)] : servers
   }
@@ -232,13 +234,13 @@ export class Projects implements NameSource {
     this.#rereadAt = now() + rereadPauses[isQuiet ? 'quiet' : 'afterNews']
   }
 
-  async #placesFor(running: readonly string[]): Promise<Places> {
+  async #assignSlots(running: readonly string[]): Promise<Slots> {
     const { tools, memory } = this.#options
     this.#places ??= await tools
       .read(memory)
       .then(readPlaces)
       .catch(() => [])
-    const places = placesFor(running, this.#places)
+    const places = assignSlots(running, this.#places)
     // On a full disk, containers get other addresses at the next start of this program.
     if (`${places}` !== `${this.#places}`) await tools.write(memory, JSON.stringify(places)).catch(() => {})
     this.#places = places
@@ -247,8 +249,8 @@ export class Projects implements NameSource {
 }
 
 /** A damaged file counts as none: containers get new addresses. */
-function readPlaces(text: string): Places {
-  const places = JSON.parse(text) as Places
+function readPlaces(text: string): Slots {
+  const places = JSON.parse(text) as Slots
   const numbers = places.map(([, place]) => place).sort((one, other) => one - other)
   return numbers.every((place, at) => place === at + 1) && numbers.length <= addressCount ? places : []
 }

@@ -17,23 +17,23 @@ export function blockOf(subnet: Subnet): Subnet {
   return { first: projectPool.first + 2 * (subnet.first - pool.first), bits: subnet.bits - 1 }
 }
 
-/** Names with their places in the block, the least recently used first. */
-export type Places = readonly (readonly [name: string, place: number])[]
+/** Names with their slots in the block, the least recently used first. */
+export type Slots = readonly (readonly [name: string, slot: number])[]
 
 /** Containers beyond `addressCount` get none. */
-export function placesFor(running: readonly string[], before: Places): Places {
+export function assignSlots(running: readonly string[], before: Slots): Slots {
   const wanted = new Set(running)
   const idle = before.filter(([name]) => !wanted.has(name))
   const used = before.filter(([name]) => wanted.has(name))
   for (const [name] of used) wanted.delete(name)
   for (const name of wanted) {
     const given = idle.length + used.length
-    const place = given < addressCount ? given + 1 : idle.shift()?.[1]
-    if (place !== undefined) used.push([name, place])
+    const slot = given < addressCount ? given + 1 : idle.shift()?.[1]
+    if (slot !== undefined) used.push([name, slot])
   }
   return [...idle, ...used]
 }
 
-export function addressesOf(places: Places, subnet: Subnet): Map<string, string> {
-  return new Map(places.map(([name, place]) => [name, addressIn(blockOf(subnet), place)]))
+export function addressesOf(slots: Slots, subnet: Subnet): Map<string, string> {
+  return new Map(slots.map(([name, slot]) => [name, addressIn(blockOf(subnet), slot)]))
 }
