@@ -14,7 +14,7 @@ import { InterfaceMonitor } from './interface-monitor.ts'
 import { PrivateNetwork, projectMemoryOf } from './private-network.ts'
 import { NameListener } from './projects/name-listener.ts'
 import { ProjectDocker } from './projects/project-docker.ts'
-import { Projects } from './projects/projects.ts'
+import { Projects } from './projects/project-observer.ts'
 
 export const networkUsage = `Usage: registrator network [options] consul://HOST:PORT
        registrator network remove [options] consul://HOST:PORT

@@ -8,7 +8,7 @@ import type { HostEntry } from './host-entries.ts'
 import { bridge, type KernelState, type Table, type Tunnel, tables, tunnel } from './kernel-state.ts'
 import { handshakeLifetime } from './peer-reachability.ts'
 import { type Chain, projectChainPrefix } from './projects/project-rules.ts'
-import type { DesiredProjects } from './projects/projects.ts'
+import type { DesiredProjects } from './projects/project-observer.ts'
 import { projectPool } from './projects/tunnel-addresses.ts'
 
 export interface Command {

@@ -5,7 +5,7 @@ import type { HostTools } from './host-tools.ts'
 import { type KernelState, readRules, readTunnel } from './kernel-state.ts'
 import type { Command } from './network-plan.ts'
 import { PrivateNetwork } from './private-network.ts'
-import { Projects } from './projects/projects.ts'
+import { Projects } from './projects/project-observer.ts'
 
 const key = (letter: string) => `${letter.repeat(43)}=`
 

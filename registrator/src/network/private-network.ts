@@ -20,7 +20,7 @@ import { type KernelState, type Route, settingsOf } from './kernel-state.ts'
 import { type Command, networkPlan, removalPlan, withoutDnsPlan } from './network-plan.ts'
 import { type PeerLiveness, peerReachability } from './peer-reachability.ts'
 import { PlaceholderMonitor } from './placeholder-monitor.ts'
-import type { Projects } from './projects/projects.ts'
+import type { Projects } from './projects/project-observer.ts'
 
 interface PrivateNetworkOptions {
   client: Client

@@ -8,7 +8,7 @@ import { type KernelState, readRoutes, readTunnel, type Table } from '../kernel-
 import { parseNetworkOptions } from '../network-command.ts'
 import { networkPlan, removalPlan } from '../network-plan.ts'
 import type { InspectedContainer, ListedNetwork } from './local-containers.ts'
-import { type DesiredProjects, Projects } from './projects.ts'
+import { type DesiredProjects, Projects } from './project-observer.ts'
 import { addressCount, assignSlots, blockOf } from './tunnel-addresses.ts'
 
 const subnet = (text: string) => parseSubnet(text) as Subnet
