@@ -1,11 +1,9 @@
-/**
- * The command line, with the syntax of gliderlabs/registrator: `-x v`, `-x=v`, `--x=v`, switches without a value (`-x=false` turns
- * one off), options before the registry's address. One table defines the options; all mistakes are reported at once.
- */
+/** The command line of gliderlabs/registrator, with options before the registry's address. All mistakes are reported at once. */
 
 import { namingSchemes } from 'registry/container-marks'
 import type { Millis } from 'registry/model'
-import { typedText, typedTruth } from 'registry/typed-values'
+import { typedText } from 'registry/typed-values'
+import { type Flag, readFlags } from './flags.ts'
 import { type Level, type LogOptions, levels } from './log.ts'
 import { servicePrefix } from './services/metadata.ts'
 import { type LabelProgram, labelPrograms } from './services/program-labels.ts'
@@ -47,14 +45,7 @@ type ParsedCommandLine =
 /** The maximum of Node's timers in milliseconds; a longer timer would fire at once. */
 const numberMax = 2 ** 31 - 1
 
-interface Option {
-  name: string
-  /** Name of the value in the help; undefined: a switch. */
-  value?: string
-  help: string
-}
-
-const table: readonly Option[] = [
+const table: readonly (Flag & { help: string })[] = [
   { name: 'ip', value: 'ADDRESS', help: "register published ports at this address (the agent's own)" },
   { name: 'internal', help: "register exposed ports at the container's address" },
   { name: 'network', value: 'NAME', help: 'with -internal: the address in this network (the one it was started in)' },
@@ -139,9 +130,7 @@ Also consul-tls://HOST:PORT, with CONSUL_CACERT, CONSUL_CLIENT_CERT and CONSUL_C
 CONSUL_HTTP_TOKEN is sent as the token, or what is in the file that CONSUL_HTTP_TOKEN_FILE names.
 The engine is at DOCKER_HOST, or at /tmp/docker.sock or /var/run/docker.sock.
 
-${table
-  .map(({ name, value, help }) => `  -${`${name}${value === undefined ? '' : ` ${value}`}`.padEnd(31)} ${help}`)
-  .join('\n')}
+${table.map(({ name, value, help }) => `  -${`${name}${value === undefined ? '' : ` ${value}`}`.padEnd(31)} ${help}`).join('\n')}
 `
 
 export function parseOptions(words: readonly string[], env: Record<string, string | undefined>): ParsedCommandLine {
@@ -150,7 +139,7 @@ export function parseOptions(words: readonly string[], env: Record<string, strin
   if (words[0] === 'ready') return readyOptions(words.slice(1), env)
   const explains = words[0] === 'explain'
   const args = explains ? words.slice(1) : words
-  const { values, rest, mistakes } = read(args)
+  const { values, rest, errors: mistakes } = readFlags(table, args)
   const container = explains ? (rest[0] ?? '') : ''
   if (explains && container === '') mistakes.push('expected the name of a container to explain')
   const registries = !explains ? rest : rest.length > 1 ? rest.slice(1) : ['consul://']
@@ -313,33 +302,6 @@ function placeOf(text: string | undefined, mistakes: string[]): CommandLineOptio
     return undefined
   }
   return { host: bracketed ?? (plain || '0.0.0.0'), port: Number(port) }
-}
-
-/** Parses like Go's `flag` package: the first argument that is no option ends the options. */
-function read(args: readonly string[]): { values: Map<string, string>; rest: string[]; mistakes: string[] } {
-  const values = new Map<string, string>()
-  const mistakes: string[] = []
-  let at = 0
-  for (; at < args.length; at++) {
-    const word = args[at] as string
-    const match = /^--?([^-=][^=]*)(?:=(.*))?$/s.exec(word)
-    if (match === null) break
-    const [, name = '', attached] = match
-    const option = table.find((candidate) => candidate.name === (name === 'h' ? 'help' : name))
-    if (option === undefined) mistakes.push(`unknown option ${word.split('=')[0]}`)
-    else if (option.value === undefined) {
-      const { value, mistake } = typedTruth(attached ?? 'true')
-      if (mistake !== undefined) mistakes.push(`-${name} ${mistake}`)
-      values.set(option.name, String(value))
-    } else if (attached !== undefined) values.set(name, typedText(attached))
-    else if (at + 1 < args.length) values.set(name, typedText(args[++at] as string))
-    else mistakes.push(`-${name} needs a value: ${option.value}`)
-  }
-  if (args[at] === '--') at++
-  const rest = args.slice(at)
-  const late = rest.slice(1).filter((word) => word.startsWith('-'))
-  for (const option of late) mistakes.push(`option ${option} must come before "${rest[0]}"`)
-  return { values, rest: rest.filter((word) => !late.includes(word)), mistakes }
 }
 
 /**

@@ -120,7 +120,7 @@ describe('layers of the registrator', () => {
   it('keep the private network a separate program', () => {
     assertNoImport('registrator/src/', (from, to) =>
       moduleOf(from) === 'network'
-        ? moduleOf(to) === '' && !/\/(log|subnet)\.ts$/.test(to)
+        ? moduleOf(to) === '' && !/\/(flags|log|subnet)\.ts$/.test(to)
         : moduleOf(to) === 'network' && from !== 'registrator/src/main.ts',
     )
   })
