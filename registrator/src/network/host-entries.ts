@@ -11,27 +11,30 @@ import { parseIp } from 'registry/ip'
 import { privateNetworkService } from 'registry/model'
 import { addressIn, isHostSubnet, parseSubnet, type Subnet } from '../subnet.ts'
 
-interface Peer {
+/** A host's claim to a subnet, and its end of the tunnel. */
+export interface Claim {
+  subnet: Subnet
   /** The host's WireGuard key, as Base64. */
   publicKey: string
   address: string
   port: number
 }
 
-export interface HostEntry extends Peer {
+export interface HostEntry extends Claim {
   host: string
-  subnet: Subnet
   /** The host's projects and their containers (`registry/src/api/projects.ts`). */
-  meta?: Readonly<Record<string, string>>
+  meta?: Readonly<Record<string, string>> | undefined
 }
+
+export type Hosts = { own: HostEntry | undefined; others: HostEntry[] }
 
 const idOf = (subnet: Subnet): string => `${privateNetworkService}-${addressIn(subnet, 0)}`
 /** The TTL of a host's entry: it counts as right this long without confirmation. */
 const entryTtl = '60s'
 
-/** @param check what the entry says of the ways to other hosts */
 export function registrationOf(
-  { publicKey, address, port, subnet, meta }: Omit<HostEntry, 'host'>,
+  { publicKey, address, port, subnet }: Claim,
+  meta: HostEntry['meta'],
   check: { status: 'passing' | 'warning'; notes: string } = { status: 'passing', notes: '' },
 ): ServiceRegistration & { ID: string } {
   return {
@@ -51,6 +54,11 @@ export function isSameEntry(wanted: ServiceRegistration, actual: AgentServiceSha
     actual.Port === wanted.Port &&
     isDeepStrictEqual({ ...actual.Meta }, wanted.Meta)
   )
+}
+
+export function hostsOf(ownName: string, instances: readonly CatalogServiceShape[]): Hosts {
+  const entries = readHostEntries(instances)
+  return { own: entries.find(({ host }) => host === ownName), others: entries.filter(({ host }) => host !== ownName) }
 }
 
 /** Invalid claims, and instances that no host writes, are left out. */

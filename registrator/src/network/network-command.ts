@@ -2,19 +2,23 @@
 
 import { existsSync } from 'node:fs'
 import { setTimeout as pause } from 'node:timers/promises'
-import { parseArgs } from 'node:util'
 import type { Client } from 'registry/client'
 import { parseIp } from 'registry/ip'
 import type { Millis } from 'registry/model'
 import { isProjectName } from 'registry/projects'
+import { readFlags } from '../flags.ts'
 import type { Log } from '../log.ts'
+import type { NetworkContext } from './context.ts'
 import { DockerNetwork } from './docker-network.ts'
+import { HealthMonitor } from './health-monitor.ts'
 import { HostTools } from './host-tools.ts'
 import { InterfaceMonitor } from './interface-monitor.ts'
-import { PrivateNetwork, projectMemoryOf } from './private-network.ts'
+import { PrivateNetwork } from './private-network.ts'
 import { NameListener } from './projects/name-listener.ts'
 import { ProjectDocker } from './projects/project-docker.ts'
-import { Projects } from './projects/project-observer.ts'
+import { ProjectNames } from './projects/project-names.ts'
+import { ProjectObserver } from './projects/project-observer.ts'
+import { slotsFileOf } from './projects/tunnel-addresses.ts'
 
 export const networkUsage = `Usage: registrator network [options] consul://HOST:PORT
        registrator network remove [options] consul://HOST:PORT
@@ -29,10 +33,13 @@ capability NET_ADMIN and the engine's socket. remove takes away all that it made
   -projects NAMES       Compose projects whose containers reach those of the same project on other hosts; needs -dns and a token (NETWORK_PROJECTS)
   -key FILE             the private key of this host (/data/network/private-key)`
 
+const flags = { port: 'N', dns: 'ADDRESS:PORT', mtu: 'N', 'token-file': 'FILE', projects: 'NAMES', key: 'FILE' }
+const flagTable = [{ name: 'help' }, ...Object.entries(flags).map(([name, value]) => ({ name, value }))]
+
 const retryMin: Millis = 500
 const retryMax: Millis = 1_000
-/** A DNS query waits this long for news of Docker. Docker itself waits 4 s for the answer. */
-const questionWait: Millis = 2_000
+/** A DNS query waits this long for Docker to report its container. Docker itself waits 4 s for the answer. */
+const queryTimeout: Millis = 2_000
 const openClusterText =
   'its projects stay on this host: in an open cluster any host could pose as their database. "scripts/join.sh --secure" protects the cluster'
 
@@ -48,21 +55,11 @@ interface NetworkOptions {
 }
 
 /** @throws Error that names what is wrong */
-export function parseNetworkOptions(words: readonly string[], env: NodeJS.ProcessEnv = {}): NetworkOptions | 'help' {
-  const { values, positionals } = parseArgs({
-    args: words.map((word) => word.replace(/^-(?=\w{2})/, '--')),
-    allowPositionals: true,
-    options: {
-      port: { type: 'string', default: '51820' },
-      mtu: { type: 'string', default: '1420' },
-      dns: { type: 'string' },
-      key: { type: 'string', default: '/data/network/private-key' },
-      'token-file': { type: 'string' },
-      projects: { type: 'string', default: env.NETWORK_PROJECTS ?? '' },
-      help: { type: 'boolean' },
-    },
-  })
-  if (values.help) return 'help'
+export function parseNetworkOptions(args: readonly string[], env: NodeJS.ProcessEnv = {}): NetworkOptions | 'help' {
+  const { values, rest: positionals, errors } = readFlags(flagTable, args, { interspersed: true })
+  if (errors.length > 0) throw new Error(errors.join('; '))
+  if (values.has('help')) return 'help'
+  const { port = '51820', mtu = '1420', dns, key = '/data/network/private-key' } = Object.fromEntries(values)
   const remove = positionals[0] === 'remove'
   const [registry, ...rest] = positionals.slice(remove ? 1 : 0)
   if (registry === undefined || rest.length > 0) {
@@ -70,26 +67,27 @@ export function parseNetworkOptions(words: readonly string[], env: NodeJS.Proces
       `expected one registry address like consul://127.0.0.1:8500, received ${positionals.length === 0 ? 'none' : positionals.join(' ')}`,
     )
   }
-  const [, address = '', dnsPort] = /^(.*):(\d{1,5})$/.exec(values.dns ?? '') ?? []
-  if (values.dns !== undefined && (parseIp(address)?.length !== 4 || Number(dnsPort) > 65535)) {
-    throw new Error(`-dns: expected an IPv4 address and a port like 172.17.0.1:53, received "${values.dns}"`)
+  const [, address = '', dnsPort] = /^(.*):(\d{1,5})$/.exec(dns ?? '') ?? []
+  if (dns !== undefined && (parseIp(address)?.length !== 4 || Number(dnsPort) > 65535)) {
+    throw new Error(`-dns: expected an IPv4 address and a port like 172.17.0.1:53, received "${dns}"`)
   }
-  const projects = [...new Set(values.projects.toLowerCase().split(/[\s,]+/))].filter((name) => name !== '')
+  const names = values.get('projects') ?? env.NETWORK_PROJECTS ?? ''
+  const projects = [...new Set(names.toLowerCase().split(/[\s,]+/))].filter((name) => name !== '')
   const wrong = projects.find((name) => !isProjectName(name))
   if (wrong !== undefined)
     throw new Error(`-projects: expected names as "docker compose ls" shows them, received "${wrong}"`)
-  if (projects.length > 0 && values.dns === undefined)
+  if (projects.length > 0 && dns === undefined)
     throw new Error('-projects needs -dns, where the registry answers containers')
   return {
     projects,
     remove,
     registry,
-    port: numberIn('-port', values.port, 1, 65535),
+    port: numberIn('-port', port, 1, 65535),
     // Docker needs 68 at least, and IPv4 promises containers 576.
-    mtu: numberIn('-mtu', values.mtu, 576, 65535),
-    dns: values.dns,
-    key: values.key,
-    tokenFile: values['token-file'],
+    mtu: numberIn('-mtu', mtu, 576, 65535),
+    dns,
+    key,
+    tokenFile: values.get('token-file'),
   }
 }
 
@@ -113,43 +111,36 @@ export async function runNetwork(options: NetworkOptions, client: Client, log: L
     await network
       .reconnect()
       .catch((error: Error) => log('warn', `not in line with the containers yet: ${error.message}`))
-    change.notify()
+    monitor.notify()
   })
-  const projects = hasProjects && isProtected ? projectsOf(options, tools, onChange) : undefined
-  const network = new PrivateNetwork({
-    projects,
+  const context: NetworkContext = {
+    ...{ client, docker, tools, log, port, mtu, privateKeyFile, dns, now: () => Date.now() },
     projectRefusal: hasProjects && !isProtected ? openClusterText : undefined,
-    client,
-    docker,
-    tools,
-    log,
-    port,
-    mtu,
-    privateKeyFile,
-    dns,
-    now: () => Date.now(),
     timeText: (seconds) => `${new Date(seconds * 1000).toISOString().slice(0, 19)}Z`,
-  })
+  }
+  const health = new HealthMonitor(context)
+  const projects = hasProjects && isProtected ? createProjects(options, tools, health, onChange) : undefined
+  const network = new PrivateNetwork({ ...context, projects }, health)
   if (remove) return network.remove()
   const stopped = new AbortController()
   for (const signal of ['SIGTERM', 'SIGINT'] as const) process.on(signal, () => stopped.abort())
-  const change = new InterfaceMonitor()
+  const monitor = new InterfaceMonitor()
   await network.restore().catch((error: Error) => log('warn', `not as it was: ${error.message}`))
   let last = ''
   for (let failures = 0; !stopped.signal.aborted; ) {
     try {
-      if (change.takeChange()) network.hurry()
-      await network.round(AbortSignal.any([stopped.signal, change.signal]))
+      const hasChanged = monitor.takeChange()
+      await network.round(AbortSignal.any([stopped.signal, monitor.signal]), hasChanged)
       if (last !== '') log('info', 'the network is as it has to be')
       last = ''
       failures = 0
     } catch (error) {
       if (stopped.signal.aborted) break
-      if (change.signal.aborted) continue
+      if (monitor.signal.aborted) continue
       const { message } = error as Error
       if (message !== last) log('error', `trying again: ${message}`)
       last = message
-      await network.keep().catch((reason) => log('error', `without the registry: ${(reason as Error).message}`))
+      await network.offlineRound().catch((reason) => log('error', `without the registry: ${(reason as Error).message}`))
       if (!hadToken && hasToken(options)) {
         tools.stop()
         throw new Error(`there is a token in ${options.tokenFile}: ending, to be started again with it`)
@@ -157,27 +148,29 @@ export async function runNetwork(options: NetworkOptions, client: Client, log: L
       await pause(Math.min(retryMin * 2 ** failures++, retryMax), undefined, { signal: stopped.signal }).catch(() => {})
     }
   }
-  projects?.close()
+  projects?.listener.close()
   tools.stop()
 }
 
-function projectsOf(
-  { projects: names, dns = '', key }: NetworkOptions,
+function createProjects(
+  { projects: projectNames, dns = '', key }: NetworkOptions,
   tools: HostTools,
+  health: HealthMonitor,
   onChange: () => void,
-): Projects {
+): NetworkContext['projects'] {
   const [address = '', port] = dns.split(':')
-  return new Projects({
-    names,
-    tools,
-    onChange,
+  const observer = new ProjectObserver({
+    ...{ names: projectNames, dnsAddress: address, slotsFile: slotsFileOf(key), tools, onChange },
     docker: new ProjectDocker(process.env.DOCKER_HOST),
-    listenerFor: (source) => new NameListener(source),
-    dns: { address, port: Number(port) },
-    memory: projectMemoryOf(key),
-    patience: () => pause(questionWait),
     now: () => performance.now(),
   })
+  const names = new ProjectNames({
+    observer,
+    dns: { address, port: Number(port) },
+    isAlive: (host) => health.isAlive(host),
+    timeout: () => pause(queryTimeout),
+  })
+  return { observer, names, listener: new NameListener(names) }
 }
 
 /** Calls during a run of `work` cause one more run. */

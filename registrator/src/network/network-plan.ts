@@ -7,8 +7,7 @@ import { addressIn, overlaps, parseSubnet, pool, type Subnet, subnetText } from 
 import type { HostEntry } from './host-entries.ts'
 import { bridge, type KernelState, type Table, type Tunnel, tables, tunnel } from './kernel-state.ts'
 import { handshakeLifetime } from './peer-reachability.ts'
-import { type Chain, projectChainPrefix } from './projects/project-rules.ts'
-import type { DesiredProjects } from './projects/project-observer.ts'
+import { type Chain, type ProjectRules, projectChainPrefix } from './projects/project-rules.ts'
 import { projectPool } from './projects/tunnel-addresses.ts'
 
 export interface Command {
@@ -18,7 +17,12 @@ export interface Command {
   input?: string[]
 }
 
-interface DesiredNetwork {
+export interface DesiredProjects extends ProjectRules {
+  /** Address blocks of the hosts that share a project with this host. */
+  blocks: ReadonlyMap<string, Subnet>
+}
+
+export interface DesiredNetwork {
   subnet: Subnet
   port: number
   mtu: number

@@ -37,13 +37,13 @@ interface ReachabilityInput {
   /** The tunnel's MTU. */
   mtu: number
   /** The `liveness` that the last call returned. */
-  before: ReadonlyMap<string, PeerLiveness>
+  before: ReadonlyMap<string, PeerLiveness> | undefined
   /** The current time in seconds since 1970, as `timeText` gets it. */
   now: number
   timeText: (seconds: number) => string
 }
 
-interface Reachability {
+export interface Reachability {
   status: 'passing' | 'warning'
   output: string
   /** The output in short, without figures: differs only when something has happened. */
@@ -60,7 +60,7 @@ export function peerReachability(input: ReachabilityInput): Reachability {
     const name = `${host} (${subnetText(subnet)})`
     const peer = peers.find((each) => each.publicKey === publicKey)
     const size = largest.get(host)
-    const current = peer && livenessOf(peer, before.get(host), size !== undefined, now)
+    const current = peer && livenessOf(peer, before?.get(host), size !== undefined, now)
     if (current !== undefined) liveness.set(host, current)
     const conflict = conflictingRoute(subnet, foreign)
     const isAlive = current !== undefined && !isSilent(current, now)

@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict'
 import type { CatalogServiceShape, Client } from 'registry/client'
+import type { NetworkContext } from './context.ts'
 import type { DockerNetwork } from './docker-network.ts'
+import { HealthMonitor } from './health-monitor.ts'
 import type { HostTools } from './host-tools.ts'
 import { type KernelState, readRules, readTunnel } from './kernel-state.ts'
 import type { Command } from './network-plan.ts'
 import { PrivateNetwork } from './private-network.ts'
-import { Projects } from './projects/project-observer.ts'
+import { ProjectObserver } from './projects/project-observer.ts'
 
 const key = (letter: string) => `${letter.repeat(43)}=`
 
@@ -14,6 +16,8 @@ const instance = (Node: string, subnet: string, letter: string, CreateIndex: num
   ...{ ServiceID: `rollcall-network-${subnet}`, ServiceName: 'rollcall-network', ServiceTags: [] },
   ...{ ServiceAddress: `10.0.77.${CreateIndex}`, ServicePort: 51820, ServiceMeta: { 'public-key': key(letter) } },
 })
+
+const networkOf = (context: NetworkContext) => new PrivateNetwork(context, new HealthMonitor(context))
 
 /** A host without a registry, whose kernel has nothing of the network. */
 function lonelyHost(files: Record<string, string>, answersDns: boolean, projects?: object) {
@@ -30,7 +34,7 @@ function lonelyHost(files: Record<string, string>, answersDns: boolean, projects
     queryDns: async () => (answersDns ? 'found' : 'silent'),
     read: async (file: string) => files[file] ?? assert.fail('no such file'),
   }
-  const network = new PrivateNetwork({
+  const network = networkOf({
     client: { catalog: { service: () => Promise.reject(new Error('connection refused')) } } as unknown as Client,
     docker: { guests: async () => [], needsMasquerade: async () => false } as unknown as DockerNetwork,
     tools: tools as unknown as HostTools,
@@ -43,7 +47,7 @@ function lonelyHost(files: Record<string, string>, answersDns: boolean, projects
 
 describe('a host of the private network for which all is well', () => {
   /** A host alone in its cluster. Its kernel takes on the rules of the first plan; `calls` has what each round asks for. */
-  async function calmHost(projects?: Projects) {
+  async function calmHost(projects?: object) {
     const calls: string[] = []
     const noted = (name: string, value?: unknown) => async () => calls.push(name) && value
     const facts = '[{"mtu":1420,"flags":["UP"],"addr_info":[{"local":"10.210.1.1"}]}]'
@@ -64,7 +68,7 @@ describe('a host of the private network for which all is well', () => {
       ...{ registerService: async () => {}, updateCheck: noted('report') },
     }
     const nothing = async () => {}
-    const network = new PrivateNetwork({
+    const network = networkOf({
       client: { catalog, agent } as unknown as Client,
       docker: {
         ensure: nothing,
@@ -73,15 +77,16 @@ describe('a host of the private network for which all is well', () => {
         placeholder: { ensure: nothing },
       } as never,
       tools: { state, recentState: state, execute, publicKey: async () => key('a'), write: nothing } as never,
-      ...{ log: () => {}, port: 51820, mtu: 1420, privateKeyFile: '/key', dns: undefined, projects },
+      ...{ log: () => {}, port: 51820, mtu: 1420, privateKeyFile: '/key', dns: undefined },
+      projects: projects as never,
       ...{ now: () => world.now, timeText: String },
     })
-    async function round(): Promise<string> {
-      await network.round(new AbortController().signal)
+    async function round(isUrgent = false): Promise<string> {
+      await network.round(new AbortController().signal, isUrgent)
       return calls.splice(0).join(' ')
     }
     assert.deepEqual([await round(), await round(), await round()], ['full execute report', 'full report', 'report'])
-    return { network, world, round }
+    return { world, round }
   }
 
   it('puts flushed rules back in the next round, also when they are flushed again at once', async () => {
@@ -99,35 +104,34 @@ describe('a host of the private network for which all is well', () => {
     assert.match(Object.values(world.rules).join(), /172\.19\.0\.2/)
   })
 
-  it('looks at everything after news of the cluster or the host, and once a minute', async () => {
-    const { network, world, round } = await calmHost()
-    for (const cause of [() => world.index++, () => network.hurry(), () => Object.assign(world, { now: 60_000 })]) {
+  it('runs a full round after a change of the cluster or the host, and once a minute', async () => {
+    const { world, round } = await calmHost()
+    assert.deepEqual([await round(true), await round()], ['full report', 'report'])
+    for (const cause of [() => world.index++, () => Object.assign(world, { now: 60_000 })]) {
       cause()
       assert.deepEqual([await round(), await round()], ['full report', 'report'])
     }
   })
 
-  it('asks Docker in each round until it has told the news of projects', async () => {
-    const docker = { isBusy: false, tell: () => {} }
-    const projects = new Projects({
+  it('reads Docker in each round until it has answered after an event', async () => {
+    const docker = { isBusy: false, emit: () => {} }
+    const observer = new ProjectObserver({
       names: ['blog'],
       docker: {
         async subscribe(onChange) {
-          docker.tell = onChange
+          docker.emit = onChange
           return false
         },
         state: async () => (docker.isBusy ? assert.fail('timeout') : { containers: [], networks: [] }),
       },
-      tools: { read: async () => '', write: async () => {} },
-      listenerFor: () => ({ listen: async () => ({ udp: 1, tcp: 2 }), holdLease() {}, close() {}, leaseFailure: '' }),
-      ...{ dns: { address: '172.17.0.1', port: 8654 }, memory: '', onChange() {}, now: () => 0 },
-      patience: async () => {},
+      tools: { read: async () => '' },
+      ...{ dnsAddress: '172.17.0.1', slotsFile: '', onChange() {}, now: () => 0 },
     })
-    const { network, round } = await calmHost(projects)
+    const listener = { listen: async () => ({ udp: 1, tcp: 2 }), holdLease() {}, warnings: [] }
+    const { round } = await calmHost({ observer, listener, names: { serve() {} } })
     docker.isBusy = true
-    docker.tell()
-    network.hurry()
-    assert.deepEqual([await round(), await round()], ['full report', 'full report'])
+    docker.emit()
+    assert.deepEqual([await round(true), await round()], ['full report', 'full report'])
     docker.isBusy = false
     assert.deepEqual([await round(), await round()], ['full report', 'report'])
   })
@@ -149,7 +153,8 @@ describe('a host of the private network whose registry is away', () => {
   })
 
   it('is connected although its projects fail', async () => {
-    const { network, commands } = lonelyHost(files, true, { goal: () => Promise.reject(new Error('no space left')) })
+    const observer = { observe: () => Promise.reject(new Error('no space left')) }
+    const { network, commands } = lonelyHost(files, true, { observer })
     await network.restore()
     assert.ok(commands.includes('route add 10.210.2.0/24 dev rollcall'))
   })
@@ -158,18 +163,18 @@ describe('a host of the private network whose registry is away', () => {
     const { network, commands, clock } = lonelyHost(files, false)
     await network.restore()
     await assert.rejects(network.round(new AbortController().signal), /connection refused/)
-    for (const [passed, isLed] of [
+    for (const [passed, isRedirected] of [
       [0, true],
       [9_999, true],
       [1, false],
     ] as const) {
       clock.now += passed
       commands.length = 0
-      await network.keep()
+      await network.offlineRound()
       assert.ok(commands.includes('route add 10.210.2.0/24 dev rollcall'))
       assert.equal(
         commands.some((command) => command.includes('--to-destination')),
-        isLed,
+        isRedirected,
       )
     }
   })

@@ -1,371 +1,153 @@
 /**
- * The private network of all hosts, as this host sees it. Reads what the hosts of the cluster say of themselves, takes a subnet for this one,
- * and keeps the Docker network, the tunnel, routes and rules as they have to be. Each round looks at the whole state, so it may be
- * killed at any moment, and what it left is right in the end.
- *
- * A round is short while all is well and neither the cluster, Docker nor the kernel has news: it reads the kernel and the
- * addresses of the guests, and reports.
+ * The control loop of the private network on one host. A full round reads the hosts from the catalog, claims a subnet, has
+ * `reconciler.ts` configure this host, and reports its health. A round depends on no earlier round, so the process may be killed at any time.
+ * While all hosts answer and nothing changes, a short round only reads the kernel and the guests, and reports.
  */
-
-import { isDeepStrictEqual } from 'node:util'
-import { type CatalogServiceShape, type Client, nextIndex } from 'registry/client'
+import { type CatalogServiceShape, nextIndex } from 'registry/client'
 import { type Millis, privateNetworkService } from 'registry/model'
-import type { Log } from '../log.ts'
-import { addressIn, freeSubnet, overlaps, type Subnet, subnetText } from '../subnet.ts'
-import type { DockerNetwork } from './docker-network.ts'
-import { conflictingRoute, foreignRoutes, noSubnetText } from './foreign-routes.ts'
-import { type HostEntry, isSameEntry, readHostEntries, registrationOf } from './host-entries.ts'
-import type { HostTools } from './host-tools.ts'
-import { type KernelState, type Route, settingsOf } from './kernel-state.ts'
-import { type Command, networkPlan, removalPlan, withoutDnsPlan } from './network-plan.ts'
-import { type PeerLiveness, peerReachability } from './peer-reachability.ts'
-import { PlaceholderMonitor } from './placeholder-monitor.ts'
-import type { Projects } from './projects/project-observer.ts'
+import { freeSubnet, overlaps, type Subnet } from '../subnet.ts'
+import type { NetworkContext } from './context.ts'
+import { foreignRoutes, noSubnetText } from './foreign-routes.ts'
+import type { HealthMonitor } from './health-monitor.ts'
+import { type Claim, type Hosts, hostsOf } from './host-entries.ts'
+import { HostRegistration } from './host-registration.ts'
+import type { KernelState } from './kernel-state.ts'
+import { removalPlan, withoutDnsPlan } from './network-plan.ts'
+import { slotsFileOf } from './projects/tunnel-addresses.ts'
+import { type KernelSnapshot, Reconciler } from './reconciler.ts'
 
-interface PrivateNetworkOptions {
-  client: Client
-  docker: DockerNetwork
-  tools: HostTools
-  log: Log
-  port: number
-  mtu: number
-  privateKeyFile: string
-  dns: string | undefined
-  /** Undefined: this host has named no projects. */
-  projects?: Projects | undefined
-  /** Why the named projects stay on this host. */
-  projectRefusal?: string | undefined
-  /** The wall clock. */
-  now: () => Millis
-  timeText: (seconds: number) => string
-}
-
-/** Pauses between two reads of the kernel when the cluster has no news; `calm` while all hosts answer. */
-const roundWaits = { usual: 5_000, calm: 10_000 }
-/** Short rounds follow each other for at most this long. */
-const fullRoundEvery: Millis = 60_000
-/** A restarting agent is back within this time. Until then DNS stays directed at it: another server would answer that its services do not exist. */
-const restartLasts: Millis = 10_000
-
-/** A command with more lines of input is logged without them: projects may have thousands of rules. */
-const loggedLinesMax = 40
-
-/** The cluster's hosts, as last read. */
-interface Hosts {
-  /** Name of this host. */
-  host: string
-  instances: CatalogServiceShape[]
-}
-
-export const projectMemoryOf = (privateKeyFile: string): string => `${privateKeyFile}.containers`
+/** Timeouts of the blocking query that starts a round; `stable` while all hosts answer. */
+const roundWaits = { usual: 5_000, stable: 10_000 }
+const fullRoundInterval: Millis = 60_000
+/** Time for the agent to restart. Until then DNS stays redirected to the agent: another server would deny its services. */
+const restartGracePeriod: Millis = 10_000
 
 export class PrivateNetwork {
-  readonly #options: PrivateNetworkOptions
+  readonly #context: NetworkContext
+  readonly #health: HealthMonitor
+  readonly #reconciler: Reconciler
+  readonly #registration: HostRegistration
+  readonly #hostsFile: string
   #index = 0
-  #hosts: Hosts | undefined
-  /** Where each host was in the last round. */
-  #addresses = new Map<string, string>()
-  /** Addresses of the guests that the rules let in. */
-  #guests: readonly string[] = []
-  #liveness: ReadonlyMap<string, PeerLiveness> = new Map()
-  #largest = new Map<string, number>()
-  #probe: Promise<void> | undefined
-  #isCalm = false
-  /** The last full round, unless a command has changed the kernel since it was read. */
-  #settled: { at: Millis; settings: unknown; entry: () => Omit<HostEntry, 'host'> } | undefined
-  /** Status and notes with which the health check was registered last. */
-  #check: Parameters<typeof registrationOf>[1]
-  readonly #placeholder: PlaceholderMonitor
-  /** When the agent stopped answering DNS. */
+  /** The hosts as last read, and as saved: the name of this host, and the instances of all hosts. */
+  #catalog: { host: string; instances: CatalogServiceShape[] } | undefined
+  #lastFullRound: { at: Millis; snapshot: KernelSnapshot; claim: Claim } | undefined
+  /** When the agent stopped answering DNS queries. */
   #silentSince: Millis | undefined
-  /** The kernel is read and changed by one caller at a time. */
-  #turn: Promise<unknown> = Promise.resolve()
-  /** The kernel's state, cached until it is changed. */
-  #state: KernelState | undefined
-  #ledDns: string | undefined
-  #projectFailure: string | undefined
+  /** The target of the containers' DNS queries; undefined while the agent is down. */
+  #dns: string | undefined
 
-  constructor(options: PrivateNetworkOptions) {
-    this.#options = options
-    this.#ledDns = options.dns
-    const { docker, tools, dns, log, now } = options
-    const registryResolves = async () => dns !== undefined && (await tools.queryDns(dns)) === 'found'
-    this.#placeholder = new PlaceholderMonitor(docker.placeholder, { log, now, registryResolves })
+  constructor(context: NetworkContext, health: HealthMonitor) {
+    this.#context = context
+    this.#health = health
+    this.#reconciler = new Reconciler(context)
+    this.#registration = new HostRegistration(context, () => this.#reconciler.meta)
+    this.#hostsFile = `${context.privateKeyFile}.hosts`
+    this.#dns = context.dns
   }
 
-  /** Waits for news of other hosts, some seconds at most. @throws Error when something has to be tried again */
-  async round(signal: AbortSignal): Promise<void> {
-    const { client } = this.#options
-    const wait = this.#index === 0 ? {} : { index: this.#index, wait: roundWaits[this.#isCalm ? 'calm' : 'usual'] }
-    // After a failure the next answer is news, whatever its index.
-    const before = this.#index
+  /** Waits some seconds at most for the catalog to change, unless `isUrgent`. @throws Error if the round must be retried */
+  async round(signal: AbortSignal, isUrgent = false): Promise<void> {
+    const { isStable } = this.#health
+    const before = isUrgent ? 0 : this.#index
+    const wait = before === 0 ? {} : { index: before, wait: roundWaits[isStable ? 'stable' : 'usual'] }
+    // A failed round is followed by a full round.
     this.#index = 0
-    const { index, value } = await client.catalog.service(privateNetworkService, { ...wait, signal })
-    const isQuiet = this.#isCalm && before !== 0 && index === before
+    const { index, value } = await this.#context.client.catalog.service(privateNetworkService, { ...wait, signal })
+    const isQuiet = isStable && before !== 0 && index === before
     if (!(isQuiet && (await this.#shortRound()))) await this.#fullRound(value)
     this.#silentSince = undefined
     this.#index = nextIndex(before, index)
   }
 
-  /** @returns false when a full round is needed */
-  async #shortRound(): Promise<boolean> {
-    const { docker, tools, now, projects } = this.#options
-    if (projects?.isCurrent === false) return false
-    const settled = this.#settled
-    // The time of day may be set back.
-    if (settled === undefined || Math.abs(now() - settled.at) >= fullRoundEvery) return false
-    if (!isDeepStrictEqual(await docker.guests(), this.#guests)) return false
-    const state = await tools.recentState()
-    if (!isDeepStrictEqual(settingsOf(state), settled.settings)) return false
-    await this.#report(settled.entry, state)
-    return true
-  }
-
-  async #fullRound(instances: CatalogServiceShape[]): Promise<void> {
-    const { docker, tools, mtu, port, privateKeyFile, dns, now } = this.#options
-    this.#settled = undefined
-    const entries = readHostEntries(instances)
-    const { host, address } = await this.#self()
-    const state = await this.#look()
-    const known = entries.find((entry) => entry.host === host)?.subnet
-    const foreign = foreignRoutes(state)
-    const isHeld = known !== undefined && !foreign.some((route) => overlaps(route.subnet, known))
-    const subnet = isHeld
-      ? known
-      : await this.#choose(
-          foreign,
-          entries.filter((entry) => entry.host !== host),
-        )
-    const publicKey = await tools.publicKey(privateKeyFile)
-    const entry = () => ({ subnet, publicKey, address, port, meta: this.#options.projects?.meta ?? {} })
-    await this.#announce(entry())
-    // Another host may have claimed the subnet at the same moment: the catalog decides.
-    if (!isHeld) return
-    await docker.ensure(subnet, mtu)
-    await this.#remember({ host, instances })
-    this.#settled = { at: now(), settings: settingsOf(state), entry }
-    const connected = await this.#connect(dns)
-    if (this.#options.projects !== undefined) await this.#announce(entry())
-    await this.#report(entry, connected)
-  }
-
-  /** Makes the next round start without waiting for news. */
-  hurry(): void {
-    this.#index = 0
-  }
-
-  /** Connects this host as it was connected last, without the registry, which may start later or have no leader yet. */
+  /** Connects to the saved hosts: the registry may start later, or have no leader yet. Ignores a missing or damaged file. */
   async restore(): Promise<void> {
-    this.#hosts = await this.#remembered()
+    try {
+      const saved = JSON.parse(await this.#context.tools.read(this.#hostsFile))
+      hostsOf(saved.host, saved.instances)
+      this.#catalog = saved
+    } catch {}
     await this.reconnect()
   }
 
   /** Follows a change of this host's containers, without the registry. */
   async reconnect(): Promise<void> {
-    if (this.#hosts !== undefined) await this.#connect(this.#ledDns)
+    await this.#reconciler.reconcile(this.#hosts, this.#dns)
   }
 
-  /** After a failed round: the ways to other hosts stay, and containers find names outside, unless the agent is back in a moment. */
-  async keep(): Promise<void> {
-    const { tools, dns, now } = this.#options
+  /** Replaces a failed round: keeps the known hosts connected, and leaves DNS to the host's resolver if the agent stays down. */
+  async offlineRound(): Promise<void> {
+    const { tools, dns, now } = this.#context
     const isAnswered = dns !== undefined && (await tools.queryDns(dns)) !== 'silent'
     this.#silentSince = isAnswered ? undefined : (this.#silentSince ?? now())
-    const isAway = this.#silentSince !== undefined && now() - this.#silentSince >= restartLasts
-    const state = await this.#look()
-    if (this.#hosts !== undefined) await this.#connect(isAway ? undefined : dns)
-    else if (isAway) await this.#execute(withoutDnsPlan(state))
+    const isDown = this.#silentSince !== undefined && now() - this.#silentSince >= restartGracePeriod
+    const snapshot = await this.#reconciler.snapshot()
+    if (this.#catalog !== undefined) {
+      this.#dns = isDown ? undefined : dns
+      await this.#reconciler.reconcile(this.#hosts, this.#dns, snapshot)
+    } else if (isDown) await this.#reconciler.execute(withoutDnsPlan(snapshot.kernel))
   }
 
-  /** Removes everything that belongs to the network, here and in the cluster. */
+  /** Removes everything that belongs to the network, on this host and in the catalog. */
   async remove(): Promise<void> {
-    const { docker, tools } = this.#options
+    const { docker, tools, privateKeyFile } = this.#context
     await docker.remove()
-    await this.#execute(removalPlan(await tools.state()))
-    await tools.remove(this.#memory)
-    await tools.remove(projectMemoryOf(this.#options.privateKeyFile))
-    await this.#withdraw('')
+    await this.#reconciler.execute(removalPlan(await tools.state()))
+    for (const file of [this.#hostsFile, slotsFileOf(privateKeyFile)]) await tools.remove(file)
+    await this.#registration.withdraw()
   }
 
-  #inTurn<T>(work: () => Promise<T>): Promise<T> {
-    const done = this.#turn.then(work)
-    this.#turn = done.catch(() => {})
-    return done
+  get #hosts(): Hosts {
+    return hostsOf(this.#catalog?.host ?? '', this.#catalog?.instances ?? [])
   }
 
-  #look(): Promise<KernelState> {
-    return this.#inTurn(async () => {
-      this.#state = await this.#options.tools.state()
-      return this.#state
-    })
+  /** @returns false if a full round is needed */
+  async #shortRound(): Promise<boolean> {
+    const last = this.#lastFullRound
+    // The wall clock may be set back.
+    if (last === undefined || Math.abs(this.#context.now() - last.at) >= fullRoundInterval) return false
+    const kernel = await this.#reconciler.kernelIfUnchanged(last.snapshot)
+    if (kernel !== undefined) await this.#report(last.claim, kernel)
+    return kernel !== undefined
   }
 
-  /** Brings tunnel, routes and rules in line with what the cluster said last. */
-  #connect(dns: string | undefined): Promise<KernelState> {
-    this.#ledDns = dns
-    return this.#inTurn(async () => {
-      const state = this.#state ?? (await this.#options.tools.state())
-      this.#state = undefined
-      return this.#change(dns, state)
-    })
+  async #fullRound(instances: CatalogServiceShape[]): Promise<void> {
+    const { client, docker, tools, mtu, port, privateKeyFile, dns, projects, now } = this.#context
+    this.#lastFullRound = undefined
+    const { Config, Member } = (await client.agent.self()).value
+    const catalog = { host: Config.NodeName, instances }
+    const hosts = hostsOf(catalog.host, instances)
+    const snapshot = await this.#reconciler.snapshot()
+    const { subnet, isHeld } = await this.#chooseSubnet(hosts, snapshot.kernel)
+    const claim = { subnet, publicKey: await tools.publicKey(privateKeyFile), address: Member.Addr, port }
+    await this.#registration.announce(claim)
+    // Another host may have claimed the subnet at the same time. The next round reads the winner from the catalog.
+    if (!isHeld) return
+    await docker.ensure(subnet, mtu)
+    const text = JSON.stringify(catalog)
+    if (text !== JSON.stringify(this.#catalog)) await tools.write(this.#hostsFile, text)
+    this.#catalog = catalog
+    this.#lastFullRound = { at: now(), snapshot, claim }
+    this.#dns = dns
+    const kernel = await this.#reconciler.reconcile(hosts, dns, snapshot)
+    // The plan may have changed the Meta.
+    if (projects !== undefined) await this.#registration.announce(claim)
+    if (kernel !== undefined) await this.#report(claim, kernel)
   }
 
-  async #change(dns: string | undefined, before: KernelState): Promise<KernelState> {
-    const { docker, tools, mtu, port, privateKeyFile, now, projects } = this.#options
-    const { own, others } = this.#entries()
-    if (own === undefined) return before
-    const [guests, needsMasquerade, publicKey, made] = await Promise.all([
-      docker.guests(),
-      docker.needsMasquerade(),
-      tools.publicKey(privateKeyFile),
-      before.tunnel ?? tools.makeTunnel(),
-    ])
-    const state = { ...before, tunnel: made }
-    const { subnet } = own
-    const addresses = new Map(others.map((entry) => [entry.host, entry.address]))
-    const moved = new Set([...this.#addresses].filter(([name, at]) => addresses.get(name) !== at).map(([name]) => name))
-    const goal = {
-      subnet,
-      port,
-      mtu,
-      privateKeyFile,
-      publicKey,
-      dns,
-      guests,
-      needsMasquerade,
-      others,
-      moved,
-      now: now() / 1000,
-    }
-    try {
-      await this.#execute(
-        networkPlan({ ...goal, projects: await projects?.goal(own, others, state.routes, state.rules.nat) }, state),
-      )
-      projects?.applied()
-      this.#projectFailure = undefined
-    } catch (error) {
-      if (projects === undefined) throw error
-      // The network does not depend on projects. A part of the plan may have been carried out.
-      const failure = `its projects stay on this host: ${(error as Error).message}`
-      if (failure !== this.#projectFailure) this.#options.log('error', failure)
-      this.#projectFailure = failure
-      const after = await tools.state()
-      await this.#execute(networkPlan(goal, { ...after, tunnel: after.tunnel ?? made }))
-    }
-    this.#addresses = addresses
-    this.#guests = guests
-    return state
-  }
-
-  /** Looks after the placeholder, and tells the cluster which hosts this one reaches. */
-  async #report(entry: () => Omit<HostEntry, 'host'>, state: KernelState): Promise<void> {
-    const { client, mtu, now, timeText, projects, projectRefusal } = this.#options
-    const { others } = this.#entries()
-    await this.#placeholder.ensureRunning(entry().subnet)
-    if (state.tunnel === undefined) return
-    const foreign = foreignRoutes(state)
-    const members = (await client.agent.members()).value
-    const alive = new Set(members.filter(({ Status }) => Status === 1).map(({ Name }) => Name))
-    if (projects !== undefined) projects.alive = alive
-    // A packet that gets no answer takes seconds, for which no change of the network should wait.
-    this.#probe ??= this.#measure(
-      others.filter(({ subnet }) => conflictingRoute(subnet, foreign) === undefined),
-    ).finally(() => {
-      this.#probe = undefined
-    })
-    const { peers } = state.tunnel
-    const facts = { others, peers, foreign, alive, largest: this.#largest, mtu, before: this.#liveness }
-    const { status, output, notes, liveness } = peerReachability({
-      ...facts,
-      lacksNames: this.#placeholder.lacksNames,
-      projectWarnings: [this.#projectFailure ?? projectRefusal ?? projects?.warnings ?? []].flat(),
-      now: now() / 1000,
-      timeText,
-    })
-    this.#liveness = liveness
-    this.#isCalm = status === 'passing' && others.every(({ host }) => this.#largest.has(host))
-    const registration = registrationOf(entry(), { status, notes })
-    await client.agent.updateCheck(`service:${registration.ID}`, status, output)
-    // A changed output alone reaches the catalog minutes later; changed notes take it along at once.
-    if (notes !== this.#check?.notes) await client.agent.registerService(registration)
-    this.#check = { status, notes }
-  }
-
-  async #measure(others: readonly HostEntry[]): Promise<void> {
-    const { tools, mtu } = this.#options
-    const sizes = await Promise.all(
-      others.map(async ({ host, subnet }) => [host, await tools.largestPacket(addressIn(subnet, 1), mtu)] as const),
-    )
-    this.#largest = new Map(sizes.flatMap(([host, size]) => (size === undefined ? [] : [[host, size]])))
-  }
-
-  #entries(): { own: HostEntry | undefined; others: HostEntry[] } {
-    const entries = readHostEntries(this.#hosts?.instances ?? [])
-    const isOwn = ({ host }: HostEntry) => host === this.#hosts?.host
-    return { own: entries.find(isOwn), others: entries.filter((entry) => !isOwn(entry)) }
-  }
-
-  async #remember(hosts: Hosts): Promise<void> {
-    if (JSON.stringify(hosts) !== JSON.stringify(this.#hosts))
-      await this.#options.tools.write(this.#memory, JSON.stringify(hosts))
-    this.#hosts = hosts
-  }
-
-  /** The saved hosts. A missing or damaged file counts as none: the cluster says the same in a moment. */
-  async #remembered(): Promise<Hosts | undefined> {
-    try {
-      const hosts = JSON.parse(await this.#options.tools.read(this.#memory)) as Hosts
-      readHostEntries(hosts.instances)
-      return hosts
-    } catch {
-      return undefined
-    }
-  }
-
-  get #memory(): string {
-    return `${this.#options.privateKeyFile}.hosts`
-  }
-
-  async #execute(commands: readonly Command[]): Promise<void> {
-    for (const command of commands) {
-      this.#settled = undefined
-      const { program, args, input = [] } = command
-      const shown = input.length > loggedLinesMax ? [`${input.length} lines`] : input
-      this.#options.log('info', [`${program} ${args.join(' ')}`, ...shown].join('\n  '))
-      await this.#options.tools.execute(command)
-    }
-  }
-
-  async #self(): Promise<{ host: string; address: string }> {
-    const { value } = await this.#options.client.agent.self()
-    return { host: value.Config.NodeName, address: value.Member.Addr }
-  }
-
-  /** Chooses a subnet; prefers Docker's, so that containers keep their addresses if the cluster forgot this host. */
-  async #choose(foreign: readonly Route[], others: readonly HostEntry[]): Promise<Subnet> {
+  /** Prefers the subnet in the catalog, then Docker's, so that containers keep their addresses if the cluster forgot this host. */
+  async #chooseSubnet({ own, others }: Hosts, kernel: KernelState): Promise<{ subnet: Subnet; isHeld: boolean }> {
+    const foreign = foreignRoutes(kernel)
+    if (own && !foreign.some(({ subnet }) => overlaps(subnet, own.subnet))) return { subnet: own.subnet, isHeld: true }
     const taken = [...foreign, ...others].map(({ subnet }) => subnet)
-    const there = await this.#options.docker.subnet()
-    if (there !== undefined && !taken.some((other) => overlaps(other, there))) return there
-    const subnet = freeSubnet(taken)
+    const existing = await this.#context.docker.subnet()
+    const subnet = existing && !taken.some((other) => overlaps(other, existing)) ? existing : freeSubnet(taken)
     if (subnet === undefined) throw new Error(noSubnetText(foreign))
-    return subnet
+    return { subnet, isHeld: false }
   }
 
-  /** Registers this host, unless the agent has it so already. */
-  async #announce(entry: Omit<HostEntry, 'host'>): Promise<void> {
-    const { client, log } = this.#options
-    const wanted = registrationOf(entry)
-    const { value: services } = await client.agent.services()
-    if (isSameEntry(wanted, services[wanted.ID])) return
-    if (services[wanted.ID] === undefined)
-      log('info', `the containers of this host have addresses of ${subnetText(entry.subnet)}`)
-    await this.#withdraw(wanted.ID)
-    await client.agent.registerService(registrationOf(entry, this.#check))
-  }
-
-  async #withdraw(except: string): Promise<void> {
-    const { agent } = this.#options.client
-    for (const { ID, Service } of Object.values((await agent.services()).value)) {
-      if (Service === privateNetworkService && ID !== except) await agent.deregisterService(ID)
-    }
+  async #report(claim: Claim, kernel: KernelState): Promise<void> {
+    const health = await this.#health.check(claim.subnet, this.#hosts.others, kernel, this.#reconciler.projectWarnings)
+    await this.#registration.updateCheck(claim, health)
   }
 }

@@ -2,6 +2,7 @@
 import type { NameFault, ProjectContainer } from 'registry/projects'
 import { composeServiceOf } from '../../docker/compose-labels.ts'
 import { parseSubnet } from '../../subnet.ts'
+import type { ResolverSettings } from './resolver-settings.ts'
 
 export interface ListedNetwork {
   Id: string
@@ -40,15 +41,6 @@ export interface NetworkAttachment {
 export interface LocalContainer extends Omit<ProjectContainer, 'host' | 'address'> {
   /** The container's attachments; the first has its default route. None while it does not run. */
   attachments: NetworkAttachment[]
-}
-
-export interface ResolverSettings {
-  /** Name servers whose queries go to the listener. */
-  servers: readonly string[]
-  /** Resolver options for containers that have none of their own. */
-  options: readonly string[]
-  /** The search list for containers that have none of their own. */
-  searchDomains: readonly string[]
 }
 
 const projectOf = ({ Labels }: ListedNetwork): string | undefined => Labels?.['com.docker.compose.project']

@@ -34,11 +34,15 @@ export class NameListener {
   #sockets: { udp: UdpSocket; tcp: Server } | undefined
   #pending = 0
   #renewal: NodeJS.Timeout | undefined
-  /** Why the kernel leads no queries here; '' while it does. */
-  leaseFailure = ''
+  #leaseError: string | undefined
 
   constructor(source: NameSource) {
     this.#source = source
+  }
+
+  /** Why the kernel redirects no queries to this listener. */
+  get warnings(): string[] {
+    return this.#leaseError ? [`containers of projects find no names of other hosts: ${this.#leaseError}`] : []
   }
 
   /**
@@ -85,9 +89,9 @@ export class NameListener {
   #setLease(verb: '+' | '-'): void {
     try {
       writeFileSync(leaseFile, `${verb}0.0.0.0\n`)
-      this.leaseFailure = ''
+      this.#leaseError = undefined
     } catch (error) {
-      this.leaseFailure = (error as Error).message
+      this.#leaseError = (error as Error).message
     }
   }
 

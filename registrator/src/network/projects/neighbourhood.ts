@@ -7,10 +7,12 @@ import type { LocalContainer } from './local-containers.ts'
 import { blockOf, projectPool } from './tunnel-addresses.ts'
 
 export class Neighbourhood {
+  /** Local containers by their addresses. */
+  readonly clients: ReadonlyMap<string, ProjectContainer>
+  /** Addresses of local containers in networks that are not their project's own. */
+  readonly sharedAddresses: ReadonlySet<string>
+  readonly remoteNames: ReadonlySet<string>
   readonly #all: readonly ProjectContainer[]
-  readonly #clients: ReadonlyMap<string, ProjectContainer>
-  readonly #remoteNames: ReadonlySet<string>
-  readonly #shared: ReadonlySet<string>
   readonly #destinations = new Map<ProjectContainer, Map<string, Destination>>()
 
   constructor(
@@ -18,30 +20,17 @@ export class Neighbourhood {
     remote: readonly ProjectContainer[],
   ) {
     this.#all = [...local, ...remote]
-    this.#clients = new Map(local.flatMap((each) => each.attachments.map(({ address }) => [address, each])))
-    this.#shared = new Set(
+    this.clients = new Map(local.flatMap((each) => each.attachments.map(({ address }) => [address, each])))
+    this.sharedAddresses = new Set(
       local.flatMap(({ attachments }) => attachments.flatMap(({ address, isOwn }) => (isOwn ? [] : address))),
     )
-    this.#remoteNames = new Set(
+    this.remoteNames = new Set(
       remote.flatMap(({ name, networks }) => [name.toLowerCase(), ...networks.flatMap(({ aliases }) => aliases)]),
     )
   }
 
-  hasRemote(name: string): boolean {
-    return this.#remoteNames.has(name)
-  }
-
-  hasClient(address: string): boolean {
-    return this.#clients.has(address)
-  }
-
-  /** Whether the address belongs to a network that is not the project's own. */
-  isShared(address: string): boolean {
-    return this.#shared.has(address)
-  }
-
   destination(address: string, name: string): Destination | undefined {
-    const client = this.#clients.get(address)
+    const client = this.clients.get(address)
     if (client === undefined) return undefined
     if (!this.#destinations.has(client)) this.#destinations.set(client, destinationsOf(client, this.#all))
     return this.#destinations.get(client)?.get(name)

@@ -4,11 +4,13 @@ import { assertMentions } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { parseSubnet, type Subnet, subnetText } from '../../subnet.ts'
 import type { HostEntry } from '../host-entries.ts'
+import { initialState, plan } from '../host-plan.ts'
 import { type KernelState, readRoutes, readTunnel, type Table } from '../kernel-state.ts'
 import { parseNetworkOptions } from '../network-command.ts'
-import { networkPlan, removalPlan } from '../network-plan.ts'
+import { type DesiredProjects, networkPlan, removalPlan } from '../network-plan.ts'
 import type { InspectedContainer, ListedNetwork } from './local-containers.ts'
-import { type DesiredProjects, Projects } from './project-observer.ts'
+import { ProjectNames } from './project-names.ts'
+import { ProjectObserver } from './project-observer.ts'
 import { addressCount, assignSlots, blockOf } from './tunnel-addresses.ts'
 
 const subnet = (text: string) => parseSubnet(text) as Subnet
@@ -67,41 +69,50 @@ function entry(number: number, ...dbs: [project: string, address: string][]): Ho
   }
 }
 const own = entry(1)
+const tunnel = readTunnel('[{"mtu":1420,"flags":["UP"]}]', '\t\t1\toff')
+const settings = {
+  ...{ port: 51820, mtu: 1420, privateKeyFile: '', publicKey: '1', dns: '172.17.0.1:8654' },
+  ...{ guests: [], needsMasquerade: false, now: 0 },
+}
 const host2 = entry(2, ['blog', '10.212.4.1'], ['forum', '10.212.4.2'], ['app', '10.212.4.3'])
 
+/** A host with two projects. `apply` observes them, plans, and then saves and serves what the plan says. */
 function host(containers: InspectedContainer[], files: Record<string, string> = {}) {
-  const docker = { containers, tell: () => {} }
-  const patience = { wait: async () => {} }
-  const projects = new Projects({
+  const docker = { containers, emit: () => {} }
+  const timeout = { wait: async () => {} }
+  const dead = new Set<string>()
+  const observer = new ProjectObserver({
     names: ['blog', 'forum'],
     docker: {
       async subscribe(onChange) {
-        docker.tell = onChange
+        docker.emit = onChange
         return false
       },
       state: async () => ({ containers: docker.containers, networks }),
     },
-    tools: {
-      read: async (file) => files[file] ?? assert.fail(file),
-      write: async (file, text) => void Object.assign(files, { [file]: text }),
-    },
-    listenerFor: () => ({
-      listen: async () => ({ udp: 1001, tcp: 1002 }),
-      holdLease() {},
-      close() {},
-      leaseFailure: '',
-    }),
-    ...{ dns: { address: '172.17.0.1', port: 8654 }, memory: '/memory', onChange() {}, now: () => 0 },
-    patience: () => patience.wait(),
+    tools: { read: async (file) => files[file] ?? assert.fail(file) },
+    ...{ dnsAddress: '172.17.0.1', slotsFile: '/slots', onChange() {}, now: () => 0 },
   })
+  const names = new ProjectNames({
+    observer,
+    dns: { address: '172.17.0.1', port: 8654 },
+    isAlive: (name) => !dead.has(name),
+    timeout: () => timeout.wait(),
+  })
+  let state = initialState
+  const planned = () => state.projects ?? assert.fail('no plan')
   const apply = async (others = [host2], routes = '[]') => {
-    const goal = await projects.goal(own, others, readRoutes(routes))
-    projects.applied()
-    return goal
+    const projects = { ...(await observer.observe()), ports: { udp: 1001, tcp: 1002 } }
+    const kernel = { tunnel, routes: readRoutes(routes), rules: { filter: [], nat: [] } }
+    const next = plan({ ...settings, own, others, kernel, projects }, state)
+    if (next.slotsToSave) files['/slots'] = JSON.stringify(next.slotsToSave)
+    names.serve(next.names ?? assert.fail('no names'))
+    state = next.state
+    return planned().rules
   }
   const published = () =>
-    readProjects('host1', projects.meta).containers.map(({ name, address }) => `${name} ${address}`)
-  return { projects, docker, patience, apply, published }
+    readProjects('host1', planned().meta).containers.map(({ name, address }) => `${name} ${address}`)
+  return { names, docker, timeout, dead, apply, planned, published }
 }
 const webs = ['blog', 'forum', 'app'].map((project, at) =>
   inspected(project, 'web', { [`${project}_default`]: `172.2${at}.0.2` }),
@@ -111,51 +122,53 @@ const rulesOf = ({ chains }: DesiredProjects, name: string) =>
 
 describe('the projects that a host has named', () => {
   it('each finds its own database, and a project that was not named none', async () => {
-    const { projects, apply, published } = host(webs)
+    const { names, apply, published } = host(webs)
     await apply()
     assert.deepEqual(published(), ['blog-web-1 10.212.2.1', 'forum-web-1 10.212.2.2'])
     const found = await Promise.all(
-      ['172.20.0.2', '172.21.0.2', '172.22.0.2'].map((client) => projects.addresses(client, 'db')),
+      ['172.20.0.2', '172.21.0.2', '172.22.0.2'].map((client) => names.addresses(client, 'db')),
     )
     assert.deepEqual(found, [['10.212.4.1'], ['10.212.4.2'], undefined])
-    assert.equal(await projects.addresses('172.20.0.2', 'forum-db-2'), undefined)
+    assert.equal(await names.addresses('172.20.0.2', 'forum-db-2'), undefined)
   })
 
   it('lets a container through to its neighbours alone, from each of its networks', async () => {
-    const goal = await host([inspected('blog', 'web', { blog_default: '172.20.0.2', 'a-proxy': '172.30.0.9' })]).apply()
-    assert.deepEqual(rulesOf(goal, '1'), [
+    const rules = await host([
+      inspected('blog', 'web', { blog_default: '172.20.0.2', 'a-proxy': '172.30.0.9' }),
+    ]).apply()
+    assert.deepEqual(rulesOf(rules, '1'), [
       '-d 10.212.4.1/32 -o rollcall -j ACCEPT',
       '-s 10.212.4.1/32 -i rollcall -j ACCEPT',
     ])
-    assert.deepEqual(rulesOf(goal, 'OUT')?.slice(2), [
+    assert.deepEqual(rulesOf(rules, 'OUT')?.slice(2), [
       '-s 172.30.0.9/32 -i br-a-proxy00000 -m recent --rcheck --seconds 2 --name rollcall --mask 0.0.0.0 --rsource -j ROLLCALL-P-1',
       '-s 172.20.0.2/32 -i br-blogdefault0 -j ROLLCALL-P-1',
       '-j DROP',
     ])
     // Another project may get its address in the shared network.
-    assert.deepEqual(rulesOf(goal, 'TARGET'), ['-d 10.212.2.1/32 -j DNAT --to-destination 172.20.0.2'])
-    assert.equal(rulesOf(goal, 'SOURCE')?.at(-1), '-d 172.20.0.2/32 -j MASQUERADE')
+    assert.deepEqual(rulesOf(rules, 'TARGET'), ['-d 10.212.2.1/32 -j DNAT --to-destination 172.20.0.2'])
+    assert.equal(rulesOf(rules, 'SOURCE')?.at(-1), '-d 172.20.0.2/32 -j MASQUERADE')
   })
 
   it('believes no host about addresses of another, and prefers instances on hosts that are alive', async () => {
-    const { projects, apply } = host(webs)
+    const { names, dead, apply } = host(webs)
     await apply([host2, entry(3, ['blog', '10.212.6.1'], ['forum', '10.212.4.1'])])
-    assert.deepEqual(await projects.addresses('172.21.0.2', 'db'), ['10.212.4.2'])
-    assert.deepEqual(await projects.addresses('172.20.0.2', 'db'), ['10.212.4.1', '10.212.6.1'])
-    projects.alive = new Set(['host1', 'host3'])
-    assert.deepEqual(await projects.addresses('172.20.0.2', 'db'), ['10.212.6.1'])
+    assert.deepEqual(await names.addresses('172.21.0.2', 'db'), ['10.212.4.2'])
+    assert.deepEqual(await names.addresses('172.20.0.2', 'db'), ['10.212.4.1', '10.212.6.1'])
+    dead.add('host2')
+    assert.deepEqual(await names.addresses('172.20.0.2', 'db'), ['10.212.6.1'])
     await apply([entry(2, ['blog', ''])])
-    assert.deepEqual(await projects.addresses('172.20.0.2', 'db'), [])
+    assert.deepEqual(await names.addresses('172.20.0.2', 'db'), [])
   })
 
   it('a question waits for a container that has just started, and for no other news', async () => {
-    const { projects, docker, patience, apply } = host(webs)
+    const { names, docker, timeout, apply } = host(webs)
     await apply()
-    patience.wait = () => new Promise(() => {})
+    timeout.wait = () => new Promise(() => {})
     docker.containers = [inspected('forum', 'web', { forum_default: '172.21.0.3' })]
-    docker.tell()
-    assert.deepEqual(await projects.addresses('172.20.0.2', 'db'), ['10.212.4.1'])
-    const answer = projects.addresses('172.21.0.3', 'db')
+    docker.emit()
+    assert.deepEqual(await names.addresses('172.20.0.2', 'db'), ['10.212.4.1'])
+    const answer = names.addresses('172.21.0.3', 'db')
     await apply()
     assert.deepEqual(await answer, ['10.212.4.2'])
   })
@@ -163,31 +176,31 @@ describe('the projects that a host has named', () => {
   it('a container of a shared network is not answered for the one that had its address', async () => {
     const web = (project: string, own: string) =>
       inspected(project, 'web', { [`${project}_default`]: own, 'a-proxy': '172.30.0.9' })
-    const { projects, docker, patience, apply } = host([web('blog', '172.20.0.2')])
+    const { names, docker, timeout, apply } = host([web('blog', '172.20.0.2')])
     await apply()
-    patience.wait = () => new Promise(() => {})
+    timeout.wait = () => new Promise(() => {})
     docker.containers = [web('forum', '172.21.0.2')]
-    docker.tell()
-    const answer = projects.addresses('172.30.0.9', 'db')
+    docker.emit()
+    const answer = names.addresses('172.30.0.9', 'db')
     await apply()
     assert.deepEqual(await answer, ['10.212.4.2'])
   })
 
   it('tells of a search domain under which another project may have the name', async () => {
-    const { projects, apply } = host(webs, { '/etc/resolv.conf': 'search example.org service.consul\n' })
+    const { planned, apply } = host(webs, { '/etc/resolv.conf': 'search example.org service.consul\n' })
     await apply()
-    assert.equal(readProjects('host1', projects.meta).containers[0]?.nameFault, 'search')
+    assert.equal(readProjects('host1', planned().meta).containers[0]?.nameFault, 'search')
   })
 
   it('containers keep their addresses through a new start of the program, unless its file is damaged', async () => {
     const files = {}
     await host(webs, files).apply()
-    for (const [memory, address] of [
+    for (const [saved, address] of [
       [files, '10.212.2.2'],
-      [{ '/memory': '[["x",7]]' }, '10.212.2.1'],
-      [{ '/memory': '{' }, '10.212.2.1'],
+      [{ '/slots': '[["x",7]]' }, '10.212.2.1'],
+      [{ '/slots': '{' }, '10.212.2.1'],
     ] as const) {
-      const again = host(webs.slice(1), { ...memory })
+      const again = host(webs.slice(1), { ...saved })
       await again.apply()
       assert.deepEqual(again.published(), [`forum-web-1 ${address}`])
     }
@@ -195,22 +208,22 @@ describe('the projects that a host has named', () => {
 
   it('an address is given again only when all are given, the one that was not in use for longest first', () => {
     const all = Array.from({ length: addressCount }, (_, at) => `c${at}`)
-    const places = assignSlots(
+    const slots = assignSlots(
       ['new', ...all.slice(2)],
       assignSlots(all.slice(2), assignSlots(all.toSpliced(1, 1), assignSlots(all, []))),
     )
-    assert.deepEqual([new Map(places).get('new'), new Map(places).get('c0')], [2, 1])
+    assert.deepEqual([new Map(slots).get('new'), new Map(slots).get('c0')], [2, 1])
     assert.equal(new Map(assignSlots([...all, 'late'], [])).has('late'), false)
     assert.equal(subnetText(blockOf(subnet('10.211.255.0/24'))), '10.215.254.0/23')
   })
 
   it('tells of ndots, and of a route that is in the way', async () => {
-    const { projects, apply } = host(webs, { '/etc/resolv.conf': 'nameserver 172.17.0.1\noptions timeout:1 ndots:1\n' })
-    const goal = await apply([host2], '[{"dst":"10.212.0.0/16","dev":"eth1"}]')
-    assert.deepEqual([...goal.blocks], [])
-    assertMentions(projects.warnings[0], 'host2', '10.212.0.0/16', 'eth1')
-    assertMentions(projects.warnings[1], 'ndots', 'daemon.json')
-    matchSnapshot(projects.warnings)
+    const { planned, apply } = host(webs, { '/etc/resolv.conf': 'nameserver 172.17.0.1\noptions timeout:1 ndots:1\n' })
+    const rules = await apply([host2], '[{"dst":"10.212.0.0/16","dev":"eth1"}]')
+    assert.deepEqual([...rules.blocks], [])
+    assertMentions(planned().warnings[0], 'host2', '10.212.0.0/16', 'eth1')
+    assertMentions(planned().warnings[1], 'ndots', 'daemon.json')
+    matchSnapshot(planned().warnings)
   })
 
   it("hears questions for the registry, and for the host's servers where containers ask those first", async () => {
@@ -222,13 +235,13 @@ describe('the projects that a host has named', () => {
         .split(' ')
         .map((each) => `nameserver ${each}\n`)
         .join('')
-      const { projects, apply } = host(
+      const { planned, apply } = host(
         [inspected('blog', 'web', { blog_default: '172.20.0.2' }, { Dns: ['9.9.9.9'] })],
         { '/etc/resolv.conf': text },
       )
       const rules = rulesOf(await apply(), 'NAMES') ?? []
       assert.equal(`${[...new Set(rules.map((rule) => /-d ([\d.]+)/.exec(rule)?.[1]))]}`, heard)
-      assert.equal(readProjects('host1', projects.meta).containers[0]?.nameFault, 'own-dns')
+      assert.equal(readProjects('host1', planned().meta).containers[0]?.nameFault, 'own-dns')
     }
   })
 
@@ -265,20 +278,9 @@ describe('the chains of projects', () => {
   }
 
   it('are made, changed, taken back and removed without a rest', async () => {
-    const tunnel = readTunnel('[{"mtu":1420,"flags":["UP"]}]', '\t\t1\toff')
     const restored = (commands: ReturnType<typeof removalPlan>) =>
       commands.find(({ program }) => program === 'iptables-restore')?.input ?? []
-    const base = {
-      ...own,
-      mtu: 1420,
-      privateKeyFile: '',
-      dns: '172.17.0.1:8654',
-      guests: [],
-      needsMasquerade: false,
-      others: [host2],
-      moved: new Set<string>(),
-      now: 0,
-    }
+    const base = { ...settings, subnet: own.subnet, others: [host2], moved: new Set<string>() }
     const bare = { filter: [], nat: [] }
     const lines = (rules: KernelState['rules'], projects?: DesiredProjects) =>
       restored(networkPlan({ ...base, projects }, { tunnel, routes: [], rules }))

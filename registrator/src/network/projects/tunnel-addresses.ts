@@ -20,6 +20,19 @@ export function blockOf(subnet: Subnet): Subnet {
 /** Names with their slots in the block, the least recently used first. */
 export type Slots = readonly (readonly [name: string, slot: number])[]
 
+export const slotsFileOf = (privateKeyFile: string): string => `${privateKeyFile}.containers`
+
+/** A damaged file counts as empty: containers get new addresses. */
+export function readSlots(text: string): Slots {
+  try {
+    const slots = JSON.parse(text) as Slots
+    const numbers = slots.map(([, slot]) => slot).sort((one, other) => one - other)
+    return numbers.every((slot, at) => slot === at + 1) && numbers.length <= addressCount ? slots : []
+  } catch {
+    return []
+  }
+}
+
 /** Containers beyond `addressCount` get none. */
 export function assignSlots(running: readonly string[], before: Slots): Slots {
   const wanted = new Set(running)

@@ -1,0 +1,58 @@
+/** Collects the input of this host's health check: gossip, probes of the other hosts, and the placeholder's DNS lookups. */
+import { addressIn, type Subnet } from '../subnet.ts'
+import type { NetworkContext } from './context.ts'
+import { conflictingRoute, foreignRoutes } from './foreign-routes.ts'
+import type { HostEntry } from './host-entries.ts'
+import type { KernelState } from './kernel-state.ts'
+import { peerReachability, type Reachability } from './peer-reachability.ts'
+import { PlaceholderMonitor } from './placeholder-monitor.ts'
+
+export class HealthMonitor {
+  readonly #context: Omit<NetworkContext, 'projects'>
+  readonly #placeholder: PlaceholderMonitor
+  #last: (Reachability & { alive: ReadonlySet<string>; isStable: boolean }) | undefined
+  #largestPackets: ReadonlyMap<string, number> = new Map()
+  #runningProbe: Promise<void> | undefined
+
+  constructor(context: Omit<NetworkContext, 'projects'>) {
+    this.#context = context
+    const { docker, tools, dns, log, now } = context
+    const registryResolves = async () => dns !== undefined && (await tools.queryDns(dns)) === 'found'
+    this.#placeholder = new PlaceholderMonitor(docker.placeholder, { log, now, registryResolves })
+  }
+
+  /** The last check passed, and all hosts answered their probes. */
+  get isStable(): boolean {
+    return this.#last?.isStable === true
+  }
+
+  /** Whether gossip had the host as alive at the last check; true before the first check. */
+  isAlive(host: string): boolean {
+    return this.#last?.alive.has(host) ?? true
+  }
+
+  /** Also starts the placeholder and the next probe. An unanswered probe takes seconds, so only later checks use its result. */
+  async check(subnet: Subnet, others: HostEntry[], kernel: KernelState, warnings: string[]): Promise<Reachability> {
+    const { client, mtu, now, timeText } = this.#context
+    await this.#placeholder.ensureRunning(subnet)
+    const members = (await client.agent.members()).value
+    const alive = new Set(members.filter(({ Status }) => Status === 1).map(({ Name }) => Name))
+    const foreign = foreignRoutes(kernel)
+    this.#runningProbe ??= this.#probe(others.filter((other) => conflictingRoute(other.subnet, foreign) === undefined))
+    const largest = this.#largestPackets
+    const result = peerReachability({
+      ...{ others, peers: kernel.tunnel?.peers ?? [], foreign, alive, largest, mtu, now: now() / 1000, timeText },
+      ...{ before: this.#last?.liveness, lacksNames: this.#placeholder.lacksNames, projectWarnings: warnings },
+    })
+    const isStable = result.status === 'passing' && others.every(({ host }) => largest.has(host))
+    this.#last = { ...result, alive, isStable }
+    return result
+  }
+
+  async #probe(others: readonly HostEntry[]): Promise<void> {
+    const { tools, mtu } = this.#context
+    const sizes = await Promise.all(others.map(({ subnet }) => tools.largestPacket(addressIn(subnet, 1), mtu)))
+    this.#largestPackets = new Map(others.flatMap(({ host }, at) => (sizes[at] ? [[host, sizes[at]]] : [])))
+    this.#runningProbe = undefined
+  }
+}

@@ -1,0 +1,52 @@
+import assert from 'node:assert/strict'
+import { matchSnapshot } from '../../../test/snapshot.ts'
+import { networkUsage, parseNetworkOptions } from './network-command.ts'
+
+const parse = (line: string, env = {}) => parseNetworkOptions(line.split(' '), env)
+const defaults = {
+  ...{ remove: false, registry: 'consul://x', port: 51820, mtu: 1420, dns: undefined },
+  ...{ key: '/data/network/private-key', tokenFile: undefined, projects: [] },
+}
+
+describe('the options of "registrator network"', () => {
+  it('have defaults', () => {
+    assert.deepEqual(parse('consul://x'), defaults)
+  })
+
+  it('take one or two dashes, and the value after an equals sign or a space', () => {
+    const values = { port: 7, mtu: 1300, dns: '172.17.0.1:53', key: '/k', 'token-file': '/t', projects: 'a,b' }
+    const expected = { ...defaults, port: 7, mtu: 1300, dns: values.dns, key: '/k', tokenFile: '/t' }
+    for (const dashes of ['-', '--']) {
+      for (const separator of ['=', ' ']) {
+        const flags = Object.entries(values).map(([name, value]) => `${dashes}${name}${separator}${value}`)
+        assert.deepEqual(parse(`${flags.join(' ')} consul://x`), { ...expected, projects: ['a', 'b'] })
+      }
+    }
+  })
+
+  it('may stand before, between and after the other arguments', () => {
+    for (const line of [
+      '-port 7 remove consul://x',
+      'remove -port 7 consul://x',
+      'remove consul://x -port 7',
+      'remove -port 7 -- consul://x',
+    ]) {
+      assert.deepEqual(parse(line), { ...defaults, remove: true, port: 7 })
+    }
+  })
+
+  it('override NETWORK_PROJECTS, also with an empty value', () => {
+    assert.deepEqual(parse('-projects= consul://x', { NETWORK_PROJECTS: 'blog' }), defaults)
+  })
+
+  it('include -help, and all that the help lists', () => {
+    for (const line of ['-help', '--help', 'remove -help']) assert.equal(parse(line), 'help')
+    for (const [, name] of networkUsage.matchAll(/^ {2}(-\S+)/gm)) assert.equal(parse(`${name}=x -help`), 'help')
+  })
+
+  it('are rejected if they are unknown, have no value or have an invalid value', () => {
+    for (const line of ['-prot=7 consul://x', 'consul://x -port', '-mtu=9 consul://x', 'remove']) {
+      assert.throws(() => parse(line), matchSnapshot)
+    }
+  })
+})
