@@ -64,16 +64,21 @@ if [[ -n $back ]]; then
   for service in registry registrator; do
     docker image inspect "rollcall/$service:former" >/dev/null 2>&1 || fail "there is no image rollcall/$service:former: no upgrade was made on this host"
   done
-  for service in "${services[@]}"; do
-    # The former image of the private network is missing where the host came into it later.
-    ! docker image inspect "rollcall/$service:former" >/dev/null 2>&1 || docker tag "rollcall/$service:former" "rollcall/$service"
-  done
 fi
 if [[ -n $build ]]; then
   build_images "${services[@]}"
   [[ -z $build_failed ]] || fail 'building did not succeed, see above. Nothing has changed on this host; run this again when the reason is gone'
 fi
-new_image=$(docker image inspect --format '{{.Id}}' rollcall/registry)
+# Prints the name of the image that the service gets. A host that joined the private network later has no former image for that service.
+wanted_image() { # SERVICE
+  if [[ -n $back ]] && docker image inspect "rollcall/$1:former" >/dev/null 2>&1; then echo "rollcall/$1:former"; else echo "rollcall/$1"; fi
+}
+# Compose starts the images with the default tag. --back moves that tag only after the last check that can refuse.
+tag_wanted_images() {
+  local service
+  [[ -z $back ]] || for service in "${services[@]}"; do docker tag "$(wanted_image "$service")" "rollcall/$service"; done
+}
+new_image=$(docker image inspect --format '{{.Id}}' "$(wanted_image registry)")
 
 # Prints a version like "0.2.0 (1a2b3c4)", with the commit where the image knows it.
 build_of() {
@@ -188,7 +193,7 @@ until_it() { # EXPECTED
 other_image() { # SERVICE
   local running
   running=$(docker inspect --format '{{.Image}}' "$(container_of "$1")" 2>/dev/null) || return 1
-  [[ $running != "$(docker image inspect --format '{{.Id}}' "rollcall/$1")" ]] && echo "$running"
+  [[ $running != "$(docker image inspect --format '{{.Id}}' "$(wanted_image "$1")")" ]] && echo "$running"
 }
 
 # Keeps the running image of the service, for --back.
@@ -200,7 +205,7 @@ keep_former() { # SERVICE
 say_other_changes() {
   local service running
   for service in "${services[@]:1}"; do
-    ! running=$(other_image "$service") || say "its $service has build $(build_of "$running") and gets $(build_of "rollcall/$service")"
+    ! running=$(other_image "$service") || say "its $service has build $(build_of "$running") and gets $(build_of "$(wanted_image "$service")")"
   done
 }
 
@@ -217,7 +222,7 @@ start_former_registry() { # EXPECTED
   local started=yes
   docker logs --tail 20 "$registry" >&2 2>/dev/null || true
   say "the new registry does not work: $obstacle. Starting the former one again"
-  docker tag rollcall/registry:former rollcall/registry
+  docker tag "$former_image" rollcall/registry
   start_registry "$1" || started=''
   docker tag "$new_image" rollcall/registry
   [[ -n $started ]]
@@ -254,9 +259,13 @@ end_run() {
   exit "$code"
 }
 
-if is_outdated registry || standby_exists; then
+if is_outdated registry "$new_image" || standby_exists; then
   before=$(docker inspect --format '{{.Image}}' "$registry")
+  former_image=$before
   if [[ $before == "$new_image" ]]; then
+    # An interrupted run has replaced the registry already, and has left the former image in a label of the standby.
+    former_image=$(docker inspect --format '{{with index .Config.Labels "rollcall.former"}}{{.}}{{end}}' "$standby_name" 2>/dev/null) || true
+    former_image=${former_image:-$before}
     say "this host's registry of build $(build_of "$new_image") is started anew"
   else
     say "this host's registry runs build $(build_of "$before") and gets $(build_of "$new_image")"
@@ -266,16 +275,17 @@ if is_outdated registry || standby_exists; then
   say_other_changes
   say 'data and your own containers stay, and names are answered; the HTTP API of this host pauses for seconds'
   say_what_if "$name" 'services writes locks' "should the registry of $name stay away for more than seconds:" || true
-  # The names of the images are those of the former ones by now.
   [[ -n $back ]] || agrees 'upgrade: go on?' 30 || fail 'the containers of this host stay as they are; run this again to replace them'
   trap end_run EXIT
   trap 'exit 130' INT TERM HUP
   [[ -n $now ]] || wait_for_turn
+  tag_wanted_images
   keep_former registry
   forget_former_recursor
   replace_registry
 else
   say_other_changes
+  tag_wanted_images
 fi
 for service in "${services[@]:1}"; do keep_former "$service"; done
 compose_up -d || fail 'the registry is new, and other containers could not be started, see above. Run this again when the reason is gone'

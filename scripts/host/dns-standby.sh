@@ -1,4 +1,4 @@
-# Sourced by scripts/upgrade.sh: answers the DNS queries of this host's containers while its registry is replaced.
+# Sourced by scripts/upgrade.sh, which defines `former_image`: answers the DNS queries of this host's containers while its registry is replaced.
 #
 #   standby_begin REGISTRY DNS_BIND IMAGE...   fails with the reason in `standby_failure`; containers then still ask the registry
 #   standby_end                                containers ask the registry again. Also removes what a killed run has left
@@ -109,7 +109,7 @@ standby_start() { # ADDRESS-OF-REGISTRY DNS_BIND IMAGE...
   fi
   for image in "${@:3}"; do
     docker rm -fv "$standby_name" >/dev/null 2>&1 || true
-    if ! output=$(docker run -d --name "$standby_name" $network --volumes-from "$registry:ro" --read-only --tmpfs /tmp --cap-drop ALL \
+    if ! output=$(docker run -d --name "$standby_name" --label "rollcall.former=$former_image" $network --volumes-from "$registry:ro" --read-only --tmpfs /tmp --cap-drop ALL \
       --security-opt no-new-privileges:true --no-healthcheck --log-driver json-file --entrypoint /usr/local/bin/registry "$image" \
       dns-standby "${identity[@]}" "-http-addr=$agent:8500" "-listen=$bind:$standby_port" ${standby_bridge:+"-listen-network=$bind:$standby_network_port"} \
       "-for=$((standby_minutes + 1))m" 2>&1); then

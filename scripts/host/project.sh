@@ -141,10 +141,10 @@ projects_with_data() {
     done
 }
 
-is_outdated() {
+is_outdated() { # SERVICE [IMAGE]
   local running wanted
   running=$(docker inspect --format '{{.State.Running}} {{.Image}} {{index .Config.Labels "com.docker.compose.config-hash"}}' "$(container_of "$1")") || return 0
-  wanted=$(docker image inspect --format '{{.Id}}' "rollcall/$1") || return 1
+  wanted=$(docker image inspect --format '{{.Id}}' "${2:-rollcall/$1}") || return 1
   [[ $running != "true $wanted $("${compose[@]}" config --hash "$1" | awk '{ print $2 }')" ]]
 }
 

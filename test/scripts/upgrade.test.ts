@@ -54,6 +54,20 @@ describe('scripts/upgrade.sh', () => {
     matchSnapshot(upgrade.stderr)
   })
 
+  it('leaves the tags alone if --back is refused', async () => {
+    assertOutcome(await host.upgrade(), 0, lockedUpgrade)
+    await host.lock('host2')
+    assertOutcome(await host.upgrade('--back'), 1, timeout)
+    const tags = ['registry', 'registrator', 'registry:former'].map((name) => host.read(`tags/${name}`))
+    assert.deepEqual(tags, ['registry-new', 'registrator-new', 'registry-old'])
+  })
+
+  it('restarts nothing with --back if the former images run already', async () => {
+    for (const service of ['registry', 'registrator']) host.write(`tags/${service}:former`, `${service}-old`)
+    assertOutcome(await host.upgrade('--back'), 0, [])
+    assert.equal(host.read('tags/registry'), 'registry-old')
+  })
+
   it('changes nothing if the new image does not run', async () => {
     host.write('image-fails', '')
     assertOutcome(await host.upgrade(), 1, [])
@@ -154,6 +168,23 @@ describe('scripts/upgrade.sh', () => {
       assertOutcome(upgrade, 1, [...rollback, 'unlock'])
       assert.deepEqual([host.read('tags/registry'), hasStandby()], ['registry-new', false])
       matchSnapshot(failureOf(upgrade))
+    })
+
+    it('does not start the image of an earlier upgrade if a restart of the same image fails', async () => {
+      host.write('containers/registry', 'registry-new')
+      host.write('tags/registry:former', 'registry-old')
+      host.write('config-hash', 'changed')
+      host.answers = () => !hasStandby()
+      assertOutcome(await host.upgrade(), 1, ['lock host1', 'wait', 'wait'])
+      assertOutcome(await host.upgrade('--now'), 1, ['wait', 'wait'])
+    })
+
+    it('starts the former image if the registry of an interrupted upgrade does not answer', async () => {
+      host.answers = () => !runsNewRegistry()
+      host.onRequest = () => runsNewRegistry() && host.signal('SIGKILL')
+      await host.upgrade('--now')
+      host.onRequest = () => {}
+      assertOutcome(await host.upgrade('--now'), 1, ['wait', 'start registry-old'])
     })
 
     it('keeps the DNS standby if neither registry answers', async () => {
