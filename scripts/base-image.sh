@@ -41,7 +41,7 @@ make_files() {
   ((EUID == 0)) || fail "run it as root: the files of a root file system belong to root"
   mkdir -p "$cache"
   # Parallel runs share the state of apt in the cache, and would unpack each other's packages.
-  local stage lock
+  local lock
   exec {lock}>"$cache/lock"
   flock "$lock"
   if has_files; then
@@ -49,8 +49,7 @@ make_files() {
     return
   fi
   stage=$(mktemp -d "$cache/stage.XXXXXX")
-  # Expand the name now: the function's local variables are gone when the trap runs.
-  trap "rm -rf '$stage'" EXIT
+  trap 'rm -rf "$stage"' EXIT
   echo "making a Debian root file system with Node $("$node_folder/node" --version) (once; kept in ${cache#"$root/"})" >&2
   debian_rootfs "$stage/base" "$cache" "${packages[@]}" || fail "found no way to download Debian's packages"
   ln -sf dash "$stage/base/usr/bin/sh"

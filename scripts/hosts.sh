@@ -190,7 +190,7 @@ boot() { # HOST
     exec </dev/null >>"$disk/init.log" 2>&1
     for descriptor in /proc/"$BASHPID"/fd/*; do
       descriptor=${descriptor##*/}
-      ((descriptor <= 2)) || eval "exec $descriptor>&-"
+      ((descriptor <= 2)) || exec {descriptor}>&-
     done
     # Use a separate session, so that the host gets no signals from the terminal.
     exec setsid nsenter --net="/run/netns/$net" unshare --mount --uts --pid --fork \

@@ -57,7 +57,8 @@ docker_story() {
   client=$(container_on host3 distributed_client)
   follow host3 "$client" "$folder/client.log"
   until_so 60 'a report of four instances' report_is_complete "$folder/client.log" 10.0.77.22 10.0.77.16
-  type_on host3 <<<"docker logs --tail 8 $client | sort -u"
+  echo "host3\$ docker logs --tail 8 $client | sort -u"
+  on host3 docker logs --tail 8 "$client" | sort -u
   explain_report
 
   on host3 test -f /usr/local/bin/registry || registry="docker exec $(container_on host3 registry) registry"

@@ -90,6 +90,6 @@ end_program() { # SIGNAL
 }
 docker exec -e "$mark" "${options[@]}" "$container" "$program" "${words[@]}" <&0 &
 client=$!
-for each in 1 2 15; do trap "end_program $each" "$each"; done
+trap 'end_program 1' HUP && trap 'end_program 2' INT && trap 'end_program 15' TERM
 wait "$client" || exit
 [[ -z $output ]] || mv -f -- "$unverified" "$output"
