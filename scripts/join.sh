@@ -39,8 +39,7 @@
 #   ROLLCALL_BIN              environment: the folder of the two commands (default: /usr/local/bin, or ~/.local/bin without root)
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/host/needs-linux.sh"
-
-root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+source "$(dirname "${BASH_SOURCE[0]}")/host/common.sh"
 source "$root/scripts/host/env-file.sh"
 source "$root/scripts/host/progress.sh"
 source "$root/scripts/host/project.sh"
@@ -55,170 +54,170 @@ source "$root/scripts/host/join-ssh.sh"
 source "$root/scripts/host/join-proof.sh"
 source "$root/scripts/host/host-ports.sh"
 source "$root/scripts/host/traefik.sh"
-env_file=$root/compose/.env
 # Timeouts in seconds: for this host to become a member; for a refusal to count as final; for a leader to appear although too few
 # servers seem to be present.
 member_seconds=90 refused_seconds=15 leader_seconds=5
 
-said='' yes=''
-say() { echo "join: $*"; }
-fail() {
-  said=yes
-  echo "scripts/join.sh: $*" >&2
-  exit 1
-}
 # Never exit silently: report any command that fails unexpectedly.
 failed=''
 set -E
 trap 'failed="line $LINENO, $BASH_COMMAND"' ERR
-trap 'code=$?; ((code == 0 || code > 128)) || [[ -n $said ]] || echo "scripts/join.sh: ended with code $code at $failed" >&2' EXIT
+trap 'code=$?; ((code == 0 || code > 128)) || [[ -n $has_failed ]] || echo "scripts/join.sh: ended with code $code at $failed" >&2; disconnect' EXIT
 
-# --- arguments
+main() {
+  parse_arguments "$@"
+  expect_programs
+  read_settings
+  if [[ -n $hand_out ]]; then hand_out_again; return; fi
+  describe_host
+  choose_project
+  choose_registry_network
+  choose_features
+  # Build before anything that runs is stopped, and before compose/.env asks for the images.
+  build_needed_images
+  test_further_ports
+  say_closed_member_ports
+  [[ -z $secure ]] || preview_protection
+  write_settings
+  cd "$root/compose"
+  upgrade_if_outdated
+  start_project
+  remove_disabled_programs
+  await_membership
+  set_up_names
+  registry=$(container_name registry)
+  set_up_further_hosts
+  start_traefik
+  end_if_over_ssh
+  say_membership
+  say_next_steps
+}
 
-join_ip='' public_ip='' name='' servers='' with=() secure='' join_token='' hand_out='' network='' insecure='' docker_dns='' words=()
-while (($# > 0)); do
-  case $1 in
-    -h | --help)
-      sed -n '2,/^set -euo/{/^set -euo/d;s/^# \{0,1\}//;p}' "${BASH_SOURCE[0]}"
-      exit 0
-      ;;
-    --with | --public-ip | --name | --servers)
-      [[ -n ${2:-} ]] || fail "$1 needs a value"
-      case $1 in
-        --with)
-          for profile in ${2//,/ }; do
-            [[ $profile =~ ^(app|client|traefik)$ ]] || fail "--with: expected app, client or traefik, received \"$profile\""
-            if [[ $profile == traefik ]]; then traefik=yes; else with+=("$profile"); fi
-          done
-          ;;
-        --public-ip) public_ip=$2 ;;
-        --name) name=$2 ;;
-        --servers) servers=$2 ;;
-      esac
-      shift 2
-      ;;
-    --https)
-      (($# > 1)) && [[ $2 != -* ]] || fail '--https needs your mail address; "" is plain HTTP again'
-      acme_email=$2
-      shift 2
-      ;;
-    --no-traefik)
-      traefik=no
-      shift
-      ;;
-    --secure)
-      secure=yes
-      shift
-      ;;
-    --network | --no-network)
-      network=$1
-      shift
-      ;;
-    --projects)
-      (($# > 1)) && [[ $2 != -* ]] || fail '--projects needs names, such as "blog forum"; "" takes all back'
-      name_projects "$2"
-      shift 2
-      ;;
-    --insecure)
-      insecure=yes
-      shift
-      ;;
-    --yes)
-      yes=yes
-      shift
-      ;;
-    --docker-dns)
-      ((EUID == 0)) || fail "--docker-dns changes $daemon_file and restarts Docker, which needs root"
-      docker_dns=yes
-      shift
-      ;;
-    --hand-out)
-      (($# == 1 && ${#words[@]} + ${#further_hosts[@]} == 0)) || fail '--hand-out: expected nothing else'
-      hand_out=yes
-      shift
-      ;;
-    -?*) fail "unknown option \"$1\"; see scripts/join.sh --help" ;;
-    [!@]*@* | ssh://*)
-      add_further_host "$1"
-      shift
-      ;;
-    *)
-      words+=("$1")
-      shift
-      ;;
-  esac
-done
-join_ip=${words[0]:-}
-if [[ -n $secure ]]; then
-  join_token=${words[1]:-}
-  ((${#words[@]} <= 2)) || fail "expected an address and a join token, received ${#words[@]} words"
-else
-  ((${#words[@]} <= 1)) || fail "expected one address to join, received \"${words[0]}\" and \"${words[1]}\"; the members tell it of the others"
-fi
-[[ -z $servers || $servers =~ ^[1-9][0-9]*$ ]] || fail "--servers: expected a number from 1, received \"$servers\""
+parse_arguments() {
+  join_ip='' public_ip='' name='' servers='' with=() secure='' join_token='' hand_out='' network='' insecure='' docker_dns='' words=() yes=''
+  while (($# > 0)); do
+    case $1 in
+      -h | --help) show_help ;;
+      --with | --public-ip | --name | --servers)
+        [[ -n ${2:-} ]] || fail "$1 needs a value"
+        case $1 in
+          --with)
+            for profile in ${2//,/ }; do
+              [[ $profile =~ ^(app|client|traefik)$ ]] || fail "--with: expected app, client or traefik, received \"$profile\""
+              if [[ $profile == traefik ]]; then traefik=yes; else with+=("$profile"); fi
+            done
+            ;;
+          --public-ip) public_ip=$2 ;;
+          --name) name=$2 ;;
+          --servers) servers=$2 ;;
+        esac
+        shift
+        ;;
+      --https)
+        (($# > 1)) && [[ $2 != -* ]] || fail '--https needs your mail address; "" is plain HTTP again'
+        acme_email=$2
+        shift
+        ;;
+      --no-traefik) traefik=no ;;
+      --secure) secure=yes ;;
+      --network | --no-network) network=$1 ;;
+      --projects)
+        (($# > 1)) && [[ $2 != -* ]] || fail '--projects needs names, such as "blog forum"; "" takes all back'
+        name_projects "$2"
+        shift
+        ;;
+      --insecure) insecure=yes ;;
+      --yes) yes=yes ;;
+      --docker-dns)
+        ((EUID == 0)) || fail "--docker-dns changes $daemon_file and restarts Docker, which needs root"
+        docker_dns=yes
+        ;;
+      --hand-out)
+        (($# == 1 && ${#words[@]} + ${#further_hosts[@]} == 0)) || fail '--hand-out: expected nothing else'
+        hand_out=yes
+        ;;
+      -?*) fail "unknown option \"$1\"; see scripts/join.sh --help" ;;
+      [!@]*@* | ssh://*) add_further_host "$1" ;;
+      *) words+=("$1") ;;
+    esac
+    shift
+  done
+  join_ip=${words[0]:-}
+  if [[ -n $secure ]]; then
+    join_token=${words[1]:-}
+    ((${#words[@]} <= 2)) || fail "expected an address and a join token, received ${#words[@]} words"
+  else
+    ((${#words[@]} <= 1)) || fail "expected one address to join, received \"${words[0]}\" and \"${words[1]}\"; the members tell it of the others"
+  fi
+  [[ -z $servers || $servers =~ ^[1-9][0-9]*$ ]] || fail "--servers: expected a number from 1, received \"$servers\""
+}
 
-# --- requirements
+expect_programs() {
+  command -v ip >/dev/null || PATH=$PATH:/usr/sbin:/sbin
+  command -v ip >/dev/null || fail 'found no ip command; on Debian: apt-get install -y iproute2'
+  expect_docker
+}
 
-command -v ip >/dev/null || PATH=$PATH:/usr/sbin:/sbin
-command -v ip >/dev/null || fail 'found no ip command; on Debian: apt-get install -y iproute2'
-expect_docker
-
-# --- current settings in compose/.env, as Compose reads them
-
-use_only_env_file
-env_read "$env_file" || fail 'cannot read compose/.env, see above'
 says() { [[ -n ${env_values[$1]+set} ]]; }
 was() { printf %s "${env_values[$1]:-}"; }
-env_doubts "$root/compose" | while read -r doubt; do say "compose/.env: $doubt"; done
 
-if [[ -n $hand_out ]]; then
-  public_ip=$(was PUBLIC_IP | tr -d '[]') compose_file=$(was COMPOSE_FILE) management=${CONSUL_HTTP_TOKEN:-}
+read_settings() {
+  use_only_env_file
+  env_read "$env_file" || fail 'cannot read compose/.env, see above'
+  env_doubts "$root/compose" | while read -r doubt; do say "compose/.env: $doubt"; done
+  compose_file=$(was COMPOSE_FILE)
+}
+
+hand_out_again() {
+  public_ip=$(was PUBLIC_IP | tr -d '[]') management=${CONSUL_HTTP_TOKEN:-}
   cd "$root/compose"
   [[ -n $public_ip && -n $(container_of registry) ]] || fail 'this host is no member yet; run scripts/join.sh without --hand-out first'
   hand_out
   say_next_host
-  exit 0
-fi
+}
 
-# --- this host
+# Sets `name`, the addresses, `socket`, `gid`, `profiles` and `servers`.
+describe_host() {
+  expect_fitting_compose
+  name=${name:-$(was NODE_NAME)}
+  name=${name:-$(hostname -s 2>/dev/null || hostname)}
+  [[ $name =~ ^[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?$ ]] ||
+    fail "the host name \"$name\" cannot be a node's name (letters, digits, dashes); choose one with --name"
 
-expect_fitting_compose
-name=${name:-$(was NODE_NAME)}
-name=${name:-$(hostname -s 2>/dev/null || hostname)}
-[[ $name =~ ^[A-Za-z0-9]([A-Za-z0-9-]*[A-Za-z0-9])?$ ]] ||
-  fail "the host name \"$name\" cannot be a node's name (letters, digits, dashes); choose one with --name"
+  choose_addresses
 
-choose_addresses
+  # /dev/null means that the registrator uses a proxy, and only the proxy has the socket (see .env.example).
+  socket=$(was DOCKER_SOCKET)
+  if [[ $socket == /dev/null ]]; then socket=$(was PROXIED_SOCKET); fi
+  if [[ -z $socket && ${DOCKER_HOST:-} == unix://* ]]; then socket=${DOCKER_HOST#unix://}; fi
+  socket=${socket:-/var/run/docker.sock}
+  [[ -S $socket ]] || fail "found no Docker socket at $socket, which registrator listens at; put DOCKER_SOCKET=PATH into compose/.env"
+  gid=$(was DOCKER_GID)
+  gid=${gid:-$(stat -L -c %g "$socket")}
 
-# /dev/null means that the registrator uses a proxy, and only the proxy has the socket (see .env.example).
-socket=$(was DOCKER_SOCKET)
-if [[ $socket == /dev/null ]]; then socket=$(was PROXIED_SOCKET); fi
-if [[ -z $socket && ${DOCKER_HOST:-} == unix://* ]]; then socket=${DOCKER_HOST#unix://}; fi
-socket=${socket:-/var/run/docker.sock}
-[[ -S $socket ]] || fail "found no Docker socket at $socket, which registrator listens at; put DOCKER_SOCKET=PATH into compose/.env"
-gid=$(was DOCKER_GID)
-gid=${gid:-$(stat -L -c %g "$socket")}
+  # --with changes only the profiles of the demo's programs; others stay.
+  profiles=$(env_profiles "$(was COMPOSE_PROFILES)")
+  if ((${#with[@]} > 0)); then
+    profiles=$(tr , '\n' <<<"$profiles" | awk '$0 != "" && $0 != "app" && $0 != "client"'; printf '%s\n' "${with[@]}")
+    profiles=$(sort -u <<<"$profiles" | paste -sd, -)
+  fi
 
-# --with changes only the profiles of the demo's programs; others stay.
-profiles=$(env_profiles "$(was COMPOSE_PROFILES)")
-if ((${#with[@]} > 0)); then
-  profiles=$(tr , '\n' <<<"$profiles" | awk '$0 != "" && $0 != "app" && $0 != "client"'; printf '%s\n' "${with[@]}")
-  profiles=$(sort -u <<<"$profiles" | paste -sd, -)
-fi
-
-servers=${servers:-$(was SERVERS)}
-[[ -z $servers || $servers =~ ^[1-9][0-9]{0,3}$ ]] || fail "SERVERS in compose/.env: expected a number from 1, received \"$servers\""
+  servers=${servers:-$(was SERVERS)}
+  [[ -z $servers || $servers =~ ^[1-9][0-9]{0,3}$ ]] || fail "SERVERS in compose/.env: expected a number from 1, received \"$servers\""
+}
 
 # Containers and data belong to a Compose project, which by default has the folder's name, and other projects may have the same. A
 # host that already has our data keeps the project name of the data.
-project=$(was COMPOSE_PROJECT_NAME)
-mapfile -t projects < <(projects_with_data)
-if ((${#projects[@]} == 0)); then
-  project=${project:-rollcall}
-elif [[ " ${projects[*]} " != *" ${project:-compose} "* ]]; then
-  say "this host's registry and its data belong to the Compose project \"${projects[0]}\": that name stays"
-  project=${projects[0]}
-fi
+choose_project() {
+  project=$(was COMPOSE_PROJECT_NAME)
+  mapfile -t projects < <(projects_with_data)
+  if ((${#projects[@]} == 0)); then
+    project=${project:-rollcall}
+  elif [[ " ${projects[*]} " != *" ${project:-compose} "* ]]; then
+    say "this host's registry and its data belong to the Compose project \"${projects[0]}\": that name stays"
+    project=${projects[0]}
+  fi
+}
 
 is_userland_proxy_off() {
   local each
@@ -230,83 +229,79 @@ is_userland_proxy_off() {
 }
 # Without Docker's userland proxy, a registry in a container network cannot reach ports published from another network, before Docker 29.
 no_userland_proxy() { is_userland_proxy_off && (($(engine_release) + 0 < 29)); }
-compose_file=$(was COMPOSE_FILE)
-if [[ $family == 6 ]]; then use_ipv6; fi
-if [[ -z $compose_file ]] && no_userland_proxy; then
-  if [[ ! -e $env_file ]]; then
-    compose_file=host-network.yml
-    say 'Docker has no userland proxy here: the registry uses the network of this host (compose/host-network.yml)'
-  else
-    say 'Docker has no userland proxy here: checks of containers on this host cannot pass, nor can containers in networks of their own find names. COMPOSE_FILE=host-network.yml in compose/.env helps; a firewall then has to let in ports 8300 to 8302 and 8500'
+
+choose_registry_network() {
+  if [[ $family == 6 ]]; then use_ipv6; fi
+  if [[ -z $compose_file ]] && no_userland_proxy; then
+    if [[ ! -e $env_file ]]; then
+      compose_file=host-network.yml
+      say 'Docker has no userland proxy here: the registry uses the network of this host (compose/host-network.yml)'
+    else
+      say 'Docker has no userland proxy here: checks of containers on this host cannot pass, nor can containers in networks of their own find names. COMPOSE_FILE=host-network.yml in compose/.env helps; a firewall then has to let in ports 8300 to 8302 and 8500'
+    fi
   fi
-fi
+  ! uses_host_network || ! remaps_users ||
+    fail 'the registry needs the network of this host here (compose/host-network.yml), and cannot have it with userns-remap. Remove that from /etc/docker/daemon.json, or give the host IPv4 and Docker its userland proxy'
+}
 
-[[ $compose_file != *host-network.yml* ]] || ! remaps_users ||
-  fail 'the registry needs the network of this host here (compose/host-network.yml), and cannot have it with userns-remap. Remove that from /etc/docker/daemon.json, or give the host IPv4 and Docker its userland proxy'
+# Decides about protection, Traefik, further hosts, the private network and projects.
+choose_features() {
+  if [[ -z $secure$insecure$join_ip ]] && ! is_secure && ((${#projects[@]} == 0)); then offer_protection; fi
+  [[ $network != --no-network || -z ${network_projects:-} ]] || fail '--projects: they reach other hosts through the private network, which --no-network leaves'
+  settle_traefik
+  check_further_hosts
+  if [[ $network == --network ]]; then
+    [[ -n $secure$insecure ]] || is_secure ||
+      fail '--network: this cluster is open, so that every host can join it and reach all containers of the network. Protect it with --secure, or say --insecure'
+    use_network
+  elif [[ $network == --no-network ]] && has_network; then
+    say_network_guests
+    end_network
+    compose_file=$(sed -E 's/(^|:)(on-host-)?network\.yml//' <<<"$compose_file")
+  elif has_network; then
+    expect_network_ports
+  fi
+  settle_projects
+  # A host of a protected cluster stays one. After it had left, its programs need the tokens that it gets now.
+  [[ -n $secure ]] || ! is_secure || secure=stays
+}
 
-if [[ -z $secure$insecure$join_ip && $compose_file != *secure.yml* ]] && ((${#projects[@]} == 0)); then offer_protection; fi
-
-[[ $network != --no-network || -z ${network_projects:-} ]] || fail '--projects: they reach other hosts through the private network, which --no-network leaves'
-settle_traefik
-check_further_hosts
-if [[ $network == --network ]]; then
-  [[ -n $secure$insecure || $compose_file == *secure.yml* ]] ||
-    fail '--network: this cluster is open, so that every host can join it and reach all containers of the network. Protect it with --secure, or say --insecure'
-  use_network
-elif [[ $network == --no-network ]] && has_network; then
-  say_network_guests
-  end_network
-  compose_file=$(sed -E 's/(^|:)(on-host-)?network\.yml//' <<<"$compose_file")
-elif has_network; then
-  expect_network_ports
-fi
-settle_projects
-
-# A host of a protected cluster stays one. After it had left, its programs need the tokens that it gets now.
-[[ -n $secure || $compose_file != *secure.yml* ]] || secure=stays
-
-# --- build the images before stopping anything that runs, and before compose/.env asks for them
-
-needed=(registry registrator)
-[[ ,$profiles, == *,app,* ]] && needed+=(distributed_app)
-[[ ,$profiles, == *,client,* ]] && needed+=(distributed_client)
-# The other hosts of the demo may get their images from the first one. One whose images were loaded may lack the tools to build more.
 has_images() { docker image inspect "${@/#/rollcall/}" >/dev/null 2>&1; }
-demo=(registry registrator distributed_app distributed_client)
-if [[ -z $join_ip ]] && ((${#needed[@]} > 2)) && { has_images "${demo[@]}" || ! has_images "${needed[@]}"; }; then needed=("${demo[@]}"); fi
-! has_network || needed+=(network)
-build_images "${needed[@]}"
-[[ -z $build_failed ]] || say 'building did not succeed, see above; going on with the images that are here'
+build_needed_images() {
+  local needed=(registry registrator) demo=(registry registrator distributed_app distributed_client)
+  [[ ,$profiles, == *,app,* ]] && needed+=(distributed_app)
+  [[ ,$profiles, == *,client,* ]] && needed+=(distributed_client)
+  # The other hosts of the demo may get their images from the first one. One whose images were loaded may lack the tools to build more.
+  if [[ -z $join_ip ]] && ((${#needed[@]} > 2)) && { has_images "${demo[@]}" || ! has_images "${needed[@]}"; }; then needed=("${demo[@]}"); fi
+  ! has_network || needed+=(network)
+  build_images "${needed[@]}"
+  [[ -z $build_failed ]] || say 'building did not succeed, see above; going on with the images that are here'
+}
 
-test_further_ports
-say_closed_member_ports
-[[ -z $secure ]] || preview_protection
-
-# --- write compose/.env: keeps the lines of other keys, and does not touch the file if nothing has changed
-
-declare -A now=(
-  [NODE_NAME]=$name [PUBLIC_IP]=$(url_host "$public_ip") [JOIN_IP]=$join_ip [SERVERS]=$servers [DNS_BIND]=$dns_bind [RECURSOR]=$(was RECURSOR)
-  [HTTP_BIND]=$(was HTTP_BIND) [DOCKER_GID]=$gid [COMPOSE_PROFILES]=$profiles [COMPOSE_PROJECT_NAME]=$project
-  [DOCKER_SOCKET]=$(was DOCKER_SOCKET) [COMPOSE_FILE]=$compose_file [NETWORK_PROJECTS]=$network_projects
-)
-if ! says DOCKER_SOCKET && [[ $socket != /var/run/docker.sock && $socket != /run/docker.sock ]]; then now[DOCKER_SOCKET]=$socket; fi
-new=()
-for key in "${keys[@]}"; do
-  # Missing and empty mean the same. Only a new file gets an empty JOIN_IP, because users look for that line.
-  if [[ $(was "$key") != "${now[$key]}" || -n ${env_unlike[$key]:-} || ($key == JOIN_IP && ! -e $env_file) ]]; then
-    new+=("$key" "${now[$key]}")
+# Writes compose/.env. Keeps the lines of other keys, and does not touch the file if nothing has changed.
+write_settings() {
+  local key new=()
+  local -A now=(
+    [NODE_NAME]=$name [PUBLIC_IP]=$(url_host "$public_ip") [JOIN_IP]=$join_ip [SERVERS]=$servers [DNS_BIND]=$dns_bind [RECURSOR]=$(was RECURSOR)
+    [HTTP_BIND]=$(was HTTP_BIND) [DOCKER_GID]=$gid [COMPOSE_PROFILES]=$profiles [COMPOSE_PROJECT_NAME]=$project
+    [DOCKER_SOCKET]=$(was DOCKER_SOCKET) [COMPOSE_FILE]=$compose_file [NETWORK_PROJECTS]=$network_projects
+  )
+  if ! says DOCKER_SOCKET && [[ $socket != /var/run/docker.sock && $socket != /run/docker.sock ]]; then now[DOCKER_SOCKET]=$socket; fi
+  for key in "${keys[@]}"; do
+    # Missing and empty mean the same. Only a new file gets an empty JOIN_IP, because users look for that line.
+    if [[ $(was "$key") != "${now[$key]}" || -n ${env_unlike[$key]:-} || ($key == JOIN_IP && ! -e $env_file) ]]; then
+      new+=("$key" "${now[$key]}")
+    fi
+  done
+  # Hosts that run already keep the tags of their services (docs/development/decisions/0030).
+  [[ -e $env_file ]] || new+=(REGISTRATOR_LABELS traefik,prometheus)
+  if ((${#new[@]} > 0)); then
+    env_write "$env_file" "${new[@]}" || fail "cannot write compose/.env"
+    say "wrote compose/.env: $(for key in "${keys[@]}"; do [[ -z ${now[$key]} ]] || printf '%s=%s ' "$key" "${now[$key]}"; done)"
+  else
+    say 'compose/.env stays as it is'
   fi
-done
-# Hosts that run already keep the tags of their services (docs/development/decisions/0030).
-[[ -e $env_file ]] || new+=(REGISTRATOR_LABELS traefik,prometheus)
-if ((${#new[@]} > 0)); then
-  env_write "$env_file" "${new[@]}" || fail "cannot write compose/.env"
-  say "wrote compose/.env: $(for key in "${keys[@]}"; do [[ -z ${now[$key]} ]] || printf '%s=%s ' "$key" "${now[$key]}"; done)"
-else
-  say 'compose/.env stays as it is'
-fi
-
-# --- start, and wait
+}
 
 start_containers() { # [SERVICE]
   local taken who resolver
@@ -327,84 +322,70 @@ start_containers() { # [SERVICE]
   esac
 }
 
-cd "$root/compose"
-former_registry=$(container_of registry)
 is_running() { [[ $(docker inspect --format '{{.State.Running}}' "$(container_of "$1")" 2>/dev/null) == true ]]; }
-# A registry that does not run shall not be started before it is protected.
-if [[ -n $former_registry && (-z $secure || $(is_running registry && echo yes)) ]] &&
-  { is_outdated registry || standby_exists; }; then
-  if ! "$root/scripts/upgrade.sh" --no-build ${yes:+--yes}; then
-    said=yes
-    exit 1
-  fi
-fi
-forget_former_recursor
-if [[ -n $secure ]]; then
-  prepare_protection
-fi
-say "starting: ${compose[*]} up -d, in compose/"
-start_containers
-container=$(container_of registry)
-[[ -n $container ]] || fail "\"${compose[*]} up -d\" started no registry; see \"${compose[*]} ps\" in compose/"
-# An interrupted scripts/leave.sh has told Docker not to start it again.
-[[ $(docker inspect --format '{{.HostConfig.RestartPolicy.Name}}' "$container") != no ]] ||
-  docker update --restart=unless-stopped "$container" >/dev/null
-install_commands
+container_name() { docker inspect --format '{{.Name}}' "$(container_of "$1")" | sed 's|^/||'; }
 
-# Remove programs whose profile is no longer enabled: Compose ignores services of disabled profiles.
-for profile in app client; do
-  if [[ ,$profiles, != *,$profile,* ]]; then
-    mapfile -t unwanted < <(docker ps -aq --filter "label=com.docker.compose.project=${project:-compose}" \
-      --filter "label=com.docker.compose.service=distributed_$profile")
-    if ((${#unwanted[@]} > 0)); then
-      say "removing distributed_$profile, which is not asked for here any more"
-      docker stop "${unwanted[@]}" >/dev/null
-      docker rm -v "${unwanted[@]}" >/dev/null
+upgrade_if_outdated() {
+  former_registry=$(container_of registry)
+  # A registry that does not run shall not be started before it is protected.
+  if [[ -n $former_registry && (-z $secure || $(is_running registry && echo yes)) ]] &&
+    { is_outdated registry || standby_exists; }; then
+    if ! "$root/scripts/upgrade.sh" --no-build ${yes:+--yes}; then
+      has_failed=yes
+      exit 1
     fi
   fi
-done
+}
 
-# --- wait until the cluster has accepted this host; its own agent lists itself as a member in any case
+start_project() {
+  forget_former_recursor
+  [[ -z $secure ]] || prepare_protection
+  say "starting: ${compose[*]} up -d, in compose/"
+  start_containers
+  container=$(container_of registry)
+  [[ -n $container ]] || fail "\"${compose[*]} up -d\" started no registry; see \"${compose[*]} ps\" in compose/"
+  # An interrupted scripts/leave.sh has told Docker not to start it again.
+  [[ $(docker inspect --format '{{.HostConfig.RestartPolicy.Name}}' "$container") != no ]] ||
+    docker update --restart=unless-stopped "$container" >/dev/null
+  install_commands
+}
+
+# Compose ignores the services of disabled profiles, so their containers would keep running.
+remove_disabled_programs() {
+  local profile unwanted
+  for profile in app client; do
+    if [[ ,$profiles, != *,$profile,* ]]; then
+      mapfile -t unwanted < <(docker ps -aq --filter "label=com.docker.compose.project=${project:-compose}" \
+        --filter "label=com.docker.compose.service=distributed_$profile")
+      if ((${#unwanted[@]} > 0)); then
+        say "removing distributed_$profile, which is not asked for here any more"
+        docker stop "${unwanted[@]}" >/dev/null
+        docker rm -v "${unwanted[@]}" >/dev/null
+      fi
+    fi
+  done
+}
 
 # Runs `registry` with the agent's own token, if it has one.
 ask_agent() {
   docker exec -u 10001 "$container" sh -c \
     'file=/data/security/tokens/agent; [ ! -e $file ] || export CONSUL_HTTP_TOKEN_FILE=$file; exec "$@"' _ registry "$@"
 }
-members() { ask_agent members 2>/dev/null; }
-# The leader's address; empty without a leader, or while the leader does not know this host.
-leader() { ask_agent info 2>/dev/null | sed -n 's/^[[:space:]]*leader_addr = //p'; }
 # The last reason that the agent got for being refused by the hosts to join.
 refusal() { docker logs --tail 50 "$container" 2>&1 | sed -n 's/.*Join failed: .*\* \(Failed to join .*\), retrying in .*/\1/p' | tail -n 1; }
-# Returns when something may have changed: the agent knows a leader, or has met the others and too few servers are there. Times out after 5 s.
-await_cluster() {
-  local reached
-  reached=$(registry=$container await_agent 5 '
-    const [met, joins, expected] = words
-    const alive = (await ask("GET", "/v1/agent/members")).body.filter((each) => each.Status === 1)
-    if (!alive.some((each) => each.Name === name) || (joins && alive.length === 1)) return false
-    if (!met && alive.filter((each) => each.Tags.role === "consul").length < expected) return true
-    return (await ask("GET", "/v1/agent/self")).body.Stats.consul.leader_addr !== ""' "$met" "$join_ip" "$expected") || true
-  # The container may be starting.
-  [[ -n $reached ]] || sleep 0.3
-}
-# Number of alive members of that kind in `table`.
-alive() { awk -v name="$name" "\$3 == \"alive\" && $1 { count++ } END { print count + 0 }" <<<"$table"; }
 
-expected=${servers:-$([[ -n $join_ip ]] && echo 3 || echo 1)}
-# Sets `table`, and `found` to the leader. Only a leader proves the membership: a refused agent learns of the other members, too.
+# Waits until the cluster has accepted this host, or until too few servers are there to elect a leader. Sets `table` to the list of
+# members, `server_count`, and `found` if there is a leader.
 await_membership() {
-  local began=$SECONDS met='' next_word=10 waited reason
-  table='' found=''
-  until
-    await_cluster
-    table=$(members) || table=''
-    if [[ -z $met && $(alive '$1 == name') == 1 ]]; then
-      # Ignore which of the addresses answered.
-      if [[ -z $join_ip || $(alive '$1 != name') -gt 0 ]]; then met=$SECONDS; fi
-    fi
-    [[ -n $met ]] && found=$(leader) && [[ -n $found ]]
-  do
+  local began=$SECONDS met='' next_word=10 waited reason state registry=$container
+  expected=${servers:-$([[ -n $join_ip ]] && echo 3 || echo 1)} found=''
+  while true; do
+    cluster await-member "$name" "$join_ip" "$expected" "$met" || true
+    read -r state server_count <<<"${answer:-silent 0}"
+    case $state in
+      member) found=yes && break ;;
+      connected) met=${met:-$SECONDS} ;;
+    esac
     waited=$((SECONDS - began)) reason=''
     # The container restarts repeatedly: waiting does not help, and its log has the reason.
     if (($(docker inspect --format '{{.RestartCount}}' "$container") >= 3)); then
@@ -417,7 +398,7 @@ await_membership() {
     elif [[ $reason == *'encryption is not configured'* ]]; then
       ((waited < refused_seconds)) ||
         fail "the cluster at $join_ip is protected, and takes hosts with a token: \"registry secure join-token -token-only\" makes one there. Then run scripts/join.sh --secure $join_ip TOKEN"
-    elif [[ -n $met ]] && (($(alive '$4 == "server"') < expected && SECONDS - met >= leader_seconds)); then
+    elif [[ -n $met ]] && ((server_count < expected && SECONDS - met >= leader_seconds)); then
       break
     fi
     if ((waited >= member_seconds)); then
@@ -433,75 +414,76 @@ await_membership() {
       say "waiting for the cluster ($waited s)${reason:+: $reason}"
       next_word=$((waited + 10))
     fi
+    sleep 0.3
   done
+  table=$(ask_agent members 2>/dev/null) || table=''
 }
-await_membership
 
-# --- names for containers
-
-# A missing userland proxy looks like a firewall, and was reported above.
-firewalled=''
-if is_firewalled && { [[ $compose_file == *host-network.yml* ]] || ! no_userland_proxy; }; then firewalled=yes; fi
 # Behind a firewall, no setting of Docker would let containers resolve names.
 lacks_names() { [[ -n $found && -z $firewalled ]] && has_network && await_network && ! network_finds_names; }
-if [[ -z $docker_dns ]] && lacks_names; then
-  if docker_asks_registry; then say_names_blocked; elif agrees_to_docker_dns; then docker_dns=yes; fi
-fi
-if [[ -n $docker_dns ]]; then
-  if ! docker_asks_registry; then
-    use_docker_dns
-    await_membership
+
+set_up_names() {
+  # A missing userland proxy looks like a firewall, and was reported above.
+  firewalled=''
+  if is_firewalled && { uses_host_network || ! no_userland_proxy; }; then firewalled=yes; fi
+  if [[ -z $docker_dns ]] && lacks_names; then
+    if docker_asks_registry; then say_names_blocked; elif agrees_to_docker_dns; then docker_dns=yes; fi
   fi
-  if lacks_names; then say_names_blocked; else say 'all containers of this host ask the registry for names'; fi
-fi
+  if [[ -n $docker_dns ]]; then
+    if ! docker_asks_registry; then
+      use_docker_dns
+      await_membership
+    fi
+    if lacks_names; then say_names_blocked; else say 'all containers of this host ask the registry for names'; fi
+  fi
+}
 
-# --- next steps for the user
-
-page_host=$(was HTTP_BIND)
-if [[ -z $page_host || $page_host == 0.0.0.0 ]]; then page_host=$public_ip; fi
-container_name() { docker inspect --format '{{.Name}}' "$(container_of "$1")" | sed 's|^/||'; }
-registry=$(container_name registry)
-set_up_further_hosts
-start_traefik
-end_if_over_ssh
-if [[ -n $found ]]; then
-  say "$name is a member:"
-else
-  say "$name is ready, and there is no leader yet:"
-fi
-sed 's/^/  /' <<<"$table"
-if [[ -z $found ]]; then
-  count=$(alive '$4 == "server"')
-  if [[ -z $join_ip ]]; then
-    say "$count of $expected servers are here; the cluster begins with the last of them"
+say_membership() {
+  if [[ -n $found ]]; then
+    say "$name is a member:"
   else
-    say "$count servers are here; a new cluster begins when there are as many as its first host waits for (SERVERS in its compose/.env)"
+    say "$name is ready, and there is no leader yet:"
   fi
-  say 'until then no name is found and nothing can be written'
-fi
-# The first host hands out files when it is new or was upgraded. Should that fail, it is a member nevertheless.
-if is_handing_out || { [[ -z $join_ip${further_hosts[*]} && $container != "$former_registry" ]] && hands_out_unasked; }; then
-  hand_out &
-  wait $! || say 'other hosts cannot get files from this one, see above'
-fi
-((${#further_hosts[@]} > 0)) || say_next_host
-say "on this one${found:+:}$([[ -n $found ]] || echo ', when it has begun:')"
-echo "  dig @$dns_bind consul.service.consul"
-if [[ $compose_file == *secure.yml* ]]; then
-  echo "  $(command_for registry) members -token-file=/data/security/tokens/agent"
-else
-  echo "  $(command_for registry) members"
-fi
-echo "  http://$(url_host "$page_host"):8500/ui/            (in a browser: what runs where, what is wrong, what happened)"
-echo "  $(command_for registrator) explain $registry            (or any other container: why is it a service, or none?)"
-if [[ ,$profiles, == *,client,* ]]; then echo "  docker logs -f $(container_name distributed_client)"; fi
-prove_names
-if [[ $compose_file != *secure.yml* ]]; then
-  say "open: everybody who reaches $public_ip may read and change everything; scripts/join.sh --secure protects the cluster while it works"
-elif [[ $(ask_agent status -format=json 2>/dev/null || true) == *'"still-open"'* ]]; then
-  say 'still open: requests without a token succeed; "registry secure -require-tokens", with the management token, closes the cluster'
-fi
-if [[ -n $firewalled ]]; then
-  say "a firewall keeps the containers of this host from $dns_bind:53: they find no names there, and checks of published ports may fail"
-  say_firewall_rule
-fi
+  sed 's/^/  /' <<<"$table"
+  if [[ -z $found ]]; then
+    if [[ -z $join_ip ]]; then
+      say "$server_count of $expected servers are here; the cluster begins with the last of them"
+    else
+      say "$server_count servers are here; a new cluster begins when there are as many as its first host waits for (SERVERS in its compose/.env)"
+    fi
+    say 'until then no name is found and nothing can be written'
+  fi
+}
+
+say_next_steps() {
+  page_host=$(was HTTP_BIND)
+  if [[ -z $page_host || $page_host == 0.0.0.0 ]]; then page_host=$public_ip; fi
+  # The first host hands out files when it is new or was upgraded. Should that fail, it is a member nevertheless.
+  if is_handing_out || { [[ -z $join_ip${further_hosts[*]} && $container != "$former_registry" ]] && hands_out_unasked; }; then
+    hand_out &
+    wait $! || say 'other hosts cannot get files from this one, see above'
+  fi
+  ((${#further_hosts[@]} > 0)) || say_next_host
+  say "on this one${found:+:}$([[ -n $found ]] || echo ', when it has begun:')"
+  echo "  dig @$dns_bind consul.service.consul"
+  if is_secure; then
+    echo "  $(command_for registry) members -token-file=/data/security/tokens/agent"
+  else
+    echo "  $(command_for registry) members"
+  fi
+  echo "  http://$(url_host "$page_host"):8500/ui/            (in a browser: what runs where, what is wrong, what happened)"
+  echo "  $(command_for registrator) explain $registry            (or any other container: why is it a service, or none?)"
+  if [[ ,$profiles, == *,client,* ]]; then echo "  docker logs -f $(container_name distributed_client)"; fi
+  prove_names
+  if ! is_secure; then
+    say "open: everybody who reaches $public_ip may read and change everything; scripts/join.sh --secure protects the cluster while it works"
+  elif [[ $(ask_agent status -format=json 2>/dev/null || true) == *'"still-open"'* ]]; then
+    say 'still open: requests without a token succeed; "registry secure -require-tokens", with the management token, closes the cluster'
+  fi
+  if [[ -n $firewalled ]]; then
+    say "a firewall keeps the containers of this host from $dns_bind:53: they find no names there, and checks of published ports may fail"
+    say_firewall_rule
+  fi
+}
+
+main "$@"

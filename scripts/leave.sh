@@ -14,8 +14,7 @@
 #   ROLLCALL_BIN         environment: the folder of the commands, if scripts/join.sh was given one
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/host/needs-linux.sh"
-
-root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+source "$(dirname "${BASH_SOURCE[0]}")/host/common.sh"
 source "$root/scripts/host/env-file.sh"
 source "$root/scripts/host/progress.sh"
 source "$root/scripts/host/project.sh"
@@ -24,25 +23,15 @@ source "$root/scripts/host/dns-standby.sh"
 source "$root/scripts/host/join-files.sh"
 source "$root/scripts/host/private-network.sh"
 source "$root/scripts/host/traefik.sh"
-env_file=$root/compose/.env
 # Timeouts in seconds: for the registry to answer and to end, and for the leader to remove what a dead host had.
 answer_seconds=60 end_seconds=90 removal_seconds=30
-
-say() { echo "leave: $*"; }
-fail() {
-  echo "scripts/leave.sh: $*" >&2
-  exit 1
-}
 
 # --- arguments
 
 yes='' purge='' host=''
 for argument in "$@"; do
   case $argument in
-    -h | --help)
-      sed -n '2,/^set -euo/{/^set -euo/d;s/^# \{0,1\}//;p}' "${BASH_SOURCE[0]}"
-      exit 0
-      ;;
+    -h | --help) show_help ;;
     --yes) yes=yes ;;
     --purge) purge=yes ;;
     -*) fail "unknown option \"$argument\"; see scripts/leave.sh --help" ;;
@@ -60,7 +49,7 @@ expect_docker
 use_only_env_file
 env_read "$env_file" || fail 'cannot read compose/.env, see above'
 # The project is the one that has our data, as in scripts/join.sh.
-project=${env_values[COMPOSE_PROJECT_NAME]:-compose}
+project=${env_values[COMPOSE_PROJECT_NAME]:-compose} compose_file=${env_values[COMPOSE_FILE]:-}
 mapfile -t projects < <(projects_with_data)
 if ((${#projects[@]} > 0)) && [[ " ${projects[*]} " != *" $project "* ]]; then project=${projects[0]}; fi
 
@@ -89,12 +78,10 @@ if [[ -n $registry ]]; then
   name=$(docker inspect --format '{{range .Config.Env}}{{println .}}{{end}}' "$registry" | sed -n 's/^NODE_NAME=//p')
 fi
 state() { docker inspect --format '{{.State.Status}}' "$registry" 2>/dev/null; }
-# Succeeds if the registry answers, with a leader or without.
-answers() { [[ $(ask GET /v1/status/leader '' status) == 200 ]]; }
 
-until_it() { # SECONDS COMMAND
+until_it() { # SECONDS COMMAND...
   local deadline=$((SECONDS + $1))
-  until "$2"; do
+  until "${@:2}"; do
     ((SECONDS < deadline)) || return 1
     sleep 0.3
   done
@@ -114,46 +101,12 @@ confirm() { # QUESTION RISK
   fi
 }
 
-# The servers that vote as "COUNT HEALTHY VOTES": how many there are, how many of them answer without that host, whether it is one of them.
-# Empty: no leader.
-voters() { # HOST
-  ask GET /v1/operator/autopilot/health '' "(() => {
-    if (!Array.isArray(body.Servers)) return ''
-    const voters = body.Servers.filter((each) => each.Voter)
-    const others = voters.filter((each) => each.Name !== '$1')
-    return [voters.length, others.filter((each) => each.Healthy).length, others.length < voters.length].join(' ')
-  })()" || true
-}
-
-# Says what the cluster can do without the vote of that host: the majority gets smaller, unlike when a host is only down.
-# Sets `risk` if the remaining servers could not go on.
+# Says what the cluster can do without the vote of that host. Sets `risk` if the remaining servers could not go on.
 weigh() { # HOST
-  local count healthy votes others needed
   risk=''
-  read -r count healthy votes <<<"$(voters "$1")" || true
-  if [[ -z ${count:-} ]]; then
-    if [[ $(ask GET /v1/status/peers '' body.length || true) == 0 ]]; then
-      say 'it belongs to no cluster yet'
-    else
-      risk="the cluster has no leader, which could take back the vote of $1: the others go on counting it"
-    fi
-  elif [[ $votes != true ]]; then
-    say "it has no vote: the $count servers decide as before"
-  else
-    others=$((count - 1)) needed=$(((count - 1) / 2 + 1))
-    if ((others == 0)); then
-      risk="$1 is the last server: with it the cluster ends, and its keys, services and tokens"
-    elif ((healthy < needed)); then
-      risk="only $healthy of the $others other servers answer, and $needed have to: nothing could be written any more"
-    elif ((others == 1)); then
-      say 'warning: 1 of 2 servers remains. It has the only copy of all data, and while it is down no name is found and nothing can be written'
-    elif ((healthy == needed)); then
-      say "$others of $count servers remain: none of them may fail, or nothing can be written until it is back"
-    else
-      say "$others of $count servers remain: $((healthy - needed)) may fail"
-    fi
-  fi
-  [[ -z $risk ]] || say "warning: $risk"
+  cluster removal-risk "$1" && say "$answer" && return
+  risk=${answer:-the cluster has no leader, which could take back the vote of $1: the others go on counting it}
+  say "warning: $risk"
 }
 
 # --- another host
@@ -163,54 +116,29 @@ say_join_ip() {
   say 'that loses its disk does not come in: "scripts/join.sh ADDRESS" there, with the address of a member, changes it'
 }
 
-# Prints all that the cluster has of that host, as "STATUS ID NODE TOKENS": status of the member, id of the server, whether the catalog has it,
-# number of its tokens. Fails without a leader.
-traces() {
-  local status id node tokens
-  status=$(ask GET /v1/agent/members '' "['none', 'alive', 'leaving', 'left', 'failed'][body.find((each) => each.Name === '$host')?.Status ?? 0]") ||
-    return 1
-  id=$(ask GET /v1/operator/raft/configuration '' "status === 200 ? body.Servers.find((each) => each.Node === '$host')?.ID ?? '-' : ''") || return 1
-  [[ -n $id ]] || return 1
-  node=$(ask GET "/v1/catalog/node/$host" '' 'Boolean(body?.Node)') || return 1
-  tokens=$(ask GET /v1/acl/tokens '' "Array.isArray(body) ? body.filter(({ Description }) =>
-    ['agent', 'registrator', 'distributed_app', 'distributed_client'].some((each) => Description === each + ' of $host')).length : 0") || return 1
-  echo "$status $id $node $tokens"
-}
-is_gone() {
-  ask PUT "/v1/agent/force-leave/$host?prune" '' status >/dev/null || true
-  read -r status id node tokens <<<"$(traces)"
-  [[ "$status $id $node $tokens" == 'none - false 0' ]]
-}
-
 remove_other() {
-  local status='' id='' node='' tokens='' risk='' refused found
+  local risk='' kind details member server node
   [[ -z $purge ]] || fail "--purge is for the host where it runs: run scripts/leave.sh --purge on $host"
-  [[ -n $registry ]] && answers || fail 'the registry of this host does not answer; run this on another member of the cluster'
+  [[ -n $registry ]] && cluster answers || fail 'the registry of this host does not answer; run this on another member of the cluster'
   operator_token=${CONSUL_HTTP_TOKEN:-}
-  refused=$(ask GET "/v1/rollcall/acl/why?request=DELETE%20/v1/acl/token/00000000-0000-0000-0000-000000000001" '' 'body.Allowed === false')
-  [[ $refused != true ]] ||
+  cluster may DELETE /v1/acl/token/00000000-0000-0000-0000-000000000001 || (($? != status_no)) ||
     fail "this cluster is protected: it takes the management token. CONSUL_HTTP_TOKEN=… scripts/leave.sh $host"
-  found=$(traces) || fail 'the cluster has no leader, who could remove a host; see docs/upgrade-and-recover.md'
-  read -r status id node tokens <<<"$found"
-  case $status in
-    alive | leaving) fail "$host is alive: run scripts/leave.sh there" ;;
-    none)
-      [[ "$id $node $tokens" != '- false 0' ]] ||
-        fail "the cluster has no host called \"$host\". It has $(ask GET /v1/agent/members '' 'body.map((each) => each.Name).join(", ")')"
-      ;;
+  cluster find-host "$host" || fail 'the cluster has no leader, who could remove a host; see docs/upgrade-and-recover.md'
+  read -r kind details <<<"$answer"
+  case $kind in
+    alive) fail "$host is alive: run scripts/leave.sh there" ;;
+    unknown) fail "the cluster has no host called \"$host\". It has $details" ;;
   esac
   say "$host does not run: what the cluster still has of it is removed, which is its vote, services and tokens"
   say_what_if "$host" 'services locks' "without $host:" || true
   weigh "$host"
   confirm "Remove $host?" "$risk"
-  if [[ $id != - ]]; then
-    [[ $(ask DELETE "/v1/operator/raft/peer?id=$id" '' status) == 200 ]] ||
-      fail "the vote of $host cannot be removed now: $(ask DELETE "/v1/operator/raft/peer?id=$id" '' body)"
-  fi
-  if ! patiently "waiting until nothing of $host is left" until_it "$removal_seconds" is_gone; then
-    [[ "$status $id $node" == 'none - false' ]] ||
-      fail "the cluster still has something of $host (as a member: $status, as a server: $id, in the catalog: $node). Run this again"
-    fail "$host is removed, but its $tokens tokens stay: the registry here is of an older release. Run scripts/upgrade.sh, and then this again"
+  [[ $details == - ]] || cluster remove-server "$details" || fail "the vote of $host cannot be removed now: $answer"
+  if ! patiently "waiting until nothing of $host is left" until_it "$removal_seconds" cluster remove-member "$host"; then
+    read -r kind member server node <<<"$answer"
+    [[ $kind == tokens ]] ||
+      fail "the cluster still has something of $host (as a member: $member, as a server: $server, in the catalog: $node). Run this again"
+    fail "$host is removed, but its ${answer#tokens } tokens stay: the registry here is of an older release. Run scripts/upgrade.sh, and then this again"
   fi
   say "$host is removed"
   say "should it be started again, it comes back by itself: run scripts/leave.sh there first, or remove its volumes"
@@ -221,10 +149,8 @@ remove_other() {
 
 # Fails when the host's token lacks the right; `operator_token` is then set to one that has it.
 expect_permission() {
-  local allowed
   for operator_token in '' "${CONSUL_HTTP_TOKEN:-}"; do
-    allowed=$(ask GET '/v1/rollcall/acl/why?request=PUT%20/v1/agent/leave' '' 'body.Allowed ?? true') || return 0
-    [[ $allowed != true ]] || return 0
+    if cluster may PUT /v1/agent/leave || (($? != status_no)); then return 0; fi
   done
   fail "the token of this host may not have its registry leave, since that is of an older release; a token with agent:write may, such as the management token: CONSUL_HTTP_TOKEN=… scripts/leave.sh"
 }
@@ -242,14 +168,13 @@ stop_programs() {
 
 # The host gives up its vote first, then its membership.
 leave_cluster() {
-  local since status
+  local since
   since=$(date +%s)
   # Docker would otherwise start the registry again.
   docker update --restart=no "$registry" >/dev/null
-  status=$(ask PUT /v1/agent/leave '' status) || status=''
-  if [[ -n $status && $status != 200 ]]; then
+  if ! cluster leave && [[ -n $answer ]]; then
     docker update --restart=unless-stopped "$registry" >/dev/null
-    fail "the registry does not leave: it answers with status $status; see docker logs $registry"
+    fail "the registry does not leave: it answers with status $answer; see docker logs $registry"
   fi
   patiently 'waiting for the registry to leave' ends_within "$end_seconds" ||
     fail "the registry is still running after $end_seconds s; see docker logs $registry. Run this again to go on"
@@ -326,15 +251,8 @@ say_what_stays() {
 # Prints how to join again, at the address of a member that stays.
 say_way_back() { # ADDRESS
   local words="$1"
-  [[ -z $purge || ${env_values[COMPOSE_FILE]:-} != *secure.yml* ]] || words="--secure $1 TOKEN"
+  [[ -z $purge ]] || ! is_secure || words="--secure $1 TOKEN"
   say "\"scripts/join.sh $words\" makes this host a member again"
-}
-
-# Lists this host's services where the registry is of an older release.
-say_own_services() {
-  local services
-  services=$(ask GET /v1/agent/services '' '[...new Set(Object.values(body).map((each) => each.Service))].sort().join(", ")') || return 0
-  [[ -z $services ]] || say "services with an instance here: $services"
 }
 
 leave_here() {
@@ -355,12 +273,12 @@ leave_here() {
     [[ -z $registry ]] || ! has_ended || ! has_left || left=yes
     if [[ -n $registry && -z $left ]]; then
       if has_ended; then docker start "$registry" >/dev/null 2>&1 || true; fi
-      if patiently 'waiting for the registry to answer' until_it "$answer_seconds" answers; then
+      if patiently 'waiting for the registry to answer' until_it "$answer_seconds" cluster answers; then
         expect_permission
         say "$name leaves the cluster: its vote, its services and its tokens go, and then its containers"
-        member=$(ask GET /v1/agent/members '' 'body.find((each) => each.Name !== name && each.Status === 1)?.Addr ?? ""') || member=''
+        ! cluster other-member "$name" || member=$answer
         say 'your own containers go on running, but are not found any more'
-        say_what_if "$name" 'services locks' "without $name:" || say_own_services
+        say_what_if "$name" 'services locks' "without $name:" || ! cluster services || say "services with an instance here: $answer"
         weigh "$name"
       else
         risk="the registry of $name does not answer, so the others keep its vote and tokens until \"scripts/leave.sh $name\" is run there"

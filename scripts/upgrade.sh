@@ -16,30 +16,19 @@
 #   COMPOSE=docker-compose    environment: which of the two commands to use, when both are there
 set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/host/needs-linux.sh"
-
-root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+source "$(dirname "${BASH_SOURCE[0]}")/host/common.sh"
 source "$root/scripts/host/env-file.sh"
 source "$root/scripts/host/progress.sh"
 source "$root/scripts/host/project.sh"
 source "$root/scripts/host/dns-standby.sh"
-source "$root/scripts/host/private-network.sh"
 source "$root/scripts/host/docker-dns.sh"
 # Timeouts in seconds: for the cluster to spare this server, and for the new registry to be healthy.
 turn_seconds=600 healthy_seconds=180
 
-say() { echo "upgrade: $*"; }
-fail() {
-  echo "scripts/upgrade.sh: $*" >&2
-  exit 1
-}
-
 yes='' now='' build=yes back=''
 for argument in "$@"; do
   case $argument in
-    -h | --help)
-      sed -n '2,/^set -euo/{/^set -euo/d;s/^# \{0,1\}//;p}' "${BASH_SOURCE[0]}"
-      exit 0
-      ;;
+    -h | --help) show_help ;;
     --yes) yes=yes ;;
     --now) now=yes ;;
     --no-build) build='' ;;
@@ -51,8 +40,8 @@ done
 expect_docker
 expect_fitting_compose
 use_only_env_file
-[[ -e $root/compose/.env ]] || fail 'this host is no member yet: there is no compose/.env. scripts/join.sh makes it one'
-env_read "$root/compose/.env" || fail 'cannot read compose/.env, see above'
+[[ -e $env_file ]] || fail 'this host is no member yet: there is no compose/.env. scripts/join.sh makes it one'
+env_read "$env_file" || fail 'cannot read compose/.env, see above'
 name=${env_values[NODE_NAME]:-} dns_bind=${env_values[DNS_BIND]:-172.17.0.1} compose_file=${env_values[COMPOSE_FILE]:-}
 cd "$root/compose"
 services=(registry registrator)
@@ -91,63 +80,37 @@ registry=$(container_of registry)
 
 # --- the turn of this host: one server after the other, and only while the others are a majority without it
 
-# A session of the cluster holds this key while a host is upgraded. It ends by itself, should this script be killed.
-lock=/v1/kv/rollcall/upgrade session=''
-
-# Prints "true", or after 3 s the obstacle.
-spare() {
-  await_agent 3 '
-    const { FailureTolerance, Servers } = (await ask("GET", "/v1/operator/autopilot/health")).body
-    if (!Array.isArray(Servers)) return "the cluster has no leader"
-    if (FailureTolerance <= 0 && Servers.some((each) => each.Name === name && each.Voter)) {
-      const ill = Servers.filter((each) => !each.Healthy).map((each) => each.Name)
-      return `the cluster can lose no server${ill.length > 0 ? `, as ${ill.join(" and ")} is not healthy` : ""}`
-    }
-    const { status, body } = await ask("GET", words[0])
-    if (status !== 200 || !body[0].Session) return true
-    const holder = Buffer.from(body[0].Value, "base64").toString()
-    if (holder !== name) return `${holder} is being upgraded`
-    // Left by a run on this host that was killed.
-    await ask("PUT", `/v1/session/destroy/${body[0].Session}`)
-    return "the lock of an interrupted run ends"' "$lock" || echo 'the cluster has no leader'
-}
-
+session=''
+# The script knows the session before the session has the lock, so that an interruption at any time releases the lock.
 lock_cluster() {
-  session=$(ask PUT /v1/session/create "{\"Name\":\"upgrade of $name\",\"TTL\":\"900s\",\"Behavior\":\"delete\",\"LockDelay\":\"0s\",\"Checks\":[]}" 'body.ID ?? ""')
-  [[ $session =~ ^[0-9a-f-]{36}$ ]] || return 1
-  [[ $(ask PUT "$lock?acquire=$session" "$name" body) != true ]] || return 0
+  cluster create-session "$name" && session=$answer && cluster lock "$name" "$session" && return 0
   unlock_cluster
   return 1
 }
 unlock_cluster() {
-  [[ -z $session ]] || ask PUT "/v1/session/destroy/$session" '' status >/dev/null || true
+  [[ -z $session ]] || cluster destroy-session "$session" || true
   session=''
 }
 
 wait_for_turn() {
-  local began=$SECONDS obstacle waited next_word=0 peers silent_since=''
+  local began=$SECONDS obstacle waited next_word=0 silent_since='' status
   while true; do
-    peers=$(ask GET /v1/status/peers '' body.length) || true
-    [[ -z $peers ]] || silent_since=''
-    case $peers in
-      0) return 0 ;;
-      1 | 2)
-        say 'one or two servers cannot spare one: nothing can be written while this one is replaced'
-        return
+    cluster await-turn "$name" && status=0 || status=$?
+    ((status == status_no_answer)) || silent_since=''
+    case $status:$answer in
+      0:no-cluster) return 0 ;;
+      0:too-few) say 'one or two servers cannot spare one: nothing can be written while this one is replaced' && return 0 ;;
+      0:lock)
+        ! lock_cluster || return 0
+        obstacle='the cluster takes no lock'
         ;;
-      '')
+      "$status_no_answer":)
         # A registry that stays silent is lost to the cluster already. One failed request does not show that.
         silent_since=${silent_since:-$SECONDS}
         ((SECONDS - silent_since < 10)) || return 0
         obstacle='the registry of this host does not answer'
         ;;
-      *)
-        obstacle=$(spare)
-        if [[ $obstacle == true ]]; then
-          ! lock_cluster || return 0
-          obstacle='the cluster takes no lock'
-        fi
-        ;;
+      *) obstacle=$answer ;;
     esac
     waited=$((SECONDS - began))
     ((waited < turn_seconds)) ||
@@ -166,16 +129,9 @@ wait_for_turn() {
 # Whether the agent does what is expected of it within some seconds: `answers` clients and DNS, or also `votes`. Sets `obstacle`.
 does() { # EXPECTED [SECONDS]
   registry=$(container_of registry)
-  obstacle=$(await_agent "${2:-0}" '
-    const get = (path) => ask("GET", path).catch(() => ({ body: {} }))
-    const hasDns = require("fs").readFileSync("/proc/net/udp").includes(":0035 ")
-    if (!hasDns || (await get("/v1/status/leader")).status !== 200) return "it does not answer"
-    if (words[0] === "answers") return true
-    if ((await get("/v1/catalog/nodes")).status !== 200) return "it finds no leader"
-    const { Servers } = (await get("/v1/operator/autopilot/health")).body
-    return Servers?.some((each) => each.Name === name && each.Healthy && each.Voter) || "the leader does not find it healthy"' "$1") ||
-    obstacle='it does not answer'
-  [[ $obstacle == true ]]
+  cluster await-healthy "$name" "$1" "${2:-0}" && return 0
+  obstacle=${answer:-it does not answer}
+  return 1
 }
 
 until_it() { # EXPECTED
@@ -231,7 +187,7 @@ start_former_registry() { # EXPECTED
 replace_registry() {
   local expected=votes obstacle=''
   # An upgrade gives no leader to a cluster that has none.
-  [[ $(ask GET /v1/operator/autopilot/health '' 'Array.isArray(body.Servers)') == true ]] || expected=answers
+  cluster has-leader || expected=answers
   if ! does answers && standby_running; then
     say 'names are answered from the copy that an interrupted run has left'
   elif ! standby_begin "$registry" "$dns_bind" "$new_image" "$before"; then
@@ -250,7 +206,7 @@ end_run() {
   trap - EXIT
   if ! standby_running || does answers; then
     # The new registry answers with this host's containers once the registrator has seen them.
-    ! standby_running || await_agent 10 'return !(await ask("GET", "/v1/agent/self")).body.Member.Tags.unconfirmed' >/dev/null || true
+    ! standby_running || cluster await-confirmed || true
     standby_end
   else
     say "a copy of the catalog answers names for at most $standby_minutes minutes; run this again to go on"

@@ -60,8 +60,8 @@ export const testRows: readonly TestRow[] = [
   ['test/architecture/*', 'default', 'manual'],
   ['test/manual/{manual-page,printed-sentences,update-page}', 'default', 'manual'],
   ['test/released/{released,store,scenarios}', 'default', 'released', 15],
-  ['test/scripts/{env-settings,host-commands,image,images,leave,needs-linux}', 'default', 'install'],
-  ['test/scripts/{upgrade,demo-loopback}', 'default', 'install', 25],
+  ['test/scripts/{dns-standby,env-settings,host-commands,image,images,needs-linux,program-text}', 'default', 'install'],
+  ['test/scripts/{cluster,demo-loopback,leave,probes,upgrade}', 'default', 'install', 25],
   ['test/scripts/{plan,test-runner,release-stamp}', 'default', 'packages'],
 
   // Every CI run.

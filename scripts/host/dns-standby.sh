@@ -16,70 +16,22 @@ standby_name=rollcall-dns-standby standby_port=8653 standby_network_port=8655 st
 standby_bridge=''
 # Timeout in seconds: for the chain of the private network to lead to the new registry.
 standby_chain_seconds=20
-# Name of the chains with our rules, in the tables `nat` and `raw`.
-standby_chain=ROLLCALL-DNS
+# The standby's chain in the tables `nat` and `raw`, and the registrator's chains for the private network and for projects.
+standby_chain=ROLLCALL-DNS network_chain=ROLLCALL-NAMES projects_chain=ROLLCALL-P-NAMES
 
-# Runs a shell script that calls iptables: as root, or in a container that has the network and the files of this host.
-with_netfilter() { # SCRIPT
-  local script="PATH=\$PATH:/usr/sbin:/sbin
-    command -v iptables >/dev/null || { echo 'this host has no iptables'; exit 1; }
-    $1"
+# Runs standby-rules.sh as root, or in a container that has the network and the files of this host.
+standby_rules() { # COMMAND CHAIN ARGUMENT...
   if ((EUID == 0)); then
-    sh -c "$script" 2>&1
+    sh -s -- "$@"
   else
-    docker run --rm --network host --userns=host --user 0:0 --cap-drop ALL --cap-add NET_ADMIN --cap-add NET_RAW --cap-add SYS_CHROOT \
-      -v /:/host --entrypoint chroot rollcall/registry /host sh -c "$script" 2>&1
-  fi
+    docker run --rm -i --network host --userns=host --user 0:0 --cap-drop ALL --cap-add NET_ADMIN --cap-add NET_RAW --cap-add SYS_CHROOT \
+      -v /:/host --entrypoint chroot rollcall/registry /host sh -s -- "$@"
+  fi <"$root/scripts/host/standby-rules.sh" 2>&1
 }
-
-# New queries go to the standby. Conntrack remembers where the first query of a socket went, and programs like Java's keep theirs: so
-# queries get a zone of their own for this time, in which nothing is remembered yet. A kernel without zones does without.
-standby_rules() { # DNS_BIND
-  local until each port packets protocol nat='' raw='' ways=("$standby_port -d $1")
-  until=$(TZ=UTC printf '%(%Y-%m-%dT%H:%M:%S)T' $(($(date +%s) + standby_minutes * 60)))
-  # Queries from the private network are redirected whatever server they are for. The first matching rule counts.
-  [[ -z $standby_bridge ]] || ways=("$standby_network_port -i $standby_bridge" "${ways[@]}")
-  for each in "${ways[@]}"; do
-    port=${each%% *} packets="${each#* } --dport 53 -m time --datestop $until"
-    for protocol in udp tcp; do
-      nat+="iptables -w -t nat -A $standby_chain -p $protocol $packets -j DNAT --to-destination $1:$port; "
-    done
-    raw+="iptables -w -t raw -A $standby_chain -p udp $packets -j CT --zone-orig 53 && "
-  done
-  cat <<SCRIPT
-    set -e
-    iptables -w -t nat -N $standby_chain
-    # Containers of projects go on asking their listener, which asks the standby for other names.
-    if iptables -w -t nat -A $standby_chain -j ROLLCALL-P-NAMES 2>/dev/null && [ -n "$standby_bridge" ]; then
-      for protocol in udp tcp; do
-        iptables -w -t nat -A $standby_chain -d $1 -p \$protocol --dport ${env_values[NETWORK_DNS_PORT]:-8654} -m time --datestop $until \\
-          -j DNAT --to-destination $1:$standby_network_port
-      done
-    fi
-    $nat
-    iptables -w -t nat -I PREROUTING -j $standby_chain
-    iptables -w -t nat -I OUTPUT -j $standby_chain
-    {
-      iptables -w -t raw -N $standby_chain && $raw
-      iptables -w -t raw -I PREROUTING -j $standby_chain &&
-      iptables -w -t raw -I OUTPUT -j $standby_chain
-    } 2>/dev/null || true
-SCRIPT
-}
-
-standby_no_rules="
-  for table in raw nat; do
-    iptables -w -t \$table -S $standby_chain >/dev/null 2>&1 || continue
-    for chain in PREROUTING OUTPUT; do
-      while iptables -w -t \$table -D \$chain -j $standby_chain 2>/dev/null; do :; done
-    done
-    iptables -w -t \$table -F $standby_chain
-    iptables -w -t \$table -X $standby_chain
-  done"
 
 # Whether the chain of the private network is there, and in which state: led, empty or none.
 network_names() {
-  case $(with_netfilter 'iptables -w -t nat -S ROLLCALL-NAMES') in
+  case $(standby_rules list "$network_chain") in
     *DNAT*) echo led ;;
     '-N '*) echo empty ;;
     *) echo none ;;
@@ -87,13 +39,7 @@ network_names() {
 }
 
 # A container gets an answer from that address, whatever the answer is.
-standby_answers() { # ADDRESS:PORT [NETWORK]
-  docker run --rm --network "${2:-bridge}" --entrypoint node rollcall/registry -e '
-    const resolver = new (require("dns").promises.Resolver)({ timeout: 1000, tries: 3 })
-    resolver.setServers([process.argv[1]])
-    const none = ["ETIMEOUT", "ECONNREFUSED", "ECANCELLED"]
-    resolver.resolve4("consul.service.consul").catch(({ code }) => process.exit(none.includes(code) ? 1 : 0))' "$1" >/dev/null 2>&1
-}
+standby_answers() { probe registry "${2:-bridge}" dns-answers "$1" consul.service.consul A 1000 3; } # ADDRESS:PORT [NETWORK]
 
 # A standby that has ended counts, too: its rules may still be there.
 standby_exists() { docker inspect "$standby_name" >/dev/null 2>&1; }
@@ -126,7 +72,7 @@ standby_start() { # ADDRESS-OF-REGISTRY DNS_BIND IMAGE...
 }
 
 standby_begin() {
-  local registry=$1 bind=$2 agent output
+  local registry=$1 bind=$2 agent output end_time
   standby_end
   # The host reaches a container at its own address, whichever ports are published.
   agent=$(docker inspect --format '{{range .NetworkSettings.Networks}}{{.IPAddress}} {{end}}' "$registry" | awk '{ print $1 }')
@@ -141,13 +87,15 @@ standby_begin() {
     standby_failure="containers of the private network get no answer from $bind:$standby_network_port; does a firewall on this host keep them from it?"
     return 1
   fi
-  if ! output=$(with_netfilter "$(standby_rules "$bind")"); then
+  end_time=$(TZ=UTC printf '%(%Y-%m-%dT%H:%M:%S)T' $(($(date +%s) + standby_minutes * 60)))
+  if ! output=$(standby_rules add "$standby_chain" "$projects_chain" "$end_time" "$bind" "$standby_port" \
+    "$standby_bridge" "$standby_network_port" "${env_values[NETWORK_DNS_PORT]:-8654}"); then
     standby_failure="iptables: $(tail -n 1 <<<"$output")"
     return 1
   fi
   # The rule counts the queries that it redirects.
   standby_answers "$bind:53" || true
-  output=$(with_netfilter "iptables -w -t nat -nvxL $standby_chain")
+  output=$(standby_rules count "$standby_chain")
   if ! awk '$3 == "DNAT" { packets += $1 } END { exit packets == 0 }' <<<"$output"; then
     standby_failure='a NAT rule is set, and the queries of containers do not pass it'
     return 1
@@ -159,7 +107,7 @@ standby_end() {
   if standby_running; then
     while [[ $(network_names) == empty ]] && ((SECONDS < deadline)); do sleep 0.3; done
   fi
-  with_netfilter "$standby_no_rules" >/dev/null || true
+  standby_rules remove "$standby_chain" >/dev/null || true
   # It may have forwarded queries, whose answers are still to come.
   ! standby_running || sleep 2
   docker rm -fv "$standby_name" >/dev/null 2>&1 || true

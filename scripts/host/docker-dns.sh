@@ -18,11 +18,7 @@ host_nameservers() {
 }
 
 answers_dns() { # ADDRESS [NAME NETWORK]
-  docker run --rm --network "${3:-host}" --userns=host --no-healthcheck --entrypoint node rollcall/registrator -e '
-    const resolver = new (require("dns").promises.Resolver)({ timeout: 1500, tries: 2 })
-    resolver.setServers([process.argv[1]])
-    resolver.resolveNs(process.argv[2]).catch(({ code }) => process.exit(["ETIMEOUT", "ECONNREFUSED"].includes(code) ? 3 : 0))' "$1" "${2:-.}" >/dev/null 2>&1
-  (($? != 3))
+  probe registrator "${3:-host}" dns-answers "$1" "${2:-.}" NS 1500 2 || (($? != status_no))
 }
 
 # Releases up to 0.5.0 wrote the host's first server of that day, or a public one. Their hosts have no volume host-dns, so this happens once.
@@ -77,23 +73,15 @@ agrees_to_docker_dns() {
   return 1
 }
 
-# Prints the file with the registry as the first server. Those that are there follow, or else those of the host, for the time in which the registry is down.
+# Sets `settings` to the new text of daemon.json. The file may contain proxy passwords, so it is not an argument.
 daemon_settings() {
-  { cat "$daemon_file" 2>/dev/null || true; } | docker run --rm -i --network none --no-healthcheck --entrypoint node rollcall/registrator -e '
-    const [file, registry, recursor, ...host] = process.argv.slice(1)
-    try {
-      const settings = JSON.parse(new TextDecoder().decode(require("fs").readFileSync(0)).trim() || "{}")
-      if (settings?.constructor !== Object || !Array.isArray(settings.dns ?? [])) throw new Error("expected an object, with a list as dns")
-      const theirs = (settings.dns ?? []).filter((each) => each !== registry)
-      if (recursor === "" && theirs.some((each) => !host.includes(each))) {
-        throw new Error(`containers ask ${theirs.join(", ")} now, and the registry would ask other servers for them. To keep these, put RECURSOR=${theirs} into compose/.env; for those of this host, remove "dns" from the file. Then run this again`)
-      }
-      if (theirs.length + host.length === 0) console.error("join: this host has no name server that containers reach: they find no names at all while the registry is down")
-      console.log(JSON.stringify({ ...settings, dns: [registry, ...(theirs.length > 0 ? theirs : host.slice(0, 2))] }, null, 2))
-    } catch (error) {
-      console.error(`${file}: ${error.message}`)
-      process.exit(1)
-    }' "$daemon_file" "$dns_bind" "${env_values[RECURSOR]:-}" $(host_nameservers)
+  DAEMON_JSON=$(cat "$daemon_file" 2>/dev/null || true) run_program daemon-json.ts docker run --rm -i -e DAEMON_JSON --network none --no-healthcheck \
+    --entrypoint sh rollcall/registrator "${run_node[@]}" "$dns_bind" "${env_values[RECURSOR]:-}" $(host_nameservers) || {
+    [[ -z $answer ]] || echo "$daemon_file: $answer" >&2
+    return 1
+  }
+  [[ $answer != '0 '* ]] || say 'this host has no name server that containers reach: they find no names at all while the registry is down' >&2
+  settings=${answer#* }
 }
 
 restart_engine() {
@@ -123,7 +111,7 @@ start_again() { # ID...
 
 use_docker_dns() {
   local settings running failure='' before=$daemon_file.before-rollcall
-  settings=$(daemon_settings) || fail "nothing was changed in $daemon_file, see above"
+  daemon_settings || fail "nothing was changed in $daemon_file, see above"
   # The oldest first: others may depend on it.
   running=$(docker ps -q | tac)
   # A lost terminal must not leave the containers stopped.

@@ -158,7 +158,7 @@ use_ipv6() {
     compose_file=host-network.yml${BASH_REMATCH[2]/:network.yml/:on-host-network.yml}
     say 'the registry uses the network of this host, for IPv6 (compose/host-network.yml); a firewall has to let in ports 8300 to 8302, 8500 and 8501'
   fi
-  if [[ ,$profiles, =~ ,(app|client), && $compose_file == host-network.yml* && $compose_file != *:ipv6.yml* ]]; then compose_file+=:ipv6.yml; fi
+  if uses_host_network && [[ ,$profiles, =~ ,(app|client), && $compose_file != *:ipv6.yml* ]]; then compose_file+=:ipv6.yml; fi
   if [[ $(docker network inspect --format '{{.EnableIPv6}}' bridge 2>/dev/null) == false ]]; then
     # Docker then has the kernel forward packets, which forgets the routes that a router has announced to it.
     device=$(ip -6 -o route show default proto ra | sed -n '1s/.* dev \([^ ]*\).*/\1/p')

@@ -25,7 +25,7 @@ install_commands() {
   local folder name text other written=()
   text=$(sed "s/^project=.*/project=${project:-compose}/" "$root/scripts/host/in-container.sh")
   # In the network of its host, the agent has no port for the command line.
-  [[ ${compose_file:-} != host-network.yml* ]] || text=${text/agent=127.0.0.1:8400/agent=127.0.0.1:8500}
+  ! uses_host_network || text=${text/agent=127.0.0.1:8400/agent=127.0.0.1:8500}
   while read -r folder; do
     if (umask 022 && mkdir -p "$folder") 2>/dev/null && [[ -w $folder ]]; then break; fi
   done < <(command_folders)

@@ -10,9 +10,9 @@
 
 handing_out=rollcall-join-files
 # The files of this repository that a host needs.
+host_files=("${BASH_SOURCE[0]%/*}"/*.{sh,ts})
 host_files=(compose/{compose,host-network,ipv6,secure,network,on-host-network}.yml compose/.env.example scripts/{join,upgrade,leave,host-dns}.sh
-  scripts/host/{dns-standby,docker-dns,env-file,host-addresses,host-commands,host-ports,in-container,join-files,join-host,join-proof}.sh
-  scripts/host/{join-ssh,needs-linux,private-network,progress,project,protection,traefik}.sh)
+  "${host_files[@]/#*\//scripts/host/}")
 
 files_setting() { echo "${JOIN_FILES_PORT:-$(was JOIN_FILES_PORT)}"; }
 hands_out_unasked() { [[ $(files_setting) != none ]]; }
@@ -36,15 +36,11 @@ host_images() {
 # The id of the cluster that this container of the registry belongs to; empty without one.
 cluster_of() { docker cp "$1:/data/node.json" - 2>/dev/null | tar -xO 2>/dev/null | sed -n 's/.*"cluster": "\([^"]*\)".*/\1/p' || true; }
 
-# Prints scripts/host/join-host.sh with its variables.
-host_program() { # URL IMAGES QUESTION [FILES]
-  declare -f cluster_of
-  cat - "$root/scripts/host/join-host.sh" <<VARIABLES
-url='$1' member='$public_ip' architecture='$(docker version --format '{{.Server.Arch}}')'
-images='$2'
-question='$3'
-files='${4:-$(cd "$root" && sha256sum "${host_files[@]}")}'
-VARIABLES
+# Prints the data for scripts/host/join-host.sh, as lines of "#: KEY VALUE".
+manifest() { # URL IMAGES QUESTION [FILES]
+  printf '#: %s\n' "url $1" "member $public_ip" "architecture $(docker version --format '{{.Server.Arch}}')" "question $3"
+  sed 's/^/#: image /' <<<"$2"
+  sed 's/^/#: file /' <<<"${4:-$(cd "$root" && sha256sum "${host_files[@]}")}"
 }
 
 # Prints a hash that changes when other files or images than now would be handed out, or elsewhere.
@@ -55,9 +51,6 @@ is_handing_out() {
   state=$(docker inspect --format '{{.State.Running}} {{index .Config.Labels "rollcall.files"}}' "$handing_out" 2>/dev/null) &&
     [[ $state == "true $(files_key)" ]]
 }
-
-# Runs a shell command with the volume of the files to hand out.
-in_files() { docker run --rm -i --network none --user 0 --volumes-from "$handing_out" --entrypoint sh rollcall/registry -c "$1"; }
 
 # Removes the container before failing: files that are packed already may fill the disk.
 not_handed_out() { # REASON
@@ -78,14 +71,15 @@ hand_out() {
   output=$(docker create --rm --name "$handing_out" --label "rollcall.files=$(files_key)" -v /files -p "$(url_host "$public_ip"):$port:$port" \
     --read-only --cap-drop ALL --security-opt no-new-privileges:true --memory 128m --no-healthcheck --log-driver json-file --log-opt max-size=1m \
     --entrypoint node rollcall/registry /usr/local/lib/rollcall/join-files.mjs /files "$port" 60 2>&1) || fail "$output"
-  sum=$(awk '{ print $1 }' <<<"$images" | xargs docker save | gzip -1 | in_files 'cat >/files/images.tar.gz && sha256sum /files/images.tar.gz') ||
+  sum=$(awk '{ print $1 }' <<<"$images" | xargs docker save | gzip -1 | docker run --rm -i --network none --user 0 --volumes-from "$handing_out" \
+    --entrypoint sh rollcall/registry -c 'cat >/files/images.tar.gz && sha256sum /files/images.tar.gz') ||
     not_handed_out 'could not pack the images, see above; this takes twice their size in the folder of Docker for a moment'
   stage=$(mktemp -d)
   (
     cd "$root"
     cp --parents "${host_files[@]}" "$stage"
     { sha256sum "${host_files[@]}" && echo "${sum%% *}  images.tar.gz"; } >"$stage/SHA256SUMS"
-    host_program "$(files_url)" "$images" '' "$(cat "$stage/SHA256SUMS")" >"$stage/join"
+    manifest "$(files_url)" "$images" '' "$(cat "$stage/SHA256SUMS")" | cat scripts/host/join-host.sh - >"$stage/join"
   )
   chmod -R a+rX "$stage"
   output=$(docker cp "$stage/." "$handing_out:/files" 2>&1 && docker start "$handing_out" 2>&1) || sum=''
@@ -102,7 +96,7 @@ hand_out() {
 say_next_host() {
   local words='' network='' note='--with app or --with client runs the demo programs there'
   ! has_network || network=' --network'
-  if [[ $compose_file == *secure.yml* ]]; then
+  if is_secure; then
     make_host_token
     words="--secure $host_token$network"
     note='for 2 hosts, within a day'

@@ -2,10 +2,10 @@
 # Makes this host a member of the cluster with files and images that another host hands out, or upgrades it to them. Runs on hosts
 # that have only Docker and bash.
 #
-# `scripts/join.sh --hand-out` prints the line that downloads it, checks it and runs it. Before it scripts/host/join-files.sh puts the variables
-# that say what is handed out: url, member, architecture, images with their keys, and files with the SHA-256 of each; and `cluster_of`.
-# scripts/host/join-ssh.sh runs it without a url. It then takes the files as an archive from standard input, and starts nothing; with a
-# `question`, it runs that command once the host is checked, and changes nothing.
+# `scripts/join.sh --hand-out` prints the line that downloads it, checks it and runs it. `manifest` in scripts/host/join-files.sh appends
+# comments that say what is handed out: url, member, architecture, images with their keys, and files with the SHA-256 of each.
+# scripts/host/join-ssh.sh passes these lines in `join_manifest`, without a url. This script then takes the files as an archive from
+# standard input, and starts nothing; with a `question`, it answers once the host is checked, and changes nothing.
 #
 #   THE LINE [--with app|client] [other options of scripts/join.sh]
 #
@@ -20,6 +20,10 @@ fail() {
   echo "join: $*" >&2
   exit 1
 }
+
+join_manifest=${join_manifest:-$(cat "$0")}
+field() { printf '%s\n' "$join_manifest" | sed -n "s/^#: $1 //p"; }
+url=$(field url) member=$(field member) architecture=$(field architecture) question=$(field question) images=$(field image) files=$(field file)
 
 # --- requirements
 
@@ -70,10 +74,12 @@ $images
 IMAGES
 }
 
-if [ -n "$question" ]; then
-  $question
-  exit
-fi
+cluster_id() { [ -z "$registry" ] || docker cp "$registry:/data/node.json" - 2>/dev/null | tar -xO 2>/dev/null | sed -n 's/.*"cluster": "\([^"]*\)".*/\1/p'; }
+
+case $question in
+  has_images) has_images; exit ;;
+  facts) printf 'fact %s\n' "folder $folder" "cluster $(cluster_id)" "runs $([ -z "$registry" ] || docker ps -q --filter "id=$registry")" && exit ;;
+esac
 
 # --- download what differs, and check it
 
@@ -143,7 +149,7 @@ if [ "${1:-}" = --secure ]; then
   esac
 fi
 # A member keeps the address that it has joined, and needs no token.
-if [ -n "$registry" ] && [ -n "$(cluster_of "$registry")" ]; then
+if [ -n "$(cluster_id)" ]; then
   exec "$folder/scripts/join.sh" $secure "$@"
 fi
 exec "$folder/scripts/join.sh" $secure "$member" $token "$@"

@@ -7,10 +7,10 @@
 #   set_up_further_hosts          runs scripts/join.sh on each, one after the other
 #   end_if_over_ssh               ends that scripts/join.sh with its proof: the next steps are told once, where the user types
 #
-# Keys, passwords and host keys are left to ssh and its configuration. Programs and tokens go over standard input, so that no list of
-# processes shows them, and the user's login shell does not matter.
+# Keys, passwords and host keys are left to ssh and its configuration. Tokens go over standard input, so that no list of processes shows
+# them. Commands go there too, so that the user's login shell does not matter.
 
-# These arrays are indexed by the number of a host; 0 is this one. `facts` has "NUMBER KEY", with the keys that `host_facts` prints.
+# These arrays are indexed by the number of a host; 0 is this one. `facts` has "NUMBER KEY", with the keys that join-host.sh and further-host.sh print.
 further_hosts=() sudo_on=() further_options=() connections='' listening=''
 declare -A facts=()
 
@@ -20,66 +20,50 @@ add_further_host() {
   [[ " ${further_hosts[*]} " == *" $1 "* ]] || further_hosts[${#further_hosts[@]} + 1]=$1
 }
 
-# Runs a bash program on that host, with this shell's standard input.
-on_host() { # NUMBER PROGRAM
-  local reader='IFS= read -rd "" program; eval "$program"'
-  { printf '%s\0' "PATH=\$PATH:/usr/sbin:/sbin; $2" && { cat || true; }; } | if (($1 == 0)); then
-    bash -c "$reader"
-  else
-    ssh -T -S "$connections/$1" -o ControlMaster=no -o BatchMode=yes -o RemoteCommand=none -- "${further_hosts[$1]}" "${sudo_on[$1]:-}bash -c '$reader'"
+# Runs a command on that host, with this shell's standard input. The arguments precede that input, so that no shell parses them.
+on_host() { # NUMBER COMMAND...
+  local reader='PATH=$PATH:/usr/sbin:/sbin; read -r count; while ((count-- > 0)) && IFS= read -rd "" word; do set -- "$@" "$word"; done; exec "$@"'
+  if (($1 == 0)); then "${@:2}"; else
+    { echo $(($# - 1)) && printf '%s\0' "${@:2}" && { cat || true; }; } |
+      ssh -T -S "$connections/$1" -o ControlMaster=no -o BatchMode=yes -o RemoteCommand=none -- "${further_hosts[$1]}" "${sudo_on[$1]:-}bash -c '$reader'"
   fi
 }
 
-call_on_host() { on_host "$1" "$(declare -f "$2"); $(printf '%q ' "${@:2}")" </dev/null; } # NUMBER FUNCTION WORD...
+examine_host() { on_host "$1" bash -c "$(<"$root/scripts/host/further-host.sh")" bash "${@:2}" 2>&1; } # NUMBER COMMAND ARGUMENT...
+run_join_host() { on_host "$1" env "join_manifest=$(manifest '' "${2:-}" "${3:-}")" bash -c "$(<"$root/scripts/host/join-host.sh")"; } # NUMBER [IMAGES QUESTION]
 
 disconnect() {
   local number
-  for number in $listening; do call_on_host "$number" end_listening 2>/dev/null || true; done
+  [[ -n $connections ]] || return 0
+  for number in $listening; do end_listening "$number"; done
   for number in "${!further_hosts[@]}"; do ssh -S "$connections/$number" -O exit -- "${further_hosts[number]}" 2>/dev/null || true; done
   rm -rf "$connections"
 }
 
-# Follows scripts/host/join-host.sh, which has found `folder` and `registry`.
-host_facts() {
-  local address
-  env_read "$folder/compose/.env" || exit 1
-  command -v ip >/dev/null || fail 'found no ip command; on Debian: apt-get install -y iproute2'
-  address=${env_values[PUBLIC_IP]:-$(ip -o route get "$member" | sed -n 's/.* src \([0-9a-f.:]*\).*/\1/p')}
-  [[ -n $address ]] || fail "it has no route to $member; --public-ip chooses another address of the host where you type"
-  printf 'fact %s\n' "folder $folder" "cluster $([[ -z $registry ]] || cluster_of "$registry")" "address ${address//[][]/}" \
-    "name ${env_values[NODE_NAME]:-$(hostname -s 2>/dev/null || hostname)}" "network_port ${env_values[NETWORK_PORT]:-51820}" \
-    "runs $([[ -z $registry ]] || docker ps -q --filter "id=$registry")" "network $(ip link show dev rollcall >/dev/null 2>&1 && echo yes)"
+store_facts() { # NUMBER OUTPUT
+  local word key value
+  while read -r word key value; do [[ $word != fact ]] || facts[$1 $key]=$value; done <<<"$2"
 }
 
 # Sets `sudo_on` and `facts`, or else `obstacle`.
 check_further_host() { # NUMBER
-  local target=${further_hosts[$1]} output word key value
+  local target=${further_hosts[$1]} output
   obstacle=''
   if ! ssh -nT -S "$connections/$1" -o ControlMaster=yes -o ControlPersist=1h -o ServerAliveInterval=30 -o RemoteCommand=none \
     -- "$target" true >/dev/null 2>"$connections/errors"; then
     obstacle="$(tail -n 1 "$connections/errors" | tr -d '\r') (\"ssh $target\" has to work for $(id -un) on this host)"
     return 0
   fi
-  # /opt/rollcall belongs to root where an earlier run has used sudo.
-  output=$(on_host "$1" "docker_dns=$docker_dns"'
-    is_enough() { [[ -z $docker_dns ]] && docker version >/dev/null 2>&1; }
-    if ((EUID == 0)) || ! command -v docker >/dev/null || { is_enough && [[ ! -e /opt/rollcall || -w /opt/rollcall ]]; }; then echo fit
-    elif sudo -n true 2>/dev/null; then echo sudo
-    elif is_enough; then echo fit
-    elif [[ -n $docker_dns ]]; then echo "--docker-dns needs root, and sudo is missing or asks $(id -un) for a password; log in as root"
-    else echo "$(id -un) may not use Docker, and sudo is missing or asks for a password; log in as root, or there: sudo usermod -aG docker $(id -un)"
-    fi' </dev/null 2>&1) || output="cannot run bash there (on Alpine: apk add bash): ${output##*$'\n'}"
+  output=$(examine_host "$1" privileges "$docker_dns" </dev/null) || output="cannot run bash there (on Alpine: apk add bash): ${output##*$'\n'}"
   case ${output##*$'\n'} in
     fit) ;;
     sudo) sudo_on[$1]='sudo -n ' ;;
     *) obstacle=${output##*$'\n'} && return 0 ;;
   esac
-  if ! output=$(on_host "$1" "$(cat "$root/scripts/host/env-file.sh" && declare -f host_facts && host_program '' '' host_facts)" </dev/null 2>&1); then
-    obstacle=${output##*$'\n'} obstacle=${obstacle#join: }
-    obstacle=${obstacle:-its check ended without a reason}
-    return 0
-  fi
-  while read -r word key value; do [[ $word != fact ]] || facts[$1 $key]=$value; done <<<"$output"
+  output=$(run_join_host "$1" '' facts </dev/null 2>&1) && store_facts "$1" "$output" &&
+    output=$(examine_host "$1" facts "${facts[$1 folder]}" "$public_ip" <"$root/scripts/host/env-file.sh") && store_facts "$1" "$output" && return
+  obstacle=${output##*$'\n'} obstacle=${obstacle#join: }
+  obstacle=${obstacle:-its check ended without a reason}
 }
 
 # Sets `obstacle` if that host does not go with those before it.
@@ -107,8 +91,6 @@ check_further_hosts() {
   command -v ssh >/dev/null || fail 'found no ssh command; on Debian: apt-get install -y openssh-client'
   # The folder is not in TMPDIR: the path of a socket has to be short.
   connections=$(mktemp -d /tmp/rollcall-ssh.XXXXXX)
-  eval "set -- $(trap -p EXIT)"
-  trap "${3:-:}"$'\ndisconnect' EXIT
   registry=$(container_of registry)
   facts=(['0 name']=$name ['0 address']=$public_ip ['0 cluster']='' ['0 runs']='' ['0 network_port']=${env_values[NETWORK_PORT]:-51820}
     ['0 network']=$(! ip link show dev rollcall >/dev/null 2>&1 || echo yes))
@@ -124,7 +106,7 @@ check_further_hosts() {
   done
   [[ -z $obstacles ]] || fail "no host was changed, since not all are ready:$obstacles"
   # A cluster that becomes protected in this run makes its management token.
-  if [[ -n $has_new && (($compose_file == *secure.yml* && -n ${facts[0 cluster]}) || -n $join_token) ]]; then expect_management; fi
+  if [[ -n $has_new ]] && { [[ -n $join_token ]] || { is_secure && [[ -n ${facts[0 cluster]} ]]; }; }; then expect_management; fi
   # The options are fixed here: a later yes to the question about Docker's DNS counts for this host alone.
   further_options=(${docker_dns:+--docker-dns} ${insecure:+--insecure})
   [[ -z ${projects_named:-} ]] || further_options+=(--projects "$network_projects")
@@ -140,16 +122,16 @@ expect_management() {
   fi
   [[ -n $management ]] || fail 'no host was changed: new hosts of a protected cluster need its management token, in CONSUL_HTTP_TOKEN'
   operator_token=$management
-  [[ $(ask GET '/v1/rollcall/acl/why?request=PUT%20/v1/rollcall/security/join-token' '' 'status === 403 || body.Allowed === false' || true) != true ]] ||
+  cluster may PUT /v1/rollcall/security/join-token strict || (($? != status_no)) ||
     fail 'no host was changed: this token may not let hosts in; expected the management token'
 }
 
 send_images() { # NUMBER
   local images
   images=$(host_images)
-  ! on_host "$1" "$(host_program '' "$images" has_images)" </dev/null || return 0
+  ! run_join_host "$1" "$images" has_images </dev/null || return 0
   say "${facts[$1 name]}: copying the images"
-  awk '{ print $1 }' <<<"$images" | xargs docker save | gzip -1 | patiently 'copying them' on_host "$1" 'docker load -q >/dev/null' ||
+  awk '{ print $1 }' <<<"$images" | xargs docker save | gzip -1 | patiently 'copying them' on_host "$1" docker load -q >/dev/null ||
     fail "could not copy the images to ${further_hosts[$1]}, see above"
 }
 
@@ -160,7 +142,7 @@ test_further_ports() {
   for to in "${hosts[@]}"; do
     published=(8300/tcp 8301/tcp) own=()
     # A registry that runs open does not listen there yet.
-    ((to > 0)) || [[ -z $secure || (-n ${facts[0 runs]} && $compose_file != *secure.yml*) ]] || published+=(8501/tcp)
+    ((to > 0)) || [[ -z $secure ]] || { [[ -n ${facts[0 runs]} ]] && ! is_secure; } || published+=(8501/tcp)
     if [[ -n ${facts[$to runs]} ]]; then used[to]=${published[*]} published=(); else published+=(8301/udp); fi
     if [[ -z ${facts[$to network]} ]] && gets_network "$to"; then own=("${facts[$to network_port]}/udp"); fi
     if [[ $family == 6 ]]; then own+=("${published[@]}") published=(); fi
@@ -169,8 +151,8 @@ test_further_ports() {
     ((${#published[@]} + ${#own[@]} > 0)) || continue
     listening+=" $to"
     output=$({
-      { ((${#published[@]} == 0)) || call_on_host "$to" listen_at "${facts[$to address]}" published "${published[@]}"; } &&
-        { ((${#own[@]} == 0)) || call_on_host "$to" listen_at "${facts[$to address]}" host "${own[@]}"; }
+      { ((${#published[@]} == 0)) || listen_at "$to" "${facts[$to address]}" published "${published[@]}"; } &&
+        { ((${#own[@]} == 0)) || listen_at "$to" "${facts[$to address]}" host "${own[@]}"; }
     } 2>&1) || fail "nothing was started: ${facts[$to name]} cannot listen at $(echo ${free[to]}). \"ss -lntup\" there, as root, names programs that do. $output"
   done
   for from in "${hosts[@]}"; do
@@ -181,13 +163,13 @@ test_further_ports() {
     done
     ((${#targets[@]} > 0)) || continue
     is_tested=yes
-    output=$(call_on_host "$from" closed_ports "${targets[@]}") || fail "could not test the ports from ${facts[$from name]}, see above"
+    closed_ports "$from" "${targets[@]}" || fail "could not test the ports from ${facts[$from name]}, see above"
     for to in "${hosts[@]}"; do
-      port=$(awk -F/ -v address="${facts[$to address]}" '$1 == address { printf "%s%s/%s", separator, $2, $3; separator = ", " }' <<<"$output")
+      port=$(awk -F/ -v address="${facts[$to address]}" '$1 == address { printf "%s%s/%s", separator, $2, $3; separator = ", " }' <<<"$answer")
       [[ -z $port ]] || closed+=$'\n'"  from ${facts[$from name]} (${facts[$from address]}) to ${facts[$to name]} (${facts[$to address]}): $port"
     done
   done
-  for to in $listening; do call_on_host "$to" end_listening; done
+  for to in $listening; do end_listening "$to"; done
   listening=''
   [[ -z $closed ]] || fail "nothing was started, since ports between the hosts are closed:$closed
 Let them in, in the firewall of your provider and in those of the hosts (ufw allow from ADDRESS to any port PORT), and run this again"
@@ -206,7 +188,7 @@ relay() { # NAME
 }
 
 set_up_further_hosts() {
-  local number words token its_name program
+  local number words token its_name
   ((${#further_hosts[@]} > 0)) || return 0
   for number in "${!further_hosts[@]}"; do
     its_name=${facts[$number name]} words=(${secure:+--secure}) token=''
@@ -223,9 +205,9 @@ set_up_further_hosts() {
       words+=(--no-network)
     fi
     send_images "$number"
-    program="JOIN_OVER_SSH=yes exec $(printf '%q ' "${facts[$number folder]}/scripts/join.sh" "${words[@]}" "${further_options[@]}")"
     {
-      tar -cC "$root" "${host_files[@]}" | on_host "$number" "$(host_program '' '' '')" && printf '%s\n' "$token" | on_host "$number" "$program"
+      tar -cC "$root" "${host_files[@]}" | run_join_host "$number" && printf '%s\n' "$token" |
+        on_host "$number" env JOIN_OVER_SSH=yes bash "${facts[$number folder]}/scripts/join.sh" "${words[@]}" "${further_options[@]}"
     } 2>&1 | relay "$its_name" ||
       fail "$its_name did not succeed, see above; the hosts after it were left alone. Run again, this goes on there"
   done

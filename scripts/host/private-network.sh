@@ -3,7 +3,6 @@
 #   use_network              adds it to `compose_file`
 #   name_projects NAMES      for --projects: sets `network_projects`, separated by commas
 #   settle_projects          takes them from compose/.env, unless they were named. Fails where projects cannot span hosts
-#   has_network              succeeds when this host is in it
 #   expect_network_ports     fails while another program has a port that it needs. `hosts_port` is then the one for the other hosts
 #   await_network            returns when containers can be started in it; fails, with a message, when that takes too long
 #   network_finds_names      succeeds when a container in it finds a name of the registry without --dns
@@ -11,15 +10,13 @@
 #   end_network [left]       takes away what `registrator network` made on this host. Fails, with the reason, while containers are in the network,
 #                            and without a registry that takes the entry of this host back, unless the host has left the cluster
 
-has_network() { [[ $compose_file == *network.yml* && $compose_file =~ (^|:)(on-host-)?network\.yml(:|$) ]]; }
-
 use_network() {
   local file=network.yml
   expect_network_ports
   has_network && return
   [[ ,$profiles, != *,socket-proxy,* ]] ||
     fail '--network: it makes a Docker network, and COMPOSE_PROFILES=socket-proxy in compose/.env lets our programs only read; remove that, and REGISTRATOR_ENGINE, DOCKER_SOCKET and PROXIED_SOCKET with it'
-  [[ $compose_file != *host-network.yml* ]] || file=on-host-network.yml
+  ! uses_host_network || file=on-host-network.yml
   compose_file=${compose_file:-compose.yml}:$file
   say 'containers of all hosts reach each other in the Docker network "rollcall"; a firewall has to let UDP '"$hosts_port through between the hosts"
 }
@@ -40,7 +37,7 @@ settle_projects() {
     return 0
   fi
   [[ -n $network_projects ]] || return 0
-  [[ -n $secure || $compose_file == *secure.yml* ]] ||
+  [[ -n $secure ]] || is_secure ||
     fail '--projects: this cluster is open, so that any host could join it and pose as the database of a project. Add --secure, on each host: a cluster that runs becomes protected while it works (docs/security.md)'
   has_network || fail '--projects: they reach other hosts through the private network; add --network'
   [[ ,$network_projects, != *,"${project:-compose}",* ]] || fail "--projects: \"$project\" is the project of the registry itself; name others"

@@ -13,12 +13,6 @@
 #   projects_with_data     Compose projects that have a volume of our registry
 #   container_of SERVICE   id of its container, running or not, in `project` or the one that compose/.env names
 #   is_outdated SERVICE    to be called in compose/: Compose would replace or start its container: it does not run, or the image or the settings are others now
-#   ask METHOD PATH BODY EXPRESSION
-#                          a request to the agent in the container `registry`, with its own token or the one in `operator_token`. Prints the value of
-#                          a JavaScript expression of `status`, `body` and `name`, which is this host's. Fails without a reply
-#   await_agent SECONDS PROGRAM WORD...
-#                          waits until a JavaScript program returns `true`, and prints what it returns at last: "true", or what is missing. It has
-#                          `name`, `words` and `ask(METHOD, PATH, BODY)`. Fails without a reply
 #   say_what_if HOST TOPICS HEADING
 #                          says what "registry what-if" does about these topics (services, writes, locks). Fails with an agent of an older release
 #   holder PORT            the program or container that uses it, like "dnsmasq (process 12)"
@@ -27,6 +21,11 @@
 keys=(NODE_NAME PUBLIC_IP JOIN_IP SERVERS DNS_BIND RECURSOR HTTP_BIND DOCKER_GID DOCKER_SOCKET COMPOSE_PROFILES COMPOSE_PROJECT_NAME COMPOSE_FILE NETWORK_PROJECTS)
 # The project's name is not inherited from the caller's environment.
 project=''
+
+# Predicates for `compose_file`, the value of COMPOSE_FILE.
+is_secure() { [[ ${compose_file:-} == *secure.yml* ]]; }
+uses_host_network() { [[ ${compose_file:-} == *host-network.yml* ]]; }
+has_network() { [[ ${compose_file:-} =~ (^|:)(on-host-)?network\.yml(:|$) ]]; }
 
 expect_docker() {
   local docker_error
@@ -148,44 +147,11 @@ is_outdated() { # SERVICE [IMAGE]
   [[ $running != "true $wanted $("${compose[@]}" config --hash "$1" | awk '{ print $2 }')" ]]
 }
 
-operator_token=''
-ask() { await_agent 0 "const { status, body } = await ask(...words); return $4" "${@:1:3}"; }
-
-# Node starts once, and then asks as often as it takes.
-await_agent() {
-  CONSUL_HTTP_TOKEN=$operator_token docker exec -u 10001 -e CONSUL_HTTP_TOKEN "$registry" node -e '
-    const [name, seconds, program, ...words] = process.argv.slice(1)
-    const ask = (method, path, sent) => new Promise((resolve, reject) => {
-      let token = process.env.CONSUL_HTTP_TOKEN
-      // A protected cluster keeps the agent token in this file.
-      if (!token) try { token = require("fs").readFileSync("/data/security/tokens/agent", "utf8").trim() } catch {}
-      const headers = token ? { "X-Consul-Token": token } : {}
-      const options = { host: "127.0.0.1", port: 8500, method, path, headers, signal: AbortSignal.timeout(10000) }
-      require("http").request(options, (reply) => {
-        require("stream/consumers").text(reply).then((text) => {
-          let body = text
-          try { body = JSON.parse(text) } catch {}
-          resolve({ status: reply.statusCode, body })
-        }, reject)
-      }).on("error", reject).end(sent)
-    })
-    const look = new (async () => {}).constructor("ask", "name", "words", program)
-    const again = async () => {
-      const found = await look(ask, name, words).catch((error) => error)
-      if (found !== true && performance.now() < seconds * 1000) setTimeout(again, 200)
-      else if (found instanceof Error) process.exit(1)
-      else console.log(found)
-    }
-    again()' "$name" "$@" 2>/dev/null
-}
-
 say_what_if() { # HOST TOPICS HEADING
-  local lines line
-  lines=$(ask GET "/v1/rollcall/what-if?host=$1" '' "body.Hosts?.length && !body.ResultsFilteredByACLs
-    ? body.Consequences.filter(({ Topic }) => '$2'.includes(Topic)).map(({ Text }) => Text).join('\\n') : ''") || return 1
-  [[ -n $lines ]] || return 1
+  local line
+  cluster what-if "$1" "$2" || return 1
   say "$3"
-  while IFS= read -r line; do say "  $line"; done <<<"$lines"
+  while IFS= read -r line; do say "  $line"; done <<<"$answer"
 }
 
 holder() { # PORT

@@ -31,7 +31,7 @@ offer_protection() {
 
 preview_protection() {
   registry_container=$(container_of registry)
-  [[ -n $registry_container && $compose_file != *secure.yml* && -z $join_token ]] || return 0
+  [[ -n $registry_container && -z $join_token ]] && ! is_secure || return 0
   case $(data_state) in
     open)
       say '--secure changes this, while the cluster works:'
@@ -152,7 +152,7 @@ give_tokens() {
       "${project_name}_$volume" >/dev/null || fail "could not make the volume $volume"
     docker exec -u 10001 "$registry_container" cat "/data/security/tokens/$service" |
       docker run --rm -i --network none $users --user 0 -v "${project_name}_$volume:/credentials" --entrypoint sh rollcall/registry -c \
-        'umask 077 && cat >/credentials/new && [ -s /credentials/new ] && chown -R '"$owner:$owner"' /credentials && mv /credentials/new /credentials/token' ||
+        'umask 077 && cat >/credentials/new && [ -s /credentials/new ] && chown -R "$1:$1" /credentials && mv /credentials/new /credentials/token' sh "$owner" ||
       fail "could not give $service its token"
   done
   use_credentials
@@ -160,7 +160,7 @@ give_tokens() {
 
 # Runs once the tokens are there: a program does not start without its own.
 use_credentials() {
-  [[ $compose_file != *secure.yml* ]] || return 0
+  ! is_secure || return 0
   compose_file=${compose_file:-compose.yml}:secure.yml
   { env_read "$env_file" && env_write "$env_file" COMPOSE_FILE "$compose_file"; } || fail 'cannot write compose/.env'
   say "wrote compose/.env: COMPOSE_FILE=$compose_file"

@@ -45,7 +45,7 @@ describe_traefik() {
   options=(--restart unless-stopped -p 80:80 -e SERVICE_IGNORE=1 --security-opt no-new-privileges:true --log-driver json-file --log-opt max-size=10m)
   # Without the last flag each service of the cluster would get a route, databases included.
   flags=(--entrypoints.web.address=:80 --providers.consulcatalog.{"endpoint.address=$(url_host "$agent"):8500",watch=true,exposedbydefault=false})
-  if [[ $compose_file == *secure.yml* ]]; then
+  if is_secure; then
     options+=(-v "${project:-compose}_client-credentials:/credentials:ro" -e CONSUL_HTTP_TOKEN_FILE=/credentials/token)
   fi
   [[ -n $acme_email ]] || return 0

@@ -16,6 +16,7 @@ const root = join(import.meta.dirname, '../..')
 export const hostScripts: Readonly<Record<string, readonly string[]>> = {
   'scripts/join.sh': [
     'join',
+    'host/common',
     'host/project',
     'host/host-addresses',
     'host/protection',
@@ -23,7 +24,7 @@ export const hostScripts: Readonly<Record<string, readonly string[]>> = {
     'host/join-files',
     'host/traefik',
   ],
-  'scripts/join.sh with further hosts': ['host/join-ssh'],
+  'scripts/join.sh with further hosts': ['host/join-ssh', 'host/further-host'],
   'The line for further hosts': ['host/join-host'],
   'scripts/upgrade.sh': ['upgrade'],
   'scripts/leave.sh': ['leave'],

@@ -24,7 +24,8 @@ describe('the commands of a Docker host', () => {
     return { code: status, output: `${stdout}${stderr}`.trim() }
   }
   const install = (before = '') =>
-    type(`set -euo pipefail; say() { echo "$*"; }; project=mine; source "$root/scripts/host/host-commands.sh"; ${before}
+    type(`set -euo pipefail; say() { echo "$*"; }; source "$root/scripts/host/project.sh"; project=mine
+      source "$root/scripts/host/host-commands.sh"; ${before}
       install_commands`).output.replaceAll(folder, '/home')
 
   beforeEach(() => {

@@ -27,6 +27,7 @@ say() { :; }
 fail() { echo "refused: $*"; exit 0; }
 was() { sed -n "s/^$1=//p" <<<"$settings"; }
 says() { grep -q "^$1=" <<<"$settings"; }
+source scripts/host/project.sh
 source scripts/host/host-addresses.sh
 choose_addresses
 compose_file=compose.yml:network.yml:secure.yml profiles=app

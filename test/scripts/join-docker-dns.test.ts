@@ -1,6 +1,7 @@
 /** How scripts/join.sh --docker-dns changes /etc/docker/daemon.json. It runs as the root of a namespace with its own /etc. */
 import assert from 'node:assert/strict'
 import { mkdirSync, readFileSync, realpathSync, symlinkSync, writeFileSync } from 'node:fs'
+import { dirname } from 'node:path'
 import { assertMentions } from '../mentions.ts'
 import { matchSnapshot } from '../snapshot.ts'
 import { JoinStandIn, settings } from './join-stand-in.ts'
@@ -11,7 +12,7 @@ describe('scripts/join.sh --docker-dns', () => {
   const host = new JoinStandIn()
   const daemonFile = () => host.path('etc/docker/daemon.json')
   /** Programs of images run on this machine. */
-  const node = `*"--entrypoint node rollcall/registrator"*) shift 9; exec '${process.execPath}' "$@" ;;`
+  const node = `*DAEMON_JSON*) shift 11; PATH='${dirname(process.execPath)}':$PATH exec sh "$@" ;;`
   const apply = (text: string, systemctl: string, more = '') => {
     mkdirSync(host.path('etc/docker'), { recursive: true })
     writeFileSync(daemonFile(), text)
@@ -22,7 +23,7 @@ describe('scripts/join.sh --docker-dns', () => {
     return host.run({
       file: settings + more,
       words: '--docker-dns',
-      answers: `*resolveNs* | *.node.consul*) ;; ${node} *"--entrypoint grep"*) cat $0.resolv ;;`,
+      answers: `*.node.consul*) ;; ${node} *"--entrypoint grep"*) cat $0.resolv ;;`,
       launcher: ['unshare', ...unshare, 'sh', '-c', 'mount --bind "$0" /etc && exec "$@"', host.path('etc')],
     })
   }

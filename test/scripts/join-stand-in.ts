@@ -23,7 +23,7 @@ case "$*" in
   *"inspect --format"*) echo /rollcall-registry-1 ;;
   *"registry members")
     for name in host1 host2 host3; do echo "$name 10.0.77.22:8301 alive server 1.14.11 2 dc1 <all>"; done ;;
-  *"registry info") echo "	leader_addr = 10.0.77.22:8300" ;;
+  *await-member*) echo member 3 ;;
   *.node.consul*) echo 10.0.77.16 ;;
   rm*) echo "TOLD: $*" >&2 ;;
 esac

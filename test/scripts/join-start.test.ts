@@ -20,7 +20,7 @@ describe('scripts/join.sh starts the containers', () => {
 
   it('a host is no member before a leader is known, and says until when', () => {
     const members = `*"registry members") printf '%s a alive server\\n' host1 host2 ;;`
-    const { code, output } = run(`*"registry info") ;; ${members}`, '10.0.78.9')
+    const { code, output } = run(`*await-member*) echo connected 2; exit 20 ;; ${members}`, '10.0.78.9')
     assert.equal(code, 0, output)
     assertMentions(linesWith(output, 'SERVERS'), 2)
     assert.doesNotMatch(output, /host2\.node\.consul/)
@@ -30,7 +30,10 @@ describe('scripts/join.sh starts the containers', () => {
   it('a host that the cluster refuses is told why, and what to do', () => {
     const reason = 'Failed to join 10.0.78.9:8301: the name "host1" is taken: 10.0.78.9:8301 has it'
     const log = `    2026/12/21 16:53:26 [WARN] agent: Join failed: 1 error occurred: | * ${reason}, retrying in 16s`
-    const { code, output, errors } = run(`*"registry info") ;; logs*) echo '${log}' ;;`, '10.0.78.9')
+    const { code, output, errors } = run(
+      `*await-member*) echo connected 3; exit 20 ;; logs*) echo '${log}' ;;`,
+      '10.0.78.9',
+    )
     assert.equal(code, 1, output)
     assertMentions(errors, reason, '--name')
     matchSnapshot(errors)

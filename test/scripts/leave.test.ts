@@ -1,12 +1,16 @@
-/** The messages, questions and refusals of scripts/leave.sh. Uses a stand-in for the docker command, no engine. */
+/** The messages, questions and refusals of scripts/leave.sh. Uses stand-ins for the docker command and the agent. */
 import assert from 'node:assert/strict'
-import { spawnSync } from 'node:child_process'
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { chmodSync, cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
 import { assertMentions } from '../mentions.ts'
 import { matchSnapshot } from '../snapshot.ts'
+import { agentEnvironment } from './agent/environment.ts'
+import { type Responses, scriptedAgent } from './agent/scripted-agent.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
 
@@ -15,14 +19,8 @@ const docker = `#!/bin/bash
 removed=$(dirname "$0")/removed
 case "$*" in
   ANSWERS
-  *status/leader*) echo 200 ;;
-  *acl/why*DELETE*) echo false ;;
-  *acl/why*) echo true ;;
-  *autopilot/health*) echo '3 2 true' ;;
-  *agent/members*) echo 10.0.77.16 ;;
-  *what-if*) printf '%s\\n' '1 service has no instance left: redis.' '1 service goes on elsewhere: web (host2).' ;;
-  *agent/services*) echo 'redis, web' ;;
-  *agent/leave*) touch "$removed.left"; echo 200 ;;
+  exec*" leave") touch "$removed.left"; exec "$DOCKER_EXEC" "\${@:2}" ;;
+  exec*) exec "$DOCKER_EXEC" "\${@:2}" ;;
   "volume ls"*registry-data*'Label "com'*) echo rollcall ;;
   "volume ls"*) printf 'rollcall_%s\\n' 'registry-data registry-data' 'mine mine' ;;
   "ps -aq"*service=network*) ;;
@@ -36,6 +34,36 @@ case "$*" in
   rm* | stop* | update* | "volume rm"* | "image rm"*) echo "TOLD: $*" >&2; [[ $* != rm* ]] || touch "$removed" ;;
 esac
 `
+
+/** The health of host1, host2 and so on, which all vote. */
+const voters = (...health: boolean[]): Responses => ({
+  'GET /v1/operator/autopilot/health': {
+    Servers: health.map((Healthy, index) => ({ Name: `host${index + 1}`, Voter: true, Healthy })),
+  },
+})
+const members = (statusOfHost2: number) => [
+  { Name: 'host1', Addr: '10.0.77.22', Status: 1 },
+  { Name: 'host2', Addr: '10.0.77.16', Status: statusOfHost2 },
+]
+const noLeader = new Error('No cluster leader')
+const healthyCluster: Responses = {
+  ...voters(true, true, true),
+  'GET /v1/status/leader': '10.0.77.16:8300',
+  'GET /v1/status/peers': ['10.0.77.22:8300', '10.0.77.16:8300', '10.0.77.17:8300'],
+  'GET /v1/agent/members': members(1),
+  'GET /v1/agent/services': { a: { Service: 'web' }, b: { Service: 'redis' }, c: { Service: 'web' } },
+  'GET /v1/operator/raft/configuration': { Servers: [{ Node: 'host2', ID: 'id2' }] },
+  'GET /v1/rollcall/acl/why': { Allowed: true },
+  'GET /v1/rollcall/what-if': {
+    Hosts: ['host1'],
+    Consequences: [
+      { Topic: 'services', Text: '1 service has no instance left: redis.' },
+      { Topic: 'services', Text: '1 service goes on elsewhere: web (host2).' },
+      { Topic: 'writes', Text: 'Writes go on.' },
+    ],
+  },
+  'PUT /v1/agent/leave': '',
+}
 
 /** The lines that mention a fact; fails if there is none. */
 function linesWith(output: string, fact: string): string[] {
@@ -56,20 +84,35 @@ describe('scripts/leave.sh', () => {
   })
   afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
-  const leave = (words = '', answers = '') => {
+  const leave = async (words = '', answers = '', responses: Responses = {}) => {
     writeFileSync(join(folder, 'bin/docker'), docker.replace('ANSWERS', answers))
     chmodSync(join(folder, 'bin/docker'), 0o755)
-    const { status, stdout, stderr } = spawnSync(`${folder}/scripts/leave.sh`, words.split(' ').filter(Boolean), {
-      encoding: 'utf8',
-      env: { ...process.env, PATH: `${folder}/bin:${process.env.PATH}`, ROLLCALL_BIN: `${folder}/bin` },
+    const agent = await scriptedAgent({ ...healthyCluster, ...responses })
+    const script = spawn(`${folder}/scripts/leave.sh`, words.split(' ').filter(Boolean), {
+      stdio: ['ignore', 'pipe', 'pipe'],
+      env: {
+        ...process.env,
+        PATH: `${folder}/bin:${process.env.PATH}`,
+        ROLLCALL_BIN: `${folder}/bin`,
+        DOCKER_EXEC: join(import.meta.dirname, 'agent/docker-exec'),
+        ...agentEnvironment(agent.address),
+        // A pause advances the clock of the script instead.
+        'BASH_FUNC_sleep%%': '() { SECONDS=$((SECONDS + 60)); }',
+      },
     })
-    // Advice about files in /etc depends on the machine that runs the test.
-    const output = `${stdout}${stderr}`.replaceAll(folder, '/rollcall').replace(/^.* \/etc\/.*\n/gm, '')
-    return { code: status, output }
+    const [stdout, stderr, [code]] = await Promise.all([
+      text(script.stdout),
+      text(script.stderr),
+      once(script, 'close'),
+    ])
+    agent.close()
+    // Advice about files in /etc depends on the machine that runs the test. Only a busy machine prints progress.
+    const output = `${stdout}${stderr}`.replaceAll(folder, '/rollcall').replace(/^(.* \/etc\/| {2}…).*\n/gm, '')
+    return { code, output, requests: agent.requests }
   }
 
-  it('says what it means for the cluster, takes the host out, and says what stays', () => {
-    const { code, output } = leave()
+  it('says what it means for the cluster, takes the host out, and says what stays', async () => {
+    const { code, output } = await leave()
     assert.equal(code, 0, output)
     matchSnapshot(output)
     assertMentions(output, '1 service has no instance left: redis.', '1 service goes on elsewhere: web (host2).')
@@ -77,86 +120,88 @@ describe('scripts/leave.sh', () => {
     assert.match(output, /docker volume rm rollcall_registry-data\n(.*\n)*.*docker image rm rollcall\/registry:latest/)
     assertMentions(output, 'scripts/join.sh 10.0.77.16')
     assert.match(readFileSync(join(folder, 'compose/.env'), 'utf8'), /^JOIN_IP=10\.0\.77\.16$/m)
-    const again = leave()
+    const again = await leave()
     assert.equal(again.code, 0, again.output)
     matchSnapshot(again.output)
     assert.doesNotMatch(again.output, /TOLD/)
   })
 
-  it('names the services of a host whose registry is too old to say what they lose', () => {
-    const { code, output } = leave('', '*what-if*) echo ;;')
+  it('names the services of a host whose registry is too old to say what they lose', async () => {
+    const { code, output } = await leave('', '', { 'GET /v1/rollcall/what-if': undefined })
     assert.equal(code, 0, output)
     matchSnapshot(linesWith(output, 'redis, web'))
   })
 
-  it('goes on after a run that ended when the host had left', () => {
+  it('goes on after a run that ended when the host had left', async () => {
     writeFileSync(join(folder, 'node.json'), '{"checksum":"0","document":{"format":1,"left":true}}')
-    const { code, output } = leave('', `cp*node.json*) tar -c -C ${folder} node.json ;; *State.Status*) echo exited ;;`)
+    const { code, output } = await leave(
+      '',
+      `cp*node.json*) tar -c -C ${folder} node.json ;; *State.Status*) echo exited ;;`,
+    )
     assert.equal(code, 0, output)
     assert.match(output, /TOLD: stop c2\nTOLD: rm -fv c1 c2\n/)
   })
 
-  it('ends the private network of a host whose registry cannot be told, unless containers are in it', () => {
+  it('ends the private network of a host whose registry cannot be told, unless containers are in it', async () => {
     writeFileSync(join(folder, 'node.json'), '{"checksum":"0","document":{"format":1,"left":true}}')
     const answers = `cp*node.json*) tar -c -C ${folder} node.json ;; *State.Status*) echo exited ;; *Config.Cmd*) echo -mtu=1420 ;;
       "ps -aq"*service=network*) echo n1 ;; "run "*" remove "*) echo 'registrator: REASON'; exit 1 ;;`
-    const held = leave('', `${answers} "network ls"*rollcall.network*) echo rollcall ;;`)
+    const held = await leave('', `${answers} "network ls"*rollcall.network*) echo rollcall ;;`)
     assert.equal(held.code, 1, held.output)
     matchSnapshot(linesWith(held.output, 'REASON'))
     assert.doesNotMatch(held.output, /TOLD: (stop c2|rm)/)
-    const { code, output } = leave('', answers)
+    const { code, output } = await leave('', answers)
     assert.equal(code, 0, output)
     matchSnapshot(linesWith(output, 'REASON'))
     assert.match(output, /TOLD: rm -v n1\n/)
   })
 
-  const risks: [title: string, voters: string][] = [
-    ['the last server', '1 0 true'],
-    ['a server without which no majority answers', '3 1 true'],
-    ['a server of a cluster without a leader', ''],
+  const risks: [title: string, responses: Responses][] = [
+    ['the last server', voters(true)],
+    ['a server without which no majority answers', voters(true, true, false)],
+    ['a server of a cluster without a leader', { 'GET /v1/operator/autopilot/health': noLeader }],
   ]
-  for (const [title, voters] of risks) {
-    it(`takes out ${title} only when told to`, () => {
-      const answers = `*autopilot/health*) echo '${voters}' ;; *status/peers*) echo 3 ;;`
-      const refused = leave('', answers)
+  for (const [title, responses] of risks) {
+    it(`takes out ${title} only when told to`, async () => {
+      const refused = await leave('', '', responses)
       assert.equal(refused.code, 1, refused.output)
       matchSnapshot(linesWith(refused.output, '--yes'))
       assert.doesNotMatch(refused.output, /TOLD/)
-      assert.equal(leave('--yes', answers).code, 0)
+      assert.equal((await leave('--yes', '', responses)).code, 0)
     })
   }
 
-  it('removes data, images and settings with --purge alone', () => {
-    const { code, output } = leave('--purge')
+  it('removes data, images and settings with --purge alone', async () => {
+    const { code, output } = await leave('--purge')
     assert.equal(code, 0, output)
     assert.match(output, /TOLD: volume rm rollcall_registry-data\n(.*\n)*TOLD: image rm rollcall\/registry:latest/)
     assert.equal(existsSync(join(folder, 'compose/.env')), false)
   })
 
-  it('lists what it will remove before it does, and removes its own commands alone', () => {
+  it('lists what it will remove before it does, and removes its own commands alone', async () => {
     cpSync(join(root, 'scripts/host/in-container.sh'), join(folder, 'bin/registrator'))
     writeFileSync(join(folder, 'bin/registry'), 'of somebody else')
     const names = `*"{{.Name}} c1 c2") printf '/rollcall-%s-1\\n' registry registrator ;;`
-    const refused = leave('--purge', `${names} *autopilot/health*) echo '1 0 true' ;;`)
+    const refused = await leave('--purge', names, voters(true))
     assert.equal(refused.code, 1, refused.output)
     const removed = ['/bin/registrator', 'rollcall_registry-data', 'rollcall/registry:latest', 'compose/.env']
     assertMentions(refused.output, 'rollcall-registry-1 rollcall-registrator-1', ...removed)
     matchSnapshot(refused.output)
     const commands = () => ['registry', 'registrator'].filter((name) => existsSync(join(folder, 'bin', name)))
     assert.deepEqual(commands(), ['registry', 'registrator'])
-    assert.equal(leave().code, 0)
+    assert.equal((await leave()).code, 0)
     assert.deepEqual(commands(), ['registry'])
   })
 
-  it('says beforehand that Traefik goes, and removes it where the other containers are gone', () => {
+  it('says beforehand that Traefik goes, and removes it where the other containers are gone', async () => {
     const answers = `"ps -a "*name=*traefik*) echo rollcall-traefik ;; "rm "*traefik) touch ${folder}/told ;; "ps -aq"*) ;;`
-    matchSnapshot(linesWith(leave('--purge', answers).output, 'rollcall-traefik'))
+    matchSnapshot(linesWith((await leave('--purge', answers)).output, 'rollcall-traefik'))
     assert.equal(existsSync(join(folder, 'told')), false)
-    assert.equal(leave('--purge --yes', answers).code, 0)
+    assert.equal((await leave('--purge --yes', answers)).code, 0)
     assert.equal(existsSync(join(folder, 'told')), true)
   })
 
-  it('removes the untagged images of its builds, and no others', () => {
+  it('removes the untagged images of its builds, and no others', async () => {
     const images = [
       'i1 {"WorkingDir":"/rollcall"}',
       'i2 {"WorkingDir":"/app"}',
@@ -164,13 +209,13 @@ describe('scripts/leave.sh', () => {
     ]
     const answers = `*dangling=true) echo i1 i2 i3 ;; "image inspect"*) echo '${images.join('\n')}' ;;
       "image rm i"*) echo "$*" >${folder}/told ;;`
-    assert.equal(leave('--purge', answers).code, 0)
+    assert.equal((await leave('--purge', answers)).code, 0)
     assert.equal(readFileSync(join(folder, 'told'), 'utf8'), 'image rm i1 i3\n')
   })
 
-  it('names the container that keeps an image from --purge, and does not advise --purge', () => {
+  it('names the container that keeps an image from --purge, and does not advise --purge', async () => {
     const answers = `"image rm"*) echo 'Error: conflict: unable to remove' >&2; exit 1 ;; *ancestor=rollcall/registry*) echo mine ;;`
-    const { code, output } = leave('--purge', answers)
+    const { code, output } = await leave('--purge', answers)
     assert.equal(code, 0, output)
     const advice = linesWith(output, 'docker image rm rollcall')
     assertMentions(advice, 'mine')
@@ -178,17 +223,16 @@ describe('scripts/leave.sh', () => {
     assert.doesNotMatch(output, /Error: conflict|leave\.sh --purge/)
   })
 
-  it('says beforehand that containers of the private network cannot start without it', () => {
-    const answers = `"ps -aq"*service=network*) echo n1 ;; *network=rollcall*) printf '%s\\n' cache.0 rollcall-network-keeper ;;
-      *autopilot/health*) echo '1 0 true' ;;`
-    const { output } = leave('', answers)
+  it('says beforehand that containers of the private network cannot start without it', async () => {
+    const answers = `"ps -aq"*service=network*) echo n1 ;; *network=rollcall*) printf '%s\\n' cache.0 rollcall-network-keeper ;;`
+    const { output } = await leave('', answers, voters(true))
     assertMentions(output, 'docker network disconnect rollcall NAME')
     assert.doesNotMatch(output, /rollcall-network-keeper/)
     matchSnapshot(linesWith(output, 'cache.0'))
   })
 
-  it('leaves containers alone whose image is another one', () => {
-    const { output } = leave(
+  it('leaves containers alone whose image is another one', async () => {
+    const { output } = await leave(
       '',
       `*"{{.Config.Image}}"*) printf '%s\\n' 'c1 registry rollcall/registry' 'c2 registry registry:2' ;;`,
     )
@@ -196,31 +240,63 @@ describe('scripts/leave.sh', () => {
     assert.doesNotMatch(output, /TOLD.*c2/)
   })
 
-  it('says of a host that never was a member that it is none', () => {
+  it('says of a host that never was a member that it is none', async () => {
     rmSync(join(folder, 'compose/.env'))
-    const { code, output } = leave('', '"volume ls"* | "ps -aq"* | "image ls"*) ;;')
+    const { code, output } = await leave('', '"volume ls"* | "ps -aq"* | "image ls"*) ;;')
     assert.equal(code, 0, output)
     matchSnapshot(output)
   })
 
-  const refusals: [title: string, words: string, answers: string][] = [
-    ['an option that it does not have', '--force', ''],
-    ['two hosts', 'host2 host3', ''],
-    ['a name that is none', 'host2;', ''],
-    ['a host that is alive', 'host2', '*agent/members*) echo alive ;;'],
-    [
-      'a host that nobody knows',
-      'hots2',
-      `*.map*) echo 'host1, host2' ;; *agent/members*) echo none ;; *raft/conf*) echo - ;; *catalog/node*) echo false ;; *acl/tokens*) echo 0 ;;`,
-    ],
-    ['another host without a leader', 'host2', `*raft/conf*) echo '' ;;`],
-    ['another host without the token for it', 'host2', '*acl/why*) echo true ;;'],
-    ['a leave that its token does not allow', '', '*acl/why*) echo false ;;'],
+  describe('with a dead host', () => {
+    const deletion = 'DELETE /v1/operator/raft/peer'
+    const removeHost2 = (responses: Responses) =>
+      leave('host2', '', { 'GET /v1/agent/members': members(4), [deletion]: '', ...responses })
+    /** The cluster has forgotten host2, except for what the other responses say. */
+    const forgotten = (tokens: string[]): Responses => ({
+      'GET /v1/agent/members': members(4).slice(0, 1),
+      'GET /v1/operator/raft/configuration': { Servers: [] },
+      'GET /v1/acl/tokens': tokens.map((Description) => ({ Description })),
+    })
+
+    it('asks once to remove the vote, and shows the reason of a refusal', async () => {
+      const { code, output, requests } = await removeHost2({ [deletion]: new Error('REASON') })
+      assert.equal(code, 1, output)
+      matchSnapshot(linesWith(output, 'REASON'))
+      assert.deepEqual(
+        requests.filter((each) => each.startsWith('DELETE')),
+        [`${deletion}?id=id2`],
+      )
+    })
+
+    it('says what the cluster still has of the host', async () => {
+      const { code, output, requests } = await removeHost2({})
+      assert.equal(code, 1, output)
+      assert.ok(requests.includes('PUT /v1/agent/force-leave/host2?prune'))
+      matchSnapshot(linesWith(output, 'id2'))
+    })
+
+    it('counts the tokens that an older registry keeps', async () => {
+      const { code, output } = await removeHost2(
+        forgotten(['agent of host2', 'registrator of host2', 'agent of host1']),
+      )
+      assert.equal(code, 1, output)
+      matchSnapshot(linesWith(output, 'scripts/upgrade.sh'))
+    })
+  })
+
+  const refusals: [title: string, words: string, responses?: Responses][] = [
+    ['an option that it does not have', '--force'],
+    ['two hosts', 'host2 host3'],
+    ['a name that is none', 'host2;'],
+    ['a host that is alive', 'host2'],
+    ['a host that nobody knows', 'hots2'],
+    ['another host without a leader', 'host2', { 'GET /v1/operator/raft/configuration': noLeader }],
+    ['another host without the token for it', 'host2', { 'GET /v1/rollcall/acl/why': { Allowed: false } }],
+    ['a leave that its token does not allow', '', { 'GET /v1/rollcall/acl/why': { Allowed: false } }],
   ]
-  for (const [title, words, answers] of refusals) {
-    it(`refuses ${title}`, () => {
-      const common = '*raft/conf*) echo id ;; *catalog/node*) echo true ;; *acl/tokens*) echo 4 ;;'
-      const { code, output } = leave(words, `${answers} ${common}`)
+  for (const [title, words, responses] of refusals) {
+    it(`refuses ${title}`, async () => {
+      const { code, output } = await leave(words, '', responses)
       assert.equal(code, 1, output)
       matchSnapshot(output.trim().split('\n').at(-1))
       assert.doesNotMatch(output, /TOLD/)

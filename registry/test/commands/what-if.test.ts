@@ -82,13 +82,14 @@ describe('what-if', () => {
   })
 
   it('is said by the scripts of Docker hosts, which go on without it at an older agent', async () => {
-    const project = fileURLToPath(new URL('../../../scripts/host/project.sh', import.meta.url))
-    // In place of `docker exec OPTIONS CONTAINER node -e PROGRAM WORDS`: the same program, for the agent of this test.
+    const root = fileURLToPath(new URL('../../..', import.meta.url))
+    // Runs the program of the scripts with the agent of this test. With another path, the agent lacks the route.
     const said = async (path: string) => {
-      const script = `source "$0"; name=host1 registry=c1; say() { echo "$*"; }
-        docker() { "${process.execPath}" -e "\${9/127.0.0.1/${host.address}}" "\${@:10:4}" "\${14/what-if/${path}}" "\${@:15}"; }
+      const script = `source scripts/host/common.sh; source scripts/host/project.sh; say() { echo "$*"; }
+        docker() { sed s,rollcall/what-if,rollcall/${path}, | "$PWD/test/scripts/agent/docker-exec" "\${@:2}"; }
         say_what_if host1 'services locks' without: || echo older`
-      return (await promisify(execFile)('bash', ['-euc', script, project])).stdout
+      const env = { ...process.env, STAND_IN_AGENT: `${host.address}:8500` }
+      return (await promisify(execFile)('bash', ['-euc', script], { cwd: root, env })).stdout
     }
     const { services, lock } = await effects()
     assert.equal(await said('what-if'), `without:\n${services}${lock}`)

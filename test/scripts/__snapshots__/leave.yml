@@ -77,3 +77,9 @@ scripts/leave.sh refuses another host without the token for it:
   - "scripts/leave.sh: this cluster is protected: it takes the management token. CONSUL_HTTP_TOKEN=… scripts/leave.sh host2"
 scripts/leave.sh refuses a leave that its token does not allow:
   - "scripts/leave.sh: the token of this host may not have its registry leave, since that is of an older release; a token with agent:write may, such as the management token: CONSUL_HTTP_TOKEN=… scripts/leave.sh"
+scripts/leave.sh with a dead host asks once to remove the vote, and shows the reason of a refusal:
+  - - "scripts/leave.sh: the vote of host2 cannot be removed now: REASON"
+scripts/leave.sh with a dead host says what the cluster still has of the host:
+  - - "scripts/leave.sh: the cluster still has something of host2 (as a member: failed, as a server: id2, in the catalog: false). Run this again"
+scripts/leave.sh with a dead host counts the tokens that an older registry keeps:
+  - - "scripts/leave.sh: host2 is removed, but its 2 tokens stay: the registry here is of an older release. Run scripts/upgrade.sh, and then this again"

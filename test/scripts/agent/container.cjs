@@ -8,7 +8,8 @@ const { connect } = Socket.prototype
 Socket.prototype.connect = function (...args) {
   const [options, listener] = args.flat()
   if (Number(options.port) !== 8500) throw new Error(`expected a connection to port 8500, received ${options.port}`)
-  return connect.call(this, { host: '127.0.0.1', port: Number(process.env.STAND_IN_AGENT_PORT) }, listener)
+  const [host, port] = process.env.STAND_IN_AGENT.split(':')
+  return connect.call(this, { host, port: Number(port) }, listener)
 }
 
 // The agent listens for DNS on port 53, and has no data folder.

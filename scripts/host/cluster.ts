@@ -1,0 +1,247 @@
+/**
+ * Makes the installer's decisions about the cluster. Runs in the registry's container, where the agent may be of any release.
+ * Node reads this file from standard input, so the file can import only Node's modules and types. common.sh lists the exit statuses.
+ */
+import { readFileSync } from 'node:fs'
+import { type IncomingMessage, request } from 'node:http'
+import { text } from 'node:stream/consumers'
+import { setTimeout } from 'node:timers/promises'
+import type { AclReasonShape, AclTokenShape } from '../../registry/src/api/acl-shapes.ts'
+import type * as Api from '../../registry/src/api/shapes.ts'
+import type { WhatIfShape } from '../../registry/src/api/what-if-shape.ts'
+
+const [yes, no, noAnswer] = [0, 20, 21] as const
+/** The exit status and the output of a command. */
+type Result = [status: typeof yes | typeof no | typeof noAnswer, output?: string]
+type Server = Pick<Api.AutopilotHealthShape['Servers'][number], 'Name' | 'Voter' | 'Healthy'>
+type Health = { FailureTolerance: number; Servers: Server[] }
+type Member = Pick<Api.MemberShape, 'Name' | 'Status' | 'Tags'>
+/** What the cluster stores about a host. `serverId` is `-` for a host that is no Raft server. */
+type Traces = { status: string; serverId: string; inCatalog: boolean; tokens: number }
+
+const alive = 1
+const memberStatuses = ['none', 'alive', 'leaving', 'left', 'failed']
+const tokenFile = '/data/security/tokens/agent'
+/** A session holds this key while a host is upgraded. The session expires if the script is killed. */
+const lockPath = '/v1/kv/rollcall/upgrade'
+
+/** Whether the cluster keeps its quorum while the host's server is down. `health` is undefined without a leader. */
+export function canSpare(health: Health | undefined, host: string): Result {
+  if (health === undefined) return [no, 'the cluster has no leader']
+  if (health.FailureTolerance > 0 || !health.Servers.some((each) => each.Name === host && each.Voter)) return [yes]
+  const unhealthy = health.Servers.filter((each) => !each.Healthy).map((each) => each.Name)
+  const reason = unhealthy.length > 0 ? `, as ${unhealthy.join(' and ')} is not healthy` : ''
+  return [no, `the cluster can lose no server${reason}`]
+}
+
+/** Whether the cluster keeps a quorum after the host's vote is removed, which also makes the quorum smaller. */
+export function quorumAfterRemoval(servers: Server[], host: string): Result {
+  const voters = servers.filter((each) => each.Voter)
+  const others = voters.filter((each) => each.Name !== host)
+  const healthy = others.filter((each) => each.Healthy).length
+  const quorum = Math.floor(others.length / 2) + 1
+  if (others.length === voters.length) return [yes, `it has no vote: the ${voters.length} servers decide as before`]
+  if (others.length === 0) {
+    return [no, `${host} is the last server: with it the cluster ends, and its keys, services and tokens`]
+  }
+  if (healthy < quorum) {
+    const counts = `only ${healthy} of the ${others.length} other servers answer, and ${quorum} have to`
+    return [no, `${counts}: nothing could be written any more`]
+  }
+  if (others.length === 1) {
+    const danger = 'while it is down no name is found and nothing can be written'
+    return [yes, `warning: 1 of 2 servers remains. It has the only copy of all data, and ${danger}`]
+  }
+  const remaining = `${others.length} of ${voters.length} servers remain`
+  if (healthy > quorum) return [yes, `${remaining}: ${healthy - quorum} may fail`]
+  return [yes, `${remaining}: none of them may fail, or nothing can be written until it is back`]
+}
+
+/** Whether a host is removed completely. Older agents remove everything except the tokens. */
+export function removalState({ status, serverId, inCatalog, tokens }: Traces): Result {
+  if (status !== 'none' || serverId !== '-' || inCatalog) return [no, `host ${status} ${serverId} ${inCatalog}`]
+  return tokens > 0 ? [no, `tokens ${tokens}`] : [yes]
+}
+
+/** Counts the live servers. An agent always lists itself, so a joining host is connected only when it sees another member. */
+export function membership(members: Member[], host: string, joins: boolean): { connected: boolean; servers: number } {
+  const live = members.filter((each) => each.Status === alive)
+  const connected = live.some((each) => each.Name === host) && (!joins || live.length > 1)
+  return { connected, servers: live.filter((each) => each.Tags.role === 'consul').length }
+}
+
+class NoAnswer extends Error {}
+
+function attempt<T>(action: () => T): T | undefined {
+  try {
+    return action()
+  } catch {
+    return undefined
+  }
+}
+
+/** Sends a request with the operator's token, or else the agent's token. `body` is undefined if the response is not JSON. */
+async function send<T>(method: string, path: string, data = ''): Promise<{ status: number; raw: string; body?: T }> {
+  const token = process.env.CONSUL_HTTP_TOKEN || attempt(() => readFileSync(tokenFile, 'utf8').trim())
+  const options = { method, headers: token ? { 'X-Consul-Token': token } : {}, signal: AbortSignal.timeout(10_000) }
+  try {
+    const response = await new Promise<IncomingMessage>((resolve, reject) => {
+      request(`http://127.0.0.1:8500${path}`, options, resolve).on('error', reject).end(data)
+    })
+    const raw = await text(response)
+    return { status: response.statusCode ?? 0, raw, body: attempt(() => JSON.parse(raw)) }
+  } catch (cause) {
+    throw new NoAnswer(path, { cause })
+  }
+}
+
+/** Reads a resource. An error status, such as for a missing leader, counts as no answer. */
+async function read<T>(path: string): Promise<T> {
+  const { status, body } = await send<T>('GET', path)
+  if (status !== 200 || body === undefined) throw new NoAnswer(path)
+  return body
+}
+
+/** Resolves to undefined if the agent does not answer. */
+const optional = <T>(answer: Promise<T>): Promise<T | undefined> =>
+  answer.catch((error) => (error instanceof NoAnswer ? undefined : Promise.reject(error)))
+
+/** Repeats a check until it says yes or the process has run for that many seconds. Returns the last result. */
+async function poll(seconds: number, check: () => Promise<Result>): Promise<Result> {
+  for (; ; await setTimeout(200)) {
+    const result: Result = (await optional(check())) ?? [noAnswer]
+    if (result[0] === yes || performance.now() >= seconds * 1000) return result
+  }
+}
+
+const readMembers = (): Promise<Api.MemberShape[]> => read('/v1/agent/members')
+const readSelf = (): Promise<Api.SelfShape> => read('/v1/agent/self')
+const countPeers = async (): Promise<number | undefined> =>
+  (await send<string[]>('GET', '/v1/status/peers')).body?.length
+
+/** Returns undefined without a leader. An unhealthy cluster sends the same body with status 429. */
+async function readHealth(): Promise<Health | undefined> {
+  const { body } = await send<Health>('GET', '/v1/operator/autopilot/health')
+  return Array.isArray(body?.Servers) ? body : undefined
+}
+
+async function readTraces(host: string): Promise<Traces> {
+  const member = (await readMembers()).find((each) => each.Name === host)
+  const { Servers } = await read<Api.RaftConfigurationShape>('/v1/operator/raft/configuration')
+  const { body: node } = await send<Api.CatalogNodeShape | null>('GET', `/v1/catalog/node/${host}`)
+  const { body: tokens } = await send<AclTokenShape[]>('GET', '/v1/acl/tokens')
+  const owners = ['agent', 'registrator', 'distributed_app', 'distributed_client'].map((each) => `${each} of ${host}`)
+  return {
+    status: memberStatuses[member?.Status ?? 0] ?? 'unknown',
+    serverId: Servers.find((each) => each.Node === host)?.ID ?? '-',
+    inCatalog: Boolean(node?.Node),
+    tokens: tokens?.filter((each) => owners.includes(each.Description)).length ?? 0,
+  }
+}
+
+async function checkTurn(host: string): Promise<Result> {
+  const spared = canSpare(await readHealth(), host)
+  if (spared[0] !== yes) return spared
+  const lock = (await send<Api.KvPairShape[]>('GET', lockPath)).body?.[0]
+  if (!lock?.Session) return [yes]
+  const holder = Buffer.from(lock.Value ?? '', 'base64').toString()
+  if (holder !== host) return [no, `${holder} is being upgraded`]
+  await send('PUT', `/v1/session/destroy/${lock.Session}`)
+  return [no, 'the lock of an interrupted run ends']
+}
+
+async function checkHealth(host: string, goal: string): Promise<Result> {
+  // The kernel lists the DNS port, 53, in hexadecimal.
+  if (!readFileSync('/proc/net/udp', 'utf8').includes(':0035 ')) return [noAnswer]
+  await read('/v1/status/leader')
+  if (goal === 'answers') return [yes]
+  if (!(await optional(read('/v1/catalog/nodes')))) return [no, 'it finds no leader']
+  const server = (await optional(readHealth()))?.Servers.find(
+    (each) => each.Name === host && each.Voter && each.Healthy,
+  )
+  return server ? [yes] : [no, 'the leader does not find it healthy']
+}
+
+const commands: Record<string, (...args: string[]) => Promise<Result>> = {
+  answers: () => read('/v1/status/leader').then(() => [yes]),
+  'has-leader': async () => [(await readHealth()) ? yes : no],
+  /** Agents without this route allow the request. With `strict`, a token that the agent rejects is a no. */
+  async may(method, path, strict = '') {
+    const { status, body } = await send<AclReasonShape>('GET', `/v1/rollcall/acl/why?request=${method}%20${path}`)
+    return [body?.Allowed === false || (strict && status === 403) ? no : yes]
+  },
+  /** Prints a line for each consequence of losing the host. */
+  async 'what-if'(host, topics) {
+    const { Hosts, Consequences, ResultsFilteredByACLs } = await read<WhatIfShape>(`/v1/rollcall/what-if?host=${host}`)
+    const lines = Consequences.filter((each) => topics.includes(each.Topic)).map((each) => each.Text)
+    return Hosts.length > 0 && !ResultsFilteredByACLs && lines.length > 0 ? [yes, lines.join('\n')] : [no]
+  },
+
+  /** Prints `member`, `connected` or `alone`, and the number of live servers. A refused agent sees members too, but no leader. */
+  'await-member': (host, joinAddress, expectedServers, wasConnected) =>
+    poll(5, async () => {
+      const { connected, servers } = membership(await readMembers(), host, joinAddress !== '')
+      if (!connected && !wasConnected) return [no, `alone ${servers}`]
+      if ((await readSelf()).Stats.consul?.leader_addr) return [yes, `member ${servers}`]
+      // Return at once when the host connects to too few servers, so that the script starts its timeout for a leader.
+      return [!wasConnected && servers < Number(expectedServers) ? yes : no, `connected ${servers}`]
+    }),
+
+  /** Prints `lock` if the host has to take the lock, `too-few` if the cluster can never spare a server, or else the obstacle. */
+  async 'await-turn'(host) {
+    const peers = await countPeers()
+    if (peers !== undefined && peers < 3) return [yes, peers === 0 ? 'no-cluster' : 'too-few']
+    const [status, obstacle = 'the cluster has no leader'] = await poll(3, () => checkTurn(host))
+    return status === yes ? [yes, 'lock'] : [no, obstacle]
+  },
+  async 'create-session'(host) {
+    const session = { Name: `upgrade of ${host}`, TTL: '900s', Behavior: 'delete', LockDelay: '0s', Checks: [] }
+    const { body } = await send<{ ID: string }>('PUT', '/v1/session/create', JSON.stringify(session))
+    return body?.ID ? [yes, body.ID] : [no]
+  },
+  lock: async (host, id) => [(await send('PUT', `${lockPath}?acquire=${id}`, host)).body === true ? yes : no],
+  'destroy-session': (id) => send('PUT', `/v1/session/destroy/${id}`).then(() => [yes]),
+  /** The goal is `answers` (HTTP and DNS) or `votes` (also a healthy voter). Prints the obstacle. */
+  'await-healthy': (host, goal, seconds) => poll(Number(seconds), () => checkHealth(host, goal)),
+  /** Waits until the registrator has confirmed this host's containers. */
+  'await-confirmed': () => poll(10, async () => [(await readSelf()).Member.Tags.unconfirmed ? no : yes]),
+
+  /** Prints the effect on the quorum. A cluster without a leader gives no answer. */
+  async 'removal-risk'(host) {
+    const health = await optional(readHealth())
+    if (health) return quorumAfterRemoval(health.Servers, host)
+    return (await countPeers()) === 0 ? [yes, 'it belongs to no cluster yet'] : [noAnswer]
+  },
+  /** Prints `alive`, `unknown` and the members' names, or `dead` and the server's ID. */
+  async 'find-host'(host) {
+    const traces = await readTraces(host)
+    if (traces.status === 'alive' || traces.status === 'leaving') return [yes, 'alive']
+    if (removalState(traces)[0] === no) return [yes, `dead ${traces.serverId}`]
+    return [yes, `unknown ${(await readMembers()).map((each) => each.Name).join(', ')}`]
+  },
+  async 'remove-server'(id) {
+    const { status, raw } = await send('DELETE', `/v1/operator/raft/peer?id=${id}`)
+    return [status === 200 ? yes : no, raw]
+  },
+  async 'remove-member'(host) {
+    await optional(send('PUT', `/v1/agent/force-leave/${host}?prune`))
+    return removalState(await readTraces(host))
+  },
+  /** Prints the HTTP status of a refusal. */
+  leave: () => send('PUT', '/v1/agent/leave').then(({ status }) => (status === 200 ? [yes] : [no, `${status}`])),
+  async 'other-member'(host) {
+    const other = (await readMembers()).find((each) => each.Name !== host && each.Status === alive)
+    return other ? [yes, other.Addr] : [no]
+  },
+  async services() {
+    const services = Object.values(await read<Record<string, Api.AgentServiceShape>>('/v1/agent/services'))
+    return [services.length > 0 ? yes : no, [...new Set(services.map((each) => each.Service))].sort().join(', ')]
+  },
+}
+
+const [, file, command = '', ...args] = process.argv
+if (file === '-') {
+  const [status, output = ''] = (await optional(commands[command]!(...args))) ?? [noAnswer]
+  console.log(output)
+  process.exitCode = status
+}

@@ -1,0 +1,46 @@
+#!/bin/sh
+# Lists, adds and removes the iptables rules of the DNS standby. scripts/host/dns-standby.sh runs this file as root.
+#
+#   list|count|remove CHAIN
+#   add CHAIN PROJECTS_CHAIN END_TIME DNS_BIND PORT BRIDGE BRIDGE_PORT NETWORK_DNS_PORT     BRIDGE is empty without a private network
+PATH=$PATH:/usr/sbin:/sbin
+command -v iptables >/dev/null || { echo 'this host has no iptables' && exit 1; }
+chain=$2 projects_chain=$3 end_time=$4 address=$5 port=$6 bridge=$7 bridge_port=$8 network_dns_port=$9
+
+redirect() { # FROM_PORT TO_PORT MATCH_OPTION MATCH_VALUE
+  for protocol in udp tcp; do
+    iptables -w -t nat -A "$chain" -p $protocol "$3" "$4" --dport "$1" -m time --datestop "$end_time" -j DNAT --to-destination "$address:$2"
+  done
+}
+# Conntrack remembers where the first query of a socket went, and programs such as Java keep their sockets. A new zone has no such entries.
+use_new_zone() { iptables -w -t raw -A "$chain" -p udp "$@" --dport 53 -m time --datestop "$end_time" -j CT --zone-orig 53; }
+activate() { iptables -w -t "$1" -I PREROUTING -j "$chain" && iptables -w -t "$1" -I OUTPUT -j "$chain"; }
+
+case $1 in
+  list) iptables -w -t nat -S "$chain" ;;
+  count) iptables -w -t nat -nvxL "$chain" ;;
+  add)
+    set -e
+    iptables -w -t nat -N "$chain"
+    # Containers of projects keep using their listener, which asks the standby for other names.
+    if iptables -w -t nat -A "$chain" -j "$projects_chain" 2>/dev/null && [ -n "$bridge" ]; then
+      redirect "$network_dns_port" "$bridge_port" -d "$address"
+    fi
+    # Queries from the private network are redirected whichever server they are for. The first matching rule counts.
+    [ -z "$bridge" ] || redirect 53 "$bridge_port" -i "$bridge"
+    redirect 53 "$port" -d "$address"
+    activate nat
+    # Some kernels have no zones.
+    { iptables -w -t raw -N "$chain" && { [ -z "$bridge" ] || use_new_zone -i "$bridge"; } && use_new_zone -d "$address" && activate raw; } 2>/dev/null || true
+    ;;
+  remove)
+    for table in raw nat; do
+      iptables -w -t $table -S "$chain" >/dev/null 2>&1 || continue
+      for parent in PREROUTING OUTPUT; do
+        while iptables -w -t $table -D $parent -j "$chain" 2>/dev/null; do :; done
+      done
+      iptables -w -t $table -F "$chain"
+      iptables -w -t $table -X "$chain"
+    done
+    ;;
+esac

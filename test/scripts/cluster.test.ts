@@ -1,0 +1,176 @@
+/** The decisions of scripts/host/cluster.ts, and its commands against real agents. At full effort, the agents include every release. */
+import assert from 'node:assert/strict'
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { Cluster, type Host, run, until } from '../../registry/test/processes/cluster.ts'
+import { canSpare, membership, quorumAfterRemoval, removalState } from '../../scripts/host/cluster.ts'
+import { root } from '../architecture/source.ts'
+import { byEffort } from '../effort.ts'
+import { assertMentions } from '../mentions.ts'
+import { releasedAgent } from '../released/program.ts'
+import { releases } from '../released/releases.ts'
+import { matchSnapshot } from '../snapshot.ts'
+
+const [yes, no, noAnswer] = [0, 20, 21]
+
+/** A letter for each of host1, host2 and so on: `v` is a healthy voter, `x` an unhealthy voter, and `n` has no vote. */
+const servers = (letters: string) =>
+  [...letters].map((each, index) => ({ Name: `host${index + 1}`, Voter: each !== 'n', Healthy: each !== 'x' }))
+
+/** Runs `cluster` of common.sh. Returns the function's status and `answer`, or the status and the output of a script that ended. */
+async function ask(address: string, args: string[], token = '', folder = root): Promise<[number | null, string]> {
+  const script = `source "$FOLDER/scripts/host/common.sh"; docker() { "$DOCKER_EXEC" "\${@:2}"; }
+    registry=c1 operator_token=$TOKEN; cluster "$@"; status=$?; printf %s "$answer"; exit $status`
+  const { code, output } = await run(['-c', script, 'test.sh', ...args], 'bash', {
+    FOLDER: folder,
+    TOKEN: token,
+    DOCKER_EXEC: join(import.meta.dirname, 'agent/docker-exec'),
+    STAND_IN_AGENT: `${address}:8500`,
+  })
+  return [code, output]
+}
+
+describe('the decisions of the installer', () => {
+  it('spares a voter only if the cluster tolerates a failure', () => {
+    assert.deepEqual(canSpare({ FailureTolerance: 1, Servers: servers('vvv') }, 'host1'), [yes])
+    assert.deepEqual(canSpare({ FailureTolerance: 0, Servers: servers('nvvx') }, 'host1'), [yes])
+    const [status, obstacle = ''] = canSpare({ FailureTolerance: 0, Servers: servers('vvvxx') }, 'host1')
+    assert.equal(status, no)
+    assertMentions(obstacle, 'host4', 'host5')
+    assert.equal(canSpare(undefined, 'host1')[0], no)
+  })
+
+  it('counts the quorum that remains without a server', () => {
+    const expected = { v: no, vv: yes, vx: no, vvv: yes, xvv: yes, vvx: no, vvvv: yes, vvvxx: no, vvnn: yes, nvx: yes }
+    const results = Object.keys(expected).map((each) => [each, quorumAfterRemoval(servers(each), 'host1')] as const)
+    assert.deepEqual(Object.fromEntries(results.map(([each, [status]]) => [each, status])), expected)
+    matchSnapshot(results.map(([each, [, text]]) => `${each}: ${text}`))
+  })
+
+  it('calls a host removed only if nothing of the host is left', () => {
+    const nothing = { status: 'none', serverId: '-', inCatalog: false, tokens: 0 }
+    assert.deepEqual(removalState(nothing), [yes])
+    assert.deepEqual(removalState({ ...nothing, tokens: 4 }), [no, 'tokens 4'])
+    assert.deepEqual(removalState({ ...nothing, status: 'left', tokens: 4 }), [no, 'host left - false'])
+    assert.deepEqual(removalState({ ...nothing, serverId: 'id' }), [no, 'host none id false'])
+    assert.deepEqual(removalState({ ...nothing, inCatalog: true }), [no, 'host none - true'])
+  })
+
+  it('calls a joining host connected only if the host sees another live member', () => {
+    const member = (Name: string, Status = 1, role = 'consul') => ({ Name, Status, Tags: { role } })
+    const self = member('host1')
+    assert.deepEqual(membership([self], 'host1', false), { connected: true, servers: 1 })
+    assert.deepEqual(membership([self, member('host2', 4)], 'host1', true), { connected: false, servers: 1 })
+    assert.deepEqual(membership([self, member('host2', 1, 'node')], 'host1', true), { connected: true, servers: 1 })
+    assert.deepEqual(membership([member('host2'), member('host3')], 'host1', true), { connected: false, servers: 2 })
+  })
+})
+
+describe('a program of the installer', () => {
+  const cluster = new Cluster(1)
+  const [{ address }] = cluster.hosts as [Host]
+  let folder = ''
+  before(() => {
+    folder = mkdtempSync(join(tmpdir(), 'rollcall-program-'))
+    cpSync(join(root, 'scripts/host'), join(folder, 'scripts/host'), { recursive: true })
+  })
+  after(async () => {
+    await cluster.end()
+    rmSync(folder, { recursive: true })
+  })
+
+  it('gives no answer if the agent is down', async () => {
+    assert.deepEqual(await ask(address, ['answers']), [noAnswer, ''])
+  })
+
+  it('gives no answer if Docker fails', async () => {
+    const script =
+      'source "$0"; docker() { echo "not running" | tee /dev/stderr; return 1; }; cluster answers; echo "$?$answer"'
+    const { output } = await run(['-c', script, join(root, 'scripts/host/common.sh')], 'bash')
+    assert.equal(output, `${noAnswer}\n`)
+  })
+
+  it('ends the script and shows the error if the program crashes', async () => {
+    writeFileSync(join(folder, 'scripts/host/cluster.ts'), 'this is not TypeScript (((')
+    const [code, output] = await ask(address, ['answers'], '', folder)
+    assert.equal(code, 1)
+    assertMentions(output, 'SyntaxError')
+    matchSnapshot(output.trim().split('\n').at(-1))
+  })
+})
+
+for (const commit of byEffort([undefined], [undefined, ...releases.map((each) => each.commit)])) {
+  describe(`the commands of the installer, with agents of ${commit ?? 'these sources'}`, () => {
+    const cluster = new Cluster(3)
+    const [first, second, third] = cluster.hosts as [Host, Host, Host]
+    const at = (...args: string[]) => ask(first.address, args)
+    const start = (host: Host) => host.start('-server', '-bootstrap-expect=3', `-retry-join=${first.address}`)
+    before(async () => {
+      const bundle = commit && releasedAgent(commit)
+      for (const host of cluster.hosts) host.bundle = bundle
+      start(first)
+      await until('an agent', () => first.members())
+    })
+    after(async () => {
+      await cluster.end()
+      if (first.bundle) rmSync(dirname(first.bundle), { recursive: true })
+    })
+
+    it('see that a single server of three has no cluster yet', async () => {
+      assert.deepEqual(await at('await-member', first.name, '', '3', ''), [yes, 'connected 1'])
+      assert.deepEqual(await at('await-member', first.name, second.address, '3', ''), [no, 'alone 1'])
+      assert.deepEqual(await at('await-turn', first.name), [yes, 'no-cluster'])
+      assert.deepEqual(await at('await-healthy', first.name, 'answers', '0'), [yes, ''])
+    })
+
+    it('see a healthy member', async () => {
+      for (const host of [second, third]) start(host)
+      const health = () => first.json<{ FailureTolerance: number }>('/v1/operator/autopilot/health')
+      await until('three healthy voters', async () => (await health()).FailureTolerance === 1)
+      assert.deepEqual(await at('await-member', first.name, second.address, '3', ''), [yes, 'member 3'])
+      assert.deepEqual(await at('await-healthy', first.name, 'votes', '0'), [yes, ''])
+      assert.equal((await at('await-healthy', 'other', 'votes', '0'))[0], no)
+      for (const args of [['has-leader'], ['await-confirmed'], ['may', 'PUT', '/v1/agent/leave', 'strict']]) {
+        assert.deepEqual(await at(...args), [yes, ''], args[0])
+      }
+    })
+
+    it('give the upgrade lock to one host', async () => {
+      const [[, own], [, other]] = [await at('create-session', first.name), await at('create-session', second.name)]
+      assert.deepEqual(await at('lock', second.name, other), [yes, ''])
+      assert.deepEqual(await at('lock', first.name, own), [no, ''])
+      assert.deepEqual(await at('await-turn', first.name), [no, `${second.name} is being upgraded`])
+      await at('destroy-session', other)
+      assert.deepEqual(await at('await-turn', first.name), [yes, 'lock'])
+    })
+
+    it('name the services of a host', async () => {
+      await first.http('PUT', '/v1/agent/service/register', '{"Name":"web"}')
+      await until('the service', async () => (await first.json<unknown[]>('/v1/catalog/service/web')).length > 0)
+      assert.deepEqual(await at('services'), [yes, 'web'])
+      const hasRoute = await first.http('GET', `/v1/rollcall/what-if?host=${first.name}`).then(Boolean, () => false)
+      const [status, lines] = await at('what-if', first.name, 'services')
+      assert.deepEqual([status, lines.includes('web')], hasRoute ? [yes, true] : [noAnswer, false])
+    })
+
+    it('remove a dead host', async () => {
+      assert.deepEqual(await at('find-host', third.name), [yes, 'alive'])
+      assertMentions((await at('find-host', 'other'))[1], 'unknown', first.name, second.name, third.name)
+      const id = await third.nodeId()
+      await third.process?.signal('SIGKILL')
+      await until('a failed member', async () => (await first.members(4)).includes(third.name))
+      await until('a leader', async () => (await at('removal-risk', third.name))[0] === yes)
+      assert.deepEqual(await at('other-member', first.name), [yes, second.address])
+      assert.deepEqual(await at('find-host', third.name), [yes, `dead ${id}`])
+      assert.equal((await at('remove-server', id))[0], yes)
+      await until('no trace of the host', async () => (await at('remove-member', third.name))[0] === yes)
+      assert.deepEqual(await at('await-turn', first.name), [yes, 'too-few'])
+    })
+
+    it('make a host leave', async () => {
+      assert.deepEqual(await ask(second.address, ['leave']), [yes, ''])
+      await second.process?.ended
+    })
+  })
+}

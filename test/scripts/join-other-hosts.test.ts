@@ -1,0 +1,54 @@
+/** How scripts/join.sh brings its files to a second host, which is a folder on this machine with stand-ins of its own. */
+import assert from 'node:assert/strict'
+import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { root } from '../docker/hosts.ts'
+import { assertMentions } from '../mentions.ts'
+import { JoinStandIn, linesWith, settings } from './join-stand-in.ts'
+
+describe('scripts/join.sh sets up another host', () => {
+  const host = new JoinStandIn()
+  const folder = () => host.path("host2's folder")
+  const answers = `*Server.Arch*) echo amd64 ;; *"cp "*:/files) cp -r "$2" "$TMPDIR/files" ;; save*) echo images ;;
+    "run "*images.tar.gz*) cat >/dev/null; sha256sum </dev/null ;; "logs -f"*) echo listens ;;`
+
+  beforeEach(() => {
+    mkdirSync(host.path('host2'))
+    host.program('host2/hostname', '#!/bin/sh\necho host2')
+    host.program('host2/ip', readFileSync(host.path('bin/ip'), 'utf8').replaceAll('10.0.78.5', '10.0.78.6'))
+    // The stand-in for docker keeps its state next to the path by which it is called.
+    host.program('host2/docker', '#!/bin/bash\nsource "$TMPDIR/bin/docker"')
+    host.program('host2/curl', `#!/bin/bash\nurl=\${!#}; cp "$TMPDIR/files/\${url#*:8510/}" "\${@: -2:1}"`)
+    host.program('bin/on-host2', `#!/bin/bash\nPATH=$TMPDIR/host2:$PATH ROLLCALL_FOLDER="${folder()}" exec "$@"`)
+    host.program('bin/ssh', `#!/bin/bash\n[[ $* == *'-O exit'* ]] || exec on-host2 sh -c "\${!#}"`)
+    host.program('bin/sudo', '#!/bin/sh\nexit 1')
+  })
+
+  function assertMember(): void {
+    assert.deepEqual(readdirSync(join(folder(), 'scripts/host')), readdirSync(join(root, 'scripts/host')))
+    assertMentions(readFileSync(join(folder(), 'compose/.env'), 'utf8'), 'NODE_NAME=host2', 'JOIN_IP=10.0.78.5')
+  }
+
+  it('over ssh', () => {
+    const { code, output } = host.run({ file: settings, words: 'user@host2', answers })
+    assert.equal(code, 0, output)
+    assertMentions(linesWith(output, 'ssh'), 'host2', '10.0.78.6')
+    assertMember()
+  })
+
+  it('over ssh only if the ports between the hosts are open', () => {
+    const closed = '*closed-ports*10.0.78.6*) echo 10.0.78.6/8301/udp ;;'
+    const { code, errors } = host.run({ file: settings, words: 'user@host2', answers: closed + answers })
+    assert.deepEqual([code, existsSync(folder())], [1, false], errors)
+    assertMentions(linesWith(errors, '8301/udp'), 'host1', 'host2')
+  })
+
+  it('with the files that it hands out', () => {
+    const first = host.run({ file: settings, words: '--hand-out', answers: `"ps -aq"*) echo c1 ;; ${answers}` })
+    assert.equal(first.code, 0, first.output)
+    const launcher = ['sh', '-c', 'on-host2 sh "$TMPDIR/files/join" --with app']
+    const { code, output } = host.run({ answers, launcher })
+    assert.equal(code, 0, output)
+    assertMember()
+  })
+})

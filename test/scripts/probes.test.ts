@@ -1,0 +1,95 @@
+/** The programs of the installer that need no agent, run as in their containers: from standard input. */
+import assert from 'node:assert/strict'
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
+import { createSocket, type Socket } from 'node:dgram'
+import { once } from 'node:events'
+import { readFileSync } from 'node:fs'
+import { type AddressInfo, createServer } from 'node:net'
+import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
+import { withRegistry } from '../../scripts/host/daemon-json.ts'
+import { root } from '../architecture/source.ts'
+
+const source = readFileSync(join(root, 'scripts/host/probes.ts'), 'utf8')
+const options = ['--no-warnings', '--input-type=module-typescript']
+
+async function probe(...args: string[]): Promise<[number, string]> {
+  const child = spawn(process.execPath, [...options, '-', ...args])
+  child.stdin.end(source)
+  const [output, errors, [code]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'close')])
+  return [code, `${output}${errors}`.trim()]
+}
+
+describe('scripts/host/probes.ts', () => {
+  let socket: Socket
+  let listener: ChildProcessWithoutNullStreams | undefined
+  beforeEach(async () => {
+    socket = createSocket('udp4').bind(0, '127.0.0.1')
+    await once(socket, 'listening')
+  })
+  afterEach(() => {
+    socket.close()
+    listener?.kill()
+  })
+
+  it('tells a DNS server that answers from a silent server', async () => {
+    const server = `127.0.0.1:${socket.address().port}`
+    assert.deepEqual(await probe('dns-answers', server, 'host2.node.consul', 'A', '50', '1'), [20, ''])
+    socket.on('message', (query, from) => {
+      // The question without additional records, and one A record for 10.0.77.16.
+      const question = query.subarray(12, query.indexOf(0, 12) + 5)
+      const [header, record] = ['81800001000100000000', 'c00c000100010000000000040a004d10']
+      const response = [query.subarray(0, 2), Buffer.from(header, 'hex'), question, Buffer.from(record, 'hex')]
+      socket.send(response, from.port, from.address)
+    })
+    assert.deepEqual(await probe('dns-answers', server, '.', 'NS', '5000', '2'), [0, ''])
+    assert.deepEqual(await probe('resolve', server, 'host2.node.consul', '4'), [0, '10.0.77.16'])
+  })
+
+  it('reaches the ports of its own listener, and names a port that does not answer', async () => {
+    const taken = socket.address().port
+    const server = createServer().listen(0, '127.0.0.1')
+    await once(server, 'listening')
+    const { port } = server.address() as AddressInfo
+    const [status, error] = await probe('listen', '127.0.0.1', `${port}/tcp`)
+    assert.deepEqual([status, error.includes('EADDRINUSE')], [20, true])
+    await once(server.close(), 'close')
+
+    listener = spawn(process.execPath, [
+      ...options,
+      '-e',
+      source,
+      '--',
+      '-',
+      'listen',
+      '127.0.0.1',
+      `${port}/tcp`,
+      `${port}/udp`,
+    ])
+    assert.equal(String(await once(listener.stdout, 'data')), 'listens\n')
+    const targets = [`${port}/tcp`, `${port}/udp`, `${taken}/udp`].map((each) => `127.0.0.1/${each}`)
+    assert.deepEqual(await probe('closed-ports', ...targets), [0, targets[2]])
+  })
+})
+
+describe('scripts/host/daemon-json.ts', () => {
+  const [registry, host] = ['172.17.0.1', ['10.0.0.1', '10.0.0.2', '10.0.0.3']]
+
+  it('puts the registry before the servers of the file, or else before two servers of the host', () => {
+    assert.deepEqual(withRegistry('', registry, '', host), { dns: [registry, '10.0.0.1', '10.0.0.2'] })
+    const file = `\ufeff{"mtu": 1400, "dns": ["10.0.0.3", "${registry}"]}`
+    assert.deepEqual(withRegistry(file, registry, '', host), { mtu: 1400, dns: [registry, '10.0.0.3'] })
+  })
+
+  it('refuses to replace servers that the registry would not ask', () => {
+    const file = '{"dns": ["10.1.1.1"]}'
+    assert.throws(() => withRegistry(file, registry, '', host), /RECURSOR=10\.1\.1\.1/)
+    assert.deepEqual(withRegistry(file, registry, '10.1.1.1', host), { dns: [registry, '10.1.1.1'] })
+  })
+
+  it('refuses a file of another shape', () => {
+    for (const file of ['[]', 'null', '{"dns": "10.1.1.1"}', '{']) {
+      assert.throws(() => withRegistry(file, registry, '', host), SyntaxError)
+    }
+  })
+})
