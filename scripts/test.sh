@@ -132,8 +132,19 @@ run_other_tiers() {
   if [[ $selection =~ ^(ci|all|changed|smoke|quick)$ ]]; then
     step 'types' sh -c 'tsc && tsc -p registry/src/web/browser'
     step 'lint and format' biome check --error-on-warnings .
+    check_shell_files
   fi
   wait_for_background
+}
+
+# Checks new shell files. The older files have the attribute `-shellcheck` in .gitattributes.
+check_shell_files() {
+  local files
+  mapfile -t files < <(git ls-files --cached --others --exclude-standard '*.sh' ':(exclude,attr:-shellcheck)')
+  if [[ -n ${CI:-} ]] || command -v shellcheck >/dev/null; then step 'ShellCheck' shellcheck --external-sources "${files[@]}"; else
+    echo 'NOTE: skipped ShellCheck; on Debian: apt-get install -y shellcheck' >>"$journal"
+    skipped=$((skipped + 1))
+  fi
 }
 
 # Runs one file after the other, and prints the results as they come.
