@@ -14,7 +14,7 @@ function portsOf(texts: string): ExposedPort[] {
   return texts.split(' ').flatMap((text) => {
     const [, from, to = from, protocol = 'tcp'] = /^(\d+)(?:-(\d+))?(?:\/(\w+))?$/.exec(text) ?? []
     const length = from === undefined ? 0 : Number(to) - Number(from) + 1
-    return Array.from({ length }, (_, at) => ({ port: Number(from) + at, protocol: protocol as Protocol }))
+    return Array.from({ length }, (_, at) => ({ containerPort: Number(from) + at, protocol: protocol as Protocol }))
   })
 }
 
@@ -39,7 +39,9 @@ export function container(
     state: { running: true, paused: false, exitCode: 0 },
     startedAt: '2026-01-01T00:00:00Z',
     stop: { signal: 15, timeout: 10_000 },
-    published: isPrivate ? [] : exposed.map((each) => ({ ...each, bindings: [{ address: '', port: each.port }] })),
+    published: isPrivate
+      ? []
+      : exposed.map((each) => ({ ...each, bindings: [{ address: '', hostPort: each.containerPort }] })),
     networks: [
       isPrivate
         ? { name: 'rollcall', id: '', address: '10.210.1.2', address6: '' }

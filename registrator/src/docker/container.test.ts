@@ -21,8 +21,8 @@ describe('containerOf', () => {
       NetworkSettings: { Ports: { '80/tcp': [...wildcards('8006'), ...wildcards('8005')] } },
     }
     assert.deepEqual(containerFromInspect(inspected).published[0]?.bindings, [
-      { address: '', port: 8005 },
-      { address: '', port: 8006 },
+      { address: '', hostPort: 8005 },
+      { address: '', hostPort: 8006 },
     ])
   })
 })

@@ -11,13 +11,13 @@ const stopTimeoutDefault = 10
 export type Protocol = 'tcp' | 'udp' | 'sctp'
 
 export interface ExposedPort {
-  port: number
+  containerPort: number
   protocol: Protocol
 }
 export interface Binding {
   /** The host's address; '' for all of them. */
   address: string
-  port: number
+  hostPort: number
 }
 export interface PublishedPort extends ExposedPort {
   /** The port's bindings, never empty; IPv4 before IPv6, then by port. */
@@ -154,7 +154,7 @@ export function containerFromInspect(inspected: InspectResponse): Container {
       .filter((key) => /^\d+$/.test(key))
       .map(Number),
     published: portsOf(NetworkSettings.Ports).flatMap((exposed) => {
-      const bindings = bindingsOf(NetworkSettings.Ports?.[`${exposed.port}/${exposed.protocol}`] ?? [])
+      const bindings = bindingsOf(NetworkSettings.Ports?.[portText(exposed)] ?? [])
       return bindings.length === 0 ? [] : [{ ...exposed, bindings }]
     }),
     networkMode: networkModeOf(HostConfig.NetworkMode),
@@ -165,10 +165,11 @@ export function containerFromInspect(inspected: InspectResponse): Container {
 }
 
 function requestedPorts({ Config, HostConfig: { PortBindings, PublishAllPorts } }: InspectResponse): PublishedPort[] {
-  return portsOf({ ...(PublishAllPorts && Config.ExposedPorts), ...PortBindings }).map(({ port, protocol }) => {
-    const given = PortBindings?.[`${port}/${protocol}`] ?? []
-    const listed = (given.length > 0 ? given : [{}]).map(({ HostIp = '' }) => ({ HostIp, HostPort: String(port) }))
-    return { port, protocol, bindings: bindingsOf(listed) }
+  return portsOf({ ...(PublishAllPorts && Config.ExposedPorts), ...PortBindings }).map((port) => {
+    const given = PortBindings?.[portText(port)] ?? []
+    const HostPort = String(port.containerPort)
+    const listed = (given.length > 0 ? given : [{}]).map(({ HostIp = '' }) => ({ HostIp, HostPort }))
+    return { ...port, bindings: bindingsOf(listed) }
   })
 }
 
@@ -193,27 +194,27 @@ function portsOf(keyed: Record<string, unknown> | null | undefined): ExposedPort
   const ports: ExposedPort[] = []
   for (const key of Object.keys(keyed ?? {})) {
     const match = /^(\d+)\/(tcp|udp|sctp)$/.exec(key)
-    if (match !== null) ports.push({ port: Number(match[1]), protocol: match[2] as Protocol })
+    if (match !== null) ports.push({ containerPort: Number(match[1]), protocol: match[2] as Protocol })
   }
-  return ports.sort((one, other) => one.port - other.port || (one.protocol < other.protocol ? -1 : 1))
+  return ports.sort(byPortAndProtocol)
 }
 
+export const portText = ({ containerPort, protocol }: ExposedPort): string => `${containerPort}/${protocol}`
+
+export const byPortAndProtocol = (one: ExposedPort, other: ExposedPort): number =>
+  one.containerPort - other.containerPort || (one.protocol < other.protocol ? -1 : 1)
+
 function bindingsOf(listed: { HostIp: string; HostPort: string }[]): Binding[] {
-  return (
-    listed
-      .filter(({ HostPort }) => HostPort !== '' && HostPort !== '0')
-      .map(({ HostIp, HostPort }) => ({
-        address: HostIp === '0.0.0.0' || HostIp === '::' ? '' : HostIp,
-        port: Number(HostPort),
-        six: HostIp.includes(':'),
-      }))
-      .sort((one, other) => Number(one.six) - Number(other.six) || one.port - other.port)
-      .map(({ address, port }) => ({ address, port }))
-      // Engines list `0.0.0.0` and `::` separately; both became ''.
-      .filter(
-        ({ address, port }, at, all) => at === all.findIndex((one) => one.address === address && one.port === port),
-      )
-  )
+  const isIpv6 = ({ HostIp }: { HostIp: string }) => HostIp.includes(':')
+  const bindings = listed
+    .filter(({ HostPort }) => HostPort !== '' && HostPort !== '0')
+    .sort((one, other) => Number(isIpv6(one)) - Number(isIpv6(other)) || Number(one.HostPort) - Number(other.HostPort))
+    .map(({ HostIp, HostPort }) => ({
+      address: ['0.0.0.0', '::'].includes(HostIp) ? '' : HostIp,
+      hostPort: Number(HostPort),
+    }))
+  // Engines list `0.0.0.0` and `::` separately; both became ''.
+  return [...new Map(bindings.map((binding) => [`${binding.address} ${binding.hostPort}`, binding])).values()]
 }
 
 function networksOf(settings: InspectResponse['NetworkSettings']): Container['networks'] {

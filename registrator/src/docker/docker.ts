@@ -167,7 +167,7 @@ function serviceOf({ ID, Spec, Endpoint }: InspectedService): SwarmService {
   const published = (Endpoint?.Ports ?? []).flatMap(({ Protocol, TargetPort, PublishedPort, PublishMode }) =>
     PublishMode !== 'ingress' || !PublishedPort
       ? []
-      : [{ port: TargetPort, protocol: Protocol, bindings: [{ address: '', port: PublishedPort }] }],
+      : [{ containerPort: TargetPort, protocol: Protocol, bindings: [{ address: '', hostPort: PublishedPort }] }],
   )
   return { id: ID, name: Spec.Name, labels: Spec.Labels ?? {}, published }
 }

@@ -8,7 +8,9 @@ describe('services of a swarm', () => {
     const bench = new Bench()
     const task = { labels: { 'com.docker.swarm.service.id': 's1' }, published: [], exposed: [] }
     const service = { id: 's1', name: 'web', labels: { SERVICE_NAME: 'shop' } }
-    const ports = (port: number) => [{ port: 80, protocol: 'tcp' as const, bindings: [{ address: '', port }] }]
+    const ports = (port: number) => [
+      { containerPort: 80, protocol: 'tcp' as const, bindings: [{ address: '', hostPort: port }] },
+    ]
     bench.engine.services.set('s1', { ...service, published: ports(8080) })
     bench.engine.run('web.1.x', 0, task)
     bench.engine.run('web.2.y', 0, task)
@@ -34,7 +36,7 @@ describe('services of a swarm', () => {
 
   it('a swarm without a leader takes away no service', async () => {
     const bench = new Bench()
-    const published = [{ port: 80, protocol: 'tcp' as const, bindings: [{ address: '', port: 8080 }] }]
+    const published = [{ containerPort: 80, protocol: 'tcp' as const, bindings: [{ address: '', hostPort: 8080 }] }]
     bench.engine.services.set('s1', { id: 's1', name: 'web', labels: {}, published })
     bench.engine.run('web.1.x', 0, { labels: { 'com.docker.swarm.service.id': 's1' }, published: [], exposed: [] })
     await bench.pass(100)

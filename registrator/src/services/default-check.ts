@@ -6,7 +6,7 @@ import type { CheckRegistration } from 'registry/client'
 import { defaultCheckId } from 'registry/container-marks'
 import type { Container } from '../docker/container.ts'
 import { authorityOf, type CheckTarget } from './configured-check.ts'
-import type { Endpoint } from './service-ports.ts'
+import type { ServicePort } from './service-ports.ts'
 
 /** MySQL and MariaDB, SSH and VNC log each connection that says nothing, and lock out its address after some of them. */
 const touchyPorts = new Set([3306, 33060, 22, 2222, 5900])
@@ -15,13 +15,13 @@ const touchyImage = /(^|[/-])(mysql|mariadb|percona)(-(server|galera|cluster|xtr
 /** Undefined if this port gets no check. */
 export function defaultCheck(
   { health, image, startedAt }: Container,
-  { port, protocol, metadata }: Endpoint,
+  { containerPort, protocol, metadata }: ServicePort,
   target: CheckTarget,
   prefix: string,
 ): CheckRegistration | undefined {
   const hasSetting = [...metadata.values].some(([key, value]) => key.startsWith('check_') && value !== '')
   if (protocol !== 'tcp' || health !== undefined || hasSetting || target.address === '') return undefined
-  if (touchyPorts.has(port) || touchyImage.test(image)) return undefined
+  if (touchyPorts.has(containerPort) || touchyImage.test(image)) return undefined
   return {
     CheckID: defaultCheckId(target.serviceId),
     Name: 'Port',

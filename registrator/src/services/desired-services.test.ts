@@ -143,10 +143,10 @@ describe('desiredServices', () => {
   })
 
   const base = containerFromInspect(recordings.find((recorded) => recorded.title === 'single published')!.inspect)
-  const published = (port: number, at: number) => ({
-    port,
+  const published = (containerPort: number, at: number) => ({
+    containerPort,
     protocol: 'tcp' as const,
-    bindings: [{ address: '', port: at }],
+    bindings: [{ address: '', hostPort: at }],
   })
   const named = (name: string, more: Partial<Container> = {}): Container => ({
     ...base,
@@ -176,8 +176,8 @@ describe('desiredServices', () => {
     const guest = named('web', {
       networkMode: 'container:id-pod',
       exposed: [
-        { port: 80, protocol: 'tcp' },
-        { port: 81, protocol: 'tcp' },
+        { containerPort: 80, protocol: 'tcp' },
+        { containerPort: 81, protocol: 'tcp' },
       ],
       published: [],
       networks: [],
@@ -283,10 +283,10 @@ describe('desiredServices', () => {
 
     it('at each place a port is published, when that is asked for', () => {
       const bindings = [
-        { address: '', port: 8005 },
-        { address: '10.0.88.5', port: 8006 },
+        { address: '', hostPort: 8005 },
+        { address: '10.0.88.5', hostPort: 8006 },
       ]
-      const twice = { published: [{ port: 80, protocol: 'tcp' as const, bindings }] }
+      const twice = { published: [{ containerPort: 80, protocol: 'tcp' as const, bindings }] }
       assert.deepEqual(at({}, twice), ['10.0.0.5 8005'])
       const all = container({ ...twice, env: ['SERVICE_80_ALL_BINDINGS=1'] })
       assert.deepEqual(
@@ -298,9 +298,9 @@ describe('desiredServices', () => {
 
   describe('a port that is published at one address', () => {
     const at = (...addresses: string[]) => ({
-      port: 80,
+      containerPort: 80,
       protocol: 'tcp' as const,
-      bindings: addresses.map((address, index) => ({ address, port: 8005 + index })),
+      bindings: addresses.map((address, index) => ({ address, hostPort: 8005 + index })),
     })
     const places = (some: Partial<ServiceRules>, more: Partial<Container>) =>
       desiredServices([named('a', more)], { ...rules, ...some }).services.map(
@@ -333,7 +333,7 @@ describe('desiredServices', () => {
     })
 
     it('leaves names and ids of the others as they are', () => {
-      const admin = { ...at('127.0.0.1'), port: 81 }
+      const admin = { ...at('127.0.0.1'), containerPort: 81 }
       assert.deepEqual(places({}, { published: [at(''), admin] }), ['host1:a:80 api-80 10.0.0.5:8005'])
       const both = [at('127.0.0.1', '')]
       assert.deepEqual(places({}, { published: both }), ['host1:a:80 api 10.0.0.5:8006'])
@@ -373,7 +373,7 @@ describe('desiredServices', () => {
       const { Name, Port, Tags } = service({ labels: both }, container)
       assert.deepEqual([Name, Port, Tags.length], ['api', 8123, 1])
       assert.equal(service({}, container), undefined)
-      const image = { ...container, exposed: [{ port: 80, protocol: 'tcp' as const }] }
+      const image = { ...container, exposed: [{ containerPort: 80, protocol: 'tcp' as const }] }
       assert.deepEqual([service({ labels: both }, image).Name, service({ labels: both }, image).Port], ['api', 80])
     })
 

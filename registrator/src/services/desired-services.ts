@@ -9,7 +9,7 @@ import { type CheckRegistration, isUnsafeInPath, type ServiceRegistration } from
 import { type Millis, privateNetworkTag } from 'registry/model'
 import { typedTruth } from 'registry/typed-values'
 import { composeServiceOf } from '../docker/compose-labels.ts'
-import type { Container, ExposedPort } from '../docker/container.ts'
+import { type Container, portText } from '../docker/container.ts'
 import { swarmServiceId } from '../docker/swarm.ts'
 import { type CheckTarget, configuredCheck } from './configured-check.ts'
 import { defaultCheck } from './default-check.ts'
@@ -21,7 +21,7 @@ import { type Owner, ownerMeta } from './owner.ts'
 import { additionsFromLabels, type LabelAdditions } from './program-labels.ts'
 import { serviceMeta } from './service-meta.ts'
 import { type Candidate, type NamingRules, type PortNames, type ServiceName, serviceNames } from './service-names.ts'
-import { type AddressRules, type Endpoint, endpointsOf } from './service-ports.ts'
+import { type AddressRules, type ServicePort, servicePortsOf } from './service-ports.ts'
 import { createCommonTags, type PageOf } from './tags.ts'
 import { hiddenTag } from './traefik-labels.ts'
 
@@ -78,7 +78,7 @@ export function nothingDesired(): Desired {
 /** A running container, with its ports. */
 interface Examined extends Candidate {
   /** All ports that have an address, with the reason why some are no services. */
-  endpoints: ReadonlyMap<Endpoint, string | undefined>
+  ignoreReasons: ReadonlyMap<ServicePort, string | undefined>
   warn(warning: string): void
 }
 
@@ -123,12 +123,12 @@ function dependencyIds(container: Container): string[] {
 }
 
 function examine(container: Container, neighbours: Neighbours, rules: ServiceRules, warn: Examined['warn']): Examined {
-  const { endpoints: all, warnings } = endpointsOf(container, neighbours, rules)
+  const { ports: all, warnings } = servicePortsOf(container, neighbours, rules)
   warnings.forEach(warn)
-  const endpoints = new Map(all.map((endpoint) => [endpoint, ignoreReason(container, endpoint, neighbours, rules)]))
-  const ports = all.filter((endpoint) => endpoints.get(endpoint) === undefined)
+  const ignoreReasons = new Map(all.map((port) => [port, ignoreReason(container, port, neighbours, rules)]))
+  const ports = all.filter((port) => ignoreReasons.get(port) === undefined)
   if (ports.length > 0) misspelledSettings(container, rules.prefix).forEach(warn)
-  const lentPorts = new Map<Endpoint, string>()
+  const lentPorts = new Map<ServicePort, string>()
   for (const guest of neighbours.guestsOf(container)) {
     const served = new Set(examine(guest, neighbours, rules, () => {}).ports.map(portText))
     for (const port of ports)
@@ -136,28 +136,28 @@ function examine(container: Container, neighbours: Neighbours, rules: ServiceRul
   }
   // A port with several bindings counts once.
   const severalPorts = all.filter(({ binding, isBare }) => binding === 0 && !isBare).length > 1
-  return { container, ports, severalPorts, lentPorts, endpoints, warn }
+  return { container, ports, severalPorts, lentPorts, ignoreReasons, warn }
 }
 
 function ignoreReason(
   container: Container,
-  endpoint: Endpoint,
+  port: ServicePort,
   neighbours: Neighbours,
   rules: ServiceRules,
 ): string | undefined {
   const { prefix, explicit } = rules
-  const { values, ofPort } = endpoint.metadata
+  const { values, ofPort } = port.metadata
   if (isTrue(values.get('ignore'))) return `${prefix}IGNORE`
   if (explicit && !values.get('name')) return `it has no ${prefix}NAME, and only what has one counts (-explicit)`
-  if (endpoint.unreachable !== undefined || endpoint.isPublished) return endpoint.unreachable
+  if (port.unreachable !== undefined || port.isPublished) return port.unreachable
   if (composeServiceOf(container)?.isOneOff)
     return '"docker compose run" made it, for another command than the service has'
   // A Redis that is called `queue` serves.
-  const server = databasePorts.has(endpoint.port) ? undefined : neighbours.serverOf(container)
+  const server = databasePorts.has(port.containerPort) ? undefined : neighbours.serverOf(container)
   if (server === undefined || ofPort.size > 0 || typedTruth(values.get('ignore') ?? '').value === false)
     return undefined
   const name = values.get('name')
-  if (name && name !== metadataOf(server, endpoint, prefix).values.get('name')) return undefined
+  if (name && name !== metadataOf(server, port, prefix).values.get('name')) return undefined
   return `it seems to be a worker, and the port to be that of ${server.name}, which has the same image; ${prefix}IGNORE=false registers it`
 }
 
@@ -171,21 +171,21 @@ interface ServicesContext {
 }
 
 function addServices(examined: Examined, namesOf: PortNames, context: ServicesContext): void {
-  const { container, endpoints, warn } = examined
+  const { container, ignoreReasons, warn } = examined
   const { desired, rules, neighbours, ids } = context
   const condition = dockerCheckResult(container, neighbours.networkHolderOf(container), rules)
   let common: string[] | undefined = []
   try {
-    if (endpoints.size > 0) common = context.commonTagsOf(container)
+    if (ignoreReasons.size > 0) common = context.commonTagsOf(container)
   } catch (error) {
     warn(`it goes without what -tags says: ${(error as Error).message}`)
   }
   if (common === undefined) desired.retained.add(container.id)
-  const names = new Map([...endpoints].map(([endpoint, reason]) => [endpoint, reason ?? namesOf(endpoint)]))
+  const names = new Map([...ignoreReasons].map(([port, reason]) => [port, reason ?? namesOf(port)]))
   const registered = examined.ports.filter((port) => typeof names.get(port) !== 'string')
   const { additionsFor, warnings: labelWarnings, isLocalSite } = additionsFromLabels(container, registered, rules)
   // A port that settings ignore is meant to be missing.
-  if (registered.length > 0 || endpoints.size === 0) labelWarnings.forEach(warn)
+  if (registered.length > 0 || ignoreReasons.size === 0) labelWarnings.forEach(warn)
   if (isLocalSite) desired.localSites.push(container.id)
   const shared = neighbours.sharedAliasOf(container)
   if (shared !== undefined) {
@@ -193,21 +193,21 @@ function addServices(examined: Examined, namesOf: PortNames, context: ServicesCo
       `the name ${shared.alias} may lead it to ${shared.other.name} of another project, which is in the network rollcall, too: leave a project's own parts out of that network`,
     )
   }
-  for (const [endpoint, found] of names) {
-    const port = portText(endpoint)
+  for (const [port, found] of names) {
+    const text = portText(port)
     const decide = (outcome: Decision['outcome']) =>
-      desired.decisions.push({ container: container.id, port, addressRule: endpoint.addressRule, outcome })
+      desired.decisions.push({ container: container.id, port: text, addressRule: port.addressRule, outcome })
     if (condition === 'absent') decide({ ignored: 'it is paused, stopping or not healthy yet' })
     else if (typeof found === 'string') decide({ ignored: found })
     else if (common === undefined) decide({ ignored: 'it waits for a page that -tags asks for' })
     if (condition === 'absent' || typeof found === 'string' || common === undefined) continue
     let firstId: string | undefined
     for (const [index, name] of found.entries()) {
-      const id = idOf(container, endpoint, index === 0 ? undefined : name.text, rules, ids)
-      const wanted = endpoint.metadata.values.get('id')
+      const id = idOf(container, port, index === 0 ? undefined : name.text, rules, ids)
+      const wanted = port.metadata.values.get('id')
       if (wanted && wanted !== id && index === 0) {
         const instead = id === undefined ? 'this port is no service' : `this port is ${id}`
-        desired.warnings.push(`container ${container.name}, port ${port}: id ${wanted} is taken, and ${instead}`)
+        desired.warnings.push(`container ${container.name}, port ${text}: id ${wanted} is taken, and ${instead}`)
       }
       if (id === undefined) continue
       if (isUnsafeInPath(id)) {
@@ -223,11 +223,11 @@ function addServices(examined: Examined, namesOf: PortNames, context: ServicesCo
         firstId,
         name,
         common,
-        additions: additionsFor(endpoint),
+        additions: additionsFor(port),
         registered,
         sharedAlias: shared?.alias,
       }
-      const { service, withheld } = serviceOf(examined, endpoint, parts, rules)
+      const { service, withheld } = serviceOf(examined, port, parts, rules)
       desired.services.push(service)
       if (condition !== undefined) desired.dockerChecks.set(id, condition)
       decide({ service, nameRule: name.rule, withheld })
@@ -258,23 +258,23 @@ interface ServiceParts {
   common: readonly string[]
   additions: LabelAdditions
   /** All ports of the container that are services. */
-  registered: readonly Endpoint[]
+  registered: readonly ServicePort[]
   sharedAlias: string | undefined
 }
 
 function serviceOf(
   { container, warn }: Examined,
-  endpoint: Endpoint,
+  port: ServicePort,
   { id, firstId, name, common, additions, registered, sharedAlias }: ServiceParts,
   rules: ServiceRules,
 ): { service: DesiredService; withheld: string[] } {
-  const { metadata, reachablePort: Port } = endpoint
-  const TaggedAddresses = taggedAddressesOf(endpoint)
+  const { metadata, reachablePort: Port } = port
+  const TaggedAddresses = taggedAddressesOf(port)
   const weights = weightsOf(metadata, warn)
   const marks = { ...name.marks, sharedAlias, image: container.image }
   // While a port has two names, Traefik, Fabio and Prometheus go on seeing it once.
   const attributes = name.isAdded ? new Map() : additions.attributes
-  const tags = tagsOf(endpoint, common, additions.tags).filter(
+  const tags = tagsOf(port, common, additions.tags).filter(
     (tag) => !name.isAdded || tag === hiddenTag || !/^(traefik\.|urlprefix-)/i.test(tag),
   )
   const odd = splitList(metadata.values.get('tags') ?? '').find(
@@ -292,7 +292,7 @@ function serviceOf(
   const service = {
     ID: id,
     Name: name.text,
-    Address: endpoint.address,
+    Address: port.address,
     Port,
     Tags: tags,
     Meta: { ...meta, ...ownerMeta(rules.owner, container.id) },
@@ -304,17 +304,17 @@ function serviceOf(
       id,
       name.isAdded
         ? { CheckID: `service:${id}`, AliasService: firstId }
-        : portCheckOf(id, container, endpoint, registered, rules, warn),
+        : portCheckOf(id, container, port, registered, rules, warn),
       rules,
     ),
   }
   return { service, withheld }
 }
 
-function taggedAddressesOf({ dualStack, privateAddress, port, reachablePort: Port }: Endpoint) {
+function taggedAddressesOf({ dualStack, privateAddress, containerPort, reachablePort: Port }: ServicePort) {
   return {
     ...(dualStack && { lan_ipv4: { Address: dualStack.ipv4, Port }, lan_ipv6: { Address: dualStack.ipv6, Port } }),
-    ...(privateAddress && { [privateNetworkTag]: { Address: privateAddress, Port: port } }),
+    ...(privateAddress && { [privateNetworkTag]: { Address: privateAddress, Port: containerPort } }),
   }
 }
 
@@ -329,12 +329,12 @@ function isFailure(exitCode: number): boolean {
  */
 function idOf(
   container: Container,
-  { port, protocol, binding, reachablePort, metadata }: Endpoint,
+  { containerPort, protocol, binding, reachablePort, metadata }: ServicePort,
   furtherName: string | undefined,
   rules: ServiceRules,
   taken: ReadonlySet<string>,
 ): string | undefined {
-  const parts = [rules.hostname, container.name, port, ...(protocol === 'tcp' ? [] : [protocol])]
+  const parts = [rules.hostname, container.name, containerPort, ...(protocol === 'tcp' ? [] : [protocol])]
   if (binding > 0) parts.push(reachablePort)
   if (furtherName !== undefined) parts.push(furtherName)
   const own = parts.join(':')
@@ -344,7 +344,7 @@ function idOf(
 
 /** Among tags for Traefik with the same key, the setting's wins, then the label's, then that of the option `-tags`. */
 function tagsOf(
-  { protocol, metadata: { values } }: Endpoint,
+  { protocol, metadata: { values } }: ServicePort,
   common: readonly string[],
   labelled: readonly string[],
 ): string[] {
@@ -359,18 +359,20 @@ function tagsOf(
 }
 
 /** A check for all ports of a container is about its web server, and could never pass at a port of another protocol. */
-function protocolTest(endpoint: Endpoint, registered: readonly Endpoint[]): CheckTarget['speaks'] {
-  const { port, protocol, reachablePort, metadata } = endpoint
+function protocolTest(port: ServicePort, registered: readonly ServicePort[]): CheckTarget['speaks'] {
+  const { containerPort, protocol, reachablePort, metadata } = port
   const tcp = registered.filter((each) => each.protocol === 'tcp')
-  const hasTcp = protocol === 'tcp' || tcp.some((each) => each.port === port && each.reachablePort === reachablePort)
+  const hasTcp =
+    protocol === 'tcp' ||
+    tcp.some((each) => each.containerPort === containerPort && each.reachablePort === reachablePort)
   return (kind) => {
     const isOwn = metadata.ofPort.has(`check_${kind}`)
-    if (!hasTcp) return isOwn && !endpoint.isPublished
+    if (!hasTcp) return isOwn && !port.isPublished
     return (
       kind === 'tcp' ||
       isOwn ||
-      !isOfOtherProtocol(port, kind) ||
-      tcp.every((each) => isOfOtherProtocol(each.port, kind))
+      !isOfOtherProtocol(containerPort, kind) ||
+      tcp.every((each) => isOfOtherProtocol(each.containerPort, kind))
     )
   }
 }
@@ -378,16 +380,16 @@ function protocolTest(endpoint: Endpoint, registered: readonly Endpoint[]): Chec
 function portCheckOf(
   id: string,
   container: Container,
-  endpoint: Endpoint,
-  registered: readonly Endpoint[],
+  port: ServicePort,
+  registered: readonly ServicePort[],
   rules: ServiceRules,
   warn: Examined['warn'],
 ): CheckRegistration | undefined {
-  const address = endpoint.address || rules.hostAddress
-  const target = { serviceId: id, address, port: endpoint.reachablePort, speaks: protocolTest(endpoint, registered) }
+  const address = port.address || rules.hostAddress
+  const target = { serviceId: id, address, port: port.reachablePort, speaks: protocolTest(port, registered) }
   const onMistake = (key: string, mistake: string) => warn(`${rules.prefix}${key.toUpperCase()} ${mistake}`)
-  const configured = configuredCheck(endpoint.metadata.values, target, onMistake)
-  return configured ?? (rules.hasDefaultChecks ? defaultCheck(container, endpoint, target, rules.prefix) : undefined)
+  const configured = configuredCheck(port.metadata.values, target, onMistake)
+  return configured ?? (rules.hasDefaultChecks ? defaultCheck(container, port, target, rules.prefix) : undefined)
 }
 
 function checksOf(id: string, check: CheckRegistration | undefined, rules: ServiceRules): CheckRegistration[] {
@@ -420,10 +422,6 @@ function weightsOf(
   }
   const [passing, warning] = [read('weight_passing', 1), read('weight_warning', 0)]
   return passing === undefined && warning === undefined ? undefined : { Passing: passing ?? 1, Warning: warning ?? 1 }
-}
-
-function portText({ port, protocol }: ExposedPort): string {
-  return `${port}/${protocol}`
 }
 
 function byName(one: Container, other: Container): number {

@@ -27,18 +27,20 @@ export function mainPort<Port extends ExposedPort>(
   ports: readonly Port[],
   hasOtherName: (port: Port) => boolean,
 ): number | undefined {
-  const proxied = new Set(traefikPorts(labels).flatMap(({ port, protocol }) => (protocol === 'tcp' ? port : [])))
+  const proxied = new Set(
+    traefikPorts(labels).flatMap(({ containerPort, protocol }) => (protocol === 'tcp' ? containerPort : [])),
+  )
   // The variable of nginx-proxy.
   proxied.add(Number(env.find((line) => line.startsWith('VIRTUAL_PORT='))?.split('=')[1]))
   const scraped = Number(labels['prometheus.io/port'])
   const rank = (each: Port) => {
-    const { port, protocol } = each
-    if (port === scraped || diagnosticPorts.has(port)) return proxied.has(port) ? 0 : 5
+    const { containerPort, protocol } = each
+    if (containerPort === scraped || diagnosticPorts.has(containerPort)) return proxied.has(containerPort) ? 0 : 5
     if (protocol !== 'tcp') return 4
-    if (isSidePort(port) && !proxied.has(port)) return 3
-    return hasOtherName(each) ? 2 : proxied.has(port) ? 0 : 1
+    if (isSidePort(containerPort) && !proxied.has(containerPort)) return 3
+    return hasOtherName(each) ? 2 : proxied.has(containerPort) ? 0 : 1
   }
-  return ports.toSorted((one, other) => rank(one) - rank(other))[0]?.port
+  return ports.toSorted((one, other) => rank(one) - rank(other))[0]?.containerPort
 }
 
 /** Whether a port of TCP is known for another protocol than this one. */
@@ -53,14 +55,14 @@ export function portRanges<Port extends ExposedPort>(sorted: readonly Port[], le
   const runs: Port[][] = []
   for (const ports of Map.groupBy(sorted, ({ protocol }) => protocol).values()) {
     for (const [at, each] of ports.entries()) {
-      if (at > 0 && each.port <= (ports[at - 1] as Port).port + 1) runs.at(-1)?.push(each)
+      if (at > 0 && each.containerPort <= (ports[at - 1] as Port).containerPort + 1) runs.at(-1)?.push(each)
       else runs.push([each])
     }
   }
-  return runs.filter((run) => (run.at(-1) as Port).port - (run[0] as Port).port + 1 >= lengthMin)
+  return runs.filter((run) => (run.at(-1) as Port).containerPort - (run[0] as Port).containerPort + 1 >= lengthMin)
 }
 
 /** Why the ports of a range are no services. @param example one of them */
 export function rangeReason(range: readonly ExposedPort[], prefix: string, example = range[0]): string {
-  return `it is one of the range ${range[0]?.port}-${range.at(-1)?.port}; ${prefix}${example?.port}_NAME makes a service of such a port`
+  return `it is one of the range ${range[0]?.containerPort}-${range.at(-1)?.containerPort}; ${prefix}${example?.containerPort}_NAME makes a service of such a port`
 }

@@ -3,7 +3,7 @@ import type { Protocol } from '../docker/container.ts'
 import { metadataOf, splitList } from './metadata.ts'
 
 const of = (port: number, env: string[], labels: Record<string, string> = {}, protocol: Protocol = 'tcp') =>
-  Object.fromEntries(metadataOf({ env, labels }, { port, protocol }).values)
+  Object.fromEntries(metadataOf({ env, labels }, { containerPort: port, protocol }).values)
 
 describe('metadataOf', () => {
   it('takes what begins with SERVICE_ in upper case, keys in lower case, values up to the end', () => {
@@ -37,7 +37,7 @@ describe('metadataOf', () => {
 
   it('begins with another prefix where one was chosen; one with dots has them between words, too', () => {
     const labels = { 'com.example.80.check.http': '/', 'com.example.name': 'web', SERVICE_NAME: 'no' }
-    const { values, ofPort } = metadataOf({ env: [], labels }, { port: 80, protocol: 'tcp' }, 'com.example.')
+    const { values, ofPort } = metadataOf({ env: [], labels }, { containerPort: 80, protocol: 'tcp' }, 'com.example.')
     assert.deepEqual(Object.fromEntries(values), { check_http: '/', name: 'web' })
     assert.deepEqual([...ofPort], ['check_http'])
   })

@@ -30,12 +30,17 @@ interface Setting {
   protocol: string | undefined
 }
 
-export function metadataOf(container: Configured, { port, protocol }: ExposedPort, prefix = servicePrefix): Metadata {
+export function metadataOf(
+  container: Configured,
+  { containerPort, protocol }: ExposedPort,
+  prefix = servicePrefix,
+): Metadata {
   const chosen = new Map<string, Setting>()
   for (const setting of settingsOf(container, prefix)) {
     const { key, from, to } = setting
     // Compare as text: SERVICE_080_NAME does not apply to port 80.
-    const inRange = to === undefined ? from === String(port) : Number(from) <= port && port <= Number(to)
+    const inRange =
+      to === undefined ? from === String(containerPort) : Number(from) <= containerPort && containerPort <= Number(to)
     if (from !== undefined && (!inRange || (setting.protocol ?? protocol) !== protocol)) continue
     if (narrowness(setting) >= narrowness(chosen.get(key) ?? setting)) chosen.set(key, setting)
   }
@@ -55,7 +60,7 @@ function narrowness({ from, to, protocol }: Setting): number {
 export function namedPorts(container: Configured, prefix: string): ExposedPort[] {
   return settingsOf(container, prefix).flatMap(({ key, value, from, to, protocol = 'tcp' }) =>
     key === 'name' && value !== '' && to === undefined && /^[1-9]/.test(from ?? '') && Number(from) <= 65535
-      ? { port: Number(from), protocol: protocol as Protocol }
+      ? { containerPort: Number(from), protocol: protocol as Protocol }
       : [],
   )
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { prometheusAttributes } from './prometheus-labels.ts'
 
-const tcp = (port: number) => ({ port, protocol: 'tcp' as const })
+const tcp = (containerPort: number) => ({ containerPort, protocol: 'tcp' as const })
 
 describe('attributes from labels for Prometheus', () => {
   const of = (labels: Record<string, string>, ...ports: number[]) => {

@@ -25,11 +25,12 @@ export function prometheusAttributes(labels: Container['labels'], ports: readonl
     else if (property !== undefined) attributes.set(key.replace(/[^\w-]/g, '_'), typedText(labels[key] as string))
   }
   const scraped = ports
-    .filter(({ port, protocol }) => protocol === 'tcp' && (named === '' || String(port) === named))
-    .sort((one, other) => one.port - other.port)[0]
+    .filter(({ containerPort, protocol }) => protocol === 'tcp' && (named === '' || String(containerPort) === named))
+    .sort((one, other) => one.containerPort - other.containerPort)[0]
   const isMissed = scraped === undefined && attributes.size > 0 && !isSwitchedOff(labels)
   return {
-    attributesOf: ({ port, protocol }) => (port === scraped?.port && protocol === scraped.protocol ? attributes : none),
+    attributesOf: ({ containerPort, protocol }) =>
+      containerPort === scraped?.containerPort && protocol === scraped.protocol ? attributes : none,
     warnings: isMissed ? [`its labels for Prometheus have no effect${missingPort(named)}`] : [],
   }
 }

@@ -11,7 +11,7 @@ import { composeServiceOf } from '../docker/compose-labels.ts'
 import type { Container } from '../docker/container.ts'
 import { mainPort, portRanges, rangeReason } from './known-ports.ts'
 import { metadataOf, splitList } from './metadata.ts'
-import type { Endpoint } from './service-ports.ts'
+import type { ServicePort } from './service-ports.ts'
 
 export interface NamingRules {
   naming: NamingScheme
@@ -49,15 +49,15 @@ export interface ServiceName {
 /** A container with the ports that are services. */
 export interface Candidate {
   container: Container
-  ports: readonly Endpoint[]
+  ports: readonly ServicePort[]
   /** The container has several ports, counting those that are no services: `image` then adds the port to each name. */
   severalPorts: boolean
   /** Ports at which another container listens, in the network of this one; with that one's name. */
-  lentPorts: ReadonlyMap<Endpoint, string>
+  lentPorts: ReadonlyMap<ServicePort, string>
 }
 
 /** The names of a port, or why it has none. */
-export type PortNames = (port: Endpoint) => ServiceName[] | string
+export type PortNames = (port: ServicePort) => ServiceName[] | string
 
 /** At least this many neighbouring ports are a range for data, such as the passive ports of FTP, and no services. */
 const rangeLengthMin = 10
@@ -69,28 +69,29 @@ interface Claimant extends Candidate {
   application: string
   mainPort: number | undefined
   /** Why ports have no name. */
-  unnamed: ReadonlyMap<Endpoint, string>
+  unnamed: ReadonlyMap<ServicePort, string>
 }
 
 /** @param candidates all of the engine's, in an order that is always the same @returns by the container's id */
 export function serviceNames(candidates: readonly Candidate[], rules: NamingRules): Map<string, PortNames> {
   const claimants = candidates.map((candidate) => claimantOf(candidate, rules))
   const apart = rules.naming === 'image' ? new Set() : setApart(claimants, rules.claims)
-  const byProject = (claimant: Claimant, port: Endpoint) => namesByProject(claimant, port, apart.has(claimant), rules)
-  const result = (namesOf: (claimant: Claimant, port: Endpoint) => ServiceName[] | string) =>
-    new Map(claimants.map((claimant) => [claimant.container.id, (port: Endpoint) => namesOf(claimant, port)]))
+  const byProject = (claimant: Claimant, port: ServicePort) =>
+    namesByProject(claimant, port, apart.has(claimant), rules)
+  const result = (namesOf: (claimant: Claimant, port: ServicePort) => ServiceName[] | string) =>
+    new Map(claimants.map((claimant) => [claimant.container.id, (port: ServicePort) => namesOf(claimant, port)]))
   if (rules.naming === 'project') return result(byProject)
 
-  const byImage = (claimant: Claimant, port: Endpoint): ServiceName[] => {
+  const byImage = (claimant: Claimant, port: ServicePort): ServiceName[] => {
     const current = listOf(byProject(claimant, port))
     return (port.isBare ? [] : namesByImage(claimant, port, rules)).map((name, at) => {
       const same = current.find(({ text }) => text === name.text)
       return same ?? { ...name, marks: { ...name.marks, newName: current[at]?.text ?? '' } }
     })
   }
-  const without = (port: Endpoint) =>
+  const without = (port: ServicePort) =>
     port.isBare && rules.naming === 'image'
-      ? `names by image count it as "${port.port}/tcp" under "expose:", and not without the protocol`
+      ? `names by image count it as "${port.containerPort}/tcp" under "expose:", and not without the protocol`
       : 'its name still leads to another application, until "registry names project"'
   const former = claimants.flatMap((claimant) => claimant.ports.flatMap((port) => byImage(claimant, port)))
   const ending = new Set(former.flatMap(({ text, marks }) => (marks.newName === undefined ? [] : text)))
@@ -117,28 +118,30 @@ function claimantOf(candidate: Candidate, { prefix }: NamingRules): Claimant {
     [...lentPorts].map(([port, guest]) => [port, `${guest} listens there, in the network of this container`]),
   )
   const ranges = portRanges(ports, rangeLengthMin)
-  const plain = (port: Endpoint) => chosenName(container, port, prefix) ?? name
+  const plain = (port: ServicePort) => chosenName(container, port, prefix) ?? name
   const isRangeAlone = ranges.flat().length === ports.length
   for (const range of ranges) {
     const reason = rangeReason(range, prefix)
     for (const port of range) {
-      if (port.metadata.ofPort.size === 0 && !(isRangeAlone && port.port === ports[0]?.port)) unnamed.set(port, reason)
+      if (port.metadata.ofPort.size === 0 && !(isRangeAlone && port.containerPort === ports[0]?.containerPort))
+        unnamed.set(port, reason)
     }
   }
   const named = ports.filter((port) => !unnamed.has(port))
   const main =
-    named.find((port) => ownName(port) === plain(port))?.port ?? mainPort(container, named, (port) => !!ownName(port))
+    named.find((port) => ownName(port) === plain(port))?.containerPort ??
+    mainPort(container, named, (port) => !!ownName(port))
   const place = compose === undefined ? '' : ` of ${compose.place}`
   return { ...candidate, name, application: `${repositoryOf(container)} port ${main}${place}`, mainPort: main, unnamed }
 }
 
 /** `SERVICE_80_NAME` */
-const ownName = ({ metadata }: Endpoint) => (metadata.ofPort.has('name') && metadata.values.get('name')) || undefined
+const ownName = ({ metadata }: ServicePort) => (metadata.ofPort.has('name') && metadata.values.get('name')) || undefined
 
 /** `SERVICE_NAME`, also for a port with a name of its own. */
-function chosenName(container: Container, port: Endpoint, prefix: string): string | undefined {
+function chosenName(container: Container, port: ServicePort, prefix: string): string | undefined {
   const { values } = port.metadata.ofPort.has('name')
-    ? metadataOf(container, { ...port, port: 0 }, prefix)
+    ? metadataOf(container, { ...port, containerPort: 0 }, prefix)
     : port.metadata
   return values.get('name') || undefined
 }
@@ -178,15 +181,15 @@ function isSameService(one: Container, other: Container | undefined): boolean {
 
 function namesByProject(
   claimant: Claimant,
-  port: Endpoint,
+  port: ServicePort,
   isApart: boolean,
   rules: NamingRules,
 ): ServiceName[] | string {
   const { container, name, application, unnamed } = claimant
   const reason = unnamed.get(port)
   if (reason !== undefined) return reason
-  const isPlain = port.port === claimant.mainPort || ownName(port) !== undefined
-  const suffix = isPlain ? '' : `-${port.port}`
+  const isPlain = port.containerPort === claimant.mainPort || ownName(port) !== undefined
+  const suffix = isPlain ? '' : `-${port.containerPort}`
   const why = isPlain ? '' : `, and the port, as ${claimant.mainPort} is the main one`
   const chosen = chosenNames(port, suffix, why, rules)
   if (chosen !== undefined) return chosen
@@ -200,20 +203,20 @@ function namesByProject(
 
 function namesByImage(
   { container, severalPorts, application }: Claimant,
-  port: Endpoint,
+  port: ServicePort,
   rules: NamingRules,
 ): ServiceName[] {
-  const suffix = severalPorts && !port.metadata.ofPort.has('name') ? `-${port.port}` : ''
+  const suffix = severalPorts && !port.metadata.ofPort.has('name') ? `-${port.containerPort}` : ''
   const why = suffix === '' ? '' : ', and the port, as there are several'
   const byImage = { text: imageName(container.image) + suffix, rule: `the image${why}`, isAdded: false }
   return chosenNames(port, suffix, why, rules) ?? [{ ...byImage, marks: { application } }]
 }
 
 /** Undefined if no setting gives the port a name. */
-function chosenNames(port: Endpoint, suffix: string, why: string, rules: NamingRules): ServiceName[] | undefined {
+function chosenNames(port: ServicePort, suffix: string, why: string, rules: NamingRules): ServiceName[] | undefined {
   const given = port.metadata.values.get('name')
   if (!given) return undefined
-  const rule = `${rules.prefix}${ownName(port) ? `${port.port}_` : ''}NAME${why}`
+  const rule = `${rules.prefix}${ownName(port) ? `${port.containerPort}_` : ''}NAME${why}`
   const names = rules.severalNames ? splitList(given) : [given]
   return names.map((name) => ({ text: name + suffix, rule, isAdded: false, marks: {} }))
 }

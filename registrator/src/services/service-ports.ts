@@ -5,7 +5,7 @@
  */
 
 import { hostIn, typedHost } from 'registry/typed-values'
-import type { Binding, Container, ExposedPort, Network } from '../docker/container.ts'
+import { type Binding, byPortAndProtocol, type Container, type ExposedPort, type Network } from '../docker/container.ts'
 import { isPrivateNetwork } from '../docker/private-address.ts'
 import { portRanges, rangeReason } from './known-ports.ts'
 import { isTrue, type Metadata, metadataOf, namedPorts } from './metadata.ts'
@@ -35,7 +35,7 @@ export interface AddressRules {
 }
 
 /** A port of a container, and the address under which clients reach it. */
-export interface Endpoint extends ExposedPort {
+export interface ServicePort extends ExposedPort {
   metadata: Metadata
   /** '' is the node's address. */
   address: string
@@ -55,9 +55,9 @@ export interface Endpoint extends ExposedPort {
   unreachable: string | undefined
 }
 
-interface ContainerEndpoints {
+interface ContainerPorts {
   /** Includes ports that settings ignore: their number decides whether service names get the port as a suffix. */
-  endpoints: Endpoint[]
+  ports: ServicePort[]
   /** Why ports have no address. */
   warnings: string[]
 }
@@ -65,42 +65,40 @@ interface ContainerEndpoints {
 /** Ranges of this many ports or more would keep the agent busy for minutes, and are no services under any scheme. */
 const hugeRangeMin = 1000
 
-export function endpointsOf(container: Container, neighbours: Neighbours, rules: AddressRules): ContainerEndpoints {
+export function servicePortsOf(container: Container, neighbours: Neighbours, rules: AddressRules): ContainerPorts {
   const holder = neighbours.networkHolderOf(container)
   if (container.networkMode === 'none' || holder === undefined || !holder.state.running)
-    return { endpoints: [], warnings: [] }
+    return { ports: [], warnings: [] }
   const warnings = new Set<string>()
-  const place: EndpointContext = {
+  const context: PortContext = {
     container,
     holder,
     rules,
     gateways: neighbours.gateways,
     warn: (text) => warnings.add(text),
   }
-  const endpoints = withoutHugeRanges(portsOf(place), place).flatMap(({ range, ...exposed }) => {
+  const ports = withoutHugeRanges(portsOf(context), context).flatMap(({ range, ...exposed }) => {
     const metadata = metadataOf(container, exposed, rules.prefix)
-    const found =
-      holder.networkMode === 'host' ? hostNetworkEndpoints(place, exposed) : bridgeEndpoints(place, exposed, metadata)
-    if (typeof found === 'string') warnings.add(found)
-    return typeof found === 'string'
-      ? []
-      : found.map((each) => ({
-          ...withAddressOverride(place, { ...exposed, ...each }, metadata),
-          ...(range && { unreachable: range }),
-        }))
+    const endpointsOf = holder.networkMode === 'host' ? hostNetworkEndpoints : bridgeEndpoints
+    const { endpoints, warning } = endpointsOf(context, exposed, metadata)
+    if (warning !== undefined) warnings.add(warning)
+    return endpoints.map((endpoint) => ({
+      ...withAddressOverride(context, { ...exposed, ...endpoint }, metadata),
+      ...(range && { unreachable: range }),
+    }))
   })
-  return { endpoints, warnings: [...warnings] }
+  return { ports, warnings: [...warnings] }
 }
 
 /** Replaces each huge range by its first port, with the reason why it is no service. Ports with own names stay. */
 function withoutHugeRanges(
   ports: ExposedPort[],
-  { container, rules }: EndpointContext,
+  { container, rules }: PortContext,
 ): (ExposedPort & { range?: string })[] {
   const ranges = portRanges(ports, hugeRangeMin)
   if (ranges.length === 0) return ports
-  const named = new Set(namedPorts(container, rules.prefix).map(({ port }) => port))
-  const dropped = new Set(ranges.flat().filter(({ port }) => !named.has(port)))
+  const named = new Set(namedPorts(container, rules.prefix).map(({ containerPort }) => containerPort))
+  const dropped = new Set(ranges.flat().filter(({ containerPort }) => !named.has(containerPort)))
   const firsts = new Map(ranges.map((range) => [range.find((port) => dropped.has(port)), range]))
   return ports.flatMap((port) => {
     const range = firsts.get(port)
@@ -109,7 +107,7 @@ function withoutHugeRanges(
   })
 }
 
-interface EndpointContext {
+interface PortContext {
   container: Container
   /** The container that owns the network: another one with `--network=container:…`, else `container` itself. */
   holder: Container
@@ -118,22 +116,24 @@ interface EndpointContext {
   warn(warning: string): void
 }
 
-type EndpointAddress = Pick<Endpoint, 'address' | 'reachablePort' | 'addressRule'> &
-  Partial<Pick<Endpoint, 'dualStack' | 'privateAddress' | 'binding' | 'isPublished' | 'unreachable'>>
+type PortAddress = Pick<ServicePort, 'address' | 'reachablePort' | 'addressRule'> &
+  Partial<Pick<ServicePort, 'dualStack' | 'privateAddress' | 'binding' | 'isPublished' | 'unreachable'>>
 
-function hostNetworkEndpoints({ rules }: EndpointContext, { port }: ExposedPort): EndpointAddress[] {
-  // In the host's network every exposed port is a port of the host.
-  if (rules.internal)
-    return [{ address: '', reachablePort: port, addressRule: "the node's, for it has the host's network" }]
-  return [{ ...addressOfHost(rules), reachablePort: port }]
+/** `warning`: why the port has no address although its settings ask for one. */
+type PortEndpoints = { endpoints: PortAddress[]; warning?: string }
+
+/** In the host's network every exposed port is a port of the host. */
+function hostNetworkEndpoints({ rules }: PortContext, { containerPort }: ExposedPort): PortEndpoints {
+  const ofNode = { address: '', addressRule: "the node's, for it has the host's network" }
+  return { endpoints: [{ ...(rules.internal ? ofNode : addressOfHost(rules)), reachablePort: containerPort }] }
 }
 
-/** A string is the reason why the port has no address although its settings ask for one. */
 function bridgeEndpoints(
-  { container, holder, rules, gateways }: EndpointContext,
+  { container, holder, rules, gateways }: PortContext,
   exposed: ExposedPort,
   { values }: Metadata,
-): EndpointAddress[] | string {
+): PortEndpoints {
+  const reachablePort = exposed.containerPort
   const wanted =
     values.get('network') || (rules.internal ? (proxyNetwork(container, rules) ?? rules.network) : undefined)
   const bindings = bindingsOf(holder, exposed)
@@ -145,11 +145,11 @@ function bridgeEndpoints(
     const hostAddress = rules.ip ?? rules.hostAddress
     const isOnlyHere = ({ address }: Binding) => isOwn(address) && address !== hostAddress && !isLoopback(hostAddress)
     const first = bindings.find((binding) => !isOnlyHere(binding)) ?? (bindings[0] as Binding)
-    return (isTrue(values.get('all_bindings')) ? bindings : [first]).map((published, binding) => ({
+    const endpoints = (isTrue(values.get('all_bindings')) ? bindings : [first]).map((published, binding) => ({
       ...(published.address === ''
         ? addressOfHost(rules)
         : { address: published.address, addressRule: 'it is published at this address' }),
-      reachablePort: published.port,
+      reachablePort: published.hostPort,
       privateAddress: privateNetwork?.address,
       binding,
       isPublished: true,
@@ -157,18 +157,19 @@ function bridgeEndpoints(
         ? `it is published at ${published.address}, which only this host reaches; ${rules.prefix}IP gives it another address`
         : undefined,
     }))
+    return { endpoints }
   }
   if (!inside && privateNetwork !== undefined) {
     const addressRule = `its address in the private network ${privateNetwork.name}`
-    return [{ address: privateNetwork.address, reachablePort: exposed.port, addressRule }]
+    return { endpoints: [{ address: privateNetwork.address, reachablePort, addressRule }] }
   }
-  if (!inside && holder === container) return []
+  if (!inside && holder === container) return { endpoints: [] }
   const network = networkOf(holder, wanted)
   if (network === undefined) {
     // An address from a label works without a network.
     if (addressFromLabel(container, rules) !== undefined)
-      return [{ address: '', reachablePort: exposed.port, addressRule: '' }]
-    return wanted === undefined ? [] : `it is not in the network ${wanted}`
+      return { endpoints: [{ address: '', reachablePort, addressRule: '' }] }
+    return wanted === undefined ? { endpoints: [] } : { endpoints: [], warning: `it is not in the network ${wanted}` }
   }
   const { name, address: ipv4, address6: ipv6 } = network
   const address = (rules.ipv6 && ipv6) || ipv4 || ipv6
@@ -177,27 +178,26 @@ function bridgeEndpoints(
   // The port stays in the list, since the names of images depend on the number of ports.
   const unreachable = inside ? undefined : `${holder.name}, whose network it shares, does not publish it`
   const addressRule = `${whose} in the network ${name}`
-  return [
-    { address, reachablePort: exposed.port, dualStack, addressRule, isPublished: bindings.length > 0, unreachable },
-  ]
+  const isPublished = bindings.length > 0
+  return { endpoints: [{ address, reachablePort, dualStack, addressRule, isPublished, unreachable }] }
 }
 
 function isLoopback(address: string): boolean {
   return address.startsWith('127.') || address === '::1'
 }
 
-function addressOfHost({ ip, hostAddress }: AddressRules): Pick<Endpoint, 'address' | 'addressRule'> {
+function addressOfHost({ ip, hostAddress }: AddressRules): Pick<ServicePort, 'address' | 'addressRule'> {
   if (ip !== undefined) return { address: ip, addressRule: 'the option -ip' }
   return { address: hostAddress, addressRule: "the host's address, as the agent has it" }
 }
 
 /** An address from a setting (`SERVICE_IP`) or from the label of `-useIpFromLabel` overrides the computed one. */
 function withAddressOverride(
-  { container, rules, warn }: EndpointContext,
-  found: ExposedPort & EndpointAddress,
+  { container, rules, warn }: PortContext,
+  found: ExposedPort & PortAddress,
   metadata: Metadata,
-): Endpoint {
-  const endpoint: Endpoint = {
+): ServicePort {
+  const port: ServicePort = {
     dualStack: undefined,
     privateAddress: undefined,
     binding: 0,
@@ -207,7 +207,7 @@ function withAddressOverride(
     metadata,
   }
   const at = (address: string, addressRule: string) => ({
-    ...endpoint,
+    ...port,
     address,
     addressRule,
     dualStack: undefined,
@@ -222,7 +222,7 @@ function withAddressOverride(
       `${rules.prefix}IP ${typedHost(said).mistake ?? `must be an address that others reach, got "${said}"`}; it is left out`,
     )
   const label = addressFromLabel(container, rules)
-  return label === undefined ? endpoint : at(label, `the label ${rules.ipLabel}`)
+  return label === undefined ? port : at(label, `the label ${rules.ipLabel}`)
 }
 
 /** The label may hold an address with a prefix length, like `10.0.0.5/24`. */
@@ -244,12 +244,13 @@ function networkOf({ networkMode, networks }: Container, wanted: string | undefi
   return named(networkMode) ?? candidates[0]
 }
 
-function bindingsOf(holder: Container, { port, protocol }: ExposedPort): readonly Binding[] {
-  return holder.published.find((each) => each.port === port && each.protocol === protocol)?.bindings ?? []
+function bindingsOf(holder: Container, { containerPort, protocol }: ExposedPort): readonly Binding[] {
+  const port = holder.published.find((each) => each.containerPort === containerPort && each.protocol === protocol)
+  return port?.bindings ?? []
 }
 
 /** Exposed and published ports, or else those that labels and settings name, sorted by port, then protocol. */
-function portsOf({ container, holder, rules }: EndpointContext): ExposedPort[] {
+function portsOf({ container, holder, rules }: PortContext): ExposedPort[] {
   const { exposed, published, labels } = container
   const named: ExposedPort[] = []
   if (exposed.length + published.length === 0) {
@@ -257,9 +258,10 @@ function portsOf({ container, holder, rules }: EndpointContext): ExposedPort[] {
     const hasNoPublishing = holder.networkMode === 'host' || holder !== container
     if (named.length === 0 && hasNoPublishing) named.push(...namedPorts(container, rules.prefix))
   }
-  const ports = new Map<string, Pick<Endpoint, 'port' | 'protocol' | 'isBare'>>()
-  for (const port of container.bareExposed ?? []) ports.set(`${port}/tcp`, { port, protocol: 'tcp', isBare: true })
-  for (const { port, protocol } of [...exposed, ...published, ...named])
-    ports.set(`${port}/${protocol}`, { port, protocol })
-  return [...ports.values()].sort((one, other) => one.port - other.port || (one.protocol < other.protocol ? -1 : 1))
+  const ports = new Map<string, ExposedPort & Pick<ServicePort, 'isBare'>>()
+  for (const port of container.bareExposed ?? [])
+    ports.set(`${port}/tcp`, { containerPort: port, protocol: 'tcp', isBare: true })
+  for (const { containerPort, protocol } of [...exposed, ...published, ...named])
+    ports.set(`${containerPort}/${protocol}`, { containerPort, protocol })
+  return [...ports.values()].sort(byPortAndProtocol)
 }

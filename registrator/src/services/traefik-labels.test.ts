@@ -3,13 +3,22 @@ import { matchSnapshot } from '../../../test/snapshot.ts'
 import type { ExposedPort } from '../docker/container.ts'
 import { type RegisteredPort, traefikTags } from './traefik-labels.ts'
 
-const tcp = (port: number, reachablePort: number): RegisteredPort => ({ port, protocol: 'tcp', reachablePort })
-const udp = (port: number, reachablePort: number): RegisteredPort => ({ port, protocol: 'udp', reachablePort })
+const tcp = (containerPort: number, reachablePort: number): RegisteredPort => ({
+  containerPort,
+  protocol: 'tcp',
+  reachablePort,
+})
+const udp = (containerPort: number, reachablePort: number): RegisteredPort => ({
+  containerPort,
+  protocol: 'udp',
+  reachablePort,
+})
 
 /** The tags of each port, with `traefik.` left out; then the warnings. */
 function outcome(labels: Record<string, string>, ...ports: RegisteredPort[]): Record<string, string[]> {
   const { tagsOf, warnings } = traefikTags(labels, ports)
-  const nameOf = ({ port, protocol }: ExposedPort) => (protocol === 'tcp' ? String(port) : `${port}/${protocol}`)
+  const nameOf = ({ containerPort, protocol }: ExposedPort) =>
+    protocol === 'tcp' ? String(containerPort) : `${containerPort}/${protocol}`
   const tags = ports.map((port) => [nameOf(port), tagsOf(port).map((tag) => tag.replace(/^traefik\./, ''))] as const)
   return { ...Object.fromEntries(tags), ...(warnings.length > 0 && { warnings }) }
 }

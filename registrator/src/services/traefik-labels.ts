@@ -7,7 +7,7 @@
  * Traefik skips a service of the catalog on all hosts if one instance has a switch that it cannot read; such a container gets no tags.
  */
 import { typedText } from 'registry/typed-values'
-import type { Container, ExposedPort } from '../docker/container.ts'
+import { type Container, type ExposedPort, portText } from '../docker/container.ts'
 
 /** A port of a container that is registered, with the port under which clients reach it. */
 export interface RegisteredPort extends ExposedPort {
@@ -21,10 +21,10 @@ export function traefikPorts(labels: Container['labels']): ExposedPort[] {
     if (element?.kind !== 'services') return []
     const port = Number(settingOf([element], 'loadbalancer.server.port'))
     return Number.isInteger(port) && port > 0 && port <= 65535
-      ? [{ port, protocol: transportOf(element.protocol) }]
+      ? [{ containerPort: port, protocol: transportOf(element.protocol) }]
       : []
   })
-  return [...new Map(numbers.map((port) => [keyOf(port), port])).values()]
+  return [...new Map(numbers.map((port) => [portText(port), port])).values()]
 }
 
 interface TraefikTags {
@@ -69,7 +69,7 @@ export function traefikTags(
 ): TraefikTags {
   const tags = new Map<string, string[]>()
   const warnings: string[] = []
-  const result = { tagsOf: (port: ExposedPort) => tags.get(keyOf(port)) ?? [], warnings, isLocalSite: false }
+  const result = { tagsOf: (port: ExposedPort) => tags.get(portText(port)) ?? [], warnings, isLocalSite: false }
   const own = Object.keys(labels)
     .filter((key) => key.startsWith(prefix))
     .sort()
@@ -83,7 +83,7 @@ export function traefikTags(
     switches.push(`${key.toLowerCase()}=${value}`)
   }
   if (switches.includes(hiddenTag)) {
-    for (const port of ports) tags.set(keyOf(port), [hiddenTag])
+    for (const port of ports) tags.set(portText(port), [hiddenTag])
     return result
   }
   const elements = own.flatMap((key) => elementOf(key, labels[key] as string))
@@ -100,7 +100,7 @@ export function traefikTags(
   // Without routers and services Traefik makes a router by its default rule.
   for (const port of elements.length === 0 ? [first] : claims.map((claim) => claim.port)) {
     const claimed = claims.filter((claim) => claim.port === port).flatMap((claim) => claim.tags)
-    tags.set(keyOf(port), [...switches, ...claimed.sort(), ...certificates])
+    tags.set(portText(port), [...switches, ...claimed.sort(), ...certificates])
   }
   return result
 }
@@ -227,11 +227,13 @@ function withoutProvider(names: string): string {
 }
 
 function lowestPort(ports: readonly RegisteredPort[], protocol: Protocol): RegisteredPort | undefined {
-  return ports.filter((port) => carries(port, protocol)).sort((one, other) => one.port - other.port)[0]
+  return ports
+    .filter((port) => carries(port, protocol))
+    .sort((one, other) => one.containerPort - other.containerPort)[0]
 }
 
 function portNamed(ports: readonly RegisteredPort[], protocol: Protocol, text: string): RegisteredPort | undefined {
-  return ports.find((port) => carries(port, protocol) && String(port.port) === text)
+  return ports.find((port) => carries(port, protocol) && String(port.containerPort) === text)
 }
 
 function carries(port: ExposedPort, protocol: Protocol): boolean {
@@ -246,8 +248,4 @@ function transportOf(protocol: Protocol): 'tcp' | 'udp' {
 function goBoolean(text: string): boolean | undefined {
   if (['1', 't', 'T', 'TRUE', 'true', 'True'].includes(text)) return true
   return ['0', 'f', 'F', 'FALSE', 'false', 'False'].includes(text) ? false : undefined
-}
-
-function keyOf({ port, protocol }: ExposedPort): string {
-  return `${port}/${protocol}`
 }

@@ -4,7 +4,7 @@ import { containerMarks, defaultCheckId, dockerCheckId } from 'registry/containe
 import { privateNetworkService } from 'registry/model'
 import { destinationLines } from 'registry/project-words'
 import { readProjects } from 'registry/projects'
-import type { Container } from '../docker/container.ts'
+import { type Container, portText } from '../docker/container.ts'
 import type { DesiredService } from '../services/desired-services.ts'
 import { Neighbours } from '../services/neighbours.ts'
 import type { GivenRules, Registered, SyncResult } from './service-sync.ts'
@@ -58,15 +58,12 @@ export function explanation(
     ]
     lines.push(...details.map((line) => `    ${line}`))
   }
-  const mentioned = new Set([
-    ...own.map(({ port }) => port),
-    ...published.map(({ port, protocol }) => `${port}/${protocol}`),
-  ])
-  const bare = (container.bareExposed ?? []).map((port) => ({ port, protocol: 'tcp' }))
+  const mentioned = new Set([...own.map(({ port }) => port), ...published.map(portText)])
+  const bare = (container.bareExposed ?? []).map((containerPort) => ({ containerPort, protocol: 'tcp' as const }))
   const unreachable = unreachableReason(container, containers)
   // In the host's network every port has an address: those without a decision belong to a range.
-  for (const { port, protocol } of state.running && networkMode !== 'host' ? [...exposed, ...bare] : []) {
-    const text = `${port}/${protocol}`
+  for (const port of state.running && networkMode !== 'host' ? [...exposed, ...bare] : []) {
+    const text = portText(port)
     if (!mentioned.has(text)) ignore(text, unreachable)
     mentioned.add(text)
   }

@@ -81,7 +81,7 @@ describe('an instance that cannot answer', () => {
 
   it('is none: a port at the address of docker0, or of another bridge', () => {
     const at = (address: string) => {
-      const published = [{ port: 80, protocol: 'tcp' as const, bindings: [{ address, port: 80 }] }]
+      const published = [{ containerPort: 80, protocol: 'tcp' as const, bindings: [{ address, hostPort: 80 }] }]
       const networks = [{ name: 'a', id: '', address: '172.19.0.2', address6: '', gateway: '172.19.0.1' }]
       return namesOf([container('a/b', 'x', '80', { published, networks })]).length
     }

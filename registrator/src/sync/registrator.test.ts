@@ -199,7 +199,7 @@ describe('Registrator', () => {
     bench.engine.change('redis.0', (container) => {
       container.state.running = true
       container.startedAt = 'again'
-      container.published = [{ port: 6379, protocol: 'tcp', bindings: [{ address: '', port: 10_000 }] }]
+      container.published = [{ containerPort: 6379, protocol: 'tcp', bindings: [{ address: '', hostPort: 10_000 }] }]
     })
     await bench.pass(100)
     assert.deepEqual([bench.registered, bench.condition], [[redis0], undefined], 'another life of it')
@@ -348,7 +348,7 @@ describe('Registrator', () => {
     await bench.pass(5000)
     const expected = [...bench.engine.containers.values()]
       .filter((container) => container.state.running)
-      .map(({ name, published }) => `host1:${name}:6379 redis 10.0.77.22:${published[0]!.bindings[0]!.port}`)
+      .map(({ name, published }) => `host1:${name}:6379 redis 10.0.77.22:${published[0]!.bindings[0]!.hostPort}`)
     assert.deepEqual(bench.registered, expected.sort())
   })
 })
