@@ -1,7 +1,7 @@
 /** Executes the steps of a plan at an agent. Does not retry: the next reconciliation plans again. */
 
 import type { Client } from 'registry/client'
-import { defaultCheckId, dockerCheckId, unconfirmedOutput } from 'registry/container-marks'
+import { containerPhase, defaultCheckId, dockerCheckId } from 'registry/container-marks'
 import { dockerCheckRegistration } from '../services/docker-check.ts'
 import type { Step } from './plan.ts'
 
@@ -49,7 +49,8 @@ async function executeStep(step: Step, { agent }: Client, reason: string | undef
     case 'tell': {
       const { id, condition, isNew } = step
       // A registration has no output, and without the mark's DNS would say that the name does not exist.
-      const first = condition.output === unconfirmedOutput ? { ...condition, status: 'passing' as const } : condition
+      const first =
+        containerPhase(condition) === 'unconfirmed' ? { ...condition, status: 'passing' as const } : condition
       if (isNew) await agent.registerCheck({ ...dockerCheckRegistration(id, first), ServiceID: id })
       return agent.updateCheck(dockerCheckId(id), condition.status, condition.output, reason)
     }

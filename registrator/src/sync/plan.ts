@@ -4,7 +4,7 @@
  */
 
 import type { AgentServiceShape, CheckRegistration, CheckShape } from 'registry/client'
-import { defaultCheckId, dockerCheckId, unconfirmedOutput } from 'registry/container-marks'
+import { containerPhase, defaultCheckId, dockerCheckId } from 'registry/container-marks'
 import { privateNetworkTag } from 'registry/model'
 import { type Desired, type DesiredService, heartbeatId } from '../services/desired-services.ts'
 import { type DockerCheckResult, dockerCheckRegistration, unconfirmed } from '../services/docker-check.ts'
@@ -77,7 +77,8 @@ export function plan(
 }
 
 /** The agent, or a registrator that saw Docker stop, has marked the service as unconfirmed. */
-export const isMarked = (check: CheckShape | undefined): boolean => check?.Output === unconfirmedOutput
+export const isMarked = (check: CheckShape | undefined): boolean =>
+  containerPhase({ output: check?.Output }) === 'unconfirmed'
 
 /** Steps for when Docker stops its containers: they return at other ports and addresses before a registrator knows. */
 export function withdrawal(
@@ -96,7 +97,8 @@ function conditionSteps(
 ): Step[] {
   const actual = checks[dockerCheckId(id)]
   if (condition === undefined) return actual === undefined ? [] : [{ kind: 'forget', id }]
-  const isSame = actual?.Status === condition.status && isMarked(actual) === (condition.output === unconfirmedOutput)
+  const isSame =
+    actual?.Status === condition.status && isMarked(actual) === (containerPhase(condition) === 'unconfirmed')
   return isSame ? [] : [{ kind: 'tell', id, condition, isNew: actual === undefined }]
 }
 

@@ -7,7 +7,7 @@
  */
 
 import { type AgentServiceShape, type CheckShape, type Client, UnexpectedAnswer } from 'registry/client'
-import { dockerCheckId, drainingOutput, type NamingScheme } from 'registry/container-marks'
+import { containerPhase, dockerCheckId, type NamingScheme } from 'registry/container-marks'
 import type { Container } from '../docker/container.ts'
 import { ContainerWatch } from '../docker/container-watch.ts'
 import type { Engine } from '../docker/engine.ts'
@@ -254,7 +254,8 @@ export class ServiceSync {
   #recordCrashes({ services, checks }: Registered): void {
     const rules = this.#rules
     if (rules === undefined || this.awaitsNaming) return
-    const isServing = (check: CheckShape | undefined) => !isMarked(check) && check?.Output !== drainingOutput
+    const isServing = (check: CheckShape | undefined) =>
+      !isMarked(check) && containerPhase({ output: check?.Output }) !== 'draining'
     const serving = Object.values(services).filter(({ ID }) => isServing(checks[dockerCheckId(ID)]))
     const ids = new Set(serving.map(({ Meta }) => containerIdOf(Meta)))
     const engine = { containers: this.#containers, unknown: this.#watch.unknown }

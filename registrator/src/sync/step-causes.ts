@@ -3,7 +3,7 @@
  * images only; environment and labels may hold passwords.
  */
 import type { AgentServiceShape } from 'registry/client'
-import { drainingOutput } from 'registry/container-marks'
+import { containerPhase } from 'registry/container-marks'
 import type { Container } from '../docker/container.ts'
 import { signalName } from '../docker/signals.ts'
 import { containerIdOf } from '../services/owner.ts'
@@ -35,7 +35,7 @@ export class StepCauses {
     const container = this.#now.get(id)
     if (step.kind === 'register') return container && this.#arrival(container)
     if (step.kind === 'tell')
-      return step.condition.output === drainingOutput ? container && stopWords(container) : undefined
+      return containerPhase(step.condition) === 'draining' ? container && stopWords(container) : undefined
     return container === undefined ? this.#removal(id) : departure(container)
   }
 

@@ -61,8 +61,20 @@ export const containerNotices = {
   token: 'registrator-token',
 } as const
 
-export const isUnconfirmed = ({ status, output }: Pick<CheckResult, 'status' | 'output'>): boolean =>
-  status === 'critical' && output === unconfirmedOutput
+type ContainerPhase = 'unanswered' | 'draining' | 'starting' | 'unconfirmed'
+const phases = new Map<string, ContainerPhase>([
+  [notAnsweredYetOutput, 'unanswered'],
+  [drainingOutput, 'draining'],
+  [startingOutput, 'starting'],
+  [unconfirmedOutput, 'unconfirmed'],
+])
 
-export const isStarting = ({ status, output }: Pick<CheckResult, 'status' | 'output'>): boolean =>
-  status === 'critical' && output === startingOutput
+/** The phase of a container that a check's output stands for, whatever the check's status; undefined for other outputs. */
+export const containerPhase = ({ output = '' }: { output: string | undefined }): ContainerPhase | undefined =>
+  phases.get(output)
+
+export const isUnconfirmed = (check: Pick<CheckResult, 'status' | 'output'>): boolean =>
+  check.status === 'critical' && containerPhase(check) === 'unconfirmed'
+
+export const isStarting = (check: Pick<CheckResult, 'status' | 'output'>): boolean =>
+  check.status === 'critical' && containerPhase(check) === 'starting'

@@ -6,7 +6,7 @@
 import { agentLevels } from '../agent/levels/agent-levels.ts'
 import { syncFaultOf } from '../agent/members/sync-faults.ts'
 import type { AclSurface, MembersSurface, NoticesSurface, SelfSurface } from '../agent/surface.ts'
-import { drainingOutput, isUnconfirmed, notAnsweredYetOutput, startingOutput } from '../api/container-marks.ts'
+import { containerPhase, isUnconfirmed } from '../api/container-marks.ts'
 import type { Notice } from '../api/notices.ts'
 import { withoutSecrets } from '../api/secrets.ts'
 import type { Isolation } from '../gossip/isolation.ts'
@@ -260,7 +260,9 @@ function hostState(
 
 /** The words of the registrator stay: they say that a container starts, is being stopped, or was not seen yet. */
 const withoutOutput = (check: Check): Check =>
-  ['', drainingOutput, notAnsweredYetOutput, startingOutput].includes(check.output) || isUnconfirmed(check)
+  check.output === '' ||
+  ['draining', 'unanswered', 'starting'].includes(containerPhase(check) ?? '') ||
+  isUnconfirmed(check)
     ? check
     : { ...check, output: '' }
 

@@ -1,6 +1,6 @@
 /** An event of the cluster as a sentence with its cause. */
 
-import { drainingOutput, startedCause, startingOutput } from '../api/container-marks.ts'
+import { containerPhase, drainingOutput, startedCause, startingOutput } from '../api/container-marks.ts'
 import { causeInWords } from '../api/event-causes.ts'
 import { shownCause } from '../api/secrets.ts'
 import { type ClusterEvent, privateNetworkService } from '../model.ts'
@@ -114,7 +114,8 @@ export const isCrash = ({ cause }: ClusterEvent) => /exited with code (?!(?:0|13
 const unknownWords = (kind: string) => `reported "${kind.replaceAll('-', ' ')}"`
 
 /** Whether a container with a HEALTHCHECK is starting. Such events are written only below level 7. */
-export const isStart = ({ cause }: ClusterEvent) => cause === startingOutput || cause === startedCause
+export const isStart = ({ cause }: ClusterEvent) =>
+  containerPhase({ output: cause }) === 'starting' || cause === startedCause
 
 function checkStory(event: ClusterEvent): Story {
   const { status, check, checkName, count } = event

@@ -1,6 +1,6 @@
 /** The health of an instance or a host in one word, with the check that decides it. */
 
-import { drainingOutput, isStarting, isUnconfirmed, notAnsweredYetOutput } from '../api/container-marks.ts'
+import { containerPhase, isStarting, isUnconfirmed } from '../api/container-marks.ts'
 import { isMaintenance, worstStatus } from '../health/worst-status.ts'
 import { type Check, consulServiceId, type Instance, serfHealthId } from '../model.ts'
 
@@ -31,7 +31,7 @@ export function healthOf(checks: readonly Check[]): Health {
   if (unheard !== undefined) return { ...silent, cause: unheard }
   const maintenance = checks.find(({ id }) => isMaintenance(id))
   if (maintenance !== undefined) return { tone: 'warn', word: 'in maintenance', cause: maintenance }
-  const stopping = checks.find(({ status, output }) => status === 'critical' && output === drainingOutput)
+  const stopping = checks.find((check) => check.status === 'critical' && containerPhase(check) === 'draining')
   if (stopping !== undefined) return { tone: 'warn', word: 'stopping', cause: stopping }
   // A starting instance's other checks cannot pass yet. A failure of its host still counts.
   const starting = checks.find(isStarting)
@@ -65,7 +65,8 @@ export const startingCount = (instances: readonly Instance[]): number =>
   instances.filter(({ checks }) => healthOf(checks).word === 'starting').length
 
 /** Checks of the host and the registrator's heartbeat say nothing about the program of an instance. */
-const vouches = (check: Check) => check.serviceId !== '' && !isHeartbeat(check) && check.output !== notAnsweredYetOutput
+const vouches = (check: Check) =>
+  check.serviceId !== '' && !isHeartbeat(check) && containerPhase(check) !== 'unanswered'
 
 /** Whether this is the check by which the registrator shows, for each service, that it works (`registrator -ttl`). */
 export const isHeartbeat = ({ id, serviceId }: Pick<Check, 'id' | 'serviceId'>) =>

@@ -8,7 +8,7 @@
  */
 import { isDeepStrictEqual } from 'node:util'
 import { type CheckKind, runsProgram } from '../api/check-types.ts'
-import { defaultCheckId, notAnsweredYetOutput } from '../api/container-marks.ts'
+import { containerPhase, defaultCheckId, notAnsweredYetOutput } from '../api/container-marks.ts'
 import type { ProbeOutcome, ProbeRequest } from '../io/io.ts'
 import type { Random } from '../io/random.ts'
 import type { CheckId, CheckStatus, Millis, ServiceId } from '../model.ts'
@@ -309,7 +309,7 @@ export class Checks {
   }
 
   #update(check: TrackedCheck, status: CheckStatus, said: string, now: Millis): void {
-    const output = this.#outputs.discard && said !== notAnsweredYetOutput ? '' : said
+    const output = this.#outputs.discard && containerPhase({ output: said }) !== 'unanswered' ? '' : said
     if (status !== 'critical') check.criticalSince = undefined
     else if (check.criticalSince === undefined) {
       check.criticalSince = now
@@ -330,7 +330,7 @@ const isDefaultCheck = ({ id, serviceId, how }: CheckDefinition) =>
   how.type === 'tcp' && id === defaultCheckId(serviceId)
 
 /** Whether the port has not answered yet. Recorded only in the output, which the catalog keeps across restarts. */
-const awaitsAnswer = ({ output }: CheckState) => output === notAnsweredYetOutput
+const awaitsAnswer = (check: CheckState) => containerPhase(check) === 'unanswered'
 
 type ProbedKind = Extract<CheckKind, { interval: Millis }>
 

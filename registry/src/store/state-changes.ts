@@ -6,7 +6,7 @@
  * The words made here are part of the replicated state: agents of all builds that share a level must write the same.
  */
 import { isDeepStrictEqual } from 'node:util'
-import { drainingOutput, isStarting, startedCause } from '../api/container-marks.ts'
+import { containerPhase, isStarting, startedCause } from '../api/container-marks.ts'
 import { type Level, newerApiLevel } from '../levels.ts'
 import {
   type Check,
@@ -140,7 +140,7 @@ function checkEvent(before: Check | undefined, after: Check, cause: string, leve
   // A container's wait for its first health check is no event. The result is one, even if a failure keeps the status.
   const starts = (check: Check | undefined) => level >= newerApiLevel && check !== undefined && isStarting(check)
   if (after.serviceId === consulServiceId || starts(after) || !(starts(before) || hasTurned(before, after))) return []
-  const isDraining = status !== 'passing' && output === drainingOutput
+  const isDraining = status !== 'passing' && containerPhase({ output }) === 'draining'
   const words = output === '' || (isDraining && cause !== '') ? cause : output
   return {
     ...ofCheck(after),

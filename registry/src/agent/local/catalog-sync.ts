@@ -7,7 +7,7 @@
  * accepted (`accepted-registrations.ts`). It never stands in for a token that exists and is denied.
  */
 
-import { notAnsweredYetOutput, startingOutput } from '../../api/container-marks.ts'
+import { containerPhase } from '../../api/container-marks.ts'
 import { AclNotFound, NoLeader, PermissionDenied, Refused, Stopped } from '../../errors.ts'
 import type { Log } from '../../io/io.ts'
 import { type Level, newerApiLevel, newestLevel } from '../../levels.ts'
@@ -144,7 +144,7 @@ function checkDifferences(
       // Urgent outputs: the first one explains the status, a default check's says whether it counts, Docker's whether a start failed.
       const isUrgent =
         row.output === '' ||
-        [row, check].some(({ output }) => output === notAnsweredYetOutput || output === startingOutput)
+        [row, check].map(containerPhase).some((phase) => phase === 'unanswered' || phase === 'starting')
       if (row.output === check.output || (!isUrgent && local.outputMayWait(check.id))) continue
     }
     steps.push({

@@ -1,6 +1,6 @@
 /** `events`: what happened in the cluster. With -f it goes on, even if the agent restarts. */
 
-import { startingOutput } from '../../api/container-marks.ts'
+import { containerPhase } from '../../api/container-marks.ts'
 import { causeInWords } from '../../api/event-causes.ts'
 import type { ClusterEventShape } from '../../api/shapes.ts'
 import { nextIndex, type QueryOptions, type ReadResult, UnexpectedAnswer } from '../../client/client.ts'
@@ -124,7 +124,7 @@ function happening(event: ClusterEventShape): string {
     'service-registered': `${instance} registered`,
     'service-changed': `${instance} changed`,
     'service-deregistered': `${instance} deregistered`,
-    'check-changed': `${instance === '' ? '' : `${instance}: `}${CheckName || CheckID} ${event.Cause === startingOutput && Status === 'critical' ? 'starting' : Status}`,
+    'check-changed': `${instance === '' ? '' : `${instance}: `}${CheckName || CheckID} ${containerPhase({ output: event.Cause }) === 'starting' && Status === 'critical' ? 'starting' : Status}`,
     draining: `${instance} draining`,
     maintenance: `${instance || 'host'} in maintenance`,
     'maintenance-ended': `${instance || 'host'} out of maintenance`,

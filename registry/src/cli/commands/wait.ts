@@ -3,7 +3,7 @@
  * restart, the catalog of an agent without a leader may still list instances that are gone.
  */
 
-import { markOf, notAnsweredYetOutput } from '../../api/container-marks.ts'
+import { containerPhase, markOf } from '../../api/container-marks.ts'
 import type { ServiceEntryShape } from '../../api/shapes.ts'
 import { type Client, nextIndex, type QueryOptions, UnexpectedAnswer } from '../../client/client.ts'
 import { follow, pollWait } from '../../client/follow.ts'
@@ -144,7 +144,7 @@ function obstacleOf(entry: ServiceEntryShape, { tag }: Target, hosts: DoubtfulHo
   if (hosts.unconfirmed.has(host) && markOf({ meta: entry.Service.Meta }, 'container') !== undefined) {
     return { kind: 'restart', text: `the agent on ${host} has restarted, and has not confirmed its containers yet` }
   }
-  if (!instance.checks.some(({ output }) => output === notAnsweredYetOutput)) return undefined
+  if (!instance.checks.some((check) => containerPhase(check) === 'unanswered')) return undefined
   const text = `on ${host}, its port has not answered yet: it is starting, or a firewall keeps the agent from it`
   return { kind: 'port', text }
 }
