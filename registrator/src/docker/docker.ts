@@ -113,14 +113,16 @@ export function dockerEngine(host: string | undefined, deadline: Millis = callDe
         stream.destroy()
         onEnd(reason)
       }
-      const lines = new LineSplitter((line) => {
-        const happened = parseEvent(line)
-        if (happened !== undefined) onChange(happened.id, happened.signal, happened.exitCode, happened.isStop)
-      })
       stream.socket.setKeepAlive(true, keepAliveAfter)
       stream.setEncoding('utf8')
+      let partialLine = ''
       // Never pause the stream: the engine drops events when the client does not read for 100 ms.
-      stream.on('data', (text: string) => lines.add(text))
+      stream.on('data', (text: string) => {
+        const lines = (partialLine + text).split('\n')
+        partialLine = lines.pop() ?? ''
+        for (const event of lines.filter((line) => line.trim() !== '').map(parseEvent))
+          if (event !== undefined) onChange(event.id, event.signal, event.exitCode, event.isStop)
+      })
       stream.on('error', (error: Error) => end(error))
       stream.on('end', () => end(new Error('the event stream ended')))
       stream.on('close', () => end(new Error('the event stream was closed')))
@@ -248,22 +250,6 @@ function dockerAt(place: EngineAddress): Docker {
   }
 }
 
-/** Splits a stream of text into lines. A chunk may contain several events, or a part of one. */
-class LineSplitter {
-  readonly #onLine: (line: string) => void
-  #rest = ''
-
-  constructor(onLine: (line: string) => void) {
-    this.#onLine = onLine
-  }
-
-  add(text: string): void {
-    const parts = (this.#rest + text).split('\n')
-    this.#rest = parts.pop() ?? ''
-    for (const part of parts) if (part.trim() !== '') this.#onLine(part)
-  }
-}
-
 /** The container or swarm service that an event is about. Network events name the container in their attributes. */
 function parseEvent(
   line: string,
@@ -288,6 +274,11 @@ function parseEvent(
 }
 
 type Call<T> = (abort: AbortSignal) => Promise<T>
+
+/** For `catch`: a container or network that does not exist becomes undefined. */
+export function ignoreNotFound(error: unknown): undefined {
+  if (statusOf(error) !== 404) throw error
+}
 
 /** HTTP status of a failed request; undefined: no response. */
 function statusOf(error: unknown): number | undefined {

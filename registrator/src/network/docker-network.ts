@@ -1,6 +1,6 @@
 /** The Docker network `rollcall` of this host, whose containers other hosts reach. */
 import type Docker from 'dockerode'
-import { dockerAtHost } from '../docker/docker.ts'
+import { dockerAtHost, ignoreNotFound } from '../docker/docker.ts'
 import { networkName } from '../docker/private-address.ts'
 import { parseSubnet, type Subnet, subnetText } from '../subnet.ts'
 import { bridge } from './kernel-state.ts'
@@ -88,13 +88,8 @@ export class DockerNetwork {
     if (existing?.Labels?.[networkLabel] === 'yes') await this.#remove(existing)
   }
 
-  async #inspect(): Promise<InspectedNetwork | undefined> {
-    try {
-      return (await this.#docker.getNetwork(networkName).inspect()) as InspectedNetwork
-    } catch (error) {
-      if ((error as { statusCode?: number }).statusCode === 404) return undefined
-      throw error
-    }
+  #inspect(): Promise<InspectedNetwork | undefined> {
+    return (this.#docker.getNetwork(networkName).inspect() as Promise<InspectedNetwork>).catch(ignoreNotFound)
   }
 
   async #remove({ Labels, Containers, IPAM }: InspectedNetwork): Promise<void> {

@@ -48,12 +48,8 @@ export function registrationOf(
 }
 
 export function isSameEntry(wanted: ServiceRegistration, actual: AgentServiceShape | undefined): boolean {
-  return (
-    actual !== undefined &&
-    actual.Address === wanted.Address &&
-    actual.Port === wanted.Port &&
-    isDeepStrictEqual({ ...actual.Meta }, wanted.Meta)
-  )
+  if (actual === undefined || actual.Address !== wanted.Address || actual.Port !== wanted.Port) return false
+  return isDeepStrictEqual({ ...actual.Meta }, wanted.Meta)
 }
 
 export function hostsOf(ownName: string, instances: readonly CatalogServiceShape[]): Hosts {

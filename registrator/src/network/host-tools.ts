@@ -21,6 +21,7 @@ const iptablesKinds = ['nft', 'legacy'] as const
 const userspaceSocket = `/var/run/wireguard/${tunnel}.sock`
 
 export class HostTools {
+  readonly largestPacket = largestPacket
   readonly #log: Log
   #iptables: (typeof iptablesKinds)[number] | undefined
   #userspace: ChildProcess | undefined
@@ -53,7 +54,7 @@ export class HostTools {
     }
   }
 
-  /** Like `state`, but reads the rules, which may be thousands, only if nftables has told of a change or cannot tell. It may miss one of the last moment. */
+  /** Like `state`, but reads the rules, which may be thousands, only if nftables reported a change or is not monitored. May miss a very recent change. */
   recentState(): Promise<KernelState> {
     if (this.#ruleMonitor?.killed === false) return this.state(this.#rules)
     if (this.#iptables === 'nft') {
@@ -135,11 +136,6 @@ export class HostTools {
 
   remove(file: string): Promise<void> {
     return rm(file, { force: true })
-  }
-
-  /** @see largestPacket of packet-probe.ts */
-  largestPacket(address: string, most: number): Promise<number | undefined> {
-    return largestPacket(address, most)
   }
 
   /** @param server `address:port` */

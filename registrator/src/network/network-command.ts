@@ -175,15 +175,13 @@ function createProjects(
 
 /** Calls during a run of `work` cause one more run. */
 function coalesced(work: () => Promise<void>): () => void {
-  let state: 'idle' | 'busy' | 'again' = 'idle'
-  const run = async () => {
-    state = 'busy'
-    await work()
-    if ((state as string) === 'again') void run()
-    else state = 'idle'
-  }
-  return () => {
-    if (state === 'idle') void run()
-    else state = 'again'
+  let calls = 0
+  return async () => {
+    if (calls++ > 0) return
+    for (let handled = 0; handled < calls; ) {
+      handled = calls
+      await work()
+    }
+    calls = 0
   }
 }

@@ -12,7 +12,7 @@ const silenceTimeouts = { quiet: 40, answering: 20 }
 const isSilent = ({ answers, at }: Pick<PeerLiveness, 'answers' | 'at'>, now: number): boolean =>
   now - at >= (answers ? silenceTimeouts.answering : silenceTimeouts.quiet)
 
-/** When a host was heard last, in seconds since 1970, and since when without a pause. */
+/** `at`: when the host was last active, in seconds since 1970. `since`: the start of its uninterrupted activity. */
 export interface PeerLiveness {
   received: number
   /** Whether the host ever answered a packet. Then only answers count: other traffic may be attempts to connect. */
@@ -63,9 +63,9 @@ export function peerReachability(input: ReachabilityInput): Reachability {
     const current = peer && livenessOf(peer, before?.get(host), size !== undefined, now)
     if (current !== undefined) liveness.set(host, current)
     const conflict = conflictingRoute(subnet, foreign)
-    const isAlive = current !== undefined && !isSilent(current, now)
+    const isConnected = current !== undefined && !isSilent(current, now)
     const dropsLargePackets = size !== undefined && size < mtu
-    if (conflict === undefined && isAlive && !dropsLargePackets) {
+    if (conflict === undefined && isConnected && !dropsLargePackets) {
       reached.push(
         `${name} at ${peer?.endpoint} since ${timeText(current.since)}, ${megabytes(peer?.received)} received, ${megabytes(peer?.sent)} sent`,
       )
@@ -77,7 +77,7 @@ export function peerReachability(input: ReachabilityInput): Reachability {
       const part = conflict.subnet.bits > subnet.bits ? 'only partly' : 'not'
       return `${name} is ${part} reached: this host routes ${range} to ${conflict.device}. Remove that route, "ip route delete ${range} dev ${conflict.device}", or the network that it belongs to`
     }
-    if (isAlive) {
+    if (isConnected) {
       warnings.push(`${host} gets no large packets`)
       return `${name} gets no large packets: the way there loses what is longer than ${size} bytes in the tunnel, so connections open and then hang. Set NETWORK_MTU=${size} in compose/.env of both hosts, and run scripts/join.sh there`
     }

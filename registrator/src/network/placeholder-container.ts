@@ -4,6 +4,7 @@
  */
 import { once } from 'node:events'
 import type Docker from 'dockerode'
+import { ignoreNotFound } from '../docker/docker.ts'
 import { networkName } from '../docker/private-address.ts'
 import { addressIn, type Subnet } from '../subnet.ts'
 
@@ -12,7 +13,7 @@ const image = 'rollcall/network'
 
 export class PlaceholderContainer {
   readonly #docker: Docker
-  /** This process has started the placeholder. That of an earlier process may have an earlier image. */
+  /** Whether this process started the container. A container of an earlier process may have an older image. */
   #isStarted = false
 
   constructor(docker: Docker) {
@@ -21,11 +22,8 @@ export class PlaceholderContainer {
 
   /** Starts the placeholder, unless it runs. @throws Error when the engine refuses */
   async ensure(subnet: Subnet): Promise<void> {
-    if (
-      this.#isStarted &&
-      (await this.#docker.listContainers({ filters: { name: [`^/?${placeholderName}$`] } })).length > 0
-    )
-      return
+    const filters = { name: [`^/?${placeholderName}$`] }
+    if (this.#isStarted && (await this.#docker.listContainers({ filters })).length > 0) return
     await this.remove()
     const container = await this.#docker.createContainer({
       name: placeholderName,
@@ -62,10 +60,6 @@ export class PlaceholderContainer {
   }
 
   async remove(): Promise<void> {
-    try {
-      await this.#docker.getContainer(placeholderName).remove({ force: true, v: true })
-    } catch (error) {
-      if ((error as { statusCode?: number }).statusCode !== 404) throw error
-    }
+    await this.#docker.getContainer(placeholderName).remove({ force: true, v: true }).catch(ignoreNotFound)
   }
 }

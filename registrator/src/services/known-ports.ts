@@ -27,9 +27,7 @@ export function mainPort<Port extends ExposedPort>(
   ports: readonly Port[],
   hasOtherName: (port: Port) => boolean,
 ): number | undefined {
-  const proxied = new Set(
-    traefikPorts(labels).flatMap(({ containerPort, protocol }) => (protocol === 'tcp' ? containerPort : [])),
-  )
+  const proxied = new Set(traefikPorts(labels).flatMap((port) => (port.protocol === 'tcp' ? port.containerPort : [])))
   // The variable of nginx-proxy.
   proxied.add(Number(env.find((line) => line.startsWith('VIRTUAL_PORT='))?.split('=')[1]))
   const scraped = Number(labels['prometheus.io/port'])

@@ -30,17 +30,13 @@ interface Setting {
   protocol: string | undefined
 }
 
-export function metadataOf(
-  container: Configured,
-  { containerPort, protocol }: ExposedPort,
-  prefix = servicePrefix,
-): Metadata {
+export function metadataOf(container: Configured, exposed: ExposedPort, prefix = servicePrefix): Metadata {
+  const { containerPort: port, protocol } = exposed
   const chosen = new Map<string, Setting>()
   for (const setting of settingsOf(container, prefix)) {
     const { key, from, to } = setting
     // Compare as text: SERVICE_080_NAME does not apply to port 80.
-    const inRange =
-      to === undefined ? from === String(containerPort) : Number(from) <= containerPort && containerPort <= Number(to)
+    const inRange = to === undefined ? from === String(port) : Number(from) <= port && port <= Number(to)
     if (from !== undefined && (!inRange || (setting.protocol ?? protocol) !== protocol)) continue
     if (narrowness(setting) >= narrowness(chosen.get(key) ?? setting)) chosen.set(key, setting)
   }

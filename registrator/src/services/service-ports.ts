@@ -70,18 +70,13 @@ export function servicePortsOf(container: Container, neighbours: Neighbours, rul
   if (container.networkMode === 'none' || holder === undefined || !holder.state.running)
     return { ports: [], warnings: [] }
   const warnings = new Set<string>()
-  const context: PortContext = {
-    container,
-    holder,
-    rules,
-    gateways: neighbours.gateways,
-    warn: (text) => warnings.add(text),
-  }
+  const warn = (text: string) => warnings.add(text)
+  const context: PortContext = { container, holder, rules, gateways: neighbours.gateways, warn }
   const ports = withoutHugeRanges(portsOf(context), context).flatMap(({ range, ...exposed }) => {
     const metadata = metadataOf(container, exposed, rules.prefix)
     const endpointsOf = holder.networkMode === 'host' ? hostNetworkEndpoints : bridgeEndpoints
     const { endpoints, warning } = endpointsOf(context, exposed, metadata)
-    if (warning !== undefined) warnings.add(warning)
+    if (warning !== undefined) warn(warning)
     return endpoints.map((endpoint) => ({
       ...withAddressOverride(context, { ...exposed, ...endpoint }, metadata),
       ...(range && { unreachable: range }),

@@ -7,7 +7,7 @@
  * Traefik skips a service of the catalog on all hosts if one instance has a switch that it cannot read; such a container gets no tags.
  */
 import { typedText } from 'registry/typed-values'
-import { type Container, type ExposedPort, portText } from '../docker/container.ts'
+import { byPortAndProtocol, type Container, type ExposedPort, portText } from '../docker/container.ts'
 
 /** A port of a container that is registered, with the port under which clients reach it. */
 export interface RegisteredPort extends ExposedPort {
@@ -227,9 +227,7 @@ function withoutProvider(names: string): string {
 }
 
 function lowestPort(ports: readonly RegisteredPort[], protocol: Protocol): RegisteredPort | undefined {
-  return ports
-    .filter((port) => carries(port, protocol))
-    .sort((one, other) => one.containerPort - other.containerPort)[0]
+  return ports.filter((port) => carries(port, protocol)).sort(byPortAndProtocol)[0]
 }
 
 function portNamed(ports: readonly RegisteredPort[], protocol: Protocol, text: string): RegisteredPort | undefined {

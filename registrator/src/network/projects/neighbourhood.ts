@@ -3,27 +3,19 @@ import { type Destination, destinationsOf, type ProjectContainer, readProjects }
 import { overlaps, parseSubnet, type Subnet, subnetText } from '../../subnet.ts'
 import type { HostEntry } from '../host-entries.ts'
 import { type Route, tunnel } from '../kernel-state.ts'
-import type { LocalContainer } from './local-containers.ts'
+import type { AttachedContainer } from './project-rules.ts'
 import { blockOf, projectPool } from './tunnel-addresses.ts'
 
 export class Neighbourhood {
   /** Local containers by their addresses. */
-  readonly clients: ReadonlyMap<string, ProjectContainer>
-  /** Addresses of local containers in networks that are not their project's own. */
-  readonly sharedAddresses: ReadonlySet<string>
+  readonly clients: ReadonlyMap<string, AttachedContainer>
   readonly remoteNames: ReadonlySet<string>
   readonly #all: readonly ProjectContainer[]
   readonly #destinations = new Map<ProjectContainer, Map<string, Destination>>()
 
-  constructor(
-    local: readonly (ProjectContainer & Pick<LocalContainer, 'attachments'>)[],
-    remote: readonly ProjectContainer[],
-  ) {
+  constructor(local: readonly AttachedContainer[], remote: readonly ProjectContainer[]) {
     this.#all = [...local, ...remote]
     this.clients = new Map(local.flatMap((each) => each.attachments.map(({ address }) => [address, each])))
-    this.sharedAddresses = new Set(
-      local.flatMap(({ attachments }) => attachments.flatMap(({ address, isOwn }) => (isOwn ? [] : address))),
-    )
     this.remoteNames = new Set(
       remote.flatMap(({ name, networks }) => [name.toLowerCase(), ...networks.flatMap(({ aliases }) => aliases)]),
     )
@@ -37,12 +29,8 @@ export class Neighbourhood {
   }
 }
 
-interface RemoteContainers {
-  remote: ProjectContainer[]
-  /** Address blocks of the hosts with which this one shares a project. */
-  blocks: Map<string, Subnet>
-  warnings: string[]
-}
+/** `blocks`: the address blocks of the hosts that share a project with this host. */
+type RemoteContainers = { remote: ProjectContainer[]; blocks: Map<string, Subnet>; warnings: string[] }
 
 export function remoteContainers(
   names: readonly string[],

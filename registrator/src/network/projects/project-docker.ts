@@ -2,13 +2,8 @@
 import type { IncomingMessage } from 'node:http'
 import type Docker from 'dockerode'
 import type { Millis } from 'registry/model'
-import { dockerAtHost } from '../../docker/docker.ts'
+import { dockerAtHost, ignoreNotFound } from '../../docker/docker.ts'
 import type { InspectedContainer, ListedNetwork } from './local-containers.ts'
-
-interface DockerState {
-  containers: InspectedContainer[]
-  networks: ListedNetwork[]
-}
 
 const requestTimeout: Millis = 10_000
 const events = {
@@ -40,7 +35,7 @@ export class ProjectDocker {
     return true
   }
 
-  async state(projects: readonly string[]): Promise<DockerState> {
+  async state(projects: readonly string[]): Promise<{ containers: InspectedContainer[]; networks: ListedNetwork[] }> {
     const abortSignal = AbortSignal.timeout(requestTimeout)
     const label = 'com.docker.compose.project'
     const listed = await this.#docker.listContainers({ all: true, filters: { label: [label] }, abortSignal })
@@ -50,33 +45,21 @@ export class ProjectDocker {
       if (!projects.includes(Labels[label] ?? '')) continue
       const fingerprint = JSON.stringify([Names, State, NetworkSettings])
       const known = this.#inspected.get(Id)
-      const container = known?.fingerprint === fingerprint ? known.container : await this.#inspect(Id)
+      // The container may have been removed since it was listed.
+      const container =
+        known?.fingerprint === fingerprint ? known.container : await this.#inspect(Id).catch(ignoreNotFound)
       if (container !== undefined) inspected.set(Id, { fingerprint, container })
     }
     this.#inspected = inspected
     return { containers: [...inspected.values()].map(({ container }) => container), networks }
   }
 
-  /** Undefined if the container was removed a moment ago. */
-  async #inspect(id: string): Promise<InspectedContainer | undefined> {
-    try {
-      const abortSignal = AbortSignal.timeout(requestTimeout)
-      const { Id, Name, State, Config, HostConfig, NetworkSettings } = (await this.#docker
-        .getContainer(id)
-        .inspect({ abortSignal })) as InspectedContainer
-      const { Dns = null, DnsOptions = null, DnsSearch = null } = HostConfig
-      // Keeps only these fields: the rest has the environment, with its secrets.
-      return {
-        Id,
-        Name,
-        State,
-        Config: { Labels: Config.Labels ?? null },
-        HostConfig: { Dns, DnsOptions, DnsSearch },
-        NetworkSettings: NetworkSettings ?? null,
-      }
-    } catch (error) {
-      if ((error as { statusCode?: number }).statusCode === 404) return undefined
-      throw error
-    }
+  async #inspect(id: string): Promise<InspectedContainer> {
+    const inspected = await this.#docker.getContainer(id).inspect({ abortSignal: AbortSignal.timeout(requestTimeout) })
+    const { Id, Name, State, Config, HostConfig, NetworkSettings = null } = inspected as InspectedContainer
+    const { Dns = null, DnsOptions = null, DnsSearch = null } = HostConfig
+    // Keeps only these fields: the rest has the environment, with its secrets.
+    const Labels = Config.Labels ?? null
+    return { Id, Name, State, Config: { Labels }, HostConfig: { Dns, DnsOptions, DnsSearch }, NetworkSettings }
   }
 }

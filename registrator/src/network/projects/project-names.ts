@@ -54,8 +54,8 @@ export class ProjectNames implements NameSource {
 
   /** An address in a shared network may have passed to another project with any event that the served names do not include. */
   #isIdentified(client: string): boolean {
-    const { clients, sharedAddresses } = this.#served.neighbourhood
-    const isCurrent = this.#served.revision === this.#options.observer.revision
-    return clients.has(client) && (isCurrent || !sharedAddresses.has(client))
+    const { neighbourhood, revision } = this.#served
+    const attachment = neighbourhood.clients.get(client)?.attachments.find(({ address }) => address === client)
+    return attachment !== undefined && (attachment.isOwn || revision === this.#options.observer.revision)
   }
 }

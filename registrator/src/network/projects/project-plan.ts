@@ -1,6 +1,7 @@
 /** The addresses, Meta, rules and names of the Compose projects that span hosts. Pure. */
 import { nameFaultTexts } from 'registry/project-words'
 import { type ProjectContainer, projectMeta, readProjects } from 'registry/projects'
+import { addressIn } from '../../subnet.ts'
 import type { HostEntry } from '../host-entries.ts'
 import type { Route } from '../kernel-state.ts'
 import type { DesiredProjects } from '../network-plan.ts'
@@ -8,7 +9,7 @@ import { isNdots } from './local-containers.ts'
 import { Neighbourhood, remoteContainers } from './neighbourhood.ts'
 import type { ProjectObservation } from './project-observer.ts'
 import { projectRules } from './project-rules.ts'
-import { addressCount, addressesOf, assignSlots, type Slots } from './tunnel-addresses.ts'
+import { addressCount, assignSlots, blockOf, type Slots } from './tunnel-addresses.ts'
 
 /** `ports`: those of the DNS listener, or why it has none. */
 export type ProjectInput = ProjectObservation & { ports: { udp: number; tcp: number } | Error }
@@ -36,13 +37,10 @@ export function planProjects(
   const { containers, bridges } = docker
   const attached = containers.filter((each) => each.attachments.some(({ isOwn }) => isOwn)).map(({ name }) => name)
   const slots = assignSlots(attached, previous?.slots ?? savedSlots)
-  const addresses = addressesOf(slots, own.subnet)
+  const used = slots.filter(([name]) => attached.includes(name))
+  const addresses = new Map(used.map(([name, slot]) => [name, addressIn(blockOf(own.subnet), slot)]))
   const runningFirst = containers
-    .map((each) => ({
-      ...each,
-      host: own.host,
-      address: (attached.includes(each.name) && addresses.get(each.name)) || '',
-    }))
+    .map((each) => ({ ...each, host: own.host, address: addresses.get(each.name) ?? '' }))
     .sort((one, other) => Number(other.isRunning) - Number(one.isRunning))
   const { meta, leftOut } = projectMeta(names, runningFirst)
   // Read the Meta back as other hosts do, so that both sides compare the same names.

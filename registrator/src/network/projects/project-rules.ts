@@ -49,7 +49,7 @@ const chain = (table: Table, name: string, rules: readonly string[]): Chain => (
 })
 const jump = ({ name }: Chain): string => `-j ${name}`
 
-type AttachedContainer = ProjectContainer & { attachments: readonly NetworkAttachment[] }
+export type AttachedContainer = ProjectContainer & { attachments: readonly NetworkAttachment[] }
 
 /** @param bridges the bridges of the projects' own networks */
 export function projectRules(
@@ -111,18 +111,14 @@ export function listenerPorts(nat: readonly string[]): Pick<ListenerAddress, 'ud
   return udp && tcp ? { udp, tcp } : undefined
 }
 
-function nameChains(
-  local: readonly AttachedContainer[],
-  bridges: readonly string[],
-  listenerAddress: ListenerAddress,
-): Chain[] {
+function nameChains(local: readonly AttachedContainer[], bridges: readonly string[], target: ListenerAddress): Chain[] {
   const protocols = ['udp', 'tcp'] as const
   const listener = chain(
     'nat',
     'LISTENER',
-    protocols.map((each) => `-p ${each} -j DNAT --to-destination ${listenerAddress.address}:${listenerAddress[each]}`),
+    protocols.map((each) => `-p ${each} -j DNAT --to-destination ${target.address}:${target[each]}`),
   )
-  // A whole bridge, so that the first question of a new container comes here, too.
+  // A whole bridge, so that the first query of a new container comes here, too.
   const elsewhere = local.flatMap(({ attachments }) => attachments.filter(({ bridge }) => !bridges.includes(bridge)))
   const from = [
     ...bridges.map((bridge) => `-i ${bridge}`),
@@ -133,7 +129,7 @@ function nameChains(
     'ASKERS',
     from.map((each) => `${each} ${jump(listener)}`),
   )
-  const queries = listenerAddress.servers.flatMap((server) =>
+  const queries = target.servers.flatMap((server) =>
     protocols.map((each) => `-d ${server}/32 -p ${each} -m ${each} --dport 53 ${isAlive} ${jump(clients)}`),
   )
   // scripts/host/dns-standby.sh knows this name.

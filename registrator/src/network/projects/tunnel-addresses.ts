@@ -5,7 +5,7 @@
  * anew. An address goes to another name only when all are given, and then the one that was not in use for longest: other hosts and open
  * connections have forgotten it by then.
  */
-import { addressIn, pool, type Subnet } from '../../subnet.ts'
+import { pool, type Subnet } from '../../subnet.ts'
 
 /** The addresses for projects: right after `pool`, and twice its size. */
 export const projectPool: Subnet = { first: 0x0ad4_0000, bits: 14 }
@@ -45,8 +45,4 @@ export function assignSlots(running: readonly string[], before: Slots): Slots {
     if (slot !== undefined) used.push([name, slot])
   }
   return [...idle, ...used]
-}
-
-export function addressesOf(slots: Slots, subnet: Subnet): Map<string, string> {
-  return new Map(slots.map(([name, slot]) => [name, addressIn(blockOf(subnet), slot)]))
 }
