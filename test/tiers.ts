@@ -113,7 +113,7 @@ export type PathRow = readonly [pattern: string, ...suites: Suite[]]
 export const pathRows: readonly PathRow[] = [
   ['**/__snapshots__/*'],
   ['registry/src/{raft,replica,gossip,store}/**', 'consensus', 'released'],
-  ['registry/src/{levels,model}.ts', 'consensus', 'agents', 'released'],
+  ['registry/src/{format-versions,model}.ts', 'consensus', 'agents', 'released'],
   ['registry/src/{agent,io,certificates,health,notifications}/**', 'agents', 'released'],
   ['registry/src/api/projects.ts', 'network'],
   ['registry/src/{http,dns,acl,api}/**', 'consul'],

@@ -149,7 +149,7 @@ export interface ServiceDefinition {
   meta: Record<string, string> | null
   weights: Weights
   enableTagOverride: boolean
-  /** A Unix socket in place of address and port. Absent when empty (`store/level-fields.ts`). */
+  /** A Unix socket in place of address and port. Absent when empty (`store/format-fields.ts`). */
   socketPath?: string
   /** The named ports; `port` is that of the default one. Absent when empty. */
   ports?: NamedPort[]
@@ -174,7 +174,7 @@ export interface CheckResult {
   type: string
   /** The `Definition` of `PUT /v1/catalog/register`, in Consul's spelling; {} for an agent's checks. */
   definition: Record<string, unknown>
-  /** The interval of a check that an agent runs, as a Go duration. Absent when empty (`store/level-fields.ts`). */
+  /** The interval of a check that an agent runs, as a Go duration. Absent when empty (`store/format-fields.ts`). */
   interval?: string
   timeout?: string
 }
@@ -372,4 +372,4 @@ export const noBuildDate = '1970-01-01T00:00:01Z'
 export const consulServiceId: ServiceId = 'consul'
 
 /** Release 25c4cb5 exported this from `registry/model`. */
-export { drainingOutput } from './api/container-marks.ts'
+export { drainingOutput } from './api/container-meta.ts'

@@ -1,6 +1,6 @@
 /**
  * The data directory of a server that a released build has written: today's build goes on with it, and the released one after
- * it, until the level of the cluster rises (`registry/src/levels.ts`).
+ * it, until the level of the cluster rises (`registry/src/format-versions.ts`).
  */
 import assert from 'node:assert/strict'
 import { readdirSync, readFileSync, rmSync } from 'node:fs'
@@ -8,7 +8,7 @@ import { connect } from 'node:net'
 import { dirname, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { crc32 } from 'node:zlib'
-import { newestLevel } from '../../registry/src/levels.ts'
+import { newestLevel } from '../../registry/src/format-versions.ts'
 import { formerText } from '../../registry/test/conformance/later/later-answers.ts'
 import { Cluster, type Host, Process, until } from '../../registry/test/processes/cluster.ts'
 import { presentAgent } from '../../registry/test/processes/program.ts'

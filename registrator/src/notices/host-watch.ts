@@ -1,12 +1,12 @@
-/** Looks for the faults of `host-faults.ts` for as long as the registrator runs, and tells the agent of those that last. */
+/** Looks for the faults of `host-problems.ts` for as long as the registrator runs, and tells the agent of those that last. */
 import { Resolver } from 'node:dns/promises'
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Client } from 'registry/client'
 import type { Millis } from 'registry/model'
-import { engineFaults, firewallFaults, type WatchedEngine } from './host-faults.ts'
-import { ProblemPoller } from './lasting-faults.ts'
+import { engineFaults, firewallFaults, type WatchedEngine } from './host-problems.ts'
+import { ProblemPoller } from './problem-poller.ts'
 
 const firstPause: Millis = 5_000
 const probeTimeout: Millis = 1_000

@@ -4,7 +4,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { type ConnectionWay, connectionWay, PacketForwarding } from './packet-forwarding.ts'
-import { tellAgent } from './tell-agent.ts'
+import { tellAgent } from './report-to-agent.ts'
 
 describe('the packets of containers, as the starter sees them', () => {
   /** @returns the kinds of faults at each look */

@@ -29,7 +29,7 @@ export interface Grants {
   policies: string[]
   serviceIdentities: ServiceIdentity[]
   nodeIdentities: NodeIdentity[]
-  /** Absent when empty (`store/level-fields.ts`). */
+  /** Absent when empty (`store/format-fields.ts`). */
   templatedPolicies?: TemplatedPolicy[]
 }
 

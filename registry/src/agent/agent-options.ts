@@ -1,13 +1,14 @@
 /** The options of an agent, from its command line and configuration. */
+
+import type { Level } from '../format-versions.ts'
 import type { GossipConfig } from '../gossip/gossip.ts'
 import type { OutputLimits } from '../health/checks.ts'
-import type { Level } from '../levels.ts'
 import type { Address, AutopilotConfiguration, Millis, NodeId, NodeName } from '../model.ts'
 import type { AclSettings } from './acl/access-control.ts'
 import type { AgentTokenSecrets } from './acl/agent-tokens.ts'
 import type { EncryptionRules } from './encryption/encrypted-channel.ts'
 import type { Definitions, ScriptRules } from './local/definitions.ts'
-import type { ProtectionParts } from './security/protection.ts'
+import type { ProtectionParts } from './security/security-setup.ts'
 
 export interface AgentOptions {
   name: NodeName

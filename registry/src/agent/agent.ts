@@ -45,6 +45,18 @@ import { type AgentTokenSecrets, AgentTokens } from './acl/agent-tokens.ts'
 import { checkCommand } from './acl/command-check.ts'
 import { DnsAccess } from './acl/dns-access.ts'
 import { Logins } from './acl/logins.ts'
+import type {
+  AclReplicationStatus,
+  AgentSurface,
+  Freshness,
+  Identity,
+  LocalSurface,
+  Pool,
+  PoolFaults,
+  ReadResult,
+  SecuritySurface,
+  WriteResult,
+} from './agent-api.ts'
 import type { AgentOptions } from './agent-options.ts'
 import { ContainerNames } from './container-names.ts'
 import { Coordinates } from './coordinates.ts'
@@ -53,16 +65,16 @@ import { Deadlines } from './deadlines.ts'
 import { type KeyRotation, openKeyRotation } from './encryption/key-rotation.ts'
 import { type Keyrings, openKeyrings } from './encryption/keyring-file.ts'
 import { Events } from './events/events.ts'
+import { Levels } from './format-versions/format-versions.ts'
 import { LeaderChanges } from './leader/leader-changes.ts'
 import type { RenewReply } from './leader/sessions.ts'
-import { Levels } from './levels/levels.ts'
 import { AntiEntropy } from './local/anti-entropy.ts'
 import { ContainerGuard, startKind } from './local/container-guard.ts'
 import type { Definitions } from './local/definitions.ts'
 import { LocalState } from './local/local-state.ts'
 import { Registrations } from './local/registrations.ts'
 import { ForcedLeaves } from './members/forced-leaves.ts'
-import { poolFaults } from './members/pool-faults.ts'
+import { poolFaults } from './members/pool-state.ts'
 import { Pools } from './members/pools.ts'
 import { agentMetrics } from './metrics/agent-metrics.ts'
 import { MemberCounts } from './metrics/member-counts.ts'
@@ -76,7 +88,7 @@ import { Observer } from './rpc/observer.ts'
 import type { Replication } from './rpc/replication.ts'
 import { RpcChannel } from './rpc/rpc-channel.ts'
 import { ServerReplication } from './rpc/server-replication.ts'
-import { type AgentParts, Protection } from './security/protection.ts'
+import { type AgentParts, Protection } from './security/security-setup.ts'
 import { unprotected } from './security/unprotected.ts'
 import { ServerRole } from './server-role.ts'
 import { Operator } from './servers/operator.ts'
@@ -85,18 +97,6 @@ import { openReplica } from './storage/damaged-log.ts'
 import { expectMatchingLog, type NodeFile, openNodeFile } from './storage/node-file.ts'
 import { recoverFromPeersFile, writePeersInfo } from './storage/peers-file.ts'
 import { Snapshots } from './storage/snapshots.ts'
-import type {
-  AclReplicationStatus,
-  AgentSurface,
-  Freshness,
-  Identity,
-  LocalSurface,
-  Pool,
-  PoolFaults,
-  ReadResult,
-  SecuritySurface,
-  WriteResult,
-} from './surface.ts'
 import { nextTick, TickSchedule } from './tick-schedule.ts'
 
 export type { AgentOptions } from './agent-options.ts'

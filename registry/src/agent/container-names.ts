@@ -1,6 +1,6 @@
 /** The cluster's naming of containers as this agent knows it, which application has a name, and the agent's reports of programs that still ask for former names. */
 
-import { markOf, type NamingScheme } from '../api/container-marks.ts'
+import { markOf, type NamingScheme } from '../api/container-meta.ts'
 import type { Io } from '../io/io.ts'
 import type { Millis, NodeName, ServiceName } from '../model.ts'
 import type { Command } from '../store/command.ts'
@@ -8,11 +8,11 @@ import { isSameUse, usesMax } from '../store/naming.ts'
 import { folded } from '../store/table.ts'
 import type { StoreView } from '../store/view.ts'
 import type { AccessControl } from './acl/access-control.ts'
+import type { NameClaim, NamesSurface } from './agent-api.ts'
 import type { AntiEntropy } from './local/anti-entropy.ts'
 import type { ContainerGuard } from './local/container-guard.ts'
 import type { GossipPool } from './members/gossip-pool.ts'
 import type { Replication } from './rpc/replication.ts'
-import type { NameClaim, NamesSurface } from './surface.ts'
 
 /** A program that goes on asking is reported again after this time. */
 const reportInterval: Millis = 3_600_000

@@ -16,11 +16,11 @@ import { type Command, encodeCommand } from '../store/command.ts'
 import { expectRecord, validateNodeCoordinate } from '../store/command-validation.ts'
 import type { StoreView } from '../store/view.ts'
 import type { AccessControl } from './acl/access-control.ts'
+import type { CoordinatesSurface, DatacenterCoordinates } from './agent-api.ts'
 import type { Deadlines } from './deadlines.ts'
 import { nodeRemedy } from './local/registration-tokens.ts'
 import type { Forward } from './rpc/forward.ts'
 import type { RpcChannel } from './rpc/rpc-channel.ts'
-import type { CoordinatesSurface, DatacenterCoordinates } from './surface.ts'
 
 interface CoordinatesOptions {
   io: Pick<Io, 'clock' | 'random' | 'log'>

@@ -12,8 +12,8 @@ import { noticesLevel, sourcesMax } from '../store/notices.ts'
 import { folded } from '../store/table.ts'
 import type { StoreView } from '../store/view.ts'
 import type { AccessControl } from './acl/access-control.ts'
+import type { NoticesSurface } from './agent-api.ts'
 import type { Replication } from './rpc/replication.ts'
-import type { NoticesSurface } from './surface.ts'
 
 const compareInterval: Millis = 2_000
 const retryInterval: Millis = 10_000

@@ -10,9 +10,9 @@ import type { Tally } from '../lib/counters.ts'
 import type { Millis } from '../model.ts'
 import type { AccessControl } from './acl/access-control.ts'
 import type { AgentTokenKind } from './acl/agent-tokens.ts'
+import type { NoticesSurface } from './agent-api.ts'
 import type { RefusedWrite } from './local/registration-tokens.ts'
 import { SlowDisk } from './metrics/slow-disk.ts'
-import type { NoticesSurface } from './surface.ts'
 
 interface OwnNoticesOptions {
   clock: Clock

@@ -2,10 +2,11 @@
  * The work of a server: it votes and keeps the log, bootstraps the cluster, answers other agents, holds sessions, and
  * as the leader looks after members and the catalog. Relies on `Agent` for everything that all agents have.
  */
+
+import { firstLevel } from '../format-versions.ts'
 import type { GossipEvent } from '../gossip/gossip.ts'
 import { addressText } from '../io/address.ts'
 import type { Io } from '../io/io.ts'
-import { firstLevel } from '../levels.ts'
 import { Reconciler } from '../lib/reconciler.ts'
 import { autopilotDefault, type Member, type Millis } from '../model.ts'
 import type { Replica } from '../replica/replica.ts'
@@ -13,6 +14,7 @@ import type { Store } from '../store/store.ts'
 import type { AccessControl } from './acl/access-control.ts'
 import { AclBootstrap } from './acl/acl-bootstrap.ts'
 import { AclReplication } from './acl/replication.ts'
+import type { DatacentersSurface, Freshness, ReadResult } from './agent-api.ts'
 import type { AgentOptions } from './agent-options.ts'
 import type { Deadlines } from './deadlines.ts'
 import { LeaderLoop } from './leader/leader-loop.ts'
@@ -27,7 +29,6 @@ import { Bootstrap, BootstrapPromise, serverOf } from './servers/bootstrap.ts'
 import { ClusterMerge } from './servers/cluster-merge.ts'
 import { requestRemoval } from './servers/server-removal.ts'
 import type { NodeFile } from './storage/node-file.ts'
-import type { DatacentersSurface, Freshness, ReadResult } from './surface.ts'
 
 interface ServerRoleOptions {
   io: Io

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { metadataError } from '../http/json/registration.ts'
-import { destinationLines, projectOverviews } from './project-words.ts'
+import { destinationLines, projectOverviews } from './project-text.ts'
 import { destinationsOf, mayTalk, type ProjectContainer, projectMeta, readProjects } from './projects.ts'
 
 let addresses = 0

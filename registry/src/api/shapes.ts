@@ -4,7 +4,7 @@
  */
 
 import type { CheckStatus } from '../model.ts'
-import type { NamingScheme } from './container-marks.ts'
+import type { NamingScheme } from './container-meta.ts'
 
 export interface KvPairShape {
   Key: string

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { agentFlags } from '../config/configure.ts'
 import { parseFlags } from '../formats/flags.ts'
+import { parseWords } from './command-args.ts'
 import { commandGroups, commands, commandTable } from './command-table.ts'
-import { parseWords } from './command-words.ts'
 import { commandsIn, groupHelp } from './help.ts'
 
 describe('the help of the whole command line', () => {

@@ -93,7 +93,7 @@ async function main(): Promise<void> {
     writeBytes: (bytes) => process.stdout.write(bytes) || once(process.stdout, 'drain'),
     prompt: isInteractive() ? ask : undefined,
     hasInput,
-    isInContainer: async () => (await import('./doctor/agent-place.ts')).isInContainer(),
+    isInContainer: async () => (await import('./doctor/agent-location.ts')).isInContainer(),
     isTerminal: process.stdout.isTTY,
     screenHeight: process.stdout.rows,
     terminal: errorTerminal(),

@@ -4,7 +4,7 @@
  * retry. Reads return `{ index, value }`; pass the index to the next read for a blocking query.
  */
 
-import type { NamingScheme } from '../api/container-marks.ts'
+import type { NamingScheme } from '../api/container-meta.ts'
 import { noticeShape } from '../api/notice-shape.ts'
 import type { Notice } from '../api/notices.ts'
 import type { DefaultChecksShape, NoticeShape } from '../api/shapes.ts'

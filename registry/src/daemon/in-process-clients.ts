@@ -1,5 +1,5 @@
 /** Clients of the agent's own HTTP API inside its process, without a listener and without the limits for clients outside. */
-import type { AgentSurface } from '../agent/surface.ts'
+import type { AgentSurface } from '../agent/agent-api.ts'
 import { Client, type ClientOptions } from '../client/client.ts'
 import { Dispatcher } from '../http/dispatcher.ts'
 import { fetchFrom } from '../http/fetch-adapter.ts'

@@ -3,10 +3,10 @@
  * answer. Made from this agent's copy of the catalog and from gossip, without asking anybody.
  */
 
-import { agentLevels } from '../agent/levels/agent-levels.ts'
-import { syncFaultOf } from '../agent/members/sync-faults.ts'
-import type { AclSurface, MembersSurface, NoticesSurface, SelfSurface } from '../agent/surface.ts'
-import { containerPhase, isUnconfirmed } from '../api/container-marks.ts'
+import type { AclSurface, MembersSurface, NoticesSurface, SelfSurface } from '../agent/agent-api.ts'
+import { agentLevels } from '../agent/format-versions/agent-formats.ts'
+import { syncFaultOf } from '../agent/members/sync-problems.ts'
+import { containerPhase, isUnconfirmed } from '../api/container-meta.ts'
 import type { Notice } from '../api/notices.ts'
 import { withoutSecrets } from '../api/secrets.ts'
 import type { Isolation } from '../gossip/isolation.ts'

@@ -1,6 +1,6 @@
 /** An event of the cluster as a sentence with its cause. */
 
-import { containerPhase, drainingOutput, startedCause, startingOutput } from '../api/container-marks.ts'
+import { containerPhase, drainingOutput, startedCause, startingOutput } from '../api/container-meta.ts'
 import { causeInWords } from '../api/event-causes.ts'
 import { shownCause } from '../api/secrets.ts'
 import { type ClusterEvent, privateNetworkService } from '../model.ts'

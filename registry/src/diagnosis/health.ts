@@ -1,6 +1,6 @@
 /** The health of an instance or a host in one word, with the check that decides it. */
 
-import { containerPhase, isStarting, isUnconfirmed } from '../api/container-marks.ts'
+import { containerPhase, isStarting, isUnconfirmed } from '../api/container-meta.ts'
 import { isMaintenance, worstStatus } from '../health/worst-status.ts'
 import { type Check, consulServiceId, type Instance, serfHealthId } from '../model.ts'
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { PageReader } from '../../test/web/page-reader.ts'
-import { startingOutput } from '../api/container-marks.ts'
+import { startingOutput } from '../api/container-meta.ts'
 import { serviceStatus } from './service-status.ts'
 
 describe('the instances of a service', () => {

@@ -1,6 +1,6 @@
 /** The sources of DNS answers, at the port and on the web page: store, prepared queries, other datacenters, recursors. */
 
-import type { AgentSurface, DatacentersSurface, NamesSurface, QueriesSurface } from '../agent/surface.ts'
+import type { AgentSurface, DatacentersSurface, NamesSurface, QueriesSurface } from '../agent/agent-api.ts'
 import type { Io } from '../io/io.ts'
 import type { DnsSettings } from './dns-options.ts'
 import { PreparedQueries } from './prepared-queries.ts'

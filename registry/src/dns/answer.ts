@@ -4,9 +4,9 @@
  * `resolver.ts` looks them up and `withResolved` adds what it found. Times to live come from `ttl.ts`.
  */
 
+import type { LookupQuery, LookupResult, QueryResult } from '../agent/agent-api.ts'
 import { wanAddresses } from '../agent/datacenters/wan-addresses.ts'
-import type { LookupQuery, LookupResult, QueryResult } from '../agent/surface.ts'
-import { isUnconfirmed } from '../api/container-marks.ts'
+import { isUnconfirmed } from '../api/container-meta.ts'
 import { askedInstances, askedPort, portLabels } from '../api/port-names.ts'
 import { isInternet } from '../formats/dns/codec.ts'
 import {

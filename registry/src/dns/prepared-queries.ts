@@ -2,7 +2,7 @@
  * Executes prepared queries for DNS. Returns no promise unless the query is another datacenter's, or finds nothing here and fails
  * over to others.
  */
-import type { QueriesSurface, QueryParameters, QueryResult } from '../agent/surface.ts'
+import type { QueriesSurface, QueryParameters, QueryResult } from '../agent/agent-api.ts'
 import type { Log } from '../io/io.ts'
 import { formatIp } from '../lib/ip.ts'
 import type { NodeName } from '../model.ts'

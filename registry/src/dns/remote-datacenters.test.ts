@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { dnsQuestion } from '../../test/api/dns-question.ts'
 import { responderOf } from '../../test/api/dns-responder.ts'
-import type { LookupResult } from '../agent/surface.ts'
+import type { LookupResult } from '../agent/agent-api.ts'
 import { DatacenterLost, NoPath } from '../errors.ts'
 import { decode } from '../formats/dns/codec.ts'
 import { rcodes } from '../formats/dns/message.ts'

@@ -2,7 +2,7 @@
  * Looks up names and executes prepared queries in other datacenters. Identical requests in flight are coalesced: all of them wait
  * for one reply. Does not retry, and caches nothing.
  */
-import type { DatacentersSurface, LookupResult, QueryParameters, QueryResult } from '../agent/surface.ts'
+import type { DatacentersSurface, LookupResult, QueryParameters, QueryResult } from '../agent/agent-api.ts'
 import { NoPath } from '../errors.ts'
 import type { Log } from '../io/io.ts'
 import type { Millis } from '../model.ts'

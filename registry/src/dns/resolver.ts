@@ -2,7 +2,7 @@
  * Finds the records that answer a question, wherever they are: in this node's store (`answer.ts`), by a prepared query, in another
  * datacenter, or, for aliases that lead out of our domain, from a recursor. Returns no promise when the store is enough.
  */
-import type { NamesSurface } from '../agent/surface.ts'
+import type { NamesSurface } from '../agent/agent-api.ts'
 import { classes, type EdnsOption, type Question, type ResourceRecord, rcodes, types } from '../formats/dns/message.ts'
 import type { Random } from '../io/random.ts'
 import type { StoreView, Topic } from '../store/view.ts'

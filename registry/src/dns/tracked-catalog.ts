@@ -1,6 +1,6 @@
 /** A view of the store that records which topics were read: an answer made from it is valid until one of them changes. */
 
-import { unconfirmedOutput } from '../api/container-marks.ts'
+import { unconfirmedOutput } from '../api/container-meta.ts'
 import type { Check, Instance } from '../model.ts'
 import type { StoreView, Topic } from '../store/view.ts'
 

@@ -2,7 +2,7 @@
  * The time to live of every record in our answers, in seconds: how long clients and resolvers may cache it. Records that a recursor
  * found keep theirs, except where an alias of a service leads to them: these get the service's (`answer.ts`).
  */
-import type { QueryResult } from '../agent/surface.ts'
+import type { QueryResult } from '../agent/agent-api.ts'
 import { parseDuration } from '../formats/duration.ts'
 import type { DnsOptions } from './dns-options.ts'
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { defaultCheckId, notAnsweredYetOutput } from '../api/container-marks.ts'
+import { defaultCheckId, notAnsweredYetOutput } from '../api/container-meta.ts'
 import { Random } from '../io/random.ts'
 import type { CheckStatus } from '../model.ts'
 import type { CheckDefinition } from './check-definition.ts'

@@ -8,7 +8,7 @@
  */
 import { isDeepStrictEqual } from 'node:util'
 import { type CheckKind, runsProgram } from '../api/check-types.ts'
-import { containerPhase, defaultCheckId, notAnsweredYetOutput } from '../api/container-marks.ts'
+import { containerPhase, defaultCheckId, notAnsweredYetOutput } from '../api/container-meta.ts'
 import type { ProbeOutcome, ProbeRequest } from '../io/io.ts'
 import type { Random } from '../io/random.ts'
 import type { CheckId, CheckStatus, Millis, ServiceId } from '../model.ts'

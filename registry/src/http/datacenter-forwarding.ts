@@ -4,7 +4,7 @@
  * endpoint, which refuses it in Consul's order. An agent that is no server forwards in the same way, to a server of its
  * own datacenter, the requests that need secrets.
  */
-import type { ForwardedRequest, ForwardedResponse } from '../agent/surface.ts'
+import type { ForwardedRequest, ForwardedResponse } from '../agent/agent-api.ts'
 import { Refused } from '../errors.ts'
 import type { Millis } from '../model.ts'
 import { readBody } from './body.ts'

@@ -17,7 +17,7 @@
  *     refuseUnknownDatacenter
  *     the endpoint's `answer`
  */
-import type { AgentSurface, ForwardedRequest, ForwardedResponse } from '../agent/surface.ts'
+import type { AgentSurface, ForwardedRequest, ForwardedResponse } from '../agent/agent-api.ts'
 import { forwardToDatacenter, forwardToPrimary, forwardToServer } from './datacenter-forwarding.ts'
 import { type Answer, type ApiContext, always, type EndpointHandler, type Step } from './endpoint.ts'
 import { endpointSections } from './endpoints.ts'

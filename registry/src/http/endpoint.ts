@@ -4,7 +4,7 @@
  * (`api/shapes.ts`).
  */
 import type { Resource } from '../acl/access.ts'
-import type { AgentSurface } from '../agent/surface.ts'
+import type { AgentSurface } from '../agent/agent-api.ts'
 import type { Topic } from '../store/view.ts'
 import type { BodyLimit } from './body.ts'
 import type { HttpServices, HttpSettings } from './http-options.ts'

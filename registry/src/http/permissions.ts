@@ -1,6 +1,6 @@
 /**
  * The permission that a request needs before its endpoint runs. Part of every row in the table of endpoints; what the endpoint
- * then reads and writes is checked once more, row by row, by the surface that it gets (`agent/acl/restricted-surface.ts`).
+ * then reads and writes is checked once more, row by row, by the surface that it gets (`agent/acl/authorized-api.ts`).
  */
 import type { Access, Need, Resource } from '../acl/access.ts'
 import { lookedUp } from '../acl/refusal-message.ts'

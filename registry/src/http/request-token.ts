@@ -1,6 +1,6 @@
 /** The token of a request: its secret, as clients of Consul send it, and what it may do. */
 
-import type { TokenAccess } from '../agent/surface.ts'
+import type { TokenAccess } from '../agent/agent-api.ts'
 import type { EndpointCall } from './endpoint.ts'
 import type { RequestHeaders } from './request.ts'
 import { splitTarget } from './request-target.ts'

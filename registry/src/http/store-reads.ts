@@ -3,7 +3,7 @@
  * `cached`, `dc`, `node-meta`), and blocking queries. `near` is in `near.ts`.
  */
 
-import type { AgentSurface, Freshness, ReadResult, StateSurface } from '../agent/surface.ts'
+import type { AgentSurface, Freshness, ReadResult, StateSurface } from '../agent/agent-api.ts'
 import { BadRequest, NoLeader, NoPath, Refused } from '../errors.ts'
 import { parseDuration } from '../formats/duration.ts'
 import type { Index, Millis, Node } from '../model.ts'

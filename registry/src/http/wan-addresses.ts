@@ -1,6 +1,7 @@
 /** Replaces the addresses in answers from other datacenters with their WAN addresses (`translate_wan_addrs`). */
+
+import type { ForwardedResponse } from '../agent/agent-api.ts'
 import { wanAddresses } from '../agent/datacenters/wan-addresses.ts'
-import type { ForwardedResponse } from '../agent/surface.ts'
 import { encode, indented } from '../formats/encode-json.ts'
 
 type Row = Record<string, unknown>

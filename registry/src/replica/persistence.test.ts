@@ -5,7 +5,7 @@ import { assertMentions, mentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { bytes, cluster, settled, until } from '../../test/sim/replicas.ts'
 import { Corrupt, TooNew } from '../errors.ts'
-import { newestLevel } from '../levels.ts'
+import { newestLevel } from '../format-versions.ts'
 import { CommitFile, commitFilePath } from './commit-file.ts'
 
 const errorsIn = (lines: readonly string[]) => lines.flatMap((line) => line.split('[error] raft: ')[1] ?? [])

@@ -5,8 +5,8 @@
  * quarantined.
  */
 import { Corrupt, TooNew } from '../errors.ts'
+import { firstLevel, newestLevel } from '../format-versions.ts'
 import type { Disk, Io } from '../io/io.ts'
-import { firstLevel, newestLevel } from '../levels.ts'
 import type { Index } from '../model.ts'
 import type { Entry, HardState, SnapshotMark } from '../raft/message.ts'
 import { CommitFile, commitFilePath } from './commit-file.ts'

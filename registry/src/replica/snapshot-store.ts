@@ -13,8 +13,8 @@
  */
 import { crc32 } from 'node:zlib'
 import { Corrupt, TooNew } from '../errors.ts'
+import { firstLevel, type Level, newestLevel } from '../format-versions.ts'
 import type { Disk } from '../io/io.ts'
-import { firstLevel, type Level, newestLevel } from '../levels.ts'
 import type { Index } from '../model.ts'
 import { decodeSnapshotMark, encodeSnapshotMark } from '../raft/codec.ts'
 import type { SnapshotMark } from '../raft/message.ts'

@@ -1,5 +1,5 @@
 /** The interface to the replicated state. The replica does not know what the state means. */
-import type { Level } from '../levels.ts'
+import type { Level } from '../format-versions.ts'
 import type { Index } from '../model.ts'
 
 export interface StateMachine {

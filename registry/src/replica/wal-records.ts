@@ -16,7 +16,7 @@
  */
 import { crc32 } from 'node:zlib'
 import { Corrupt } from '../errors.ts'
-import { firstLevel, type Level } from '../levels.ts'
+import { firstLevel, type Level } from '../format-versions.ts'
 import type { Index, Term } from '../model.ts'
 import type { Entry, EntryKind, HardState } from '../raft/message.ts'
 

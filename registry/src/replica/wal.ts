@@ -36,9 +36,9 @@
  * start makes of it.
  */
 import { assert, Corrupt, TooNew } from '../errors.ts'
+import { firstLevel, type Level, newestLevel } from '../format-versions.ts'
 import type { Disk } from '../io/io.ts'
 import type { Random } from '../io/random.ts'
-import { firstLevel, type Level, newestLevel } from '../levels.ts'
 import type { Index, Term } from '../model.ts'
 import type { Entry, HardState } from '../raft/message.ts'
 import { asNoRoom, NoRoom } from './disk-errors.ts'

@@ -12,7 +12,7 @@
  *
  * Time is that of the agents that write. Where their clocks differ by more than a second, more than 100 may be kept.
  */
-import type { Level } from '../levels.ts'
+import type { Level } from '../format-versions.ts'
 import type { ClusterEvent, ClusterEventKind, Index, Millis } from '../model.ts'
 import type { EventDraft } from './state-changes.ts'
 import { folded, separator, Table } from './table.ts'

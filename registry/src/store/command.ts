@@ -6,7 +6,7 @@
 import { pack } from 'msgpackr/pack'
 import { unpack } from 'msgpackr/unpack'
 import { BadRequest } from '../errors.ts'
-import { firstLevel, type Level, newerApiLevel } from '../levels.ts'
+import { firstLevel, type Level, newerApiLevel } from '../format-versions.ts'
 import type {
   AutopilotConfiguration,
   CheckId,

@@ -2,8 +2,8 @@
  * How the cluster names the services of containers, and which programs still ask for former names. From `namingLevel` on; a cluster
  * below it has the scheme `image`.
  */
-import { isNamingScheme, type NamingScheme, namingSchemes } from '../api/container-marks.ts'
-import type { Level } from '../levels.ts'
+import { isNamingScheme, type NamingScheme, namingSchemes } from '../api/container-meta.ts'
+import type { Level } from '../format-versions.ts'
 import type { Millis, NodeName, ServiceName } from '../model.ts'
 import { expectIndex, expectText, type Fields, malformedField } from './command-validation.ts'
 

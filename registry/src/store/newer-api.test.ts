@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { aclToken, aclUuid, authMethod, bytesOf, check, EventLog, node, service } from '../../test/store/samples.ts'
 import { readOnlyPolicyId } from '../acl/model.ts'
-import { newerApiLevel } from '../levels.ts'
+import { newerApiLevel } from '../format-versions.ts'
 import { type Command, neededLevel } from './command.ts'
 import { Store } from './store.ts'
 

@@ -1,7 +1,7 @@
 /** The notices of all hosts, and whether ports of containers get a check by default. From `noticesLevel` on. */
 
 import { type Notice, noticeFactsMax, noticesMax, noticeTextMax } from '../api/notices.ts'
-import type { Level } from '../levels.ts'
+import type { Level } from '../format-versions.ts'
 import type { NodeName } from '../model.ts'
 import {
   expectBoolean,

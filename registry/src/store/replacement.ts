@@ -8,7 +8,7 @@
  * the index they know. With the indexes of the archive, some would wait too long, and some would overwrite values that they
  * have never seen.
  */
-import { newerApiLevel } from '../levels.ts'
+import { newerApiLevel } from '../format-versions.ts'
 import type { Index, RaftIndexes, Session, SessionId } from '../model.ts'
 import { restoredAclState } from './acl/acls.ts'
 import type { Command } from './command.ts'

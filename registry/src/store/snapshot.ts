@@ -8,7 +8,7 @@ import { pack } from 'msgpackr/pack'
 import { unpack } from 'msgpackr/unpack'
 import type { AclPolicy, AclRole, AclToken, AuthMethod, BindingRule } from '../acl/model.ts'
 import { Corrupt, TooNew } from '../errors.ts'
-import { firstLevel, type Level, newerApiLevel, newestLevel } from '../levels.ts'
+import { firstLevel, type Level, newerApiLevel, newestLevel } from '../format-versions.ts'
 import type {
   Check,
   ClusterEvent,

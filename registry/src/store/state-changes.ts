@@ -6,8 +6,8 @@
  * The words made here are part of the replicated state: agents of all builds that share a level must write the same.
  */
 import { isDeepStrictEqual } from 'node:util'
-import { containerPhase, isStarting, startedCause } from '../api/container-marks.ts'
-import { type Level, newerApiLevel } from '../levels.ts'
+import { containerPhase, isStarting, startedCause } from '../api/container-meta.ts'
+import { type Level, newerApiLevel } from '../format-versions.ts'
 import {
   type Check,
   type ClusterEvent,

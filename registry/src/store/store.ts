@@ -5,7 +5,7 @@
 
 import type { AclView } from '../acl/model.ts'
 import { assert, TooNew } from '../errors.ts'
-import { firstLevel, type Level, newestLevel } from '../levels.ts'
+import { firstLevel, type Level, newestLevel } from '../format-versions.ts'
 import type {
   Check,
   ConfigEntry,

@@ -4,8 +4,8 @@
  */
 
 import type { AclPolicy, AclRole, AclToken, AclView, AuthMethod, BindingRule } from '../acl/model.ts'
-import type { NamingScheme } from '../api/container-marks.ts'
-import type { Level } from '../levels.ts'
+import type { NamingScheme } from '../api/container-meta.ts'
+import type { Level } from '../format-versions.ts'
 import type {
   Check,
   ClusterEvent,

@@ -6,7 +6,7 @@
  * Once the sender has settled a number, because the write was answered or given up, its result is forgotten and late copies are
  * never applied: they could undo newer writes.
  */
-import type { Level } from '../levels.ts'
+import type { Level } from '../format-versions.ts'
 import type { Index } from '../model.ts'
 import type { Result } from './command.ts'
 import { readResult, writtenResult } from './kv/value-encoding.ts'

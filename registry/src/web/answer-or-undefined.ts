@@ -1,6 +1,6 @@
 /** Lets pages use answers of other agents without waiting for them. */
 
-import type { StateSurface } from '../agent/surface.ts'
+import type { StateSurface } from '../agent/agent-api.ts'
 import type { Millis } from '../model.ts'
 
 const wait: Millis = 200

@@ -1,6 +1,6 @@
 /** The frame around each page: navigation, search, and whether the content is up to date. */
 
-import type { MembersSurface } from '../agent/surface.ts'
+import type { MembersSurface } from '../agent/agent-api.ts'
 import { membersByRpcAddress } from '../diagnosis/cluster-state.ts'
 import { address } from '../diagnosis/links.ts'
 import { type Html, html } from './html.ts'

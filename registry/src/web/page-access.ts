@@ -5,8 +5,8 @@
 
 import type { Need } from '../acl/access.ts'
 import { tokenRules } from '../acl/token-authorizer.ts'
-import { restrictedSurface } from '../agent/acl/restricted-surface.ts'
-import type { AgentSurface, SelfSurface, StateSurface, TokenAccess } from '../agent/surface.ts'
+import { restrictedSurface } from '../agent/acl/authorized-api.ts'
+import type { AgentSurface, SelfSurface, StateSurface, TokenAccess } from '../agent/agent-api.ts'
 import { AclNotFound, PermissionDenied } from '../errors.ts'
 
 export interface PageAccess {

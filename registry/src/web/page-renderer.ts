@@ -1,7 +1,7 @@
 /** Finds the page of an address and renders it with its frame, for the first request and for live updates alike. */
 
 import { SecretAttempts } from '../acl/secret-attempts.ts'
-import type { AgentSurface } from '../agent/surface.ts'
+import type { AgentSurface } from '../agent/agent-api.ts'
 import { AclNotFound, NoLeader, PermissionDenied, Stopped } from '../errors.ts'
 import { body, type FrameState, frameState } from './frame.ts'
 import { type Html, html } from './html.ts'

@@ -5,7 +5,7 @@
  */
 
 import type { SecretAttempts } from '../acl/secret-attempts.ts'
-import type { AgentSurface } from '../agent/surface.ts'
+import type { AgentSurface } from '../agent/agent-api.ts'
 import type { StoreView, Topic } from '../store/view.ts'
 import type { Html } from './html.ts'
 import type { PageAccess } from './page-access.ts'

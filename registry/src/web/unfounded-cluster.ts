@@ -1,6 +1,6 @@
 /** Replaces the pages Overview and Cluster while this agent belongs to no cluster: how the others find it. */
 
-import type { AgentSurface } from '../agent/surface.ts'
+import type { AgentSurface } from '../agent/agent-api.ts'
 import type { ClusterState } from '../diagnosis/cluster-state.ts'
 import { unfoundedWords } from '../diagnosis/headline.ts'
 import { isKeptOut, withPoolProblems } from '../diagnosis/problems/pool-problems.ts'

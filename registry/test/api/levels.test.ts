@@ -1,6 +1,6 @@
 /** `/v1/rollcall/levels`: the formats of the cluster and the builds of its agents. */
 import assert from 'node:assert/strict'
-import { newestLevel } from '../../src/levels.ts'
+import { newestLevel } from '../../src/format-versions.ts'
 import { SingleNode } from './single-node.ts'
 
 describe('/v1/rollcall/levels', () => {

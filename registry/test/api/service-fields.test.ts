@@ -3,8 +3,8 @@ import assert from 'node:assert/strict'
 import { pack } from 'msgpackr/pack'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
+import { newerApiLevel } from '../../src/format-versions.ts'
 import { StateReader } from '../../src/http/endpoints/snapshot/state-records.ts'
-import { newerApiLevel } from '../../src/levels.ts'
 import { SingleNode } from './single-node.ts'
 
 const http = { Name: 'http', Port: 8080, Default: true }

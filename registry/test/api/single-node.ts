@@ -7,18 +7,6 @@ import { randomFillSync } from 'node:crypto'
 import { setImmediate as turn } from 'node:timers/promises'
 import { AccessControl, type AclSettings } from '../../src/agent/acl/access-control.ts'
 import { Logins } from '../../src/agent/acl/logins.ts'
-import { ContainerNames } from '../../src/agent/container-names.ts'
-import { Deadlines } from '../../src/agent/deadlines.ts'
-import { EncryptedChannel } from '../../src/agent/encryption/encrypted-channel.ts'
-import { KeyRotation } from '../../src/agent/encryption/key-rotation.ts'
-import { Keyring } from '../../src/agent/encryption/keyring.ts'
-import { Events } from '../../src/agent/events/events.ts'
-import { LocalState } from '../../src/agent/local/local-state.ts'
-import { noPoolFaults } from '../../src/agent/members/pool-faults.ts'
-import { NoticeBoard } from '../../src/agent/notice-board.ts'
-import { Queries } from '../../src/agent/queries/queries.ts'
-import { unprotected } from '../../src/agent/security/unprotected.ts'
-import { Snapshots } from '../../src/agent/storage/snapshots.ts'
 import type {
   AclReplicationStatus,
   AgentSurface,
@@ -31,8 +19,21 @@ import type {
   PoolFaults,
   ReadResult,
   WriteResult,
-} from '../../src/agent/surface.ts'
+} from '../../src/agent/agent-api.ts'
+import { ContainerNames } from '../../src/agent/container-names.ts'
+import { Deadlines } from '../../src/agent/deadlines.ts'
+import { EncryptedChannel } from '../../src/agent/encryption/encrypted-channel.ts'
+import { KeyRotation } from '../../src/agent/encryption/key-rotation.ts'
+import { Keyring } from '../../src/agent/encryption/keyring.ts'
+import { Events } from '../../src/agent/events/events.ts'
+import { LocalState } from '../../src/agent/local/local-state.ts'
+import { noPoolFaults } from '../../src/agent/members/pool-state.ts'
+import { NoticeBoard } from '../../src/agent/notice-board.ts'
+import { Queries } from '../../src/agent/queries/queries.ts'
+import { unprotected } from '../../src/agent/security/unprotected.ts'
+import { Snapshots } from '../../src/agent/storage/snapshots.ts'
 import { NoLeader, NoPath, NotFound, Refused } from '../../src/errors.ts'
+import { firstLevel, type Level, newestLevel } from '../../src/format-versions.ts'
 import { origin } from '../../src/gossip/coordinate.ts'
 import { Gossip, lanConfig } from '../../src/gossip/gossip.ts'
 import { Dispatcher } from '../../src/http/dispatcher.ts'
@@ -45,7 +46,6 @@ import { compression } from '../../src/io/node-compression.ts'
 import { gzipped } from '../../src/io/node-gzip.ts'
 import { nodeIssuers } from '../../src/io/node-issuers.ts'
 import { Random } from '../../src/io/random.ts'
-import { firstLevel, type Level, newestLevel } from '../../src/levels.ts'
 import type {
   CheckResult,
   Index,

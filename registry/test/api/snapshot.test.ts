@@ -7,7 +7,7 @@ import { matchSnapshot } from '../../../test/snapshot.ts'
 import { anonymousAccessor, managementPolicyId, readOnlyPolicyId } from '../../src/acl/model.ts'
 import { ruleText } from '../../src/acl/rules.ts'
 import { tokenRules } from '../../src/acl/token-authorizer.ts'
-import { newerApiLevel } from '../../src/levels.ts'
+import { newerApiLevel } from '../../src/format-versions.ts'
 import { aclRole, aclToken, aclUuid } from '../store/samples.ts'
 import { SingleNode } from './single-node.ts'
 

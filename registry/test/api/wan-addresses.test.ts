@@ -1,7 +1,7 @@
 /** `translate_wan_addrs`, compared with answers of Consul 1.8.7 in `dc1` about these three nodes in `dc2`. */
 import assert from 'node:assert/strict'
+import type { DatacentersSurface } from '../../src/agent/agent-api.ts'
 import { lookUp } from '../../src/agent/datacenters/lookup.ts'
-import type { DatacentersSurface } from '../../src/agent/surface.ts'
 import { answerRemote } from '../../src/dns/answer.ts'
 import { dnsDefaults, dnsSettings } from '../../src/dns/dns-options.ts'
 import { types } from '../../src/formats/dns/message.ts'

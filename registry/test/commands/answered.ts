@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { plainStyle } from '../../src/cli/colour.ts'
 import type { Command, Invocation } from '../../src/cli/command.ts'
-import { flagsOf, parseWords } from '../../src/cli/command-words.ts'
+import { flagsOf, parseWords } from '../../src/cli/command-args.ts'
 import { Client } from '../../src/client/client.ts'
 import { type GivenFlags, readFlags } from '../../src/formats/typed-flags.ts'
 

@@ -1,10 +1,11 @@
 /** The encryption keys of several agents, without the rest of an agent, on a simulated network. */
+
+import type { KeyReport } from '../../src/agent/agent-api.ts'
 import { Deadlines } from '../../src/agent/deadlines.ts'
 import { EncryptedChannel } from '../../src/agent/encryption/encrypted-channel.ts'
 import { KeyRotation } from '../../src/agent/encryption/key-rotation.ts'
 import { Keyring } from '../../src/agent/encryption/keyring.ts'
 import type { StoredKeyring } from '../../src/agent/encryption/keyring-file.ts'
-import type { KeyReport } from '../../src/agent/surface.ts'
 import type { Member } from '../../src/model.ts'
 import { type WiredStation, Wires } from './wires.ts'
 

@@ -7,7 +7,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { dirname, join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { assertMentions } from '../../../test/mentions.ts'
-import { newestLevel } from '../../src/levels.ts'
+import { newestLevel } from '../../src/format-versions.ts'
 import { Cluster, type Host, until } from './cluster.ts'
 
 const alone = ['-server', '-bootstrap', '-dns-port=-1']

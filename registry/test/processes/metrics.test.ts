@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { Resolver } from 'node:dns/promises'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { newestLevel } from '../../src/levels.ts'
+import { newestLevel } from '../../src/format-versions.ts'
 import { Page } from '../prometheus.ts'
 import { Cluster, until } from './cluster.ts'
 

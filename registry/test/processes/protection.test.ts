@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
-import { newestLevel } from '../../src/levels.ts'
+import { newestLevel } from '../../src/format-versions.ts'
 import { Cluster, Process, run, until } from './cluster.ts'
 
 describe('a cluster that is connected to another datacenter', () => {

@@ -338,7 +338,7 @@ export const bugs: readonly SeededBug[] = [
     hunters: ['upgrades'],
     edits: [
       {
-        file: 'agent/levels/agent-levels.ts',
+        file: 'agent/format-versions/agent-formats.ts',
         find: "const present = withoutStaleNames(members).filter(({ status }) => status !== 'left')\n  const ids = new Set(present.map(({ tags }) => tags.id))",
         replace:
           "const present = members.filter(({ status }) => status === 'alive')\n  const ids = new Set(members.map(({ tags }) => tags.id))",

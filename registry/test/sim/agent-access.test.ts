@@ -2,11 +2,11 @@
 
 import assert from 'node:assert/strict'
 import { anonymousAccessor } from '../../src/acl/model.ts'
-import type { LocalService } from '../../src/agent/surface.ts'
+import type { LocalService } from '../../src/agent/agent-api.ts'
 import { clusterState } from '../../src/diagnosis/cluster-state.ts'
 import { PermissionDenied } from '../../src/errors.ts'
+import { type Level, newestLevel } from '../../src/format-versions.ts'
 import { Random } from '../../src/io/random.ts'
-import { type Level, newestLevel } from '../../src/levels.ts'
 import type { Millis } from '../../src/model.ts'
 import { aclLevel } from '../../src/store/acl/acl-commands.ts'
 import { service } from '../store/samples.ts'

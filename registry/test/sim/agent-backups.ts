@@ -3,7 +3,7 @@
  * on and faults happen. In the history of keys a restore is one write to each key.
  */
 import { hash } from 'node:crypto'
-import type { StatePart } from '../../src/agent/surface.ts'
+import type { StatePart } from '../../src/agent/agent-api.ts'
 import { LeadershipLost } from '../../src/errors.ts'
 import { StateReader, statePieces } from '../../src/http/endpoints/snapshot/state-records.ts'
 import type { KvInput, KvOutput, KvRecorder } from '../linearizability/kv.ts'

@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
-import { dockerCheckId, unconfirmedOutput } from '../../src/api/container-marks.ts'
+import { dockerCheckId, unconfirmedOutput } from '../../src/api/container-meta.ts'
 import type { ClusterStatusShape, NameClaimsShape, NamesShape } from '../../src/api/shapes.ts'
 import { hostAddress, serviceAddress } from '../../src/diagnosis/links.ts'
-import { newestLevel } from '../../src/levels.ts'
+import { newestLevel } from '../../src/format-versions.ts'
 import { namingLevel } from '../../src/store/naming.ts'
 import { cluster, servers } from './server-trio.ts'
 

@@ -4,7 +4,7 @@
  * with it. A violation throws at once.
  */
 import { createHash, hash } from 'node:crypto'
-import { firstLevel, type Level } from '../../src/levels.ts'
+import { firstLevel, type Level } from '../../src/format-versions.ts'
 import type { Index, Term } from '../../src/model.ts'
 import { type Command, decodeCommand, type Result } from '../../src/store/command.ts'
 import { canHaveSecrets, commandWithoutSecrets } from '../../src/store/secrets.ts'

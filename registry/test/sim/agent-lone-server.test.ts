@@ -3,7 +3,7 @@
  * cluster of others with an empty catalog, and nothing that a client wrote is lost.
  */
 import assert from 'node:assert/strict'
-import { firstLevel } from '../../src/levels.ts'
+import { firstLevel } from '../../src/format-versions.ts'
 import { openScene, type Scene } from './agent-scene.ts'
 
 const seeds = Array.from({ length: Number(process.env.SEEDS ?? 5) }, (_, at) => Number(process.env.SEED ?? 1) + at)

@@ -1,7 +1,7 @@
 /** Failures found by random runs, each reduced to the shortest scenario that shows it. */
 import assert from 'node:assert/strict'
+import { firstLevel, type Level, newestLevel } from '../../src/format-versions.ts'
 import { Random } from '../../src/io/random.ts'
-import { firstLevel, type Level, newestLevel } from '../../src/levels.ts'
 import type { Millis } from '../../src/model.ts'
 import { Ledger } from './agent-ledger.ts'
 import { Agents, votersOf } from './agents.ts'

@@ -1,6 +1,6 @@
 /** Named ports and the times of checks in a cluster that is upgraded to their level. */
 import assert from 'node:assert/strict'
-import { newerApiLevel } from '../../src/levels.ts'
+import { newerApiLevel } from '../../src/format-versions.ts'
 import { cluster, servers } from './server-trio.ts'
 
 describe('newer fields of a registration', () => {

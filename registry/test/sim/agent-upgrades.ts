@@ -7,10 +7,10 @@
  * higher level is not asked for at an agent that does not know yet which build another one was put back to.
  */
 
-import { knownLevel } from '../../src/agent/levels/agent-levels.ts'
+import { knownLevel } from '../../src/agent/format-versions/agent-formats.ts'
 import { Refused, TooNew } from '../../src/errors.ts'
+import { firstLevel, newestLevel } from '../../src/format-versions.ts'
 import type { Random } from '../../src/io/random.ts'
-import { firstLevel, newestLevel } from '../../src/levels.ts'
 import type { Millis } from '../../src/model.ts'
 import { healWithin } from './agent-faults.ts'
 import { type Ledger, Violation } from './agent-ledger.ts'

@@ -1,8 +1,8 @@
 /** Replicas in a simulated world. They replicate a list, unless another state machine is given. */
 import { createHash } from 'node:crypto'
 import { Corrupt } from '../../src/errors.ts'
+import type { Level } from '../../src/format-versions.ts'
 import type { Disk } from '../../src/io/io.ts'
-import type { Level } from '../../src/levels.ts'
 import type { Index, Millis } from '../../src/model.ts'
 import type { ServerChange } from '../../src/raft/message.ts'
 import { quarantineLog } from '../../src/replica/quarantine.ts'

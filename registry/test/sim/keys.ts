@@ -3,7 +3,7 @@
  * and through it with all other nodes. Snapshots at the same index must have the same bytes everywhere.
  */
 import { createHash } from 'node:crypto'
-import { firstLevel, type Level } from '../../src/levels.ts'
+import { firstLevel, type Level } from '../../src/format-versions.ts'
 import type { Index } from '../../src/model.ts'
 import type { StateMachine } from '../../src/replica/state-machine.ts'
 import { type Command, decodeCommand, type Result } from '../../src/store/command.ts'

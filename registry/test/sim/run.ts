@@ -3,8 +3,8 @@
  * heals, and the cluster must agree and serve clients again within ten seconds.
  */
 import { crc32 } from 'node:zlib'
+import { firstLevel, newestLevel } from '../../src/format-versions.ts'
 import { Random } from '../../src/io/random.ts'
-import { firstLevel, newestLevel } from '../../src/levels.ts'
 import type { Millis } from '../../src/model.ts'
 import { History, Violation } from './checkers.ts'
 import { Clients } from './clients.ts'

@@ -1,9 +1,9 @@
 /** Three simulated servers that have formed a cluster, with helpers for tests. */
 import assert from 'node:assert/strict'
 import type { ClusterStatusShape } from '../../src/api/shapes.ts'
+import type { Level } from '../../src/format-versions.ts'
 import { rcodes } from '../../src/formats/dns/message.ts'
 import { Random } from '../../src/io/random.ts'
-import type { Level } from '../../src/levels.ts'
 import type { Millis } from '../../src/model.ts'
 import { Ledger } from './agent-ledger.ts'
 import { Agents } from './agents.ts'

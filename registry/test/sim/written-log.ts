@@ -5,8 +5,9 @@
  * This is a second decoder of the log's format (`replica/wal-records.ts`). It ignores checksums, because the bytes come
  * from the writer.
  */
+
+import { firstLevel, type Level } from '../../src/format-versions.ts'
 import type { Disk } from '../../src/io/io.ts'
-import { firstLevel, type Level } from '../../src/levels.ts'
 import type { Index, Term } from '../../src/model.ts'
 import type { HardState } from '../../src/raft/message.ts'
 import { decodeSegmentHeader, segmentHeaderLength } from '../../src/replica/wal-records.ts'

@@ -9,7 +9,7 @@ import {
   anonymousAccessor,
   managementPolicyId,
 } from '../../src/acl/model.ts'
-import { newestLevel } from '../../src/levels.ts'
+import { newestLevel } from '../../src/format-versions.ts'
 import type {
   CheckResult,
   ClusterEvent,

@@ -1,6 +1,6 @@
 /** Reads pages of the web page as a person does: the text of `<main>`, from one store without a cluster. */
 import assert from 'node:assert/strict'
-import type { AgentSurface } from '../../src/agent/surface.ts'
+import type { AgentSurface } from '../../src/agent/agent-api.ts'
 import type { CheckResult, Member, NodeName, ServiceDefinition } from '../../src/model.ts'
 import { serfHealthId } from '../../src/model.ts'
 import { PageRenderer, type RenderedPage } from '../../src/web/page-renderer.ts'

@@ -13,7 +13,7 @@ import type { Cipher, Clock } from '../../io/io.ts'
 import { BoundedCache } from '../../lib/bounded-cache.ts'
 import type { Index, Millis, NodeName, PreparedQueryDefinition } from '../../model.ts'
 import { type SecurityStage, securityStages } from '../../store/cluster-security.ts'
-import type { AclSurface, TokenAccess, TokenOrigin } from '../surface.ts'
+import type { AclSurface, TokenAccess, TokenOrigin } from '../agent-api.ts'
 import { type AgentTokenKind, AgentTokens, tokenOptions } from './agent-tokens.ts'
 
 /** `default_policy`: the decision where no rule matches. */

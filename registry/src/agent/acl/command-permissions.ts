@@ -1,5 +1,5 @@
 /**
- * The permissions that each command needs, in Consul's terms. `restricted-surface.ts` checks every command of a client, and the
+ * The permissions that each command needs, in Consul's terms. `authorized-api.ts` checks every command of a client, and the
  * server that proposes a command for another agent checks again. A command that no client may write needs `operator:write`.
  */
 

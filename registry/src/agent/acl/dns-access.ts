@@ -9,10 +9,10 @@ import { AclNotFound } from '../../errors.ts'
 import type { Log } from '../../io/io.ts'
 import type { Index, Millis } from '../../model.ts'
 import type { StoreView } from '../../store/view.ts'
+import type { AgentSurface, DatacentersSurface, QueriesSurface, TokenAccess } from '../agent-api.ts'
 import type { ContainerGuard } from '../local/container-guard.ts'
-import type { AgentSurface, DatacentersSurface, QueriesSurface, TokenAccess } from '../surface.ts'
 import type { AccessControl } from './access-control.ts'
-import { restrictedSurface } from './restricted-surface.ts'
+import { restrictedSurface } from './authorized-api.ts'
 
 interface DnsAgent extends AgentSurface {
   readonly acl: AccessControl

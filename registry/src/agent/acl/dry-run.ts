@@ -2,7 +2,7 @@
  * An agent for dry runs of requests: reads work, and each change throws `DryRun` instead. Methods that are not listed
  * here count as changes, so a new method of the surface is safe by default.
  */
-import type { AgentSurface } from '../surface.ts'
+import type { AgentSurface } from '../agent-api.ts'
 
 /** The request would now change something, or ask other agents. */
 export class DryRun extends Error {

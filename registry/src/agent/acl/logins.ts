@@ -12,11 +12,11 @@ import type { Io } from '../../io/io.ts'
 import { methodKey } from '../../store/acl/logins.ts'
 import { parseUuid } from '../../store/uuid.ts'
 import type { StoreView } from '../../store/view.ts'
+import type { AclSurface } from '../agent-api.ts'
 import type { Forward } from '../rpc/forward.ts'
 import { parseFields } from '../rpc/parse-fields.ts'
 import type { Replication } from '../rpc/replication.ts'
 import type { RpcChannel } from '../rpc/rpc-channel.ts'
-import type { AclSurface } from '../surface.ts'
 import { IssuerKeys } from './issuer-keys.ts'
 
 export interface LoginsSurface {

@@ -18,7 +18,7 @@ import {
   readOnlyPolicyId,
 } from '../../acl/model.ts'
 import type { AclPolicyShape, AclRoleShape, AclTokenShape } from '../../api/acl-shapes.ts'
-import { type Level, newerApiLevel } from '../../levels.ts'
+import { type Level, newerApiLevel } from '../../format-versions.ts'
 import type { AclCommand } from '../../store/acl/acl-commands.ts'
 import type { Result } from '../../store/command.ts'
 import type { PrimaryReader } from './primary-reader.ts'

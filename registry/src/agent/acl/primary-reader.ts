@@ -1,6 +1,6 @@
 /** Reads from the HTTP API of the primary datacenter, with the replication token, whose rules there limit what is read. */
 import type { Index, Millis } from '../../model.ts'
-import type { DatacentersSurface } from '../surface.ts'
+import type { DatacentersSurface } from '../agent-api.ts'
 
 interface PrimaryReaderOptions {
   datacenter: string

@@ -1,5 +1,5 @@
 /** The results of prepared queries that a token may see. Permissions on nodes and services count, none on the query. */
-import type { AclSurface, QueryRights, TokenAccess } from '../surface.ts'
+import type { AclSurface, QueryRights, TokenAccess } from '../agent-api.ts'
 import { RowAccess } from './row-access.ts'
 
 export function queryRights(acl: Pick<AclSurface, 'capturedAccess'>, access: TokenAccess): QueryRights {

@@ -4,7 +4,7 @@ import { lookedUp } from '../../acl/refusal-message.ts'
 import { PermissionDenied } from '../../errors.ts'
 import type { CheckDefinition } from '../../health/check-definition.ts'
 import type { CheckId, NodeName, ServiceId } from '../../model.ts'
-import type { LocalSurface, TokenAccess } from '../surface.ts'
+import type { LocalSurface, TokenAccess } from '../agent-api.ts'
 import { need } from './command-permissions.ts'
 import { RowAccess } from './row-access.ts'
 

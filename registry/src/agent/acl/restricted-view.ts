@@ -6,7 +6,7 @@
 import type { AclView } from '../../acl/model.ts'
 import { lookedUp, refusalMessage } from '../../acl/refusal-message.ts'
 import { PermissionDenied } from '../../errors.ts'
-import type { Level } from '../../levels.ts'
+import type { Level } from '../../format-versions.ts'
 import type {
   Check,
   ConfigEntry,
@@ -43,7 +43,7 @@ import type {
   StoreView,
   Topic,
 } from '../../store/view.ts'
-import type { TokenAccess } from '../surface.ts'
+import type { TokenAccess } from '../agent-api.ts'
 import { isNamed, need, refusedOperations, storedQueryNeed } from './command-permissions.ts'
 import { missingForEntry } from './config-permissions.ts'
 import { restrictedCatalog } from './restricted-catalog.ts'

@@ -4,7 +4,7 @@ import type { Access, Authorizer, Resource } from '../../acl/access.ts'
 import type { Notice } from '../../api/notices.ts'
 import type { Check, ClusterEvent, Node, Service } from '../../model.ts'
 import type { Indexed, Location } from '../../store/view.ts'
-import type { TokenAccess } from '../surface.ts'
+import type { TokenAccess } from '../agent-api.ts'
 
 export interface NodeContents {
   node: Node

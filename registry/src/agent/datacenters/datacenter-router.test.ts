@@ -10,8 +10,8 @@ import { Random } from '../../io/random.ts'
 import type { Address, Member } from '../../model.ts'
 import { type Command, encodeCommand } from '../../store/command.ts'
 import { Store } from '../../store/store.ts'
+import type { ForwardedRequest, ForwardedResponse, TokenAccess } from '../agent-api.ts'
 import { Queries } from '../queries/queries.ts'
-import type { ForwardedRequest, ForwardedResponse, TokenAccess } from '../surface.ts'
 import { DatacenterRouter } from './datacenter-router.ts'
 
 /**

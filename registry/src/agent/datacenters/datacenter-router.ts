@@ -24,12 +24,6 @@ import type { StoreView } from '../../store/view.ts'
 import type { AccessControl } from '../acl/access-control.ts'
 import { queryRights } from '../acl/query-rights.ts'
 import { RestrictedView } from '../acl/restricted-view.ts'
-import type { Deadlines } from '../deadlines.ts'
-import { decodeQueryResult, executeForwardedQuery } from '../queries/forwarded-queries.ts'
-import type { Queries } from '../queries/queries.ts'
-import { LongRunningRequests } from '../rpc/long-running-requests.ts'
-import { parseFields } from '../rpc/parse-fields.ts'
-import type { RpcChannel } from '../rpc/rpc-channel.ts'
 import type {
   DatacentersSurface,
   ForwardedQuery,
@@ -40,7 +34,13 @@ import type {
   LookupResult,
   QueryResult,
   TokenAccess,
-} from '../surface.ts'
+} from '../agent-api.ts'
+import type { Deadlines } from '../deadlines.ts'
+import { decodeQueryResult, executeForwardedQuery } from '../queries/forwarded-queries.ts'
+import type { Queries } from '../queries/queries.ts'
+import { LongRunningRequests } from '../rpc/long-running-requests.ts'
+import { parseFields } from '../rpc/parse-fields.ts'
+import type { RpcChannel } from '../rpc/rpc-channel.ts'
 import { lookUp } from './lookup.ts'
 
 interface DatacenterRouterOptions {

@@ -6,7 +6,7 @@ import { isHealthy } from '../../health/worst-status.ts'
 import type { Random } from '../../io/random.ts'
 import type { Instance } from '../../model.ts'
 import type { StoreView } from '../../store/view.ts'
-import type { LookupQuery, LookupResult } from '../surface.ts'
+import type { LookupQuery, LookupResult } from '../agent-api.ts'
 
 /** The most instances in a reply: more than any DNS response can hold. */
 const instancesMax = 2000

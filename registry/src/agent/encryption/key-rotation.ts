@@ -8,10 +8,10 @@
  */
 import { Refused } from '../../errors.ts'
 import type { Io } from '../../io/io.ts'
+import type { KeyOperation, KeyReport, KeysSurface, Pool } from '../agent-api.ts'
 import type { AgentOptions } from '../agent-options.ts'
 import type { Deadlines } from '../deadlines.ts'
 import type { Pools } from '../members/pools.ts'
-import type { KeyOperation, KeyReport, KeysSurface, Pool } from '../surface.ts'
 import type { EncryptedChannel } from './encrypted-channel.ts'
 import { parseKey } from './keyring.ts'
 import type { Keyrings } from './keyring-file.ts'

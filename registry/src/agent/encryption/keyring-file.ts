@@ -4,9 +4,9 @@
  */
 import { Corrupt } from '../../errors.ts'
 import type { Io } from '../../io/io.ts'
+import type { KeyChange, Pool } from '../agent-api.ts'
 import type { AgentOptions } from '../agent-options.ts'
 import { loadJson, writeFileAtomically } from '../storage/json-file.ts'
-import type { KeyChange, Pool } from '../surface.ts'
 import { Keyring } from './keyring.ts'
 
 const files: Record<Pool, string> = { lan: 'serf/local.keyring', wan: 'serf/remote.keyring' }

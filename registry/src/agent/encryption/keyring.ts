@@ -6,7 +6,7 @@
 import { BadRequest, Refused } from '../../errors.ts'
 import type { Cipher } from '../../io/io.ts'
 import type { Millis } from '../../model.ts'
-import type { KeyChange } from '../surface.ts'
+import type { KeyChange } from '../agent-api.ts'
 
 interface Key {
   /** The key in Base64, as displayed and stored. */

@@ -5,7 +5,7 @@
 import { BadRequest, Refused, Unanswered, Unreachable } from '../../errors.ts'
 import type { Io } from '../../io/io.ts'
 import { isLive, type Member, type Millis } from '../../model.ts'
-import type { KeyChange, KeyOperation, KeyReport } from '../surface.ts'
+import type { KeyChange, KeyOperation, KeyReport } from '../agent-api.ts'
 import type { PoolKeys, PreparedKeyChange } from './pool-keys.ts'
 import { SingleUseToken } from './single-use-token.ts'
 

@@ -7,8 +7,8 @@ import { BadPattern, compilePattern, effortMax, type Pattern, PatternTooCostly }
 import type { Gossip } from '../../gossip/gossip.ts'
 import type { Io } from '../../io/io.ts'
 import type { Millis, NodeName, UserEvent } from '../../model.ts'
+import type { EventsSurface, LocalService, UserEventDraft } from '../agent-api.ts'
 import type { Deadlines } from '../deadlines.ts'
-import type { EventsSurface, LocalService, UserEventDraft } from '../surface.ts'
 import { eventSizeError } from './event-size.ts'
 
 /** The most events in the list, as in Consul. */

@@ -18,7 +18,7 @@ import type { Command } from '../../store/command.ts'
 import type { StoreView } from '../../store/view.ts'
 import { unconfirmedTag } from '../local/container-guard.ts'
 import { withoutStaleNames } from '../members/stale-names.ts'
-import { cutOffCheck, cutOffCheckId, reachesLeader, syncFaultOf } from '../members/sync-faults.ts'
+import { cutOffCheck, cutOffCheckId, reachesLeader, syncFaultOf } from '../members/sync-problems.ts'
 import { serverOf } from '../servers/bootstrap.ts'
 import type { ServerSituation } from '../servers/server-changes.ts'
 
@@ -29,7 +29,7 @@ export interface CatalogSituation extends Pick<ServerSituation, 'configuration' 
   view: StoreView
   /** Whether this node has been missing from gossip long enough to be deregistered. */
   gone: (name: NodeName) => boolean
-  /** Whether this member has been unable to write long enough to take its instances out of DNS (`members/sync-faults.ts`). */
+  /** Whether this member has been unable to write long enough to take its instances out of DNS (`members/sync-problems.ts`). */
   isCutOff: (name: NodeName) => boolean
   /** The member that first got no answer from this one; '' if that is not known. */
   accuser: (name: NodeName) => NodeName

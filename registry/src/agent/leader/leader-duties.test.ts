@@ -7,7 +7,7 @@ import { autopilotDefault } from '../../model.ts'
 import { type Command, encodeCommand } from '../../store/command.ts'
 import { Store } from '../../store/store.ts'
 import { AbsenceTimeouts } from '../members/absence-timeouts.ts'
-import { cutOffMembers } from '../members/sync-faults.ts'
+import { cutOffMembers } from '../members/sync-problems.ts'
 import { duties, LeaderDuties } from './leader-duties.ts'
 
 describe('the leader', () => {

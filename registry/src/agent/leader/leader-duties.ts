@@ -4,8 +4,8 @@
  * desired with the actual state as a whole, so running again is always safe.
  */
 import { LeadershipLost, NotLeader, Stopped } from '../../errors.ts'
+import type { Level } from '../../format-versions.ts'
 import type { Io } from '../../io/io.ts'
-import type { Level } from '../../levels.ts'
 import type { AutopilotConfiguration, NodeName } from '../../model.ts'
 import type { ServerChange } from '../../raft/message.ts'
 import { aclLevel } from '../../store/acl/acl-commands.ts'
@@ -18,7 +18,7 @@ type Duty = { log: string } & ({ command: Command } | { change: ServerChange } |
 export interface Situation extends CatalogSituation, ServerSituation {
   /** The autopilot configuration from this server's options; written when the store has none yet. */
   initial: AutopilotConfiguration
-  /** The level to raise the cluster to (`level-rise.ts`), if it is time. */
+  /** The level to raise the cluster to (`format-upgrade.ts`), if it is time. */
   nextLevel: Level | undefined
   /** Makes the token of `acl.tokens.initial_management`, if it is missing. */
   managementToken: Command | undefined

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { aclToken, Log } from '../../../test/store/samples.ts'
-import { newestLevel } from '../../levels.ts'
+import { newestLevel } from '../../format-versions.ts'
 import { TokenExpiry } from './token-expiry.ts'
 
 describe('the expiry of tokens', () => {

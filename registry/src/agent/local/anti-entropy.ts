@@ -3,17 +3,17 @@
  * either side, once a minute, and after a failure with a growing pause. `catalog-sync.ts` does one comparison.
  */
 import { LeadershipLost, NoLeader, Stopped } from '../../errors.ts'
+import type { Level } from '../../format-versions.ts'
 import type { Io } from '../../io/io.ts'
-import type { Level } from '../../levels.ts'
 import { Reconciler } from '../../lib/reconciler.ts'
 import { consulServiceId, type Millis, type NodeDefinition } from '../../model.ts'
 import type { Command } from '../../store/command.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { AccessControl } from '../acl/access-control.ts'
+import type { Freshness, ReadResult, WriteResult } from '../agent-api.ts'
 import type { Deadlines } from '../deadlines.ts'
-import { cutOffCheckId, type SyncFault, SyncReport } from '../members/sync-faults.ts'
+import { cutOffCheckId, type SyncFault, SyncReport } from '../members/sync-problems.ts'
 import type { Replication } from '../rpc/replication.ts'
-import type { Freshness, ReadResult, WriteResult } from '../surface.ts'
 import { AcceptedRegistrations } from './accepted-registrations.ts'
 import { CatalogSync } from './catalog-sync.ts'
 import type { LocalState } from './local-state.ts'
@@ -42,7 +42,7 @@ interface AntiEntropyOptions {
   write(command: Command, tokenKey: string): Promise<WriteResult>
   acl: Pick<AccessControl, 'ownKey' | 'accessorOf' | 'digest' | 'tokens'>
   hasCertificateEnded(): boolean
-  /** Sets the gossip tag `sync` (`members/sync-faults.ts`). */
+  /** Sets the gossip tag `sync` (`members/sync-problems.ts`). */
   tell(tag: string | undefined): void
 }
 

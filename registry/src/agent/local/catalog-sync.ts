@@ -7,10 +7,10 @@
  * accepted (`accepted-registrations.ts`). It never stands in for a token that exists and is denied.
  */
 
-import { containerPhase } from '../../api/container-marks.ts'
+import { containerPhase } from '../../api/container-meta.ts'
 import { AclNotFound, NoLeader, PermissionDenied, Refused, Stopped } from '../../errors.ts'
+import { type Level, newerApiLevel, newestLevel } from '../../format-versions.ts'
 import type { Log } from '../../io/io.ts'
-import { type Level, newerApiLevel, newestLevel } from '../../levels.ts'
 import {
   type Check,
   type CheckId,
@@ -24,10 +24,10 @@ import {
   serfHealthId,
 } from '../../model.ts'
 import type { Command } from '../../store/command.ts'
-import { newerServiceFields } from '../../store/level-fields.ts'
+import { newerServiceFields } from '../../store/format-fields.ts'
 import type { CatalogReads, StoreView } from '../../store/view.ts'
 import type { AccessControl } from '../acl/access-control.ts'
-import type { LocalSurface } from '../surface.ts'
+import type { LocalSurface } from '../agent-api.ts'
 import type { AcceptedRegistrations } from './accepted-registrations.ts'
 import type { LocalState } from './local-state.ts'
 import type { Registered } from './registration-notes.ts'

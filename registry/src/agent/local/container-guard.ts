@@ -14,7 +14,7 @@
  * for the same word before it answers with this host's containers, where a registrator has given it in the last run.
  */
 
-import { dockerCheckHours, dockerCheckId, isUnconfirmed, markOf, unconfirmedOutput } from '../../api/container-marks.ts'
+import { dockerCheckHours, dockerCheckId, isUnconfirmed, markOf, unconfirmedOutput } from '../../api/container-meta.ts'
 import type { CheckDefinition } from '../../health/check-definition.ts'
 import type { Io } from '../../io/io.ts'
 import {

@@ -6,7 +6,7 @@
 import type { CheckDefinition } from '../../health/check-definition.ts'
 import type { CheckId, CheckStatus, ServiceDefinition, ServiceId } from '../../model.ts'
 import type { AccessControl } from '../acl/access-control.ts'
-import type { LocalCheck, LocalService, LocalSurface } from '../surface.ts'
+import type { LocalCheck, LocalService, LocalSurface } from '../agent-api.ts'
 import type { AntiEntropy } from './anti-entropy.ts'
 import type { LocalState } from './local-state.ts'
 

@@ -7,9 +7,9 @@ import { addressText } from '../../io/address.ts'
 import type { Io } from '../../io/io.ts'
 import { LogThrottle } from '../../io/log-throttle.ts'
 import type { Member } from '../../model.ts'
+import type { Pool } from '../agent-api.ts'
 import type { AgentOptions } from '../agent-options.ts'
 import { serverOf } from '../servers/bootstrap.ts'
-import type { Pool } from '../surface.ts'
 import { addressMismatch } from './address-mismatch.ts'
 
 const memberWords = { join: 'Join', leave: 'Leave', failed: 'Failed', update: 'Update', reap: 'Reap' } as const

@@ -1,7 +1,7 @@
 /** Counts the events of both gossip pools: joins, leaves, failures, suspicions and user events. */
 import type { GossipEvent } from '../../gossip/gossip.ts'
 import type { Millis } from '../../model.ts'
-import type { Pool } from '../surface.ts'
+import type { Pool } from '../agent-api.ts'
 
 /** Serf's FlapTimeout: a member that fails and rejoins within this has flapped. */
 const flapWithin: Millis = 60_000

@@ -2,8 +2,8 @@
 import type { Gossip } from '../../gossip/gossip.ts'
 import { addressText } from '../../io/address.ts'
 import type { Replica } from '../../replica/replica.ts'
+import type { LocalSurface } from '../agent-api.ts'
 import type { Replication } from '../rpc/replication.ts'
-import type { LocalSurface } from '../surface.ts'
 
 interface Pool {
   gossip: Gossip

@@ -4,8 +4,8 @@ import { unpack } from 'msgpackr/unpack'
 import { BadRequest } from '../../errors.ts'
 import type { Millis, PreparedQueryService } from '../../model.ts'
 import { expectRecord, validatePreparedQueryService } from '../../store/command-validation.ts'
+import type { QueryParameters, QueryResult } from '../agent-api.ts'
 import { parseFields } from '../rpc/parse-fields.ts'
-import type { QueryParameters, QueryResult } from '../surface.ts'
 import type { Queries } from './queries.ts'
 
 /** How long a query by name may search other datacenters from here. */

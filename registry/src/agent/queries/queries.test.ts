@@ -3,7 +3,7 @@ import { check, coordinate, Log, node, preparedQuery, service } from '../../../t
 import { DatacenterLost } from '../../errors.ts'
 import { Random } from '../../io/random.ts'
 import type { Millis, PreparedQueryService } from '../../model.ts'
-import type { ForwardedQuery, QueryParameters, QueryResult } from '../surface.ts'
+import type { ForwardedQuery, QueryParameters, QueryResult } from '../agent-api.ts'
 import { Queries } from './queries.ts'
 
 type Ask = (datacenter: string, errand: ForwardedQuery, within: Millis) => Promise<QueryResult | undefined>

@@ -17,7 +17,7 @@ import type {
 } from '../../model.ts'
 import { isTemplate, parseQueryId } from '../../store/prepared-queries.ts'
 import type { CatalogReads, StoreView } from '../../store/view.ts'
-import type { DatacentersSurface, QueriesSurface, QueryParameters, QueryResult, QueryRights } from '../surface.ts'
+import type { DatacentersSurface, QueriesSurface, QueryParameters, QueryResult, QueryRights } from '../agent-api.ts'
 import { QueryTemplate } from './query-template.ts'
 import { sortByRoundTrip } from './sort-by-round-trip.ts'
 

@@ -47,9 +47,9 @@ import {
 import { bytesLevel, readResult, writtenResult } from '../../store/kv/value-encoding.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { WriteId } from '../../store/write-deduplication.ts'
+import type { WriteResult } from '../agent-api.ts'
 import type { Deadlines } from '../deadlines.ts'
 import { CommandTimings } from '../metrics/command-timings.ts'
-import type { WriteResult } from '../surface.ts'
 import type { Replication } from './replication.ts'
 import type { RpcChannel } from './rpc-channel.ts'
 

@@ -19,11 +19,11 @@
  * tells by how much. Entries of another cluster are not applied, unless all known servers belong to that one.
  */
 import { Refused, Stopped } from '../../errors.ts'
+import { firstLevel, type Level, newestLevel } from '../../format-versions.ts'
 import { addressText, parseAddress } from '../../io/address.ts'
 import type { Io } from '../../io/io.ts'
 import { LogThrottle } from '../../io/log-throttle.ts'
 import { TimeSlice } from '../../io/time-slice.ts'
-import { firstLevel, type Level, newestLevel } from '../../levels.ts'
 import type { Address, Index, Millis, NodeId, Term } from '../../model.ts'
 import type { DefaultPolicy } from '../acl/access-control.ts'
 import type { Deadlines } from '../deadlines.ts'

@@ -4,9 +4,9 @@
  * packed reply. Sends committed entries only, without secrets, and none to an observer whose log has another history.
  */
 import { Busy, NoLeader, Refused, Stopped } from '../../errors.ts'
+import { firstLevel, type Level } from '../../format-versions.ts'
 import { inBatches } from '../../io/batches.ts'
 import type { Io } from '../../io/io.ts'
-import { firstLevel, type Level } from '../../levels.ts'
 import type { Index, Millis, NodeId } from '../../model.ts'
 import type { Replica } from '../../replica/replica.ts'
 import { aclLevel } from '../../store/acl/acl-commands.ts'

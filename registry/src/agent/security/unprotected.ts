@@ -1,6 +1,6 @@
 /** Security for agents that cannot make certificates, as in simulations: the cluster stays as open as configured. */
 import { Refused } from '../../errors.ts'
-import type { SecuritySurface } from '../surface.ts'
+import type { SecuritySurface } from '../agent-api.ts'
 
 export function unprotected(): SecuritySurface {
   const refuse = async () => {

@@ -10,7 +10,7 @@ import type { AutopilotConfiguration, Index, MemberStatus, Millis, NodeId } from
 import type { Configuration, Server } from '../../raft/message.ts'
 import { majority } from '../../raft/quorum.ts'
 import type { ServerState } from '../../replica/replica-status.ts'
-import type { HealthReport, ServerHealth } from '../surface.ts'
+import type { HealthReport, ServerHealth } from '../agent-api.ts'
 
 /** A server as gossip knows it. */
 export interface GossipState {

@@ -10,8 +10,8 @@ import { addressText } from '../../io/address.ts'
 import type { Io } from '../../io/io.ts'
 import { type Address, isLive, type Member, type Millis, type NodeId } from '../../model.ts'
 import type { Configuration } from '../../raft/message.ts'
+import type { Pool } from '../agent-api.ts'
 import type { RpcChannel } from '../rpc/rpc-channel.ts'
-import type { Pool } from '../surface.ts'
 import type { JoinAttempts } from './join-attempts.ts'
 
 /** Asks a server to promise that only `by` bootstraps the cluster. */

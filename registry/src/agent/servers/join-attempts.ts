@@ -5,9 +5,9 @@
  */
 import { addressText } from '../../io/address.ts'
 import type { Address, Millis } from '../../model.ts'
+import type { Pool } from '../agent-api.ts'
 import { JoinRefused } from '../members/gossip-pool.ts'
 import { UnknownHost } from '../members/join-targets.ts'
-import type { Pool } from '../surface.ts'
 
 /**
  * How long a join target may be silent before this server bootstraps a cluster without it. An attempt must have failed after this

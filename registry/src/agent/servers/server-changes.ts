@@ -16,7 +16,7 @@ import {
 import type { Configuration, Server, ServerChange, ServerId } from '../../raft/message.ts'
 import { unheardMajority } from '../../replica/majority.ts'
 import type { StoreView } from '../../store/view.ts'
-import { knownLevel } from '../levels/agent-levels.ts'
+import { knownLevel } from '../format-versions/agent-formats.ts'
 import { withoutStaleNames } from '../members/stale-names.ts'
 import { deadServers } from './autopilot.ts'
 import { serverOf } from './bootstrap.ts'

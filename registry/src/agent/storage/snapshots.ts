@@ -7,8 +7,8 @@ import type { Io } from '../../io/io.ts'
 import type { Index, Millis, Term } from '../../model.ts'
 import type { Command } from '../../store/command.ts'
 import type { ReplacementProgress } from '../../store/replacement.ts'
+import type { SnapshotsSurface, SpooledFile, StateSource, WriteResult } from '../agent-api.ts'
 import type { Replication } from '../rpc/replication.ts'
-import type { SnapshotsSurface, SpooledFile, StateSource, WriteResult } from '../surface.ts'
 
 type Write = (command: Command) => Promise<Pick<WriteResult, 'index'>>
 

@@ -1,6 +1,6 @@
 /** `events`: what happened in the cluster. With -f it goes on, even if the agent restarts. */
 
-import { containerPhase } from '../../api/container-marks.ts'
+import { containerPhase } from '../../api/container-meta.ts'
 import { causeInWords } from '../../api/event-causes.ts'
 import type { ClusterEventShape } from '../../api/shapes.ts'
 import { nextIndex, type QueryOptions, type ReadResult, UnexpectedAnswer } from '../../client/client.ts'

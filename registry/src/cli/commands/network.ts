@@ -1,6 +1,6 @@
 /** `network`: the hosts of the private network, and which of them reach each other. */
 
-import { placeText, projectOverviews } from '../../api/project-words.ts'
+import { placeText, projectOverviews } from '../../api/project-text.ts'
 import { readProjects } from '../../api/projects.ts'
 import type { ServiceEntryShape } from '../../api/shapes.ts'
 import { privateNetworkService } from '../../model.ts'

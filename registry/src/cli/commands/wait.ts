@@ -3,7 +3,7 @@
  * restart, the catalog of an agent without a leader may still list instances that are gone.
  */
 
-import { containerPhase, markOf } from '../../api/container-marks.ts'
+import { containerPhase, markOf } from '../../api/container-meta.ts'
 import type { ServiceEntryShape } from '../../api/shapes.ts'
 import { type Client, nextIndex, type QueryOptions, UnexpectedAnswer } from '../../client/client.ts'
 import { follow, pollWait } from '../../client/follow.ts'

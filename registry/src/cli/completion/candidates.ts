@@ -5,8 +5,8 @@ import type { ConnectOptions, Environment } from '../../client/node/connect-opti
 import { readConnectOptions } from '../../client/node/connection-flags.ts'
 import type { Flag } from '../../formats/flags.ts'
 import type { Millis } from '../../model.ts'
+import { flagsOf, parseWords } from '../command-args.ts'
 import type { CommandEntry, CommandTable } from '../command-table.ts'
-import { flagsOf, parseWords } from '../command-words.ts'
 import { commandIn, subcommandsOf } from '../help.ts'
 import { argumentValues, type Candidate, flagValueSource, type ValueSource } from './value-sources.ts'
 

@@ -3,7 +3,7 @@
 import { reachableAddresses } from '../../config/addresses/agent-addresses.ts'
 import { hostAddresses } from '../../config/addresses/host-addresses.ts'
 import { hostSystem } from '../../config/host-system.ts'
-import { agentPlace, isInContainer } from './agent-place.ts'
+import { agentPlace, isInContainer } from './agent-location.ts'
 import { withAgent } from './cluster-problems.ts'
 import { type DoctorCheck, type Finding, ok, skipped } from './finding.ts'
 

@@ -6,7 +6,7 @@ import type { AgentConfig } from '../../config/agent-config.ts'
 import { addressText } from '../../io/address.ts'
 import { listed } from '../../lib/counts.ts'
 import { unservedTitle } from '../unserved-agent.ts'
-import { isOwnAddress } from './agent-place.ts'
+import { isOwnAddress } from './agent-location.ts'
 import { type AgentAnswer, type DoctorCheck, type Finding, isRollcall, ok } from './finding.ts'
 import { configOf, localAgents } from './local-agents.ts'
 

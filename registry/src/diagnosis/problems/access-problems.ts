@@ -4,12 +4,12 @@
  */
 import { anonymousAccessor } from '../../acl/model.ts'
 import { tokenRules } from '../../acl/token-authorizer.ts'
-import type { AgentSurface } from '../../agent/surface.ts'
+import type { AgentSurface } from '../../agent/agent-api.ts'
 import { listed } from '../../lib/counts.ts'
 import { securityStages } from '../../store/cluster-security.ts'
 import type { ClusterState, ClusterSurface } from '../cluster-state.ts'
 import { policyAddress, tokenAddress } from '../links.ts'
-import { subjectWords } from '../permission-words.ts'
+import { subjectWords } from '../permission-text.ts'
 import { code, phrase } from '../phrase.ts'
 import type { Problem } from './problem.ts'
 

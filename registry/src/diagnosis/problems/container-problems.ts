@@ -1,5 +1,5 @@
 /** Containers that should be instances and are none, from the notices of registrators: they have crashed, or the agent refuses them. */
-import { containerNotices, markOf } from '../../api/container-marks.ts'
+import { containerNotices, markOf } from '../../api/container-meta.ts'
 import type { Notice } from '../../api/notices.ts'
 import { count, shortened } from '../../lib/counts.ts'
 import { shellWord } from '../../lib/shell-word.ts'

@@ -1,6 +1,6 @@
 /** Hosts that are silent, cannot write, are in maintenance or fail a check of their own, each with what that does to its instances. */
 
-import { cutOffCheckId, type SyncFault } from '../../agent/members/sync-faults.ts'
+import { cutOffCheckId, type SyncFault } from '../../agent/members/sync-problems.ts'
 import { count, shortened } from '../../lib/counts.ts'
 import { shellWord } from '../../lib/shell-word.ts'
 import type { Check, NodeName } from '../../model.ts'

@@ -4,7 +4,7 @@
  * Neither does a container that waits for its first health check, unless that takes very long.
  */
 
-import { isStarting, isUnconfirmed } from '../../api/container-marks.ts'
+import { isStarting, isUnconfirmed } from '../../api/container-meta.ts'
 import { count, shortened } from '../../lib/counts.ts'
 import { shellWord } from '../../lib/shell-word.ts'
 import type { Check, Millis } from '../../model.ts'

@@ -1,5 +1,5 @@
 /** Names that programs have been asking DNS for in vain for minutes. A service that has a problem of its own gets no second one. */
-import { markOf } from '../../api/container-marks.ts'
+import { markOf } from '../../api/container-meta.ts'
 import { count, shortened } from '../../lib/counts.ts'
 import { shellWord } from '../../lib/shell-word.ts'
 import type { ClusterState } from '../cluster-state.ts'

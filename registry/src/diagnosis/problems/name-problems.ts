@@ -1,5 +1,5 @@
 /** Names that may lead to the wrong application, and programs that still ask for former names. */
-import { markOf } from '../../api/container-marks.ts'
+import { markOf } from '../../api/container-meta.ts'
 import { count, shortened } from '../../lib/counts.ts'
 import { shellWord } from '../../lib/shell-word.ts'
 import type { Service } from '../../model.ts'

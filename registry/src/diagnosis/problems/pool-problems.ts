@@ -1,5 +1,5 @@
 /** Agents that do not reach each other, or do not let each other in, as this agent finds it. */
-import type { PoolFaults } from '../../agent/surface.ts'
+import type { PoolFaults } from '../../agent/agent-api.ts'
 import { addressText, parseAddress } from '../../io/address.ts'
 import { shortened } from '../../lib/counts.ts'
 import { shellWord } from '../../lib/shell-word.ts'

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { assertMentions } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { PageReader } from '../../../test/web/page-reader.ts'
-import { notAnsweredYetOutput } from '../../api/container-marks.ts'
+import { notAnsweredYetOutput } from '../../api/container-meta.ts'
 import { NoLeader } from '../../errors.ts'
 import type { Member } from '../../model.ts'
 

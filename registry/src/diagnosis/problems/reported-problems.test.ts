@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { assertMentions } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { PageReader } from '../../../test/web/page-reader.ts'
-import { startingOutput } from '../../api/container-marks.ts'
+import { startingOutput } from '../../api/container-meta.ts'
 import { clusterState } from '../cluster-state.ts'
 import { reportedProblems } from './reported-problems.ts'
 

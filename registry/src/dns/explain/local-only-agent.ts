@@ -2,7 +2,7 @@
  * An agent that asks no other server when it answers DNS, and notes where it would have: for pages that follow each change, and must
  * neither wait nor send anything.
  */
-import type { AgentSurface } from '../../agent/surface.ts'
+import type { AgentSurface } from '../../agent/agent-api.ts'
 import { NoLeader, NoPath } from '../../errors.ts'
 import type { AnsweringAgent } from '../agent-sources.ts'
 import type { RecursorLookup } from '../recursors/recursors.ts'

@@ -1,5 +1,5 @@
 /** Decides whether an NXDOMAIN name is a cluster name that a program needs, and which part of it is missing. */
-import type { AgentSurface } from '../../agent/surface.ts'
+import type { AgentSurface } from '../../agent/agent-api.ts'
 import { askedInstances, portNameIn } from '../../api/port-names.ts'
 import { Refused } from '../../errors.ts'
 import type { Name } from '../../formats/dns/message.ts'

@@ -2,7 +2,7 @@
  * Consul's `dns_config.max_stale` (and `allow_stale`): when the leader was last heard longer ago than that, it is asked before the
  * next stage answers from the store. Without a leader the reply is SERVFAIL: the client may ask another server.
  */
-import type { AgentSurface } from '../../agent/surface.ts'
+import type { AgentSurface } from '../../agent/agent-api.ts'
 import { encode } from '../../formats/dns/codec.ts'
 import { rcodes, type Transport } from '../../formats/dns/message.ts'
 import type { Millis } from '../../model.ts'

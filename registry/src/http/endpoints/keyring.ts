@@ -1,6 +1,6 @@
 /** `/v1/operator/keyring`: lists and changes the keys of gossip encryption on all members. */
 
-import type { AgentSurface, KeyChange, KeyOperation, KeyReport } from '../../agent/surface.ts'
+import type { AgentSurface, KeyChange, KeyOperation, KeyReport } from '../../agent/agent-api.ts'
 import type { KeyringShape } from '../../api/shapes.ts'
 import { BadRequest, Refused } from '../../errors.ts'
 import { readBody } from '../body.ts'

@@ -1,6 +1,6 @@
 /** `/v1/operator/raft/` and `/v1/operator/autopilot/`: the Raft servers, and how Autopilot adds and removes them. */
 
-import type { ClockDifference, HealthReport, RaftServer, ServerHealth } from '../../agent/surface.ts'
+import type { ClockDifference, HealthReport, RaftServer, ServerHealth } from '../../agent/agent-api.ts'
 import type {
   AutopilotHealthShape,
   AutopilotShape,

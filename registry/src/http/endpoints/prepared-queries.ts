@@ -4,8 +4,8 @@
  * but only with a value: Go's clients send every field that they know, empty or not.
  */
 
+import type { ReadResult } from '../../agent/agent-api.ts'
 import { validateTemplate } from '../../agent/queries/queries.ts'
-import type { ReadResult } from '../../agent/surface.ts'
 import type { PreparedQueryShape, QueryExecutionShape } from '../../api/shapes.ts'
 import { type BadRequest, NotFound, Refused } from '../../errors.ts'
 import { parseDuration } from '../../formats/duration.ts'

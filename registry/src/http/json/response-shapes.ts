@@ -3,7 +3,7 @@
  * fields differs between endpoints, and clients in strictly typed languages depend on it: each shape follows recorded
  * answers of Consul 1.8, with fields of later versions added.
  */
-import type { LocalCheck } from '../../agent/surface.ts'
+import type { LocalCheck } from '../../agent/agent-api.ts'
 import { consulPort } from '../../api/port-names.ts'
 import { sorted } from '../../formats/encode-json.ts'
 import type {

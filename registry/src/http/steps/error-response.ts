@@ -4,7 +4,7 @@
  */
 
 import { isNameSecret, needText, refusalMessage } from '../../acl/refusal-message.ts'
-import type { TokenAccess } from '../../agent/surface.ts'
+import type { TokenAccess } from '../../agent/agent-api.ts'
 import {
   AclNotFound,
   BadRequest,

@@ -2,7 +2,7 @@
  * Scripts wait until `/v1/status/leader` names a leader, and then use the token of `acl.tokens.initial_management`. The leader makes
  * that token a moment after its election, and other agents have it later still. Requests that come between the two are held.
  */
-import type { AgentSurface } from '../../agent/surface.ts'
+import type { AgentSurface } from '../../agent/agent-api.ts'
 import type { Millis } from '../../model.ts'
 import type { Topic } from '../../store/view.ts'
 import type { Step } from '../endpoint.ts'

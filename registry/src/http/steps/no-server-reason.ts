@@ -2,8 +2,9 @@
  * Why an agent has reached no server, for callers whose tokens it cannot check for that reason. It names only the
  * addresses of servers, which `/v1/status/peers` tells everybody.
  */
-import { syncFaultOf } from '../../agent/members/sync-faults.ts'
-import type { AgentSurface } from '../../agent/surface.ts'
+
+import type { AgentSurface } from '../../agent/agent-api.ts'
+import { syncFaultOf } from '../../agent/members/sync-problems.ts'
 import { triedReasons } from '../../gossip/isolation.ts'
 import { count, listed, shortened } from '../../lib/counts.ts'
 import { isLive } from '../../model.ts'

@@ -2,8 +2,8 @@
  * A registrator whose token is refused cannot send notices, so the agent makes this one. Its texts are the agent's own, since the
  * client has no permission. It ends with the registrator's next requests once none is refused any more, or with the lease of notices.
  */
-import type { AgentSurface } from '../../agent/surface.ts'
-import { containerNotices } from '../../api/container-marks.ts'
+import type { AgentSurface } from '../../agent/agent-api.ts'
+import { containerNotices } from '../../api/container-meta.ts'
 import type { Notice } from '../../api/notices.ts'
 import { BadRequest } from '../../errors.ts'
 import type { Millis } from '../../model.ts'

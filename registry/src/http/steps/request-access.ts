@@ -1,7 +1,7 @@
 /** Access control for requests: whether a token has what the row of an endpoint needs, and the agent as that token may use it. */
 import type { Authorizer } from '../../acl/access.ts'
-import { restrictedSurface } from '../../agent/acl/restricted-surface.ts'
-import type { AgentSurface, TokenAccess } from '../../agent/surface.ts'
+import { restrictedSurface } from '../../agent/acl/authorized-api.ts'
+import type { AgentSurface, TokenAccess } from '../../agent/agent-api.ts'
 import { AclNotFound, NoTokensYet, PermissionDenied } from '../../errors.ts'
 import type { ApiContext, EndpointCall } from '../endpoint.ts'
 import { RequestLimit } from '../request-limit.ts'

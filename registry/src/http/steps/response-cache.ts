@@ -3,7 +3,7 @@
  * read. Freshness is still established for every request.
  */
 
-import type { Freshness, ReadResult } from '../../agent/surface.ts'
+import type { Freshness, ReadResult } from '../../agent/agent-api.ts'
 import { BoundedCache } from '../../lib/bounded-cache.ts'
 import type { Topic } from '../../store/view.ts'
 import type { Answer, EndpointCall } from '../endpoint.ts'

@@ -1,7 +1,7 @@
 /** Commands that change access control, from `aclLevel` on. The state checks names and references; the faces check everything else. */
 
 import type { AclPolicyDefinition, AclRoleDefinition, AclTokenDefinition, Grants } from '../../acl/model.ts'
-import type { Level } from '../../levels.ts'
+import type { Level } from '../../format-versions.ts'
 import type { Index, Millis } from '../../model.ts'
 import {
   expectBoolean,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { aclPolicy, aclRole, aclToken, aclUuid, bytesOf, EventLog } from '../../../test/store/samples.ts'
 import { anonymousAccessor, managementPolicyId } from '../../acl/model.ts'
-import { newestLevel } from '../../levels.ts'
+import { newestLevel } from '../../format-versions.ts'
 import type { Command } from '../command.ts'
 import { Store } from '../store.ts'
 

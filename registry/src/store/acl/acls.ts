@@ -20,10 +20,10 @@ import {
   managementPolicyId,
   readOnlyPolicyId,
 } from '../../acl/model.ts'
-import { type Level, newerApiLevel } from '../../levels.ts'
+import { type Level, newerApiLevel } from '../../format-versions.ts'
 import type { Index, Millis } from '../../model.ts'
 import type { Result } from '../command.ts'
-import { newerGrantFields, newerTokenFields } from '../level-fields.ts'
+import { newerGrantFields, newerTokenFields } from '../format-fields.ts'
 import type { StateChange } from '../state-changes.ts'
 import { folded, Table } from '../table.ts'
 import type { Watchers } from '../watchers.ts'

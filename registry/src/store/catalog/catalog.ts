@@ -4,7 +4,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util'
-import { type Level, newerApiLevel } from '../../levels.ts'
+import { type Level, newerApiLevel } from '../../format-versions.ts'
 import {
   type Check,
   type CheckId,
@@ -19,7 +19,7 @@ import {
   serfHealthId,
 } from '../../model.ts'
 import type { Command, Result } from '../command.ts'
-import { newerCheckFields, newerServiceFields } from '../level-fields.ts'
+import { newerCheckFields, newerServiceFields } from '../format-fields.ts'
 import type { StateChange } from '../state-changes.ts'
 import type { Watchers } from '../watchers.ts'
 import { ChangeIndexes, type ChangeIndexesState } from './change-indexes.ts'

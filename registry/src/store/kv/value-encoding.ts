@@ -2,7 +2,7 @@
  * Values of keys in commands and results, as they are sent and stored. Inside the process they are bytes. Release 0.1.0 knows
  * them only as base64 text, so they are written as text while the cluster is at level 1. Both forms are read at every level.
  */
-import type { Level } from '../../levels.ts'
+import type { Level } from '../../format-versions.ts'
 import type { Base64 } from '../../model.ts'
 import { aclLevel } from '../acl/acl-commands.ts'
 import { eventsLevel } from '../cluster-events.ts'

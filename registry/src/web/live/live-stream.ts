@@ -7,7 +7,7 @@
  */
 import { isDeepStrictEqual } from 'node:util'
 import { crc32 } from 'node:zlib'
-import type { AgentSurface } from '../../agent/surface.ts'
+import type { AgentSurface } from '../../agent/agent-api.ts'
 import { Stopped } from '../../errors.ts'
 import type { Clock } from '../../io/io.ts'
 import type { Millis } from '../../model.ts'

@@ -1,6 +1,6 @@
 /** Checks with their output, those that do not pass first. Those that pass are folded. */
 
-import { isStarting } from '../../api/container-marks.ts'
+import { isStarting } from '../../api/container-meta.ts'
 import { toneOf } from '../../diagnosis/health.ts'
 import { outputLine, plainOutput } from '../../diagnosis/output-line.ts'
 import { count } from '../../lib/counts.ts'

@@ -1,5 +1,5 @@
 /** Commands to paste into a shell, where names and addresses of users are only text. */
-import type { AgentSurface } from '../../agent/surface.ts'
+import type { AgentSurface } from '../../agent/agent-api.ts'
 import { addressText } from '../../io/address.ts'
 
 /** Addresses on which the HTTP API listens; without those of Unix sockets. */

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
-import { drainingOutput, startedCause, startingOutput } from '../../api/container-marks.ts'
+import { drainingOutput, startedCause, startingOutput } from '../../api/container-meta.ts'
 import type { ClusterEvent } from '../../model.ts'
 import { eventList } from './event-list.ts'
 

@@ -1,8 +1,8 @@
 /** Why access control refused something: which token asked, what it lacks, and which rule said no. */
 import type { Need } from '../../acl/access.ts'
 import { isNameSecret } from '../../acl/refusal-message.ts'
-import type { TokenAccess } from '../../agent/surface.ts'
-import { allowingRule, needWords } from '../../diagnosis/permission-words.ts'
+import type { TokenAccess } from '../../agent/agent-api.ts'
+import { allowingRule, needWords } from '../../diagnosis/permission-text.ts'
 import type { PermissionDenied } from '../../errors.ts'
 import { type Content, type Html, html } from '../html.ts'
 import type { Page } from '../page.ts'

@@ -1,6 +1,6 @@
 /** Rules of access control in words. */
 import type { Rule } from '../../acl/rules.ts'
-import { levelWords, subjectWords } from '../../diagnosis/permission-words.ts'
+import { levelWords, subjectWords } from '../../diagnosis/permission-text.ts'
 import { type Html, html } from '../html.ts'
 
 /** @param sourceOf links to where a rule stands; absent: it is said in words */

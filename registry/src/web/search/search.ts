@@ -3,7 +3,7 @@
  * reads the rows anew: that takes milliseconds, and an index would cost every agent memory for a page that nobody looks at.
  */
 
-import type { AgentSurface, SelfSurface, StateSurface } from '../../agent/surface.ts'
+import type { AgentSurface, SelfSurface, StateSurface } from '../../agent/agent-api.ts'
 import { withoutSecrets } from '../../api/secrets.ts'
 import type { Tone } from '../../diagnosis/health.ts'
 import { healthOf } from '../../diagnosis/health.ts'

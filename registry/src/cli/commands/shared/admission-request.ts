@@ -4,7 +4,7 @@
  */
 import { X509Certificate } from 'node:crypto'
 import { connect, createSecureContext, type DetailedPeerCertificate, type PeerCertificate } from 'node:tls'
-import type { Admission } from '../../../agent/surface.ts'
+import type { Admission } from '../../../agent/agent-api.ts'
 import { certificateFacts } from '../../../certificates/certificate-facts.ts'
 import { transport } from '../../../client/node/transport.ts'
 import { parseAddress } from '../../../io/address.ts'

@@ -2,7 +2,7 @@
 
 import type { Access } from '../../../acl/access.ts'
 import type { AclView } from '../../../acl/model.ts'
-import type { StateSurface } from '../../../agent/surface.ts'
+import type { StateSurface } from '../../../agent/agent-api.ts'
 import { BadRequest, PermissionDenied, Refused } from '../../../errors.ts'
 import { type AclCommand, aclLevel } from '../../../store/acl/acl-commands.ts'
 import { parseUuid } from '../../../store/uuid.ts'

@@ -9,7 +9,7 @@ import {
 } from '../../../acl/model.ts'
 import type { AclTokenShape, ExpandedTokenShape } from '../../../api/acl-shapes.ts'
 import { AclNotFound, BadRequest, Refused } from '../../../errors.ts'
-import { newerApiLevel } from '../../../levels.ts'
+import { newerApiLevel } from '../../../format-versions.ts'
 import { folded } from '../../../store/table.ts'
 import { parseUuid } from '../../../store/uuid.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'

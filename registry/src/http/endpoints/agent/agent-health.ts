@@ -1,6 +1,6 @@
 /** `/v1/agent/health/service/`: the health of a local service as one word and a status code, for load balancers. */
 
-import type { AgentSurface, LocalCheck, SelfSurface } from '../../../agent/surface.ts'
+import type { AgentSurface, LocalCheck, SelfSurface } from '../../../agent/agent-api.ts'
 import { Refused } from '../../../errors.ts'
 import { isMaintenance } from '../../../health/worst-status.ts'
 import type { ServiceDefinition } from '../../../model.ts'

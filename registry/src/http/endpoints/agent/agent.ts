@@ -3,8 +3,8 @@
  * members as gossip reports them, and operations on the agent itself: join, leave, reload.
  */
 
+import type { AgentSurface, MembersSurface, SelfSurface, StateSurface } from '../../../agent/agent-api.ts'
 import { hostTokenAccessors } from '../../../agent/security/host-tokens.ts'
-import type { AgentSurface, MembersSurface, SelfSurface, StateSurface } from '../../../agent/surface.ts'
 import type { AgentServiceShape, CheckShape, MemberShape, SelfShape } from '../../../api/shapes.ts'
 import { BadRequest, NotFound, PermissionDenied, Refused } from '../../../errors.ts'
 import { encode } from '../../../formats/encode-json.ts'

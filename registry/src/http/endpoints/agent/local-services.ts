@@ -1,5 +1,5 @@
 /** Services and checks registered at this agent, in the order and form that the endpoints need. */
-import type { AgentSurface, LocalCheck } from '../../../agent/surface.ts'
+import type { AgentSurface, LocalCheck } from '../../../agent/agent-api.ts'
 import type { ServiceDefinition, ServiceId } from '../../../model.ts'
 
 /** The fields of the rows for these services and checks. */

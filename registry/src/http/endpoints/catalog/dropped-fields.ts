@@ -1,6 +1,6 @@
 /** Logs, once for each field, the fields of an accepted registration that the catalog does not keep. */
 
-import { newerApiLevel } from '../../../levels.ts'
+import { newerApiLevel } from '../../../format-versions.ts'
 import type { EndpointCall } from '../../endpoint.ts'
 
 type Row = 'node' | 'service' | 'check'

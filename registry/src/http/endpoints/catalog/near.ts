@@ -4,8 +4,8 @@
  * answer: a change of them wakes no blocking query.
  */
 
+import type { SelfSurface, StateSurface } from '../../../agent/agent-api.ts'
 import { sortByRoundTrip } from '../../../agent/queries/sort-by-round-trip.ts'
-import type { SelfSurface, StateSurface } from '../../../agent/surface.ts'
 import type { NodeName } from '../../../model.ts'
 
 /**

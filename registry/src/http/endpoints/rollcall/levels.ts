@@ -1,6 +1,6 @@
 /** `/v1/rollcall/levels`: which formats the cluster uses, which builds its agents run, and what keeps it from the next level. */
 
-import type { LevelStatus } from '../../../agent/surface.ts'
+import type { LevelStatus } from '../../../agent/agent-api.ts'
 import type { LevelsShape } from '../../../api/shapes.ts'
 import type { Endpoints } from '../../endpoint.ts'
 import { whileAclEnabled } from '../../permissions.ts'

@@ -1,6 +1,6 @@
 /** `/v1/rollcall/names`: how the cluster names the services of containers, and which application has a name. */
 
-import { isNamingScheme, markOf, namingSchemes } from '../../../api/container-marks.ts'
+import { isNamingScheme, markOf, namingSchemes } from '../../../api/container-meta.ts'
 import type { NameClaimsShape, NamesShape } from '../../../api/shapes.ts'
 import { BadRequest, Refused } from '../../../errors.ts'
 import { rfc3339Time } from '../../../formats/go-time.ts'

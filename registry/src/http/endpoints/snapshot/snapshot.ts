@@ -1,9 +1,9 @@
 /** `/v1/snapshot`: saves the whole state as an archive, and replaces the state with that of an archive. */
 
-import type { AgentSurface, StatePart, StateSource } from '../../../agent/surface.ts'
+import type { AgentSurface, StatePart, StateSource } from '../../../agent/agent-api.ts'
 import { BadRequest, Refused } from '../../../errors.ts'
+import { firstLevel, type Level, newerApiLevel } from '../../../format-versions.ts'
 import type { Compression } from '../../../io/io.ts'
-import { firstLevel, type Level, newerApiLevel } from '../../../levels.ts'
 import type { Index, Millis } from '../../../model.ts'
 import { agentKeysPrefix } from '../../../notifications/notification-state.ts'
 import { aclLevel } from '../../../store/acl/acl-commands.ts'

@@ -5,8 +5,8 @@
  */
 
 import { pack } from 'msgpackr/pack'
-import type { StatePart } from '../../../agent/surface.ts'
-import { isNamingScheme } from '../../../api/container-marks.ts'
+import type { StatePart } from '../../../agent/agent-api.ts'
+import { isNamingScheme } from '../../../api/container-meta.ts'
 import { Refused } from '../../../errors.ts'
 import { parseDuration } from '../../../formats/duration.ts'
 import { MessagePackDecoder } from '../../../formats/message-pack-decoder.ts'

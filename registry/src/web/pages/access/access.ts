@@ -12,7 +12,7 @@ import {
 import { tokenRules } from '../../../acl/token-authorizer.ts'
 import { byName } from '../../../diagnosis/cluster-state.ts'
 import { policyLink, roleLink, tokenAddress } from '../../../diagnosis/links.ts'
-import { needWords } from '../../../diagnosis/permission-words.ts'
+import { needWords } from '../../../diagnosis/permission-text.ts'
 import { time } from '../../../diagnosis/phrase.ts'
 import { accessProblems } from '../../../diagnosis/problems/access-problems.ts'
 import { count, listed } from '../../../lib/counts.ts'

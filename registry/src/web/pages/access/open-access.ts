@@ -1,5 +1,5 @@
 /** The page Access while access control is off: what that means, and how it is turned on. */
-import type { AgentSurface } from '../../../agent/surface.ts'
+import type { AgentSurface } from '../../../agent/agent-api.ts'
 import { html } from '../../html.ts'
 import type { Page } from '../../page.ts'
 import { isReachedFromOutside } from '../../parts/commands.ts'

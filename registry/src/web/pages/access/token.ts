@@ -3,7 +3,7 @@ import { type AclToken, anonymousAccessor, managementPolicyId } from '../../../a
 import type { Rule } from '../../../acl/rules.ts'
 import { tokenRules } from '../../../acl/token-authorizer.ts'
 import { tokenAddress } from '../../../diagnosis/links.ts'
-import { needWords } from '../../../diagnosis/permission-words.ts'
+import { needWords } from '../../../diagnosis/permission-text.ts'
 import { time } from '../../../diagnosis/phrase.ts'
 import { html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'

@@ -1,6 +1,6 @@
 /** How a snapshot of everything is taken and put back. */
 
-import type { AgentSurface } from '../../../agent/surface.ts'
+import type { AgentSurface } from '../../../agent/agent-api.ts'
 import type { BackupState, OwnFacts } from '../../../diagnosis/own-facts.ts'
 import { time } from '../../../diagnosis/phrase.ts'
 import { shellWord } from '../../../lib/shell-word.ts'

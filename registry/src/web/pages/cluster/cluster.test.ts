@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { assertMentions } from '../../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import { PageReader } from '../../../../test/web/page-reader.ts'
-import type { LevelStatus, ServerHealth } from '../../../agent/surface.ts'
+import type { LevelStatus, ServerHealth } from '../../../agent/agent-api.ts'
 import { NoLeader } from '../../../errors.ts'
 import type { MemberStatus } from '../../../model.ts'
 

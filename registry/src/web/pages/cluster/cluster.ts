@@ -1,6 +1,6 @@
 /** How the servers agree, how many of them may be lost, and what to do then. Shows what this agent knows while there is no leader. */
 
-import type { AgentSurface, SelfSurface } from '../../../agent/surface.ts'
+import type { AgentSurface, SelfSurface } from '../../../agent/agent-api.ts'
 import { clusterState } from '../../../diagnosis/cluster-state.ts'
 import { isStillOpen } from '../../../diagnosis/problems/access-problems.ts'
 import { count, listed, spelled } from '../../../lib/counts.ts'

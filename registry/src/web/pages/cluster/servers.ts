@@ -1,5 +1,5 @@
 /** The servers as the page Cluster shows them: from the leader's report where there is one, else from what this agent knows. */
-import type { AgentSurface, HealthReport, RaftServer } from '../../../agent/surface.ts'
+import type { AgentSurface, HealthReport, RaftServer } from '../../../agent/agent-api.ts'
 import { byName, hidesHosts, membersByRpcAddress, serverNameAt } from '../../../diagnosis/cluster-state.ts'
 import { isLive } from '../../../model.ts'
 import { majority } from '../../../raft/quorum.ts'

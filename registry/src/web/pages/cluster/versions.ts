@@ -1,5 +1,5 @@
 /** Which versions of Rollcall run, and what keeps the cluster from using the formats of the newest one: `docs/upgrade-and-recover.md`. */
-import type { LevelStatus } from '../../../agent/surface.ts'
+import type { LevelStatus } from '../../../agent/agent-api.ts'
 import { count, shortened } from '../../../lib/counts.ts'
 import { type Html, html } from '../../html.ts'
 import { copyButton } from '../../parts/copy.ts'

@@ -1,7 +1,7 @@
 /** Why DNS answers as it does, as rows of a list: what was left out and by which check, or what may have been meant. */
 
 import type { DnsFacts } from '../../../agent/dns-facts.ts'
-import { isUnconfirmed } from '../../../api/container-marks.ts'
+import { isUnconfirmed } from '../../../api/container-meta.ts'
 import { isAskedFor, portNameIn } from '../../../api/port-names.ts'
 import { shownTag } from '../../../api/secrets.ts'
 import { explainCommand, namesInsteadOfPort } from '../../../diagnosis/dns-names.ts'

@@ -1,6 +1,6 @@
 /** The events that the page's address selects, and the same selection for the API and the command line. */
 
-import { startedCause, startingOutput } from '../../../api/container-marks.ts'
+import { startedCause, startingOutput } from '../../../api/container-meta.ts'
 import { isCrash, isStart } from '../../../diagnosis/event-sentence.ts'
 import { address } from '../../../diagnosis/links.ts'
 import { parseDuration } from '../../../formats/duration.ts'

@@ -5,7 +5,7 @@ import { assertMentions } from '../../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import { PageReader } from '../../../../test/web/page-reader.ts'
 import { plainText } from '../../../../test/web/page-words.ts'
-import { startingOutput } from '../../../api/container-marks.ts'
+import { startingOutput } from '../../../api/container-meta.ts'
 import { eventGroups } from './event-selection.ts'
 
 const minute = 60_000

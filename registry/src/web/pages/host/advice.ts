@@ -1,5 +1,5 @@
 /** Advice for a host that is silent, in maintenance, or without a working registrator. */
-import type { AgentSurface } from '../../../agent/surface.ts'
+import type { AgentSurface } from '../../../agent/agent-api.ts'
 import type { ClusterState, HostState } from '../../../diagnosis/cluster-state.ts'
 import { registratorFault } from '../../../diagnosis/health.ts'
 import { shellWord } from '../../../lib/shell-word.ts'

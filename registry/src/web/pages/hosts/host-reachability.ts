@@ -1,6 +1,6 @@
 /** Which hosts reach each other in the private network of containers, as each of them says in a health check. */
 
-import { type ProjectOverview, placeText, projectOverviews } from '../../../api/project-words.ts'
+import { type ProjectOverview, placeText, projectOverviews } from '../../../api/project-text.ts'
 import { readProjects } from '../../../api/projects.ts'
 import type { HostState, InstanceState } from '../../../diagnosis/cluster-state.ts'
 import { hostLink } from '../../../diagnosis/links.ts'

@@ -1,5 +1,5 @@
 /** Commands that read or write a key, to paste into a shell. */
-import type { AgentSurface } from '../../../agent/surface.ts'
+import type { AgentSurface } from '../../../agent/agent-api.ts'
 import { shellWord } from '../../../lib/shell-word.ts'
 import { agentUrl, curl } from '../../parts/commands.ts'
 

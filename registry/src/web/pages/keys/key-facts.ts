@@ -1,5 +1,5 @@
 /** Facts about a key besides its value: its lock, when it changed, and how programs read it. */
-import type { AgentSurface } from '../../../agent/surface.ts'
+import type { AgentSurface } from '../../../agent/agent-api.ts'
 import { hostLink, keyAddress, sessionAddress } from '../../../diagnosis/links.ts'
 import { count } from '../../../lib/counts.ts'
 import type { KvPair, Session } from '../../../model.ts'

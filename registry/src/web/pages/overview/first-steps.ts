@@ -1,5 +1,5 @@
 /** Shown while there are no services: the steps that are done, and the commands for the next ones. */
-import type { AgentSurface } from '../../../agent/surface.ts'
+import type { AgentSurface } from '../../../agent/agent-api.ts'
 import type { ClusterState } from '../../../diagnosis/cluster-state.ts'
 import { count } from '../../../lib/counts.ts'
 import { type Html, html } from '../../html.ts'

@@ -1,5 +1,5 @@
 /** Commands that show a container's log, and what the registrator makes of it. Both are typed on its host. */
-import { markOf } from '../../../api/container-marks.ts'
+import { markOf } from '../../../api/container-meta.ts'
 import { instanceName } from '../../../diagnosis/instance-names.ts'
 import { shellWord } from '../../../lib/shell-word.ts'
 import type { Service } from '../../../model.ts'

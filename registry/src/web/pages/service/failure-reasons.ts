@@ -1,5 +1,5 @@
 /** Why instances of a service are unhealthy: each reason once, however many instances have it, with the next step. */
-import { containerNotices } from '../../../api/container-marks.ts'
+import { containerNotices } from '../../../api/container-meta.ts'
 import { eventTone } from '../../../diagnosis/event-sentence.ts'
 import { type Health, healthOf, maintenanceReason, quotedCheck } from '../../../diagnosis/health.ts'
 import { hostLink } from '../../../diagnosis/links.ts'

@@ -1,7 +1,7 @@
 /** The Meta of a service's instances, and their whole data for programs. */
 
-import type { AgentSurface } from '../../../agent/surface.ts'
-import { markOf } from '../../../api/container-marks.ts'
+import type { AgentSurface } from '../../../agent/agent-api.ts'
+import { markOf } from '../../../api/container-meta.ts'
 import { shellWord } from '../../../lib/shell-word.ts'
 import type { Instance } from '../../../model.ts'
 import { type Html, html } from '../../html.ts'

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { assertMentions } from '../../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import { PageReader } from '../../../../test/web/page-reader.ts'
-import { drainingOutput, startingOutput } from '../../../api/container-marks.ts'
+import { drainingOutput, startingOutput } from '../../../api/container-meta.ts'
 
 const stopping = [{ id: 'docker', status: 'critical', output: drainingOutput }]
 const web = (number: number, more = {}) => ({

@@ -1,5 +1,5 @@
 /** The commands that register a service, for pages that would show one. */
-import type { AgentSurface } from '../../../agent/surface.ts'
+import type { AgentSurface } from '../../../agent/agent-api.ts'
 import { shellWord } from '../../../lib/shell-word.ts'
 import { type Html, html } from '../../html.ts'
 import { agentUrl, curl } from '../../parts/commands.ts'

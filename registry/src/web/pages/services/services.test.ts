@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { mentions } from '../../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import { PageReader } from '../../../../test/web/page-reader.ts'
-import { startingOutput } from '../../../api/container-marks.ts'
+import { startingOutput } from '../../../api/container-meta.ts'
 import { Store } from '../../../store/store.ts'
 
 const failing = [{ id: 'up', status: 'critical' }]

@@ -1,6 +1,6 @@
 /** The token of the sign-in: its public names, and what it may do. Never its secret. */
 import { tokenRules } from '../../../acl/token-authorizer.ts'
-import type { TokenAccess } from '../../../agent/surface.ts'
+import type { TokenAccess } from '../../../agent/agent-api.ts'
 import { time } from '../../../diagnosis/phrase.ts'
 import { html } from '../../html.ts'
 import type { Page, PageContext } from '../../page.ts'

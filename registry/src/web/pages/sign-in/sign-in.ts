@@ -1,5 +1,5 @@
 /** The sign-in with the secret of a token; once signed in, what that token may do and the sign-out. */
-import type { TokenAccess } from '../../../agent/surface.ts'
+import type { TokenAccess } from '../../../agent/agent-api.ts'
 import { AclNotFound } from '../../../errors.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import type { FormRequest, FormResult, Page, PageContext, PageDefinition } from '../../page.ts'

@@ -4,7 +4,7 @@
  * because snapshots are compared byte by byte.
  */
 import type { AclTokenDefinition, Grants } from '../acl/model.ts'
-import { type Level, newerApiLevel } from '../levels.ts'
+import { type Level, newerApiLevel } from '../format-versions.ts'
 import type { CheckResult, ServiceDefinition } from '../model.ts'
 
 type ServiceFields = Pick<ServiceDefinition, 'socketPath' | 'ports' | 'locality'>

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict'
 import { assertMentions } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
 import type { Member } from '../../model.ts'
-import { agentLevels, levelRefusal, levelTags } from './agent-levels.ts'
-import { LevelRise } from './level-rise.ts'
+import { agentLevels, levelRefusal, levelTags } from './agent-formats.ts'
+import { LevelRise } from './format-upgrade.ts'
 
 const day = 24 * 60 * 60 * 1000
 

@@ -1,7 +1,7 @@
 /** Network problems between this agent and others, for the web page and for commands. */
 import { addressText } from '../../io/address.ts'
 import { isLive, type Member } from '../../model.ts'
-import type { PoolFaults } from '../surface.ts'
+import type { PoolFaults } from '../agent-api.ts'
 import type { Pools } from './pools.ts'
 import { withoutStaleNames } from './stale-names.ts'
 

@@ -2,11 +2,11 @@
  * Which build each agent of this datacenter runs, which level (`levels.ts`) it knows, and which agents keep the cluster
  * from a higher one. An agent announces build and level in its gossip tags; release 0.1.0 announces neither.
  */
-import { firstLevel, type Level } from '../../levels.ts'
+import { firstLevel, type Level } from '../../format-versions.ts'
 import type { Member } from '../../model.ts'
 import type { Configuration } from '../../raft/message.ts'
+import type { AgentLevel } from '../agent-api.ts'
 import { withoutStaleNames } from '../members/stale-names.ts'
-import type { AgentLevel } from '../surface.ts'
 
 const firstBuild = '0.1.0'
 

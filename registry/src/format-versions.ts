@@ -3,7 +3,7 @@
  * the write-ahead log and requests between agents.
  *
  * Agents of different builds share a cluster while its hosts are upgraded. So the cluster has a level, which is part of the
- * replicated state. It rises when every agent that applies the log knows the next one (`agent/levels/`). Until then all agents
+ * replicated state. It rises when every agent that applies the log knows the next one (`agent/format-versions/`). Until then all agents
  * write and send what the older builds understand; reading older formats goes on for good.
  *
  *  1  release 0.1.0, whose agents do not tell their level

@@ -3,10 +3,10 @@
  * that was upgraded stays where it is for a day in which all agents are well, so that there is a way back to the former build;
  * an operator may end that time earlier.
  */
-import type { Level } from '../../levels.ts'
+import type { Level } from '../../format-versions.ts'
 import type { Millis } from '../../model.ts'
-import type { AgentLevel } from '../surface.ts'
-import { commonLevel, obstacle } from './agent-levels.ts'
+import type { AgentLevel } from '../agent-api.ts'
+import { commonLevel, obstacle } from './agent-formats.ts'
 
 const trialPeriod: Millis = 24 * 60 * 60 * 1000
 

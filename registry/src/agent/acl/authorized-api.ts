@@ -8,7 +8,6 @@ import type { Access, Resource } from '../../acl/access.ts'
 import { PermissionDenied } from '../../errors.ts'
 import { aclLevel } from '../../store/acl/acl-commands.ts'
 import { attributed, type Command } from '../../store/command.ts'
-import { noPoolFaults } from '../members/pool-faults.ts'
 import type {
   AgentSurface,
   NamesSurface,
@@ -18,7 +17,8 @@ import type {
   SecuritySurface,
   StateSurface,
   TokenAccess,
-} from '../surface.ts'
+} from '../agent-api.ts'
+import { noPoolFaults } from '../members/pool-state.ts'
 import { expectKnown, missingForReplacedChecks, missingPermission, need, sessionNeed } from './command-permissions.ts'
 import type { LoginsSurface } from './logins.ts'
 import { queryRights } from './query-rights.ts'

@@ -1,15 +1,15 @@
 /** The status of the cluster's level, and an operator's request to raise it, which any agent forwards to the leader. */
 import { Refused } from '../../errors.ts'
-import type { Level } from '../../levels.ts'
+import type { Level } from '../../format-versions.ts'
 import type { Member } from '../../model.ts'
+import type { LevelStatus, LevelsSurface, OperatorSurface } from '../agent-api.ts'
 import type { LeaderLoop } from '../leader/leader-loop.ts'
 import type { Forward } from '../rpc/forward.ts'
 import type { ExpectServer } from '../rpc/frame-receiver.ts'
 import { parseFields } from '../rpc/parse-fields.ts'
 import type { Replication } from '../rpc/replication.ts'
 import type { RpcChannel } from '../rpc/rpc-channel.ts'
-import type { LevelStatus, LevelsSurface, OperatorSurface } from '../surface.ts'
-import { agentLevels, commonLevel, obstacle } from './agent-levels.ts'
+import { agentLevels, commonLevel, obstacle } from './agent-formats.ts'
 
 /** A request between agents. */
 interface RaiseRequest {

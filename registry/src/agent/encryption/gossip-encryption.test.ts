@@ -4,7 +4,7 @@ import { SimulatedDisk } from '../../../test/sim/disk.ts'
 import type { Io } from '../../io/io.ts'
 import { Random } from '../../io/random.ts'
 import { EncryptedChannel } from './encrypted-channel.ts'
-import { GossipProtection } from './gossip-protection.ts'
+import { GossipProtection } from './gossip-encryption.ts'
 import type { Keyrings } from './keyring-file.ts'
 
 const [key, another] = [1, 2].map((fill) => Buffer.alloc(32, fill).toString('base64')) as [string, string]

@@ -5,11 +5,11 @@
 
 import type { Authorizer } from '../acl/access.ts'
 import type { AclTokenDefinition } from '../acl/model.ts'
-import type { NamingScheme } from '../api/container-marks.ts'
+import type { NamingScheme } from '../api/container-meta.ts'
 import type { Notice } from '../api/notices.ts'
+import type { Level } from '../format-versions.ts'
 import type { Isolation } from '../gossip/isolation.ts'
 import type { CheckDefinition } from '../health/check-definition.ts'
-import type { Level } from '../levels.ts'
 import type {
   CheckId,
   CheckResult,

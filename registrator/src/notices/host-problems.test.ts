@@ -5,9 +5,9 @@ import { type AddressInfo, createServer } from 'node:net'
 import type { Condition } from 'registry/notice-debouncer'
 import type { Notice } from 'registry/notices'
 import { EngineTimeout, usualSetUp } from '../docker/engine.ts'
-import { engineFaults, firewallFaults } from './host-faults.ts'
+import { engineFaults, firewallFaults } from './host-problems.ts'
 import { reachesDns } from './host-watch.ts'
-import { ProblemPoller } from './lasting-faults.ts'
+import { ProblemPoller } from './problem-poller.ts'
 
 /** A watch with a clock that moves by its pauses. */
 function watch(find: () => Promise<Condition[]>) {
