@@ -10,11 +10,9 @@ import { programs, root } from './packages/bundling.ts'
 import { bundleParts, writeProgram } from './packages/parts.ts'
 
 const asked = process.argv.slice(2)
-const mistakes = asked.filter((name) => !(name in programs))
-if (mistakes.length > 0) {
-  console.error(
-    `scripts/bundle.ts: expected any of ${Object.keys(programs).join(', ')}, received ${mistakes.join(', ')}`,
-  )
+const errors = asked.filter((name) => !(name in programs))
+if (errors.length > 0) {
+  console.error(`scripts/bundle.ts: expected any of ${Object.keys(programs).join(', ')}, received ${errors.join(', ')}`)
   process.exit(2)
 }
 

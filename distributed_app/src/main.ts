@@ -14,8 +14,8 @@ import { checkIdOf, Worker } from './worker.ts'
 const workerVariable = 'DISTRIBUTED_APP_WORKER'
 
 const parsed = parseOptions(process.argv.slice(2), process.env, hostname())
-if ('mistakes' in parsed) {
-  console.error(`distributed_app: ${parsed.mistakes.join('; ')}\n\n${usage}`)
+if ('errors' in parsed) {
+  console.error(`distributed_app: ${parsed.errors.join('; ')}\n\n${usage}`)
   process.exit(1)
 }
 if (parsed.options.help) {

@@ -43,8 +43,8 @@ describe('parseOptions of the application', () => {
 
   it('says every mistake at once', () => {
     const parsed = parse(['--port', '0', '--bogus', 'word', '--bind=', '--dns', 'host1', '--registry', 'host1:8500'])
-    assert.ok('mistakes' in parsed)
-    assert.equal(parsed.mistakes.length, 6)
-    matchSnapshot(parsed.mistakes)
+    assert.ok('errors' in parsed)
+    assert.equal(parsed.errors.length, 6)
+    matchSnapshot(parsed.errors)
   })
 })

@@ -46,32 +46,32 @@ export function parseOptions(
   args: string[],
   env: Record<string, string | undefined>,
   hostname: string,
-): { options: AppOptions } | { mistakes: string[] } {
-  const mistakes: string[] = []
+): { options: AppOptions } | { errors: string[] } {
+  const errors: string[] = []
   const given: Partial<Record<keyof typeof known, string>> = {}
   let help = false
   const { tokens } = parseArgs({ args, options: known, strict: false, tokens: true, allowPositionals: true })
   for (const token of tokens) {
-    if (token.kind === 'positional') mistakes.push(`unexpected argument "${token.value}"`)
+    if (token.kind === 'positional') errors.push(`unexpected argument "${token.value}"`)
     if (token.kind !== 'option') continue
-    if (!Object.hasOwn(known, token.name)) mistakes.push(`unknown option ${token.rawName}`)
+    if (!Object.hasOwn(known, token.name)) errors.push(`unknown option ${token.rawName}`)
     else if (token.name === 'help') help = true
-    else if (token.value === undefined || token.value === '') mistakes.push(`${token.rawName} needs a value`)
+    else if (token.value === undefined || token.value === '') errors.push(`${token.rawName} needs a value`)
     else given[token.name as keyof typeof known] = token.value
   }
   const text = (name: keyof typeof known) => given[name] ?? (env[known[name].env] || undefined)
   const url = text('registry')
-  if (url && !isHttpUrl(url)) mistakes.push(`the registry must be a URL like http://127.0.0.1:8500, got "${url}"`)
+  if (url && !isHttpUrl(url)) errors.push(`the registry must be a URL like http://127.0.0.1:8500, got "${url}"`)
   const port = Number(text('port') ?? 2001)
   if (!Number.isInteger(port) || port < 1 || port > 65_534) {
-    mistakes.push(`--port must be a number from 1 to 65534, got "${text('port')}"`)
+    errors.push(`--port must be a number from 1 to 65534, got "${text('port')}"`)
   }
   const dns = text('dns')
   const server = dns === undefined ? undefined : dnsServer(dns)
   if (dns !== undefined && server === undefined) {
-    mistakes.push(`the DNS server must be an IP address with or without a port, got "${dns}"`)
+    errors.push(`the DNS server must be an IP address with or without a port, got "${dns}"`)
   }
-  if (mistakes.length > 0) return { mistakes }
+  if (errors.length > 0) return { errors }
   return {
     options: {
       // Commands of the registry take this variable in more forms, and `connect` reads all of them.

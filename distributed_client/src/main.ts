@@ -12,8 +12,8 @@ const rcodes = { noError: 0, noSuchName: 3 }
 let lastReport = ''
 
 const parsed = parseOptions(process.argv.slice(2), process.env)
-if ('mistakes' in parsed) {
-  console.error(`distributed_client: ${parsed.mistakes.join('; ')}\n\n${usage}`)
+if ('errors' in parsed) {
+  console.error(`distributed_client: ${parsed.errors.join('; ')}\n\n${usage}`)
   process.exit(1)
 }
 if (parsed.options.help) {

@@ -62,8 +62,8 @@ describe('parseOptions of the client', () => {
   it('says every mistake at once', () => {
     const args = ['--once=yes', 'word', '--bogus', '--interval', '0', '--dns', 'host1', '--service=', '--registry', 'x']
     const parsed = parseOptions(args, {})
-    assert.ok('mistakes' in parsed)
-    assert.equal(parsed.mistakes.length, 7)
-    matchSnapshot(parsed.mistakes)
+    assert.ok('errors' in parsed)
+    assert.equal(parsed.errors.length, 7)
+    matchSnapshot(parsed.errors)
   })
 })

@@ -46,34 +46,34 @@ const known = {
 export function parseOptions(
   args: string[],
   env: Record<string, string | undefined>,
-): { options: ReportOptions } | { mistakes: string[] } {
-  const mistakes: string[] = []
+): { options: ReportOptions } | { errors: string[] } {
+  const errors: string[] = []
   const texts: Record<string, string> = {}
   const switches = new Set<string>()
   const { tokens } = parseArgs({ args, options: known, strict: false, tokens: true, allowPositionals: true })
   for (const token of tokens) {
-    if (token.kind === 'positional') mistakes.push(`unexpected argument "${token.value}"`)
+    if (token.kind === 'positional') errors.push(`unexpected argument "${token.value}"`)
     if (token.kind !== 'option') continue
     const option = Object.hasOwn(known, token.name) ? known[token.name as keyof typeof known] : undefined
-    if (option === undefined) mistakes.push(`unknown option ${token.rawName}`)
+    if (option === undefined) errors.push(`unknown option ${token.rawName}`)
     else if (option.type === 'boolean') {
       if (token.value === undefined) switches.add(token.name)
-      else mistakes.push(`${token.rawName} takes no value, got "${token.value}"`)
-    } else if (token.value === undefined || token.value === '') mistakes.push(`${token.rawName} needs a value`)
+      else errors.push(`${token.rawName} takes no value, got "${token.value}"`)
+    } else if (token.value === undefined || token.value === '') errors.push(`${token.rawName} needs a value`)
     else texts[token.name] = token.value
   }
   const url = texts.registry || env.REGISTRY_URL
-  if (url && !isHttpUrl(url)) mistakes.push(`the registry must be a URL like http://127.0.0.1:8500, got "${url}"`)
+  if (url && !isHttpUrl(url)) errors.push(`the registry must be a URL like http://127.0.0.1:8500, got "${url}"`)
   const dns = texts.dns || env.DNS_SERVER || undefined
   const server = dns === undefined ? undefined : dnsServer(dns)
   if (dns !== undefined && server === undefined) {
-    mistakes.push(`the DNS server must be an IP address with or without a port, got "${dns}"`)
+    errors.push(`the DNS server must be an IP address with or without a port, got "${dns}"`)
   }
   const interval = millisOf(texts.interval ?? '1s')
   if (interval === undefined) {
-    mistakes.push(`--interval must be a time above zero like 1, 0.5, 500ms or 2s, got "${texts.interval}"`)
+    errors.push(`--interval must be a time above zero like 1, 0.5, 500ms or 2s, got "${texts.interval}"`)
   }
-  if (mistakes.length > 0) return { mistakes }
+  if (errors.length > 0) return { errors }
   return {
     options: {
       // Commands of the registry take this variable in more forms, and `connect` reads all of them.

@@ -25,8 +25,8 @@ export function readFlags(
     if (name === undefined) rest.push(arg)
     else if (flag === undefined) errors.push(`unknown option ${arg.split('=')[0]}`)
     else if (flag.value === undefined) {
-      const { value, mistake } = typedTruth(attached ?? 'true')
-      if (mistake !== undefined) errors.push(`-${name} ${mistake}`)
+      const { value, mistake: error } = typedTruth(attached ?? 'true')
+      if (error !== undefined) errors.push(`-${name} ${error}`)
       values.set(flag.name, String(value))
     } else if (attached !== undefined) values.set(name, typedText(attached))
     else if (at + 1 < args.length) values.set(name, typedText(args[++at] as string))

@@ -1,13 +1,13 @@
 /** The registrator's log: one line per message, as text or JSON. */
-export type Level = 'debug' | 'info' | 'warn' | 'error'
-export const levels: readonly [Level, ...Level[]] = ['info', 'debug', 'warn', 'error']
-const order: readonly Level[] = ['debug', 'info', 'warn', 'error']
+export type LogLevel = 'debug' | 'info' | 'warn' | 'error'
+export const levels: readonly [LogLevel, ...LogLevel[]] = ['info', 'debug', 'warn', 'error']
+const order: readonly LogLevel[] = ['debug', 'info', 'warn', 'error']
 
 /** @param facts the message's data as fields of the JSON log */
-export type Log = (level: Level, message: string, facts?: Readonly<Record<string, unknown>>) => void
+export type Log = (level: LogLevel, message: string, facts?: Readonly<Record<string, unknown>>) => void
 
 export interface LogOptions {
-  minLevel: Level
+  minLevel: LogLevel
   format: 'text' | 'json'
   /** Date and time in ISO 8601. */
   now: () => string

@@ -58,7 +58,7 @@ async function main(): Promise<void> {
       console.log(rollcallVersion)
       break
     case 'mistakes':
-      console.error(`registrator: ${parsed.mistakes.join('; ')}${parsed.usage ? `\n\n${usage}` : ''}`)
+      console.error(`registrator: ${parsed.errors.join('; ')}${parsed.usage ? `\n\n${usage}` : ''}`)
       process.exitCode = parsed.usage ? 2 : 1
       break
     case 'explain':
@@ -78,8 +78,8 @@ async function main(): Promise<void> {
   }
 }
 
-async function network(words: readonly string[]): Promise<void> {
-  const options = exitOnError(() => parseNetworkOptions(words, process.env))
+async function network(args: readonly string[]): Promise<void> {
+  const options = exitOnError(() => parseNetworkOptions(args, process.env))
   if (options === 'help') return console.log(networkUsage)
   const registry = exitOnError(() => registryUrl(options.registry, process.env.CONSUL_HTTP_ADDR))
   if (hasToken(options)) process.env.CONSUL_HTTP_TOKEN_FILE = options.tokenFile
@@ -237,11 +237,11 @@ function isSocket(host: string | undefined): boolean {
 function mainProcessArguments(): string[] | undefined {
   if (process.pid === 1) return undefined
   try {
-    const words = readFileSync('/proc/1/cmdline', 'utf8').split('\0').slice(0, -1)
+    const args = readFileSync('/proc/1/cmdline', 'utf8').split('\0').slice(0, -1)
     const program = process.argv[1] as string
     // A single executable, called by a link of that name.
-    if (basename(words[0] as string) === program) return words.slice(1)
-    return runningArguments(words, program)
+    if (basename(args[0] as string) === program) return args.slice(1)
+    return runningArguments(args, program)
   } catch {
     return undefined
   }
@@ -360,7 +360,7 @@ async function runOnce(options: CommandLineOptions, client: Client, log: Log): P
 
 /** Serves `/healthz` (the process runs), `/readyz` (engines and registry answered within 30 s) and `/metrics`. */
 function serveStatus(
-  place: { host: string; port: number },
+  address: { host: string; port: number },
   registrators: () => ReturnType<typeof startRegistrators>,
   log: Log,
 ): void {
@@ -386,12 +386,15 @@ function serveStatus(
     const { status, type, text } = found ?? { status: 404, text: `expected one of ${Object.keys(pages).join(', ')}\n` }
     response.writeHead(status, { 'Content-Type': type ?? 'text/plain; charset=utf-8' }).end(text)
   })
-  server.listen(place.port, place.host, () => {
+  server.listen(address.port, address.host, () => {
     const { address, port } = server.address() as AddressInfo
     log('info', `metrics and health at ${address}:${port}`)
   })
   server.on('error', (error) => {
-    log('error', `cannot listen at ${place.host}:${place.port}: ${error.message}; choose another place with -listen`)
+    log(
+      'error',
+      `cannot listen at ${address.host}:${address.port}: ${error.message}; choose another place with -listen`,
+    )
     process.exit(1)
   })
 }

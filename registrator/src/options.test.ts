@@ -9,10 +9,10 @@ function optionsOf(args: string[], env: Record<string, string> = {}): CommandLin
   return (parsed as { options: CommandLineOptions }).options
 }
 
-function mistakesOf(args: string[]): { mistakes: string[]; usage: boolean } {
+function errorsOf(args: string[]): { errors: string[]; usage: boolean } {
   const parsed = parseOptions(args, {})
   assert.equal(parsed.kind, 'mistakes')
-  return parsed as { mistakes: string[]; usage: boolean }
+  return parsed as { errors: string[]; usage: boolean }
 }
 
 describe('parseOptions of the registrator', () => {
@@ -120,16 +120,16 @@ describe('parseOptions of the registrator', () => {
     const env = { REGISTRATOR_LABELS: 'Traefik, prometheus' }
     assert.deepEqual(programs([], env), ['traefik', 'prometheus'])
     assert.deepEqual(programs(['-labels='], env), [])
-    matchSnapshot(mistakesOf(['-labels=caddy', 'consul://']).mistakes)
+    matchSnapshot(errorsOf(['-labels=caddy', 'consul://']).errors)
   })
 
   it('takes an IPv6 address with brackets and without', () => {
     for (const ip of ['fd00::1', '[fd00::1]']) assert.equal(optionsOf([`-ip=${ip}`, 'consul://']).rules.ip, 'fd00::1')
-    assertMentions(mistakesOf(['-ip=[10.0.77.17]', 'consul://']).mistakes, '-ip', '10.0.77.17')
+    assertMentions(errorsOf(['-ip=[10.0.77.17]', 'consul://']).errors, '-ip', '10.0.77.17')
   })
 
   it('says every mistake at once', () => {
-    const { mistakes, usage } = mistakesOf([
+    const { errors, usage } = errorsOf([
       '-ttl=5',
       '-deregister=never',
       '-retry-interval=0',
@@ -141,8 +141,8 @@ describe('parseOptions of the registrator', () => {
       'etcd://127.0.0.1',
     ])
     assert.equal(usage, false)
-    assert.equal(mistakes.length, 8)
-    matchSnapshot(mistakes)
+    assert.equal(errors.length, 8)
+    matchSnapshot(errors)
   })
 
   it('waits as long as a timer can where it is told to wait longer', () => {
@@ -150,29 +150,29 @@ describe('parseOptions of the registrator', () => {
   })
 
   it('a refresh must come before the end of the TTL', () => {
-    matchSnapshot(mistakesOf(['-ttl=5', '-ttl-refresh=5', 'consul://']).mistakes)
+    matchSnapshot(errorsOf(['-ttl=5', '-ttl-refresh=5', 'consul://']).errors)
   })
 
   it('says which options have no meaning together', () => {
-    const together = (...words: string[]) => mistakesOf([...words, 'consul://']).mistakes.join()
+    const together = (...args: string[]) => errorsOf([...args, 'consul://']).errors.join()
     matchSnapshot(together('-network=n1'))
     matchSnapshot(together('-once', '-ttl=5', '-ttl-refresh=2'))
     matchSnapshot(together('-docker=a=unix:///a.sock', '-hostname=b'))
   })
 
   it('wants exactly one registry, after the options', () => {
-    assert.equal(mistakesOf([]).usage, true)
-    matchSnapshot(mistakesOf([]).mistakes)
-    assert.equal(mistakesOf(['consul://a', 'consul://b']).usage, true)
-    matchSnapshot(mistakesOf(['consul://a', '-internal']).mistakes)
-    matchSnapshot(mistakesOf(['explain', 'web', '-internal']).mistakes)
-    assert.equal(mistakesOf(['-ip=0.0.0.0', 'consul://']).mistakes.length, 1)
-    matchSnapshot(mistakesOf(['-ip']).mistakes[0])
+    assert.equal(errorsOf([]).usage, true)
+    matchSnapshot(errorsOf([]).errors)
+    assert.equal(errorsOf(['consul://a', 'consul://b']).usage, true)
+    matchSnapshot(errorsOf(['consul://a', '-internal']).errors)
+    matchSnapshot(errorsOf(['explain', 'web', '-internal']).errors)
+    assert.equal(errorsOf(['-ip=0.0.0.0', 'consul://']).errors.length, 1)
+    matchSnapshot(errorsOf(['-ip']).errors[0])
   })
 
   it('explains with the options of the registrator that runs beside it, unless it is told others', () => {
     const running = ['-ip', '10.0.77.22', 'consul://registry']
-    const asked = (...words: string[]) => withRunningOptions(['explain', ...words], running).join(' ')
+    const asked = (...args: string[]) => withRunningOptions(['explain', ...args], running).join(' ')
     assert.equal(asked('web'), 'explain -ip 10.0.77.22 web consul://registry')
     assert.equal(asked('-internal', 'web'), 'explain -internal web')
     assert.equal(asked('web', 'consul://'), 'explain web consul://')
@@ -186,12 +186,12 @@ describe('parseOptions of the registrator', () => {
     const registry = 'http://registry:8500'
     assert.deepEqual(asked(['-ip=10.0.77.22', 'consul://registry']), { kind: 'ready', engines: own, registry })
     assert.deepEqual(asked(undefined), { kind: 'ready', engines: own, registry: 'http://127.0.0.1:8500' })
-    for (const [place, host] of [
+    for (const [address, host] of [
       [':2375', 'tcp://127.0.0.1:2375'],
       ['[::1]:1234', 'tcp://[::1]:1234'],
     ] as const) {
       const engines = [{ name: undefined, host }]
-      assert.deepEqual(asked(['socket-proxy', place]), { kind: 'ready', engines, registry: undefined })
+      assert.deepEqual(asked(['socket-proxy', address]), { kind: 'ready', engines, registry: undefined })
     }
   })
 
@@ -211,7 +211,7 @@ describe('parseOptions of the registrator', () => {
       kind: 'socket-proxy',
       place: { host: '0.0.0.0', port: 2375 },
     })
-    matchSnapshot(mistakesOf(['socket-proxy', 'x', 'y']).mistakes)
+    matchSnapshot(errorsOf(['socket-proxy', 'x', 'y']).errors)
   })
 
   it('helps, and says its version when that is all it is asked', () => {

@@ -4,7 +4,7 @@ import { namingSchemes } from 'registry/container-marks'
 import type { Millis } from 'registry/model'
 import { typedText } from 'registry/typed-values'
 import { type Flag, readFlags } from './flags.ts'
-import { type Level, type LogOptions, levels } from './log.ts'
+import { type LogLevel, type LogOptions, levels } from './log.ts'
 import { servicePrefix } from './services/metadata.ts'
 import { type LabelProgram, labelPrograms } from './services/program-labels.ts'
 import type { GivenRules } from './sync/service-sync.ts'
@@ -24,7 +24,7 @@ export interface CommandLineOptions {
   deregisterOnExit: boolean
   /** Engines to watch; `host` like DOCKER_HOST, undefined: the environment's DOCKER_HOST. */
   engines: { name: string | undefined; host: string | undefined }[]
-  logLevel: Level
+  logLevel: LogLevel
   logFormat: LogOptions['format']
   /** Address that serves metrics and health; undefined: not served. */
   listen: { host: string; port: number } | undefined
@@ -40,7 +40,7 @@ type ParsedCommandLine =
   | { kind: 'socket-proxy'; place: { host: string; port: number } }
   | { kind: 'help' | 'version' }
   /** `usage`: no registry address or several. gliderlabs/registrator exits with 2 then, and with 1 after any other mistake. */
-  | { kind: 'mistakes'; mistakes: string[]; usage: boolean }
+  | { kind: 'mistakes'; errors: string[]; usage: boolean }
 
 /** The maximum of Node's timers in milliseconds; a longer timer would fire at once. */
 const numberMax = 2 ** 31 - 1
@@ -133,15 +133,15 @@ The engine is at DOCKER_HOST, or at /tmp/docker.sock or /var/run/docker.sock.
 ${table.map(({ name, value, help }) => `  -${`${name}${value === undefined ? '' : ` ${value}`}`.padEnd(31)} ${help}`).join('\n')}
 `
 
-export function parseOptions(words: readonly string[], env: Record<string, string | undefined>): ParsedCommandLine {
-  if (words[0] === 'socket-proxy') return proxyOptions(words.slice(1))
-  if (words.length === 1 && words[0] === 'version') return { kind: 'version' }
-  if (words[0] === 'ready') return readyOptions(words.slice(1), env)
-  const explains = words[0] === 'explain'
-  const args = explains ? words.slice(1) : words
-  const { values, rest, errors: mistakes } = readFlags(table, args)
+export function parseOptions(argv: readonly string[], env: Record<string, string | undefined>): ParsedCommandLine {
+  if (argv[0] === 'socket-proxy') return proxyOptions(argv.slice(1))
+  if (argv.length === 1 && argv[0] === 'version') return { kind: 'version' }
+  if (argv[0] === 'ready') return readyOptions(argv.slice(1), env)
+  const explains = argv[0] === 'explain'
+  const args = explains ? argv.slice(1) : argv
+  const { values, rest, errors } = readFlags(table, args)
   const container = explains ? (rest[0] ?? '') : ''
-  if (explains && container === '') mistakes.push('expected the name of a container to explain')
+  if (explains && container === '') errors.push('expected the name of a container to explain')
   const registries = !explains ? rest : rest.length > 1 ? rest.slice(1) : ['consul://']
   if (values.has('help')) return { kind: 'help' }
   if (values.has('version') && args.length === 1) return { kind: 'version' }
@@ -151,29 +151,29 @@ export function parseOptions(words: readonly string[], env: Record<string, strin
     const given = values.get(name)
     if (given === undefined) return fallback
     if (/^-?\d+$/.test(given) && Number(given) >= least) return Math.min(Number(given), numberMax)
-    mistakes.push(`-${name} must be a whole number of at least ${least}, got "${given}"`)
+    errors.push(`-${name} must be a whole number of at least ${least}, got "${given}"`)
     return fallback
   }
   const choice = <T extends string>(name: string, choices: readonly [T, ...T[]]): T => {
     const given = values.get(name) ?? choices[0]
     if ((choices as readonly string[]).includes(given)) return given as T
-    mistakes.push(`-${name} must be ${choices.map((each) => `"${each}"`).join(' or ')}, got "${given}"`)
+    errors.push(`-${name} must be ${choices.map((each) => `"${each}"`).join(' or ')}, got "${given}"`)
     return choices[0]
   }
   // An IPv6 address may have the brackets that URLs and published ports need.
   const ip = text('ip')?.replace(/^\[(.*:.*)\]$/, '$1')
-  if (ip !== undefined && !isAddress(ip)) mistakes.push(`-ip must be an IP address that others can reach, got "${ip}"`)
+  if (ip !== undefined && !isAddress(ip)) errors.push(`-ip must be an IP address that others can reach, got "${ip}"`)
   const ttl = number('ttl', 0, 0)
   const ttlRefresh = number('ttl-refresh', 0, 0)
-  if ((ttl === 0) !== (ttlRefresh === 0)) mistakes.push('-ttl and -ttl-refresh must be given together')
-  else if (ttl > 0 && ttl <= ttlRefresh) mistakes.push(`-ttl (${ttl}) must be longer than -ttl-refresh (${ttlRefresh})`)
+  if ((ttl === 0) !== (ttlRefresh === 0)) errors.push('-ttl and -ttl-refresh must be given together')
+  else if (ttl > 0 && ttl <= ttlRefresh) errors.push(`-ttl (${ttl}) must be longer than -ttl-refresh (${ttlRefresh})`)
   if (values.has('network') && !isOn('internal')) {
-    mistakes.push("-network needs -internal; without it a container's SERVICE_NETWORK says the network")
+    errors.push("-network needs -internal; without it a container's SERVICE_NETWORK says the network")
   }
   if (ttl > 0 && isOn('once'))
-    mistakes.push('-ttl needs a registrator that stays, for with -once nobody keeps it passing')
+    errors.push('-ttl needs a registrator that stays, for with -once nobody keeps it passing')
   if (values.has('docker') && values.has('hostname')) {
-    mistakes.push('-hostname has no effect with -docker, which names the host of each engine')
+    errors.push('-hostname has no effect with -docker, which names the host of each engine')
   }
   const options: CommandLineOptions = {
     registry: '',
@@ -191,7 +191,7 @@ export function parseOptions(words: readonly string[], env: Record<string, strin
       network: text('network'),
       ipv6: isOn('ipv6'),
       prefix: text('prefix') ?? servicePrefix,
-      labels: labelProgramsOf(values.get('labels') ?? env.REGISTRATOR_LABELS ?? 'prometheus', mistakes),
+      labels: labelProgramsOf(values.get('labels') ?? env.REGISTRATOR_LABELS ?? 'prometheus', errors),
       severalNames: isOn('several-names'),
       ttl: ttl * 1000,
     },
@@ -204,25 +204,25 @@ export function parseOptions(words: readonly string[], env: Record<string, strin
     retryAttempts: number('retry-attempts', isOn('once') ? 0 : -1, -1),
     retryInterval: number('retry-interval', 2000, 1),
     deregisterOnExit: isOn('deregister-on-exit'),
-    engines: enginesOf(text('docker'), mistakes),
+    engines: enginesOf(text('docker'), errors),
     logLevel: choice('log-level', levels),
     logFormat: choice('log-format', ['text', 'json']),
-    listen: placeOf(text('listen'), mistakes),
+    listen: addressOf(text('listen'), errors),
     dryRun: isOn('dry-run'),
     once: isOn('once'),
   }
   const one = registries.length === 1
   if (!one) {
     const got = registries.length === 0 ? 'got none' : `got ${registries.map((item) => `"${item}"`).join(', ')}`
-    mistakes.push(`expected one registry address like consul://127.0.0.1:8500 after the options, ${got}`)
+    errors.push(`expected one registry address like consul://127.0.0.1:8500 after the options, ${got}`)
   } else {
     try {
       options.registry = registryUrl(registries[0] as string, env.CONSUL_HTTP_ADDR)
     } catch (error) {
-      mistakes.push((error as Error).message)
+      errors.push((error as Error).message)
     }
   }
-  if (mistakes.length > 0) return { kind: 'mistakes', mistakes, usage: !one }
+  if (errors.length > 0) return { kind: 'mistakes', errors, usage: !one }
   return explains ? { kind: 'explain', container, options } : { kind: 'run', options }
 }
 
@@ -241,64 +241,61 @@ export function runningArguments(first: readonly string[], program: string): str
  * result than the registrator's.
  * @param running arguments of the running registrator; undefined: none runs
  */
-export function withRunningOptions(
-  words: readonly string[],
-  running: readonly string[] | undefined,
-): readonly string[] {
-  if (words.length === 1 && words[0] === 'ready') return ['ready', ...(running ?? [])]
-  const [command, container, ...more] = words
+export function withRunningOptions(args: readonly string[], running: readonly string[] | undefined): readonly string[] {
+  if (args.length === 1 && args[0] === 'ready') return ['ready', ...(running ?? [])]
+  const [command, container, ...more] = args
   const registry = running?.at(-1)
-  if (command !== 'explain' || container?.startsWith('-') !== false || more.length > 0 || !registry) return words
+  if (command !== 'explain' || container?.startsWith('-') !== false || more.length > 0 || !registry) return args
   return [command, ...(running as string[]).slice(0, -1), container, registry]
 }
 
-function readyOptions(words: readonly string[], env: Record<string, string | undefined>): ParsedCommandLine {
-  const parsed = parseOptions(words.length === 0 ? ['consul://'] : words, env)
+function readyOptions(args: readonly string[], env: Record<string, string | undefined>): ParsedCommandLine {
+  const parsed = parseOptions(args.length === 0 ? ['consul://'] : args, env)
   // Check the engine through the proxy, as the proxy's clients do.
   if (parsed.kind === 'socket-proxy') {
     const { host, port } = parsed.place
-    const place = host === '0.0.0.0' || host === '::' ? '127.0.0.1' : host
-    const engine = `tcp://${place.includes(':') ? `[${place}]` : place}:${port}`
+    const address = host === '0.0.0.0' || host === '::' ? '127.0.0.1' : host
+    const engine = `tcp://${address.includes(':') ? `[${address}]` : address}:${port}`
     return { kind: 'ready', engines: [{ name: undefined, host: engine }], registry: undefined }
   }
   if (parsed.kind !== 'run') return parsed
   return { kind: 'ready', engines: parsed.options.engines, registry: parsed.options.registry }
 }
 
-function proxyOptions(words: readonly string[]): ParsedCommandLine {
-  const mistakes = words.slice(1).map((word) => `unexpected "${word}" after the address of socket-proxy`)
-  const place = placeOf(words[0] ?? ':2375', mistakes)
-  return place === undefined || mistakes.length > 0
-    ? { kind: 'mistakes', mistakes, usage: false }
-    : { kind: 'socket-proxy', place }
+function proxyOptions(args: readonly string[]): ParsedCommandLine {
+  const errors = args.slice(1).map((word) => `unexpected "${word}" after the address of socket-proxy`)
+  const address = addressOf(args[0] ?? ':2375', errors)
+  return address === undefined || errors.length > 0
+    ? { kind: 'mistakes', errors, usage: false }
+    : { kind: 'socket-proxy', place: address }
 }
 
-function enginesOf(text: string | undefined, mistakes: string[]): CommandLineOptions['engines'] {
+function enginesOf(text: string | undefined, errors: string[]): CommandLineOptions['engines'] {
   if (text === undefined) return [{ name: undefined, host: undefined }]
   const engines = text.split(',').map((item) => /^([^=]+)=((?:unix|tcp|http|https):\/\/.+)$/.exec(item.trim()))
   const names = new Set(engines.map((match) => match?.[1]))
   if (engines.includes(null) || names.size < engines.length) {
-    mistakes.push(`-docker must be like a=unix:///run/a.sock,b=tcp://10.0.0.2:2375 with different names, got "${text}"`)
+    errors.push(`-docker must be like a=unix:///run/a.sock,b=tcp://10.0.0.2:2375 with different names, got "${text}"`)
   }
   return engines.flatMap((match) => (match === null ? [] : [{ name: match[1], host: match[2] }]))
 }
 
-function labelProgramsOf(text: string, mistakes: string[]): Set<LabelProgram> {
+function labelProgramsOf(text: string, errors: string[]): Set<LabelProgram> {
   const isProgram = (word: string): word is LabelProgram => (labelPrograms as readonly string[]).includes(word)
-  const words = typedText(text)
+  const args = typedText(text)
     .toLowerCase()
     .split(/[\s,]+/)
     .filter((word) => word !== '')
-  if (!words.every(isProgram)) mistakes.push(`-labels must be a list of ${labelPrograms.join(' and ')}, got "${text}"`)
-  return new Set(words.filter(isProgram))
+  if (!args.every(isProgram)) errors.push(`-labels must be a list of ${labelPrograms.join(' and ')}, got "${text}"`)
+  return new Set(args.filter(isProgram))
 }
 
 /** Without a host (`:9000`), listens at all addresses. */
-function placeOf(text: string | undefined, mistakes: string[]): CommandLineOptions['listen'] {
+function addressOf(text: string | undefined, errors: string[]): CommandLineOptions['listen'] {
   if (text === undefined) return undefined
   const [, bracketed, plain, port] = /^(?:\[([^\]]+)\]|([^:]*)):(\d{1,5})$/.exec(text) ?? []
   if (port === undefined || Number(port) > 65535) {
-    mistakes.push(`the place to listen must be HOST:PORT, as 127.0.0.1:9000, got "${text}"`)
+    errors.push(`the place to listen must be HOST:PORT, as 127.0.0.1:9000, got "${text}"`)
     return undefined
   }
   return { host: bracketed ?? (plain || '0.0.0.0'), port: Number(port) }

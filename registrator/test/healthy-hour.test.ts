@@ -50,7 +50,7 @@ class Host {
     const { world, agents } = this.#scene
     const { agent } = agents.station(this.name).life!
     const clock = { now: () => world.now, wall: () => world.now }
-    const names = new MissingNames(agent, dnsSettings(dnsDefaults), clock, (all) => agent.notices.tell('dns', all))
+    const names = new MissingNames(agent, dnsSettings(dnsDefaults), clock, (all) => agent.notices.report('dns', all))
     world.every(this.name, missingNamesRound, () => {
       for (const name of ['db.service.consul', 'example.com.service.consul']) {
         const reply = agents.ask(this.name, name, 'A')

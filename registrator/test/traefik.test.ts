@@ -26,7 +26,7 @@ describe('Traefik, with labels of containers on other hosts', () => {
     await new Promise<void>((resolve) => server.listen(0, cluster.host(3).address, resolve))
     return [{ HostIp: '0.0.0.0', HostPort: String((server.address() as AddressInfo).port) }]
   }
-  const tell = (Action: string) =>
+  const report = (Action: string) =>
     daemon.events?.write(`${JSON.stringify({ Type: 'container', Action, Actor: { ID: daemon.container.Id } })}\n`)
 
   before(async () => {
@@ -65,10 +65,10 @@ describe('Traefik, with labels of containers on other hosts', () => {
     assert.deepEqual(routers.shop, http.routers.shop, 'with all settings of Traefik as they are by default')
 
     daemon.container.State.Running = false
-    tell('die')
+    report('die')
     await until('the route is gone', async () => !('shop' in (await configuration()).http.routers))
     daemon.container.State.Running = true
-    tell('start')
+    report('start')
     await until('the route is back', async () => 'shop' in (await configuration()).http.routers)
   })
 
@@ -84,7 +84,7 @@ describe('Traefik, with labels of containers on other hosts', () => {
       'traefik.tcp.services.office.loadbalancer.server.port': '9000',
     })
     daemon.container.Id = 'another'
-    tell('start')
+    report('start')
     const { http, tcp } = await until('both routes are there', async () => {
       const found = await configuration()
       return 'shop' in found.http.routers && 'office' in found.http.routers ? found : undefined

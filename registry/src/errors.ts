@@ -2,7 +2,7 @@
  * One class for each reason that a caller can act on. `http/steps/error-response.ts` alone turns them into status codes, and `dns/` into rcodes.
  * Messages start in lower case unless Consul's clients match the text. The class names travel between agents.
  */
-import type { Need } from './acl/access.ts'
+import type { RequiredPermission } from './acl/access.ts'
 
 /** The caller's input is wrong. The message names the value, what was expected and what to do. */
 export class BadRequest extends Error {
@@ -22,8 +22,8 @@ export class TooLarge extends Error {
 /** The token of the request lacks a permission. With a `need`, clients get the words of `acl/refusal-message.ts`, not the message. */
 export class PermissionDenied extends Error {
   override name = 'PermissionDenied'
-  readonly need: Need | undefined
-  constructor(message = 'Permission denied', need?: Need) {
+  readonly need: RequiredPermission | undefined
+  constructor(message = 'Permission denied', need?: RequiredPermission) {
     super(message)
     this.need = need
   }

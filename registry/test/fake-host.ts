@@ -45,8 +45,8 @@ export function config(words: string | string[], at = fakeHost(), asConsul = fal
   return configured.config
 }
 
-export function mistakes(words: string | string[], at = fakeHost()): string[] {
+export function errors(words: string | string[], at = fakeHost()): string[] {
   const configured = configure(typeof words === 'string' ? words.split(' ') : words, at, false)
-  assert('mistakes' in configured, `${words}: expected mistakes, received a configuration`)
-  return configured.mistakes
+  assert('errors' in configured, `${words}: expected mistakes, received a configuration`)
+  return configured.errors
 }

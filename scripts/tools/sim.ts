@@ -98,8 +98,8 @@ interface Runner {
 const usage =
   'usage: npm run sim -- --seeds N [--from S] [--profile log|agents|agents5|upgrades] [--faults MILLISECONDS] [--hours H] [--jobs J]'
 
-function refuse(mistake: string): never {
-  console.error(`${mistake}\n${usage}`)
+function refuse(error: string): never {
+  console.error(`${error}\n${usage}`)
   process.exit(2)
 }
 

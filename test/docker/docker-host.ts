@@ -13,7 +13,7 @@ export class DockerHost {
   agent: RunningProcess | undefined
   registrator: RunningProcess | undefined
   readonly #socket: string
-  readonly #agentWords: string[]
+  readonly #agentArgs: string[]
 
   /** @param set the name of the test's hosts as a group; @param peers addresses of all servers, its own among them */
   constructor(set: string, name: string, address: string, peers: readonly string[]) {
@@ -23,14 +23,14 @@ export class DockerHost {
     this.client = connect(new Map([['http-addr', `unix://${this.#socket}`]]), {}, 3_000)
     const company = [`-bootstrap-expect=${peers.length}`, ...peers.map((peer) => `-retry-join=${peer}`)]
     const place = [`-node=${name}`, `-bind=${address}`, `-data-dir=${join(this.engine.folder, 'agent')}`]
-    this.#agentWords = ['agent', '-server', ...place, ...company, '-retry-interval=1s']
+    this.#agentArgs = ['agent', '-server', ...place, ...company, '-retry-interval=1s']
   }
 
   async startAgent(program = 'registry/bin/registry'): Promise<void> {
     const file = join(this.engine.folder, 'agent.json')
     const addresses = { http: `127.0.0.1 unix://${this.#socket}`, dns: '0.0.0.0' }
     writeFileSync(file, JSON.stringify({ addresses }))
-    this.agent = this.engine.run(program, [...this.#agentWords, `-config-file=${file}`])
+    this.agent = this.engine.run(program, [...this.#agentArgs, `-config-file=${file}`])
     await untilServes(this.agent, `the agent of ${this.name} answers`, async () => {
       await this.client.status.leader()
       return true

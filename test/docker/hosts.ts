@@ -101,7 +101,8 @@ export class Hosts {
       maxBuffer: 64 * 1024 * 1024,
     })
     if (error !== undefined) throw error
-    return { code: status, output: `${stdout}${stderr}`, stdout }
+    // Whether a script prints progress lines depends on the speed of the machine.
+    return { code: status, output: stdout + stderr.replaceAll(/^ {2}… .*\n/gm, ''), stdout }
   }
 
   /** Runs a script that must succeed. @returns its standard output */

@@ -41,7 +41,7 @@ function shown(keys: Record<string, unknown>): Record<string, unknown> | string 
     at[last] = value
   }
   const configured = configure(['-config-file=/c.json'], fakeHost({ '/c.json': JSON.stringify(file) }), false)
-  if (!('config' in configured)) return 'mistakes' in configured ? configured.mistakes.join('; ') : 'help'
+  if (!('config' in configured)) return 'errors' in configured ? configured.errors.join('; ') : 'help'
   return JSON.parse(JSON.stringify(debugConfig(configured.config, '0'))) as Record<string, unknown>
 }
 

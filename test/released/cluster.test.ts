@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { Resolver } from 'node:dns/promises'
 import { rmSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { newerApiLevel, newestLevel } from '../../registry/src/format-versions.ts'
+import { newerApiFormat, newestFormat } from '../../registry/src/format-versions.ts'
 import { Cluster, type Host, Process, program, until } from '../../registry/test/processes/cluster.ts'
 import { assertMentions } from '../mentions.ts'
 import { releasedAgent } from './program.ts'
@@ -143,7 +143,7 @@ for (const { commit, level } of releases) {
         const { Version } = (await host.json<{ Config: { Version: string } }>('/v1/agent/self')).Config
         await until(`the version of ${host.name} in the catalog`, async () => {
           const row = (await one.json<Row[]>('/v1/catalog/service/consul')).find(({ Node }) => Node === host.name)
-          const ofNode = hasFormerBuild.has(host) && level < newerApiLevel ? undefined : Version
+          const ofNode = hasFormerBuild.has(host) && level < newerApiFormat ? undefined : Version
           return row?.ServiceMeta.version === Version && row.NodeMeta?.['consul-version'] === ofNode
         })
       }
@@ -172,7 +172,7 @@ for (const { commit, level } of releases) {
       await versionsAgree()
     })
 
-    if (level === newestLevel) return
+    if (level === newestFormat) return
 
     it("rises to a new level once every agent has today's build, and then refuses the former one", async () => {
       const raise = () => fetch(`http://${one.address}:8500/v1/rollcall/levels/raise`, { method: 'PUT' })
@@ -185,11 +185,11 @@ for (const { commit, level } of releases) {
         start(host)
         await settled()
       }
-      assert.deepEqual(await (await raise()).json(), { Level: newestLevel })
+      assert.deepEqual(await (await raise()).json(), { Level: newestFormat })
       for (const host of near) {
         assert.equal(await host.get(`first-${host.name}`), `first-${host.name}`)
         await until(`the level at ${host.name}`, async () => {
-          return (await host.json<{ Level: number }>('/v1/rollcall/levels')).Level === newestLevel
+          return (await host.json<{ Level: number }>('/v1/rollcall/levels')).Level === newestFormat
         })
       }
       await exerciseAll(near, far, 'third')
@@ -198,7 +198,7 @@ for (const { commit, level } of releases) {
       hasFormerBuild.add(formerObserver)
       start(formerObserver)
       // The released agent logs the reason that today's agent gives.
-      await formerObserver.process?.showsLine('Join failed', level, newestLevel)
+      await formerObserver.process?.showsLine('Join failed', level, newestFormat)
     })
   })
 }

@@ -8,7 +8,7 @@ import { connect } from 'node:net'
 import { dirname, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { crc32 } from 'node:zlib'
-import { newestLevel } from '../../registry/src/format-versions.ts'
+import { newestFormat } from '../../registry/src/format-versions.ts'
 import { formerText } from '../../registry/test/conformance/later/later-answers.ts'
 import { Cluster, type Host, Process, until } from '../../registry/test/processes/cluster.ts'
 import { presentAgent } from '../../registry/test/processes/program.ts'
@@ -268,11 +268,11 @@ for (const { commit, level } of releases) {
       await host.process?.signal('SIGKILL')
     })
 
-    if (level === newestLevel) return
+    if (level === newestFormat) return
 
     it('is refused by the released build once the level has risen, and stays as it is; an archive brings the state back', async () => {
       await start('today')
-      assert.deepEqual(JSON.parse(await ask(host, 'PUT', '/v1/rollcall/levels/raise')), { Level: newestLevel })
+      assert.deepEqual(JSON.parse(await ask(host, 'PUT', '/v1/rollcall/levels/raise')), { Level: newestFormat })
       await ask(
         host,
         'PUT',
@@ -291,7 +291,7 @@ for (const { commit, level } of releases) {
       assert.equal((await refusing.ended).code, 1)
       assert.match(
         refusing.output,
-        new RegExp(`raft/wal/\\d+\\.wal has format ${newestLevel}, .* understands format ${level}\\b`),
+        new RegExp(`raft/wal/\\d+\\.wal has format ${newestFormat}, .* understands format ${level}\\b`),
       )
       assert.deepEqual(filesOf(host), files)
 

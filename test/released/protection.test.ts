@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { rmSync } from 'node:fs'
 import { dirname } from 'node:path'
-import { aclLevel } from '../../registry/src/store/acl/acl-commands.ts'
+import { aclFormat } from '../../registry/src/store/acl/acl-commands.ts'
 import { run } from '../../registry/test/processes/cluster.ts'
 import { presentAgent } from '../../registry/test/processes/program.ts'
 import { assertMentions } from '../mentions.ts'
@@ -53,7 +53,7 @@ describe('a cluster of 4f57c02', () => {
   })
 })
 
-for (const { commit } of releases.filter(({ level }) => level >= aclLevel)) {
+for (const { commit } of releases.filter(({ level }) => level >= aclFormat)) {
   describe(`a cluster that ${commit} has protected`, () => {
     const cluster = new UpgradedCluster(3, 0)
     let former: string

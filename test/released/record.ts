@@ -9,7 +9,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { build } from 'esbuild'
-import { newestLevel } from '../../registry/src/format-versions.ts'
+import { newestFormat } from '../../registry/src/format-versions.ts'
 import { answers, containersRegistered, labelsRegistered, settingsShown } from './behaviour.ts'
 import { recordTypes } from './package-types.ts'
 import { releasedAgent } from './program.ts'
@@ -30,7 +30,7 @@ mkdirSync(folder, { recursive: true })
 const write = (name: string, value: unknown) =>
   writeFileSync(join(folder, `${name}.json`), `${JSON.stringify(value, null, 1)}\n`)
 
-write('release', { level: newestLevel })
+write('release', { level: newestFormat })
 write('surface', forUsers(await surfaceOf()))
 write('settings', settingsShown())
 write('containers', containersRegistered())

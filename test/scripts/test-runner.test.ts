@@ -29,7 +29,7 @@ describe('scripts/test.sh', () => {
   }
 
   it('refuses bad options with status 2, and names the value', () => {
-    const mistakes = [
+    const errors = [
       [['--fast'], '--fast'],
       [['--ci', '--all'], '--all'],
       [['--suite'], '--suite'],
@@ -40,7 +40,7 @@ describe('scripts/test.sh', () => {
       [['--all', '--update-snapshots'], '--update-snapshots'],
       [['missing.test.ts'], 'missing.test.ts'],
     ] as const
-    for (const [words, value] of mistakes) {
+    for (const [words, value] of errors) {
       const { status, stderr } = test('--list', ...words)
       assert.equal(status, 2, words.join(' '))
       assertMentions(stderr, value)

@@ -45,8 +45,8 @@ const events = {
  * @throws Error when `host` has another form, or a file of DOCKER_CERT_PATH cannot be read
  */
 export function dockerEngine(host: string | undefined, deadline: Millis = callDeadline): Engine {
-  const place = engineAddressOf(host)
-  const docker = dockerAt(place)
+  const address = engineAddressOf(host)
+  const docker = dockerAt(address)
   const inTime = <T>(call: Call<T>) => withDeadline(deadline, call)
   return {
     async identity() {
@@ -68,7 +68,7 @@ export function dockerEngine(host: string | undefined, deadline: Millis = callDe
       return {
         bridgeAddress: bridge?.IPAM?.Config?.[0]?.Gateway ?? usualSetUp.bridgeAddress,
         keepsContainers: info === undefined || info.LiveRestoreEnabled === true || info.BuildahVersion !== undefined,
-        isLocal: place.socketPath !== undefined,
+        isLocal: address.socketPath !== undefined,
         ...(info?.ServerVersion !== undefined && { release: Number.parseInt(info.ServerVersion, 10) }),
       }
     },
@@ -219,14 +219,14 @@ function engineAddressOf(host: string | undefined): EngineAddress {
   }
   const { DOCKER_TLS_VERIFY: verify, DOCKER_CERT_PATH: folder } = process.env
   const secure = Boolean(verify) || url.protocol === 'https:' || url.port === '2376'
-  const place: EngineAddress = {
+  const address: EngineAddress = {
     host: url.hostname,
     port: url.port || (secure ? 2376 : 2375),
     protocol: secure ? 'https' : 'http',
   }
-  if (!secure || !folder) return place
+  if (!secure || !folder) return address
   const [ca, cert, key] = ['ca.pem', 'cert.pem', 'key.pem'].map((name) => certificate(join(folder, name)))
-  return { ...place, ca, cert, key } as EngineAddress
+  return { ...address, ca, cert, key } as EngineAddress
 }
 
 function certificate(path: string): Buffer {
@@ -240,11 +240,11 @@ function certificate(path: string): Buffer {
 }
 
 /** dockerode parses DOCKER_HOST even when it gets an address, and throws if the variable is invalid. So hide the variable. */
-function dockerAt(place: EngineAddress): Docker {
+function dockerAt(address: EngineAddress): Docker {
   const { DOCKER_HOST: before } = process.env
   delete process.env.DOCKER_HOST
   try {
-    return new Docker(place)
+    return new Docker(address)
   } finally {
     if (before !== undefined) process.env.DOCKER_HOST = before
   }

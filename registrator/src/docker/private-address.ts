@@ -8,6 +8,6 @@ export const networkName = 'rollcall'
 
 /** Users may have a network of the same name, so its addresses count, too. */
 export function isPrivateNetwork({ name, address }: Pick<Network, 'name' | 'address'>): boolean {
-  const place = parseSubnet(address)
-  return name === networkName && place !== undefined && overlaps(place, pool)
+  const subnet = parseSubnet(address)
+  return name === networkName && subnet !== undefined && overlaps(subnet, pool)
 }

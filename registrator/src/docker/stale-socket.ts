@@ -6,7 +6,7 @@
 import type { Millis } from 'registry/model'
 
 /** Delay of the exit: a starting engine may not restart the container, and heartbeats should outlast a restart. */
-const patience: Millis = 30_000
+const gracePeriod: Millis = 30_000
 
 export class StaleSocketTimer {
   #since: Millis | undefined
@@ -14,6 +14,6 @@ export class StaleSocketTimer {
   /** @param isStale the mounted socket was replaced, and nothing listens there. @returns whether the process should exit */
   tick(now: Millis, isStale: boolean): boolean {
     this.#since = isStale ? (this.#since ?? now) : undefined
-    return this.#since !== undefined && now - this.#since >= patience
+    return this.#since !== undefined && now - this.#since >= gracePeriod
   }
 }

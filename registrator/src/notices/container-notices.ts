@@ -31,8 +31,8 @@ export class ContainerNotices {
   readonly #debouncer = new NoticeDebouncer(refusalGracePeriod)
   #refusals: Notice[] = []
   /** The notices that were sent last; undefined until the former registrator's list was fetched from the agent. */
-  #told: readonly unknown[] | undefined
-  #toldAt: Millis = Number.NEGATIVE_INFINITY
+  #reported: readonly unknown[] | undefined
+  #reportedAt: Millis = Number.NEGATIVE_INFINITY
 
   constructor(client: Client, clocks: Clocks) {
     this.#client = client
@@ -55,22 +55,22 @@ export class ContainerNotices {
   }
 
   /** @throws Error when the agent does not answer, or refuses */
-  async tell(owner: Owner): Promise<void> {
+  async report(owner: Owner): Promise<void> {
     const { agent, catalog } = this.#client
     const now = this.#clocks.clock()
     // Several engines may share one agent.
     const source = `registrator-${crc32(`${owner.id} ${owner.engine}`).toString(16)}`
-    if (this.#told === undefined) {
+    if (this.#reported === undefined) {
       const former = await agent.notices(source).catch(unlessUnknown)
       this.crashes.restore(former)
-      this.#told = former
+      this.#reported = former
     }
     const notices = [...this.crashes.notices(), ...this.#refusals]
-    const isRepeatDue = notices.length > 0 && now - this.#toldAt >= repeatInterval
-    if (!isRepeatDue && isDeepStrictEqual(notices, this.#told)) return
+    const isRepeatDue = notices.length > 0 && now - this.#reportedAt >= repeatInterval
+    if (!isRepeatDue && isDeepStrictEqual(notices, this.#reported)) return
     await agent.tellNotices(source, notices).catch(unlessUnknown)
-    this.#told = notices
-    this.#toldAt = now
+    this.#reported = notices
+    this.#reportedAt = now
     await this.crashes.dismissReplaced(async () => Object.keys((await catalog.services()).value))
   }
 }

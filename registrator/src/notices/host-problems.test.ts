@@ -5,7 +5,7 @@ import { type AddressInfo, createServer } from 'node:net'
 import type { Condition } from 'registry/notice-debouncer'
 import type { Notice } from 'registry/notices'
 import { EngineTimeout, usualSetUp } from '../docker/engine.ts'
-import { engineFaults, firewallFaults } from './host-problems.ts'
+import { engineProblems, firewallProblems } from './host-problems.ts'
 import { reachesDns } from './host-watch.ts'
 import { ProblemPoller } from './problem-poller.ts'
 
@@ -13,11 +13,11 @@ import { ProblemPoller } from './problem-poller.ts'
 function watch(find: () => Promise<Condition[]>) {
   const agent = { lists: [] as Notice[][], failure: undefined as object | undefined }
   let now = 0
-  const tell = async (notices: Notice[]) => {
+  const report = async (notices: Notice[]) => {
     agent.lists.push(notices)
     if (agent.failure !== undefined) throw agent.failure
   }
-  const poller = new ProblemPoller({ find, report: tell, wall: () => now })
+  const poller = new ProblemPoller({ find, report: report, wall: () => now })
   /** @returns the kinds that were told last */
   const after = async (seconds: number) => {
     for (const end = now + seconds * 1000; now < end; ) now += await poller.poll()
@@ -35,7 +35,7 @@ describe('faults of the host that the registrator meets', () => {
       reachesDns: async () => world.agentRuns && !world.isBlocked,
       reachesAgent: async () => world.agentRuns,
     }
-    return { world, ...watch(() => firewallFaults(probes)) }
+    return { world, ...watch(() => firewallProblems(probes)) }
   }
 
   it('include a firewall once it has lasted, until containers are let in', async () => {
@@ -62,7 +62,7 @@ describe('faults of the host that the registrator meets', () => {
     let failure: Error | undefined = new EngineTimeout('no answer')
     const list = async () => (failure === undefined ? new Map() : Promise.reject(failure))
     const engine = { list, setUp: async () => usualSetUp }
-    const { agent, after } = watch(() => engineFaults({ name: '', engine, isInSync: () => false }))
+    const { agent, after } = watch(() => engineProblems({ name: '', engine, isInSync: () => false }))
     assert.deepEqual(await after(600), [])
     failure = new Error('connect EACCES /var/run/docker.sock')
     assert.deepEqual([await after(120), await after(5)], [[], ['engine-unusable']])

@@ -17,7 +17,7 @@ export interface WatchedEngine {
 /** Docker may be unreachable this long without a notice, as during its upgrade. */
 const engineGrace: Millis = 120_000
 
-export async function engineFaults({ name, engine, isInSync }: WatchedEngine): Promise<Condition[]> {
+export async function engineProblems({ name, engine, isInSync }: WatchedEngine): Promise<Condition[]> {
   try {
     if (!isInSync()) await engine.list()
     return []
@@ -40,7 +40,7 @@ interface FirewallProbes {
 /** From this release on, packets to a port that another network has published pass no rules for incoming traffic, but the registrator's do. */
 const forwardingRelease = 29
 
-export async function firewallFaults(probes: FirewallProbes): Promise<Condition[]> {
+export async function firewallProblems(probes: FirewallProbes): Promise<Condition[]> {
   const { address, engine, reachesDns, reachesAgent } = probes
   if ((await reachesDns()) || !(await reachesAgent())) return []
   const { release = forwardingRelease } = await engine.setUp()

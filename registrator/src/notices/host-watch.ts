@@ -5,7 +5,7 @@ import { connect } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Client } from 'registry/client'
 import type { Millis } from 'registry/model'
-import { engineFaults, firewallFaults, type WatchedEngine } from './host-problems.ts'
+import { engineProblems, firewallProblems, type WatchedEngine } from './host-problems.ts'
 import { ProblemPoller } from './problem-poller.ts'
 
 const firstPause: Millis = 5_000
@@ -22,8 +22,8 @@ export async function watchHost(client: Client, engines: readonly WatchedEngine[
   }
   const poller = new ProblemPoller({
     find: async () => [
-      ...(await Promise.all(engines.map(engineFaults))).flat(),
-      ...(address === '' ? [] : await firewallFaults(probes)),
+      ...(await Promise.all(engines.map(engineProblems))).flat(),
+      ...(address === '' ? [] : await firewallProblems(probes)),
     ],
     report: (notices) => client.agent.tellNotices('registrator-host', notices),
     wall: Date.now,

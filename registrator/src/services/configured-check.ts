@@ -16,7 +16,7 @@ export interface CheckTarget {
 }
 
 /** @param key the key of the setting, without the prefix */
-type OnMistake = (key: string, mistake: string) => void
+type OnError = (key: string, error: string) => void
 
 const statuses = ['passing', 'warning', 'critical'] as const
 
@@ -24,13 +24,13 @@ const statuses = ['passing', 'warning', 'critical'] as const
 export function configuredCheck(
   values: Metadata['values'],
   target: CheckTarget,
-  onMistake: OnMistake,
+  onError: OnError,
 ): CheckRegistration | undefined {
   const duration = (key: string) => {
     const text = values.get(`check_${key}`)
     if (!text) return undefined
-    const { value, mistake } = typedDuration(text)
-    if (mistake !== undefined) onMistake(`check_${key}`, `${mistake}; it is left out`)
+    const { value, mistake: error } = typedDuration(text)
+    if (error !== undefined) onError(`check_${key}`, `${error}; it is left out`)
     return value
   }
   const how = checkMethod(values, target, duration('ttl'))
@@ -43,7 +43,7 @@ export function configuredCheck(
   const status = statuses.find((each) => each === given?.toLowerCase())
   if (status !== undefined) check.Status = status
   else if (given)
-    onMistake('check_initial_status', `must be passing, warning or critical, got "${given}"; it is left out`)
+    onError('check_initial_status', `must be passing, warning or critical, got "${given}"; it is left out`)
   const deregisterAfter = duration('deregister_after')
   if (deregisterAfter !== undefined) check.DeregisterCriticalServiceAfter = deregisterAfter
   return check

@@ -387,8 +387,8 @@ function portCheckOf(
 ): CheckRegistration | undefined {
   const address = port.address || rules.hostAddress
   const target = { serviceId: id, address, port: port.reachablePort, speaks: protocolTest(port, registered) }
-  const onMistake = (key: string, mistake: string) => warn(`${rules.prefix}${key.toUpperCase()} ${mistake}`)
-  const configured = configuredCheck(port.metadata.values, target, onMistake)
+  const onError = (key: string, error: string) => warn(`${rules.prefix}${key.toUpperCase()} ${error}`)
+  const configured = configuredCheck(port.metadata.values, target, onError)
   return configured ?? (rules.hasDefaultChecks ? defaultCheck(container, port, target, rules.prefix) : undefined)
 }
 

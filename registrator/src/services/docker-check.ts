@@ -55,8 +55,8 @@ export function dockerCheckResult(
   if (health === undefined || rules.health === 'off') return undefined
   if (rules.health === 'register') return health.status === 'healthy' ? undefined : 'absent'
   const passing = health.status === 'healthy'
-  const words = health.status === 'starting' ? startingOutput : health.output
-  return { status: passing ? 'passing' : 'critical', output: words || `Docker says ${health.status}` }
+  const message = health.status === 'starting' ? startingOutput : health.output
+  return { status: passing ? 'passing' : 'critical', output: message || `Docker says ${health.status}` }
 }
 
 /** Compares two times of one engine. It writes them in one zone, and leaves out zeros at the end of the fraction. */

@@ -7,8 +7,8 @@ const claims = (some: Partial<NameClaims>) => ({ claims: { ...projectRules.claim
 
 describe('names by project', () => {
   it('are project and service, the same word once, and valid in DNS', () => {
-    const places = ['blog/db', 'forum/db', 'gitea/gitea', 'My_Shop/api.v2', 'rocket-chat/rocket.chat']
-    assert.deepEqual(namesOf(places.map((place) => container(place, 'postgres', '5432'))), [
+    const locations = ['blog/db', 'forum/db', 'gitea/gitea', 'My_Shop/api.v2', 'rocket-chat/rocket.chat']
+    assert.deepEqual(namesOf(locations.map((location) => container(location, 'postgres', '5432'))), [
       ...['my-shop-api-v2:5432', 'blog-db:5432', 'forum-db:5432', 'gitea:5432', 'rocket-chat:5432'],
     ])
     const long = ['a', 'b'].map((service) => container(`${'x'.repeat(70)}/${service}`, 'nginx', '80 9090'))

@@ -131,8 +131,14 @@ function claimantOf(candidate: Candidate, { prefix }: NamingRules): Claimant {
   const main =
     named.find((port) => ownName(port) === plain(port))?.containerPort ??
     mainPort(container, named, (port) => !!ownName(port))
-  const place = compose === undefined ? '' : ` of ${compose.place}`
-  return { ...candidate, name, application: `${repositoryOf(container)} port ${main}${place}`, mainPort: main, unnamed }
+  const location = compose === undefined ? '' : ` of ${compose.place}`
+  return {
+    ...candidate,
+    name,
+    application: `${repositoryOf(container)} port ${main}${location}`,
+    mainPort: main,
+    unnamed,
+  }
 }
 
 /** `SERVICE_80_NAME` */

@@ -151,9 +151,9 @@ function claimsOf(
   for (const [name, port] of portOf) {
     const labels = services.get(name) as ElementLabel[]
     const instance = isRouted(name) ? port : (home as RegisteredPort)
-    const place = instance === port ? '' : port.reachablePort
+    const location = instance === port ? '' : port.reachablePort
     const tags = serviceTags(labels, port, ports, protocol, warnings)
-    claims.push({ port: instance, tags: [...tags, `${labels[0]?.element}.loadbalancer.server.port=${place}`] })
+    claims.push({ port: instance, tags: [...tags, `${labels[0]?.element}.loadbalancer.server.port=${location}`] })
   }
   for (const { labels, service } of routers) {
     const port = service !== undefined && services.has(service) ? portOf.get(service) : home

@@ -16,11 +16,11 @@ class Refusal extends Error {}
 
 export class FailedContainers {
   readonly #socketPath: string
-  readonly #say: (words: string) => void
+  readonly #say: (message: string) => void
   /** Container name → the reason that was logged last. */
   readonly #loggedReasons = new Map<string, string>()
 
-  constructor(socketPath: string, say: (words: string) => void) {
+  constructor(socketPath: string, say: (message: string) => void) {
     this.#socketPath = socketPath
     this.#say = say
   }
@@ -87,4 +87,4 @@ function messageOf(text: string): string {
 }
 
 /** Removes the endpoint's id, which differs at every attempt, so that equal reasons compare equal. */
-const reasonOf = (words: string): string => words.replace(/ \([0-9a-f]{64}\)/g, '')
+const reasonOf = (message: string): string => message.replace(/ \([0-9a-f]{64}\)/g, '')

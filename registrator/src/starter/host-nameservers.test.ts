@@ -14,7 +14,12 @@ describe('the name servers of the host, as the registry gets them', () => {
   beforeEach(() => {
     root = mkdtempSync(join(tmpdir(), 'rollcall-host-'))
     said = []
-    host = new HostNameservers({ root, copy: join(root, 'copy'), own: '172.17.0.1', say: (words) => said.push(words) })
+    host = new HostNameservers({
+      root,
+      copy: join(root, 'copy'),
+      own: '172.17.0.1',
+      say: (message) => said.push(message),
+    })
   })
   afterEach(() => rmSync(root, { recursive: true }))
 

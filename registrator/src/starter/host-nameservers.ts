@@ -13,7 +13,7 @@ interface HostNameserversOptions {
   copy: string
   /** The address at which the registry answers. */
   own: string
-  say: (words: string) => void
+  say: (message: string) => void
 }
 
 const resolvedStub = '127.0.0.53'

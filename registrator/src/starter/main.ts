@@ -17,13 +17,13 @@ import { dnsRelay } from './dns-relay.ts'
 import { FailedContainers } from './failed-containers.ts'
 import { HostNameservers } from './host-nameservers.ts'
 import { connectionWay, PacketForwarding } from './packet-forwarding.ts'
-import { tellAgent } from './report-to-agent.ts'
+import { reportToAgent } from './report-to-agent.ts'
 
 /** The copy of resolv.conf, in the volume that the registry has, too. */
 const resolvFile = '/host-dns/resolv.conf'
 const { STARTER_INTERVAL = '5', HOST_ROOT, DNS_BIND = '', AGENT_URL = '' } = process.env
 const every = Number(STARTER_INTERVAL) * 1000
-const say = (words: string): void => console.log(`starter: ${words}`)
+const say = (message: string): void => console.log(`starter: ${message}`)
 for (const signal of ['SIGTERM', 'SIGINT']) process.on(signal, () => process.exit(0))
 
 async function relayNameservers(root: string): Promise<void> {
@@ -43,7 +43,7 @@ function watchForwarding(): void {
   })
   const poller = new ProblemPoller({
     find: () => forwarding.faults(),
-    report: (notices) => tellAgent(AGENT_URL, process.env, notices),
+    report: (notices) => reportToAgent(AGENT_URL, process.env, notices),
     wall: Date.now,
   })
   const look = async (): Promise<void> => void setTimeout(look, await poller.poll())
@@ -58,9 +58,9 @@ async function startFailedContainers(socketPath: string): Promise<never> {
       (error: NodeJS.ErrnoException) => error,
     )
     const group = failure?.code === 'EACCES' ? '; DOCKER_GID in .env has to be the group of that socket' : ''
-    const words = failure === undefined ? '' : `the engine does not answer: ${failure.message}${group}`
-    if (words !== '' && words !== said) say(words)
-    said = words
+    const message = failure === undefined ? '' : `the engine does not answer: ${failure.message}${group}`
+    if (message !== '' && message !== said) say(message)
+    said = message
     // A restarted engine has a new socket, which only a restart of this container mounts.
     if (failure?.code === 'ECONNREFUSED') process.exit(1)
   }

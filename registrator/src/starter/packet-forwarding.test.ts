@@ -4,11 +4,11 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { type ConnectionWay, connectionWay, PacketForwarding } from './packet-forwarding.ts'
-import { tellAgent } from './report-to-agent.ts'
+import { reportToAgent } from './report-to-agent.ts'
 
 describe('the packets of containers, as the starter sees them', () => {
   /** @returns the kinds of faults at each look */
-  async function faults(...looks: [setting: string, way: ConnectionWay][]): Promise<string[]> {
+  async function problems(...looks: [setting: string, way: ConnectionWay][]): Promise<string[]> {
     const found: string[] = []
     const look = () => looks[found.length] as (typeof looks)[number]
     const forwarding = new PacketForwarding({ setting: async () => `${look()[0]}\n`, way: async () => look()[1] })
@@ -17,12 +17,12 @@ describe('the packets of containers, as the starter sees them', () => {
   }
 
   it('are not forwarded while the setting is 0', async () => {
-    assert.deepEqual(await faults(['0', 'translated'], ['1', 'translated']), ['forwarding-off', ''])
+    assert.deepEqual(await problems(['0', 'translated'], ['1', 'translated']), ['forwarding-off', ''])
   })
 
   it("lack Docker's rules only where those were there before", async () => {
     const ways: ConnectionWay[] = ['direct', 'unknown', 'direct', 'translated', 'unknown', 'direct', 'translated']
-    const found = await faults(...ways.map((way): [string, ConnectionWay] => ['1', way]))
+    const found = await problems(...ways.map((way): [string, ConnectionWay] => ['1', way]))
     assert.deepEqual(found, ['', '', '', '', '', 'docker-rules-gone', ''])
   })
 
@@ -44,8 +44,8 @@ describe('the packets of containers, as the starter sees them', () => {
     const url = `http://127.0.0.1:${(agent.address() as AddressInfo).port}`
     const notice = { kind: 'forwarding-off', subject: '', service: '', reason: '', since: 0, facts: {} }
     try {
-      await assert.rejects(tellAgent(url, {}, [notice]), { status: 403 })
-      await tellAgent(url, { CONSUL_HTTP_TOKEN: 'secret', CONSUL_HTTP_TOKEN_FILE: '' }, [notice])
+      await assert.rejects(reportToAgent(url, {}, [notice]), { status: 403 })
+      await reportToAgent(url, { CONSUL_HTTP_TOKEN: 'secret', CONSUL_HTTP_TOKEN_FILE: '' }, [notice])
     } finally {
       agent.close()
     }

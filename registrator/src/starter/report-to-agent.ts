@@ -5,7 +5,7 @@ import { type IncomingMessage, request } from 'node:http'
 import type { Notice } from 'registry/notices'
 
 /** @throws Error with the `status` of a refusal */
-export async function tellAgent(agent: string, env: NodeJS.ProcessEnv, notices: readonly Notice[]): Promise<void> {
+export async function reportToAgent(agent: string, env: NodeJS.ProcessEnv, notices: readonly Notice[]): Promise<void> {
   const { CONSUL_HTTP_TOKEN_FILE: file, CONSUL_HTTP_TOKEN: token = '' } = env
   const headers = {
     'User-Agent': 'rollcall-starter',

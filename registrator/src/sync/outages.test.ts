@@ -68,24 +68,24 @@ describe('Registrator when others do not answer', () => {
   it('tells the agent that it has seen the containers, once their services are registered and while Docker answers', async () => {
     const agent = new AgentDouble()
     const { fetch } = agent
-    const told: number[] = []
+    const reported: number[] = []
     Object.assign(agent, {
       fetch: (...[url, init]: Parameters<typeof fetch>) => {
-        if (String(url).includes('seen=1')) told.push(Object.keys(agent.services).length)
+        if (String(url).includes('seen=1')) reported.push(Object.keys(agent.services).length)
         return fetch(url, init)
       },
     })
     const bench = new Bench({ agent })
     bench.engine.run('redis.0', 10_000)
     await bench.pass(100)
-    assert.deepEqual(new Set(told), new Set([1]))
-    told.length = 0
+    assert.deepEqual(new Set(reported), new Set([1]))
+    reported.length = 0
     bench.engine.lose()
     await bench.pass(5000)
-    assert.deepEqual(told, [])
+    assert.deepEqual(reported, [])
     bench.engine.down = false
     await bench.pass(1100)
-    assert.deepEqual(new Set(told), new Set([1]))
+    assert.deepEqual(new Set(reported), new Set([1]))
   })
 
   it('marks its services, too, when it is stopped together with Docker, and not when it is stopped alone', async () => {

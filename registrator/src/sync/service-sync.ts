@@ -248,7 +248,7 @@ export class ServiceSync {
     const identity = this.#identity
     // While Docker is away, containers may have ended with it.
     if (identity === undefined || !this.#hasSeen || this.#watch.isDisconnected) return
-    await this.#notices.tell(identity.owner)
+    await this.#notices.report(identity.owner)
   }
 
   #recordCrashes({ services, checks }: Registered): void {

@@ -35,7 +35,7 @@ export class StepCauses {
     const container = this.#now.get(id)
     if (step.kind === 'register') return container && this.#arrival(container)
     if (step.kind === 'tell')
-      return containerPhase(step.condition) === 'draining' ? container && stopWords(container) : undefined
+      return containerPhase(step.condition) === 'draining' ? container && stopText(container) : undefined
     return container === undefined ? this.#removal(id) : departure(container)
   }
 
@@ -51,7 +51,7 @@ export class StepCauses {
   }
 }
 
-function stopWords({ name, stop }: Container): string {
+function stopText({ name, stop }: Container): string {
   const time = Number.isFinite(stop.timeout) ? `${stop.timeout / 1000} s` : 'all the time it wants'
   return `container ${name} was told to stop, and has ${time} to finish`
 }

@@ -21,7 +21,7 @@ export type Resource = (typeof resources)[number]
 export type Access = 'read' | 'list' | 'write'
 
 /** One permission that a request needs. */
-export interface Need {
+export interface RequiredPermission {
   resource: Resource
   access: Access
   /** '' for `acl`, `keyring`, `mesh` and `operator`. */
@@ -31,7 +31,7 @@ export interface Need {
 }
 
 /** Why a permission is granted or refused, for messages. */
-export interface Ruling {
+export interface Decision {
   allowed: boolean
   /** The rule that decided, as a policy would have it: `key_prefix "app/" = "read"`. Undefined: none matches, the default policy decided. */
   rule: string | undefined
@@ -45,5 +45,5 @@ export interface Authorizer {
   /** Whether everything whose name begins with `prefix` is allowed: for deleting a whole folder of keys. */
   allowsAllBelow(resource: Resource, access: Access, prefix: string): boolean
   /** @param isBelow covers a prefix, like `allowsAllBelow`: returns the rule that forbids a part of it */
-  ruling(need: Need, isBelow?: boolean): Ruling
+  decision(need: RequiredPermission, isBelow?: boolean): Decision
 }

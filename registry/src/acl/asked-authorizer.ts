@@ -1,23 +1,23 @@
 /** An authorizer that records each permission check with the rule that decided it, to explain an answer. */
-import type { Access, Authorizer, Need, Resource, Ruling } from './access.ts'
+import type { Access, Authorizer, Decision, RequiredPermission, Resource } from './access.ts'
 
 /** A group of permission checks that one rule decided in the same way. */
-export interface AskedNeed {
+export interface CheckedPermission {
   /** The first permission checked in this group. */
-  need: Need
-  ruling: Ruling
+  need: RequiredPermission
+  decision: Decision
   names: Set<string>
 }
 
 export class AskedAuthorizer implements Authorizer {
   readonly #authorizer: Authorizer
-  readonly #asked = new Map<string, AskedNeed>()
+  readonly #asked = new Map<string, CheckedPermission>()
 
   constructor(authorizer: Authorizer) {
     this.#authorizer = authorizer
   }
 
-  get asked(): AskedNeed[] {
+  get asked(): CheckedPermission[] {
     return [...this.#asked.values()]
   }
 
@@ -32,20 +32,20 @@ export class AskedAuthorizer implements Authorizer {
     return allowed
   }
 
-  ruling(need: Need): Ruling {
-    return this.#authorizer.ruling(need)
+  decision(need: RequiredPermission): Decision {
+    return this.#authorizer.decision(need)
   }
 
-  ask(need: Need): Ruling {
+  ask(need: RequiredPermission): Decision {
     return this.#add(need, false)
   }
 
-  #add(need: Need, isBelow: boolean): Ruling {
-    const ruling = this.#authorizer.ruling(need, isBelow)
-    const key = JSON.stringify([need.resource, need.access, ruling])
+  #add(need: RequiredPermission, isBelow: boolean): Decision {
+    const decision = this.#authorizer.decision(need, isBelow)
+    const key = JSON.stringify([need.resource, need.access, decision])
     const known = this.#asked.get(key)
-    if (known === undefined) this.#asked.set(key, { need, ruling, names: new Set([need.name]) })
+    if (known === undefined) this.#asked.set(key, { need, decision, names: new Set([need.name]) })
     else known.names.add(need.name)
-    return ruling
+    return decision
   }
 }

@@ -8,7 +8,7 @@ import { parseFilter } from '../formats/filter-expression.ts'
 import type { MappedClaims } from './jwt-claims.ts'
 import type { JwtConfig } from './jwt-config.ts'
 import type { AclTokenDefinition, AclView, BindingRuleDefinition, Grants } from './model.ts'
-import { isIdentityName, templateFault } from './policy-templates.ts'
+import { isIdentityName, templateError } from './policy-templates.ts'
 
 type BoundGrants = Required<Grants> & Pick<AclTokenDefinition, 'roles'>
 
@@ -20,7 +20,7 @@ const validNames: Readonly<Record<string, (name: string, rule: BindingRuleDefini
   node: isIdentityName,
   role: (name) => /^[\w-]{1,256}$/.test(name),
   policy: (name) => name.length <= 128 && /^[\w-]+(\/[\w-]+)?$/.test(name),
-  [templateType]: (name, { bindName }) => templateFault({ template: bindName, name }) === undefined,
+  [templateType]: (name, { bindName }) => templateError({ template: bindName, name }) === undefined,
 }
 
 const claimsSchema: FilterSchema = { fields: { value: { map: 'text' }, list: { map: 'texts' } } }
@@ -47,7 +47,7 @@ export function expectValidRule(rule: BindingRuleDefinition, config: JwtConfig):
   if (bindType !== templateType && bindVariable !== '') throw invalid(`BindVars are for the BindType ${templateType}`)
   const name = filledName(rule, config, () => 'claim')
   if (validNames[bindType]!(name, rule)) return
-  throw invalid(bindType === templateType ? templateFault({ template: bindName, name })! : 'invalid BindName')
+  throw invalid(bindType === templateType ? templateError({ template: bindName, name })! : 'invalid BindName')
 }
 
 /** @throws Refused for a variable that the method does not map */

@@ -29,7 +29,7 @@ export function identityPolicy(kind: 'service' | 'node', name: string, datacente
 
 export function templatePolicy(use: TemplatedPolicy): ImpliedPolicy {
   return {
-    source: `templated policy ${templateWords(use)}`,
+    source: `templated policy ${templateText(use)}`,
     description: `synthetic policy generated from templated policy: ${use.template}`,
     rules: templateRules(use),
     datacenters: use.datacenters,
@@ -37,7 +37,7 @@ export function templatePolicy(use: TemplatedPolicy): ImpliedPolicy {
 }
 
 /** A templated policy in words: `builtin/service web`. */
-export const templateWords = ({ template, name }: TemplatedPolicy): string => `${template} ${name}`.trim()
+export const templateText = ({ template, name }: TemplatedPolicy): string => `${template} ${name}`.trim()
 
 /** An implied policy as an ordinary one. The same content has the same id everywhere. */
 export function policyDefinition(policy: ImpliedPolicy, digest: Digest): AclPolicyDefinition {
@@ -50,7 +50,7 @@ export function policyDefinition(policy: ImpliedPolicy, digest: Digest): AclPoli
 export const uuidOf = (hash: string): string => hash.replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*$/, '$1-$2-$3-$4-$5')
 
 /**
- * A token or role for a cluster below `newerApiLevel`, with the same rights: ordinary policies take the place of its templated
+ * A token or role for a cluster below `newerApiFormat`, with the same rights: ordinary policies take the place of its templated
  * ones. To leave these out could allow more, where the default policy allows. A token loses its name and its auth method.
  */
 export function formerRow<Row extends AclTokenDefinition | AclRoleDefinition>(

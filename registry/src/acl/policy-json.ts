@@ -23,7 +23,7 @@ const isWord = ({ text }: JsonToken) => /^[\w.+-]/.test(text)
 class Reader {
   readonly #text: string
   #token: JsonToken = { text: '', at: 0, unfinished: undefined }
-  #fault: string | undefined
+  #problem: string | undefined
   #depth = 0
 
   constructor(text: string) {
@@ -34,7 +34,7 @@ class Reader {
     this.#advance()
     const value = this.#object()
     if (!this.#is('')) this.#report('the end')
-    return { value, fault: this.#fault }
+    return { value, fault: this.#problem }
   }
 
   /** Reads an object, from `{` to after `}`. */
@@ -88,7 +88,7 @@ class Reader {
     const items: HclValue[] = []
     while (!this.#is(']')) {
       const item = this.#value()
-      if (item === undefined) throw new Error(this.#fault)
+      if (item === undefined) throw new Error(this.#problem)
       if (item !== null) items.push(item)
       if (this.#is(',')) this.#advance()
       else if (!this.#is(']')) throw this.#error('"," or "]"')
@@ -130,7 +130,7 @@ class Reader {
 
   /** The first mistake counts: those after it follow from it. */
   #report(expected: string): void {
-    this.#fault ??= this.#error(expected).message
+    this.#problem ??= this.#error(expected).message
   }
 
   #error(expected: string): Error {

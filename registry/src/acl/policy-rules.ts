@@ -42,17 +42,17 @@ export function parsePolicy(text: string, failure = 'Failed to parse ACL rules')
   try {
     // Blanks, and so a byte-order mark, may precede the bracket.
     if (!/^\s*\{/.test(text)) return { members: parseHcl(text.replace(/^\ufeff+/, '')), isJson: false, warnings: [] }
-    const { value, fault } = parsePolicyJson(text)
-    const warning = `${fault}. This is no JSON: nothing after it counts`
-    return { members: value, isJson: true, warnings: fault === undefined ? [] : [warning] }
+    const { value, fault: problem } = parsePolicyJson(text)
+    const warning = `${problem}. This is no JSON: nothing after it counts`
+    return { members: value, isJson: true, warnings: problem === undefined ? [] : [warning] }
   } catch (error) {
     const { message } = error as Error
-    throw new BadRequest(`${failure}: ${inConsulsWords(message)}`, { cause: error })
+    throw new BadRequest(`${failure}: ${asConsulMessage(message)}`, { cause: error })
   }
 }
 
 /** The commonest mistake: a bracket is missing. Consul counts columns from the character after the last one. */
-function inConsulsWords(message: string): string {
+function asConsulMessage(message: string): string {
   const found = /^At (\d+):(\d+): expected "}", received the end of the file$/.exec(message)
   return found === null ? message : `At ${found[1]}:${Number(found[2]) + 1}: object expected closing RBRACE got: EOF`
 }
@@ -114,7 +114,7 @@ class PolicyReader {
         this.#add(
           kind,
           '',
-          levelOf(level, kind, () => JSON.stringify(level)),
+          formatOf(level, kind, () => JSON.stringify(level)),
         )
     } else {
       for (const block of blocksOf(value, kind.word)) {
@@ -137,19 +137,19 @@ class PolicyReader {
       const more = resource === 'service' ? `, Intentions:${JSON.stringify(intentions)}` : ''
       return `&acl.${type}{${nameField}:${JSON.stringify(name)}, Policy:${JSON.stringify(policy)}${more}${end}}`
     }
-    const level = levelOf(policy, kind, shown)
+    const level = formatOf(policy, kind, shown)
     this.#add(kind, name, level)
     if (resource === 'service') {
       const about: Kind = { ...kind, resource: 'intention', word: `${word} intentions` }
-      if (intentions !== '') this.#add(about, name, levelOf(intentions, about, shown))
+      if (intentions !== '') this.#add(about, name, formatOf(intentions, about, shown))
       else this.#add(about, name, level === 'deny' ? 'deny' : 'read', { isImplied: true })
     }
     const known = resource === 'service' ? ['policy', 'intentions'] : ['policy']
     for (const unknown of fields.keys()) {
       if (!known.includes(unknown)) this.#warn(unknown, `"${unknown}" has no effect in a rule for ${resource}s`)
     }
-    const doubt = doubtAbout(kind, name)
-    if (doubt !== undefined) this.#warn(word, `${word} ${JSON.stringify(name)} ${doubt}`, name)
+    const warning = warningAbout(kind, name)
+    if (warning !== undefined) this.#warn(word, `${word} ${JSON.stringify(name)} ${warning}`, name)
   }
 
   #add({ resource, isPrefix }: Kind, name: string, level: Rule['level'], more: Pick<Rule, 'isImplied'> = {}): void {
@@ -160,8 +160,8 @@ class PolicyReader {
   #warn(word: string, warning: string, name?: string): void {
     if (this.#warnings.length === warningsMax) return
     const alone = `(?<![\\w-])${escaped(word)}(?![\\w-])`
-    const places = name === undefined ? [alone] : [`${alone}\\W*"${escaped(name)}"`, alone]
-    const found = places.map((place) => this.#text.search(new RegExp(place, 'i'))).find((at) => at >= 0)
+    const patterns = name === undefined ? [alone] : [`${alone}\\W*"${escaped(name)}"`, alone]
+    const found = patterns.map((pattern) => this.#text.search(new RegExp(pattern, 'i'))).find((at) => at >= 0)
     this.#warnings.push({ line: lineAt(this.#text, found ?? 0), warning })
   }
 }
@@ -185,14 +185,14 @@ function kindsText(language: PolicyLanguage): string {
 const levels = ['read', 'list', 'write', 'deny'] as const
 
 /** @param shown the rule in Consul's message @throws BadRequest */
-function levelOf(text: string, { resource, word }: Kind, shown: () => string): Access | 'deny' {
+function formatOf(text: string, { resource, word }: Kind, shown: () => string): Access | 'deny' {
   const level = levels.find((each) => each === text.toLowerCase())
   if (level !== undefined && (level !== 'list' || resource === 'key')) return level
   throw new BadRequest(`Invalid ${word} policy: ${shown()}`)
 }
 
 /** A warning if the rule covers less than it seems to. */
-function doubtAbout({ resource, word, isPrefix }: Kind, name: string): string | undefined {
+function warningAbout({ resource, word, isPrefix }: Kind, name: string): string | undefined {
   if (name.includes('*')) return 'covers names with the letter *, which is no wildcard'
   if (isPrefix) return undefined
   if (name === '') return `covers the empty name alone; ${word}_prefix "" covers all`

@@ -62,7 +62,7 @@ export function isIdentityName(name: string): boolean {
 }
 
 /** Why the template cannot be used with this variable ('' for none); undefined if it can. */
-export function templateFault({ template, name }: TemplateUse): string | undefined {
+export function templateError({ template, name }: TemplateUse): string | undefined {
   const found = policyTemplate(template)
   if (found === undefined) {
     const names = policyTemplates.map((each) => each.name).join(', ')
@@ -76,7 +76,7 @@ export function templateFault({ template, name }: TemplateUse): string | undefin
 }
 
 /**
- * The rules in HCL. The variable stays inside its quotes whatever it holds: rows of archives were not checked by `templateFault`.
+ * The rules in HCL. The variable stays inside its quotes whatever it holds: rows of archives were not checked by `templateError`.
  * A template that this build does not know allows nothing, and templates never deny.
  */
 export function templateRules({ template, name }: TemplateUse): string {

@@ -49,7 +49,7 @@ describe('the rules of a token', () => {
 
   it('says which rule decided', () => {
     const one = authorizer('key_prefix "a/" { policy = "read" }')
-    assert.deepEqual(one.ruling({ resource: 'key', access: 'write', name: 'a/x' }), {
+    assert.deepEqual(one.decision({ resource: 'key', access: 'write', name: 'a/x' }), {
       allowed: false,
       rule: 'key_prefix "a/" = "read"',
       source: 'policy 1',

@@ -3,7 +3,7 @@
  * same name `deny`, then `write`, `list` and `read`, wherever they stand. Without a rule the default policy counts. It is asked for
  * every key and row of an answer, so a decision is a look-up in maps, and nothing changes after the constructor.
  */
-import type { Access, Authorizer, Need, Resource, Ruling } from './access.ts'
+import type { Access, Authorizer, Decision, RequiredPermission, Resource } from './access.ts'
 import { type Rule, ruleText } from './rules.ts'
 
 const strength = { read: 0, list: 1, write: 2, deny: 3 } as const
@@ -89,7 +89,7 @@ export class RuleAuthorizer implements Authorizer {
     return isAllowed && index?.forbiddingBelow(prefix, access) === undefined
   }
 
-  ruling({ resource, access, name }: Need, isBelow = false): Ruling {
+  decision({ resource, access, name }: RequiredPermission, isBelow = false): Decision {
     const index = this.#indexes.get(resource)
     const rule = isBelow ? (index?.forbiddingBelow(name, access) ?? index?.prefixOf(name)) : index?.find(name)
     if (rule === undefined) return { allowed: this.#byDefault(resource), rule: undefined, source: undefined }

@@ -1,5 +1,5 @@
 /** One line of a policy: what it allows, for one name or for all names with a prefix. */
-import type { Access, Need, Resource } from './access.ts'
+import type { Access, RequiredPermission, Resource } from './access.ts'
 
 export interface Rule {
   resource: Resource
@@ -33,7 +33,7 @@ export function ruleText({ resource, name, isPrefix, level }: Rule): string {
 }
 
 /** The narrowest rule that grants a permission: `key "app/a" { policy = "write" }`. */
-export function allowingRule({ resource, access, name }: Need): string {
+export function allowingRule({ resource, access, name }: RequiredPermission): string {
   if (isNameless(resource)) return `${resource} = "${access}"`
   // Requests about everything below a folder, or about all names, need it for every name.
   const kind = `${resource === 'intention' ? 'service' : resource}${name === '' || name.endsWith('/') ? '_prefix' : ''}`

@@ -7,7 +7,7 @@ import type { Authorizer } from '../acl/access.ts'
 import type { AclTokenDefinition } from '../acl/model.ts'
 import type { NamingScheme } from '../api/container-meta.ts'
 import type { Notice } from '../api/notices.ts'
-import type { Level } from '../format-versions.ts'
+import type { FormatVersion } from '../format-versions.ts'
 import type { Isolation } from '../gossip/isolation.ts'
 import type { CheckDefinition } from '../health/check-definition.ts'
 import type {
@@ -39,7 +39,7 @@ import type { Applied, Command } from '../store/command.ts'
 import type { ReplacementPair, ReplacementRow } from '../store/replacement.ts'
 import type { CatalogView, StoreView, Topic } from '../store/view.ts'
 import type { AgentTokenKind } from './acl/agent-tokens.ts'
-import type { LoginsSurface } from './acl/logins.ts'
+import type { LoginsApi } from './acl/logins.ts'
 import type { IdentityGrant } from './security/identity-grant.ts'
 import type { TokenlessClient } from './security/tokenless-clients.ts'
 
@@ -77,7 +77,7 @@ export interface Identity {
 export type Pool = 'lan' | 'wan'
 
 /** The agent's account of itself. */
-export interface SelfSurface {
+export interface SelfApi {
   readonly identity: Identity
   /** `Stats` of `GET /v1/agent/self`. */
   statistics(): Record<string, Record<string, string>>
@@ -86,7 +86,7 @@ export interface SelfSurface {
 }
 
 /** Reads and writes of the replicated state. */
-export interface StateSurface {
+export interface StateApi {
   /** This node's store as it is now; never waits. */
   readonly view: StoreView
   /**
@@ -113,7 +113,7 @@ export interface StateSurface {
 }
 
 /** The agents of the cluster, as this one knows them, and which of them are servers. */
-export interface MembersSurface {
+export interface MembersApi {
   members(pool: Pool): Member[]
   /** This agent, as the LAN pool knows it. */
   ownMember(): Member | undefined
@@ -129,7 +129,7 @@ export interface MembersSurface {
    */
   forceLeave(name: NodeName, prune: boolean, onlyWan?: boolean): Promise<'stays' | undefined>
   /** Network problems between this agent and others. */
-  poolFaults(): PoolFaults
+  poolState(): PoolState
   /** `host:port` of the leader's RPC channel; '' while none is known. */
   leader(): string
   /** `host:port` of every voter. */
@@ -147,7 +147,7 @@ export interface NameClaim {
 }
 
 /** How the cluster names the services of containers. */
-export interface NamesSurface {
+export interface NamesApi {
   /** The naming scheme; undefined until this agent has the state of a cluster. */
   readonly scheme: NamingScheme | undefined
   /** A registrator says that its registrations are those of the containers as they run now. */
@@ -161,34 +161,34 @@ export interface NamesSurface {
 }
 
 /** Facts that the parts of this host know (`notices.ts`). */
-export interface NoticesSurface {
+export interface NoticesApi {
   /** Replaces the list of a part of this agent. */
-  tell(source: string, notices: readonly Notice[]): void
+  report(source: string, notices: readonly Notice[]): void
   /** Replaces the list of another program, for `noticeLease`. @throws BadRequest when too many programs have one */
-  tellFor(program: string, notices: readonly Notice[]): void
+  reportFor(program: string, notices: readonly Notice[]): void
   /** The present list of another program, which has restarted. */
-  toldBy(program: string): readonly Notice[]
+  reportedBy(program: string): readonly Notice[]
   /** This host's notices from all sources, including those that the cluster does not have yet. */
   own(): Notice[]
 }
 
 /** The whole interface of an agent. Code that needs only one of the parts above takes that part. */
-export interface AgentSurface extends SelfSurface, StateSurface, MembersSurface {
-  readonly local: LocalSurface
-  readonly names: NamesSurface
-  readonly notices: NoticesSurface
+export interface AgentApi extends SelfApi, StateApi, MembersApi {
+  readonly local: LocalApi
+  readonly names: NamesApi
+  readonly notices: NoticesApi
   /** Gossip encryption keys of all members. */
-  readonly keys: KeysSurface
+  readonly keys: KeysApi
   /** The servers and their health. */
-  readonly operator: OperatorSurface
+  readonly operator: OperatorApi
   /** The formats that the cluster uses, and the builds of its agents. */
-  readonly levels: LevelsSurface
-  readonly events: EventsSurface
+  readonly levels: FormatVersionsApi
+  readonly events: EventsApi
   /** The permissions of a request's sender. */
-  readonly acl: AclSurface
-  readonly logins: LoginsSurface
+  readonly acl: AclApi
+  readonly logins: LoginsApi
   /** How far the cluster is protected. */
-  readonly security: SecuritySurface
+  readonly security: SecurityApi
   /**
    * Makes the first management token, or another one if a file of the leader permits it. Resolves when this node's store has it.
    * @throws Refused, NoLeader, Stopped
@@ -196,14 +196,14 @@ export interface AgentSurface extends SelfSurface, StateSurface, MembersSurface 
   bootstrapAcl(token: AclTokenDefinition): Promise<void>
   /** How far the leader has copied access control from the primary datacenter. @throws NoLeader, Stopped */
   aclReplication(): Promise<AclReplicationStatus>
-  readonly coordinates: CoordinatesSurface
-  readonly queries: QueriesSurface
-  readonly snapshots: SnapshotsSurface
-  readonly datacenters: DatacentersSurface
+  readonly coordinates: CoordinatesApi
+  readonly queries: QueriesApi
+  readonly snapshots: SnapshotsApi
+  readonly datacenters: DatacentersApi
 }
 
 /** Network problems between this agent and others. Addresses are `host:port`. */
-export interface PoolFaults {
+export interface PoolState {
   /** Set while this agent reaches no other one. */
   isolation?: Isolation | undefined
   /** Live members that answer over connections, while datagrams to them are lost. */
@@ -232,12 +232,12 @@ export interface SecurityStatus {
   tokenless: (TokenlessClient & { node: NodeName })[]
 }
 
-export interface SecuritySurface {
+export interface SecurityApi {
   /** Called for each request that needed a permission and had no token. */
   onRequestWithoutToken(address: string, program: string): void
   /** @throws NoLeader */
   status(): Promise<SecurityStatus>
-  /** Leads the cluster to that stage, in steps. Resolves when that is decided. @throws Refused, as `AgentSurface.write` */
+  /** Leads the cluster to that stage, in steps. Resolves when that is decided. @throws Refused, as `AgentApi.write` */
   protect(target: SecurityStage): Promise<void>
   /** Resolves to the text of a new join token, which is not shown again. @throws Refused while the cluster has no authority */
   addJoinToken(terms: JoinTerms): Promise<string>
@@ -287,7 +287,7 @@ export interface AclReplicationStatus {
   error: string
 }
 
-export interface AclSurface {
+export interface AclApi {
   /** Whether requests need tokens. */
   readonly enabled: boolean
   /** The decision where no rule of a token matches; `allow` never covers `acl`. */
@@ -349,7 +349,7 @@ export interface LocalCheck {
 }
 
 /** Services and checks registered at this agent. They are on its disk, and anti-entropy copies them to the catalog. */
-export interface LocalSurface {
+export interface LocalApi {
   services(): LocalService[]
   checks(): LocalCheck[]
   /** The checks that this service's health depends on: its own and the node's. */
@@ -381,7 +381,7 @@ export interface LocalSurface {
 /** Operations that change the keys of a member; the names are Consul's. */
 export type KeyChange = 'install' | 'use' | 'remove'
 
-export interface KeysSurface {
+export interface KeysApi {
   /**
    * Returns one report for each pool: the WAN, this LAN, the LANs of other datacenters; with `localOnly` just this LAN.
    * @throws Refused on an agent that is not a server
@@ -405,7 +405,7 @@ export interface KeyReport {
   failures: { name: string; reason: string }[]
 }
 
-export interface OperatorSurface {
+export interface OperatorApi {
   /** The Raft configuration; with `stale` as any server has it. @throws NoLeader */
   servers(stale: boolean): Promise<RaftServer[]>
   /**
@@ -424,24 +424,24 @@ export interface OperatorSurface {
   transferLeadership(to?: NodeId): Promise<void>
 }
 
-export interface LevelsSurface {
+export interface FormatVersionsApi {
   /** The status of the levels; with `stale`, as this agent knows it. @throws NoLeader */
-  status(stale: boolean): Promise<LevelStatus>
+  status(stale: boolean): Promise<FormatStatus>
   /** Raises the cluster to the highest level that all agents know. Resolves to the new level. @throws Refused, NoLeader */
-  raise(): Promise<Level>
+  raise(): Promise<FormatVersion>
 }
 
-export interface LevelStatus {
+export interface FormatStatus {
   /** The level of the cluster. */
-  level: Level
+  level: FormatVersion
   /** The highest level that any of the agents knows. */
-  newest: Level
-  agents: AgentLevel[]
+  newest: FormatVersion
+  agents: AgentFormat[]
   /** Why the cluster cannot rise to the newest level: a sentence for each agent. */
   obstacles: string[]
 }
 
-export interface AgentLevel {
+export interface AgentFormat {
   /** The agent's name; for a server that gossip does not know, its address. */
   name: string
   status: MemberStatus | 'none'
@@ -449,7 +449,7 @@ export interface AgentLevel {
   /** The version of Rollcall; '' when it is not known. */
   build: string
   /** The highest level that the agent knows. */
-  level: Level
+  level: FormatVersion
 }
 
 export interface RaftServer {
@@ -499,7 +499,7 @@ export interface ServerHealth {
   meta?: Readonly<Record<string, string>> | null
 }
 
-export interface EventsSurface {
+export interface EventsApi {
   /**
    * Sends an event to all agents of this datacenter, by gossip; does not wait for them.
    * @throws Refused with Consul's message for an invalid filter or an event that is too long; BadRequest; Stopped
@@ -514,7 +514,7 @@ export interface EventsSurface {
 /** A user event before it is sent. */
 export type UserEventDraft = Omit<UserEvent, 'id' | 'ltime'>
 
-export interface CoordinatesSurface {
+export interface CoordinatesApi {
   /** This agent's coordinate within its datacenter; the origin until the first measurement. */
   readonly own: Coordinate
   /** Coordinates of all datacenters' servers, sorted by datacenter. @throws DatacenterLost if no server of this one answers */
@@ -529,7 +529,7 @@ export interface DatacenterCoordinates {
   coordinates: NodeCoordinate[]
 }
 
-export interface QueriesSurface {
+export interface QueriesApi {
   /**
    * Finds a query by id or name, or a template by name prefix, which is filled in.
    * @throws Refused with Consul's message
@@ -542,7 +542,7 @@ export interface QueriesSurface {
   /** Searches other datacenters, one after the other, for at most `timeout` altogether. Never rejects. */
   failOver(query: PreparedQuery, parameters: QueryParameters, local: QueryResult, timeout: Millis): Promise<QueryResult>
   /** These queries, restricted for a client that may find only some instances. */
-  restrictedTo(rights: QueryRights): QueriesSurface
+  restrictedTo(rights: QueryRights): QueriesApi
   /** Finds the query, then instances here or elsewhere. Undefined: there is no such query. @throws Refused */
   execute(name: string, parameters: QueryParameters, timeout: Millis): Promise<QueryResult | undefined>
 }
@@ -595,7 +595,7 @@ interface ForwardedToken {
   tokenKey?: string
 }
 
-export interface SnapshotsSurface {
+export interface SnapshotsApi {
   /** Raft term of the newest entry in this node's store. */
   readonly term: Term
   /** Writes bytes to a temporary file, which a restart removes. @throws errors of `bytes` and of the disk */
@@ -604,7 +604,7 @@ export interface SnapshotsSurface {
    * Replaces the state of the whole cluster. Resolves to the index of the change. If it rejects, nothing has changed, except
    * after LeadershipLost, when the outcome is unknown.
    * @param write writes to the cluster to restore; default: this agent's cluster
-   * @throws Refused if the state is invalid, or another restore is in progress; else as `AgentSurface.write`
+   * @throws Refused if the state is invalid, or another restore is in progress; else as `AgentApi.write`
    */
   restore(source: StateSource, write?: (command: Command) => Promise<Pick<WriteResult, 'index'>>): Promise<Index>
 }
@@ -626,7 +626,7 @@ export interface SpooledFile {
 }
 
 /** Requests to other datacenters. */
-export interface DatacentersSurface {
+export interface DatacentersApi {
   /** Whether there is another datacenter of this name; undefined on an agent that is not a server, which does not know. */
   knows(datacenter: string): boolean | undefined
   /** All datacenters: this one first, then by distance and name. @throws DatacenterLost if no server of this one answers */

@@ -1,6 +1,6 @@
 /** The options of an agent, from its command line and configuration. */
 
-import type { Level } from '../format-versions.ts'
+import type { FormatVersion } from '../format-versions.ts'
 import type { GossipConfig } from '../gossip/gossip.ts'
 import type { OutputLimits } from '../health/checks.ts'
 import type { Address, AutopilotConfiguration, Millis, NodeId, NodeName } from '../model.ts'
@@ -8,7 +8,7 @@ import type { AclSettings } from './acl/access-control.ts'
 import type { AgentTokenSecrets } from './acl/agent-tokens.ts'
 import type { EncryptionRules } from './encryption/encrypted-channel.ts'
 import type { Definitions, ScriptRules } from './local/definitions.ts'
-import type { ProtectionParts } from './security/security-setup.ts'
+import type { ClusterSecurityParts } from './security/security-setup.ts'
 
 export interface AgentOptions {
   name: NodeName
@@ -56,7 +56,7 @@ export interface AgentOptions {
   /** The agent's own tokens. */
   tokens?: AgentTokenSecrets
   /** The parts needed to follow a cluster that protects itself; absent: this agent stays open. */
-  protection?: ProtectionParts
+  protection?: ClusterSecurityParts
   /** Joins the former members even if this agent had left them. */
   rejoinAfterLeave?: boolean
   /** Resolves a host name to all its addresses. Without it, names are passed to the network as they are. */
@@ -80,7 +80,7 @@ export interface AgentOptions {
   /** The version of Rollcall that other agents see. */
   build: string
   /** The highest level of formats to use. Default: the highest that this build knows. */
-  levelMax?: Level
+  formatMax?: FormatVersion
   /** `Stats.runtime` of `GET /v1/agent/self`. */
   runtime?: Record<string, string>
   /** `DebugConfig` of `GET /v1/agent/self`. */

@@ -11,7 +11,7 @@
  * - Services and checks registered here are on this node's disk (`local/`); anti-entropy copies them to the catalog.
  * - The leader also removes failed members, ends sessions and promotes servers (`server-role.ts`, `leader/`).
  *
- * `surface.ts` has what HTTP and DNS may call. There are no timers in here: `tick` advances every part, so the simulator
+ * `agent-api.ts` has what HTTP and DNS may call. There are no timers in here: `tick` advances every part, so the simulator
  * can run whole clusters.
  */
 
@@ -34,8 +34,8 @@ import {
   versionMetaKey,
 } from '../model.ts'
 import type { Replica } from '../replica/replica.ts'
-import { expectKnownLevel } from '../replica/restore.ts'
-import { aclLevel } from '../store/acl/acl-commands.ts'
+import { expectKnownFormat } from '../replica/restore.ts'
+import { aclFormat } from '../store/acl/acl-commands.ts'
 import type { Command } from '../store/command.ts'
 import { Store } from '../store/store.ts'
 import type { CatalogView, StoreView, Topic } from '../store/view.ts'
@@ -47,14 +47,14 @@ import { DnsAccess } from './acl/dns-access.ts'
 import { Logins } from './acl/logins.ts'
 import type {
   AclReplicationStatus,
-  AgentSurface,
+  AgentApi,
   Freshness,
   Identity,
-  LocalSurface,
+  LocalApi,
   Pool,
-  PoolFaults,
+  PoolState,
   ReadResult,
-  SecuritySurface,
+  SecurityApi,
   WriteResult,
 } from './agent-api.ts'
 import type { AgentOptions } from './agent-options.ts'
@@ -65,7 +65,7 @@ import { Deadlines } from './deadlines.ts'
 import { type KeyRotation, openKeyRotation } from './encryption/key-rotation.ts'
 import { type Keyrings, openKeyrings } from './encryption/keyring-file.ts'
 import { Events } from './events/events.ts'
-import { Levels } from './format-versions/format-versions.ts'
+import { FormatVersions } from './format-versions/format-versions.ts'
 import { LeaderChanges } from './leader/leader-changes.ts'
 import type { RenewReply } from './leader/sessions.ts'
 import { AntiEntropy } from './local/anti-entropy.ts'
@@ -74,7 +74,7 @@ import type { Definitions } from './local/definitions.ts'
 import { LocalState } from './local/local-state.ts'
 import { Registrations } from './local/registrations.ts'
 import { ForcedLeaves } from './members/forced-leaves.ts'
-import { poolFaults } from './members/pool-state.ts'
+import { poolState } from './members/pool-state.ts'
 import { Pools } from './members/pools.ts'
 import { agentMetrics } from './metrics/agent-metrics.ts'
 import { MemberCounts } from './metrics/member-counts.ts'
@@ -88,7 +88,7 @@ import { Observer } from './rpc/observer.ts'
 import type { Replication } from './rpc/replication.ts'
 import { RpcChannel } from './rpc/rpc-channel.ts'
 import { ServerReplication } from './rpc/server-replication.ts'
-import { type AgentParts, Protection } from './security/security-setup.ts'
+import { type AgentParts, ClusterSecuritySetup } from './security/security-setup.ts'
 import { unprotected } from './security/unprotected.ts'
 import { ServerRole } from './server-role.ts'
 import { Operator } from './servers/operator.ts'
@@ -104,7 +104,7 @@ export type { AgentOptions } from './agent-options.ts'
 /** Least time between two snapshots: writing one delays the log, which is on the same disk. */
 const snapshotInterval: Millis = 10_000
 
-export class Agent implements AgentSurface {
+export class Agent implements AgentApi {
   readonly #io: Io
   readonly #options: AgentOptions
   readonly #nodeFile: NodeFile
@@ -122,19 +122,19 @@ export class Agent implements AgentSurface {
   readonly #forcedLeaves: ForcedLeaves
   readonly #localState: LocalState
   readonly #antiEntropy: AntiEntropy
-  readonly local: LocalSurface
+  readonly local: LocalApi
   readonly containers: ContainerGuard
   readonly names: ContainerNames
   readonly notices: NoticeBoard
   readonly #ownNotices: OwnNotices
   readonly keys: KeyRotation
   readonly operator: Operator
-  readonly levels: Levels
+  readonly levels: FormatVersions
   readonly events: Events
   readonly acl: AccessControl
   readonly logins: Logins
-  readonly #protection: Protection | undefined
-  readonly security: SecuritySurface
+  readonly #protection: ClusterSecuritySetup | undefined
+  readonly security: SecurityApi
   /** The agent as DNS sees it. */
   readonly dns: DnsAccess
   readonly datacenters: DatacenterRouter
@@ -161,8 +161,8 @@ export class Agent implements AgentSurface {
   static async open(io: Io, options: AgentOptions): Promise<Agent> {
     await io.disk.lock()
     const nodeFile = await openNodeFile(io, options.nodeId, options.rejoinAfterLeave)
-    if (options.server) await expectKnownLevel(io.disk, nodeFile.build)
-    const store = new Store(options.levelMax)
+    if (options.server) await expectKnownFormat(io.disk, nodeFile.build)
+    const store = new Store(options.formatMax)
     const localState = await LocalState.open(io, {
       ...options,
       reserved: options.server ? consulServiceId : undefined,
@@ -203,7 +203,7 @@ export class Agent implements AgentSurface {
     const beginRestore = () => store.beginRestore()
     const replication =
       replica === undefined
-        ? new Observer({ io, deadlines, rpc, servers, level: options.levelMax, apply, beginRestore })
+        ? new Observer({ io, deadlines, rpc, servers, level: options.formatMax, apply, beginRestore })
         : new ServerReplication(replica)
     this.#observer = replication instanceof Observer ? replication : undefined
     this.#replication = replication
@@ -260,7 +260,7 @@ export class Agent implements AgentSurface {
       node: nodeDefinition(options, nodeFile.id),
       outputInterval: options.checkUpdateInterval,
       hasCertificateEnded: () => this.#protection?.hasCertificateEnded === true,
-      tell: (tag) => pools.lan.setTag('sync', tag),
+      report: (tag) => pools.lan.setTag('sync', tag),
     })
     this.#ownNotices = new OwnNotices({
       ...{ clock: io.clock, notices: this.notices, acl },
@@ -285,9 +285,9 @@ export class Agent implements AgentSurface {
     })
     this.operator = operator
     const members = () => pools.members('lan')
-    this.levels = new Levels({ forward, replication, rpc, operator, members, level, expectServer, leaderLoop })
+    this.levels = new FormatVersions({ forward, replication, rpc, operator, members, level, expectServer, leaderLoop })
     const parts = { io, expectServer, rpc, forward, replication, store, pools, keyrings, acl }
-    this.#protection = openProtection(options, parts)
+    this.#protection = openClusterSecurity(options, parts)
     this.security = this.#protection ?? unprotected()
     this.dns = new DnsAccess(this, io.log)
   }
@@ -470,8 +470,8 @@ export class Agent implements AgentSurface {
     return this.#pools.members(pool)
   }
 
-  poolFaults(): PoolFaults {
-    return poolFaults(this.#pools)
+  poolState(): PoolState {
+    return poolState(this.#pools)
   }
 
   ownMember(): Member | undefined {
@@ -680,7 +680,7 @@ async function openServerLog(io: Io, options: AgentOptions, nodeFile: NodeFile, 
 function applyObserved(store: Store, { cipher }: Io, index: Index, data: Uint8Array): void {
   const before = store.level
   store.apply(index, data)
-  if (before < aclLevel && store.level >= aclLevel) store.forgetSecrets(cipher.sha256)
+  if (before < aclFormat && store.level >= aclFormat) store.forgetSecrets(cipher.sha256)
 }
 
 /** This node as anti-entropy registers it in the catalog. */
@@ -704,9 +704,9 @@ function nodeMeta({ nodeMeta, version }: AgentOptions): Record<string, string> {
 }
 
 /** Returns undefined if the process cannot make certificates. */
-function openProtection(agent: AgentOptions, parts: AgentParts): Protection | undefined {
+function openClusterSecurity(agent: AgentOptions, parts: AgentParts): ClusterSecuritySetup | undefined {
   const { protection, name, datacenter, server, domain, advertise } = agent
   const addresses = [...new Set(Object.values(advertise).map(({ host }) => host))]
   const self = { node: name, datacenter, server, domain: domain.replace(/\.$/, ''), addresses }
-  return protection && new Protection({ ...parts, ...protection, ...self })
+  return protection && new ClusterSecuritySetup({ ...parts, ...protection, ...self })
 }

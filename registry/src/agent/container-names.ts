@@ -5,10 +5,10 @@ import type { Io } from '../io/io.ts'
 import type { Millis, NodeName, ServiceName } from '../model.ts'
 import type { Command } from '../store/command.ts'
 import { isSameUse, usesMax } from '../store/naming.ts'
-import { folded } from '../store/table.ts'
+import { caseFolded } from '../store/table.ts'
 import type { StoreView } from '../store/view.ts'
 import type { AccessControl } from './acl/access-control.ts'
-import type { NameClaim, NamesSurface } from './agent-api.ts'
+import type { NameClaim, NamesApi } from './agent-api.ts'
 import type { AntiEntropy } from './local/anti-entropy.ts'
 import type { ContainerGuard } from './local/container-guard.ts'
 import type { GossipPool } from './members/gossip-pool.ts'
@@ -32,7 +32,7 @@ interface ContainerNamesOptions {
   write(command: Command, tokenKey: string): Promise<unknown>
 }
 
-export class ContainerNames implements NamesSurface {
+export class ContainerNames implements NamesApi {
   readonly #options: ContainerNamesOptions
   readonly #attempts = new Map<string, Millis>()
 
@@ -59,7 +59,7 @@ export class ContainerNames implements NamesSurface {
     for (const service of services.sort((one, other) => one.createIndex - other.createIndex)) {
       const application = markOf(service, 'application')
       if (application === undefined || markOf(service, 'newName') !== undefined) continue
-      const serviceId = folded(service.node) === folded(node) ? service.id : ''
+      const serviceId = caseFolded(service.node) === caseFolded(node) ? service.id : ''
       const isAlive = serviceId !== '' || lan.isLive(service.node)
       holders.set(`${serviceId} ${isAlive} ${application}`, { application, serviceId, isAlive })
     }
@@ -76,7 +76,7 @@ export class ContainerNames implements NamesSurface {
 
   noteQuery(name: ServiceName, client: string): void {
     const { io, view, node, acl, write } = this.#options
-    const use = { node, name: folded(name), client: client.slice(0, clientLengthMax) }
+    const use = { node, name: caseFolded(name), client: client.slice(0, clientLengthMax) }
     const askedAt = Math.round(io.clock.wall())
     const known = view.naming.uses.find((each) => isSameUse(each, use))
     if (known !== undefined && Math.abs(askedAt - known.askedAt) < reportInterval) return

@@ -16,7 +16,7 @@ import { type Command, encodeCommand } from '../store/command.ts'
 import { expectRecord, validateNodeCoordinate } from '../store/command-validation.ts'
 import type { StoreView } from '../store/view.ts'
 import type { AccessControl } from './acl/access-control.ts'
-import type { CoordinatesSurface, DatacenterCoordinates } from './agent-api.ts'
+import type { CoordinatesApi, DatacenterCoordinates } from './agent-api.ts'
 import type { Deadlines } from './deadlines.ts'
 import { nodeRemedy } from './local/registration-tokens.ts'
 import type { Forward } from './rpc/forward.ts'
@@ -78,7 +78,7 @@ const settlingPeriod: Millis = 120_000
 const improvementMin = 2
 const serverTimeout: Millis = 2_000
 
-export class Coordinates implements CoordinatesSurface {
+export class Coordinates implements CoordinatesApi {
   readonly #options: CoordinatesOptions
   /** On the leader: updates that are not written yet; the latest of each node. */
   readonly #pending = new Map<string, NodeCoordinate>()

@@ -8,11 +8,11 @@ import { BadRequest } from '../errors.ts'
 import type { Io } from '../io/io.ts'
 import type { Millis, NodeName } from '../model.ts'
 import type { Command } from '../store/command.ts'
-import { noticesLevel, sourcesMax } from '../store/notices.ts'
-import { folded } from '../store/table.ts'
+import { noticesFormat, sourcesMax } from '../store/notices.ts'
+import { caseFolded } from '../store/table.ts'
 import type { StoreView } from '../store/view.ts'
 import type { AccessControl } from './acl/access-control.ts'
-import type { NoticesSurface } from './agent-api.ts'
+import type { NoticesApi } from './agent-api.ts'
 import type { Replication } from './rpc/replication.ts'
 
 const compareInterval: Millis = 2_000
@@ -29,9 +29,9 @@ interface NoticeBoardOptions {
   write(command: Command, tokenKey: string): Promise<unknown>
 }
 
-export class NoticeBoard implements NoticesSurface {
+export class NoticeBoard implements NoticesApi {
   readonly #options: NoticeBoardOptions
-  readonly #told = new Map<string, { notices: Notice[]; endsAt: Millis }>()
+  readonly #reported = new Map<string, { notices: Notice[]; endsAt: Millis }>()
   #firstTickAt: Millis | undefined
   #dueAt: Millis = 0
 
@@ -39,19 +39,19 @@ export class NoticeBoard implements NoticesSurface {
     this.#options = options
   }
 
-  tell(source: string, notices: readonly Notice[]): void {
-    this.#told.set(source, { notices: boundedNotices(notices), endsAt: Number.POSITIVE_INFINITY })
+  report(source: string, notices: readonly Notice[]): void {
+    this.#reported.set(source, { notices: boundedNotices(notices), endsAt: Number.POSITIVE_INFINITY })
   }
 
-  tellFor(program: string, notices: readonly Notice[]): void {
+  reportFor(program: string, notices: readonly Notice[]): void {
     const source = `${programPrefix}${program}`
-    const programs = [...this.#told.keys()].filter((each) => each.startsWith(programPrefix))
-    if (!this.#told.has(source) && programs.length >= sourcesMax / 2)
+    const programs = [...this.#reported.keys()].filter((each) => each.startsWith(programPrefix))
+    if (!this.#reported.has(source) && programs.length >= sourcesMax / 2)
       throw new BadRequest(`expected at most ${sourcesMax / 2} sources of notices, and "${program}" is one more`)
-    this.#told.set(source, { notices: boundedNotices(notices), endsAt: this.#options.io.clock.now() + noticeLease })
+    this.#reported.set(source, { notices: boundedNotices(notices), endsAt: this.#options.io.clock.now() + noticeLease })
   }
 
-  toldBy(program: string): readonly Notice[] {
+  reportedBy(program: string): readonly Notice[] {
     return this.#lists().get(`${programPrefix}${program}`) ?? []
   }
 
@@ -65,7 +65,7 @@ export class NoticeBoard implements NoticesSurface {
     this.#dueAt = now + compareInterval
     const { io, view, node, replication, acl, write } = this.#options
     const wanted = this.#lists()
-    if (view.level < noticesLevel || replication.leader === '') return
+    if (view.level < noticesFormat || replication.leader === '') return
     const stored = this.#stored()
     const changed = [...new Set([...wanted.keys(), ...stored.keys()])].filter(
       (source) => !isDeepStrictEqual(wanted.get(source) ?? [], stored.get(source) ?? []),
@@ -90,16 +90,16 @@ export class NoticeBoard implements NoticesSurface {
     const now = this.#options.io.clock.now()
     const inherited = now < (this.#firstTickAt ?? now) + noticeLease ? [...this.#stored()] : []
     const lists = new Map(inherited.filter(([source]) => source.startsWith(programPrefix)))
-    for (const [source, { notices, endsAt }] of this.#told) {
+    for (const [source, { notices, endsAt }] of this.#reported) {
       if (now < endsAt) lists.set(source, notices)
-      else this.#told.delete(source)
+      else this.#reported.delete(source)
     }
     return lists
   }
 
   #stored(): Map<string, readonly Notice[]> {
     const { view, node } = this.#options
-    const own = view.notices.filter((list) => folded(list.node) === folded(node))
+    const own = view.notices.filter((list) => caseFolded(list.node) === caseFolded(node))
     return new Map(own.map(({ source, notices }) => [source, notices]))
   }
 }

@@ -6,21 +6,21 @@
 import { type Condition, NoticeDebouncer } from '../api/notice-debouncer.ts'
 import { AclNotFound, NoTokensYet } from '../errors.ts'
 import type { Clock } from '../io/io.ts'
-import type { Tally } from '../lib/counters.ts'
+import type { Summary } from '../lib/counters.ts'
 import type { Millis } from '../model.ts'
 import type { AccessControl } from './acl/access-control.ts'
 import type { AgentTokenKind } from './acl/agent-tokens.ts'
-import type { NoticesSurface } from './agent-api.ts'
+import type { NoticesApi } from './agent-api.ts'
 import type { RefusedWrite } from './local/registration-tokens.ts'
 import { SlowDisk } from './metrics/slow-disk.ts'
 
 interface OwnNoticesOptions {
   clock: Clock
-  notices: Pick<NoticesSurface, 'tell'>
+  notices: Pick<NoticesApi, 'report'>
   acl: Pick<AccessControl, 'enabled' | 'tokens' | 'agentAccess'>
   refusedWrites: () => readonly RefusedWrite[]
   /** The times of disk writes; none on a non-server agent. */
-  diskWrites: readonly Tally[]
+  diskWrites: readonly Summary[]
 }
 
 const pollInterval: Millis = 5_000
@@ -45,7 +45,7 @@ export class OwnNotices {
     this.#nextPoll = now + pollInterval
     this.#disk.tick(now)
     const { clock, notices } = this.#options
-    notices.tell('agent', this.#debouncer.update(this.#conditions(), now, clock.wall()))
+    notices.report('agent', this.#debouncer.update(this.#conditions(), now, clock.wall()))
   }
 
   /** Conditions of the whole host come first, because a long list is truncated. */

@@ -3,7 +3,7 @@
  * as the leader looks after members and the catalog. Relies on `Agent` for everything that all agents have.
  */
 
-import { firstLevel } from '../format-versions.ts'
+import { firstFormat } from '../format-versions.ts'
 import type { GossipEvent } from '../gossip/gossip.ts'
 import { addressText } from '../io/address.ts'
 import type { Io } from '../io/io.ts'
@@ -14,7 +14,7 @@ import type { Store } from '../store/store.ts'
 import type { AccessControl } from './acl/access-control.ts'
 import { AclBootstrap } from './acl/acl-bootstrap.ts'
 import { AclReplication } from './acl/replication.ts'
-import type { DatacentersSurface, Freshness, ReadResult } from './agent-api.ts'
+import type { DatacentersApi, Freshness, ReadResult } from './agent-api.ts'
 import type { AgentOptions } from './agent-options.ts'
 import type { Deadlines } from './deadlines.ts'
 import { LeaderLoop } from './leader/leader-loop.ts'
@@ -42,7 +42,7 @@ interface ServerRoleOptions {
   forward: Forward
   pools: Pools
   acl: AccessControl
-  datacenters: Pick<DatacentersSurface, 'http'>
+  datacenters: Pick<DatacentersApi, 'http'>
   read(freshness: Freshness): Promise<ReadResult>
   /** Asks the process to restart. */
   restart(): void
@@ -177,7 +177,7 @@ export class ServerRole {
     const { cluster, peers } = replication
     // Only once the log is on the disk: after a crash in between, the next start would report that the log is missing.
     if (cluster !== '' && (this.#hadLog || this.replica.status.walSyncs > 0)) {
-      void nodeFile.saveCluster(cluster, peers.length, store.level === firstLevel ? undefined : agent.build)
+      void nodeFile.saveCluster(cluster, peers.length, store.level === firstFormat ? undefined : agent.build)
     }
   }
 

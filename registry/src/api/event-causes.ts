@@ -5,7 +5,7 @@ const call = /^(?:PUT|POST|DELETE) \/v1\/(\w+)\S*(?=$|;| from )/
 /** The private network check's output for a host that it reaches; the end may be cut off. */
 const reachedHost = /\S+ \([\d./]+\) at \S+ since .*?(?: sent|…$)/g
 
-export function causeInWords(cause: string): string {
+export function describeCause(cause: string): string {
   return cause
     .replace(call, (_, part) => (part === 'agent' ? 'requested through the API' : 'written into the catalog'))
     .replace(reachedHost, '')

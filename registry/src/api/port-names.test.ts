@@ -89,7 +89,7 @@ describe('a named port', () => {
       page,
       /Metrics\.port\.web\.service\.consul.* 10\.0\.0\.1:8080 http 8080, Metrics 9090 .* \/run\/web\.sock /,
     )
-    const status = { '/v1/rollcall/instances': serviceStatus(reader.surface, 'web', 0) }
+    const status = { '/v1/rollcall/instances': serviceStatus(reader.api, 'web', 0) }
     const { out } = await answered(services, status, { args: ['web'] })
     assert.match(out.join('\n'), /10\.0\.0\.1:8080 \(http 8080, Metrics 9090\) +w1 .*\nhost1 +\/run\/web\.sock +w2/)
   })

@@ -29,7 +29,7 @@ export const certificatesIn = (source: PemSource): string[] => pemBlocks(source,
 export const privateKeyIn = (source: PemSource): string | undefined => pemBlocks(source, /PRIVATE KEY$/)[0]
 
 /** Why OpenSSL does not take this key. */
-export const keyFault = (key: string): string =>
+export const keyError = (key: string): string =>
   /BEGIN ENCRYPTED|Proc-Type:/.test(key)
     ? 'it is encrypted with a password; "openssl pkey -in FILE -out NEW" writes it without one'
     : 'it is damaged'

@@ -2,9 +2,9 @@
  * Advice after a refusal by access control: where the token came from, and the rule that it needs. The message names
  * the token and what it lacks; agents of former builds have the latter only in a header, so for them it is said here.
  */
-import { type Access, type Need, type Resource, resources } from '../acl/access.ts'
+import { type Access, type RequiredPermission, type Resource, resources } from '../acl/access.ts'
 import { anonymousAccessor } from '../acl/model.ts'
-import { needText, secretName } from '../acl/refusal-message.ts'
+import { permissionText, secretName } from '../acl/refusal-message.ts'
 import { allowingRule } from '../acl/rules.ts'
 import type { Client, UnexpectedAnswer } from '../client/client.ts'
 import { tokenOrigin } from '../client/node/agent-credentials.ts'
@@ -35,7 +35,7 @@ export async function refusalAdvice(
   if (reset !== null) return [resetAdvice(reset[1]!, await leaderOf(client()))]
   // The message says all there is: the agent cannot know whether the token exists.
   if (text.includes('has not reached a server')) return text.endsWith('knows no tokens') ? [noServer] : []
-  const need = missing === undefined ? needInText(text) : needInHeader(missing)
+  const need = missing === undefined ? permissionInText(text) : permissionInHeader(missing)
   if (need === undefined && (status !== 403 || !/ACL not found|Permission denied/.test(text))) return undefined
   const origin = tokenOrigin(connection, environment)
   const self = await client()
@@ -56,7 +56,7 @@ export async function refusalAdvice(
     const without = origin === undefined ? ` Give another with ${tokenSources}.` : ''
     return [`That is ${token}${description && ` (${description})`}.${without}`, ...rule]
   }
-  const lacks = need === undefined ? 'lacks a permission' : `lacks ${needText(need)}`
+  const lacks = need === undefined ? 'lacks a permission' : `lacks ${permissionText(need)}`
   const name = self === undefined ? '' : ` (${self.AccessorID}${description && `, ${description}`})`
   if (origin !== undefined) return [`The token from ${origin}${name} ${lacks}.`, ...rule]
   const counted = isAnonymous ? 'the anonymous one' : `the agent's default token${name}`
@@ -100,19 +100,19 @@ function unknownRow(path: string): string {
 }
 
 /** Parses `key:write:app%2Fa`. */
-function needInHeader(text: string): Need | undefined {
+function permissionInHeader(text: string): RequiredPermission | undefined {
   const [resource = '', access, name = ''] = text.split(':')
-  return needFrom(resource, access, decodeURIComponent(name))
+  return permissionFrom(resource, access, decodeURIComponent(name))
 }
 
 /** Parses `… lacks permission 'key:write' on "a"` and `Missing service:write on web`. */
-function needInText(text: string): Need | undefined {
+function permissionInText(text: string): RequiredPermission | undefined {
   const [, resource = '', access, quoted, plain] =
     /(?:lacks permission '|Missing )(\w+):(\w+)'?(?: on (?:"(.*)"|([^\s)]+)))?/.exec(text) ?? []
-  return needFrom(resource, access, quoted ?? plain ?? '')
+  return permissionFrom(resource, access, quoted ?? plain ?? '')
 }
 
-function needFrom(resource: string, access: string | undefined, name: string): Need | undefined {
+function permissionFrom(resource: string, access: string | undefined, name: string): RequiredPermission | undefined {
   const isKnown = resources.includes(resource as Resource) && ['read', 'list', 'write'].includes(access ?? '')
   return isKnown ? { resource: resource as Resource, access: access as Access, name } : undefined
 }

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs'
 
 /** The first argument that Node changed. Undefined also where the system does not show the bytes. */
-export function invalidUtf8Word(words: readonly string[]): string | undefined {
-  const doubtful = words.find((word) => word.includes('\ufffd'))
+export function invalidUtf8Arg(args: readonly string[]): string | undefined {
+  const doubtful = args.find((arg) => arg.includes('\ufffd'))
   if (doubtful === undefined) return undefined
   let bytes: Uint8Array
   try {

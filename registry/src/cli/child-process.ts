@@ -20,8 +20,8 @@ export class Child {
   /** Undefined for exit code 0, otherwise the reason. Rejects when the program cannot be started. */
   readonly ended: Promise<string | undefined>
 
-  constructor(words: readonly string[], { shell, environment, input }: ChildOptions) {
-    const [name = '', ...rest] = shell ? [process.env.SHELL || '/bin/sh', '-c', words.join(' ')] : words
+  constructor(args: readonly string[], { shell, environment, input }: ChildOptions) {
+    const [name = '', ...rest] = shell ? [process.env.SHELL || '/bin/sh', '-c', args.join(' ')] : args
     const from = input === undefined ? 'ignore' : input === 'inherited' ? 'inherit' : 'pipe'
     this.#child = spawn(name, rest, {
       detached: true,

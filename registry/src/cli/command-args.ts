@@ -11,7 +11,7 @@ export const flagsOf = ({ flags, offline }: Command): readonly TypedFlag[] => [
 ]
 
 /** As `consul`, options end at the first argument, as in Go: words Consul ignores or refuses must change nothing. */
-export function parseWords(
+export function parseArgs(
   command: Command,
   words: readonly string[],
   calledAs: Invocation['calledAs'] = 'registry',
@@ -25,7 +25,7 @@ export function parseWords(
   const isIdle = ({ name }: { name: string }) => idle.some((flag) => flag.name === name)
   for (const { name, value } of parsed.values) {
     if (enterpriseFlags.some((flag) => flag.name === name) && value !== '' && value !== 'default') {
-      parsed.mistakes.push(
+      parsed.errors.push(
         `-${name}: expected "default" or nothing, received "${value}"; ${name}s are of Consul Enterprise`,
       )
     }

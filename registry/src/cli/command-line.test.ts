@@ -6,13 +6,13 @@ import { matchSnapshot } from '../../../test/snapshot.ts'
 import { runCommandLine } from './command-line.ts'
 
 describe('a line of the command line', () => {
-  const type = (...words: string[]) => typeAs('registry', ...words)
-  const typeAs = async (calledAs: 'consul' | 'registry', ...words: string[]) => {
+  const type = (...args: string[]) => typeAs('registry', ...args)
+  const typeAs = async (calledAs: 'consul' | 'registry', ...args: string[]) => {
     let output = ''
     const say = (line: string) => {
       output += `${line}\n`
     }
-    const code = await runCommandLine(words, {
+    const code = await runCommandLine(args, {
       calledAs,
       environment: {},
       out: say,
@@ -43,8 +43,8 @@ describe('a line of the command line', () => {
 
   it('services is a command, and as consul a group of commands', async () => {
     const nowhere = '-http-addr=ftp://a'
-    for (const words of [['services'], ['services', 'web'], ['services', '--', 'register']]) {
-      assert.match((await type(words[0] as string, nowhere, ...words.slice(1))).output, /Unknown protocol scheme: ftp/)
+    for (const args of [['services'], ['services', 'web'], ['services', '--', 'register']]) {
+      assert.match((await type(args[0] as string, nowhere, ...args.slice(1))).output, /Unknown protocol scheme: ftp/)
     }
     assert.match(
       (await type('services', 'help')).output,
@@ -80,26 +80,26 @@ describe('a line of the command line', () => {
   })
 
   it('with a mistake gets two lines', async () => {
-    for (const words of [['nonsense'], ['kv', 'nonsense', 'a'], ['members', '-statsu=failed'], ['monitor', '-x']]) {
-      const { code, output } = await type(...words)
+    for (const args of [['nonsense'], ['kv', 'nonsense', 'a'], ['members', '-statsu=failed'], ['monitor', '-x']]) {
+      const { code, output } = await type(...args)
       assert.notEqual(code, 0)
-      assert.match(output, /^.+\nUsage: .+ -help\b.*\n$/, words.join(' '))
+      assert.match(output, /^.+\nUsage: .+ -help\b.*\n$/, args.join(' '))
     }
   })
 
   it('may have its options behind the arguments, but not behind text that may be anything', async () => {
     const address = ['-http-addr=ftp://a']
     const refused = { code: 1, output: /Unknown protocol scheme: ftp/ }
-    for (const words of [
+    for (const args of [
       ['kv', 'get', 'a'],
       ['kv', 'put', 'a', '-stale'],
       ['rtt', 'host1'],
       ['logs'],
       ['kv', 'ls', 'a/'],
     ]) {
-      const { code, output } = await type(...words, ...address)
+      const { code, output } = await type(...args, ...address)
       assert.equal(code, refused.code)
-      assert.match(output, refused.output, words.join(' '))
+      assert.match(output, refused.output, args.join(' '))
     }
     const { output } = await type('kv', 'get', 'a', '-kesy')
     assert.match(output, /^flag provided but not defined: -kesy\b.*-keys\b/m)

@@ -14,7 +14,7 @@ import type { Millis } from '../model.ts'
 import { AccessNotes } from './access-notes.ts'
 import { plainStyle, styleFor } from './colour.ts'
 import { type Command, CommandFailed, type Invocation, RemediableError, WrongUsage } from './command.ts'
-import { asksForHelp, flagsOf, parseWords, runsProgram, textPositions } from './command-args.ts'
+import { asksForHelp, flagsOf, parseArgs, runsProgram, textPositions } from './command-args.ts'
 import { type CommandEntry, commands, commandTable } from './command-table.ts'
 import { containerAdvice, isFileError } from './container-advice.ts'
 import { commandHelp, commandIn, groupHelp } from './help.ts'
@@ -34,25 +34,25 @@ export interface CommandContext
 }
 
 /** Exit codes are Consul's: 0 done, 1 failed, 2 nothing matched, 127 there is no such command. */
-export async function runCommandLine(words: readonly string[], around: CommandContext): Promise<number> {
-  const [first = '', ...rest] = words
+export async function runCommandLine(args: readonly string[], around: CommandContext): Promise<number> {
+  const [first = '', ...rest] = args
   if (['-version', '--version', '-v'].includes(first)) return runCommandLine(['version'], around)
   if (first === 'help') return runCommandLine([...rest, '-help'], around)
   if (first === 'agent') return (await import('../daemon/main.ts')).runAgent(rest, around.calledAs === 'consul')
-  const row = commandIn(words, commandTable, around.calledAs)
+  const row = commandIn(args, commandTable, around.calledAs)
   // A command that is a group as well has these words in place of a subcommand.
-  if (row !== undefined && words[1] !== undefined && commands.some(({ name }) => name.startsWith(`${row.name} `))) {
-    if (words[1] === 'help') return runCommandLine([row.name, ...words.slice(2), '-help'], around)
-    const meant = await aliasedWords(words.slice(0, 2), words.slice(2), around)
+  if (row !== undefined && args[1] !== undefined && commands.some(({ name }) => name.startsWith(`${row.name} `))) {
+    if (args[1] === 'help') return runCommandLine([row.name, ...args.slice(2), '-help'], around)
+    const meant = await aliasedArgs(args.slice(0, 2), args.slice(2), around)
     if (meant !== undefined) return runCommandLine(meant, around)
   }
-  if (row === undefined) return withoutCommand(words, around)
+  if (row === undefined) return withoutCommand(args, around)
   let fileError: string | undefined
   const err = (line: string) => {
     if (isFileError(line)) fileError = line
     around.err(line)
   }
-  const code = await call(row, await row.load(), words.slice(row.name.split(' ').length), { ...around, err })
+  const code = await call(row, await row.load(), args.slice(row.name.split(' ').length), { ...around, err })
   if (code !== 0 && fileError !== undefined && (await around.isInContainer?.())) {
     around.err(containerAdvice(around.calledAs, row.name, fileError))
   }
@@ -60,14 +60,14 @@ export async function runCommandLine(words: readonly string[], around: CommandCo
 }
 
 /** Handles a group without a command, and unknown commands. */
-async function withoutCommand(words: readonly string[], around: CommandContext): Promise<number> {
+async function withoutCommand(args: readonly string[], around: CommandContext): Promise<number> {
   const { calledAs, out, err } = around
-  const known = (count: number) => commands.some(({ name }) => name.startsWith(`${words.slice(0, count).join(' ')} `))
+  const known = (count: number) => commands.some(({ name }) => name.startsWith(`${args.slice(0, count).join(' ')} `))
   let depth = 0
-  while (depth < words.length && known(depth + 1)) depth++
-  const group = words.slice(0, depth).join(' ')
-  const [next, ...after] = words.slice(depth)
-  if (next === 'help') return runCommandLine([...words.slice(0, depth), ...after, '-help'], around)
+  while (depth < args.length && known(depth + 1)) depth++
+  const group = args.slice(0, depth).join(' ')
+  const [next, ...after] = args.slice(depth)
+  if (next === 'help') return runCommandLine([...args.slice(0, depth), ...after, '-help'], around)
   const help = groupHelp(group, commandTable, calledAs)
   if (next !== undefined && ['-h', '-help', '--help'].includes(next)) {
     out(help)
@@ -75,7 +75,7 @@ async function withoutCommand(words: readonly string[], around: CommandContext):
   }
   if (next === undefined) err(help)
   else {
-    const meant = await aliasedWords([...words.slice(0, depth), next], after, around)
+    const meant = await aliasedArgs([...args.slice(0, depth), next], after, around)
     if (meant !== undefined) return runCommandLine(meant, around)
     const { unknownCommand } = await import('./suggestion.ts')
     for (const line of unknownCommand(group, [next, ...after], calledAs)) err(line)
@@ -84,7 +84,7 @@ async function withoutCommand(words: readonly string[], around: CommandContext):
 }
 
 /** Translates another tool's name for a command into that command, with the same arguments. */
-async function aliasedWords(
+async function aliasedArgs(
   name: readonly string[],
   after: readonly string[],
   { calledAs }: CommandContext,
@@ -98,12 +98,12 @@ async function aliasedWords(
 async function call(
   row: CommandEntry,
   command: Command,
-  words: readonly string[],
+  args: readonly string[],
   around: CommandContext,
 ): Promise<number> {
   const { calledAs, environment, out, err } = around
   const flags = flagsOf(command)
-  const parsed = parseWords(command, words, calledAs)
+  const parsed = parseArgs(command, args, calledAs)
   for (const given of parsed.values) {
     if (flags.some(({ name, value }) => name === given.name && value === 'path')) given.value = homePath(given.value)
   }
@@ -111,8 +111,8 @@ async function call(
     out(commandHelp(row, command, calledAs))
     return 0
   }
-  if (parsed.mistakes.length > 0) {
-    for (const mistake of parsed.mistakes) err(mistake)
+  if (parsed.errors.length > 0) {
+    for (const error of parsed.errors) err(error)
     err(usageLine(row, command, calledAs))
     return 1
   }
@@ -123,7 +123,7 @@ async function call(
   const named = asProgram('command')
   const adviser = () => connect({ ...connection, timeout: adviceTimeout }, environment, named)
   // A program that the command runs has the terminal. As `consul`, a command waits as long as Consul's.
-  const isPatient = calledAs === 'consul' || runsProgram(command)
+  const isInGracePeriod = calledAs === 'consul' || runsProgram(command)
   const attend = (fetch: Fetch) =>
     attended(fetch, {
       progress: output.progress,
@@ -134,13 +134,15 @@ async function call(
     const code = await command.run({
       ...output,
       get client() {
-        return connect(connection, environment, (fetch) => named(access.around(isPatient ? fetch : attend(fetch))))
+        return connect(connection, environment, (fetch) =>
+          named(access.around(isInGracePeriod ? fetch : attend(fetch))),
+        )
       },
       ...readFlags(flags, parsed.values),
       args: parsed.args,
     })
-    for (const line of oddWords(command, parsed.args, code, calledAs)) err(line)
-    const hidden = command.tellsOfHiddenRows ? access.filtered : access.hidden
+    for (const line of unexpectedArgs(command, parsed.args, code, calledAs)) err(line)
+    const hidden = command.reportsHiddenRows ? access.filtered : access.hidden
     if (hidden !== undefined) {
       const { filteredAdvice } = await import('./access-advice.ts')
       err(filteredAdvice(hidden, { connection, environment }))
@@ -154,7 +156,7 @@ async function call(
     const { message } = error as Error
     if (error instanceof WrongUsage) {
       err(message)
-      for (const line of oddWords(command, parsed.args, 1, calledAs)) err(line)
+      for (const line of unexpectedArgs(command, parsed.args, 1, calledAs)) err(line)
       if (calledAs === 'registry') err(usageLine(row, command, calledAs))
       return 1
     }
@@ -182,7 +184,7 @@ function remedyOf(error: unknown): string | undefined {
 }
 
 /** Warnings about arguments that look like options. */
-function* oddWords(
+function* unexpectedArgs(
   command: Command,
   args: readonly string[],
   code: number,
@@ -190,18 +192,16 @@ function* oddWords(
 ): Generator<string> {
   const flags = flagsOf(command)
   if (calledAs === 'consul') {
-    const late = args.find(
-      (word) => /^-/.test(word) && flags.some(({ name }) => word.replace(/^--?|=.*$/gs, '') === name),
-    )
+    const late = args.find((arg) => /^-/.test(arg) && flags.some(({ name }) => arg.replace(/^--?|=.*$/gs, '') === name))
     if (code !== 0 && late !== undefined && !runsProgram(command)) {
       yield `${late} stands behind an argument: options come first.`
     }
     return
   }
   const isText = textPositions(command)
-  const unknown = args.find((word, at) => /^--?[a-z]/i.test(word) && !isText(at))
+  const unknown = args.find((arg, at) => /^--?[a-z]/i.test(arg) && !isText(at))
   if (code !== 0 && unknown !== undefined) yield unknownFlag(unknown.replace(/^--?|=.*$/gs, ''), flags)
-  const value = args.find((word, at) => at > 0 && isText(at) && flags.some(({ name }) => word === `-${name}`))
+  const value = args.find((arg, at) => at > 0 && isText(at) && flags.some(({ name }) => arg === `-${name}`))
   if (code === 0 && value !== undefined && !runsProgram(command)) {
     yield `Warning: "${value}" was taken as the value; options stand before the key`
   }
@@ -253,13 +253,13 @@ const adviceTimeout: Millis = 5_000
 function acceptsArguments(
   { readOnly }: CommandEntry,
   { usage }: Command,
-  [word]: readonly string[],
+  [arg]: readonly string[],
   { calledAs, err }: CommandContext,
 ): boolean {
-  if (word === undefined) return true
+  if (arg === undefined) return true
   // `-enable false` means `-enable` to Go's flags: the opposite of what the user wants.
-  const opposite = !readOnly && typedTruth(word).value === false
-  const remedy = opposite ? `write -option=${word}` : `usage: ${calledAs} ${usage}`
-  err(`${opposite ? 'Error' : 'Warning'}: "${word}" is not expected; ${remedy}`)
+  const opposite = !readOnly && typedTruth(arg).value === false
+  const remedy = opposite ? `write -option=${arg}` : `usage: ${calledAs} ${usage}`
+  err(`${opposite ? 'Error' : 'Warning'}: "${arg}" is not expected; ${remedy}`)
   return !opposite
 }

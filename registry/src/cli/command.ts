@@ -48,7 +48,7 @@ export interface Command<FlagName extends string = string> {
   /** The prefix for the message of a thrown error. Default: `Error`. */
   errorPrefix?: string
   /** Warn of rows hidden from the token even when some are shown: numbers would mislead. */
-  tellsOfHiddenRows?: true
+  reportsHiddenRows?: true
   /** Arguments after the flags get a warning. */
   takesNoArguments?: true
   flags: readonly TypedFlag<FlagName>[]

@@ -24,9 +24,9 @@ const withoutFile: Readonly<Record<string, string>> = {
 
 /** @param error the line of the error; '' after a file was written */
 export function containerAdvice(program: string, command: string, error = ''): string {
-  const place = 'This command runs in a container, whose files are not those of the host.'
-  if (error.includes('token file')) return `${place} Give the token in CONSUL_HTTP_TOKEN.`
+  const explanation = 'This command runs in a container, whose files are not those of the host.'
+  if (error.includes('token file')) return `${explanation} Give the token in CONSUL_HTTP_TOKEN.`
   const rest = withoutFile[command] ?? withoutFile[command.replace(/ \S+$/, '')]
-  if (rest === undefined || error.startsWith('Error connecting')) return place
-  return `${place} "-" stands for standard input or output: ${program} ${command} ${rest}`
+  if (rest === undefined || error.startsWith('Error connecting')) return explanation
+  return `${explanation} "-" stands for standard input or output: ${program} ${command} ${rest}`
 }

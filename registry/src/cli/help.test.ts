@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { agentFlags } from '../config/configure.ts'
 import { parseFlags } from '../formats/flags.ts'
-import { parseWords } from './command-args.ts'
+import { parseArgs } from './command-args.ts'
 import { commandGroups, commands, commandTable } from './command-table.ts'
 import { commandsIn, groupHelp } from './help.ts'
 
@@ -31,12 +31,12 @@ describe('the help of the whole command line', () => {
 describe('examples in the help of a command', () => {
   /** The words of a shell, up to a pipe, a redirection or a comment. */
   function wordsOf(line: string): string[] {
-    const words: string[] = []
+    const args: string[] = []
     for (const [, word = ''] of line.matchAll(/((?:[^\s'"]|'[^']*'|"[^"]*")+)/g)) {
       if (/^[|>#]/.test(word)) break
-      words.push(word.replace(/'([^']*)'|"([^"]*)"/g, (_, single, double) => single ?? double))
+      args.push(word.replace(/'([^']*)'|"([^"]*)"/g, (_, single, double) => single ?? double))
     }
-    return words
+    return args
   }
 
   /** Examples by the command whose help has them. */
@@ -51,16 +51,16 @@ describe('examples in the help of a command', () => {
 
   it('are what the command takes', async () => {
     for (const line of (await examples()).flatMap(([, lines]) => lines)) {
-      const words = wordsOf(line)
-      const row = commands.find(({ name }) => `${words.join(' ')} `.startsWith(`${name} `))
+      const argv = wordsOf(line)
+      const row = commands.find(({ name }) => `${argv.join(' ')} `.startsWith(`${name} `))
       if (row === undefined) {
-        assert.equal(words[0], 'agent', line)
-        assert.deepEqual(parseFlags(words.slice(1), agentFlags).mistakes, [], line)
+        assert.equal(argv[0], 'agent', line)
+        assert.deepEqual(parseFlags(argv.slice(1), agentFlags).errors, [], line)
         continue
       }
       const command = await row.load()
-      const { args, mistakes } = parseWords(command, words.slice(row.name.split(' ').length))
-      assert.deepEqual(mistakes, [], line)
+      const { args, errors } = parseArgs(command, argv.slice(row.name.split(' ').length))
+      assert.deepEqual(errors, [], line)
       assert.deepEqual(
         args.filter((word) => command.takesNoArguments || /^-./.test(word)),
         [],

@@ -63,13 +63,13 @@ export function groupHelp(group: string, table: CommandTable, calledAs: string):
 
 /** The command that words begin with. */
 export const commandIn = (
-  words: readonly string[],
+  args: readonly string[],
   { commands }: Pick<CommandTable, 'commands'>,
   calledAs: 'consul' | 'registry',
 ): CommandEntry | undefined =>
   commands.find(
     ({ name, isGroupOfConsul }) =>
-      `${words.join(' ')} `.startsWith(`${name} `) && !(isGroupOfConsul && calledAs === 'consul'),
+      `${args.join(' ')} `.startsWith(`${name} `) && !(isGroupOfConsul && calledAs === 'consul'),
   )
 
 /** The words that may follow those of a group, sorted. */
@@ -78,8 +78,8 @@ export function subcommandsOf(group: string, { commands, groups }: CommandTable)
   const members = new Map<string, string>()
   for (const { name, summary } of [...groups, ...commands]) {
     if (group !== '' && !name.startsWith(`${group} `)) continue
-    const words = name.split(' ')
-    if (words.length === depth + 1) members.set(words[depth] as string, summary)
+    const args = name.split(' ')
+    if (args.length === depth + 1) members.set(args[depth] as string, summary)
   }
   return [...members].map(([word, summary]) => ({ word, summary })).sort((a, b) => (a.word < b.word ? -1 : 1))
 }

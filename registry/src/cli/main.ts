@@ -6,7 +6,7 @@ import { buffer } from 'node:stream/consumers'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { isatty } from 'node:tty'
 import type { Millis } from '../model.ts'
-import { invalidUtf8Word } from './argument-bytes.ts'
+import { invalidUtf8Arg } from './argument-bytes.ts'
 import { runCommandLine } from './command-line.ts'
 import type { Terminal } from './progress.ts'
 
@@ -61,8 +61,8 @@ function hasInput(): boolean {
 
 /** A function, since a bundled program has no `await` at its top level. */
 async function main(): Promise<void> {
-  const words = process.argv.slice(2)
-  const isAgent = words[0] === 'agent'
+  const args = process.argv.slice(2)
+  const isAgent = args[0] === 'agent'
 
   // The reader of the output has closed the pipe. An agent goes on without a reader of its log.
   if (!isAgent) {
@@ -72,7 +72,7 @@ async function main(): Promise<void> {
     })
   }
 
-  const changed = invalidUtf8Word(words)
+  const changed = invalidUtf8Arg(args)
   if (changed !== undefined) {
     const remedy = isAgent ? 'write it as UTF-8' : 'a value may come from a file: @file'
     console.error(
@@ -84,7 +84,7 @@ async function main(): Promise<void> {
 
   // A command that waits for something that never comes has failed.
   process.exitCode = 1
-  process.exitCode = await runCommandLine(words, {
+  process.exitCode = await runCommandLine(args, {
     calledAs: process.env.ROLLCALL_CALLED_AS === 'consul' ? 'consul' : 'registry',
     environment: process.env,
     out: (line) => console.log(line),

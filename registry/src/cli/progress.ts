@@ -47,7 +47,7 @@ const systemTicker: Ticker = {
   },
 }
 
-const patience: Millis = 1_000
+const gracePeriod: Millis = 1_000
 const redrawInterval: Millis = 200
 
 export class ProgressLine {
@@ -82,7 +82,7 @@ export class ProgressLine {
     const begun = this.#ticker.now()
     const stop = this.#ticker.every(redrawInterval, () => {
       const elapsed = this.#ticker.now() - begun
-      if (!isPart && elapsed >= patience) this.#draw(`${title}: ${amountText({ done, total, unit, elapsed })}`)
+      if (!isPart && elapsed >= gracePeriod) this.#draw(`${title}: ${amountText({ done, total, unit, elapsed })}`)
     })
     try {
       return await work({ add, counted })

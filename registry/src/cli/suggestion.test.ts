@@ -71,16 +71,16 @@ describe('what a mistyped command was meant to be', () => {
 
 describe('what a mistyped flag was meant to be', () => {
   const flags = ['status', 'format', 'wan', 'detailed'].map((name) => ({ name, takes: 'value', help: '' }) as const)
-  const mistake = (...words: string[]) => parseFlags(words, flags).mistakes[0]
+  const error = (...words: string[]) => parseFlags(words, flags).errors[0]
 
   it('is part of the error message', () => {
-    assertMentions(mistake('-statsu=a'), 'flag provided but not defined: -statsu', '-status')
-    assertMentions(mistake('-json'), 'flag provided but not defined: -json', '-format=json')
-    assertMentions(mistake('-o', 'json'), 'flag provided but not defined: -o', '-format=json')
-    assertMentions(mistake('-det'), 'flag provided but not defined: -det', '-detailed')
-    assertMentions(mistake('-verbose'), 'flag provided but not defined: -verbose', '-detailed')
-    matchSnapshot(mistake('-statsu=a'))
-    assert.equal(mistake('-zzz'), 'flag provided but not defined: -zzz')
+    assertMentions(error('-statsu=a'), 'flag provided but not defined: -statsu', '-status')
+    assertMentions(error('-json'), 'flag provided but not defined: -json', '-format=json')
+    assertMentions(error('-o', 'json'), 'flag provided but not defined: -o', '-format=json')
+    assertMentions(error('-det'), 'flag provided but not defined: -det', '-detailed')
+    assertMentions(error('-verbose'), 'flag provided but not defined: -verbose', '-detailed')
+    matchSnapshot(error('-statsu=a'))
+    assert.equal(error('-zzz'), 'flag provided but not defined: -zzz')
   })
 })
 

@@ -7,7 +7,7 @@ export type IntentionName = { id: string } | { source: string; destination: stri
 
 const intentions = '/v1/connect/intentions'
 const entryPath = (...names: string[]) => `/v1/config/${names.map(encodeURIComponent).join('/')}`
-const place = (which: IntentionName): [path: string, query?: ApiRequest['query']] =>
+const target = (which: IntentionName): [path: string, query?: ApiRequest['query']] =>
   'id' in which ? [`${intentions}/${encodeURIComponent(which.id)}`] : [`${intentions}/exact`, which]
 
 export class MeshClient {
@@ -30,7 +30,7 @@ export class MeshClient {
     list: (): Promise<IntentionShape[]> => this.#json('GET', intentions),
     /** Undefined when there is no such intention. */
     read: async (which: IntentionName): Promise<IntentionShape | undefined> => {
-      const [path, query = {}] = place(which)
+      const [path, query = {}] = target(which)
       const response = await send(this.#options, { method: 'GET', path, query })
       return response.status === 404 ? undefined : parsed(expectOk(response))
     },
@@ -40,10 +40,10 @@ export class MeshClient {
       this.#json('GET', `${intentions}/check`, { source, destination }),
     create: (intention: IntentionRequest): Promise<{ ID: string }> => this.#json('POST', intentions, {}, intention),
     replace: (which: IntentionName, intention: IntentionRequest): Promise<unknown> => {
-      const [path, query] = place(which)
+      const [path, query] = target(which)
       return this.#json('PUT', path, query, intention)
     },
-    delete: (which: IntentionName): Promise<unknown> => this.#json('DELETE', ...place(which)),
+    delete: (which: IntentionName): Promise<unknown> => this.#json('DELETE', ...target(which)),
   }
 
   async #json<T>(

@@ -161,10 +161,10 @@ describe('a watch whose agent comes and goes', () => {
       const link: ClientLink = { is: 'there' }
       const over = new AbortController()
       const { signal } = over
-      const follow = async (parameters: WatchParameters, tell: (value: unknown) => void) => {
+      const follow = async (parameters: WatchParameters, report: (value: unknown) => void) => {
         const options = { signal, pause: (wait: number) => clients.timing.pause(wait, signal), onError: () => {} }
         for await (const { value } of watch(clients.client(link), watchTarget(parameters), options)) {
-          tell(value)
+          report(value)
           // A handler that takes some time.
           await clients.timing.pause(random.between(0, 5_000), signal).catch(() => {})
         }

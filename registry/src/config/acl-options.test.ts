@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
-import { config, fakeHost, mistakes } from '../../test/fake-host.ts'
+import { config, errors, fakeHost } from '../../test/fake-host.ts'
 
 const withFile = (text: string) => ['-data-dir=/d -config-file=/c.hcl', fakeHost({ '/c.hcl': text })] as const
 const secret = '6a1f9a0e-4d1b-4c53-8f3c-0a5f6f7a1b2c'
@@ -61,19 +61,19 @@ describe('options of access control', () => {
   })
 
   it("mistakes are named in Consul's words, with what was expected", () => {
-    const policies = mistakes(...withFile('acl { enabled = true\n default_policy = "x"\n down_policy = "y" }'))
+    const policies = errors(...withFile('acl { enabled = true\n default_policy = "x"\n down_policy = "y" }'))
     assertMentions(policies, 'Unsupported default ACL policy: x', 'Unsupported down ACL policy: y')
     matchSnapshot(policies)
-    const twice = mistakes(...withFile('acl { enabled = true }\nacl { default_policy = "deny" }'))
+    const twice = errors(...withFile('acl { enabled = true }\nacl { default_policy = "deny" }'))
     assertMentions(twice, "failed to parse /c.hcl: 'acl' expected a map, got 'slice'")
     matchSnapshot(twice)
-    assert.deepEqual(mistakes(...withFile('acl { default_polcy = "deny" }')), [
+    assert.deepEqual(errors(...withFile('acl { default_polcy = "deny" }')), [
       'failed to parse /c.hcl: invalid config key acl.default_polcy',
     ])
   })
 
   it('a secret is in no message', () => {
-    const found = mistakes(...withFile('acl { tokens { agent = [12345] } }'))
+    const found = errors(...withFile('acl { tokens { agent = [12345] } }'))
     assertMentions(found, 'acl.tokens.agent')
     assert.doesNotMatch(found.join(), /12345/)
     matchSnapshot(found)

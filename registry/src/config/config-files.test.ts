@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
-import { config, fakeHost, mistakes } from '../../test/fake-host.ts'
+import { config, errors, fakeHost } from '../../test/fake-host.ts'
 
 const json = `{
   "data_dir": "/d",
@@ -56,7 +56,7 @@ describe('a configuration file', () => {
     for (const [at, path] of ['/a.json', '/a.hcl'].entries())
       assertMentions(read.warnings[at], path, 3, '0xe9', 'UTF-8')
     const broken = fakeHost({ '/a.json': Buffer.from(json.replace('}', ''), 'latin1') })
-    assert.equal(mistakes('-config-file=/a.json', broken)[0], read.warnings[0])
+    assert.equal(errors('-config-file=/a.json', broken)[0], read.warnings[0])
   })
 
   it('of blank lines is an empty one', () => {
@@ -64,7 +64,7 @@ describe('a configuration file', () => {
   })
 
   it('with typographic quotation marks is refused by their name', () => {
-    const found = mistakes('-config-file=/a.json', fakeHost({ '/a.json': '{\n  “data_dir”: “/d”\n}' }))
+    const found = errors('-config-file=/a.json', fakeHost({ '/a.json': '{\n  “data_dir”: “/d”\n}' }))
     assert.equal(found.length, 1)
     assertMentions(found, 'failed to parse /a.json: ', 2, '“')
   })

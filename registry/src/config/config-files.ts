@@ -29,7 +29,7 @@ interface FileReadOptions {
   host: HostSystem
   /** The format of the files; undefined: by each file's extension. */
   format: ConfigFormat | undefined
-  mistakes: string[]
+  errors: string[]
   /** Collects warnings about ignored input. */
   warnings?: string[]
 }
@@ -41,12 +41,12 @@ export function readPathInto(files: ParsedFiles, path: string, reading: FileRead
 
 /** Reads *.json and *.hcl, or all files if a format is given, in name order. Warns of each file that is skipped. */
 function readFolderInto(files: ParsedFiles, path: string, reading: FileReadOptions): void {
-  const { host, format, mistakes, warnings = [] } = reading
+  const { host, format, errors, warnings = [] } = reading
   let names: string[]
   try {
     names = host.readFolder(path)
   } catch (error) {
-    mistakes.push(`config: Open failed on ${path}. ${openFailed(path, error as Error)}`)
+    errors.push(`config: Open failed on ${path}. ${openFailed(path, error as Error)}`)
     files.incomplete = true
     return
   }
@@ -76,12 +76,12 @@ function formatOf(name: string): ConfigFormat | undefined {
   return /\.(json|hcl)$/i.exec(name)?.[1]?.toLowerCase() as ConfigFormat | undefined
 }
 
-function readFileInto(files: ParsedFiles, path: string, { host, format, mistakes, warnings }: FileReadOptions): void {
+function readFileInto(files: ParsedFiles, path: string, { host, format, errors, warnings }: FileReadOptions): void {
   let bytes: Uint8Array
   try {
     bytes = host.readFile(path)
   } catch (error) {
-    mistakes.push(`config: Open failed on ${path}. ${openFailed(path, error as Error)}`)
+    errors.push(`config: Open failed on ${path}. ${openFailed(path, error as Error)}`)
     files.incomplete = true
     return
   }
@@ -92,7 +92,7 @@ function readFileInto(files: ParsedFiles, path: string, { host, format, mistakes
     files.encodingErrors.push((error as BadRequest).message)
     text = new TextDecoder().decode(bytes)
   }
-  readTextInto(files, { path, text, format: format ?? formatOf(path) ?? 'hcl' }, mistakes, warnings)
+  readTextInto(files, { path, text, format: format ?? formatOf(path) ?? 'hcl' }, errors, warnings)
 }
 
 /** The system's error in Go's words, which scripts know. */
@@ -111,7 +111,7 @@ interface Source {
 export function readTextInto(
   files: ParsedFiles,
   { path, text, format }: Source,
-  mistakes: string[],
+  errors: string[],
   warnings: string[] = [],
 ): void {
   const { values, definitions } = files
@@ -127,12 +127,12 @@ export function readTextInto(
       warnings.push(`${path}: of a name that is there several times JSON keeps the last only: ${repeated.join(', ')}`)
     }
   } catch (error) {
-    mistakes.push(`failed to parse ${path}: ${(error as Error).message}`)
+    errors.push(`failed to parse ${path}: ${(error as Error).message}`)
     files.incomplete = true
     return
   }
   if (!isMap(parsed)) {
-    mistakes.push(`failed to parse ${path}: expected one JSON object`)
+    errors.push(`failed to parse ${path}: expected one JSON object`)
     return
   }
   parsed = unwrapped(parsed)
@@ -143,7 +143,7 @@ export function readTextInto(
     }
     if (isForeign(key)) {
       if (Array.isArray(value) && value.some(isMap) && !lists.test(key)) {
-        mistakes.push(`failed to parse ${path}: '${key}' expected a map, got 'slice'; give it once`)
+        errors.push(`failed to parse ${path}: '${key}' expected a map, got 'slice'; give it once`)
       } else files.unsupported.set(key, mergedUnsupported(files.unsupported.get(key), value))
       continue
     }
@@ -152,13 +152,13 @@ export function readTextInto(
       const isRepeated = Array.isArray(value) && table.some((each) => each.key.startsWith(`${key.toLowerCase()}.`))
       const reason = isRepeated ? `'${key}' expected a map, got 'slice'; give it once` : `invalid config key ${key}`
       const hint = key.toLowerCase() === 'name' ? '; a service is written as {"service": {…}}' : ''
-      mistakes.push(`failed to parse ${path}: ${reason}${hint}`)
+      errors.push(`failed to parse ${path}: ${reason}${hint}`)
       continue
     }
     const read = fromFile(option, value)
     if (read === undefined) {
       const received = option.isSecret === true ? 'something else' : JSON.stringify(value)
-      mistakes.push(`failed to parse ${path}: ${key}: expected ${expected[option.kind]}, received ${received}`)
+      errors.push(`failed to parse ${path}: ${key}: expected ${expected[option.kind]}, received ${received}`)
     } else values.set(option.key, mergedValue(read, values.get(option.key)))
   }
 }

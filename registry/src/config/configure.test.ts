@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
-import { config, fakeHost, mistakes } from '../../test/fake-host.ts'
+import { config, errors, fakeHost } from '../../test/fake-host.ts'
 import type { Definitions } from '../agent/local/definitions.ts'
 import { dnsDefaults } from '../dns/dns-options.ts'
 import { lanConfig, localConfig, wanConfig } from '../gossip/gossip.ts'
@@ -27,13 +27,13 @@ describe('configuration of the agent', () => {
   })
 
   it('reads flags with one dash or two, with = or a space', () => {
-    for (const words of [
+    for (const args of [
       '-server -data-dir=/d -bootstrap-expect=3 -join=a -join=b',
       '--server --data-dir /d --bootstrap-expect 3 --join a --join b',
       '-server=true -data-dir /d -bootstrap-expect=3 --join=a -join b',
     ]) {
-      const { server, bootstrapExpect, join, leaveOnTerminate } = config(words)
-      assert.deepEqual([server, bootstrapExpect, join, leaveOnTerminate], [true, 3, ['a', 'b'], false], words)
+      const { server, bootstrapExpect, join, leaveOnTerminate } = config(args)
+      assert.deepEqual([server, bootstrapExpect, join, leaveOnTerminate], [true, 3, ['a', 'b'], false], args)
     }
   })
 
@@ -83,9 +83,9 @@ describe('configuration of the agent', () => {
         allow_write_http_from: ['10.0.0.0', '10.0.0.0/33', 'host/8', '::1/129'],
       },
     }
-    const found = mistakes('-data-dir=/d -config-file=/c.json', file(wrong))
+    const found = errors('-data-dir=/d -config-file=/c.json', file(wrong))
     assert.equal(found.length, 7, found.join('\n'))
-    matchSnapshot(found.map((mistake) => mistake.replace('\r\n', '<CRLF>')))
+    matchSnapshot(found.map((error) => error.replace('\r\n', '<CRLF>')))
   })
 
   it('encryption of gossip is by a key that is one, and strict unless told otherwise', () => {
@@ -101,8 +101,8 @@ describe('configuration of the agent', () => {
     const file = { encrypt: key, encrypt_verify_incoming: false, encrypt_verify_outgoing: false }
     const relaxed = config('-data-dir=/d -config-file=/e.json', fakeHost({ '/e.json': JSON.stringify(file) }))
     assert.deepEqual(relaxed.encrypt, { key, verifyIncoming: false, verifyOutgoing: false, keepFile: true })
-    matchSnapshot(mistakes('-data-dir=/d -encrypt=abc'))
-    matchSnapshot(mistakes('-data-dir=/d -encrypt=AAAA'))
+    matchSnapshot(errors('-data-dir=/d -encrypt=abc'))
+    matchSnapshot(errors('-data-dir=/d -encrypt=AAAA'))
   })
 
   it("gossip is paced as Consul's, as files say, and on one machine with -dev", () => {
@@ -129,12 +129,12 @@ describe('configuration of the agent', () => {
 
   it('what gossip cannot be paced by is a mistake, what it should not be a warning', () => {
     const read = (text: object) => fakeHost({ '/g.json': JSON.stringify(text) })
-    const words = '-data-dir=/d -config-file=/g.json'
+    const args = '-data-dir=/d -config-file=/g.json'
     const gossip_lan = { probe_interval: '10ms', suspicion_mult: 0, gossip_nodes: -1 }
-    const found = mistakes(words, read({ gossip_lan, reconnect_timeout_wan: 'x' }))
+    const found = errors(args, read({ gossip_lan, reconnect_timeout_wan: 'x' }))
     assertMentions(found, 'probe_interval', 'gossip_nodes', 'suspicion_mult', 'reconnect_timeout_wan')
     matchSnapshot(found)
-    const { warnings } = config(words, read({ reconnect_timeout: '1h', gossip_wan: { probe_timeout: '9s' } }))
+    const { warnings } = config(args, read({ reconnect_timeout: '1h', gossip_wan: { probe_timeout: '9s' } }))
     assertMentions(warnings, 'reconnect_timeout', 'gossip_wan.probe_timeout')
     matchSnapshot(warnings)
   })
@@ -171,8 +171,8 @@ describe('configuration of the agent', () => {
 
   it('a default DNS port is not explicit, so the agent may choose another one', () => {
     const image = fakeHost({ '/i.json': '{"data_dir":"/d","ports":{"dns_default":53}}' })
-    const dns = (words: string) => {
-      const { explicitPorts, ports } = config(`-config-file=/i.json${words}`, image)
+    const dns = (args: string) => {
+      const { explicitPorts, ports } = config(`-config-file=/i.json${args}`, image)
       return [explicitPorts.dns, ports.dns]
     }
     assert.deepEqual(dns(''), [false, 53])
@@ -204,15 +204,15 @@ describe('configuration of the agent', () => {
     const { warnings } = config('-data-dir=/d -encrypt=')
     assert.equal(warnings.length, 1)
     matchSnapshot(warnings)
-    const found = mistakes('-data-dir=/d -encrypt=@key.txt')
+    const found = errors('-data-dir=/d -encrypt=@key.txt')
     assertMentions(found, '$(cat key.txt)')
     matchSnapshot(found)
   })
 
   it('units are named where a duration has another', () => {
     for (const given of ['1d', '30 s', '30']) {
-      const [mistake = ''] = mistakes(['-data-dir=/d', `-retry-interval=${given}`])
-      assertMentions(mistake, /^retry_interval: time: /, '1h30m')
+      const [error = ''] = errors(['-data-dir=/d', `-retry-interval=${given}`])
+      assertMentions(error, /^retry_interval: time: /, '1h30m')
     }
   })
 
@@ -230,7 +230,7 @@ describe('configuration of the agent', () => {
   })
 
   it('lists every mistake at once', () => {
-    const found = mistakes(
+    const found = errors(
       '-bootstrap -bootstrap-expect=-1 -nope -datacenter=bad.dc -http-port=x -log-level=loud -client=host -dns-port=70000 -join=[',
     )
     assertMentions(
@@ -251,19 +251,19 @@ describe('configuration of the agent', () => {
 
   it('addresses are IP addresses, and what is waited for again and again takes some time', () => {
     for (const address of ['1.2.3', '300.1.1.1', 'host1', '[::1', '1:2']) {
-      assertMentions(mistakes(`-data-dir=/d -bind=${address}`), 'bind_addr', address)
-      assertMentions(mistakes(`-data-dir=/d -advertise=${address}`), 'advertise_addr', address)
+      assertMentions(errors(`-data-dir=/d -bind=${address}`), 'bind_addr', address)
+      assertMentions(errors(`-data-dir=/d -advertise=${address}`), 'advertise_addr', address)
     }
     assert.equal(config('-data-dir=/d -bind=[::1]').bind, '::1')
-    assertMentions(mistakes('-data-dir=/d -retry-interval=0s'), 'retry_interval', '0s')
-    assertMentions(mistakes('-data-dir=/d -retry-interval=-5s'), 'retry_interval', '-5s')
+    assertMentions(errors('-data-dir=/d -retry-interval=0s'), 'retry_interval', '0s')
+    assertMentions(errors('-data-dir=/d -retry-interval=-5s'), 'retry_interval', '-5s')
     const negative = fakeHost({ 'n.json': '{"performance":{"rpc_hold_timeout":"-7s"},"check_update_interval":"-1s"}' })
-    const found = mistakes('-data-dir=/d -config-file=n.json', negative)
+    const found = errors('-data-dir=/d -config-file=n.json', negative)
     assert.equal(found.length, 2, found.join())
   })
 
   it('-bootstrap and -bootstrap-expect exclude each other', () => {
-    assert.deepEqual(mistakes('-server -bootstrap -bootstrap-expect=3 -data-dir=/d'), [
+    assert.deepEqual(errors('-server -bootstrap -bootstrap-expect=3 -data-dir=/d'), [
       "'bootstrap_expect > 0' and 'bootstrap = true' are mutually exclusive",
     ])
   })
@@ -273,40 +273,40 @@ describe('configuration of the agent', () => {
       '/bad.json': '{',
       '/odd.json': '{"server":"yes","bogus":1,"ports":{"what":1},"data_dir":"/d"}',
     })
-    const found = mistakes('-config-file=/none.json -config-file=/bad.json -config-file=/odd.json', files).join('\n')
+    const found = errors('-config-file=/none.json -config-file=/bad.json -config-file=/odd.json', files).join('\n')
     assert.match(found, /config: Open failed on \/none\.json\. open \/none\.json: no such file or directory/)
     assert.match(found, /\/bad\.json: .*JSON/)
     assert.match(found, /\/odd\.json: (?=.*\bserver\b).*"yes"/)
     assert.match(found, /\/odd\.json: invalid config key bogus/)
     assert.match(found, /\/odd\.json: invalid config key ports\.what/)
     // Options that seem to be missing then may be in the file.
-    assert.equal(mistakes('-config-file=/none.json', files).length, 1)
+    assert.equal(errors('-config-file=/none.json', files).length, 1)
   })
 
   it('several private addresses: one must be chosen, and the error shows them', () => {
     const two = fakeHost({}, ['10.0.0.1', '192.168.1.1'])
-    assertMentions(mistakes('-data-dir=/d', two)[0], 'Multiple private IPv4 addresses found', '10.0.0.1', 'eth0')
+    assertMentions(errors('-data-dir=/d', two)[0], 'Multiple private IPv4 addresses found', '10.0.0.1', 'eth0')
     assert.equal(config('-data-dir=/d -bind=192.168.1.1', two).advertise, '192.168.1.1')
     assert.equal(config('-data-dir=/d -advertise=10.0.0.1', two).bind, '0.0.0.0')
   })
 
   it('templates of addresses are filled in', () => {
     const two = fakeHost({}, ['10.0.0.1', '192.168.1.1'])
-    const words = ['-data-dir=/d', '-bind={{ GetInterfaceIP "eth1" }}', '-client={{ GetPrivateIP }} 127.0.0.1']
-    const configured = configure(words, two, false)
+    const args = ['-data-dir=/d', '-bind={{ GetInterfaceIP "eth1" }}', '-client={{ GetPrivateIP }} 127.0.0.1']
+    const configured = configure(args, two, false)
     assert.ok('config' in configured, JSON.stringify(configured))
     assert.deepEqual([configured.config.bind, configured.config.clients], ['192.168.1.1', ['10.0.0.1', '127.0.0.1']])
   })
 
   it('blanks around an address are not part of it, which "$(hostname -I)" has', () => {
-    const words = [
+    const args = [
       '-data-dir=/d',
       '-bind= 10.0.0.1',
       '-advertise=10.0.0.1 ',
       '-retry-join= 10.0.0.2\n',
       '-recursor=9.9.9.9 ',
     ]
-    const read = config(words, fakeHost({}, ['10.0.0.1']))
+    const read = config(args, fakeHost({}, ['10.0.0.1']))
     assert.deepEqual(
       [read.bind, read.advertise, read.retryJoin, read.recursors],
       ['10.0.0.1', '10.0.0.1', ['10.0.0.2'], ['9.9.9.9']],
@@ -320,7 +320,7 @@ describe('configuration of the agent', () => {
     assert.equal(read.warnings.length, 1)
     matchSnapshot(read.warnings)
     assertMentions(
-      mistakes(['-data-dir=/d', '-client={{ GetInterfaceIP "docker0" }}']),
+      errors(['-data-dir=/d', '-client={{ GetInterfaceIP "docker0" }}']),
       'client_addr',
       'docker0',
       '10.0.77.22',
@@ -351,7 +351,7 @@ describe('configuration of the agent', () => {
   })
 
   it('a cloud to look for agents in is refused at the start with what to give instead', () => {
-    const cloud = mistakes(['-data-dir=/d', '-retry-join=provider=k8s label_selector="app=consul"'])
+    const cloud = errors(['-data-dir=/d', '-retry-join=provider=k8s label_selector="app=consul"'])
     assertMentions(cloud, 'retry_join', 'Kubernetes')
     matchSnapshot(cloud)
   })
@@ -373,7 +373,7 @@ describe('configuration of the agent', () => {
     assert.deepEqual(own.soa, { refresh: 7200, retry: 300, expire: 3600, minttl: 60 })
     assert.deepEqual([own.maxStale, own.recursorStrategy, own.disableCompression], [5000, 'random', true])
     const wrong = read({ soa: { min_ttl: -1 }, recursor_strategy: 'first' })
-    const found = mistakes('-data-dir=/d -config-file=/c.json', wrong)
+    const found = errors('-data-dir=/d -config-file=/c.json', wrong)
     assertMentions(found, 'dns_config.soa.min_ttl', 'dns_config.recursor_strategy')
     matchSnapshot(found)
   })
@@ -405,9 +405,9 @@ describe('configuration of the agent', () => {
     })
     assert.deepEqual([sockets, clients], [{ user: 'nobody', group: '12', mode: 0o660 }, ['127.0.0.1']])
     assert.deepEqual(config('-data-dir=/d -dns-bind=docker0').listen.dns, ['docker0'])
-    matchSnapshot(mistakes('-data-dir=/d -dns-bind=10.0.0'))
+    matchSnapshot(errors('-data-dir=/d -dns-bind=10.0.0'))
     const wrong = { addresses: { http: 'unix://c.sock', dns: 'unix:///c.sock' }, unix_sockets: { mode: '0888' } }
-    const found = mistakes('-data-dir=/d -config-file=/a.json', fakeHost({ '/a.json': JSON.stringify(wrong) }))
+    const found = errors('-data-dir=/d -config-file=/a.json', fakeHost({ '/a.json': JSON.stringify(wrong) }))
     assertMentions(found, 'unix://c.sock', 'unix:///c.sock', '0888')
     matchSnapshot(found)
   })
@@ -429,21 +429,21 @@ describe('configuration of the agent', () => {
     )
     assert.equal(config('-data-dir=/d -config-file=/bare -config-file=/empty.json', files).datacenter, 'd')
     assert.equal(config('-data-dir=/d -config-dir=/c -config-format=hcl', files).datacenter, 'c')
-    const words = ['-data-dir=/d', '-hcl', 'datacenter = "h"', '-datacenter=f', '-hcl=ports { dns = 1 }']
-    const configured = configure(words, files, false)
+    const args = ['-data-dir=/d', '-hcl', 'datacenter = "h"', '-datacenter=f', '-hcl=ports { dns = 1 }']
+    const configured = configure(args, files, false)
     assert.ok('config' in configured)
     assert.deepEqual([configured.config.datacenter, configured.config.ports.dns], ['h', 1])
-    matchSnapshot(mistakes('-data-dir=/d -config-format=yaml'))
-    assertMentions(mistakes('-data-dir=/d -hcl=x'), 'failed to parse -hcl: At 1:2: ')
+    matchSnapshot(errors('-data-dir=/d -config-format=yaml'))
+    assertMentions(errors('-data-dir=/d -hcl=x'), 'failed to parse -hcl: At 1:2: ')
   })
 
   it('the log may go to files and to syslog, too', () => {
     assert.deepEqual([config('-dev').logFile, config('-dev').syslog], [undefined, undefined])
-    const words = '-dev -log-file=/l/ -log-rotate-bytes=9 -log-rotate-duration=1h -log-rotate-max-files=-1 -syslog'
-    const { logFile, syslog } = config(words)
+    const args = '-dev -log-file=/l/ -log-rotate-bytes=9 -log-rotate-duration=1h -log-rotate-max-files=-1 -syslog'
+    const { logFile, syslog } = config(args)
     assert.deepEqual([logFile, syslog], [{ path: '/l/', bytes: 9, every: 3_600_000, keep: -1 }, 'LOCAL0'])
     const files = fakeHost({ '/s.json': '{"syslog_facility":"local9","log_rotate_duration":"1"}' })
-    const found = mistakes('-dev -config-file=/s.json', files)
+    const found = errors('-dev -config-file=/s.json', files)
     assertMentions(found, 'syslog_facility', 'log_rotate_duration')
     matchSnapshot(found)
   })
@@ -454,25 +454,25 @@ describe('configuration of the agent', () => {
       [plain.waits, plain.outputs, plain.alternateDomain],
       [{ default: 300_000, max: 600_000 }, { max: 4096, discard: false }, ''],
     )
-    const words =
+    const args =
       '-dev -default-query-time=1s -max-query-time=2s -check_output_max_size=9 -alt-domain=Other. -allow-write-http-from=10.0.0.0/8'
-    const read = config(words)
+    const read = config(args)
     assert.deepEqual(
       [read.waits, read.outputs.max, read.alternateDomain, read.http.writers],
       [{ default: 1000, max: 2000 }, 9, 'other', ['10.0.0.0/8']],
     )
-    assert.match(mistakes('-dev -check_output_max_size=0').join(), /^check_output_max_size must be positive/)
+    assert.match(errors('-dev -check_output_max_size=0').join(), /^check_output_max_size must be positive/)
   })
 
   it('metadata of the node is what Consul takes', () => {
-    assert.deepEqual(mistakes('-data-dir=/d -node-meta=a.b:1 -node-meta=consul-x:1'), [
+    assert.deepEqual(errors('-data-dir=/d -node-meta=a.b:1 -node-meta=consul-x:1'), [
       "node_meta invalid: Couldn't load metadata pair ('a.b', '1'): Key contains invalid characters",
       "node_meta invalid: Couldn't load metadata pair ('consul-x', '1'): Key prefix 'consul-' is reserved for internal use",
     ])
   })
 
   it('two services on one port are a mistake', () => {
-    const found = mistakes('-data-dir=/d -http-port=8300')
+    const found = errors('-data-dir=/d -http-port=8300')
     assertMentions(found, 'ports.server', 'ports.http', 8300)
     matchSnapshot(found)
   })
@@ -535,7 +535,7 @@ describe('configuration of the agent', () => {
       [prometheusRetention, statsd, statsite],
       [60_000, { host: 'stats', port: 8125 }, { host: '::1', port: 9 }],
     )
-    const found = mistakes(
+    const found = errors(
       '-dev -config-file=/t.json',
       read({ statsd_address: 'a b', prefix_filter: ['raft'], dogstatsd: 'x' }),
     )
@@ -555,7 +555,7 @@ describe('configuration of the agent', () => {
     assertMentions(warnings, 'telemetry.dogstatsd_addr', 'telemetry.statsd_address')
     matchSnapshot(warnings)
     const cloud = fakeHost({ '/c.json': '{"retry_join":["provider=aws tag_key=a tag_value=b"]}' })
-    matchSnapshot(mistakes('-dev -config-file=/c.json', cloud))
+    matchSnapshot(errors('-dev -config-file=/c.json', cloud))
   })
 
   it('help names every flag', () => {
@@ -589,7 +589,7 @@ describe('configuration of the agent', () => {
     assert.deepEqual(remote.scripts, { files: true, remote: true })
     assertMentions(remote.warnings, 'enable_script_checks')
     matchSnapshot(remote.warnings)
-    const [mistake] = mistakes('-data-dir=/d -config-file=/c/a.json', fakeHost(files))
-    assert.match(mistake ?? '', /^failed to parse \/c\/a\.json: check \("c"\): Scripts are disabled/)
+    const [error] = errors('-data-dir=/d -config-file=/c/a.json', fakeHost(files))
+    assert.match(error ?? '', /^failed to parse \/c\/a\.json: check \("c"\): Scripts are disabled/)
   })
 })

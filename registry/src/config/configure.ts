@@ -24,7 +24,7 @@ import { validateConfig } from './validation/validate-config.ts'
 import { readWatches } from './watch-definitions.ts'
 
 /** The `warnings` beside mistakes are about files: one that was skipped may have what is missing. */
-export type ConfigureResult = { config: AgentConfig } | { mistakes: string[]; warnings: string[] } | { help: string }
+export type ConfigureResult = { config: AgentConfig } | { errors: string[]; warnings: string[] } | { help: string }
 
 const table: readonly AgentOption[] = optionTable
 
@@ -62,18 +62,18 @@ ${flagGroups.map(({ title, flags }) => `${title}:\n${flagsHelp(flags)}`).join('\
 }
 
 /** @param asConsul started as `consul`: the port of the command line is off unless it is given */
-export function configure(words: readonly string[], host: HostSystem, asConsul: boolean): ConfigureResult {
+export function configure(args: readonly string[], host: HostSystem, asConsul: boolean): ConfigureResult {
   const retired = new Map(retiredFlags.map((flag) => [flag.name, flag]))
   const help: Flag = { name: 'help', takes: 'nothing', help: 'Show this.' }
-  const parsed = parseFlags(words, [...agentFlags, ...unsupportedFlags, ...retiredFlags, help, { ...help, name: 'h' }])
-  const mistakes = [...parsed.mistakes]
+  const parsed = parseFlags(args, [...agentFlags, ...unsupportedFlags, ...retiredFlags, help, { ...help, name: 'h' }])
+  const errors = [...parsed.errors]
   if (parsed.values.some(({ name }) => name === 'help' || name === 'h')) return { help: agentHelp() }
-  if (parsed.args.length > 0) mistakes.push(`Unexpected extra arguments: [${parsed.args.join(' ')}]`)
+  if (parsed.args.length > 0) errors.push(`Unexpected extra arguments: [${parsed.args.join(' ')}]`)
   const warnings: string[] = []
   const values: OptionValues = new Map()
   const dev = parsed.values.some(({ name, value }) => name === 'dev' && value === 'true')
   const files: ParsedFiles = { values, definitions: [], unsupported: new Map(), encodingErrors: [] }
-  const reading = { host: host, format: formatOf(parsed.values, mistakes), mistakes, warnings }
+  const reading = { host: host, format: formatOf(parsed.values, errors), errors, warnings }
   for (const { name, value } of parsed.values) {
     // As in Consul, either flag takes a file or a folder.
     if (name === 'config-file' || name === 'config-dir') readPathInto(files, homePath(value, host), reading)
@@ -85,15 +85,15 @@ export function configure(words: readonly string[], host: HostSystem, asConsul: 
     if (retired.has(name)) warnings.push(`-${name} is of a former Consul: ${retired.get(name)?.help}`)
     setUnsupportedFlag(files.unsupported, name, value)
     const option = table.find((candidate) => candidate.flag === flag)
-    if (option !== undefined) setFromFlag(fromFlags, option, value, mistakes)
+    if (option !== undefined) setFromFlag(fromFlags, option, value, errors)
     if (option?.kind === 'map') warnings.push(...listWarnings(name, [value], /,[\w-]+:/))
   }
   for (const [key, value] of fromFlags) values.set(key, mergedValue(value, values.get(key)))
   // After the other flags, as in Consul.
   for (const { name, value } of parsed.values) {
-    if (name === 'hcl') readTextInto(files, { path: '-hcl', text: value, format: 'hcl' }, mistakes)
+    if (name === 'hcl') readTextInto(files, { path: '-hcl', text: value, format: 'hcl' }, errors)
   }
-  if (files.incomplete) return { mistakes: [...files.encodingErrors, ...mistakes], warnings: ofFiles }
+  if (files.incomplete) return { errors: [...files.encodingErrors, ...errors], warnings: ofFiles }
   expandHome(values, host, warnings)
   // Not a mistake: an agent may have started for years with such a byte in a comment.
   warnings.push(...files.encodingErrors)
@@ -103,23 +103,23 @@ export function configure(words: readonly string[], host: HostSystem, asConsul: 
     rpc: values.has('ports.rpc'),
   }
   for (const [key, value] of [...(dev ? devDefaults : []), ...defaults]) if (!values.has(key)) values.set(key, value)
-  reportUnsupported(files.unsupported, mistakes, warnings)
+  reportUnsupported(files.unsupported, errors, warnings)
   const scripts = scriptRules(values)
-  const defined = readDefinitions(files.definitions, scripts, mistakes, warnings)
+  const defined = readDefinitions(files.definitions, scripts, errors, warnings)
   const definitions = values.get('server') === true ? withoutConsulService(defined, warnings) : defined
-  const watches = readWatches(files.definitions, mistakes)
+  const watches = readWatches(files.definitions, errors)
   const config = validateConfig(values, {
     definitions,
     watches,
     scripts,
     host,
-    mistakes,
+    errors,
     warnings,
     dev,
     explicitPorts,
     asConsul,
   })
-  return mistakes.length > 0 ? { mistakes, warnings: ofFiles } : { config }
+  return errors.length > 0 ? { errors, warnings: ofFiles } : { config }
 }
 
 /** Keys whose value is a path. */
@@ -135,10 +135,10 @@ function expandHome(values: OptionValues, host: HostSystem, warnings: string[]):
   }
 }
 
-function formatOf(given: readonly { name: string; value: string }[], mistakes: string[]): ConfigFormat | undefined {
+function formatOf(given: readonly { name: string; value: string }[], errors: string[]): ConfigFormat | undefined {
   const format = given.findLast(({ name }) => name === 'config-format')?.value
   if (format === undefined || format === '' || format === 'json' || format === 'hcl') return format || undefined
-  mistakes.push(`-config-format: expected json or hcl, received "${format}"`)
+  errors.push(`-config-format: expected json or hcl, received "${format}"`)
   return undefined
 }
 

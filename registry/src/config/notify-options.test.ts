@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
-import { config, fakeHost, mistakes } from '../../test/fake-host.ts'
+import { config, errors, fakeHost } from '../../test/fake-host.ts'
 
 const server = '-server -data-dir=/data'
 
@@ -27,19 +27,19 @@ describe('options of messages and backups', () => {
       assert.doesNotMatch(found.join(), /x\.example|Bearer x/)
       matchSnapshot(found)
     }
-    reports(mistakes(`${server} -notify-format=email`), 'notify.format')
-    reports(mistakes(`${server} -notify-url-file=https://x.example/secret`), 'notify.url_file')
+    reports(errors(`${server} -notify-format=email`), 'notify.format')
+    reports(errors(`${server} -notify-url-file=https://x.example/secret`), 'notify.url_file')
     const headers = {
       'a.json': JSON.stringify({ notify: { url_file: '/u', headers_file: 'Authorization: Bearer x' } }),
     }
-    reports(mistakes(`${server} -config-file=a.json`, fakeHost(headers)), 'notify.headers_file')
+    reports(errors(`${server} -config-file=a.json`, fakeHost(headers)), 'notify.headers_file')
     reports(config(`${server} -notify-format=ntfy`).warnings, 'notify.url_file')
-    reports(mistakes(`${server} -backup-interval=10s -backup-keep=0`), 'backup.keep', 'backup.interval')
+    reports(errors(`${server} -backup-interval=10s -backup-keep=0`), 'backup.keep', 'backup.interval')
     const file = { 'a.json': JSON.stringify({ notify: { url: 'https://x.example/secret' } }) }
-    const [reason = ''] = mistakes(`${server} -config-file=a.json`, fakeHost(file))
+    const [reason = ''] = errors(`${server} -config-file=a.json`, fakeHost(file))
     assert.equal(reason, 'failed to parse a.json: invalid config key notify.url')
     assert.match(config('-dev -backup-interval=1h -backup-folder=/b').backup?.folder ?? '', /^\/b$/)
-    reports(mistakes('-dev -backup-interval=1h'), 'backup.folder')
+    reports(errors('-dev -backup-interval=1h'), 'backup.folder')
     reports(config('-data-dir=/data -backup-interval=1h').warnings, 'backup.interval')
   })
 })

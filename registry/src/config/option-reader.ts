@@ -8,24 +8,24 @@ import { durationUnitsHint } from './service-definitions.ts'
 
 export type OptionReader = ReturnType<typeof optionReader>
 
-/** @param mistakes gets values below their minimum, and invalid durations */
-export function optionReader(values: OptionValues, mistakes: string[]) {
+/** @param errors gets values below their minimum, and invalid durations */
+export function optionReader(values: OptionValues, errors: string[]) {
   const text = (key: OptionKey) => (values.get(key) as string | undefined) ?? ''
   /** @param name for messages */
   const parsedDuration = (name: string, given: string, least: Millis = 0): Millis => {
     try {
       const parsed = parseDuration(given)
-      if (parsed < least) mistakes.push(`${name} cannot be ${given}. Must be at least ${least}ms`)
+      if (parsed < least) errors.push(`${name} cannot be ${given}. Must be at least ${least}ms`)
       return parsed
     } catch (error) {
-      mistakes.push(`${name}: ${(error as Error).message}${durationUnitsHint(given)}`)
+      errors.push(`${name}: ${(error as Error).message}${durationUnitsHint(given)}`)
       return 0
     }
   }
   const optionalCount = (key: OptionKey, least: number) => {
     const count = values.get(key) as number | undefined
     const valid = least === 0 ? 'greater than or equal to zero' : `at least ${least}`
-    if (count !== undefined && count < least) mistakes.push(`${key} cannot be ${count}. Must be ${valid}`)
+    if (count !== undefined && count < least) errors.push(`${key} cannot be ${count}. Must be ${valid}`)
     return count
   }
   return {

@@ -14,7 +14,7 @@ export const isMap = (value: unknown): value is Record<string, string> =>
   value !== null && typeof value === 'object' && !Array.isArray(value)
 
 /** Adds the value of one flag. */
-export function setFromFlag(values: OptionValues, option: AgentOption, text: string, mistakes: string[]): void {
+export function setFromFlag(values: OptionValues, option: AgentOption, text: string, errors: string[]): void {
   const before = values.get(option.key)
   switch (option.kind) {
     case 'list':
@@ -22,7 +22,7 @@ export function setFromFlag(values: OptionValues, option: AgentOption, text: str
       return
     case 'map': {
       const colon = text.indexOf(':')
-      if (colon < 1) mistakes.push(`-${option.flag}: expected key:value, received "${text}"`)
+      if (colon < 1) errors.push(`-${option.flag}: expected key:value, received "${text}"`)
       else {
         const pair = { [text.slice(0, colon)]: text.slice(colon + 1) }
         values.set(option.key, { ...((before as Record<string, string> | undefined) ?? {}), ...pair })
@@ -35,7 +35,7 @@ export function setFromFlag(values: OptionValues, option: AgentOption, text: str
     case 'number':
     case 'port':
       if (/^-?\d+$/.test(text)) values.set(option.key, Number(text))
-      else mistakes.push(`-${option.flag}: expected a whole number, received "${text}"`)
+      else errors.push(`-${option.flag}: expected a whole number, received "${text}"`)
       return
     default:
       values.set(option.key, text)

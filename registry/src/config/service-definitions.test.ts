@@ -7,17 +7,17 @@ import { readDefinitions } from './service-definitions.ts'
 const off = { files: false, remote: false }
 
 function read(given: Record<string, unknown>, rules = off) {
-  const mistakes: string[] = []
+  const errors: string[] = []
   const entries = Object.entries(given).map(([key, value]) => ({ path: '/c/web.json', key, value }))
-  return { ...readDefinitions(entries, rules, mistakes), mistakes }
+  return { ...readDefinitions(entries, rules, errors), errors }
 }
 
 function readHcl(text: string) {
   const files: ParsedFiles = { values: new Map(), definitions: [], unsupported: new Map(), encodingErrors: [] }
-  const [mistakes, warnings]: [string[], string[]] = [[], []]
-  readTextInto(files, { path: 'web.hcl', text, format: 'hcl' }, mistakes)
-  const { services, checks } = readDefinitions(files.definitions, off, mistakes, warnings)
-  assert.deepEqual(mistakes, [])
+  const [errors, warnings]: [string[], string[]] = [[], []]
+  readTextInto(files, { path: 'web.hcl', text, format: 'hcl' }, errors)
+  const { services, checks } = readDefinitions(files.definitions, off, errors, warnings)
+  assert.deepEqual(errors, [])
   return { services: services.map(({ service }) => service), checks, warnings }
 }
 
@@ -60,10 +60,10 @@ describe('services and checks in configuration files', () => {
       ...{ h2ping: 'x:1', h2ping_use_tls: true, tcp_use_tls: false, tls_server_name: 'web.example' },
       ...{ interval: '10s', failures_before_warning: 1, failures_before_critical: 2 },
     }
-    const { services, mistakes } = read({
+    const { services, errors } = read({
       service: { name: 'web', ports: [{ name: 'http', port: 80, default: true }], check },
     })
-    assert.deepEqual(mistakes, [])
+    assert.deepEqual(errors, [])
     const over = { Name: 'web', Ports: [{ Name: 'http', Port: 80, Default: true }], Check: check }
     assert.deepEqual(services, [serviceRegistration(over)])
     assert.equal(services[0]?.service.port, 80)
@@ -97,7 +97,7 @@ describe('services and checks in configuration files', () => {
       Checks: [{ HTTP: 'http://x', Interval: '10s', DeregisterCriticalServiceAfter: '2m', TLSSkipVerify: true }],
     }
     const one = read({ service: snake })
-    assert.deepEqual(one.mistakes, [])
+    assert.deepEqual(one.errors, [])
     assert.deepEqual(read({ service: camel }), one)
     assert.deepEqual(read({ services: [snake] }), one)
     const [{ service, checks } = assert.fail()] = one.services
@@ -108,7 +108,7 @@ describe('services and checks in configuration files', () => {
       check: { name: 'a', ttl: '1s', notes: null },
       checks: [{ id: 'b', name: 'b', tcp: 'h:1', interval: '1s', service_id: 's' }],
     })
-    assert.deepEqual(both.mistakes, [])
+    assert.deepEqual(both.errors, [])
     assert.deepEqual(
       both.checks.map(({ id, serviceId }) => [id, serviceId]),
       [
@@ -120,7 +120,7 @@ describe('services and checks in configuration files', () => {
 
   it('with programs are refused unless those of files are allowed', () => {
     const given = { check: { name: 'a', args: ['true'], interval: '1s' } }
-    assert.deepEqual(read(given).mistakes, [
+    assert.deepEqual(read(given).errors, [
       'failed to parse /c/web.json: check ("a"): Scripts are disabled on this agent; to enable, configure ' +
         "'enable_script_checks' or 'enable_local_script_checks' to true",
     ])
@@ -141,10 +141,10 @@ describe('services and checks in configuration files', () => {
   ]
   for (const [given, count] of wrong) {
     it(`reports the mistake in ${JSON.stringify(given)}`, () => {
-      const { mistakes } = read(given)
-      assert.equal(mistakes.length, count)
-      assert.doesNotMatch(mistakes.join(), /s3cr3t/)
-      matchSnapshot(mistakes)
+      const { errors } = read(given)
+      assert.equal(errors.length, count)
+      assert.doesNotMatch(errors.join(), /s3cr3t/)
+      matchSnapshot(errors)
     })
   }
 })

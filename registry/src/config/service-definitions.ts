@@ -81,7 +81,7 @@ export function isDefinitionKey(key: string): boolean {
 export function readDefinitions(
   given: readonly RawDefinition[],
   rules: ScriptRules,
-  mistakes: string[],
+  errors: string[],
   warnings: string[] = [],
 ): Definitions {
   const scripts: ScriptPolicy = rules.files
@@ -99,19 +99,19 @@ export function readDefinitions(
     const before = paths.get(what)
     paths.set(what, path)
     if (before === undefined) return
-    const places = before === path ? `twice in ${path}` : `in ${before} and in ${path}`
-    warnings.push(`${what} is defined ${places}; the last counts. Remove one, or give it another id`)
+    const locations = before === path ? `twice in ${path}` : `in ${before} and in ${path}`
+    warnings.push(`${what} is defined ${locations}; the last counts. Remove one, or give it another id`)
   }
   for (const { path, key, value } of given) {
     if (key === 'watches') continue
     const many = Array.isArray(value)
     for (const [nth, written] of (many ? value : [value]).entries()) {
       const where = many ? `${key}[${nth}]` : key
-      const say = (what: string) => mistakes.push(`failed to parse ${path}: ${what}`)
+      const say = (what: string) => errors.push(`failed to parse ${path}: ${what}`)
       const isService = key.startsWith('service')
       const each = isService ? asRegistration(written) : written
       if (!validateFields(each, isService ? serviceFields : checkShapes, where, say)) continue
-      const warn = (mistake: string) => void warnings.push(`${path}: ${where}${nameOf(each)}: ${mistake}`)
+      const warn = (error: string) => void warnings.push(`${path}: ${where}${nameOf(each)}: ${error}`)
       try {
         const token = tokenOf(each)
         const kind = isService ? String(fieldOf(each, 'kind')) : ''

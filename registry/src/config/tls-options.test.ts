@@ -7,11 +7,11 @@ import { configure } from './configure.ts'
 const read = (options: object) => {
   const host = fakeHost({ '/c.json': JSON.stringify(options) })
   const configured = configure(['-data-dir=/d', '-config-file=/c.json'], host, false)
-  return configured as { config?: Extract<typeof configured, { config: unknown }>['config']; mistakes?: string[] }
+  return configured as { config?: Extract<typeof configured, { config: unknown }>['config']; errors?: string[] }
 }
 const tlsOf = (options: object) => {
-  const { config, mistakes } = read(options)
-  assert.ok(config, mistakes?.join('\n'))
+  const { config, errors } = read(options)
+  assert.ok(config, errors?.join('\n'))
   return config.tls
 }
 const pair = { cert_file: '/c.pem', key_file: '/k.pem' }
@@ -91,10 +91,10 @@ describe('options of TLS', () => {
 
   it('mistakes are told in the words of Consul, with what to do', () => {
     const expect = (options: object, fact: string) => {
-      const { mistakes = [] } = read(options)
-      assert.equal(mistakes.length, 1, mistakes.join('\n'))
-      assertMentions(mistakes, fact)
-      matchSnapshot(mistakes[0])
+      const { errors = [] } = read(options)
+      assert.equal(errors.length, 1, errors.join('\n'))
+      assertMentions(errors, fact)
+      matchSnapshot(errors[0])
     }
     expect({ verify_incoming: true }, 'VerifyIncoming set but no CA certificates were provided')
     expect({ verify_incoming_rpc: true, ca_file: '/c' }, 'VerifyIncoming requires either a Cert and Key pair')

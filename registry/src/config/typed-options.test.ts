@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
-import { config, fakeHost, mistakes } from '../../test/fake-host.ts'
+import { config, errors, fakeHost } from '../../test/fake-host.ts'
 import { configure } from './configure.ts'
 
 /** Asserts the facts of the only message in a list, and pins its wording. */
@@ -43,8 +43,8 @@ describe('options as people type them', () => {
   })
 
   it('a value with which DNS does not start is a mistake, unless DNS is off', () => {
-    assertMessage(mistakes('-data-dir=/d -recursor=dns.example'), 'dns.example')
-    assertMessage(mistakes('-data-dir=/d -alt-domain=a..b'), 'alt_domain')
+    assertMessage(errors('-data-dir=/d -recursor=dns.example'), 'dns.example')
+    assertMessage(errors('-data-dir=/d -alt-domain=a..b'), 'alt_domain')
     assertMessage(typed('-recursor=dns.example', '-dns-port=-1').warnings, 'dns.example')
   })
 
@@ -59,7 +59,7 @@ describe('options as people type them', () => {
   })
 
   it('a flag with a typographic dash is named', () => {
-    assertMessage(mistakes('-data-dir=/d –server'), '–server', '-server')
+    assertMessage(errors('-data-dir=/d –server'), '–server', '-server')
   })
 
   it('a truth may be yes, no, on or off', () => {
@@ -72,7 +72,7 @@ describe('options as people type them', () => {
 
   it('a gossip key without its last character is told so', () => {
     const key = Buffer.alloc(32, 5).toString('base64').slice(0, -1)
-    assertMessage(mistakes(`-data-dir=/d -encrypt=${key}`), '"="')
+    assertMessage(errors(`-data-dir=/d -encrypt=${key}`), '"="')
   })
 })
 
@@ -116,7 +116,7 @@ describe('a configuration folder as people leave it', () => {
       "node_name = 'a'",
       '// ours\n{"node_name": "a"}',
     ]) {
-      matchSnapshot(mistakes('-data-dir=/d -config-file=/a', fakeHost({ '/a': text })))
+      matchSnapshot(errors('-data-dir=/d -config-file=/a', fakeHost({ '/a': text })))
     }
   })
 })

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
-import { config, fakeHost, mistakes } from '../../test/fake-host.ts'
+import { config, errors, fakeHost } from '../../test/fake-host.ts'
 import { optionTable } from './option-table.ts'
 import { reportUnsupported, unsupportedOptions } from './unsupported-options.ts'
 
-function judged(given: Record<string, unknown>): { mistakes: string[]; warnings: string[] } {
-  const mistakes: string[] = []
+function judged(given: Record<string, unknown>): { errors: string[]; warnings: string[] } {
+  const errors: string[] = []
   const warnings: string[] = []
-  reportUnsupported(new Map(Object.entries(given)), mistakes, warnings)
-  return { mistakes, warnings }
+  reportUnsupported(new Map(Object.entries(given)), errors, warnings)
+  return { errors, warnings }
 }
 
 describe("options of Consul's that this version does without", () => {
@@ -33,16 +33,16 @@ describe("options of Consul's that this version does without", () => {
       'tls.grpc': {},
       raft_protocol: 3,
     }
-    assert.deepEqual(judged(off), { mistakes: [], warnings: [] })
+    assert.deepEqual(judged(off), { errors: [], warnings: [] })
   })
 
   it('get a warning when something is lost', () => {
-    const { mistakes, warnings } = judged({
+    const { errors, warnings } = judged({
       connect: { enabled: true },
       'ports.grpc': 8502,
       'tls.grpc': { use_auto_cert: true },
     })
-    assert.deepEqual([mistakes, warnings.length], [[], 3])
+    assert.deepEqual([errors, warnings.length], [[], 3])
     matchSnapshot(warnings)
   })
 
@@ -67,7 +67,7 @@ describe("options of Consul's that this version does without", () => {
     const [words, host] = ['-data-dir=/d -config-file=/c.hcl', fakeHost({ '/c.hcl': text })]
     const { advertiseReconnectTimeout, http, warnings } = config(words, host)
     assert.deepEqual([advertiseReconnectTimeout, http.headBytesMax, warnings], [3_600_000, 5096, []])
-    assert.deepEqual(mistakes(`${words} -server`, host), ['advertise_reconnect_timeout can only be used on a client'])
+    assert.deepEqual(errors(`${words} -server`, host), ['advertise_reconnect_timeout can only be used on a client'])
   })
 
   it('a protection that is not there is refused', () => {
@@ -75,10 +75,10 @@ describe("options of Consul's that this version does without", () => {
       'auto_encrypt.tls': true,
       serf_lan_allowed_cidrs: ['10.0.0.0/8'],
     })) {
-      const { mistakes } = judged({ [key]: value })
-      assert.equal(mistakes.length, 1, key)
-      assertMentions(mistakes, key, JSON.stringify(value))
-      matchSnapshot(mistakes[0])
+      const { errors } = judged({ [key]: value })
+      assert.equal(errors.length, 1, key)
+      assertMentions(errors, key, JSON.stringify(value))
+      matchSnapshot(errors[0])
     }
   })
 })

@@ -261,7 +261,7 @@ export function setUnsupportedFlag(given: Map<string, unknown>, name: string, te
 }
 
 /** Adds refused options to `mistakes`, and those without effect to `warnings`. */
-export function reportUnsupported(given: ReadonlyMap<string, unknown>, mistakes: string[], warnings: string[]): void {
+export function reportUnsupported(given: ReadonlyMap<string, unknown>, errors: string[], warnings: string[]): void {
   for (const [key, value] of given) {
     const { handling, harmlessValues = [], why } = unsupportedOptions.find((entry) => entry.key === key)!
     if (
@@ -270,7 +270,7 @@ export function reportUnsupported(given: ReadonlyMap<string, unknown>, mistakes:
       harmlessValues.some((one) => JSON.stringify(one) === JSON.stringify(value))
     )
       continue
-    if (handling === 'refused') mistakes.push(`${key} is not supported: ${why}; received ${JSON.stringify(value)}`)
+    if (handling === 'refused') errors.push(`${key} is not supported: ${why}; received ${JSON.stringify(value)}`)
     else warnings.push(`${key} has no effect: ${why}`)
   }
 }

@@ -3,18 +3,18 @@ import { matchSnapshot } from '../../../test/snapshot.ts'
 import { readWatches } from './watch-definitions.ts'
 
 function read(value: unknown) {
-  const mistakes: string[] = []
-  return { watches: readWatches([{ path: 'w.json', key: 'watches', value }], mistakes), mistakes }
+  const errors: string[] = []
+  return { watches: readWatches([{ path: 'w.json', key: 'watches', value }], errors), errors }
 }
 
 describe('watches in configuration files', () => {
   it('call a program or a URL, with the defaults of Consul', () => {
-    const { watches, mistakes } = read([
+    const { watches, errors } = read([
       { type: 'key', key: 'a', args: ['run', 'it'], datacenter: 'dc2', token: 't', stale: true },
       { type: 'nodes', handler: 'run it' },
       { type: 'nodes', handler_type: 'http', http_handler_config: { path: 'https://hook/', header: { 'X-A': ['b'] } } },
     ])
-    assert.deepEqual(mistakes, [])
+    assert.deepEqual(errors, [])
     const here = { datacenter: '', token: '', stale: false }
     assert.deepEqual(watches[0], {
       parameters: { type: 'key', key: 'a' },
@@ -61,15 +61,15 @@ describe('watches in configuration files', () => {
   ]
   for (const value of wrong)
     it(`refuse ${JSON.stringify(value)}`, () => {
-      const { watches, mistakes } = read(value)
-      assert.deepEqual([watches, mistakes.length], [[], 1])
-      matchSnapshot(mistakes[0])
+      const { watches, errors } = read(value)
+      assert.deepEqual([watches, errors.length], [[], 1])
+      matchSnapshot(errors[0])
     })
 
   it('are judged one by one', () => {
-    const { watches, mistakes } = read([{ type: 'nodes', args: ['a'] }, {}, { type: 'services', args: ['b'] }])
+    const { watches, errors } = read([{ type: 'nodes', args: ['a'] }, {}, { type: 'services', args: ['b'] }])
     assert.deepEqual(
-      [watches.length, mistakes],
+      [watches.length, errors],
       [2, ['failed to parse w.json: watches[1]: Watch type must be specified']],
     )
   })

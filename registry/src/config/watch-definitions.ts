@@ -43,11 +43,11 @@ const fields: FieldShapes = {
 }
 
 /** Skips invalid watches; `mistakes` names their position. */
-export function readWatches(given: readonly RawDefinition[], mistakes: string[]): WatchDefinition[] {
+export function readWatches(given: readonly RawDefinition[], errors: string[]): WatchDefinition[] {
   const watches: WatchDefinition[] = []
   for (const { path, key, value } of given) {
     if (key !== 'watches') continue
-    const say = (what: string) => mistakes.push(`failed to parse ${path}: ${what}`)
+    const say = (what: string) => errors.push(`failed to parse ${path}: ${what}`)
     if (!Array.isArray(value)) {
       say(`watches: expected a list of objects, received ${JSON.stringify(value)}`)
       continue

@@ -3,11 +3,11 @@ import { BlockList, isIP } from 'node:net'
 
 /**
  * Whether an address is in one of the networks (`10.0.0.0/8`, `::1/128`); IPv4-mapped IPv6 addresses count as IPv4.
- * Undefined without networks: every client may write. @param mistakes gets invalid networks
+ * Undefined without networks: every client may write. @param errors gets invalid networks
  */
 export function writeAccessFilter(
   networks: readonly string[],
-  mistakes: string[] = [],
+  errors: string[] = [],
 ): ((address: string) => boolean) | undefined {
   if (networks.length === 0) return undefined
   const allowed = new BlockList()
@@ -15,7 +15,7 @@ export function writeAccessFilter(
     const [, address = '', bits = ''] = /^([^/]*)\/(\d{1,3})$/.exec(network) ?? []
     const family = isIP(address)
     if (family === 0 || Number(bits) > (family === 4 ? 32 : 128)) {
-      mistakes.push(
+      errors.push(
         `http_config.allow_write_http_from: expected a network such as "10.0.0.0/8", received ${JSON.stringify(network)}`,
       )
     } else allowed.addSubnet(address, Number(bits), family === 4 ? 'ipv4' : 'ipv6')

@@ -152,7 +152,7 @@ export class AgentTls {
   /** Loads everything at once, so that errors show now. */
   #load({ https, rpc }: AgentConfig['tls']): LoadedTls {
     const verifies = https.verifyIncoming || rpc.verifyIncoming || rpc.verifyOutgoing
-    const faults = new Set<string>()
+    const problems = new Set<string>()
     const read = <Settings extends TlsSettings>(settings: Settings & TlsFiles, before: TlsIdentity | undefined) => {
       try {
         const identity = readIdentity(settings)
@@ -162,12 +162,12 @@ export class AgentTls {
         // Agents of 0.1.0 started whatever these files were, and so does this one. TLS that is in use is never given up.
         const isUsed = verifies || (before !== undefined && !isEmpty(before))
         if (isUsed || !(error instanceof BadRequest)) throw error
-        faults.add(error.message)
+        problems.add(error.message)
         return { settings, identity: { authorities: '', certificate: '', key: '' } }
       }
     }
     const loaded = { https: read(https, this.#loaded?.https.identity), rpc: read(rpc, this.#loaded?.rpc.identity) }
-    for (const fault of faults) this.#warn(`no TLS with the configured files until they can be used: ${fault}`)
+    for (const problem of problems) this.#warn(`no TLS with the configured files until they can be used: ${problem}`)
     return loaded
   }
 

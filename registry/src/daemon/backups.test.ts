@@ -18,7 +18,7 @@ describe('an old backup that cannot be deleted', () => {
     const folder = mkdtempSync(join(tmpdir(), 'rollcall-test-'))
     let now = Date.UTC(2026, 10, 22)
     const clock = { now: () => now, wall: () => now }
-    const backups = new Backups({ agent: new SingleNode().surface as Agent, io: { clock, log: () => {} } })
+    const backups = new Backups({ agent: new SingleNode().api as Agent, io: { clock, log: () => {} } })
     const problemsAfter = async (time: number) => {
       now += time
       await backups.look()
@@ -51,7 +51,7 @@ describe('the backups of another server in a shared folder', () => {
     let now = Date.UTC(2026, 10, 22)
     const clock = { now: () => now, wall: () => now }
     let members: object[] = []
-    const agent = Object.create(new SingleNode().surface, { members: { value: () => members } }) as Agent
+    const agent = Object.create(new SingleNode().api, { members: { value: () => members } }) as Agent
     const backups = new Backups({ agent, io: { clock, log: () => {} } })
     const theirs = 'rollcall-dc1-host2-20261101T000000Z-e3c1a9d0.snap'
     try {

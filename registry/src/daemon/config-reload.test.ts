@@ -49,7 +49,7 @@ describe('reading the options again', () => {
   })
 
   it('with mistakes changes nothing and reports all of them', async () => {
-    const { logs, lines, reload } = reloading({ mistakes: ['one', 'two'], warnings: [] })
+    const { logs, lines, reload } = reloading({ errors: ['one', 'two'], warnings: [] })
     await assert.rejects(() => reload.run(), new Refused('one\ntwo'))
     logs.log('debug', 'agent', 'not at this level')
     assert.match(lines.at(-1) ?? '', /\[ERR\] agent: Failed to reload configs: one \| two$/)

@@ -51,8 +51,8 @@ export class ConfigReload {
     const { configure, logs } = this.#options
     logs.log('info', 'agent', 'Reloading configuration...')
     const configured = configure()
-    if ('mistakes' in configured) {
-      throw this.#refused(configured.mistakes.join('\n'))
+    if ('errors' in configured) {
+      throw this.#refused(configured.errors.join('\n'))
     }
     if (!('config' in configured)) return
     const { config } = configured

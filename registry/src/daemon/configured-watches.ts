@@ -68,10 +68,10 @@ export class ConfiguredWatches {
         log('warn', 'agent', `Watch errored: ${message}`, { type: target.type, retry: `${wait / 1000}s` })
       },
     })
-    for await (const seen of states) await this.#tell(handler, seen, signal)
+    for await (const seen of states) await this.#report(handler, seen, signal)
   }
 
-  async #tell(handler: WatchHandler, { index, value }: WatchResult, signal: AbortSignal): Promise<void> {
+  async #report(handler: WatchHandler, { index, value }: WatchResult, signal: AbortSignal): Promise<void> {
     const { programs, probe, log } = this.#options
     const state = JSON.stringify(value)
     if (handler.kind === 'http') {

@@ -12,9 +12,9 @@ describe('the port of DNS', () => {
   before(() => root && process.seteuid?.(10001))
   after(() => root && process.seteuid?.(0))
 
-  const settled = async (words: string) => {
+  const settled = async (message: string) => {
     const said: string[] = []
-    const { ports } = await withUsableDnsPort(config(words, image), (_level, _area, message) => said.push(message))
+    const { ports } = await withUsableDnsPort(config(message, image), (_level, _area, message) => said.push(message))
     return { port: ports.dns, said: said.join() }
   }
 

@@ -14,8 +14,8 @@ const unprivilegedPort = 8600
 export async function withUsableDnsPort(config: AgentConfig, log: Log): Promise<AgentConfig> {
   const { explicitPorts, ports } = config
   if (explicitPorts.dns || ports.dns < 1 || (await isAllowed(ports.dns))) return config
-  const words = `DNS is served on port ${unprivilegedPort}, for port ${ports.dns} is for root alone on this host; -dns-port chooses another`
-  log('warn', 'agent', words)
+  const message = `DNS is served on port ${unprivilegedPort}, for port ${ports.dns} is for root alone on this host; -dns-port chooses another`
+  log('warn', 'agent', message)
   return { ...config, ports: { ...ports, dns: unprivilegedPort } }
 }
 

@@ -171,8 +171,8 @@ async function openHttp(
     // A port of -1 turns off ports only, not sockets.
     if (path === undefined && ports[scheme] < 0) continue
     if (path !== undefined) await removeStaleSocket(path)
-    const place = { host: path ?? address, port: ports[scheme], flag: `-${scheme}-port` }
-    const server = await serve(dispatcher, { ...shared, ...place })
+    const listenAddress = { host: path ?? address, port: ports[scheme], flag: `-${scheme}-port` }
+    const server = await serve(dispatcher, { ...shared, ...listenAddress })
     closers.push(() => server.close())
     if (path === undefined) port = server.port
     else {
@@ -215,17 +215,17 @@ async function openDns(
   telemetry.add(() => metrics.readings())
   const listen = { hosts: config.listen.dns, port: config.ports.dns }
   const options = agentDnsOptions(config)
-  const tell = (source: string) => (notices: Notice[]) => agent.notices.tell(source, notices)
-  const missingNames = new MissingNames(agent, dnsSettings(options), io.clock, tell('dns'))
+  const report = (source: string) => (notices: Notice[]) => agent.notices.report(source, notices)
+  const missingNames = new MissingNames(agent, dnsSettings(options), io.clock, report('dns'))
   const rounds = setInterval(() => missingNames.tick(), missingNamesRound).unref()
   closers.push(async () => clearInterval(rounds))
   const counters = { metrics, missingNames }
-  const dns = await dnsServer(agent.dns, listen, options, io, counters, tell('recursors'))
+  const dns = await dnsServer(agent.dns, listen, options, io, counters, report('recursors'))
   closers.push(() => dns.close())
   if (config.ports.dnsNetwork >= 0) {
     const inNetwork = { ...listen, port: config.ports.dnsNetwork }
     const networkOptions = { ...options, privateNetwork: true }
-    const network = await dnsServer(agent.dns, inNetwork, networkOptions, io, counters, tell('network-recursors'))
+    const network = await dnsServer(agent.dns, inNetwork, networkOptions, io, counters, report('network-recursors'))
     closers.push(() => network.close())
   }
   return config.ports.dns

@@ -51,9 +51,9 @@ interface OwnServices {
 }
 
 /** Resolves to the exit code when the agent has ended. */
-export async function runAgent(words: readonly string[], asConsul: boolean): Promise<number> {
+export async function runAgent(args: readonly string[], asConsul: boolean): Promise<number> {
   openNotifySocket()
-  const outcome = await runUntilEnd(words, asConsul)
+  const outcome = await runUntilEnd(args, asConsul)
   if (outcome !== 'restart') return outcome
   // The process replaces itself: there may be no supervisor that starts another one.
   startAgain()
@@ -63,15 +63,15 @@ export async function runAgent(words: readonly string[], asConsul: boolean): Pro
 /** An exit code, or that the agent has to start again with another configuration. */
 type Outcome = number | 'restart'
 
-async function runUntilEnd(words: readonly string[], asConsul: boolean): Promise<Outcome> {
-  const readConfig = () => configure(words, hostSystem, asConsul)
+async function runUntilEnd(args: readonly string[], asConsul: boolean): Promise<Outcome> {
+  const readConfig = () => configure(args, hostSystem, asConsul)
   const configured = readConfig()
   if ('help' in configured) {
     console.log(configured.help)
     return 0
   }
-  if ('mistakes' in configured) {
-    for (const line of [...configured.mistakes, ...configured.warnings]) console.error(`==> ${line}`)
+  if ('errors' in configured) {
+    for (const line of [...configured.errors, ...configured.warnings]) console.error(`==> ${line}`)
     return 1
   }
   const { config } = configured

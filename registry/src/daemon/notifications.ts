@@ -159,11 +159,11 @@ export class Notifications {
       this.#own.observe(moment, problems.own, () => false)
       const { speakers } = problems
       const [first = ''] = speakers
-      const place = speakers.indexOf(agent.identity.name)
-      const patience = takeoverAfter * (place === -1 ? speakers.length : place)
-      void this.#once('cluster', () => this.#tellOfCluster(config, { patience, first }))
+      const position = speakers.indexOf(agent.identity.name)
+      const delay = takeoverAfter * (position === -1 ? speakers.length : position)
+      void this.#once('cluster', () => this.#reportCluster(config, { delay, first }))
       void this.#once('own', () =>
-        this.#tellOfOwn(config, { patience: 0, mayTell: (id) => id !== 'leader' || place === 0 }),
+        this.#reportOwn(config, { delay: 0, mayReport: (id) => id !== 'leader' || position === 0 }),
       )
     } catch (error) {
       // A failure here must not end the agent.
@@ -209,7 +209,7 @@ export class Notifications {
     }
   }
 
-  async #tellOfCluster(config: NotifyConfig, turn: Turn): Promise<void> {
+  async #reportCluster(config: NotifyConfig, turn: Turn): Promise<void> {
     const { agent } = this.#options
     while (agent.leader() !== '') {
       const { state, index } = this.#stateIn(clusterKey)
@@ -226,7 +226,7 @@ export class Notifications {
     }
   }
 
-  async #tellOfOwn(config: NotifyConfig, turn: Turn): Promise<void> {
+  async #reportOwn(config: NotifyConfig, turn: Turn): Promise<void> {
     for (;;) {
       // After a restart, the state comes from the key.
       const state = this.#ownState ?? this.#stateIn(this.#ownKey).state

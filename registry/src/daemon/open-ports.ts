@@ -25,13 +25,13 @@ export function openPorts(
 ): { lines: string[]; warning: string | undefined } {
   const { listen, tls } = config
   const web = (name: string, hosts: readonly string[], port: number, condition = '') =>
-    port < 0 ? [] : [`${name} ${doorOf(hosts, port)}${condition}: ${permissions(config, demands)}`]
+    port < 0 ? [] : [`${name} ${accessOf(hosts, port)}${condition}: ${permissions(config, demands)}`]
   const certificate = tls.https.verifyIncoming ? ' with a certificate' : ''
   const lines = [
     ...web('HTTP', listen.http, ports.http),
     ...web('HTTPS', listen.https, ports.https, certificate),
-    ...(ports.dns < 0 ? [] : [`DNS ${doorOf(listen.dns, ports.dns)}`]),
-    `other agents ${agentDoor(config, demands)}`,
+    ...(ports.dns < 0 ? [] : [`DNS ${accessOf(listen.dns, ports.dns)}`]),
+    `other agents ${agentAccessText(config, demands)}`,
   ]
   return { lines, warning: openHttp(listen.http, ports.http, demands) }
 }
@@ -45,7 +45,7 @@ function openHttp(hosts: readonly string[], port: number, { policy }: Pick<Deman
 const isWildcard = (host: string) => host === '0.0.0.0' || host === '::'
 const isLoopback = (host: string) => host.startsWith('127.') || host === '::1' || host.startsWith('unix://')
 
-function doorOf(hosts: readonly string[], port: number): string {
+function accessOf(hosts: readonly string[], port: number): string {
   const where = hosts.map((host) => (host.startsWith('unix://') ? host : at(host, port))).join(', ')
   if (hosts.every(isLoopback)) return `at ${where} is for programs on this host`
   return `at ${where} is for ${hosts.some(isWildcard) ? 'everybody who reaches this host' : 'everybody who reaches that address'}`
@@ -59,7 +59,7 @@ function permissions({ http: { writers } }: ListeningConfig, { policy, hasDefaul
   return `they may read everything, and change it from ${writers.join(', ')}`
 }
 
-function agentDoor({ server, bind, ports, tls }: ListeningConfig, { encrypted }: Demands): string {
+function agentAccessText({ server, bind, ports, tls }: ListeningConfig, { encrypted }: Demands): string {
   const numbers = server ? [ports.server, ports.serfLan, ports.serfWan] : [ports.serfLan]
   const asked = [
     encrypted ? 'the gossip key' : '',

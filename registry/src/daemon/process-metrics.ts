@@ -2,14 +2,14 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { availableParallelism, cpus } from 'node:os'
 import { PerformanceObserver } from 'node:perf_hooks'
-import { type Metric, Tally } from '../lib/counters.ts'
+import { type Metric, Summary } from '../lib/counters.ts'
 import type { Millis } from '../model.ts'
 
 export class ProcessMetrics {
   /** How late each tick was: the delay of the event loop. */
-  readonly #delay = new Tally()
+  readonly #delay = new Summary()
   /** Pauses of the garbage collector, in nanoseconds as in Go. */
-  readonly #pauses = new Tally()
+  readonly #pauses = new Summary()
   readonly #observer: PerformanceObserver
 
   constructor() {
@@ -34,9 +34,9 @@ export class ProcessMetrics {
     yield { type: 'gauge', name: 'runtime.sys_bytes', value: rss }
     yield { type: 'gauge', name: 'runtime.total_gc_pause_ns', value: this.#pauses.sum }
     yield { type: 'gauge', name: 'runtime.total_gc_runs', value: this.#pauses.count }
-    yield { type: 'sample', name: 'runtime.gc_pause_ns', tally: this.#pauses }
+    yield { type: 'sample', name: 'runtime.gc_pause_ns', summary: this.#pauses }
     // Not in Consul, where operators watch the number of goroutines instead.
-    yield { type: 'sample', name: 'runtime.event_loop_delay', tally: this.#delay }
+    yield { type: 'sample', name: 'runtime.event_loop_delay', summary: this.#delay }
     const { user, system } = process.cpuUsage()
     const ofProcess = true
     yield { type: 'counter', name: 'process_cpu_seconds_total', ofProcess, total: (user + system) / 1e6 }

@@ -48,11 +48,11 @@ export async function executeRemotely({ payload }: UserEvent, options: RemoteExe
     const base = `${prefix}/${session}`
     const { value: pair } = await client.kv.get(`${base}/job`)
     if (pair === undefined) throw new Error(`there is no job at ${base}/job`)
-    const place = new ResultWriter(client, `${base}/${node}`, session)
-    await place.write('ack', '')
+    const writer = new ResultWriter(client, `${base}/${node}`, session)
+    await writer.write('ack', '')
     const job = jobOf(textOf(pair))
     log('info', 'agent', 'remote exec', { command: job.Command ?? job.Args?.join(' ') ?? 'script', session })
-    await place.write('exit', String(await run(job, place, options)))
+    await writer.write('exit', String(await run(job, writer, options)))
   } catch (error) {
     log('error', 'agent', `remote exec failed: ${(error as Error).message}`)
   }
@@ -96,7 +96,7 @@ class ResultWriter {
 }
 
 /** Resolves to the exit code. @throws Error when results cannot be written any more, after ending the program */
-async function run(job: Job, place: ResultWriter, { programs }: RemoteExecutionOptions): Promise<number> {
+async function run(job: Job, writer: ResultWriter, { programs }: RemoteExecutionOptions): Promise<number> {
   const shell = process.env.SHELL || '/bin/sh'
   const folder = job.Script === undefined ? undefined : await mkdtemp(join(tmpdir(), 'rexec-'))
   const ending = new AbortController()
@@ -119,7 +119,7 @@ async function run(job: Job, place: ResultWriter, { programs }: RemoteExecutionO
     for (let count = 0; !output.over; count++) {
       const piece = await output.next(silence)
       if (piece === undefined) break
-      await place.write(`out/${count.toString(16).padStart(5, '0')}`, piece)
+      await writer.write(`out/${count.toString(16).padStart(5, '0')}`, piece)
     }
     return await ended
   } finally {

@@ -40,8 +40,8 @@ export function isMetricAllowed(
 /** The output of SIGUSR1: a line for each metric, in Consul's format. */
 export function telemetryDump({ at, gauges, counters, samples }: MetricInterval): string[] {
   const time = goTimeString(at)
-  const line = (type: string, each: Parameters<typeof flatName>[0], words: string) =>
-    `[${time}][${type}] '${flatName(each)}': ${words}`
+  const line = (type: string, each: Parameters<typeof flatName>[0], message: string) =>
+    `[${time}][${type}] '${flatName(each)}': ${message}`
   return [
     ...gauges.map((each) => line('G', each, each.value.toFixed(3))),
     ...counters.map((each) => line('C', each, spreadText(each.spread))),

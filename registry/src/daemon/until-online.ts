@@ -33,9 +33,9 @@ export function untilOnline(
       if (found === known) return
       known = found
       const configured = configure()
-      if ('mistakes' in configured) {
+      if ('errors' in configured) {
         // The agent still serves this host; after a restart it would not run at all.
-        const reasons = configured.mistakes.join('; ')
+        const reasons = configured.errors.join('; ')
         log('warn', 'agent', `this agent still advertises ${advertise}, for a start would fail now: ${reasons}`)
       } else if ('config' in configured && !configured.config.offline) {
         clearInterval(looking)

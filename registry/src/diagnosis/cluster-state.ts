@@ -3,9 +3,9 @@
  * answer. Made from this agent's copy of the catalog and from gossip, without asking anybody.
  */
 
-import type { AclSurface, MembersSurface, NoticesSurface, SelfSurface } from '../agent/agent-api.ts'
-import { agentLevels } from '../agent/format-versions/agent-formats.ts'
-import { syncFaultOf } from '../agent/members/sync-problems.ts'
+import type { AclApi, MembersApi, NoticesApi, SelfApi } from '../agent/agent-api.ts'
+import { agentFormats } from '../agent/format-versions/agent-formats.ts'
+import { syncProblemOf } from '../agent/members/sync-problems.ts'
 import { containerPhase, isUnconfirmed } from '../api/container-meta.ts'
 import type { Notice } from '../api/notices.ts'
 import { withoutSecrets } from '../api/secrets.ts'
@@ -28,18 +28,16 @@ import {
 } from '../model.ts'
 import { majority } from '../raft/quorum.ts'
 import type { Naming } from '../store/naming.ts'
-import { folded } from '../store/table.ts'
+import { caseFolded } from '../store/table.ts'
 import type { CatalogReads, EventReads, StoreView } from '../store/view.ts'
 import { type Health, healthOf, instanceHealth, silent, unchecked } from './health.ts'
 import { isStillOpen } from './problems/access-problems.ts'
 
 /** The parts of an agent by which the cluster is judged. None of them asks another agent. */
-export interface ClusterSurface
-  extends SelfSurface,
-    Pick<MembersSurface, 'members' | 'leader' | 'peers' | 'poolFaults'> {
+export interface ClusterApi extends SelfApi, Pick<MembersApi, 'members' | 'leader' | 'peers' | 'poolState'> {
   readonly view: CatalogReads & EventReads & Pick<StoreView, 'naming' | 'notices' | 'security'>
-  readonly notices: Pick<NoticesSurface, 'own'>
-  readonly acl: Pick<AclSurface, 'defaultPolicy'>
+  readonly notices: Pick<NoticesApi, 'own'>
+  readonly acl: Pick<AclApi, 'defaultPolicy'>
   readonly snapshots: { readonly term: Term }
 }
 
@@ -62,7 +60,7 @@ export interface HostState {
   isOwn: boolean
   isSilent: boolean
   /** Why the host's running agent cannot write to the catalog. */
-  syncFault?: ReturnType<typeof syncFaultOf>
+  syncProblem?: ReturnType<typeof syncProblemOf>
   /** The checks of the host itself, not of its instances. */
   checks: readonly Check[]
   health: Health
@@ -106,8 +104,8 @@ export interface ClusterState {
 }
 
 /** @param hidesOutput leaves out what checks say */
-export function clusterState(surface: ClusterSurface, hidesOutput = false): ClusterState {
-  const steps = clusterStateSteps(surface, surface.view, hidesOutput)
+export function clusterState(api: ClusterApi, hidesOutput = false): ClusterState {
+  const steps = clusterStateSteps(api, api.view, hidesOutput)
   for (;;) {
     const { done, value } = steps.next()
     if (done === true) return value
@@ -119,12 +117,12 @@ export function clusterState(surface: ClusterSurface, hidesOutput = false): Clus
  * @param catalog that does not change meanwhile
  */
 export function* clusterStateSteps(
-  surface: ClusterSurface,
+  api: ClusterApi,
   catalog: Pick<CatalogReads, 'nodes' | 'node'>,
   hidesOutput = false,
 ): Generator<undefined, ClusterState> {
-  const leader = surface.leader()
-  const onlyPassing = surface.configuration().DNSOnlyPassing === true
+  const leader = api.leader()
+  const onlyPassing = api.configuration().DNSOnlyPassing === true
   const reader = {
     catalog,
     hidesOutput,
@@ -132,49 +130,50 @@ export function* clusterStateSteps(
     hasLeader: leader !== '',
     spellings: new Map<string, ServiceName>(),
   }
-  const members = new Map(surface.members('lan').map((member) => [folded(member.name), member]))
-  const agents = agentLevels([...members.values()], { servers: [] })
-  const builds = new Map(agents.map(({ name, build }) => [folded(name), build]))
+  const members = new Map(api.members('lan').map((member) => [caseFolded(member.name), member]))
+  const agents = agentFormats([...members.values()], { servers: [] })
+  const builds = new Map(agents.map(({ name, build }) => [caseFolded(name), build]))
   const nodes = catalog.nodes().value
-  const known = new Set(nodes.map(({ name }) => folded(name)))
-  const joining = [...members.values()].filter((member) => isLive(member) && !known.has(folded(member.name)))
-  const notices = noticesByHost(surface)
+  const known = new Set(nodes.map(({ name }) => caseFolded(name)))
+  const joining = [...members.values()].filter((member) => isLive(member) && !known.has(caseFolded(member.name)))
+  const notices = noticesByHost(api)
   const hosts: HostState[] = []
   const services = new Map<ServiceName, ServiceCounts>()
   for (const node of [...nodes, ...joining.map(joiningNode)]) {
-    const name = folded(node.name)
+    const name = caseFolded(node.name)
     const member = members.get(name)
     const state = known.has(name) ? hostState(reader, node, member) : joiningHost(node)
-    const told = state.isSilent ? [] : (notices.get(name) ?? [])
+    const reported = state.isSilent ? [] : (notices.get(name) ?? [])
     const host = {
       ...state,
-      isOwn: name === folded(surface.identity.name),
+      isOwn: name === caseFolded(api.identity.name),
       role: member === undefined ? formerRole(reader, node) : roleOf(member, leader),
       build: builds.get(name) ?? '',
-      notices: told,
+      notices: reported,
     }
     hosts.push(host)
     countInstances(host, services)
     yield
   }
   hosts.sort((one, other) => byName(one.node.name, other.node.name))
-  const { isolation, refusals } = surface.poolFaults()
+  const { isolation, refusals } = api.poolState()
   return {
     hosts,
     services,
-    servers: serverCounts(surface, catalog),
+    servers: serverCounts(api, catalog),
     hasLeader: leader !== '',
     isolation: refusals.length > 0 ? undefined : isolation,
-    ownAddress: surface.identity.address,
-    naming: surface.view.naming,
-    isStillOpen: isStillOpen(surface),
+    ownAddress: api.identity.address,
+    naming: api.view.naming,
+    isStillOpen: isStillOpen(api),
   }
 }
 
-function noticesByHost({ view, notices, identity }: ClusterSurface): Map<string, Notice[]> {
+function noticesByHost({ view, notices, identity }: ClusterApi): Map<string, Notice[]> {
   const all = new Map<string, Notice[]>()
-  for (const list of view.notices) all.set(folded(list.node), [...(all.get(folded(list.node)) ?? []), ...list.notices])
-  return all.set(folded(identity.name), notices.own())
+  for (const list of view.notices)
+    all.set(caseFolded(list.node), [...(all.get(caseFolded(list.node)) ?? []), ...list.notices])
+  return all.set(caseFolded(identity.name), notices.own())
 }
 
 /** A member that the leader has not written into the catalog yet, or cannot while there is none. */
@@ -210,7 +209,7 @@ interface HostReader {
 }
 
 function inFirstSpelling(service: Service, spellings: HostReader['spellings']): Service {
-  const key = folded(service.name)
+  const key = caseFolded(service.name)
   const name = spellings.get(key)
   if (name === undefined) spellings.set(key, service.name)
   return name === undefined || name === service.name ? service : { ...service, name }
@@ -238,7 +237,7 @@ function hostState(
   return {
     node,
     isSilent,
-    syncFault: member && syncFaultOf(member),
+    syncProblem: member && syncProblemOf(member),
     checks: own,
     health: isSilent ? { ...silent, cause: ownHealth.cause } : ownHealth,
     instances: services
@@ -266,7 +265,7 @@ const withoutOutput = (check: Check): Check =>
     ? check
     : { ...check, output: '' }
 
-/** A member's address as `AgentSurface.leader` and `peers` have it. */
+/** A member's address as `AgentApi.leader` and `peers` have it. */
 const rpcAddress = ({ address, tags }: Member) => addressText({ host: address.host, port: Number(tags.port) })
 
 /**
@@ -309,9 +308,9 @@ function countInstances({ instances, isSilent }: HostState, services: Map<Servic
 /** Whether there are hosts that the reader may not see. Servers among them count as well: nothing is known against them. */
 export const hidesHosts = (view: Pick<CatalogReads, 'nodes'>): boolean => view.nodes().leftOut === true
 
-export function serverCounts(surface: ClusterSurface, catalog: Pick<CatalogReads, 'nodes' | 'node'>): ServerCounts {
-  const voters = surface.peers()
-  const members = surface.members('lan')
+export function serverCounts(api: ClusterApi, catalog: Pick<CatalogReads, 'nodes' | 'node'>): ServerCounts {
+  const voters = api.peers()
+  const members = api.members('lan')
   const byAddress = membersByRpcAddress(members)
   const away = voters.flatMap((address) => {
     const name = byAddress.get(address)?.name ?? serverNameAt(catalog, address)
@@ -379,4 +378,4 @@ export class ChangeTimes {
 const maintenanceCheck = (instance: string) =>
   instance === '' ? nodeMaintenanceId : `${serviceMaintenancePrefix}${instance}`
 const registration = (instance: string) => `\0${instance}`
-const keyOf = (node: string, check: string) => JSON.stringify([folded(node), check])
+const keyOf = (node: string, check: string) => JSON.stringify([caseFolded(node), check])

@@ -7,8 +7,8 @@ import { clusterStatusSteps } from './cluster-status.ts'
 
 const critical = [{ id: 'up', status: 'critical', output: 'refused' }]
 
-function statusOf({ surface, node }: PageReader): ClusterStatusShape {
-  return [...clusterStatusSteps(surface, node.options)].at(-1) as ClusterStatusShape
+function statusOf({ api, node }: PageReader): ClusterStatusShape {
+  return [...clusterStatusSteps(api, node.options)].at(-1) as ClusterStatusShape
 }
 
 describe('the status of a cluster', () => {
@@ -60,7 +60,7 @@ describe('the status of a cluster', () => {
   it('names the servers that are away, also without a leader', () => {
     const reader = new PageReader()
     reader.setServers({ host1: 'alive', host2: 'failed', host3: 'failed' })
-    Object.assign(reader.surface, { leader: () => '' })
+    Object.assign(reader.api, { leader: () => '' })
     const { Leader, Servers, Problems } = statusOf(reader)
     assert.equal(Leader, null)
     assert.deepEqual(Servers, { Voters: 3, Answering: 1, Spare: -1, Away: ['host2', 'host3'] })
@@ -70,19 +70,19 @@ describe('the status of a cluster', () => {
   it('does not miss its own host, whatever the catalog says of it', () => {
     const reader = new PageReader()
     reader.register({ name: 'golden', serfHealth: 'critical' })
-    const told = () => statusOf(reader).Problems.map(({ Next }) => Next.Command)
-    assert.deepEqual(told(), ['registry events -node=golden'])
+    const reported = () => statusOf(reader).Problems.map(({ Next }) => Next.Command)
+    assert.deepEqual(reported(), ['registry events -node=golden'])
     matchSnapshot(statusOf(reader).Problems[0]?.Title)
-    Object.assign(reader.surface, { leader: () => '' })
-    assert.deepEqual(told(), ['registry members -health'])
+    Object.assign(reader.api, { leader: () => '' })
+    assert.deepEqual(reported(), ['registry members -health'])
   })
 
   it('does not miss a server that came back under another name', () => {
     const reader = new PageReader()
     reader.setServers({ host1: 'alive', host2: 'alive', renamed: 'alive' })
-    const members = reader.surface.members('lan')
+    const members = reader.api.members('lan')
     const former = { ...(members[2] as Member), name: 'host3', status: 'failed' as const }
-    Object.assign(reader.surface, { members: () => [...members, former] })
+    Object.assign(reader.api, { members: () => [...members, former] })
     const { Servers, Problems } = statusOf(reader)
     assert.deepEqual(Servers, { Voters: 3, Answering: 3, Spare: 1, Away: [] })
     assert.deepEqual(Problems, [])

@@ -5,7 +5,7 @@
 import type { ClusterProblemShape, ClusterStatusShape, ServiceStatusShape, StatusWord } from '../api/shapes.ts'
 import { rfc3339Time } from '../formats/go-time.ts'
 import { worstStatus } from '../health/worst-status.ts'
-import type { ClusterSurface } from './cluster-state.ts'
+import type { ClusterApi } from './cluster-state.ts'
 import {
   byName,
   ChangeTimes,
@@ -16,7 +16,7 @@ import {
   type InstanceState,
 } from './cluster-state.ts'
 import { eventSentence, eventTone } from './event-sentence.ts'
-import { headline, nothingToSeeWords, summary, unfoundedWords } from './headline.ts'
+import { headline, noClusterText, nothingVisibleText, summary } from './headline.ts'
 import type { Tone } from './health.ts'
 import { knownServers } from './known-servers.ts'
 import { listedMissingNames } from './missing-names.ts'
@@ -30,33 +30,30 @@ import { allProblems } from './problems/problems.ts'
 const eventsMax = 8
 
 /** Builds the status in steps that leave time for other requests; all but the last step give undefined. */
-export function* clusterStatusSteps(
-  surface: ClusterSurface,
-  facts: OwnFacts,
-): Generator<ClusterStatusShape | undefined> {
-  const state = yield* clusterStateSteps(surface, surface.view.catalogSnapshot())
-  yield describe(surface, state, yield* serviceShapes(state), facts)
+export function* clusterStatusSteps(api: ClusterApi, facts: OwnFacts): Generator<ClusterStatusShape | undefined> {
+  const state = yield* clusterStateSteps(api, api.view.catalogSnapshot())
+  yield describe(api, state, yield* serviceShapes(state), facts)
 }
 
 function describe(
-  surface: ClusterSurface,
+  api: ClusterApi,
   state: ClusterState,
   shapes: ServiceStatusShape[],
   facts: OwnFacts,
 ): ClusterStatusShape {
-  const { view } = surface
-  const { name, datacenter } = surface.identity
+  const { view } = api
+  const { name, datacenter } = api.identity
   const now = facts.clock.wall()
   const times = new ChangeTimes(view)
-  const problems = withPoolProblems(surface, allProblems(name, state, times, facts))
+  const problems = withPoolProblems(api, allProblems(name, state, times, facts))
   const isPartial = hidesHosts(view) || view.services().leftOut === true
-  const words = wordsOf(surface, state, problems, isPartial)
+  const text = wordsOf(api, state, problems, isPartial)
   return {
-    ...knownServers(surface),
+    ...knownServers(api),
     Datacenter: datacenter,
     Time: rfc3339Time(now),
-    Headline: words.headline,
-    Summary: plainText(words.summary),
+    Headline: text.headline,
+    Summary: plainText(text.summary),
     Problems: problems.map((problem) => problemShape(problem, state, now)),
     Hosts: state.hosts.map((host) => hostShape(host, times)),
     Services: shapes,
@@ -77,18 +74,18 @@ function describe(
 
 /** The first sentences of the overview. */
 function wordsOf(
-  surface: ClusterSurface,
+  api: ClusterApi,
   state: ClusterState,
   problems: readonly Problem[],
   isPartial: boolean,
 ): { headline: string; summary: Phrase } {
-  if (!state.hasLeader && state.servers.voters === 0 && !isKeptOut(surface)) return unfoundedWords(state, surface)
-  if (state.services.size === 0 && problems.length === 0 && isPartial) return nothingToSeeWords
+  if (!state.hasLeader && state.servers.voters === 0 && !isKeptOut(api)) return noClusterText(state, api)
+  if (state.services.size === 0 && problems.length === 0 && isPartial) return nothingVisibleText
   return { headline: headline(state, problems), summary: summary(state) }
 }
 
-const statusWords: Readonly<Record<Tone, StatusWord>> = { good: 'passing', warn: 'warning', bad: 'critical' }
-const statusOf = (tone: Tone | undefined): StatusWord | '' => (tone === undefined ? '' : statusWords[tone])
+const statusText: Readonly<Record<Tone, StatusWord>> = { good: 'passing', warn: 'warning', bad: 'critical' }
+const statusOf = (tone: Tone | undefined): StatusWord | '' => (tone === undefined ? '' : statusText[tone])
 
 function problemShape(problem: Problem, { servers }: ClusterState, now: number): ClusterProblemShape {
   const { id, topic, tone, host = '', service = '', since, title, detail, next } = problem
@@ -122,7 +119,7 @@ function hostShape(host: HostState, times: ChangeTimes) {
     Address: node.address,
     Role: role,
     Version: build,
-    Status: statusWords[health.tone],
+    Status: statusText[health.tone],
     Health: health.word,
     Since: lostAt === undefined ? '' : rfc3339Time(lostAt),
     Instances: instances.length,

@@ -1,7 +1,7 @@
 /** An event of the cluster as a sentence with its cause. */
 
 import { containerPhase, drainingOutput, startedCause, startingOutput } from '../api/container-meta.ts'
-import { causeInWords } from '../api/event-causes.ts'
+import { describeCause } from '../api/event-causes.ts'
 import { shownCause } from '../api/secrets.ts'
 import { type ClusterEvent, privateNetworkService } from '../model.ts'
 import { maintenanceReason, quotedCheck, type Tone } from './health.ts'
@@ -22,8 +22,8 @@ export function eventSentence(event: ClusterEvent, tokenLink = shortToken, about
   const details = detailsOf(event, tokenLink)
   const host = node !== '' && about !== 'host' && hostLink(node)
   const subject = service === '' ? host : about !== 'service' && serviceLink(service)
-  const place = service !== '' && host !== false && [' on ', host]
-  const sentence = subject === false ? [startingUpper(words), place] : [subject, place, ' ', words]
+  const location = service !== '' && host !== false && [' on ', host]
+  const sentence = subject === false ? [startingUpper(words), location] : [subject, location, ' ', words]
   return [sentence, details.length > 0 && [' ', { span: 'aside', text: ['— ', joined(details)] }]]
 }
 
@@ -76,31 +76,31 @@ function storyOf(event: ClusterEvent): Story {
     case 'policy-created':
     case 'role-created':
     case 'method-created':
-      return story(undefined, ...aclWords(event), ' was created')
+      return story(undefined, ...aclPhrase(event), ' was created')
     case 'token-changed':
     case 'policy-changed':
     case 'role-changed':
     case 'method-changed':
-      return story(undefined, ...aclWords(event), ' was changed')
+      return story(undefined, ...aclPhrase(event), ' was changed')
     case 'token-deleted':
     case 'policy-deleted':
     case 'role-deleted':
     case 'method-deleted':
-      return story(undefined, ...aclWords(event), ' was deleted')
+      return story(undefined, ...aclPhrase(event), ' was deleted')
     case 'token-expired':
-      return event.acl === '' ? story(undefined, 'tokens expired') : story(undefined, ...aclWords(event), ' expired')
+      return event.acl === '' ? story(undefined, 'tokens expired') : story(undefined, ...aclPhrase(event), ' expired')
     case 'login':
     case 'logout':
       return story(undefined, `${kind} with auth method ${event.aclName}`)
     case 'events-skipped':
       return story(undefined, 'more happened at once than the log keeps')
     default:
-      return story(undefined, unknownWords(kind satisfies never))
+      return story(undefined, unknownText(kind satisfies never))
   }
 }
 
 /** `policy ops-read`; a token without a description is named by its accessor. */
-function aclWords({ kind, acl, aclName }: ClusterEvent): Story['words'] {
+function aclPhrase({ kind, acl, aclName }: ClusterEvent): Story['words'] {
   const name = aclName === '' ? acl : aclName
   if (kind.startsWith('method-')) return [`auth method ${name}`]
   if (kind.startsWith('policy-')) return ['policy ', policyLink(name)]
@@ -111,7 +111,7 @@ function aclWords({ kind, acl, aclName }: ClusterEvent): Story['words'] {
 export const isCrash = ({ cause }: ClusterEvent) => /exited with code (?!(?:0|130|143)\b)\d/.test(cause)
 
 /** An agent of a newer build may have written `disk-full`. */
-const unknownWords = (kind: string) => `reported "${kind.replaceAll('-', ' ')}"`
+const unknownText = (kind: string) => `reported "${kind.replaceAll('-', ' ')}"`
 
 /** Whether a container with a HEALTHCHECK is starting. Such events are written only below level 7. */
 export const isStart = ({ cause }: ClusterEvent) =>
@@ -148,7 +148,7 @@ function detailsOf(event: ClusterEvent, tokenLink: TokenLink): Phrase[] {
   // Here `count` is the number of skipped events, not of repetitions.
   if (kind === 'events-skipped') return [`${count.toLocaleString('en-US')} are not in it`]
   if (count === 1 || (kind === 'lock-lost' && key === '')) return why === '' ? [] : [why]
-  const repetitions = [repetitionWords(kind, count.toLocaleString('en-US')), ' since ', time(since)]
+  const repetitions = [repetitionText(kind, count.toLocaleString('en-US')), ' since ', time(since)]
   if (why === '') return [repetitions]
   return [why, repetitions]
 }
@@ -164,13 +164,13 @@ const ownWords: ReadonlyMap<string, string> = new Map([
 
 /** The cause, with the instance that it is about: a host may have several of a service. */
 function causeOf({ cause, service, instance }: ClusterEvent): string {
-  const words = ownWords.get(cause) ?? maintenanceReason({ notes: causeInWords(shownCause(cause)) })
+  const words = ownWords.get(cause) ?? maintenanceReason({ notes: describeCause(shownCause(cause)) })
   const name = instanceName(instance)
   if (name === service || service === privateNetworkService || words.includes(name)) return words
   return words === '' ? name : `${name}: ${words}`
 }
 
-function repetitionWords(kind: string, count: string): string {
+function repetitionText(kind: string, count: string): string {
   const [subject] = kind.split('-', 1)
   if (subject === 'check') return `turned ${count} times`
   if (subject === 'leader') return `${count} elections`

@@ -1,7 +1,7 @@
 /** The first two sentences about a cluster, on the overview and in commands. */
 
 import { count, listed, spelled } from '../lib/counts.ts'
-import type { ClusterState, ClusterSurface, ServiceCounts } from './cluster-state.ts'
+import type { ClusterApi, ClusterState, ServiceCounts } from './cluster-state.ts'
 import { code, phrase } from './phrase.ts'
 import type { Problem } from './problems/problem.ts'
 
@@ -34,12 +34,12 @@ export function serviceHeadline(name: string, counts: ServiceCounts & { starting
   if (starting === instances) return `${name} is starting`
   if (answering === 0) return `${name} does not answer`
   const all = count(instances, 'instance')
-  const place = answering < instances ? ` on ${answering} of ${all}` : instances === 1 ? '' : ` on all ${all}`
-  if (unchecked === 0) return `${name} answers${place}`
-  return `${name} runs${place}, ${unchecked < answering ? `${unchecked} of them ` : ''}not checked`
+  const location = answering < instances ? ` on ${answering} of ${all}` : instances === 1 ? '' : ` on all ${all}`
+  if (unchecked === 0) return `${name} answers${location}`
+  return `${name} runs${location}, ${unchecked < answering ? `${unchecked} of them ` : ''}not checked`
 }
 
-interface UnfoundedWords {
+interface NoClusterText {
   headline: string
   summary: string
   /** How many servers the cluster waits for; 0 or less if it does not say how many it needs. */
@@ -47,13 +47,13 @@ interface UnfoundedWords {
 }
 
 /** The headline while this agent belongs to no cluster. */
-export function unfoundedWords({ hosts }: ClusterState, surface: ClusterSurface): UnfoundedWords {
+export function noClusterText({ hosts }: ClusterState, api: ClusterApi): NoClusterText {
   const servers = hosts.filter(({ role }) => role === 'server')
-  const expected = Math.max(0, ...surface.members('lan').map(({ tags }) => Number(tags.expect) || 0))
+  const expected = Math.max(0, ...api.members('lan').map(({ tags }) => Number(tags.expect) || 0))
   const missing = expected - servers.length
   if (missing <= 0) {
     return {
-      headline: `${surface.identity.name} has not found a cluster yet`,
+      headline: `${api.identity.name} has not found a cluster yet`,
       summary: 'It goes on looking for one. Names of services do not resolve here until then.',
       missing,
     }
@@ -67,7 +67,7 @@ export function unfoundedWords({ hosts }: ClusterState, surface: ClusterSurface)
 }
 
 /** Shown instead of services or hosts of which the reader may see none, although some may exist. */
-export const nothingToSeeWords = {
+export const nothingVisibleText = {
   headline: 'You may see no service here',
   summary: phrase`It takes a token with rules about hosts and services: ${code('node_prefix')} and ${code('service_prefix')}.`,
 }

@@ -73,7 +73,7 @@ export const isHeartbeat = ({ id, serviceId }: Pick<Check, 'id' | 'serviceId'>) 
   id === `service:${serviceId}:heartbeat`
 
 /** The check which shows that the registrator of these instances does not work: its heartbeat, or a service that it has yet to confirm. */
-export function registratorFault(instances: readonly { checks: readonly Check[] }[]): Check | undefined {
+export function failedRegistratorCheck(instances: readonly { checks: readonly Check[] }[]): Check | undefined {
   const checks = instances.flatMap((instance) => instance.checks)
   return checks.find(isUnconfirmed) ?? checks.find((check) => check.status === 'critical' && isHeartbeat(check))
 }

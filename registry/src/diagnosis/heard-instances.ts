@@ -5,15 +5,15 @@
 
 import { count, listed } from '../lib/counts.ts'
 import { type Instance, serfHealthId } from '../model.ts'
-import { folded } from '../store/table.ts'
-import type { ClusterSurface } from './cluster-state.ts'
+import { caseFolded } from '../store/table.ts'
+import type { ClusterApi } from './cluster-state.ts'
 
-export function heardInstances(instances: readonly Instance[], surface: ClusterSurface): readonly Instance[] {
-  if (surface.leader() !== '') return instances
-  const failed = surface.members('lan').filter(({ status }) => status === 'failed')
-  const lost = new Set(failed.map(({ name }) => folded(name)))
+export function heardInstances(instances: readonly Instance[], api: ClusterApi): readonly Instance[] {
+  if (api.leader() !== '') return instances
+  const failed = api.members('lan').filter(({ status }) => status === 'failed')
+  const lost = new Set(failed.map(({ name }) => caseFolded(name)))
   return instances.map((instance) => {
-    if (!lost.has(folded(instance.node.name))) return instance
+    if (!lost.has(caseFolded(instance.node.name))) return instance
     const checks = instance.checks.map((check) =>
       check.id === serfHealthId ? { ...check, status: 'critical' as const } : check,
     )

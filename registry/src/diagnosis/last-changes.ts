@@ -1,9 +1,9 @@
 /** When each instance was registered or last changed its health, as far as the log of events goes back. */
 import type { ClusterEventKind, Instance } from '../model.ts'
-import { folded } from '../store/table.ts'
+import { caseFolded } from '../store/table.ts'
 import type { EventReads } from '../store/view.ts'
 
-const keyOf = (node: string, instance: string) => `${folded(node)}\0${instance}`
+const keyOf = (node: string, instance: string) => `${caseFolded(node)}\0${instance}`
 
 /** Kinds of events that do not change the health of instances. */
 const irrelevant: ReadonlySet<ClusterEventKind> = new Set([

@@ -72,14 +72,14 @@ function missingName(
 ): MissingName | undefined {
   const [{ notice }] = askings as [Asking]
   const { subject: name, service: wanted } = notice
-  const { lacking: told = '', tag = '', domain = '' } = notice.facts
-  const matching = instances.filter(({ service }) => told === 'service' && isAskedFor(service, tag || undefined))
+  const { lacking: reported = '', tag = '', domain = '' } = notice.facts
+  const matching = instances.filter(({ service }) => reported === 'service' && isAskedFor(service, tag || undefined))
   if (matching.some(({ isLeftOut }) => !isLeftOut)) return undefined
   const isHost = state.hosts.some(({ node }) => node.name.toLowerCase() === wanted)
-  if (told === 'node' && isHost) return undefined
+  if (reported === 'node' && isHost) return undefined
   // The reader may not see it either.
-  if (told === 'permission' && !isHost && instances.length === 0) return undefined
-  const lacking = matching.length > 0 ? 'health' : told
+  if (reported === 'permission' && !isHost && instances.length === 0) return undefined
+  const lacking = matching.length > 0 ? 'health' : reported
   const times = askings.reduce((sum, { notice }) => sum + (Number(notice.facts.times) || 1), 0)
   const since = Math.min(...askings.map(({ notice }) => notice.since))
   const often = times < 10 ? 'once or a few times' : `at least ${count(times, 'time')}`

@@ -1,5 +1,5 @@
 /** Permissions in words: `change the key app/a`, `keys that begin with app/`. */
-import type { Access, Need, Resource } from '../acl/access.ts'
+import type { Access, RequiredPermission, Resource } from '../acl/access.ts'
 import { isNameless, type Rule } from '../acl/rules.ts'
 
 /** Words for resources with names: for one, for all, and for those with a prefix. */
@@ -21,7 +21,7 @@ const nameless = {
   operator: 'the servers and their settings',
 }
 
-export function subjectWords({ resource, name, isPrefix }: Pick<Rule, 'resource' | 'name' | 'isPrefix'>): string {
+export function subjectText({ resource, name, isPrefix }: Pick<Rule, 'resource' | 'name' | 'isPrefix'>): string {
   if (isNameless(resource)) return nameless[resource]
   const [one, all, some] = named[resource]
   if (!isPrefix) return `${one} ${name}`
@@ -31,14 +31,14 @@ export function subjectWords({ resource, name, isPrefix }: Pick<Rule, 'resource'
 const verbs: Readonly<Record<Access, string>> = { read: 'read', list: 'list', write: 'change' }
 
 /** Whether the name is a prefix that stands for many; '' for all. */
-const isAboutMany = ({ access, name }: Need) => access === 'list' || name === ''
+const isAboutMany = ({ access, name }: RequiredPermission) => access === 'list' || name === ''
 
 /** `change the key app/a` */
-export function needWords({ resource, access, name }: Need): string {
-  return `${verbs[access]} ${subjectWords({ resource, name, isPrefix: isAboutMany({ resource, access, name }) })}`
+export function permissionPhrase({ resource, access, name }: RequiredPermission): string {
+  return `${verbs[access]} ${subjectText({ resource, name, isPrefix: isAboutMany({ resource, access, name }) })}`
 }
 
-export const levelWords: Readonly<Record<Rule['level'], string>> = {
+export const accessLabels: Readonly<Record<Rule['level'], string>> = {
   read: 'read',
   list: 'read and list',
   write: 'read and change',
@@ -46,7 +46,7 @@ export const levelWords: Readonly<Record<Rule['level'], string>> = {
 }
 
 /** A line for a policy: `key "app/a" { policy = "write" }`. */
-export function allowingRule({ resource, access, name }: Need): string {
+export function allowingRule({ resource, access, name }: RequiredPermission): string {
   if (isNameless(resource)) return `${resource} = "${access}"`
   const kind = isAboutMany({ resource, access, name }) ? `${resource}_prefix` : resource
   return `${kind} ${JSON.stringify(name)} { policy = "${access}" }`

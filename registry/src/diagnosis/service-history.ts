@@ -8,7 +8,7 @@
 import { containerPhase, isStarting } from '../api/container-meta.ts'
 import { isMaintenance } from '../health/worst-status.ts'
 import { type Check, type ClusterEvent, type Index, type Instance, type Millis, serfHealthId } from '../model.ts'
-import { folded } from '../store/table.ts'
+import { caseFolded } from '../store/table.ts'
 import type { EventReads } from '../store/view.ts'
 import { isCrash, isStart } from './event-sentence.ts'
 
@@ -62,8 +62,8 @@ export class ServiceHistories {
     this.since = completeSince
     this.#onlyPassing = onlyPassing
     this.#events = events
-    this.#byService = Map.groupBy(events, ({ service }) => folded(service))
-    this.#byHost = Map.groupBy(ofHosts, ({ node }) => folded(node))
+    this.#byService = Map.groupBy(events, ({ service }) => caseFolded(service))
+    this.#byHost = Map.groupBy(ofHosts, ({ node }) => caseFolded(node))
     this.#skipped = events.filter(({ kind }) => kind === 'events-skipped')
     const departures = [...this.#byHost.values()].flatMap((own) => {
       const first = own.find(({ kind }) => kind === 'member-joined' || kind === 'member-left')
@@ -74,10 +74,12 @@ export class ServiceHistories {
 
   /** The history of a service; the last period is the present. @param instances all that it has now */
   of(name: string, instances: readonly Instance[]): Period[] {
-    const told = Map.groupBy(this.#byService.get(folded(name)) ?? [], ({ node, instance }) => keyOf(node, instance))
+    const reported = Map.groupBy(this.#byService.get(caseFolded(name)) ?? [], ({ node, instance }) =>
+      keyOf(node, instance),
+    )
     const present = new Map(instances.map((each) => [keyOf(each.node.name, each.service.id), each]))
-    const all = [...new Set([...told.keys(), ...present.keys()])].map((key) =>
-      this.#ofInstance(told.get(key) ?? [], present.get(key)),
+    const all = [...new Set([...reported.keys(), ...present.keys()])].map((key) =>
+      this.#ofInstance(reported.get(key) ?? [], present.get(key)),
     )
     const known = merged([...all, this.#unnamed], (has) => {
       if (has('partly') || (has('failed') && (has('answered') || has('unknown')))) return 'partly'
@@ -91,7 +93,7 @@ export class ServiceHistories {
   }
 
   #ofInstance(events: readonly ClusterEvent[], present: Instance | undefined): Period[] {
-    const host = folded(present?.node.name ?? (events[0] as ClusterEvent).node)
+    const host = caseFolded(present?.node.name ?? (events[0] as ClusterEvent).node)
     const ofHost = this.#byHost.get(host) ?? []
     const checks = (isOwn: boolean) => present?.checks.filter(({ serviceId }) => (serviceId !== '') === isOwn)
     const key = keyOf(host, String(present !== undefined))
@@ -134,12 +136,16 @@ export class ServiceHistories {
   }
 
   /** @param present the status in the catalog, and the latest write with which it can have begun */
-  #periods(before: string, told: readonly Change[], present: { status: string; index: Index } | undefined): Period[] {
-    const last = told.at(-1)?.status ?? before
-    const isUntold = present !== undefined && present.status !== last
-    const changes = isUntold
-      ? [...told, { at: this.#timeOf(present.index), status: present.status, notAfter: last }]
-      : told
+  #periods(
+    before: string,
+    reported: readonly Change[],
+    present: { status: string; index: Index } | undefined,
+  ): Period[] {
+    const last = reported.at(-1)?.status ?? before
+    const isUnreported = present !== undefined && present.status !== last
+    const changes = isUnreported
+      ? [...reported, { at: this.#timeOf(present.index), status: present.status, notAfter: last }]
+      : reported
     const periods = [period(-Infinity, this.#conditionOf(before))]
     for (const [at, change] of changes.entries()) {
       const [previous, next] = [changes[at - 1], changes[at + 1]]
@@ -180,7 +186,7 @@ export class ServiceHistories {
 }
 
 const period = (from: Millis, condition: Condition): Period => ({ from, condition })
-const keyOf = (node: string, instance: string) => `${folded(node)}\0${instance}`
+const keyOf = (node: string, instance: string) => `${caseFolded(node)}\0${instance}`
 const byId = (one: ClusterEvent, other: ClusterEvent) => one.id - other.id
 
 function presenceChange(event: ClusterEvent): Change | undefined {

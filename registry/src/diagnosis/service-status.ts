@@ -10,9 +10,9 @@ import type { ServiceInstancesShape } from '../api/shapes.ts'
 import { rfc3339Time } from '../formats/go-time.ts'
 import { isHealthy, worstStatus } from '../health/worst-status.ts'
 import type { Instance } from '../model.ts'
-import { folded } from '../store/table.ts'
+import { caseFolded } from '../store/table.ts'
 import type { EventReads } from '../store/view.ts'
-import type { ClusterSurface, ServiceCounts } from './cluster-state.ts'
+import type { ClusterApi, ServiceCounts } from './cluster-state.ts'
 import { ChangeTimes } from './cluster-state.ts'
 import { dnsNames } from './dns-names.ts'
 import { eventSentence } from './event-sentence.ts'
@@ -26,16 +26,16 @@ import { time } from './phrase.ts'
 import { plainText } from './plain-text.ts'
 
 /** @param asked the service's name, in any case @param now wall clock */
-export function serviceStatus(surface: ClusterSurface, asked: string, now: number): ServiceInstancesShape {
-  const { view } = surface
+export function serviceStatus(api: ClusterApi, asked: string, now: number): ServiceInstancesShape {
+  const { view } = api
   const { value: known, leftOut = false } = view.instances(asked)
-  const { domain, onlyPassing } = dnsFacts(surface.configuration())
-  const instances = heardInstances(known, surface)
+  const { domain, onlyPassing } = dnsFacts(api.configuration())
+  const instances = heardInstances(known, api)
   const answering = new Set(instances.filter((instance) => isHealthy(instance, onlyPassing)))
   const name = instances[0]?.service.name ?? asked
   const times = new ChangeTimes(view)
   return {
-    ...knownServers(surface),
+    ...knownServers(api),
     Time: rfc3339Time(now),
     Name: name,
     Headline: headlineOf(
@@ -61,7 +61,7 @@ export function serviceStatus(surface: ClusterSurface, asked: string, now: numbe
 
 function lastEvent(view: EventReads, name: string, now: number): string {
   for (const event of view.clusterEvents().value) {
-    if (folded(event.service) === folded(name))
+    if (caseFolded(event.service) === caseFolded(name))
       return plainText([time(event.at, 'ago'), ': ', eventSentence(event)], now)
   }
   return ''

@@ -6,12 +6,12 @@ import type { WhatIfShape } from '../api/what-if-shape.ts'
 import { count, listed, shortened } from '../lib/counts.ts'
 import { isLive } from '../model.ts'
 import { majority } from '../raft/quorum.ts'
-import { folded } from '../store/table.ts'
+import { caseFolded } from '../store/table.ts'
 import type { SessionReads } from '../store/view.ts'
 import {
   byName,
+  type ClusterApi,
   type ClusterState,
-  type ClusterSurface,
   clusterStateSteps,
   type HostState,
   hidesHosts,
@@ -20,7 +20,7 @@ import {
 import { nearNames } from './near-names.ts'
 import { plainText } from './plain-text.ts'
 
-type WhatIfSurface = ClusterSurface & { readonly view: Pick<SessionReads, 'nodeSessions' | 'lockedKeys'> }
+type WhatIfApi = ClusterApi & { readonly view: Pick<SessionReads, 'nodeSessions' | 'lockedKeys'> }
 type Consequence = WhatIfShape['Consequences'][number]
 
 /** One sentence names at most this many surviving services, or locks. */
@@ -30,29 +30,29 @@ const namedMax = 12
  * Works in steps that leave time for other requests; all but the last step give undefined.
  * @param asked names of hosts, in any case
  */
-export function* whatIfSteps(surface: WhatIfSurface, asked: readonly string[]): Generator<WhatIfShape | undefined> {
-  const { view } = surface
-  const state = yield* clusterStateSteps(surface, view.catalogSnapshot())
-  const wanted = new Set(asked.map(folded))
-  const gone = state.hosts.filter(({ node }) => wanted.has(folded(node.name)))
+export function* whatIfSteps(api: WhatIfApi, asked: readonly string[]): Generator<WhatIfShape | undefined> {
+  const { view } = api
+  const state = yield* clusterStateSteps(api, view.catalogSnapshot())
+  const wanted = new Set(asked.map(caseFolded))
+  const gone = state.hosts.filter(({ node }) => wanted.has(caseFolded(node.name)))
   const Hosts = gone.map(({ node }) => node.name)
   const Services = servicesWithout(state, gone)
-  const Servers = serversWithout(surface, state, Hosts)
+  const Servers = serversWithout(api, state, Hosts)
   const Locks = Hosts.flatMap((host) => view.nodeSessions(host).value.flatMap(({ id }) => view.lockedKeys(id))).sort()
   const losesLeader = gone.some(({ role }) => role === 'leader')
-  const consequences = [...serviceWords(Services), writeWords(Servers, losesLeader), ...lockWords(Locks)]
+  const consequences = [...serviceText(Services), writeText(Servers, losesLeader), ...lockText(Locks)]
   yield {
-    ...{ Hosts, Mistakes: mistakes(asked, state), Services, Servers, Locks },
+    ...{ Hosts, Mistakes: errors(asked, state), Services, Servers, Locks },
     Consequences: consequences.map((each) => ({ ...each, Text: plainText(each.Text) })),
     ResultsFilteredByACLs: hidesHosts(view) || view.services().leftOut === true,
   }
 }
 
-function mistakes(asked: readonly string[], { hosts }: ClusterState): string[] {
+function errors(asked: readonly string[], { hosts }: ClusterState): string[] {
   const names = hosts.map(({ node }) => node.name)
-  const known = new Set(names.map(folded))
+  const known = new Set(names.map(caseFolded))
   return asked
-    .filter((name) => !known.has(folded(name)))
+    .filter((name) => !known.has(caseFolded(name)))
     .map((name) => {
       const meant = hosts.find(({ node }) => node.address === name)?.node.name ?? nearNames(name, names)[0]
       const advice = meant === undefined ? `Known hosts: ${shortened(names) || 'none'}.` : `Did you mean ${meant}?`
@@ -72,16 +72,16 @@ function servicesWithout({ hosts }: ClusterState, gone: readonly HostState[]): W
   return [...elsewhere].map(([Name, others]) => ({ Name, Elsewhere: [...others] }))
 }
 
-function serversWithout(surface: ClusterSurface, { servers }: ClusterState, gone: readonly string[]) {
-  const members = membersByRpcAddress(surface.members('lan'))
-  const lost = surface.peers().filter((address) => {
+function serversWithout(api: ClusterApi, { servers }: ClusterState, gone: readonly string[]) {
+  const members = membersByRpcAddress(api.members('lan'))
+  const lost = api.peers().filter((address) => {
     const member = members.get(address)
-    return member !== undefined && isLive(member) && gone.some((name) => folded(name) === folded(member.name))
+    return member !== undefined && isLive(member) && gone.some((name) => caseFolded(name) === caseFolded(member.name))
   })
   return { Voters: servers.voters, Answering: servers.answering - lost.length, Needed: majority(servers.voters) }
 }
 
-function serviceWords(services: WhatIfShape['Services']): Consequence[] {
+function serviceText(services: WhatIfShape['Services']): Consequence[] {
   const Topic = 'services'
   if (services.length === 0) return [{ Topic, Status: 'passing', Text: 'No service loses an instance.' }]
   const lost = services.filter(({ Elsewhere }) => Elsewhere.length === 0).map(({ Name }) => Name)
@@ -100,7 +100,7 @@ function serviceWords(services: WhatIfShape['Services']): Consequence[] {
   return words
 }
 
-function writeWords({ Voters, Answering, Needed }: WhatIfShape['Servers'], losesLeader: boolean): Consequence {
+function writeText({ Voters, Answering, Needed }: WhatIfShape['Servers'], losesLeader: boolean): Consequence {
   const Topic = 'writes'
   if (Voters === 0) return { Topic, Status: 'critical', Text: 'Nothing can be written: there is no cluster yet.' }
   const left = `${Answering} of ${count(Voters, 'server')} ${Answering === 1 ? 'answers' : 'answer'}`
@@ -113,7 +113,7 @@ function writeWords({ Voters, Answering, Needed }: WhatIfShape['Servers'], loses
   return { Topic, Status: 'passing', Text: `Writes go on${losesLeader ? ' after an election' : ''}: ${numbers}.` }
 }
 
-function lockWords(keys: readonly string[]): Consequence[] {
+function lockText(keys: readonly string[]): Consequence[] {
   if (keys.length === 0) return []
   const Text = `${count(keys.length, 'lock is', 'locks are')} held from there, and may be lost: ${shortened(keys, namedMax)}.`
   return [{ Topic: 'locks', Status: 'warning', Text }]

@@ -1,6 +1,6 @@
 /** The sources of DNS answers, at the port and on the web page: store, prepared queries, other datacenters, recursors. */
 
-import type { AgentSurface, DatacentersSurface, NamesSurface, QueriesSurface } from '../agent/agent-api.ts'
+import type { AgentApi, DatacentersApi, NamesApi, QueriesApi } from '../agent/agent-api.ts'
 import type { Io } from '../io/io.ts'
 import type { DnsSettings } from './dns-options.ts'
 import { PreparedQueries } from './prepared-queries.ts'
@@ -8,15 +8,15 @@ import type { RecursorLookup } from './recursors/recursors.ts'
 import { RemoteDatacenters } from './remote-datacenters.ts'
 import type { ResponderOptions } from './responder.ts'
 import { hasLeaderContact, type LeaderContact } from './stages/staleness-stage.ts'
-import type { Doubts } from './tracked-catalog.ts'
+import type { UnconfirmedFilter } from './tracked-catalog.ts'
 
 /** The parts of an agent that DNS answers from; some are optional. */
-export interface AnsweringAgent extends Pick<AgentSurface, 'view'>, Partial<LeaderContact> {
-  readonly identity?: Pick<AgentSurface['identity'], 'name'>
-  readonly datacenters?: Pick<DatacentersSurface, 'knows' | 'lookUp' | 'executeQuery'>
-  readonly queries?: Omit<QueriesSurface, 'execute' | 'restrictedTo'>
-  readonly names?: NamesSurface
-  readonly doubts?: Doubts | undefined
+export interface AnsweringAgent extends Pick<AgentApi, 'view'>, Partial<LeaderContact> {
+  readonly identity?: Pick<AgentApi['identity'], 'name'>
+  readonly datacenters?: Pick<DatacentersApi, 'knows' | 'lookUp' | 'executeQuery'>
+  readonly queries?: Omit<QueriesApi, 'execute' | 'restrictedTo'>
+  readonly names?: NamesApi
+  readonly unconfirmed?: UnconfirmedFilter | undefined
   /** The token that DNS uses does not exist. */
   readonly lacksToken?: boolean
 }
@@ -34,7 +34,7 @@ export function agentSources(
     view: () => agent.view,
     lacksToken: () => agent.lacksToken === true,
     names: agent.names,
-    doubts: () => agent.doubts,
+    unconfirmed: () => agent.unconfirmed,
     random: io.random,
     settings,
     recursors,

@@ -1,7 +1,7 @@
 /** Metrics of DNS: replies about our domain and about reverse names, their durations and rcodes. Names as in Consul. */
 
 import { rcodes } from '../formats/dns/message.ts'
-import { type Metric, Tally } from '../lib/counters.ts'
+import { type Metric, Summary } from '../lib/counters.ts'
 import type { Millis } from '../model.ts'
 
 /** As in Consul, a reply is stale when the leader was last heard longer ago than this. */
@@ -10,8 +10,8 @@ const staleAfter: Millis = 5_000
 export class DnsMetrics {
   readonly #node: string
   readonly #lastContact: () => Millis
-  readonly #domain = new Tally()
-  readonly #reverse = new Tally()
+  readonly #domain = new Summary()
+  readonly #reverse = new Summary()
   readonly #rcodes = new Uint32Array(16)
   #stale = 0
   /** The number of queries above a client's limit. */
@@ -27,16 +27,16 @@ export class DnsMetrics {
   }
 
   recordReply(reply: Uint8Array, took: Millis): void {
-    const tally = isReverse(reply) ? this.#reverse : this.#domain
-    tally.add(took)
+    const summary = isReverse(reply) ? this.#reverse : this.#domain
+    summary.add(took)
     this.#rcodes[(reply[3] as number) & 15]!++
     if (this.#lastContact() > staleAfter) this.#stale++
   }
 
   *readings(): Generator<Metric> {
     const labels = { node: this.#node }
-    yield { type: 'sample', name: 'dns.domain_query', labels, tally: this.#domain }
-    yield { type: 'sample', name: 'dns.ptr_query', labels, tally: this.#reverse }
+    yield { type: 'sample', name: 'dns.domain_query', labels, summary: this.#domain }
+    yield { type: 'sample', name: 'dns.ptr_query', labels, summary: this.#reverse }
     yield { type: 'counter', name: 'dns.stale_queries', total: this.#stale }
     // Consul has no such metric.
     if (this.rateLimited > 0) yield { type: 'counter', name: 'dns.limited', total: this.rateLimited }

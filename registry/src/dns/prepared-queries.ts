@@ -2,7 +2,7 @@
  * Executes prepared queries for DNS. Returns no promise unless the query is another datacenter's, or finds nothing here and fails
  * over to others.
  */
-import type { QueriesSurface, QueryParameters, QueryResult } from '../agent/agent-api.ts'
+import type { QueriesApi, QueryParameters, QueryResult } from '../agent/agent-api.ts'
 import type { Log } from '../io/io.ts'
 import { formatIp } from '../lib/ip.ts'
 import type { NodeName } from '../model.ts'
@@ -13,14 +13,14 @@ import { type RemoteDatacenters, remoteTimeout } from './remote-datacenters.ts'
 export type PreparedQueryOutcome = QueryResult | 'unknown' | undefined
 
 export class PreparedQueries {
-  readonly #queries: Omit<QueriesSurface, 'execute' | 'restrictedTo'>
+  readonly #queries: Omit<QueriesApi, 'execute' | 'restrictedTo'>
   readonly #agent: NodeName
   readonly #elsewhere: RemoteDatacenters | undefined
   readonly #log: Log
 
   /** @param elsewhere undefined: there is no other datacenter */
   constructor(
-    queries: Omit<QueriesSurface, 'execute' | 'restrictedTo'>,
+    queries: Omit<QueriesApi, 'execute' | 'restrictedTo'>,
     agent: NodeName,
     elsewhere: RemoteDatacenters | undefined,
     log: Log,

@@ -2,7 +2,7 @@
  * Looks up names and executes prepared queries in other datacenters. Identical requests in flight are coalesced: all of them wait
  * for one reply. Does not retry, and caches nothing.
  */
-import type { DatacentersSurface, LookupResult, QueryParameters, QueryResult } from '../agent/agent-api.ts'
+import type { DatacentersApi, LookupResult, QueryParameters, QueryResult } from '../agent/agent-api.ts'
 import { NoPath } from '../errors.ts'
 import type { Log } from '../io/io.ts'
 import type { Millis } from '../model.ts'
@@ -14,12 +14,12 @@ export const remoteTimeout: Millis = 2_000
 const waitingMax = 10_000
 
 export class RemoteDatacenters {
-  readonly #remote: Pick<DatacentersSurface, 'knows' | 'lookUp' | 'executeQuery'>
+  readonly #remote: Pick<DatacentersApi, 'knows' | 'lookUp' | 'executeQuery'>
   readonly #log: Log
   readonly #inFlight = new Map<string, Promise<unknown>>()
   #waiting = 0
 
-  constructor(remote: Pick<DatacentersSurface, 'knows' | 'lookUp' | 'executeQuery'>, log: Log) {
+  constructor(remote: Pick<DatacentersApi, 'knows' | 'lookUp' | 'executeQuery'>, log: Log) {
     this.#remote = remote
     this.#log = log
   }

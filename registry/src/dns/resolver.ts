@@ -2,7 +2,7 @@
  * Finds the records that answer a question, wherever they are: in this node's store (`answer.ts`), by a prepared query, in another
  * datacenter, or, for aliases that lead out of our domain, from a recursor. Returns no promise when the store is enough.
  */
-import type { NamesSurface } from '../agent/agent-api.ts'
+import type { NamesApi } from '../agent/agent-api.ts'
 import { classes, type EdnsOption, type Question, type ResourceRecord, rcodes, types } from '../formats/dns/message.ts'
 import type { Random } from '../io/random.ts'
 import type { StoreView, Topic } from '../store/view.ts'
@@ -24,15 +24,15 @@ import { type PreparedQueries, type PreparedQueryOutcome, subnetAddress } from '
 import type { Query } from './query.ts'
 import type { RecursorLookup } from './recursors/recursors.ts'
 import type { RemoteDatacenters } from './remote-datacenters.ts'
-import { type Doubts, TrackedCatalog } from './tracked-catalog.ts'
+import { TrackedCatalog, type UnconfirmedFilter } from './tracked-catalog.ts'
 
 export interface ResolverOptions {
   view: () => StoreView
   /** Whether the token of DNS does not exist, so that nothing is found. Absent: no token is needed. */
   lacksToken?: () => boolean
   /** Marks unconfirmed instances after a start: the store may have container addresses from before a reboot. */
-  doubts?: () => Doubts | undefined
-  names?: NamesSurface | undefined
+  unconfirmed?: () => UnconfirmedFilter | undefined
+  names?: NamesApi | undefined
   random: Random
   settings: DnsSettings
   /** Undefined: names outside our domain are refused. */
@@ -63,8 +63,8 @@ export class Resolver {
     const { view, recursors, preparedQueries, remoteDatacenters } = this.#options
     const { question } = query
     const store = view()
-    const doubts = this.#options.doubts?.()
-    const catalog = new TrackedCatalog(store, doubts)
+    const unconfirmed = this.#options.unconfirmed?.()
+    const catalog = new TrackedCatalog(store, unconfirmed)
     const resolution = this.#answer(question, catalog)
     const isNoted = this.#noteFormerNames(catalog.topics, query)
     const { remote, belowDatacenter, preparedQuery } = resolution
@@ -86,7 +86,8 @@ export class Resolver {
     if (recursors !== undefined && resolution.forwardable) return 'forward'
     if (this.#isIncomplete(resolution)) return this.#complete(resolution).then((late) => ({ query, resolution: late }))
     // SOA answers show the serial, which moves with every change. In other answers it does not matter.
-    const isCacheable = question.type !== types.SOA && store.index > 0 && !resolution.randomized && !doubts && !isNoted
+    const isCacheable =
+      question.type !== types.SOA && store.index > 0 && !resolution.randomized && !unconfirmed && !isNoted
     return { query, resolution, topics: isCacheable ? catalog.topics : undefined }
   }
 
@@ -127,7 +128,8 @@ export class Resolver {
     if (typeof outcome !== 'object') return answered(resolution)
     const read: Topic[] = [{ kind: 'queries' }, { kind: 'service', service: outcome.service }]
     const isNoted = this.#noteFormerNames(read, query)
-    const topics = outcome.ordered || resolution.randomized || isNoted || this.#options.doubts?.() ? undefined : read
+    const topics =
+      outcome.ordered || resolution.randomized || isNoted || this.#options.unconfirmed?.() ? undefined : read
     return { query: scoped, resolution, topics }
   }
 
@@ -136,9 +138,11 @@ export class Resolver {
     if (outcome === 'unknown') return unknown
     if (outcome === undefined) return emptyResolution(rcodes.SERVFAIL)
     const { view, random, settings } = this.#options
-    const doubts = outcome.datacenter === settings.datacenter ? this.#options.doubts?.() : undefined
-    const found = doubts ? { ...outcome, instances: outcome.instances.filter((each) => !doubts(each)) } : outcome
-    return answerPreparedQuery(question, found, new TrackedCatalog(view(), doubts), random, settings)
+    const unconfirmed = outcome.datacenter === settings.datacenter ? this.#options.unconfirmed?.() : undefined
+    const found = unconfirmed
+      ? { ...outcome, instances: outcome.instances.filter((each) => !unconfirmed(each)) }
+      : outcome
+    return answerPreparedQuery(question, found, new TrackedCatalog(view(), unconfirmed), random, settings)
   }
 
   /** @param depth how many more names, each leading to the next, may be looked up */

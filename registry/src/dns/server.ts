@@ -45,17 +45,17 @@ export interface DnsServer {
  * address, port and what to do. If single addresses of a wildcard are taken, that is only a warning.
  */
 export async function dnsServer(
-  surface: AnsweringAgent,
+  api: AnsweringAgent,
   listen: { hosts: readonly string[]; port: number; tcpIdle?: Millis },
   options: DnsOptions,
   io: Pick<Io, 'random' | 'log' | 'clock'>,
   counters?: Counters,
-  tell?: (notices: Notice[]) => void,
+  report?: (notices: Notice[]) => void,
 ): Promise<DnsServer> {
   const settings = dnsSettings(options)
-  const client = new RecursorClient(tell)
+  const client = new RecursorClient(report)
   const unlimited = dnsResponder({
-    ...agentSources(surface, settings, client.recursors(settings, io), io),
+    ...agentSources(api, settings, client.recursors(settings, io), io),
     counting: counters && { ...counters, clock: io.clock },
   })
   const { queriesPerClient } = settings

@@ -11,7 +11,7 @@ export type CatalogReader = Pick<
 >
 
 /** Whether the address of an instance may be another container's by now (`agent/local/container-guard.ts`). */
-export type Doubts = (instance: Instance) => boolean
+export type UnconfirmedFilter = (instance: Instance) => boolean
 
 /** The instance as it will be once the store has caught up. */
 function unconfirmed(instance: Instance): Instance {
@@ -21,12 +21,12 @@ function unconfirmed(instance: Instance): Instance {
 
 export class TrackedCatalog implements CatalogReader {
   readonly #view: CatalogReader
-  readonly #doubts: Doubts | undefined
+  readonly #unconfirmed: UnconfirmedFilter | undefined
   readonly topics: Topic[] = []
 
-  constructor(view: CatalogReader, doubts?: Doubts) {
+  constructor(view: CatalogReader, unconfirmedFilter?: UnconfirmedFilter) {
     this.#view = view
-    this.#doubts = doubts
+    this.#unconfirmed = unconfirmedFilter
   }
 
   /** Not a topic: it moves with every change, and shows only as the serial of SOA records, where an old one does no harm. */
@@ -62,7 +62,9 @@ export class TrackedCatalog implements CatalogReader {
   readonly instances: CatalogReader['instances'] = (service, tags) => {
     this.topics.push({ kind: 'service', service })
     const found = this.#view.instances(service, tags)
-    const doubts = this.#doubts
-    return doubts ? { ...found, value: found.value.map((each) => (doubts(each) ? unconfirmed(each) : each)) } : found
+    const unconfirmedFilter = this.#unconfirmed
+    return unconfirmedFilter
+      ? { ...found, value: found.value.map((each) => (unconfirmedFilter(each) ? unconfirmed(each) : each)) }
+      : found
   }
 }

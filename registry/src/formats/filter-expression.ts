@@ -50,7 +50,9 @@ class Parser {
       if (this.#at === this.#text.length) return parsed()
       this.#expect('!.')
     }
-    throw filterError(this.#complaint ?? `${this.#place(this.#furthest)}: no match found, expected: ${this.#wanted()}`)
+    throw filterError(
+      this.#complaint ?? `${this.#location(this.#furthest)}: no match found, expected: ${this.#wanted()}`,
+    )
   }
 
   // Each rule returns a function that compiles the test, or undefined with the position restored. Tests are compiled
@@ -300,11 +302,11 @@ class Parser {
   }
 
   #complain(rule: string, what: string): void {
-    this.#complaint ??= `${this.#place(this.#at)}: rule "${rule}": ${what}`
+    this.#complaint ??= `${this.#location(this.#at)}: rule "${rule}": ${what}`
   }
 
   /** Line, column and offset. */
-  #place(at: number): string {
+  #location(at: number): string {
     const before = this.#text.slice(0, at).split('\n')
     return `${before.length}:${(before.at(-1) ?? '').length + 1} (${at})`
   }

@@ -20,7 +20,7 @@ export interface ParsedFlags {
   values: { name: string; value: string }[]
   /** The words that are no flags. */
   args: string[]
-  mistakes: string[]
+  errors: string[]
 }
 
 /**
@@ -29,42 +29,42 @@ export interface ParsedFlags {
  * it the first argument ends the flags, as in Go.
  */
 export function parseFlags(
-  words: readonly string[],
+  args: readonly string[],
   flags: readonly Flag[],
   isText: (position: number) => boolean = () => true,
 ): ParsedFlags {
   const known = new Map(flags.map((flag) => [flag.name, flag]))
-  const parsed: ParsedFlags = { values: [], args: [], mistakes: [] }
-  for (let at = 0; at < words.length; at++) {
-    const word = words[at] as string
+  const parsed: ParsedFlags = { values: [], args: [], errors: [] }
+  for (let at = 0; at < args.length; at++) {
+    const arg = args[at] as string
     const position = parsed.args.length
     const isArgument = position > 0 && isText(position)
-    if (word === '--' && !isArgument) {
-      parsed.args.push(...words.slice(at + 1))
+    if (arg === '--' && !isArgument) {
+      parsed.args.push(...args.slice(at + 1))
       break
     }
-    const match = /^--?(?<name>[^=-][^=]*)(?:=(?<value>.*))?$/s.exec(word)
+    const match = /^--?(?<name>[^=-][^=]*)(?:=(?<value>.*))?$/s.exec(arg)
     const { name = '', value } = (match?.groups ?? {}) as { name?: string; value?: string }
     const flag = known.get(name)
     // Web pages and word processors replace hyphens.
-    const [, dashed = ''] = /^[\u2010-\u2015\u2212]+-?([^=]+)/.exec(word) ?? []
+    const [, dashed = ''] = /^[\u2010-\u2015\u2212]+-?([^=]+)/.exec(arg) ?? []
     if (!isArgument && known.has(dashed))
-      parsed.mistakes.push(`${word[0]}${dashed} begins with a typographic dash; write -${dashed}`)
+      parsed.errors.push(`${arg[0]}${dashed} begins with a typographic dash; write -${dashed}`)
     // Behind an argument an unknown flag may be another argument, such as a name that begins with a dash.
-    else if (match === null || isArgument || (position > 0 && flag === undefined)) parsed.args.push(word)
-    else if (flag === undefined) parsed.mistakes.push(unknownFlag(name, flags))
+    else if (match === null || isArgument || (position > 0 && flag === undefined)) parsed.args.push(arg)
+    else if (flag === undefined) parsed.errors.push(unknownFlag(name, flags))
     else if (flag.takes === 'nothing') {
       const truth = typedTruth(value ?? 'true').value
-      if (truth === undefined) parsed.mistakes.push(`-${name}: expected true or false, received "${value}"`)
+      if (truth === undefined) parsed.errors.push(`-${name}: expected true or false, received "${value}"`)
       else parsed.values.push({ name, value: String(truth) })
     } else if (value !== undefined) parsed.values.push({ name, value })
-    else if (at + 1 < words.length) parsed.values.push({ name, value: words[++at] as string })
-    else parsed.mistakes.push(`flag needs an argument: -${name}`)
+    else if (at + 1 < args.length) parsed.values.push({ name, value: args[++at] as string })
+    else parsed.errors.push(`flag needs an argument: -${name}`)
   }
   for (const { name, value } of parsed.values) {
     const { oneOf } = known.get(name) ?? {}
     if (oneOf?.includes(value) === false) {
-      parsed.mistakes.push(`-${name}: expected ${oneOf.join(' or ')}, received "${value}"`)
+      parsed.errors.push(`-${name}: expected ${oneOf.join(' or ')}, received "${value}"`)
     }
   }
   return parsed
@@ -122,11 +122,11 @@ const explanationColumn = 26
 export function wrap(text: string, width: number, indent: string): string {
   const lines: string[] = []
   let line = ''
-  for (const word of text.split(/\s+/)) {
-    if (line !== '' && line.length + 1 + word.length > width) {
+  for (const arg of text.split(/\s+/)) {
+    if (line !== '' && line.length + 1 + arg.length > width) {
       lines.push(line)
-      line = word
-    } else line = line === '' ? word : `${line} ${word}`
+      line = arg
+    } else line = line === '' ? arg : `${line} ${arg}`
   }
   return [...lines, line].map((filled) => indent + filled).join('\n')
 }

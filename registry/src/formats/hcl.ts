@@ -3,7 +3,7 @@
  * block may be repeated; `config-files.ts` unwraps single ones. The npm package with HashiCorp's parser hides syntax errors
  * (`a =` is an empty file there), hence our own.
  */
-import { quoteMistake } from './json-text.ts'
+import { quoteError } from './json-text.ts'
 
 export type HclValue = boolean | number | string | HclValue[] | HclObject
 export interface HclObject {
@@ -83,7 +83,7 @@ class Reader {
     if (found !== undefined) return found
     // Callers take a text that begins with a bracket for JSON; this one has a comment before it.
     const isJson = this.#at > 0 && this.#text.slice(0, this.#at + 1).replace(new RegExp(blank), '') === '{'
-    const remedy = isJson ? 'JSON has no comments; remove those above it' : quoteMistake(this.#text[this.#at] ?? '')
+    const remedy = isJson ? 'JSON has no comments; remove those above it' : quoteError(this.#text[this.#at] ?? '')
     throw this.#error(`expected a key, "=" or "{", received ${this.#received()}${remedy ? `; ${remedy}` : ''}`)
   }
 
@@ -106,7 +106,7 @@ class Reader {
     const bare = this.#match(identifier)?.[0]
     if (bare === 'true' || bare === 'false') return bare === 'true'
     this.#at = start
-    const remedy = quoteMistake(this.#text[start] ?? '') ?? 'texts stand in quotes'
+    const remedy = quoteError(this.#text[start] ?? '') ?? 'texts stand in quotes'
     throw this.#error(`expected a value, received ${this.#received()}; ${remedy}`)
   }
 

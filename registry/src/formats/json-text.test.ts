@@ -3,7 +3,7 @@ import { assertMentions, mentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { duplicateNames, parseJsonText } from './json-text.ts'
 
-const mistakes: [text: string, line: number][] = [
+const errors: [text: string, line: number][] = [
   ['{\n  “port”: 80\n}', 2],
   ["{\r  'port': 80\r}", 2],
   ['{\r\n\r\n  // the port\r\n}', 3],
@@ -28,7 +28,7 @@ describe('JSON that people write', () => {
   })
 
   it('has its mistakes named with their line', () => {
-    for (const [text, line] of mistakes) {
+    for (const [text, line] of errors) {
       assert.throws(
         () => parseJsonText(text),
         (error: Error) => error.name === 'BadRequest' && mentions(error, line) && matchSnapshot(error.message),

@@ -12,10 +12,11 @@ export function parseJsonText(text: string): unknown {
     return JSON.parse(text)
   } catch (error) {
     const { message } = error as Error
-    const mistake = firstMistake(text)
+    const validationError = firstError(text)
     // Every token is valid and only their order is wrong: the engine's message already says what it expected, and where.
     const engine = /at position \d/.test(message) ? message : `line ${lineAt(text, text.trimEnd().length)}: ${message}`
-    const words = mistake === undefined ? engine : `line ${lineAt(text, mistake.at)}: ${mistake.words}`
+    const words =
+      validationError === undefined ? engine : `line ${lineAt(text, validationError.at)}: ${validationError.words}`
     throw new BadRequest(words, { cause: error })
   }
 }
@@ -24,15 +25,15 @@ export function parseJsonText(text: string): unknown {
 const ofSecret = /token|secret|master|password|encrypt|authorization/i
 
 /** The first invalid token, or the first that cannot follow the one before it. */
-function firstMistake(text: string): { at: number; words: string } | undefined {
+function firstError(text: string): { at: number; words: string } | undefined {
   let before = ''
   /** The names of the current value and of those that enclose it. */
   const names = ['']
   for (const token of jsonTokens(text)) {
     const { text: found, at } = token
     if (!isSound(token, text.charAt(endOf(token)))) {
-      const words = describeMistake(text.slice(at))
-      return { at, words: names.some((name) => ofSecret.test(name)) ? words.replace(/, received .*/s, '') : words }
+      const message = describeError(text.slice(at))
+      return { at, words: names.some((name) => ofSecret.test(name)) ? message.replace(/, received .*/s, '') : message }
     }
     if (found === '{') names.push('')
     else if (found === '}') names.pop()
@@ -74,9 +75,9 @@ export function duplicateNames(text: string): string[] {
 }
 
 /** Explains why the text does not begin with a JSON token. */
-function describeMistake(text: string): string {
+function describeError(text: string): string {
   const [first = ''] = text
-  const quote = quoteMistake(first)
+  const quote = quoteError(first)
   if (quote !== undefined) return quote
   if (/^(\/[/*]|#)/.test(text)) return 'JSON has no comments; remove this one'
   if (first === '"')
@@ -85,7 +86,7 @@ function describeMistake(text: string): string {
 }
 
 /** Undefined unless the character is a quotation mark that neither JSON nor HCL has. */
-export function quoteMistake(character: string): string | undefined {
+export function quoteError(character: string): string | undefined {
   if (/[“”„‟«»‘’‚‛]/u.test(character)) return `${character} is a typographic quotation mark; write " instead`
   return character === "'" ? `texts stand in double quotes; write " instead of '` : undefined
 }

@@ -102,5 +102,5 @@ export class BroadcastQueue {
 
 /** Restores the order: the first that was popped becomes the last again. */
 function putBack(items: Broadcast[], waiting: Broadcast[]): void {
-  for (let place = items.length - 1; place >= 0; place--) waiting.push(items[place] as Broadcast)
+  for (let position = items.length - 1; position >= 0; position--) waiting.push(items[position] as Broadcast)
 }

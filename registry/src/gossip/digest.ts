@@ -14,8 +14,8 @@ export function hashOf(fields: readonly (string | number)[]): Digest {
     const text = String(field)
     low = Math.imul(low ^ text.length, 0x01000193)
     high = Math.imul(high ^ text.length, 0x5bd1e995) + 0x85ebca6b
-    for (let place = 0; place < text.length; place++) {
-      const code = text.charCodeAt(place)
+    for (let offset = 0; offset < text.length; offset++) {
+      const code = text.charCodeAt(offset)
       low = Math.imul(low ^ code, 0x01000193)
       high = Math.imul(high ^ code, 0x5bd1e995) + 0x85ebca6b
     }

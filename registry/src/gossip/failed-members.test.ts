@@ -193,8 +193,8 @@ describe('failing and coming back', () => {
     wire.run(3_000)
     assert.equal(wire.gossip.queuedBroadcasts, 0)
     wire.hear({ ...alive('b', 2), tags: { id: 'b-2' } })
-    const [told] = all(wire.run(300), 'alive').filter(({ name }) => name === 'b')
-    assert.deepEqual([told?.incarnation, told?.tags], [5, { id: 'b-1' }])
+    const [reported] = all(wire.run(300), 'alive').filter(({ name }) => name === 'b')
+    assert.deepEqual([reported?.incarnation, reported?.tags], [5, { id: 'b-1' }])
   })
 
   it('the same holds for a restarted process of another build, which has its id but other tags', () => {
@@ -202,8 +202,8 @@ describe('failing and coming back', () => {
     wire.hear({ ...alive('b', 5), tags: { id: 'b-1' } })
     wire.run(3_000)
     wire.hear({ ...alive('b', 2), tags: { id: 'b-1', level: '2' } })
-    const [told] = all(wire.run(300), 'alive').filter(({ name }) => name === 'b')
-    assert.deepEqual([told?.incarnation, told?.tags], [5, { id: 'b-1' }])
+    const [reported] = all(wire.run(300), 'alive').filter(({ name }) => name === 'b')
+    assert.deepEqual([reported?.incarnation, reported?.tags], [5, { id: 'b-1' }])
   })
 
   it('strangers are asked for their digest, one in ten seconds', () => {

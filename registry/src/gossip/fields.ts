@@ -72,10 +72,10 @@ export class Writer {
       this.#reserve(value.length + 1)
       const begin = this.#length
       this.#bytes[begin] = value.length
-      for (let place = 0; place < value.length; place++) {
-        const code = value.charCodeAt(place)
+      for (let offset = 0; offset < value.length; offset++) {
+        const code = value.charCodeAt(offset)
         if (code >= 128) return this.#anyText(value)
-        this.#bytes[begin + 1 + place] = code
+        this.#bytes[begin + 1 + offset] = code
       }
       this.#length += value.length + 1
       return this
@@ -247,8 +247,8 @@ export class Reader {
 
 /** Not empty, and without control characters. */
 export function isName(text: string): boolean {
-  for (let place = 0; place < text.length; place++) {
-    const code = text.charCodeAt(place)
+  for (let offset = 0; offset < text.length; offset++) {
+    const code = text.charCodeAt(offset)
     if (code < 32 || code === 127) return false
   }
   return text.length > 0

@@ -11,16 +11,16 @@ describe('a forged packet', () => {
   for (const incarnation of [2 ** 32, 2 ** 47 - 1, 2 ** 47, 2 ** 47 + 1, 2 ** 48 - 1]) {
     for (const type of ['alive', 'suspect', 'failed', 'left', 'pruned'] as const) {
       it(`${type} with the incarnation ${incarnation}, sent to any member, is refuted`, () => {
-        for (const told of ['m1', victim, 'newcomer']) {
+        for (const reported of ['m1', victim, 'newcomer']) {
           const pool = new Pool(2)
           const [first, , third] = pool.startJoined(4)
           pool.until(() => pool.converged(), 5_000)
           pool.start('newcomer')
           const { address, tags } = third!.gossip.self
-          const news: Message[] = [{ type: 'alive', name: victim, incarnation, address, tags: { id: 'forged' } }]
-          if (type !== 'alive') news.push({ type, name: victim, incarnation, from: 'm2' })
-          const ears = pool.processes.find(({ name }) => name === told)!
-          pool.act(ears, (gossip) => gossip.receive(packetOf(...news), pool.now))
+          const update: Message[] = [{ type: 'alive', name: victim, incarnation, address, tags: { id: 'forged' } }]
+          if (type !== 'alive') update.push({ type, name: victim, incarnation, from: 'm2' })
+          const ears = pool.processes.find(({ name }) => name === reported)!
+          pool.act(ears, (gossip) => gossip.receive(packetOf(...update), pool.now))
           pool.join(pool.processes.at(-1)!, first!)
           pool.until(() => pool.converged(), 60_000)
           assert.deepEqual(first!.gossip.get(victim)?.tags, tags)

@@ -29,8 +29,8 @@ import {
   decodePacket,
   encodeMessage,
   Malformed,
+  type MemberUpdate,
   type Message,
-  type News,
   packet,
   type StateRecord,
   unfitReason,
@@ -225,7 +225,7 @@ export class Gossip {
     this.#advance(now)
     if (this.#departure !== undefined) return
     const { name: from, address } = this.self
-    const news = this.#membership.leave(this.#now)
+    const update = this.#membership.leave(this.#now)
     const departure = new Departure(this.#now + this.#config.probeInterval, this.#now + this.#config.leaveTimeout)
     this.#departure = departure
     for (const witness of this.#membership.pick(this.#config.gossipNodes, isLive)) {
@@ -233,7 +233,7 @@ export class Gossip {
       const sequence = this.#prober.nextSequence()
       departure.addWitness(sequence, witness)
       const ping: Message = { type: 'ping', sequence, target: witness.name, from, address }
-      this.#outbox.frame(witness.address, packet([encodeMessage(news), encodeMessage(ping)]))
+      this.#outbox.frame(witness.address, packet([encodeMessage(update), encodeMessage(ping)]))
     }
     this.#tickDeparture()
   }
@@ -402,7 +402,7 @@ export class Gossip {
       case 'failed':
       case 'left':
       case 'pruned':
-        this.#applyNews(message)
+        this.#applyUpdate(message)
         break
       case 'state':
         // Accept states only from frames: a forged datagram must not make us send the whole table to a victim.
@@ -429,7 +429,7 @@ export class Gossip {
     if (ping.target !== this.#name) return
     const ack: Message = { type: 'ack', sequence: ping.sequence, from: this.#name }
     if (replyTo !== undefined) {
-      const bytes = packet([...this.#membership.buddyNews(ping.from), encodeMessage(ack)])
+      const bytes = packet([...this.#membership.buddyUpdate(ping.from), encodeMessage(ack)])
       this.#outbox.answer(replyTo, bytes)
     } else if (this.#knows(ping.from, ping.address)) {
       const message: Message = { ...ack, coordinate: this.coordinate }
@@ -446,9 +446,9 @@ export class Gossip {
     return known !== undefined && sameAddress(known.member.address, address)
   }
 
-  #applyNews(news: News): void {
-    const arrival = this.#membership.applyNews(news, this.#now)
-    if (arrival !== undefined) this.#states.onArrival(news.name, arrival, this.#now)
+  #applyUpdate(update: MemberUpdate): void {
+    const arrival = this.#membership.applyUpdate(update, this.#now)
+    if (arrival !== undefined) this.#states.onArrival(update.name, arrival, this.#now)
   }
 
   #tickProber(): void {
@@ -457,7 +457,7 @@ export class Gossip {
       if (result.type === 'failed') {
         const { name, incarnation } = result
         this.#isolation.onProbeFailed(name, this.#now)
-        this.#membership.applyNews({ type: 'suspect', name, incarnation, from: this.#name }, this.#now)
+        this.#membership.applyUpdate({ type: 'suspect', name, incarnation, from: this.#name }, this.#now)
       } else if (result.type === 'reachedByDatagram') {
         this.#events.push({ type: 'reachable', name: result.name })
       } else {
@@ -503,7 +503,7 @@ export class Gossip {
   }
 
   #completeForceLeave({ name, incarnation }: Member, prune: boolean): void {
-    this.#applyNews({ type: prune ? 'pruned' : 'left', name, incarnation, from: this.#name })
+    this.#applyUpdate({ type: prune ? 'pruned' : 'left', name, incarnation, from: this.#name })
   }
 
   #tickGossip(): void {
@@ -514,8 +514,8 @@ export class Gossip {
     const since = this.#now - this.#config.gossipToFailed
     const listens = (entry: MemberEntry) => isLive(entry) || (entry.standing === 'failed' && entry.since > since)
     for (const { address } of this.#membership.pick(this.#config.gossipNodes, listens)) {
-      const news = this.#takeNews(datagramRoom)
-      if (news.length > 0) this.#sendDatagram(address, packet(news))
+      const update = this.#takeUpdates(datagramRoom)
+      if (update.length > 0) this.#sendDatagram(address, packet(update))
     }
   }
 
@@ -534,7 +534,10 @@ export class Gossip {
     const { via, to, message, about } = outgoing
     const hearsay = about !== undefined && !this.#knows(about, to)
     // Bad news goes before the ping: the answer to the ping then brings the refutation along.
-    const parts = [...(about === undefined || hearsay ? [] : this.#membership.buddyNews(about)), encodeMessage(message)]
+    const parts = [
+      ...(about === undefined || hearsay ? [] : this.#membership.buddyUpdate(about)),
+      encodeMessage(message),
+    ]
     if (via === 'frame') {
       this.#outbox.frame(to, packet(parts))
       return
@@ -545,7 +548,7 @@ export class Gossip {
     }
     let room = datagramRoom
     for (const part of parts) room -= part.length
-    this.#sendDatagram(to, packet([...parts, ...this.#takeNews(room)]), ping)
+    this.#sendDatagram(to, packet([...parts, ...this.#takeUpdates(room)]), ping)
   }
 
   #sendDatagram(to: Address, bytes: Uint8Array, ping?: number): void {
@@ -553,11 +556,11 @@ export class Gossip {
   }
 
   /** User events get the room that member news leaves, so that a flood of them cannot delay the news of a failure. */
-  #takeNews(room: number): Uint8Array[] {
-    const news = this.#membership.takeNews(room)
-    if (this.#userEvents.queued === 0) return news
-    const left = news.reduce((rest, { length }) => rest - length, room)
+  #takeUpdates(room: number): Uint8Array[] {
+    const update = this.#membership.takeUpdates(room)
+    if (this.#userEvents.queued === 0) return update
+    const left = update.reduce((rest, { length }) => rest - length, room)
     const limit = transmitLimit(this.#config.retransmitMult, this.#membership.members.live)
-    return [...news, ...this.#userEvents.take(left, limit)]
+    return [...update, ...this.#userEvents.take(left, limit)]
   }
 }

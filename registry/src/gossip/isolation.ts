@@ -15,8 +15,8 @@ export interface Isolation {
 /** The most names, and addresses, that are kept. When this many members fail their probes without a nack, the others would fail, too. */
 const rememberedMax = 8
 /** The failed probes needed for `isHeard`. One is normal when a member fails, and one when it comes back. */
-const hearingProbesMin = 3
-const hearingTimeout: Millis = 30_000
+const probesMin = 3
+const livenessTimeout: Millis = 30_000
 
 /** The reasons without their addresses, each once: `connection refused`. */
 export function triedReasons({ tried }: Isolation): string[] {
@@ -27,7 +27,7 @@ export class IsolationDetector {
   readonly #unanswered = new Set<string>()
   readonly #tried = new Map<string, string>()
   /** Failed probes since the last answer, each after another ping of some member had arrived. */
-  #hearingProbes = 0
+  #recentProbes = 0
   #pingedAt: Millis = Number.NEGATIVE_INFINITY
   #probeFailedAt: Millis = 0
 
@@ -35,7 +35,7 @@ export class IsolationDetector {
   onAnswer(): void {
     if (this.#unanswered.size > 0) this.#unanswered.clear()
     if (this.#tried.size > 0) this.#tried.clear()
-    this.#hearingProbes = 0
+    this.#recentProbes = 0
   }
 
   onPing(now: Millis): void {
@@ -44,7 +44,7 @@ export class IsolationDetector {
 
   onProbeFailed(name: string, now: Millis): void {
     if (this.#unanswered.size < rememberedMax) this.#unanswered.add(name)
-    if (this.#pingedAt > this.#probeFailedAt) this.#hearingProbes++
+    if (this.#pingedAt > this.#probeFailedAt) this.#recentProbes++
     this.#probeFailedAt = now
   }
 
@@ -59,7 +59,7 @@ export class IsolationDetector {
     if (this.#unanswered.size < rememberedMax && others.some(mayAnswer)) return undefined
     return {
       tried: [...this.#tried.keys()].sort().map((address) => ({ address, reason: this.#tried.get(address) ?? '' })),
-      isHeard: this.#hearingProbes >= hearingProbesMin && now - this.#pingedAt < hearingTimeout,
+      isHeard: this.#recentProbes >= probesMin && now - this.#pingedAt < livenessTimeout,
     }
   }
 }

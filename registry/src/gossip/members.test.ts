@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { addressOf, alive } from '../../test/gossip/wire.ts'
 import { type MemberEntry, Members, type Verdict, verdict } from './members.ts'
-import type { News, Standing } from './message.ts'
+import type { MemberUpdate, Standing } from './message.ts'
 
 const standings: Standing[] = ['alive', 'suspect', 'failed', 'left', 'pruned']
 
@@ -10,7 +10,7 @@ function known(standing: Standing): MemberEntry {
   return new Members().set({ name: 'b', address: addressOf('b'), tags: { id: 'b-1' }, incarnation: 5 }, standing, 0)
 }
 
-function news(type: Standing, incarnation: number): News {
+function update(type: Standing, incarnation: number): MemberUpdate {
   return type === 'alive' ? alive('b', incarnation) : { type, name: 'b', incarnation, from: 'c' }
 }
 
@@ -43,7 +43,7 @@ describe('the precedence rule', () => {
     for (const standing of standings) {
       it(`news with ${title} about a member that is ${standing}: ${rows[standing]}`, () => {
         assert.deepEqual(
-          standings.map((type) => verdict(known(standing), news(type, 4 + step))),
+          standings.map((type) => verdict(known(standing), update(type, 4 + step))),
           rows[standing],
         )
       })
@@ -52,7 +52,7 @@ describe('the precedence rule', () => {
 
   it('only alive news introduces a member', () => {
     assert.deepEqual(
-      standings.map((type) => verdict(undefined, news(type, 1))),
+      standings.map((type) => verdict(undefined, update(type, 1))),
       ['take', 'stale', 'stale', 'stale', 'stale'],
     )
   })

@@ -7,7 +7,7 @@ import type { Random } from '../io/random.ts'
 import type { Address, Member, MemberStatus, Millis } from '../model.ts'
 import { type Digest, emptyDigest, hashOf, xorDigests } from './digest.ts'
 import { isNewer } from './incarnation.ts'
-import type { News, Standing } from './message.ts'
+import type { MemberUpdate, Standing } from './message.ts'
 
 /** A row of the table. Entries and the members in them are replaced, never modified. */
 export interface MemberEntry {
@@ -38,21 +38,21 @@ const rank: Record<Standing, number> = { alive: 0, suspect: 1, failed: 2, left: 
  *   old member has failed or left. Then a higher incarnation takes the name over, whatever its id. Another id at the
  *   same address replaces the member at once: two processes cannot listen there, so the older one is gone.
  */
-export function verdict(known: MemberEntry | undefined, news: News): Verdict {
-  if (known === undefined) return news.type === 'alive' ? 'take' : 'stale'
+export function verdict(known: MemberEntry | undefined, update: MemberUpdate): Verdict {
+  if (known === undefined) return update.type === 'alive' ? 'take' : 'stale'
   const { member, standing } = known
   const live = standing === 'alive' || standing === 'suspect'
-  if (news.type === 'alive' && live && !sameAddress(member.address, news.address)) {
+  if (update.type === 'alive' && live && !sameAddress(member.address, update.address)) {
     // Old news of the same process, from before it moved, is no second process.
-    const echo = isNewer(member.incarnation, news.incarnation) && member.tags.id === news.tags.id
+    const echo = isNewer(member.incarnation, update.incarnation) && member.tags.id === update.tags.id
     return echo ? 'stale' : 'conflict'
   }
-  if (news.incarnation === member.incarnation) {
-    if (rank[news.type] > rank[standing]) return 'take'
-    return news.type === 'suspect' && standing === 'suspect' ? 'confirm' : 'stale'
+  if (update.incarnation === member.incarnation) {
+    if (rank[update.type] > rank[standing]) return 'take'
+    return update.type === 'suspect' && standing === 'suspect' ? 'confirm' : 'stale'
   }
-  if (!isNewer(news.incarnation, member.incarnation)) return 'stale'
-  return news.type === 'suspect' && !live ? 'stale' : 'take'
+  if (!isNewer(update.incarnation, member.incarnation)) return 'stale'
+  return update.type === 'suspect' && !live ? 'stale' : 'take'
 }
 
 export function sameAddress(a: Address, b: Address): boolean {

@@ -15,7 +15,7 @@
  *   suspect hears of it and has some seconds to refute it; only then does it count as failed (`suspicion.ts`).
  * - Messages arrive late, repeatedly and in any order. So all news about a member carries its incarnation, a number
  *   that only the member itself raises. It refutes a suspicion by announcing that it is alive with a higher
- *   incarnation. At the same incarnation the worse news wins. `verdict` in `members.ts` is that rule, and `applyNews`
+ *   incarnation. At the same incarnation the worse news wins. `verdict` in `members.ts` is that rule, and `applyUpdate`
  *   applies it to everything that arrives.
  * - News that changed the table is queued and sent to a few members at a time, a number of times that grows with the
  *   logarithm of the pool's size. That reaches all members with high probability. Now and then two members compare
@@ -41,7 +41,7 @@ import type { DuplicateFilter } from './duplicate-filter.ts'
 import type { EventQueue } from './event-queue.ts'
 import { isNewer, overruling } from './incarnation.ts'
 import { isLive, type MemberEntry, Members, sameAddress, sameTags, verdict } from './members.ts'
-import { encodeMessage, type News, type Standing, type StateRecord } from './message.ts'
+import { encodeMessage, type MemberUpdate, type Standing, type StateRecord } from './message.ts'
 import { Suspicion } from './suspicion.ts'
 
 /** joined: a member is new, or comes back after leaving. returned: it comes back after failing. */
@@ -52,8 +52,8 @@ const claimLifetime: Millis = 60_000
 /** The most name conflicts remembered. Limits memory when a peer makes up ever new ones. */
 const conflictsMax = 100
 
-type AliveNews = News & { type: 'alive' }
-type DownNews = Exclude<News, { type: 'alive' }>
+type AliveUpdate = MemberUpdate & { type: 'alive' }
+type DownUpdate = Exclude<MemberUpdate, { type: 'alive' }>
 
 export class Membership {
   readonly members = new Members()
@@ -62,7 +62,7 @@ export class Membership {
   /** No suspicion needs attention before this time. */
   #nextDeadline: Millis = Number.POSITIVE_INFINITY
   /** Claims on names that are taken, in case that the present member turns out to be dead. */
-  readonly #claims = new Map<string, { news: AliveNews; until: Millis }>()
+  readonly #claims = new Map<string, { news: AliveUpdate; until: Millis }>()
   /** The name conflicts, by name and address of the claiming process. */
   readonly #conflicts = new Map<string, { name: string; other: Address; until: Millis }>()
   readonly #name: string
@@ -126,12 +126,12 @@ export class Membership {
   }
 
   /** Returns encoded news of at most `room` bytes, and counts it as sent once. */
-  takeNews(room: number): Uint8Array[] {
+  takeUpdates(room: number): Uint8Array[] {
     return this.#broadcasts.take(room, transmitLimit(this.#config.retransmitMult, this.members.live))
   }
 
   /** Lifeguard's buddy system: every message to a member that is not alive for us tells it so first, so that it can refute. */
-  buddyNews(name: string): Uint8Array[] {
+  buddyUpdate(name: string): Uint8Array[] {
     const entry = this.members.entry(name)
     if (entry === undefined || entry.standing === 'alive' || name === this.#name) return []
     const from = this.#suspicions.get(name)?.accuser ?? this.#name
@@ -147,14 +147,14 @@ export class Membership {
   }
 
   /** Announces that we leave; from now on we refute nothing. Returns the news to send. */
-  leave(now: Millis): News {
+  leave(now: Millis): MemberUpdate {
     const { member } = this.own
     this.#leaving = true
     const left = this.members.set(member, 'left', now, 'leaving')
     this.#events.push({ type: 'leave', member: left.member })
-    const news: News = { type: 'left', name: this.#name, incarnation: member.incarnation, from: this.#name }
-    this.#broadcast(news)
-    return news
+    const update: MemberUpdate = { type: 'left', name: this.#name, incarnation: member.incarnation, from: this.#name }
+    this.#broadcast(update)
+    return update
   }
 
   completeLeave(): void {
@@ -176,7 +176,7 @@ export class Membership {
       const due = suspicion.due(now)
       if (due === 'over') {
         const { incarnation } = member
-        if (this.applyNews({ type: 'failed', name, incarnation, from: this.#name }, now) !== undefined)
+        if (this.applyUpdate({ type: 'failed', name, incarnation, from: this.#name }, now) !== undefined)
           joined.push(name)
         continue
       }
@@ -201,52 +201,52 @@ export class Membership {
   }
 
   /** Applies one piece of news from any source. Returns whether a member joined or returned by it. */
-  applyNews(news: News, now: Millis): Arrival | undefined {
-    if (news.name === this.#name) {
-      this.#applyNewsOfSelf(news, now)
+  applyUpdate(update: MemberUpdate, now: Millis): Arrival | undefined {
+    if (update.name === this.#name) {
+      this.#applyUpdateOfSelf(update, now)
       return undefined
     }
-    if (news.type === 'alive') {
-      const reason = this.#refusalReason(news.name, news.tags)
+    if (update.type === 'alive') {
+      const reason = this.#refusalReason(update.name, update.tags)
       if (reason !== undefined) {
-        this.#events.warn(`ignored ${news.name} at ${addressText(news.address)}: ${reason}`, now)
+        this.#events.warn(`ignored ${update.name} at ${addressText(update.address)}: ${reason}`, now)
         return undefined
       }
     }
-    const known = this.members.entry(news.name)
-    switch (verdict(known, news)) {
+    const known = this.members.entry(update.name)
+    switch (verdict(known, update)) {
       case 'stale':
         // The same news may be valid next time, so the duplicate filter must not drop it.
-        if (known === undefined || isNewer(news.incarnation, known.member.incarnation)) this.#duplicates.clear()
-        if (known !== undefined) this.#correctStaleNews(known, news)
+        if (known === undefined || isNewer(update.incarnation, known.member.incarnation)) this.#duplicates.clear()
+        if (known !== undefined) this.#correctStaleUpdate(known, update)
         return undefined
       case 'conflict':
         this.#duplicates.clear()
-        if (news.type === 'alive' && known !== undefined) {
-          this.#claims.set(news.name, { news, until: now + claimLifetime })
-          this.#reportConflict(known.member, news, now)
+        if (update.type === 'alive' && known !== undefined) {
+          this.#claims.set(update.name, { news: update, until: now + claimLifetime })
+          this.#reportConflict(known.member, update, now)
         }
         return undefined
       case 'confirm':
-        if (news.type === 'suspect') this.#confirmSuspicion(news)
+        if (update.type === 'suspect') this.#confirmSuspicion(update)
         return undefined
       case 'take':
         if (known === undefined && this.#isFull(now)) return undefined
-        if (news.type === 'alive') return this.#applyAlive(known, news, now)
-        this.#applyDown(known as MemberEntry, news, now)
-        return news.type === 'suspect' ? undefined : this.#releaseName(news.name, now)
+        if (update.type === 'alive') return this.#applyAlive(known, update, now)
+        this.#applyDown(known as MemberEntry, update, now)
+        return update.type === 'suspect' ? undefined : this.#releaseName(update.name, now)
     }
   }
 
-  /** Applies one record of `from`'s table as news. Returns the same as `applyNews`. */
+  /** Applies one record of `from`'s table as news. Returns the same as `applyUpdate`. */
   mergeRecord(record: StateRecord, from: string, now: Millis): Arrival | undefined {
     const { standing, name, incarnation, address, tags } = record
     const known = this.members.entry(name)
-    const alive: News = { type: 'alive', name, incarnation, address, tags }
-    if (standing === 'alive') return this.applyNews(alive, now)
+    const alive: MemberUpdate = { type: 'alive', name, incarnation, address, tags }
+    if (standing === 'alive') return this.applyUpdate(alive, now)
     if (standing === 'suspect') {
-      const joined = this.applyNews(alive, now)
-      this.applyNews({ type: 'suspect', name, incarnation, from: record.from === '' ? from : record.from }, now)
+      const joined = this.applyUpdate(alive, now)
+      this.applyUpdate({ type: 'suspect', name, incarnation, from: record.from === '' ? from : record.from }, now)
       return joined
     }
     if (known === undefined && name !== this.#name) {
@@ -254,10 +254,10 @@ export class Membership {
     } else if (standing === 'failed' && known !== undefined && isLive(known) && name !== this.#name) {
       // As in memberlist, a failure that we learn from a table is only a suspicion to us: if the member is alive, it
       // gets the time to refute.
-      this.applyNews(alive, now)
-      this.applyNews({ type: 'suspect', name, incarnation, from }, now)
+      this.applyUpdate(alive, now)
+      this.applyUpdate({ type: 'suspect', name, incarnation, from }, now)
     } else {
-      return this.applyNews({ type: standing, name, incarnation, from }, now)
+      return this.applyUpdate({ type: standing, name, incarnation, from }, now)
     }
     return undefined
   }
@@ -282,12 +282,12 @@ export class Membership {
     return true
   }
 
-  #applyAlive(known: MemberEntry | undefined, news: AliveNews, now: Millis): Arrival | undefined {
-    const { name, address, tags, incarnation } = news
+  #applyAlive(known: MemberEntry | undefined, update: AliveUpdate, now: Millis): Arrival | undefined {
+    const { name, address, tags, incarnation } = update
     const since = known?.standing === 'alive' ? known.since : now
     const { member } = this.members.set({ name, address, tags, incarnation }, 'alive', since)
     this.#suspicions.delete(name)
-    this.#broadcast(news)
+    this.#broadcast(update)
     if (known === undefined || !isLive(known)) {
       this.#events.push({ type: 'join', member })
       return known?.standing === 'failed' ? 'returned' : 'joined'
@@ -303,42 +303,42 @@ export class Membership {
   #releaseName(name: string, now: Millis): Arrival | undefined {
     const claim = this.#claims.get(name)
     this.#claims.delete(name)
-    return claim !== undefined && now < claim.until ? this.applyNews(claim.news, now) : undefined
+    return claim !== undefined && now < claim.until ? this.applyUpdate(claim.news, now) : undefined
   }
 
   /** A peer that missed a leave would report the member as failed. Our broadcast has expired by then, so queue it again. */
-  #correctStaleNews(known: MemberEntry, news: News): void {
+  #correctStaleUpdate(known: MemberEntry, update: MemberUpdate): void {
     const { member, standing } = known
     const { name, address, incarnation, tags } = member
-    if (isLive(known) && news.type === 'alive' && !sameTags(news.tags, tags) && !this.#broadcasts.has(name)) {
+    if (isLive(known) && update.type === 'alive' && !sameTags(update.tags, tags) && !this.#broadcasts.has(name)) {
       // A new process replaced the old one, with a lower incarnation than the old one had. When it hears ours, it
       // overrules it.
       this.#broadcast({ type: 'alive', name, incarnation, address, tags })
     }
-    if ((standing !== 'left' && standing !== 'pruned') || news.type === 'left' || news.type === 'pruned') return
-    if (isNewer(news.incarnation, incarnation) || this.#broadcasts.has(name)) return
+    if ((standing !== 'left' && standing !== 'pruned') || update.type === 'left' || update.type === 'pruned') return
+    if (isNewer(update.incarnation, incarnation) || this.#broadcasts.has(name)) return
     this.#broadcast({ type: standing, name, incarnation, from: this.#name })
   }
 
-  #applyDown(known: MemberEntry, news: DownNews, now: Millis): void {
-    const again = known.standing === news.type
-    const updated = { ...known.member, incarnation: news.incarnation }
-    const { member } = this.members.set(updated, news.type, again ? known.since : now)
-    this.#suspicions.delete(news.name)
-    this.#broadcast(news)
-    if (news.type === 'suspect') {
-      this.#beginSuspicion(news, now)
-      if (!again) this.#events.push({ type: 'suspect', name: news.name, from: news.from })
-    } else if (news.type === 'failed') {
+  #applyDown(known: MemberEntry, update: DownUpdate, now: Millis): void {
+    const again = known.standing === update.type
+    const updated = { ...known.member, incarnation: update.incarnation }
+    const { member } = this.members.set(updated, update.type, again ? known.since : now)
+    this.#suspicions.delete(update.name)
+    this.#broadcast(update)
+    if (update.type === 'suspect') {
+      this.#beginSuspicion(update, now)
+      if (!again) this.#events.push({ type: 'suspect', name: update.name, from: update.from })
+    } else if (update.type === 'failed') {
       if (!again) this.#events.push({ type: 'failed', member })
     } else {
       const gone = known.standing === 'left' || known.standing === 'pruned'
       if (!gone) this.#events.push({ type: 'leave', member })
-      if (news.type === 'pruned' && !again) this.#events.push({ type: 'reap', member })
+      if (update.type === 'pruned' && !again) this.#events.push({ type: 'reap', member })
     }
   }
 
-  #beginSuspicion(news: DownNews, now: Millis): void {
+  #beginSuspicion(update: DownUpdate, now: Millis): void {
     const live = this.members.live
     const min = suspicionTimeout(this.#config, live)
     const max = min * this.#config.suspicionMaxTimeoutMult
@@ -347,31 +347,31 @@ export class Membership {
     const wanted = this.#config.suspicionMult - 2
     const { probeInterval, probeTimeout } = this.#config
     const ask = { before: Math.min(3 * probeInterval, min), every: probeTimeout, atLeast: probeInterval }
-    const options = { from: news.from, wanted: live - 2 >= wanted ? wanted : 0, min, max, ask }
+    const options = { from: update.from, wanted: live - 2 >= wanted ? wanted : 0, min, max, ask }
     const suspicion = new Suspicion(options, now)
-    this.#suspicions.set(news.name, suspicion)
+    this.#suspicions.set(update.name, suspicion)
     this.#nextDeadline = Math.min(this.#nextDeadline, suspicion.nextDueAt)
   }
 
-  #confirmSuspicion(news: DownNews): void {
-    const suspicion = this.#suspicions.get(news.name)
-    if (suspicion === undefined || !suspicion.confirm(news.from)) return
+  #confirmSuspicion(update: DownUpdate): void {
+    const suspicion = this.#suspicions.get(update.name)
+    if (suspicion === undefined || !suspicion.confirm(update.from)) return
     this.#nextDeadline = Math.min(this.#nextDeadline, suspicion.nextDueAt)
-    this.#broadcast(news)
+    this.#broadcast(update)
   }
 
   /** Only a member itself knows its state: we overrule false news about us with a higher incarnation (SWIM §4.2). */
-  #applyNewsOfSelf(news: News, now: Millis): void {
+  #applyUpdateOfSelf(update: MemberUpdate, now: Millis): void {
     if (this.#leaving) return
     const { member } = this.own
-    const incarnation = overruling(member.incarnation, news.incarnation)
-    if (news.type === 'alive') {
-      const elsewhere = !sameAddress(news.address, member.address)
-      if (elsewhere && news.tags.id !== member.tags.id) {
-        this.#reportConflict(member, news, now)
+    const incarnation = overruling(member.incarnation, update.incarnation)
+    if (update.type === 'alive') {
+      const elsewhere = !sameAddress(update.address, member.address)
+      if (elsewhere && update.tags.id !== member.tags.id) {
+        this.#reportConflict(member, update, now)
       } else if (
         incarnation !== undefined &&
-        (news.incarnation !== member.incarnation || elsewhere || !sameTags(news.tags, member.tags))
+        (update.incarnation !== member.incarnation || elsewhere || !sameTags(update.tags, member.tags))
       ) {
         // News of this agent from before its restart: with a higher incarnation, or with the same one and other
         // content.
@@ -379,7 +379,7 @@ export class Membership {
       }
     } else if (incarnation !== undefined) {
       // That others could not reach us may be caused by our own slowness (Lifeguard).
-      if (news.type === 'suspect' || news.type === 'failed') this.#awareness.change(1)
+      if (update.type === 'suspect' || update.type === 'failed') this.#awareness.change(1)
       this.#refute(incarnation)
       this.#events.push({ type: 'refuted', name: this.#name, incarnation })
     } else if (!this.#broadcasts.has(this.#name)) {
@@ -405,18 +405,18 @@ export class Membership {
     return this.#config.failedReapTimeout
   }
 
-  #reportConflict(member: Member, news: AliveNews, now: Millis): void {
+  #reportConflict(member: Member, update: AliveUpdate, now: Millis): void {
     const ours = { address: member.address, id: member.tags.id ?? '' }
-    const other = { address: news.address, id: news.tags.id ?? '' }
+    const other = { address: update.address, id: update.tags.id ?? '' }
     const key = `conflict ${member.name} ${other.address.host} ${other.address.port} ${other.id}`
     if (this.#conflicts.size < conflictsMax || this.#conflicts.has(key)) {
-      this.#conflicts.set(key, { name: member.name, other: news.address, until: now + claimLifetime })
+      this.#conflicts.set(key, { name: member.name, other: update.address, until: now + claimLifetime })
     }
     this.#events.pushOnce(key, { type: 'conflict', name: member.name, ours, other }, now)
   }
 
-  #broadcast(news: News): void {
-    this.#broadcasts.queue(news.name, encodeMessage(news))
+  #broadcast(update: MemberUpdate): void {
+    this.#broadcasts.queue(update.name, encodeMessage(update))
   }
 
   #broadcastSelf(): void {

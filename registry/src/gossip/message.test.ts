@@ -192,8 +192,8 @@ describe('gossip messages', () => {
       { type: 'ping', sequence: 0xffff_ffff, target: name, from: name, address },
       { type: 'suspect', name, incarnation: 2 ** 48, from: name },
     ]
-    const [request, ping, news] = largest.map((message) => encodeMessage(message).length) as [number, number, number]
-    assert.ok(request <= datagramRoom && ping + news <= datagramRoom, `${request} ${ping} ${news}`)
+    const [request, ping, update] = largest.map((message) => encodeMessage(message).length) as [number, number, number]
+    assert.ok(request <= datagramRoom && ping + update <= datagramRoom, `${request} ${ping} ${update}`)
     assert.ok(recordLengthMax + 4 <= datagramRoom)
   })
 

@@ -49,7 +49,7 @@ const sealLength = 32
 export type Standing = 'alive' | 'suspect' | 'failed' | 'left' | 'pruned'
 
 /** One fact about one member, spread by gossip. `from` is the member that claims it. */
-export type News =
+export type MemberUpdate =
   | { type: 'alive'; name: string; incarnation: number; address: Address; tags: Record<string, string> }
   | { type: 'suspect' | 'failed' | 'left' | 'pruned'; name: string; incarnation: number; from: string }
 
@@ -85,7 +85,7 @@ export type Message =
   | { type: 'ack'; sequence: number; from: string; coordinate?: Coordinate }
   /** `from` is alive, but the member that it was asked to ping did not answer (Lifeguard). */
   | { type: 'nack'; sequence: number; from: string }
-  | News
+  | MemberUpdate
   /** The digest of `from`'s table, to compare with ours. In frames only. */
   | { type: 'digest'; sequence: number; reply: boolean; from: string; digest: Digest }
   /**
@@ -120,7 +120,7 @@ const kinds = [
   'userEvent',
   'digest',
 ] as const satisfies Message['type'][]
-const isNews = (type: Message['type']) => (standings as readonly string[]).includes(type)
+const isMemberUpdate = (type: Message['type']) => (standings as readonly string[]).includes(type)
 const standings = ['alive', 'suspect', 'failed', 'left', 'pruned'] as const satisfies Standing[]
 
 /** Puts encoded messages into one packet. */
@@ -233,7 +233,7 @@ export function decodePacket(bytes: Uint8Array, memory?: DecoderCaches): Message
     const type = kinds[reader.byte()]
     const fields = reader.part()
     if (type === undefined) continue
-    if (isNews(type) && memory?.isDuplicate(body, begin, reader.position)) continue
+    if (isMemberUpdate(type) && memory?.isDuplicate(body, begin, reader.position)) continue
     messages.push(readMessage(type, fields))
   }
   return messages
@@ -269,9 +269,15 @@ function readMessage(type: Message['type'], reader: Reader): Message {
     case 'alive': {
       const begin = reader.position
       const incarnation = reader.number(incarnationMax)
-      const news: News = { type, incarnation, name: reader.name(), address: reader.address(), tags: reader.tags() }
+      const update: MemberUpdate = {
+        type,
+        incarnation,
+        name: reader.name(),
+        address: reader.address(),
+        tags: reader.tags(),
+      }
       boundRecord(begin, reader)
-      return news
+      return update
     }
     case 'suspect':
     case 'failed':

@@ -123,9 +123,9 @@ export class Prober {
   /** Inserts a new member at a random position: the time until its first probe is bounded, and short on average (§4.3). */
   addMember(name: string): void {
     if (this.#unprobed.has(name)) return
-    const place = this.#random.between(0, this.#order.length)
-    this.#order.splice(place, 0, name)
-    if (place < this.#next) this.#next++
+    const position = this.#random.between(0, this.#order.length)
+    this.#order.splice(position, 0, name)
+    if (position < this.#next) this.#next++
     else this.#unprobed.add(name)
   }
 
@@ -163,12 +163,12 @@ export class Prober {
     const sequence = this.nextSequence()
     // The nack must arrive before the requester's interval ends, including ticks and travel time. Lifeguard sends it at
     // 80 % of the timeout; with ticks of a fifth of it, that becomes 60 %.
-    const patience = Math.min(this.#config.probeTimeout, this.#config.probeInterval - this.#config.probeTimeout)
+    const timeout = Math.min(this.#config.probeTimeout, this.#config.probeInterval - this.#config.probeTimeout)
     this.#relays.set(sequence, {
       target: request.target,
       to: request.address,
       sequence: request.sequence,
-      nackAt: now + 0.6 * patience,
+      nackAt: now + 0.6 * timeout,
       nacked: false,
       until: now + this.#config.probeInterval,
     })

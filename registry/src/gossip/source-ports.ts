@@ -23,7 +23,7 @@ export class SourcePorts {
   onLoss(address: Address, now: Millis): 'first' | 'again' | undefined {
     const last = this.#turns.get(keyOf(address))
     if (last?.isLossy === true && now < last.until) return undefined
-    for (const [place, { until }] of this.#turns) if (now >= until + 3 * turnDuration) this.#turns.delete(place)
+    for (const [position, { until }] of this.#turns) if (now >= until + 3 * turnDuration) this.#turns.delete(position)
     const port = last?.port === 'spare' ? 'own' : 'spare'
     this.#turns.set(keyOf(address), { port, until: now + turnDuration, isLossy: true })
     return last?.isLossy === true ? 'again' : 'first'

@@ -256,7 +256,7 @@ export class StateExchange {
   #nameTakenReason({ name, incarnation, address, tags }: StateRecord, now: Millis): string | undefined {
     if (sameAddress(address, this.#own.address)) return undefined
     // This also reports the conflict, with both addresses, in our own log.
-    this.#membership.applyNews({ type: 'alive', name, incarnation, address, tags }, now)
+    this.#membership.applyUpdate({ type: 'alive', name, incarnation, address, tags }, now)
     const here = addressText(this.#own.address)
     return tags.id === this.#own.tags.id
       ? `the agent "${name}" at ${here} lives and has the same node id; was its data directory copied?`

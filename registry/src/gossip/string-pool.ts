@@ -36,8 +36,8 @@ export class StringPool {
 
 function same(text: string, bytes: Uint8Array, begin: number, end: number): boolean {
   if (text.length !== end - begin) return false
-  for (let place = 0; place < text.length; place++) {
-    if (text.charCodeAt(place) !== bytes[begin + place]) return false
+  for (let offset = 0; offset < text.length; offset++) {
+    if (text.charCodeAt(offset) !== bytes[begin + offset]) return false
   }
   return true
 }

@@ -208,15 +208,15 @@ describe('SWIM', () => {
     const wire = new Wire()
     wire.meet('b')
     wire.hear({ type: 'failed', name: 'b', incarnation: 1, from: 'x' })
-    const told = (span: number, name: string) => {
+    const reported = (span: number, name: string) => {
       // No other member could be told, and a ping to a failed member begins with the news that it failed.
       wire.hear(alive(name, 1, { address: addressOf('b') }), { type: 'left', name, incarnation: 1, from: name })
       const sent = wire.run(span).filter(({ messages }) => messages[0]?.type !== 'failed')
       return sent.some(({ to, via }) => via === 'datagram' && to?.host === addressOf('b').host)
     }
-    assert.equal(told(1_000, 'c'), true)
+    assert.equal(reported(1_000, 'c'), true)
     wire.run(lanConfig.gossipToFailed)
-    assert.equal(told(5_000, 'd'), false)
+    assert.equal(reported(5_000, 'd'), false)
   })
 
   it('§4.2 a suspect that speaks up with a higher incarnation is alive again', () => {
@@ -236,8 +236,8 @@ describe('SWIM', () => {
       wire.hear({ type, name: 'me', incarnation, from: 'b' })
       assert.equal(wire.gossip.self.incarnation, incarnation + 1)
       assert.equal(wire.gossip.self.status, 'alive')
-      const news = all(wire.run(300), 'alive').find(({ name }) => name === 'me')
-      assert.equal(news?.incarnation, incarnation + 1)
+      const update = all(wire.run(300), 'alive').find(({ name }) => name === 'me')
+      assert.equal(update?.incarnation, incarnation + 1)
     }
   })
 
@@ -372,7 +372,7 @@ describe('Lifeguard', () => {
     answerAll(wire, 30_000)
     const accuse = (from: string) => {
       wire.hear({ type: 'suspect', name: 'b4', incarnation: 1, from })
-      return all(wire.run(200), 'suspect').some((news) => news.from === from)
+      return all(wire.run(200), 'suspect').some((update) => update.from === from)
     }
     assert.equal(accuse('b1'), true)
     assert.equal(accuse('b2'), true)
@@ -389,9 +389,9 @@ describe('Lifeguard', () => {
     assert.ok(asked.length >= 4, `${asked.length}`)
     for (;;) {
       for (const { messages } of wire.run(100)) {
-        const [news, ping] = messages
+        const [update, ping] = messages
         if (ping?.type !== 'ping' || ping.target !== 'b4') continue
-        assert.deepEqual(news, suspicion)
+        assert.deepEqual(update, suspicion)
         // The first refutation was lost.
         wire.hear(ackOf(ping), alive('b4', 2))
         wire.run(10_000)

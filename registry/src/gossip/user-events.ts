@@ -126,14 +126,14 @@ export class UserEvents {
     const { ltime, id } = event
     this.#clock = Math.max(this.#clock, ltime + 1)
     if (ltime < this.#oldest) return false
-    const place = ltime % window
-    const there = this.#moments[place]
+    const slot = ltime % window
+    const there = this.#moments[slot]
     if (there?.ltime === ltime) {
       if (there.events.some((known) => known.id === id)) return false
       there.events.push(event)
     } else {
       this.#remembered -= there?.events.length ?? 0
-      this.#moments[place] = { ltime, events: [event] }
+      this.#moments[slot] = { ltime, events: [event] }
     }
     this.#remembered++
     while (this.#remembered > rememberedMax) this.#forgetOldest()

@@ -11,7 +11,7 @@ import { LatencyFilter } from './latency-filter.ts'
 
 /** How much one measurement can change our error and our place (c_e and c_c in Dabek et al.). */
 const errorTuning = 0.25
-const placeTuning = 0.25
+const coordinateTuning = 0.25
 /** The adjustment is an average over this many measurements. */
 const adjustmentWindow = 20
 /** The distance from the origin, in seconds, at which gravity pulls by one second. The pull grows with its square. */
@@ -75,7 +75,7 @@ export class Vivaldi {
     const weight = this.#own.error / Math.max(this.#own.error + there.error, errorsMin)
     const miss = Math.abs(expected - seconds) / seconds
     const error = Math.min(miss * errorTuning * weight + this.#own.error * (1 - errorTuning * weight), errorMax)
-    const moved = applyForce(this.#own, there, placeTuning * weight * (seconds - expected), this.#random)
+    const moved = applyForce(this.#own, there, coordinateTuning * weight * (seconds - expected), this.#random)
     this.#own = { ...moved, error }
   }
 

@@ -36,19 +36,19 @@ function otherDatacenter(call: EndpointCall): string | undefined {
 }
 
 /** Whether this datacenter is another one that is known. A forwarded request is not forwarded again. */
-export function isForwarded({ surface, request }: EndpointCall, datacenter: string): boolean {
+export function isForwarded({ api, request }: EndpointCall, datacenter: string): boolean {
   return (
     datacenter !== '' &&
-    datacenter !== surface.identity.datacenter &&
+    datacenter !== api.identity.datacenter &&
     request.forwardedBy === undefined &&
-    surface.datacenters.knows(datacenter) !== false
+    api.datacenters.knows(datacenter) !== false
   )
 }
 
 export const forwardToServer: Step = (call, next) => {
-  const { endpoint, request, surface } = call
+  const { endpoint, request, api } = call
   if (endpoint.needsServer === undefined || request.forwardedBy !== undefined) return next(call)
-  const { server, datacenter } = surface.identity
+  const { server, datacenter } = api.identity
   return server || !endpoint.needsServer(call) ? next(call) : forwarded(call, { datacenter })
 }
 
@@ -57,9 +57,9 @@ const primaryHeader = 'x-rollcall-to-primary'
 
 /** Tokens, policies and roles that all datacenters share are changed in the primary one, with the token of the request. */
 export const forwardToPrimary: Step = (call, next) => {
-  const { endpoint, request, surface } = call
+  const { endpoint, request, api } = call
   const { changesShared } = endpoint
-  const primary = changesShared && surface.acl.primary
+  const primary = changesShared && api.acl.primary
   if (changesShared === undefined || primary === undefined) return next(call)
   return readBody(call).then((body) => {
     const whole = { ...call, request: { ...request, body } }
@@ -67,7 +67,7 @@ export const forwardToPrimary: Step = (call, next) => {
     if (request.headers[primaryHeader] === undefined)
       return forwarded(whole, { datacenter: primary.datacenter, toPrimary: true })
     throw new Refused(
-      `datacenter "${surface.identity.datacenter}" was asked as the primary one, but has "${primary.datacenter}" for that: primary_datacenter has to be the same everywhere`,
+      `datacenter "${api.identity.datacenter}" was asked as the primary one, but has "${primary.datacenter}" for that: primary_datacenter has to be the same everywhere`,
     )
   })
 }
@@ -84,14 +84,14 @@ interface ForwardOptions {
 }
 
 async function forwarded(call: EndpointCall, forward: ForwardOptions): Promise<HttpResponse> {
-  const { endpoint, request, settings, surface } = call
+  const { endpoint, request, settings, api } = call
   // Parsed here as well, to wait as long as a blocking query may take there.
   const read = request.method === 'GET' ? parseReadOptions(call) : undefined
   const wait = read === undefined || read.index === 0 ? 0 : (read.wait * 17) / 16
   try {
     const response = await forwardRequest(call, forward, endpoint.hasArchive ? archiveWait : wait)
     const isTranslated = settings.translateWanAddresses && endpoint.hasWanAddresses?.(call)
-    return isTranslated ? withWanAddresses(response, surface.identity.datacenter) : response
+    return isTranslated ? withWanAddresses(response, api.identity.datacenter) : response
   } catch (error) {
     if (!endpoint.failsWithIndex || error instanceof ClientDisconnected) throw error
     throw new FailedRead('the read failed', { cause: error })
@@ -101,13 +101,13 @@ async function forwarded(call: EndpointCall, forward: ForwardOptions): Promise<H
 /** Timeout for forwarding the archive of a large state. */
 const archiveWait: Millis = 4 * 60_000
 
-/** @throws as `DatacentersSurface.http`; ClientDisconnected */
+/** @throws as `DatacentersApi.http`; ClientDisconnected */
 export async function forwardRequest(
   call: EndpointCall,
   forward: ForwardOptions,
   wait: Millis = 0,
 ): Promise<ForwardedResponse> {
-  const { surface, request, pretty } = call
+  const { api, request, pretty } = call
   const { datacenter, method = request.method, path = call.route.path + call.name } = forward
   const body = forward.body ?? (method === 'GET' ? emptyBody : await readBody(call))
   const headers: Record<string, string> = forward.toPrimary === true ? { [primaryHeader]: '1' } : {}
@@ -115,7 +115,7 @@ export async function forwardRequest(
     const value = request.headers[name]
     if (value !== undefined) headers[name] = value
   }
-  if (surface.acl.enabled && requestSecret(call.query, request.headers) === '') {
+  if (api.acl.enabled && requestSecret(call.query, request.headers) === '') {
     headers[tokenKeyHeader] = accessOf(call).key
   }
   const query = new URLSearchParams(call.query)
@@ -129,12 +129,12 @@ export async function forwardRequest(
     headers,
     body,
     pretty,
-    node: surface.identity.name,
+    node: api.identity.name,
   }
   // A half-closed connection may still want its response, but not that of a blocking query.
   const disconnected = method === 'GET' && wait === 0 ? undefined : request.client.signal
   try {
-    return await surface.datacenters.http(datacenter, forwarded, wait, disconnected)
+    return await api.datacenters.http(datacenter, forwarded, wait, disconnected)
   } catch (error) {
     if (disconnected?.aborted) throw new ClientDisconnected('the client disconnected while waiting', { cause: error })
     throw error

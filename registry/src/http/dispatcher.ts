@@ -17,7 +17,7 @@
  *     refuseUnknownDatacenter
  *     the endpoint's `answer`
  */
-import type { AgentSurface, ForwardedRequest, ForwardedResponse } from '../agent/agent-api.ts'
+import type { AgentApi, ForwardedRequest, ForwardedResponse } from '../agent/agent-api.ts'
 import { forwardToDatacenter, forwardToPrimary, forwardToServer } from './datacenter-forwarding.ts'
 import { type Answer, type ApiContext, always, type EndpointHandler, type Step } from './endpoint.ts'
 import { endpointSections } from './endpoints.ts'
@@ -64,7 +64,7 @@ export class Dispatcher {
   readonly #access: RequestAccess
   readonly #respond: EndpointHandler
 
-  constructor(surface: AgentSurface, services: HttpServices, given: Partial<HttpSettings> = {}) {
+  constructor(api: AgentApi, services: HttpServices, given: Partial<HttpSettings> = {}) {
     const settings = { ...httpSettingsDefault, ...given }
     const router = new Router(endpointSections.flatMap(({ endpoints }) => endpoints))
     const made = new Map<unknown, unknown>()
@@ -72,15 +72,15 @@ export class Dispatcher {
       if (!made.has(make)) made.set(make, make(services))
       return made.get(make) as T
     }
-    this.context = { surface, settings, services, router, once }
+    this.context = { api, settings, services, router, once }
     this.#access = new RequestAccess(this.context)
     const encode = responseEncoder(this.context)
     this.#respond = chain(
       [
         steps.timeRequest,
         steps.refuseBySettings(encode),
-        holdForFirstToken(surface, services),
-        noteRefusedRegistrator(surface, services),
+        holdForFirstToken(api, services),
+        noteRefusedRegistrator(api, services),
         steps.authorize(this.#access, encode),
         steps.shareResponse(services),
         steps.finishResponse(encode),

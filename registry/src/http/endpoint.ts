@@ -4,7 +4,7 @@
  * (`api/shapes.ts`).
  */
 import type { Resource } from '../acl/access.ts'
-import type { AgentSurface } from '../agent/agent-api.ts'
+import type { AgentApi } from '../agent/agent-api.ts'
 import type { Topic } from '../store/view.ts'
 import type { BodyLimit } from './body.ts'
 import type { HttpServices, HttpSettings } from './http-options.ts'
@@ -72,7 +72,7 @@ export type Step = (call: EndpointCall, next: EndpointHandler) => Answer
 /** The context that all requests of one dispatcher share. */
 export interface ApiContext {
   /** The agent, as the token of the request may use it. */
-  readonly surface: AgentSurface
+  readonly api: AgentApi
   readonly settings: HttpSettings
   readonly services: HttpServices
   readonly router: Router

@@ -1,8 +1,8 @@
 /**
  * The permission that a request needs before its endpoint runs. Part of every row in the table of endpoints; what the endpoint
- * then reads and writes is checked once more, row by row, by the surface that it gets (`agent/acl/authorized-api.ts`).
+ * then reads and writes is checked once more, row by row, by the API that it gets (`agent/acl/authorized-api.ts`).
  */
-import type { Access, Need, Resource } from '../acl/access.ts'
+import type { Access, RequiredPermission, Resource } from '../acl/access.ts'
 import { lookedUp } from '../acl/refusal-message.ts'
 import type { EndpointCall } from './endpoint.ts'
 
@@ -11,9 +11,9 @@ export type Permission =
   | 'open'
   /** Checked row by row: rows that the token may not read are left out, and forbidden writes are refused. */
   | 'rows'
-  | Need
+  | RequiredPermission
   /** @param call with the agent unrestricted: return nothing of it but the need */
-  | ((call: EndpointCall) => Need | 'rows')
+  | ((call: EndpointCall) => RequiredPermission | 'rows')
 
 /** Needs access to a resource without names. */
 export function needs(resource: 'acl' | 'keyring' | 'operator', access: Access): Permission {
@@ -21,23 +21,23 @@ export function needs(resource: 'acl' | 'keyring' | 'operator', access: Access):
 }
 
 /** Needs access to the name in the path. */
-export function needsOnName(resource: Resource, access: Access): Permission {
+export function permissionsOnName(resource: Resource, access: Access): Permission {
   return ({ name }) => ({ resource, access, name })
 }
 
 /** Needs access to the node of the agent that was asked. */
-export function needsOnAgent(resource: 'agent' | 'node', access: Access): Permission {
-  return ({ surface }) => ({ resource, access, name: surface.identity.name })
+export function permissionsOnAgent(resource: 'agent' | 'node', access: Access): Permission {
+  return ({ api }) => ({ resource, access, name: api.identity.name })
 }
 
 /** Needs access to a service of this agent, by its id. An unknown id is left to the endpoint, as in Consul. */
-export function needsOnLocalService(access: Access): Permission {
-  return ({ name, surface }) => {
-    const found = surface.local.services().find(({ definition }) => definition.id === name)
+export function permissionsOnLocalService(access: Access): Permission {
+  return ({ name, api }) => {
+    const found = api.local.services().find(({ definition }) => definition.id === name)
     if (found === undefined) return 'rows'
     return lookedUp({ resource: 'service', access, name: found.definition.name }, name)
   }
 }
 
 /** A `needsServer` value: only servers have token secrets, and the leader takes some requests only from them, as they check tokens. */
-export const whileAclEnabled = ({ surface }: EndpointCall): boolean => surface.acl.enabled
+export const whileAclEnabled = ({ api }: EndpointCall): boolean => api.acl.enabled

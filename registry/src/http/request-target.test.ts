@@ -66,7 +66,7 @@ describe('request targets', () => {
   it('carry their query in UTF-8; a plus is a blank there, and only there', async () => {
     const node = new SingleNode()
     await node.request('PUT', '/v1/agent/maintenance?enable=true&reason=a+b%20c%C3%A9')
-    assert.equal(node.surface.local.checks()[0]?.result.notes, 'a b cé')
+    assert.equal(node.api.local.checks()[0]?.result.notes, 'a b cé')
     assert.deepEqual(parsePath('/a+b'), { kind: 'path', path: '/a+b' })
   })
 })

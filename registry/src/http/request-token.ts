@@ -9,7 +9,7 @@ import { splitTarget } from './request-target.ts'
 export const tokenKeyHeader = 'x-rollcall-token-key'
 
 /** @throws AclNotFound */
-export function accessOf({ surface: { acl }, request, query }: EndpointCall): TokenAccess {
+export function accessOf({ api: { acl }, request, query }: EndpointCall): TokenAccess {
   const { headers, forwardedBy } = request
   const secret = requestSecret(query, headers)
   if (secret !== '' || forwardedBy === undefined) return acl.access(secret)

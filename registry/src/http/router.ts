@@ -48,7 +48,7 @@ function groupOf(path: string): string {
 
 /** @param path decoded, as the router was asked for it @param queryText without `?` */
 export function endpointCall(
-  { surface, settings, services, router, once }: ApiContext,
+  { api, settings, services, router, once }: ApiContext,
   route: Route,
   request: HttpRequest,
   path: string,
@@ -59,7 +59,7 @@ export function endpointCall(
   const name = path.slice(route.path.length) || (endpoint.takesId && query.get('id')) || ''
   const pretty = settings.pretty || query.has('pretty')
   return {
-    surface,
+    api,
     settings,
     services,
     router,

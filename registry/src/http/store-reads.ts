@@ -3,7 +3,7 @@
  * `cached`, `dc`, `node-meta`), and blocking queries. `near` is in `near.ts`.
  */
 
-import type { AgentSurface, Freshness, ReadResult, StateSurface } from '../agent/agent-api.ts'
+import type { AgentApi, Freshness, ReadResult, StateApi } from '../agent/agent-api.ts'
 import { BadRequest, NoLeader, NoPath, Refused } from '../errors.ts'
 import { parseDuration } from '../formats/duration.ts'
 import type { Index, Millis, Node } from '../model.ts'
@@ -103,8 +103,8 @@ function applyCacheControl(read: ReadOptions, control: string | undefined): void
 }
 
 /** @throws NoPath when `dc` is another datacenter: requests for known ones were forwarded before (`datacenter-forwarding.ts`) */
-export function expectLocalDatacenter({ surface, query }: EndpointCall, dc = query.get('dc') ?? ''): void {
-  if (dc !== '' && dc !== surface.identity.datacenter) throw new NoPath()
+export function expectLocalDatacenter({ api, query }: EndpointCall, dc = query.get('dc') ?? ''): void {
+  if (dc !== '' && dc !== api.identity.datacenter) throw new NoPath()
 }
 
 export interface StoreReadResult<T> {
@@ -143,17 +143,17 @@ export async function readStore<T>(
   storeRead: StoreRead<T>,
   read = parseReadOptions(call),
 ): Promise<StoreReadResult<T>> {
-  const { surface } = call
+  const { api } = call
   try {
     expectLocalDatacenter(call)
-    const fresh = await freshView(surface, read)
+    const fresh = await freshView(api, read)
     if (storeRead.filterSchema !== undefined) filterOf(call.query, storeRead.filterSchema)
     if (read.index === 0) {
       const found = storeRead.read(fresh.view)
       return { ...found, headers: { ...indexHeaders(found.index, fresh, read), ...leftOutHeader(found) } }
     }
     const found = await blockingRead(call, read, storeRead)
-    const now = await surface.read('stale')
+    const now = await api.read('stale')
     return { ...found, headers: { ...indexHeaders(found.index, now, read), ...leftOutHeader(found) } }
   } catch (error) {
     if (error instanceof ClientDisconnected) throw error
@@ -163,22 +163,22 @@ export async function readStore<T>(
 
 /** The store, as fresh as the read requires. @throws NoLeader */
 export async function freshView(
-  surface: StateSurface,
+  api: StateApi,
   read: Pick<ReadOptions, 'freshness' | 'maxStale' | 'cached'>,
 ): Promise<ReadResult> {
-  const fresh = await surface.read(read.cached ? 'stale' : read.freshness)
+  const fresh = await api.read(read.cached ? 'stale' : read.freshness)
   // As in Consul: an agent that never was part of a cluster has no state, not even a stale one.
   if (!fresh.knownLeader && fresh.view.index === 0) throw new NoLeader()
-  return fresh.lastContact > read.maxStale ? surface.read('default') : fresh
+  return fresh.lastContact > read.maxStale ? api.read('default') : fresh
 }
 
 function blockingRead<T>(call: EndpointCall, read: ReadOptions, storeRead: StoreRead<T>): Promise<Indexed<T>> {
-  const { surface } = call
-  const { cluster } = surface.identity
+  const { api } = call
+  const { cluster } = api.identity
   /** The version of the answer that the client has. */
   let known: string | undefined
   return waitForChange(call, read.wait, storeRead.topics, (over) => {
-    const found = storeRead.read(surface.view)
+    const found = storeRead.read(api.view)
     if (over) return found
     const version = storeRead.version?.(found.value)
     if (found.index === read.index) known = version
@@ -186,9 +186,9 @@ function blockingRead<T>(call: EndpointCall, read: ReadOptions, storeRead: Store
     // After a recovery the store may come from another history, in which what the client read at its index never happened.
     // A store that goes back within its history follows a server that is behind: the query blocks until it has caught up.
     // '': an agent that has just started learns its cluster's id, which is no change of clusters.
-    if (cluster !== '' && surface.identity.cluster !== cluster) return found
+    if (cluster !== '' && api.identity.cluster !== cluster) return found
     // Responses from an empty store have index 1.
-    return read.freshness !== 'stale' && Math.max(1, surface.view.index) < read.index ? found : undefined
+    return read.freshness !== 'stale' && Math.max(1, api.view.index) < read.index ? found : undefined
   })
 }
 
@@ -198,12 +198,12 @@ function blockingRead<T>(call: EndpointCall, read: ReadOptions, storeRead: Store
  * @throws ClientDisconnected; what `look` throws
  */
 export async function waitForChange<T>(
-  call: Pick<EndpointCall, 'services' | 'request'> & { surface: Pick<AgentSurface, 'waitForChange'> },
+  call: Pick<EndpointCall, 'services' | 'request'> & { api: Pick<AgentApi, 'waitForChange'> },
   wait: Millis,
   topics: Topic[],
   look: (over: boolean) => T | undefined,
 ): Promise<T> {
-  const { surface, services, request } = call
+  const { api, services, request } = call
   const { client } = request
   const deadline = services.clock.now() + wait + (services.random.fraction() * wait) / 16
   const { signal } = client
@@ -214,7 +214,7 @@ export async function waitForChange<T>(
     if (found !== undefined) return found
     if (first) client.onParked?.(deadline - wait)
     // In the same turn as `look`, so that no change is missed.
-    await surface.waitForChange(topics, Math.max(0, left), signal)
+    await api.waitForChange(topics, Math.max(0, left), signal)
     await services.wakeTurn?.()
   }
 }

@@ -420,8 +420,8 @@ export class NodeNetwork implements Network {
       clearTimeout(timer)
       const reason = socket.errored as NodeJS.ErrnoException | null
       if (channel === 'rpc' && reason !== null) this.#noteTlsRefusal(addressText(to), connection, reason)
-      const words = reason?.code === notAnAgentCode ? reason.message : 'the connection was closed without an answer'
-      for (const failed of connection.onNotAnAgent ?? []) this.#fail(failed, notAnAgentError(words))
+      const message = reason?.code === notAnAgentCode ? reason.message : 'the connection was closed without an answer'
+      for (const failed of connection.onNotAnAgent ?? []) this.#fail(failed, notAnAgentError(message))
       connection.onNotAnAgent = undefined
       this.#retired.delete(connection)
       // Otherwise a newer connection has replaced this one, and replies can still arrive there.
@@ -474,10 +474,16 @@ export class NodeNetwork implements Network {
   }
 
   #warnOfTls(to: Address, error: Error): void {
-    const words = tlsFailure(error)
-    if (words === undefined) return
+    const message = tlsFailure(error)
+    if (message === undefined) return
     const fields = { to: addressText(to) }
-    this.#logThrottle.warn(`tls ${fields.to} ${words}`, performance.now(), 'rpc', `no TLS connection: ${words}`, fields)
+    this.#logThrottle.warn(
+      `tls ${fields.to} ${message}`,
+      performance.now(),
+      'rpc',
+      `no TLS connection: ${message}`,
+      fields,
+    )
   }
 
   /** Closes a connection on which something other than a frame arrived. */
@@ -584,13 +590,13 @@ function remoteText({ remoteAddress: host, remotePort: port }: Socket): Apparent
 
 /** The error of a connection; those of TLS in words. */
 function failureOf({ connected, raw, socket }: Outgoing, error: Error): Error {
-  const words = socket === raw ? undefined : tlsFailure(error)
-  if (words === undefined) return error
-  return connected ? new Error(words, { cause: error }) : notConnectedError(words)
+  const message = socket === raw ? undefined : tlsFailure(error)
+  if (message === undefined) return error
+  return connected ? new Error(message, { cause: error }) : notConnectedError(message)
 }
 
-function notAnAgentError(words: string): Error {
-  return Object.assign(new Error(words), { code: notAnAgentCode })
+function notAnAgentError(message: string): Error {
+  return Object.assign(new Error(message), { code: notAnAgentCode })
 }
 
 /** Precedes the reason when a server closes a connection after the TLS handshake. As a frame length it would be too long. */

@@ -76,14 +76,14 @@ describe('an HTTP check', () => {
     const one = await recorded((url) => (url === '/' ? '/inside' : `http://localhost:${other.port}/first`))
     const headers = { Host: ['web.example'], Authorization: ['Bearer s'], Cookie: ['a=b'], 'X-Key': ['k'] }
     assert.equal((await ask(`http://127.0.0.1:${one.port}/`, { headers })).status, 'passing')
-    const told = ({ headers: { host, authorization, cookie, 'x-key': key } }: IncomingMessage) => [
+    const reported = ({ headers: { host, authorization, cookie, 'x-key': key } }: IncomingMessage) => [
       host,
       authorization,
       cookie,
       key,
     ]
-    assert.deepEqual(one.seen.map(told), Array(2).fill(['web.example', 'Bearer s', 'a=b', 'k']))
-    assert.deepEqual(other.seen.map(told), Array(2).fill([`localhost:${other.port}`, undefined, undefined, 'k']))
+    assert.deepEqual(one.seen.map(reported), Array(2).fill(['web.example', 'Bearer s', 'a=b', 'k']))
+    assert.deepEqual(other.seen.map(reported), Array(2).fill([`localhost:${other.port}`, undefined, undefined, 'k']))
   })
 
   it('keeps its secrets when the same host sends it to another port', async () => {

@@ -7,7 +7,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto'
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import type { SecureContext, SecureContextOptions } from 'node:tls'
-import { certificatesIn, keyFault, privateKeyIn } from '../certificates/pem.ts'
+import { certificatesIn, keyError, privateKeyIn } from '../certificates/pem.ts'
 import { BadRequest } from '../errors.ts'
 import { secureContextOf } from './node-certificate-authorities.ts'
 import type { TlsFiles, TlsIdentity, TlsSettings } from './tls-settings.ts'
@@ -107,7 +107,7 @@ function privateKey(pem: string, path: string) {
   try {
     return createPrivateKey(pem)
   } catch (error) {
-    throw pairError(`tls: failed to parse private key: ${keyFault(pem)} (${path})`, error)
+    throw pairError(`tls: failed to parse private key: ${keyError(pem)} (${path})`, error)
   }
 }
 

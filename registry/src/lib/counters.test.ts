@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import fc from 'fast-check'
-import { Histogram, Tally } from './counters.ts'
+import { Histogram, Summary } from './counters.ts'
 
 const spreadOf = (values: readonly number[]) => {
   const spread = new Histogram()
@@ -51,19 +51,19 @@ describe('a tally', () => {
   })
 
   it('many of the same are as if each had been added', () => {
-    const one = new Tally()
+    const one = new Summary()
     one.add(3, 4)
-    const four = new Tally()
+    const four = new Summary()
     for (const value of [3, 3, 3, 3]) four.add(value)
     assert.deepEqual([one.count, one.sum, one.interval], [four.count, four.sum, four.interval])
   })
 
   it('begins anew without forgetting how much it was', () => {
-    const tally = new Tally()
-    tally.add(5)
-    tally.startInterval()
-    assert.deepEqual([tally.count, tally.sum, tally.interval], [1, 5, undefined])
-    tally.add(7)
-    assert.deepEqual([tally.count, tally.sum, tally.interval?.count], [2, 12, 1])
+    const summary = new Summary()
+    summary.add(5)
+    summary.startInterval()
+    assert.deepEqual([summary.count, summary.sum, summary.interval], [1, 5, undefined])
+    summary.add(7)
+    assert.deepEqual([summary.count, summary.sum, summary.interval?.count], [2, 12, 1])
   })
 })

@@ -86,7 +86,7 @@ const leastPower = -10
 const steps = 43 * 8
 
 /** The number and the sum of all values since the start, and a histogram of the current interval. */
-export class Tally {
+export class Summary {
   #count = 0
   #sum = 0
   #running: Histogram | undefined
@@ -128,5 +128,5 @@ export type Metric = {
   | { type: 'gauge'; value: number }
   /** `total` counts since the start. */
   | { type: 'counter'; total: number }
-  | { type: 'sample'; tally: Tally }
+  | { type: 'sample'; summary: Summary }
 )

@@ -19,7 +19,7 @@ export function decodeTextFile(bytes: Uint8Array, file?: string): string {
   try {
     text = decoder.decode(bytes)
   } catch {
-    throw new BadRequest(`${where}not ${encoding.toUpperCase()}, ${describeFirstFault(bytes, encoding)}; ${remedy}`)
+    throw new BadRequest(`${where}not ${encoding.toUpperCase()}, ${describeFirstError(bytes, encoding)}; ${remedy}`)
   }
   const zero = text.indexOf('\0')
   if (zero >= 0) {
@@ -47,7 +47,7 @@ function encodingOf(bytes: Uint8Array): Encoding {
 }
 
 /** The position of the first invalid bytes, and the word before them. */
-function describeFirstFault(bytes: Uint8Array, encoding: Encoding): string {
+function describeFirstError(bytes: Uint8Array, encoding: Encoding): string {
   const begun = (length: number) =>
     new TextDecoder(encoding, { fatal: true, ignoreBOM: true }).decode(bytes.subarray(0, length), { stream: true })
   // Binary search for the longest valid prefix.

@@ -63,7 +63,7 @@ class Cluster {
   #act(agent: number, state: NotificationState, write: (next: NotificationState) => void): void {
     if (agent === this.mute) return
     const notifier = this.#agents[agent] as Notifier
-    const turn = { patience: ((agent - this.leader + 3) % 3) * 2 * pause, first: `host${this.leader}` }
+    const turn = { delay: ((agent - this.leader + 3) % 3) * 2 * pause, first: `host${this.leader}` }
     const next = notifier.next(this.#moment, state, turn)
     if (next !== undefined) {
       write(next)
@@ -97,14 +97,16 @@ describe('messages while leaders change', () => {
         if (contents.has(id)) repeated++
         contents.set(id, text)
       }
-      const told = [...contents.values()].flatMap((text) =>
+      const reported = [...contents.values()].flatMap((text) =>
         (JSON.parse(text) as NotificationMessage['news']).map(({ state, id }) => `${state} ${id}`),
       )
       // A problem that ends before its first message could be sent is reported only as over.
-      const missed = expected.filter((each) => !told.includes(each) && !told.includes(each.replace('new', 'over')))
+      const missed = expected.filter(
+        (each) => !reported.includes(each) && !reported.includes(each.replace('new', 'over')),
+      )
       assert.deepEqual(missed, [], `seed ${seed}`)
-      const once = told.filter((each) => each.endsWith('redis'))
-      assert.ok(once.length <= 2, `seed ${seed}: ${told}`)
+      const once = reported.filter((each) => each.endsWith('redis'))
+      assert.ok(once.length <= 2, `seed ${seed}: ${reported}`)
       const order = [...contents.keys()].map((id) => Number(id.slice(1)))
       assert.deepEqual(
         order,
@@ -121,7 +123,7 @@ describe('agents with another one before them that tells nothing', () => {
   it('take over after their patience, which counts once', () => {
     const sentAt: number[] = []
     const notifier = new Notifier({ node: 'host2', pause: () => pause, newId: () => `m${sentAt.length}` })
-    const turn = { patience: 60 * second, first: 'host0' }
+    const turn = { delay: 60 * second, first: 'host0' }
     let state: NotificationState = emptyState
     for (let now = 0; now < 600 * second; now += 2 * second) {
       const moment = { now, wall: now }
@@ -145,19 +147,19 @@ describe('agents that do not see the same', () => {
       (agent) => new Notifier({ node: `host${agent}`, pause: () => pause, newId: () => `m${agent}` }),
     )
     let state: NotificationState = emptyState
-    const told: string[] = []
+    const reported: string[] = []
     for (let now = 0; now < 36_000 * second; now += 2 * second) {
       for (const [at, notifier] of agents.entries()) {
         const moment = { now, wall: now }
         const problems = (seen[at] ?? []).map((id) => ({ id, status: 'critical' as const, title: id, detail: '' }))
         notifier.observe(moment, problems, () => false)
-        const next = notifier.next(moment, state, { patience: at * 2 * pause, first: 'host0' })
+        const next = notifier.next(moment, state, { delay: at * 2 * pause, first: 'host0' })
         if (next === undefined) continue
-        told.push(...next.messages.flatMap(({ news }) => news.map(({ state, id }) => `host${at}: ${state} ${id}`)))
+        reported.push(...next.messages.flatMap(({ news }) => news.map(({ state, id }) => `host${at}: ${state} ${id}`)))
         state = { ...next, messages: [] }
       }
     }
-    return told
+    return reported
   }
 
   it('do not contradict each other for ever', () => {

@@ -1,6 +1,6 @@
 /** A message in words: a title that fits a phone, and a text with a paragraph for each problem. */
 import type { Millis } from '../model.ts'
-import type { NotificationMessage, ProblemNews } from './notification-state.ts'
+import type { NotificationMessage, ProblemChange } from './notification-state.ts'
 
 interface MessageText {
   title: string
@@ -35,10 +35,10 @@ export function messageStatus({ news }: NotificationMessage): 'critical' | 'warn
 
 const things = (number: number) => (number === 1 ? '1 thing' : `${number} things`)
 /** The detail is left out once the problem is over: it described the problem when it was new. */
-const detailOf = ({ state, detail }: ProblemNews) => (state === 'over' ? '' : detail)
-const lineOf = ({ state, title }: ProblemNews) => (state === 'over' ? `Over: ${title}` : title)
+const detailOf = ({ state, detail }: ProblemChange) => (state === 'over' ? '' : detail)
+const lineOf = ({ state, title }: ProblemChange) => (state === 'over' ? `Over: ${title}` : title)
 
-function historyOf({ state, since, until = since, times }: ProblemNews): string {
+function historyOf({ state, since, until = since, times }: ProblemChange): string {
   const often = times > 1 ? `It came ${times} times.` : ''
   return state === 'over' ? `It lasted ${durationText(until - since)}. ${often}`.trim() : often
 }

@@ -16,7 +16,7 @@ export interface ReportedProblem {
   detail: string
 }
 
-export interface ProblemNews extends ReportedProblem {
+export interface ProblemChange extends ReportedProblem {
   state: 'new' | 'over'
   /** When the problem began. All times in this file are wall clock: the next leader has another monotonic clock. */
   since: Millis
@@ -32,7 +32,7 @@ export interface NotificationMessage {
   at: Millis
   /** The agent that created the message. */
   by: string
-  news: ProblemNews[]
+  news: ProblemChange[]
   /** The number of news items that did not fit. */
   more?: number
 }
@@ -64,7 +64,10 @@ export function parseState(text: string | undefined): NotificationState {
       Array.isArray(messages) &&
       messages.every(
         (each) =>
-          typeof each?.id === 'string' && isTime(each.at) && Array.isArray(each.news) && each.news.every(isNews),
+          typeof each?.id === 'string' &&
+          isTime(each.at) &&
+          Array.isArray(each.news) &&
+          each.news.every(isProblemChange),
       )
     return isValid ? { open, messages } : emptyState
   } catch {
@@ -72,7 +75,7 @@ export function parseState(text: string | undefined): NotificationState {
   }
 }
 
-function isNews(news: Partial<ProblemNews> | null): boolean {
+function isProblemChange(news: Partial<ProblemChange> | null): boolean {
   const texts = [news?.id, news?.title, news?.detail, news?.state, news?.status]
   const isOver = news?.until !== undefined
   return texts.every((each) => typeof each === 'string') && isTime(news?.since) && (!isOver || isTime(news?.until))

@@ -5,7 +5,7 @@
  * Has no clock and no network: its owner calls it, writes and sends. `problem-history.ts` decides what is news.
  */
 import type { Millis } from '../model.ts'
-import type { NotificationMessage, NotificationState, ProblemNews, ReportedProblem } from './notification-state.ts'
+import type { NotificationMessage, NotificationState, ProblemChange, ReportedProblem } from './notification-state.ts'
 import { type Moment, ProblemHistory, type Turn } from './problem-history.ts'
 
 interface NotifierOptions {
@@ -16,11 +16,11 @@ interface NotifierOptions {
   newId(): string
 }
 
-const firstInTurn: Turn = { patience: 0 }
+const firstInTurn: Turn = { delay: 0 }
 
 /** The pauses between attempts to send a message; the longest one is repeated. */
 const retryPauses: readonly Millis[] = [5_000, 15_000, 30_000, 60_000, 120_000, 300_000, 600_000]
-const newsMax = 40
+const changesMax = 40
 
 export class Notifier {
   readonly #options: NotifierOptions
@@ -58,7 +58,7 @@ export class Notifier {
     }
     // The first message may be on its way.
     const last = messages.length > 1 ? messages.pop() : undefined
-    messages.push(withNews(last ?? { id: newId(), at: moment.wall, by: node, news: [] }, news))
+    messages.push(withChanges(last ?? { id: newId(), at: moment.wall, by: node, news: [] }, news))
     return { open, messages }
   }
 
@@ -66,13 +66,13 @@ export class Notifier {
   due(
     { now }: Moment,
     { messages: [message] }: NotificationState,
-    { patience }: Turn = firstInTurn,
+    { delay }: Turn = firstInTurn,
   ): NotificationMessage | undefined {
     if (message === undefined || message.id === this.#delivered) return undefined
     if (this.#waiting.id !== message.id) this.#waiting = { id: message.id, since: now }
     // This agent's own message has already waited before it was created.
-    const isPatient = message.by !== this.#options.node && now - this.#waiting.since < patience
-    return isPatient || now < this.#retryAt ? undefined : message
+    const isInGracePeriod = message.by !== this.#options.node && now - this.#waiting.since < delay
+    return isInGracePeriod || now < this.#retryAt ? undefined : message
   }
 
   /**
@@ -100,7 +100,7 @@ export class Notifier {
 }
 
 /** Adds news to a message that waits. The last news of each problem replaces the earlier ones. */
-function withNews(message: NotificationMessage, news: readonly ProblemNews[]): NotificationMessage {
+function withChanges(message: NotificationMessage, news: readonly ProblemChange[]): NotificationMessage {
   const all = new Map(message.news.map((each) => [each.id, each]))
   for (const each of news) {
     const before = all.get(each.id)
@@ -108,6 +108,6 @@ function withNews(message: NotificationMessage, news: readonly ProblemNews[]): N
     all.set(each.id, { ...each, since: before?.since ?? each.since, times })
   }
   const kept = [...all.values()]
-  const more = (message.more ?? 0) + Math.max(0, kept.length - newsMax)
-  return { ...message, news: kept.slice(0, newsMax), ...(more > 0 && { more }) }
+  const more = (message.more ?? 0) + Math.max(0, kept.length - changesMax)
+  return { ...message, news: kept.slice(0, changesMax), ...(more > 0 && { more }) }
 }

@@ -5,7 +5,7 @@
  * Every agent that may send messages keeps this history, so a new leader knows how long each problem has lasted.
  */
 import type { Millis } from '../model.ts'
-import type { NotificationState, ProblemNews, ReportedProblem } from './notification-state.ts'
+import type { NotificationState, ProblemChange, ReportedProblem } from './notification-state.ts'
 
 export interface Moment {
   now: Millis
@@ -32,7 +32,7 @@ interface Episode {
   /** Its end was reported. */
   isOver: boolean
   /** Whether the cluster had reported the problem, at the last comparison. */
-  wasTold: boolean
+  wasReported: boolean
   /** Another agent does not see the problem, and has reported it as over. */
   isDisputed: boolean
 }
@@ -40,11 +40,11 @@ interface Episode {
 /** An agent's place among the senders, and which problems it may report. */
 export interface Turn {
   /** How much longer this agent waits than the first one in turn, which may have no receiver or not reach it. */
-  patience: Millis
+  delay: Millis
   /** The first agent in turn. As long as it is the first, it also ends the problems that it has reported. */
   first?: string
   /** Whether this agent may report a new problem. Default: all. */
-  mayTell?: (id: string) => boolean
+  mayReport?: (id: string) => boolean
 }
 
 /** A problem that appears this many times within a short time is reported, although each was short. */
@@ -101,32 +101,34 @@ export class ProblemHistory {
     { now, wall }: Moment,
     open: NotificationState['open'],
     pause: Millis,
-    { patience, first, mayTell = () => true }: Turn,
-  ): ProblemNews[] {
+    { delay, first, mayReport = () => true }: Turn,
+  ): ProblemChange[] {
     this.#compare(now, open)
-    const due: ProblemNews[] = []
+    const due: ProblemChange[] = []
     /** These are added when a message is sent anyway. */
-    const soon: ProblemNews[] = []
+    const soon: ProblemChange[] = []
     for (const [id, episode] of this.#episodes) {
-      const told = Object.hasOwn(open, id) ? open[id] : undefined
+      const reported = Object.hasOwn(open, id) ? open[id] : undefined
       const { isListed, isThere, changed, statusSince, comings, isDisputed } = episode
-      if (isListed && mayTell(id) && isNewTo(told, episode)) {
-        if (isDisputed && patience > 0) continue
-        const lasted = now - (told === undefined ? changed : statusSince) - patience
-        const isFlapping = told === undefined && comings >= flapping && now - episode.since >= pause + patience
-        if (lasted >= pause || isFlapping) due.push(newsOf(episode))
-        else if (lasted >= pause / 2) soon.push(newsOf(episode))
-      } else if (told !== undefined && !isThere) {
-        if (patience > 0 && told.by === first) continue
+      if (isListed && mayReport(id) && isNewTo(reported, episode)) {
+        if (isDisputed && delay > 0) continue
+        const lasted = now - (reported === undefined ? changed : statusSince) - delay
+        const isFlapping = reported === undefined && comings >= flapping && now - episode.since >= pause + delay
+        if (lasted >= pause || isFlapping) due.push(changeOf(episode))
+        else if (lasted >= pause / 2) soon.push(changeOf(episode))
+      } else if (reported !== undefined && !isThere) {
+        if (delay > 0 && reported.by === first) continue
         const gone = now - changed
         // The clock may have been changed since. The agent that reported the problem knows better.
         const until =
-          told.since === episode.sinceWall ? told.since + changed - episode.since : Math.max(told.since, wall - gone)
-        const news = { ...newsOf(episode), state: 'over' as const, since: told.since, until }
-        const waited = gone - (told.by === this.#node ? 0 : patience)
+          reported.since === episode.sinceWall
+            ? reported.since + changed - episode.since
+            : Math.max(reported.since, wall - gone)
+        const news = { ...changeOf(episode), state: 'over' as const, since: reported.since, until }
+        const waited = gone - (reported.by === this.#node ? 0 : delay)
         if (waited >= calm(episode, pause)) due.push(news)
         else if (waited >= calm(episode, pause) / 2) soon.push(news)
-      } else if (told === undefined && !isThere && now - changed >= (episode.ends === 0 ? pause : calmMax)) {
+      } else if (reported === undefined && !isThere && now - changed >= (episode.ends === 0 ? pause : calmMax)) {
         this.#episodes.delete(id)
       }
     }
@@ -136,20 +138,20 @@ export class ProblemHistory {
   /** Updates the history from the problems that this or another agent has reported. */
   #compare(now: Millis, open: NotificationState['open']): void {
     for (const [id, episode] of this.#episodes) {
-      const isTold = Object.hasOwn(open, id)
-      if (episode.wasTold && !isTold) {
+      const isReported = Object.hasOwn(open, id)
+      if (episode.wasReported && !isReported) {
         episode.ends++
         episode.isOver = !episode.isThere
         episode.isDisputed = episode.isThere
         episode.comings = 1
       }
-      episode.wasTold = isTold
+      episode.wasReported = isReported
     }
     for (const [id, { since, status, title, detail }] of Object.entries(open)) {
       if (this.#episodes.has(id)) continue
       // This agent has never seen it, so it may be over.
       this.#begin(now, since, { id, status, title, detail }, 0)
-      const absent = { isThere: false, isListed: false, comings: 0, wasTold: true }
+      const absent = { isThere: false, isListed: false, comings: 0, wasReported: true }
       Object.assign(this.#episodes.get(id) as Episode, absent)
     }
   }
@@ -157,17 +159,17 @@ export class ProblemHistory {
   #begin(now: Millis, wall: Millis, problem: ReportedProblem, ends: number): void {
     this.#episodes.set(problem.id, {
       ...{ problem, since: now, sinceWall: wall, isThere: true, isListed: true },
-      ...{ changed: now, statusSince: now, comings: 1, ends, isOver: false, wasTold: false, isDisputed: false },
+      ...{ changed: now, statusSince: now, comings: 1, ends, isOver: false, wasReported: false, isDisputed: false },
     })
   }
 }
 
 /** Whether the problem was not reported yet, or has become worse since. */
-const isNewTo = (told: { status: string } | undefined, { problem }: Episode) =>
-  told === undefined || (told.status === 'warning' && problem.status === 'critical')
+const isNewTo = (reported: { status: string } | undefined, { problem }: Episode) =>
+  reported === undefined || (reported.status === 'warning' && problem.status === 'critical')
 
 const calm = ({ ends }: Episode, pause: Millis) => Math.min(Math.max(calmMax, pause), pause * 2 ** ends)
 
-function newsOf({ problem, sinceWall, comings }: Episode): ProblemNews {
+function changeOf({ problem, sinceWall, comings }: Episode): ProblemChange {
   return { ...problem, state: 'new', since: sinceWall, times: comings }
 }

@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
-import type { NotificationMessage, ProblemNews } from './notification-state.ts'
+import type { NotificationMessage, ProblemChange } from './notification-state.ts'
 import { webhookPayload } from './webhook-formats.ts'
 
 const minute = 60_000
 const at = Date.UTC(2026, 10, 22, 10)
 const sender = { node: 'host1', datacenter: 'dc1' }
-const news = (more: Partial<ProblemNews> = {}): ProblemNews => ({
+const news = (more: Partial<ProblemChange> = {}): ProblemChange => ({
   ...{ id: 'dead/services/redis', state: 'new', status: 'critical', title: 'redis does not answer' },
   ...{ detail: 'Its only instance, on host1, fails its check "docker".', since: at - minute, times: 1 },
   ...more,
 })
-const message = (...all: ProblemNews[]): NotificationMessage => ({ id: '7c9e', at, by: 'host1', news: all })
+const message = (...all: ProblemChange[]): NotificationMessage => ({ id: '7c9e', at, by: 'host1', news: all })
 const over = news({ state: 'over', until: at + 13 * minute, times: 3 })
 
 describe('formats of messages', () => {

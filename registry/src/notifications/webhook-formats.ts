@@ -1,7 +1,7 @@
 /** Messages as receivers take them: our JSON, the headers and text of ntfy, and the JSON of Slack and its relatives. */
 import { rfc3339Time } from '../formats/go-time.ts'
 import { messageStatus, messageText } from './message-text.ts'
-import type { NotificationMessage, ProblemNews } from './notification-state.ts'
+import type { NotificationMessage, ProblemChange } from './notification-state.ts'
 
 export const webhookFormats = ['json', 'ntfy', 'slack'] as const
 export type WebhookFormat = (typeof webhookFormats)[number]
@@ -64,7 +64,7 @@ function jsonShape(message: NotificationMessage, { node, datacenter }: MessageSe
   }
 }
 
-function problemShape({ id, state, status, title, detail, since, until, times }: ProblemNews) {
+function problemShape({ id, state, status, title, detail, since, until, times }: ProblemChange) {
   return {
     ID: id,
     State: state,

@@ -809,10 +809,10 @@ export class Raft {
   /** Emits an event for each configuration that was appended or committed since the last call. */
   #reportConfigurations(): void {
     const { latest, latestIndex, committed, committedIndex } = this.#log.configurations
-    const tell = (configuration: Configuration, index: Index, isCommitted: boolean) =>
+    const report = (configuration: Configuration, index: Index, isCommitted: boolean) =>
       this.#outbox.events.push({ type: 'configuration', configuration, index, committed: isCommitted })
-    if (latest !== this.#reportedConfigurations.latest && latest !== committed) tell(latest, latestIndex, false)
-    if (committed !== this.#reportedConfigurations.committed) tell(committed, committedIndex, true)
+    if (latest !== this.#reportedConfigurations.latest && latest !== committed) report(latest, latestIndex, false)
+    if (committed !== this.#reportedConfigurations.committed) report(committed, committedIndex, true)
     this.#reportedConfigurations = { latest, committed }
   }
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { SimulatedDisk } from '../../test/sim/disk.ts'
 import { Random } from '../io/random.ts'
-import { Tally } from '../lib/counters.ts'
+import { Summary } from '../lib/counters.ts'
 import type { Entry } from '../raft/message.ts'
 import { Applier } from './applier.ts'
 import { SnapshotStore } from './snapshot-store.ts'
@@ -30,7 +30,7 @@ async function applier() {
   const snapshots = await SnapshotStore.open(new SimulatedDisk(new Random(1)).open(), 'raft/snapshots')
   const one = new Applier(
     { clock: { now: () => now, wall: () => 0 }, turn: () => new Promise((resolve) => turns.push(resolve)) },
-    { machine, snapshots, start: undefined, measured: new Tally() },
+    { machine, snapshots, start: undefined, measured: new Summary() },
     {
       decodedCommand: () => undefined,
       applied: () => {},

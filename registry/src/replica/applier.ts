@@ -8,7 +8,7 @@
 import { assert, Corrupt } from '../errors.ts'
 import type { Io } from '../io/io.ts'
 import { TimeSlice } from '../io/time-slice.ts'
-import type { Tally } from '../lib/counters.ts'
+import type { Summary } from '../lib/counters.ts'
 import type { Index, Millis, Term } from '../model.ts'
 import type { Entry, SnapshotMark } from '../raft/message.ts'
 import type { SnapshotStore } from './snapshot-store.ts'
@@ -49,7 +49,7 @@ export class Applier {
   readonly #machine: StateMachine
   readonly #snapshots: SnapshotStore
   /** The time to apply each batch of entries. */
-  readonly #measured: Tally
+  readonly #measured: Summary
   readonly #callbacks: ApplierCallbacks
   #work: Work[] = []
   /** A snapshot is being restored, or the event loop has its turn between two slices. */
@@ -65,7 +65,7 @@ export class Applier {
       snapshots,
       start,
       measured,
-    }: { machine: StateMachine; snapshots: SnapshotStore; start: SnapshotMark | undefined; measured: Tally },
+    }: { machine: StateMachine; snapshots: SnapshotStore; start: SnapshotMark | undefined; measured: Summary },
     callbacks: ApplierCallbacks,
   ) {
     this.#io = io

@@ -36,8 +36,8 @@ export class ClusterFilter {
     if (!this.#foreign.has(known)) {
       if (this.#foreign.size >= foreignMax) this.#foreign.clear()
       this.#foreign.add(known)
-      const words = `server ${address} (${from}) is of cluster ${cluster}, not of ours: it is not listened to`
-      log('warn', 'raft', words, { cluster: ours })
+      const message = `server ${address} (${from}) is of cluster ${cluster}, not of ours: it is not listened to`
+      log('warn', 'raft', message, { cluster: ours })
     }
     return true
   }

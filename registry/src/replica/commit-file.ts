@@ -17,7 +17,7 @@ import { TooNew } from '../errors.ts'
 import type { Disk } from '../io/io.ts'
 import type { Index, Millis, Term } from '../model.ts'
 import type { Raft } from '../raft/raft.ts'
-import { isNoRoom } from './disk-errors.ts'
+import { isNoSpace } from './disk-errors.ts'
 import { logIdLength } from './wal-records.ts'
 
 export const commitFilePath = 'raft/commit'
@@ -143,7 +143,7 @@ export class CommitFileWriter {
       (error) => {
         this.#underWay = undefined
         // The old contents stay valid, and the next attempt may succeed.
-        if (!isNoRoom(error)) this.#failed(error)
+        if (!isNoSpace(error)) this.#failed(error)
       },
     )
   }

@@ -13,7 +13,7 @@ const advice: Record<string, string> = {
 }
 
 /** The disk is full. Nothing was written, and the same write can be repeated later. */
-export class NoRoom extends Error {
+export class NoSpace extends Error {
   override name = 'NoRoom'
   readonly code: string
   constructor(cause: NodeJS.ErrnoException) {
@@ -22,18 +22,18 @@ export class NoRoom extends Error {
   }
 }
 
-export function isNoRoom(error: unknown): error is NodeJS.ErrnoException {
+export function isNoSpace(error: unknown): error is NodeJS.ErrnoException {
   const { code } = (error ?? {}) as NodeJS.ErrnoException
   return code === 'ENOSPC' || code === 'EDQUOT'
 }
 
 /**
- * Turns the error of a write to a full disk into `NoRoom`. Not for a sync: data that a sync fails to save is lost.
+ * Turns the error of a write to a full disk into `NoSpace`. Not for a sync: data that a sync fails to save is lost.
  * @throws NoRoom
  */
-export function asNoRoom<T>(act: Promise<T>): Promise<T> {
+export function asNoSpace<T>(act: Promise<T>): Promise<T> {
   return act.catch((error) => {
-    throw isNoRoom(error) ? new NoRoom(error) : error
+    throw isNoSpace(error) ? new NoSpace(error) : error
   })
 }
 
@@ -41,8 +41,8 @@ export function asNoRoom<T>(act: Promise<T>): Promise<T> {
 export function withAdvice(error: unknown): Error {
   if (!(error instanceof Error)) return new Error(String(error))
   const { code } = error as NodeJS.ErrnoException
-  const words = code === undefined ? undefined : advice[code]
-  return words === undefined
+  const message = code === undefined ? undefined : advice[code]
+  return message === undefined
     ? error
-    : Object.assign(new Error(`${words} (${error.message})`, { cause: error }), { code })
+    : Object.assign(new Error(`${message} (${error.message})`, { cause: error }), { code })
 }

@@ -82,9 +82,9 @@ export class FullDisk {
     if (wal.full === this.#isFull) return
     this.#isFull = wal.full
     if (wal.full) {
-      const words =
+      const message =
         'the disk of the data directory is full: make room there. Reads and DNS go on; writing is tried again'
-      log('error', 'raft', `${words} every second`)
+      log('error', 'raft', `${message} every second`)
       return
     }
     log('info', 'raft', 'there is room on the disk of the data directory again')

@@ -5,7 +5,7 @@ import { assertMentions, mentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { bytes, cluster, settled, until } from '../../test/sim/replicas.ts'
 import { Corrupt, TooNew } from '../errors.ts'
-import { newestLevel } from '../format-versions.ts'
+import { newestFormat } from '../format-versions.ts'
 import { CommitFile, commitFilePath } from './commit-file.ts'
 
 const errorsIn = (lines: readonly string[]) => lines.flatMap((line) => line.split('[error] raft: ')[1] ?? [])
@@ -102,14 +102,14 @@ describe('a replica and its disk', () => {
       const { disk } = world.nodes.get('a')!
       const [file] = disk.files().filter((name) => name.endsWith('.snapshot'))
       const newer = disk.peek(file!)!
-      newer[6] = String(newestLevel + 1).charCodeAt(0)
+      newer[6] = String(newestFormat + 1).charCodeAt(0)
       const end = 12 + newer.readUInt32BE(8)
       newer.writeUInt32BE(crc32(newer.subarray(0, end)), end)
       disk.poke(file!, newer)
       nodes.start('a')
       await until(world, () => nodes.broken.has('a'))
       assert.ok(nodes.broken.get('a') instanceof TooNew)
-      assertMentions(nodes.broken.get('a'), file!, newestLevel + 1, newestLevel)
+      assertMentions(nodes.broken.get('a'), file!, newestFormat + 1, newestFormat)
       assert.deepEqual(disk.peek(file!), newer)
     })
 

@@ -191,8 +191,8 @@ const described = (servers: readonly Server[]) =>
 
 /** The id of the recovered cluster: a UUID that every recovered server computes alike. */
 function successor(cluster: string, servers: readonly Server[]): string {
-  const told = `${cluster}\n${described(servers)}`
-  const digits = [0, 1].map((half) => fnv1a(`${half}\n${told}`).toString(16).padStart(16, '0')).join('')
+  const reported = `${cluster}\n${described(servers)}`
+  const digits = [0, 1].map((half) => fnv1a(`${half}\n${reported}`).toString(16).padStart(16, '0')).join('')
   return [digits.slice(0, 8), digits.slice(8, 12), digits.slice(12, 16), digits.slice(16, 20), digits.slice(20)].join(
     '-',
   )

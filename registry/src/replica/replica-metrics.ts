@@ -1,19 +1,19 @@
 /** The measurements of a replica; `agent/metrics/agent-metrics.ts` reads them. */
 
-import { Tally } from '../lib/counters.ts'
+import { Summary } from '../lib/counters.ts'
 import type { Index, Millis } from '../model.ts'
 import type { RaftEvent, Role } from '../raft/message.ts'
 
 export class ReplicaMetrics {
   /** The time from the proposal of an entry by this leader to its commit. */
-  readonly commit = new Tally()
+  readonly commit = new Summary()
   /** The time to save a batch, as leader and as follower. */
-  readonly save = { leader: new Tally(), follower: new Tally() }
+  readonly save = { leader: new Summary(), follower: new Summary() }
   /** The time to apply a slice of committed entries. */
-  readonly apply = new Tally()
+  readonly apply = new Summary()
   /** Leader: the time since each other server last answered, sampled periodically. */
-  readonly contact = new Tally()
-  readonly snapshot = new Tally()
+  readonly contact = new Summary()
+  readonly snapshot = new Summary()
   /** The number of entries proposed by this leader. */
   proposals = 0
   /** The number of reads for which this leader asked a majority. */

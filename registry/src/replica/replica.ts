@@ -37,7 +37,7 @@ import { Applier } from './applier.ts'
 import { batchOf } from './batch-size.ts'
 import { ClusterFilter } from './cluster-filter.ts'
 import { CommitFileWriter } from './commit-file.ts'
-import { NoRoom, withAdvice } from './disk-errors.ts'
+import { NoSpace, withAdvice } from './disk-errors.ts'
 import { decodeFrame, encodeFrame, type FrameHeader, type ReplicaFrame } from './frames.ts'
 import { FullDisk } from './full-disk.ts'
 import { logEvent, logFollower } from './log-events.ts'
@@ -90,7 +90,7 @@ export class Replica {
   #toSave: Ready[] = []
   #save: { since: Millis; done: Promise<void> } | undefined
   /** A check for free space comes before the next save: a busy disk may leave no pause between two saves. */
-  #isRoomCheckDue = false
+  #isSpaceCheckDue = false
   #contactsMeasuredAt: Millis = Number.NEGATIVE_INFINITY
   #savedWaiters: Waiter<void>[] = []
   readonly #applier: Applier
@@ -447,7 +447,7 @@ export class Replica {
       if (this.#outcomesUntil !== undefined && now >= this.#outcomesUntil) this.#rejectUnknownOutcomes()
       this.#pendingProposals.tick(() => new LeadershipLost(uncommitted))
       this.#commitFile.tick(now)
-      if (this.#fullDisk.tick(now)) this.#isRoomCheckDue = true
+      if (this.#fullDisk.tick(now)) this.#isSpaceCheckDue = true
       this.#logThrottle.tick(now)
       if (now - this.#contactsMeasuredAt >= contactInterval) this.#measureContacts(now)
     })
@@ -564,8 +564,8 @@ export class Replica {
 
   #beginSave(now: Millis): void {
     if (this.#save !== undefined) return
-    if (this.#isRoomCheckDue) {
-      this.#lookForRoom(now)
+    if (this.#isSpaceCheckDue) {
+      this.#checkFreeSpace(now)
       return
     }
     if (this.#toSave.length === 0) {
@@ -598,15 +598,15 @@ export class Replica {
         await this.#wal.save(records)
         return true
       } catch (error) {
-        if (!(error instanceof NoRoom)) throw error
+        if (!(error instanceof NoSpace)) throw error
       }
       if (this.#stopping !== undefined) return false
       await this.#fullDisk.waitForRetry()
     }
   }
 
-  #lookForRoom(now: Millis): void {
-    this.#isRoomCheckDue = false
+  #checkFreeSpace(now: Millis): void {
+    this.#isSpaceCheckDue = false
     const ended = () => {
       this.#save = undefined
       this.#turn()
@@ -615,7 +615,7 @@ export class Replica {
       this.#save = undefined
       this.#halt(error)
     }
-    this.#save = { since: now, done: this.#wal.lookForRoom().then(ended, failed) }
+    this.#save = { since: now, done: this.#wal.checkFreeSpace().then(ended, failed) }
   }
 
   #onSaved(batch: readonly Ready[]): void {
@@ -754,15 +754,15 @@ export class Replica {
   #notifySubscribers(): void {
     const { role, term, leader, commit, lastIndex } = this.#raft
     const applied = this.#applier.index
-    const told = this.#reported
+    const reported = this.#reported
     if (
-      told !== undefined &&
-      told.applied === applied &&
-      told.commit === commit &&
-      told.lastIndex === lastIndex &&
-      told.term === term &&
-      told.role === role &&
-      told.leader === leader
+      reported !== undefined &&
+      reported.applied === applied &&
+      reported.commit === commit &&
+      reported.lastIndex === lastIndex &&
+      reported.term === term &&
+      reported.role === role &&
+      reported.leader === leader
     ) {
       return
     }

@@ -5,7 +5,7 @@
  * quarantined.
  */
 import { Corrupt, TooNew } from '../errors.ts'
-import { firstLevel, newestLevel } from '../format-versions.ts'
+import { firstFormat, newestFormat } from '../format-versions.ts'
 import type { Disk, Io } from '../io/io.ts'
 import type { Index } from '../model.ts'
 import type { Entry, HardState, SnapshotMark } from '../raft/message.ts'
@@ -33,11 +33,11 @@ interface RestoredReplica {
  * @param build the version of Rollcall that used it last, if known
  * @throws TooNew for a log that only a newer build understands
  */
-export async function expectKnownLevel(disk: Disk, build: string | undefined): Promise<void> {
+export async function expectKnownFormat(disk: Disk, build: string | undefined): Promise<void> {
   for (const name of await disk.list(walFolder)) {
     const file = `${walFolder}/${name}`
     const level = decodeSegmentHeader((await disk.read(file, 0, segmentHeaderLength)) ?? new Uint8Array())?.level
-    if (level !== undefined && level > newestLevel) throw new TooNew(file, level, newestLevel, build)
+    if (level !== undefined && level > newestFormat) throw new TooNew(file, level, newestFormat, build)
   }
 }
 
@@ -48,7 +48,7 @@ export async function restoreFromDisk(
   options: Partial<WalOptions>,
 ): Promise<RestoredReplica> {
   if ((await io.disk.list(walFolder)).length === 0) await syncLogFolders(io.disk)
-  const snapshots = await SnapshotStore.open(io.disk, snapshotFolder, machine.levelMax)
+  const snapshots = await SnapshotStore.open(io.disk, snapshotFolder, machine.formatMax)
   const newest = snapshots.newest
   const mark = newest?.mark
   const end = mark?.index ?? 0
@@ -57,11 +57,13 @@ export async function restoreFromDisk(
     ...options,
     covered: end,
     logId: commitFile.logId,
-    levelMax: machine.levelMax,
-    levelOf: (record) => {
+    formatMax: machine.formatMax,
+    formatOf: (record) => {
       const { type } = record
-      if (type === 'restart') return snapshots.find(record)?.level ?? firstLevel
-      return (type === 'entry' && record.entry.kind === 'command' && machine.levelOf?.(record.entry.data)) || firstLevel
+      if (type === 'restart') return snapshots.find(record)?.level ?? firstFormat
+      return (
+        (type === 'entry' && record.entry.kind === 'command' && machine.formatOf?.(record.entry.data)) || firstFormat
+      )
     },
     // On an error the files stay unchanged: an expert may be able to recover more from them.
     expect: (entries, start) => {
@@ -82,8 +84,8 @@ export async function restoreFromDisk(
     io.log('info', 'raft', 'cut off a write that a crash had interrupted', { bytes: recovered.tornBytes })
   }
   if (commitFile.damaged) {
-    const words = 'nothing is lost, it only repeats what the log and the others know'
-    io.log('warn', 'raft', `${commitFilePath} is damaged; ${words}`)
+    const message = 'nothing is lost, it only repeats what the log and the others know'
+    io.log('warn', 'raft', `${commitFilePath} is damaged; ${message}`)
   }
   const records: WalRecord[] = []
   let hardState = recovered.hardState ?? { term: 0, vote: '' }

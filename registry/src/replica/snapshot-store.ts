@@ -13,18 +13,18 @@
  */
 import { crc32 } from 'node:zlib'
 import { Corrupt, TooNew } from '../errors.ts'
-import { firstLevel, type Level, newestLevel } from '../format-versions.ts'
+import { type FormatVersion, firstFormat, newestFormat } from '../format-versions.ts'
 import type { Disk } from '../io/io.ts'
 import type { Index } from '../model.ts'
 import { decodeSnapshotMark, encodeSnapshotMark } from '../raft/codec.ts'
 import type { SnapshotMark } from '../raft/message.ts'
-import { asNoRoom } from './disk-errors.ts'
+import { asNoSpace } from './disk-errors.ts'
 import { quarantine } from './quarantine.ts'
 import type { StateMachine } from './state-machine.ts'
 
 /** The 0 is replaced by the digit of the level. */
 const magic = Buffer.from('\x89SNAPv0\n', 'latin1')
-const levelAt = 6
+const formatOffset = 6
 const chunkMax = 256 * 1024 * 1024
 const kept = 2
 /** The size of a write: many small chunks do not cause many writes. */
@@ -35,29 +35,29 @@ const readBytes = 256 * 1024
 export interface SnapshotFile {
   file: string
   mark: SnapshotMark
-  level: Level
+  level: FormatVersion
   size: number
 }
 
 export class SnapshotStore {
   readonly #disk: Disk
   readonly #folder: string
-  readonly #levelMax: Level
+  readonly #formatMax: FormatVersion
   /** Newest first; each was complete when it was opened or written. */
   #files: SnapshotFile[] = []
   /** Files that failed verification, with the reason, and the index from the file name. */
   readonly damaged: { file: string; index: Index; reason: string }[] = []
   #temporary = 0
 
-  private constructor(disk: Disk, folder: string, levelMax: Level) {
+  private constructor(disk: Disk, folder: string, formatMax: FormatVersion) {
     this.#disk = disk
     this.#folder = folder
-    this.#levelMax = levelMax
+    this.#formatMax = formatMax
   }
 
   /** Opens the folder and removes unfinished files. Damaged files stay there until the caller quarantines them. */
-  static async open(disk: Disk, folder: string, levelMax = newestLevel): Promise<SnapshotStore> {
-    const snapshots = new SnapshotStore(disk, folder, levelMax)
+  static async open(disk: Disk, folder: string, formatMax = newestFormat): Promise<SnapshotStore> {
+    const snapshots = new SnapshotStore(disk, folder, formatMax)
     for (const name of await disk.list(folder)) {
       const file = `${folder}/${name}`
       if (name.endsWith('.part')) {
@@ -93,7 +93,7 @@ export class SnapshotStore {
    * lazily.
    * @param level the level of the log
    */
-  async write(mark: SnapshotMark, chunks: Iterable<Uint8Array>, level = firstLevel): Promise<SnapshotFile> {
+  async write(mark: SnapshotMark, chunks: Iterable<Uint8Array>, level = firstFormat): Promise<SnapshotFile> {
     const temporary = this.temporaryFile()
     let at = 0
     let pieces: Uint8Array[] = []
@@ -220,7 +220,7 @@ export class SnapshotStore {
     const name = `${String(mark.index).padStart(16, '0')}-${mark.term}.snapshot`
     const file = `${this.#folder}/${name}`
     await this.#disk.sync(temporary)
-    await asNoRoom(this.#disk.rename(temporary, file))
+    await asNoSpace(this.#disk.rename(temporary, file))
     await this.#disk.syncFolder(this.#folder)
     const one = { file, mark, level, size }
     this.#files = [one, ...this.#files.filter((other) => other.file !== file)]
@@ -255,16 +255,16 @@ export class SnapshotStore {
     }
     const start = await take(magic.length + 4, 'its header')
     const given = Buffer.from(start.subarray(0, magic.length))
-    const level = given[levelAt]! - magic[levelAt]!
-    given[levelAt] = magic[levelAt]!
-    if (!given.equals(magic) || level < firstLevel) {
+    const level = given[formatOffset]! - magic[formatOffset]!
+    given[formatOffset] = magic[formatOffset]!
+    if (!given.equals(magic) || level < firstFormat) {
       throw new Corrupt(`${file}: expected a snapshot at offset 0`)
     }
     const markLength = start.readUInt32BE(magic.length)
     if (markLength > 1024 * 1024) throw new Corrupt(`${file}: its header at offset 0 fails its checksum`)
     const markBytes = await take(markLength, 'its header')
     await check('its header')
-    if (level > this.#levelMax) throw new TooNew(file, level, this.#levelMax)
+    if (level > this.#formatMax) throw new TooNew(file, level, this.#formatMax)
     const mark = decodeSnapshotMark(markBytes)
     for (let count = 0; ; count++) {
       const length = (await take(4, `chunk ${count}`)).readUInt32BE(0)
@@ -282,10 +282,10 @@ export class SnapshotStore {
   }
 }
 
-function header(mark: SnapshotMark, level: Level): Uint8Array {
+function header(mark: SnapshotMark, level: FormatVersion): Uint8Array {
   const bytes = encodeSnapshotMark(mark)
   const start = Buffer.from(magic)
-  start[levelAt]! += level
+  start[formatOffset]! += level
   return Buffer.concat([start, word(bytes.length), bytes])
 }
 

@@ -7,7 +7,7 @@ import { Corrupt } from '../errors.ts'
 import type { Disk } from '../io/io.ts'
 import type { Index, Millis } from '../model.ts'
 import type { ServerId } from '../raft/message.ts'
-import { asNoRoom, NoRoom } from './disk-errors.ts'
+import { asNoSpace, NoSpace } from './disk-errors.ts'
 import type { ReplicaFrame, SnapshotMessage } from './frames.ts'
 import type { SnapshotFile, SnapshotStore } from './snapshot-store.ts'
 
@@ -236,7 +236,7 @@ export class SnapshotReceiver {
     try {
       await this.#take(receiving, chunk)
     } catch (error) {
-      if (!(error instanceof NoRoom)) throw error
+      if (!(error instanceof NoSpace)) throw error
       // Without an acknowledgement the sender repeats this chunk later.
       receiving.written = chunk.offset
       receiving.accepted = chunk.offset
@@ -244,7 +244,7 @@ export class SnapshotReceiver {
   }
 
   async #take(receiving: IncomingTransfer, { offset, bytes, size, message }: Chunk): Promise<void> {
-    await asNoRoom(this.#options.disk.write(receiving.file, offset, [bytes]))
+    await asNoSpace(this.#options.disk.write(receiving.file, offset, [bytes]))
     receiving.written = offset + bytes.length
     if (receiving.written < size) {
       this.#acknowledge(receiving)

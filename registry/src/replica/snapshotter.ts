@@ -1,11 +1,11 @@
 /** Decides when a new snapshot of our own state is worth its cost, and writes it, one at a time and in small pieces. */
 
 import type { Io } from '../io/io.ts'
-import type { Tally } from '../lib/counters.ts'
+import type { Summary } from '../lib/counters.ts'
 import type { Millis } from '../model.ts'
 import type { Raft } from '../raft/raft.ts'
 import { type Applier, entryOverhead } from './applier.ts'
-import { isNoRoom } from './disk-errors.ts'
+import { isNoSpace } from './disk-errors.ts'
 import type { ReplicaOptions } from './replica-options.ts'
 import type { SnapshotFile, SnapshotStore } from './snapshot-store.ts'
 import type { StateMachine } from './state-machine.ts'
@@ -20,7 +20,7 @@ interface SnapshotterOptions {
   applier: Applier
   options: Required<ReplicaOptions>
   /** The duration of each snapshot. */
-  measured: Tally
+  measured: Summary
   /** The files that are being sent to followers: they must stay. */
   inUse: () => readonly string[]
   /** The replica has ended: change nothing after the running write. */
@@ -80,7 +80,7 @@ export class Snapshotter {
       },
       (error) => {
         this.#underWay = undefined
-        if (!isNoRoom(error)) {
+        if (!isNoSpace(error)) {
           failed(error)
           return
         }

@@ -1,5 +1,5 @@
 /** The interface to the replicated state. The replica does not know what the state means. */
-import type { Level } from '../format-versions.ts'
+import type { FormatVersion } from '../format-versions.ts'
 import type { Index } from '../model.ts'
 
 export interface StateMachine {
@@ -10,9 +10,9 @@ export interface StateMachine {
    */
   apply(index: Index, data: Uint8Array, decoded?: unknown): unknown
   /** The level needed to understand this command (`levels.ts`). Called for each entry that is saved. Default: the first level. */
-  levelOf?(data: Uint8Array): Level
+  formatOf?(data: Uint8Array): FormatVersion
   /** A log or a snapshot of a higher level is refused. Default: the highest that this build knows. */
-  readonly levelMax?: Level
+  readonly formatMax?: FormatVersion
   /** The state at the time of the call, in small chunks; entries that are applied later do not change them. */
   snapshot(): Iterable<Uint8Array>
   /** Replaces the state. */

@@ -16,7 +16,7 @@
  */
 import { crc32 } from 'node:zlib'
 import { Corrupt } from '../errors.ts'
-import { firstLevel, type Level } from '../format-versions.ts'
+import { type FormatVersion, firstFormat } from '../format-versions.ts'
 import type { Index, Term } from '../model.ts'
 import type { Entry, EntryKind, HardState } from '../raft/message.ts'
 
@@ -27,7 +27,7 @@ export type WalRecord =
   | { type: 'restart'; index: Index; term: Term }
 
 interface SegmentHeader {
-  level: Level
+  level: FormatVersion
   logId: Uint8Array
   segment: number
   firstBatch: number
@@ -37,7 +37,7 @@ export const logIdLength = 8
 const magicLength = 8
 /** The 0 is replaced by the digit of the level. */
 const segmentMagic = Buffer.from('\x89WALv0\r\n', 'latin1')
-const levelAt = 5
+const formatOffset = 5
 const commitMagic = Buffer.from('\x89COMMIT\n', 'latin1')
 export const segmentHeaderLength = magicLength + logIdLength + 6 + 6 + 4
 const recordHeaderLength = 5
@@ -51,7 +51,7 @@ const entryKinds: readonly EntryKind[] = ['command', 'configuration', 'empty']
 export function encodeSegmentHeader({ level, logId, segment, firstBatch }: SegmentHeader): Uint8Array {
   const bytes = Buffer.alloc(segmentHeaderLength)
   segmentMagic.copy(bytes, 0)
-  bytes[levelAt]! += level
+  bytes[formatOffset]! += level
   bytes.set(logId, magicLength)
   bytes.writeUIntBE(segment, magicLength + logIdLength, 6)
   bytes.writeUIntBE(firstBatch, magicLength + logIdLength + 6, 6)
@@ -64,9 +64,9 @@ export function decodeSegmentHeader(file: Uint8Array): SegmentHeader | undefined
   if (file.length < segmentHeaderLength) return undefined
   const bytes = Buffer.from(file.buffer, file.byteOffset, segmentHeaderLength)
   const magic = Buffer.from(bytes.subarray(0, magicLength))
-  const level = magic[levelAt]! - segmentMagic[levelAt]!
-  magic[levelAt] = segmentMagic[levelAt]!
-  if (!magic.equals(segmentMagic) || level < firstLevel) return undefined
+  const level = magic[formatOffset]! - segmentMagic[formatOffset]!
+  magic[formatOffset] = segmentMagic[formatOffset]!
+  if (!magic.equals(segmentMagic) || level < firstFormat) return undefined
   if (crc32(bytes.subarray(0, -crcLength)) !== bytes.readUInt32BE(segmentHeaderLength - crcLength)) return undefined
   return {
     level,

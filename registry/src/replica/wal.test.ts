@@ -3,7 +3,7 @@ import { crc32 } from 'node:zlib'
 import { assertMentions } from '../../../test/mentions.ts'
 import { SimulatedDisk } from '../../test/sim/disk.ts'
 import { Corrupt, TooNew } from '../errors.ts'
-import { newestLevel } from '../format-versions.ts'
+import { newestFormat } from '../format-versions.ts'
 import { Random } from '../io/random.ts'
 import type { Entry, HardState } from '../raft/message.ts'
 import { type Recovered, Wal, type WalOptions } from './wal.ts'
@@ -48,7 +48,7 @@ async function threeBatches() {
 }
 
 /** Entries whose text begins with "newer" take level 2. */
-const levelOf = (record: WalRecord) =>
+const formatOf = (record: WalRecord) =>
   record.type === 'entry' && Buffer.from(record.entry.data).toString().startsWith('newer') ? 2 : 1
 const levels = (disk: SimulatedDisk) =>
   disk.files().flatMap((file) => (file.endsWith('.wal') ? [decodeSegmentHeader(disk.peek(file)!)?.level] : []))
@@ -349,13 +349,13 @@ describe('the write-ahead log', () => {
     const { bytes } = await threeBatches()
     for (const whole of [bytes, bytes.subarray(0, segmentHeaderLength)]) {
       const newer = Buffer.from(whole)
-      newer[5] = String(newestLevel + 1).charCodeAt(0)
+      newer[5] = String(newestFormat + 1).charCodeAt(0)
       newer.writeUInt32BE(crc32(newer.subarray(0, segmentHeaderLength - 4)), segmentHeaderLength - 4)
       const disk = new SimulatedDisk(new Random(2))
       disk.poke(first, newer)
       await assert.rejects(open(disk), (error) => {
         assert.ok(error instanceof TooNew, String(error))
-        assertMentions(error, first, newestLevel + 1, newestLevel)
+        assertMentions(error, first, newestFormat + 1, newestFormat)
         return true
       })
       assert.deepEqual(disk.peek(first), newer)
@@ -364,7 +364,7 @@ describe('the write-ahead log', () => {
 
   it('gives a new segment to the first record of a newer level, and this level to all later ones', async () => {
     const disk = new SimulatedDisk(new Random(1))
-    const options = { segmentBytes: 300, zeroBytes: 100, levelOf }
+    const options = { segmentBytes: 300, zeroBytes: 100, formatOf }
     const { wal } = await Wal.open(disk.open(), folder, new Random(7), options)
     await wal.save([state(5, 'me'), entryRecord(1, 5)])
     assert.deepEqual(levels(disk), [1])
@@ -383,7 +383,7 @@ describe('the write-ahead log', () => {
 
   it('replaces an empty segment by one of the newer level, and keeps the hard state', async () => {
     const disk = new SimulatedDisk(new Random(1))
-    const options = { segmentBytes: 100, zeroBytes: 0, levelOf }
+    const options = { segmentBytes: 100, zeroBytes: 0, formatOf }
     const { wal } = await Wal.open(disk.open(), folder, new Random(7), options)
     await wal.save([state(5, 'me'), entryRecord(1, 5)])
     let begun = false
@@ -403,7 +403,7 @@ describe('the write-ahead log', () => {
 
   it('writes a record of a newer level also without room for a new segment, which follows when there is some', async () => {
     const disk = new SimulatedDisk(new Random(1))
-    const options = { ...small, levelOf }
+    const options = { ...small, formatOf }
     const { wal } = await Wal.open(disk.open(), folder, new Random(7), options)
     await wal.save([state(5, 'me'), entryRecord(1, 5)])
     disk.room = 100
@@ -455,10 +455,10 @@ describe('the write-ahead log', () => {
           const { wal, recovered } = await Wal.open(disk.open(turn), folder, random, {
             segmentBytes: 400,
             zeroBytes: 64,
-            levelOf,
+            formatOf,
           })
           const standing = recovered.entries
-          isNewer ||= standing.some((one) => levelOf({ type: 'entry', entry: one }) === 2)
+          isNewer ||= standing.some((one) => formatOf({ type: 'entry', entry: one }) === 2)
           // Older versions of the program refuse the log, from before such an entry is in it.
           if (isNewer) assert.ok(levels(disk).includes(2), `seed ${seed} life ${life}`)
           const from =
@@ -516,10 +516,10 @@ describe('the write-ahead log', () => {
     for (const index of [1, 2]) await wal.save([entryRecord(index, 1, 'x'.repeat(300))])
     disk.room = 100
     await wal.save([entryRecord(3, 1, 'x'.repeat(300))])
-    await wal.lookForRoom()
+    await wal.checkFreeSpace()
     assert.equal(wal.full, true)
     disk.room = Number.POSITIVE_INFINITY
-    await wal.lookForRoom()
+    await wal.checkFreeSpace()
     assert.equal(wal.full, false)
     const { segments } = wal
     await wal.save([entryRecord(4, 1)])

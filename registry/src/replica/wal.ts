@@ -36,12 +36,12 @@
  * start makes of it.
  */
 import { assert, Corrupt, TooNew } from '../errors.ts'
-import { firstLevel, type Level, newestLevel } from '../format-versions.ts'
+import { type FormatVersion, firstFormat, newestFormat } from '../format-versions.ts'
 import type { Disk } from '../io/io.ts'
 import type { Random } from '../io/random.ts'
 import type { Index, Term } from '../model.ts'
 import type { Entry, HardState } from '../raft/message.ts'
-import { asNoRoom, NoRoom } from './disk-errors.ts'
+import { asNoSpace, NoSpace } from './disk-errors.ts'
 import {
   decodeBatch,
   decodeSegmentHeader,
@@ -86,15 +86,15 @@ interface OpenOptions {
   /** Throws if this cannot be the whole log. Called before anything on the disk is changed. */
   expect?: (entries: readonly Entry[], start: Recovered['start']) => void
   /** The level needed to understand this record. */
-  levelOf?: (record: WalRecord) => Level
+  formatOf?: (record: WalRecord) => FormatVersion
   /** A log of a higher level is refused. Default: the highest that this build knows. */
-  levelMax?: Level | undefined
+  formatMax?: FormatVersion | undefined
 }
 
 interface Segment {
   number: number
   file: string
-  level: Level
+  level: FormatVersion
 }
 
 /** The range of entries in one segment that were not replaced later. */
@@ -116,8 +116,8 @@ export class Wal {
   readonly #logId: Uint8Array
   readonly #segments: Segment[]
   readonly #ranges: SegmentRange[] = []
-  readonly #levelOf: (record: WalRecord) => Level
-  #level: Level
+  readonly #formatOf: (record: WalRecord) => FormatVersion
+  #level: FormatVersion
   #hardState: HardState | undefined
   #batch: number
   /** The end of the last batch in the last segment, and the end of the zeros after it. */
@@ -138,10 +138,10 @@ export class Wal {
     this.#end = state.end
     this.#zeroEnd = state.zeroEnd
     this.#hardState = state.log.hardState
-    this.#levelOf = options.levelOf ?? (() => firstLevel)
-    this.#level = Math.max(firstLevel, ...state.segments.map(({ level }) => level))
+    this.#formatOf = options.formatOf ?? (() => firstFormat)
+    this.#level = Math.max(firstFormat, ...state.segments.map(({ level }) => level))
     for (const { segment, records } of state.batches) {
-      this.#level = this.#levelWith(records)
+      this.#level = this.#formatWith(records)
       for (const record of records) this.#trackRecord(record, segment)
     }
   }
@@ -155,9 +155,9 @@ export class Wal {
   ): Promise<{ wal: Wal; recovered: Recovered }> {
     const settings = { ...walOptionsDefault, covered: 0, ...options }
     const state = await recover(disk, folder, random, settings)
-    const { levelMax = newestLevel } = settings
-    const newer = state.segments.find(({ level }) => level > levelMax)
-    if (newer !== undefined) throw new TooNew(newer.file, newer.level, levelMax)
+    const { formatMax = newestFormat } = settings
+    const newer = state.segments.find(({ level }) => level > formatMax)
+    if (newer !== undefined) throw new TooNew(newer.file, newer.level, formatMax)
     settings.expect?.(state.log.entries, state.log.start)
     await state.repair()
     const wal = new Wal(disk, folder, settings, state)
@@ -183,17 +183,17 @@ export class Wal {
   }
 
   /** The highest level of any record in this log. */
-  get level(): Level {
+  get level(): FormatVersion {
     return this.#level
   }
 
-  #levelWith(records: readonly WalRecord[]): Level {
-    return records.reduce((level, record) => Math.max(level, this.#levelOf(record)), this.#level)
+  #formatWith(records: readonly WalRecord[]): FormatVersion {
+    return records.reduce((level, record) => Math.max(level, this.#formatOf(record)), this.#level)
   }
 
   /**
    * Makes the records durable, all or none. One call at a time. After an error the caller must halt: every later call
-   * rejects with the same error. The exception is `NoRoom`, when the disk is full: then the same records can be saved
+   * rejects with the same error. The exception is `NoSpace`, when the disk is full: then the same records can be saved
    * later.
    */
   async save(records: readonly WalRecord[]): Promise<void> {
@@ -210,7 +210,7 @@ export class Wal {
   }
 
   /** Checks whether a full disk has space again. Not during a save. @throws an error after which the caller must halt */
-  async lookForRoom(): Promise<void> {
+  async checkFreeSpace(): Promise<void> {
     if (this.#failed !== undefined || !this.full) return
     assert(!this.#saving, 'it is looked for room while a batch is written')
     this.#saving = true
@@ -225,7 +225,7 @@ export class Wal {
 
   #fail(error: unknown): Error {
     const reason = error instanceof Error ? error : new Error(String(error))
-    if (reason instanceof NoRoom) this.full = true
+    if (reason instanceof NoSpace) this.full = true
     else this.#failed = reason
     return reason
   }
@@ -233,12 +233,12 @@ export class Wal {
   async #save(records: readonly WalRecord[]): Promise<void> {
     let bytes = encodeBatch(this.#logId, this.#batch, records)
     const isLong = this.#end > segmentHeaderLength && this.#end + bytes.length > this.#options.segmentBytes
-    this.#level = this.#levelWith(records)
+    this.#level = this.#formatWith(records)
     const last = this.#segments.at(-1)
     if (last === undefined) await this.#beginSegment()
     else if ((isLong || last.level < this.#level) && !this.#isPartlyWritten && !this.full) {
       await this.#beginSegment().catch((error) => {
-        if (!(error instanceof NoRoom)) throw error
+        if (!(error instanceof NoSpace)) throw error
         // Go on in the present segment, with the space that is reserved there.
         this.full = true
       })
@@ -251,7 +251,7 @@ export class Wal {
     const segment = this.#segments.at(-1)!
     const end = this.#end + bytes.length
     this.#isPartlyWritten = true
-    await asNoRoom(this.#disk.write(segment.file, this.#end, [bytes]))
+    await asNoSpace(this.#disk.write(segment.file, this.#end, [bytes]))
     this.#zeroEnd = Math.max(this.#zeroEnd, end)
     if (!this.full) await this.#reserve(end)
     await this.#disk.sync(segment.file)
@@ -271,11 +271,11 @@ export class Wal {
     // A disk that was full must have new space, however much is reserved here: a new segment will need its own.
     const until = this.full ? from + Math.max(zeroBytes, roomMin) : end + zeroBytes
     try {
-      await asNoRoom(this.#disk.write(segment.file, from, [new Uint8Array(until - from)]))
+      await asNoSpace(this.#disk.write(segment.file, from, [new Uint8Array(until - from)]))
       this.#zeroEnd = until
       this.full = false
     } catch (error) {
-      if (!(error instanceof NoRoom)) throw error
+      if (!(error instanceof NoSpace)) throw error
       this.full = true
       // Leave the rest of the disk to others.
       await this.#disk.truncate(segment.file, from)
@@ -300,11 +300,11 @@ export class Wal {
     const { zeroBytes } = this.#options
     await this.#disk.remove(beside)
     try {
-      await asNoRoom(this.#disk.write(beside, 0, [header, new Uint8Array(zeroBytes)]))
+      await asNoSpace(this.#disk.write(beside, 0, [header, new Uint8Array(zeroBytes)]))
       await this.#disk.sync(beside)
-      await asNoRoom(this.#disk.rename(beside, file))
+      await asNoSpace(this.#disk.rename(beside, file))
     } catch (error) {
-      if (error instanceof NoRoom) await this.#disk.remove(beside)
+      if (error instanceof NoSpace) await this.#disk.remove(beside)
       throw error
     }
     await this.#disk.syncFolder(this.#folder)
@@ -353,7 +353,7 @@ export class Wal {
   async close(): Promise<void> {
     if (this.#failed !== undefined || this.#segments.length === 0 || this.#end === segmentHeaderLength) return
     await this.save([]).catch((error) => {
-      if (!(error instanceof NoRoom)) throw error
+      if (!(error instanceof NoSpace)) throw error
     })
   }
 }
@@ -505,7 +505,7 @@ async function recoverFrom(disk: Disk, folder: string, random: Random, numbers: 
       state.tornBytes += bytes.length
       break
     }
-    if (header.level > newestLevel) throw new TooNew(file, header.level, newestLevel)
+    if (header.level > newestFormat) throw new TooNew(file, header.level, newestFormat)
     if (
       header.segment !== number ||
       (logId !== undefined && Buffer.compare(header.logId, logId) !== 0) ||

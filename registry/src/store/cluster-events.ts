@@ -12,15 +12,15 @@
  *
  * Time is that of the agents that write. Where their clocks differ by more than a second, more than 100 may be kept.
  */
-import type { Level } from '../format-versions.ts'
+import type { FormatVersion } from '../format-versions.ts'
 import type { ClusterEvent, ClusterEventKind, Index, Millis } from '../model.ts'
 import type { EventDraft } from './state-changes.ts'
-import { folded, separator, Table } from './table.ts'
+import { caseFolded, separator, Table } from './table.ts'
 import type { EventRows } from './view.ts'
 import type { Watchers } from './watchers.ts'
 
 /** From this level on, commands say when and why they were written, and events are derived from them. */
-export const eventsLevel: Level = 3
+export const eventsFormat: FormatVersion = 3
 
 const rowsMax = 10_000
 const bytesMax = 2 * 1024 * 1024
@@ -148,7 +148,7 @@ export class ClusterEvents {
         row.count += each.count
       }
       row.since = (repeated[0] as ClusterEvent).since
-      if (isGoodNews(row)) row.cause = last.cause
+      if (isRecovery(row)) row.cause = last.cause
     }
     row.id = this.#lastId + 1
     this.#rows.set(eventKey(row.id), row)
@@ -218,7 +218,7 @@ const isCheckChange = (kind: ClusterEventKind) => kind === 'check-changed'
 const isAudited = (kind: ClusterEventKind) => /^(?:token|policy|role|method)-(?!expired)/.test(kind)
 const isRare = (kind: ClusterEventKind) => /^(?:member|leader|server)-/.test(kind) || isAudited(kind)
 
-function isGoodNews({ kind, status }: ClusterEvent): boolean {
+function isRecovery({ kind, status }: ClusterEvent): boolean {
   return (
     kind === 'member-returned' || kind === 'service-registered' || (kind === 'check-changed' && status === 'passing')
   )
@@ -228,7 +228,7 @@ function isGoodNews({ kind, status }: ClusterEvent): boolean {
 function subject({ kind, node, instance, check, key, acl }: ClusterEvent): string {
   if (kind === 'token-expired') return kind
   const [what = kind] = kind.split('-', 1)
-  return (what === 'leader' ? [what] : [what, folded(node), instance, check, key, acl]).join(separator)
+  return (what === 'leader' ? [what] : [what, caseFolded(node), instance, check, key, acl]).join(separator)
 }
 
 function bytesOf(row: ClusterEvent): number {

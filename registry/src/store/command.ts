@@ -6,7 +6,7 @@
 import { pack } from 'msgpackr/pack'
 import { unpack } from 'msgpackr/unpack'
 import { BadRequest } from '../errors.ts'
-import { firstLevel, type Level, newerApiLevel } from '../format-versions.ts'
+import { type FormatVersion, firstFormat, newerApiFormat } from '../format-versions.ts'
 import type {
   AutopilotConfiguration,
   CheckId,
@@ -23,7 +23,7 @@ import type {
   SessionDefinition,
   SessionId,
 } from '../model.ts'
-import { type AclCommand, aclLevel, aclShapes, isOfNewerApi } from './acl/acl-commands.ts'
+import { type AclCommand, aclFormat, aclShapes, isOfNewerApi } from './acl/acl-commands.ts'
 import { type SecurityCommand, securityShapes } from './cluster-security.ts'
 import {
   excerpt,
@@ -45,8 +45,8 @@ import {
 } from './command-validation.ts'
 import { type ConfigCommand, configShapes } from './config-entries.ts'
 import { writtenCommand } from './kv/value-encoding.ts'
-import { type NamingCommand, namingLevel, namingShapes } from './naming.ts'
-import { type NoticeCommand, noticeShapes, noticesLevel } from './notices.ts'
+import { type NamingCommand, namingFormat, namingShapes } from './naming.ts'
+import { type NoticeCommand, noticeShapes, noticesFormat } from './notices.ts'
 import { type Operation, type OperationError, type OperationResult, validateOperation } from './operation.ts'
 import { type ReplacementPair, type ReplacementRow, replacementRows } from './replacement.ts'
 import type { WriteId } from './write-deduplication.ts'
@@ -57,7 +57,7 @@ type Occasion = {
   at?: Millis
   /** Why the command is written, in words: the Docker event or the API call. Never a secret. */
   cause?: string
-  /** The accessor of the token that requested the command. Written from `aclLevel` on. */
+  /** The accessor of the token that requested the command. Written from `aclFormat` on. */
   by?: string
 }
 
@@ -110,8 +110,8 @@ export type Command =
   /** Discards the replacement. A missing one is not an error. */
   | { type: 'replacement.drop'; id: string }
   /** Raises the level of the cluster, see `levels.ts`. The leader has made sure that every agent knows it. Never lowers it. */
-  | { type: 'level.set'; level: Level }
-  /** Records an event that changes nothing else in the state. From `eventsLevel` on. */
+  | { type: 'level.set'; level: FormatVersion }
+  /** Records an event that changes nothing else in the state. From `eventsFormat` on. */
   | ({ type: 'event.add'; kind: ClusterEventKind; node: NodeName } & Occasion)
   | (AclCommand & Occasion)
   | (SecurityCommand & Occasion)
@@ -142,7 +142,7 @@ export type LoggedCommand = Command & { from?: WriteId } & Occasion
  * Encodes as MessagePack with plain maps. Text becomes well-formed Unicode: a lone surrogate is U+FFFD on every replica.
  * @param level the level of the cluster that will log the command
  */
-export function encodeCommand(command: Command, from?: WriteId, level: Level = firstLevel): Uint8Array {
+export function encodeCommand(command: Command, from?: WriteId, level: FormatVersion = firstFormat): Uint8Array {
   const written = writtenCommand(command, level)
   return pack(from === undefined ? written : { ...written, from })
 }
@@ -164,10 +164,10 @@ export function beginsWith(data: Uint8Array, beginning: Uint8Array): boolean {
 }
 
 /** The level of a log that has this command in it. Does not decode the command, unless it raises the level. */
-export function levelOf(data: Uint8Array): Level {
+export function formatOf(data: Uint8Array): FormatVersion {
   return beginsWith(data, levelBeginning)
     ? (decodeCommand(data) as Extract<Command, { type: 'level.set' }>).level
-    : firstLevel
+    : firstFormat
 }
 
 /**
@@ -210,13 +210,13 @@ export function asDecoded(sent: LoggedCommand): LoggedCommand | undefined {
 }
 
 /** The level that a cluster must have before the command is in its log: agents of older builds would stop at it. */
-export function neededLevel(command: Command): Level {
-  if (command.type === 'replacement.add') return Math.max(firstLevel, ...command.rows.map(neededLevel))
-  if (Object.hasOwn(configShapes, command.type)) return newerApiLevel
-  if (command.type.startsWith('acl.') && isOfNewerApi(command as AclCommand)) return newerApiLevel
-  if (Object.hasOwn(noticeShapes, command.type)) return noticesLevel
-  if (command.type.startsWith('naming.')) return namingLevel
-  return command.type.startsWith('acl.') || command.type.startsWith('security.') ? aclLevel : firstLevel
+export function requiredFormat(command: Command): FormatVersion {
+  if (command.type === 'replacement.add') return Math.max(firstFormat, ...command.rows.map(requiredFormat))
+  if (Object.hasOwn(configShapes, command.type)) return newerApiFormat
+  if (command.type.startsWith('acl.') && isOfNewerApi(command as AclCommand)) return newerApiFormat
+  if (Object.hasOwn(noticeShapes, command.type)) return noticesFormat
+  if (command.type.startsWith('naming.')) return namingFormat
+  return command.type.startsWith('acl.') || command.type.startsWith('security.') ? aclFormat : firstFormat
 }
 
 /** The command with the time, if it can make an event. */
@@ -318,7 +318,8 @@ const shapes: Readonly<Record<Command['type'], (command: Fields) => void>> = {
     expectText(command.id, 'id')
   },
   'level.set': ({ level }) => {
-    if (!Number.isSafeInteger(level) || (level as Level) <= firstLevel) throw malformedField('level', 'above 1', level)
+    if (!Number.isSafeInteger(level) || (level as FormatVersion) <= firstFormat)
+      throw malformedField('level', 'above 1', level)
   },
   'event.add': (command) => {
     // Any kind is accepted: a later build of this level may know more.

@@ -14,7 +14,7 @@ function update(log: Log, ...updates: NodeCoordinate[]): number {
   return log.last
 }
 
-function told(log: Log): [string, string, number | undefined][] {
+function reported(log: Log): [string, string, number | undefined][] {
   return log.store
     .coordinates()
     .value.map(({ node: name, segment, coordinate: { vector } }) => [name, segment, vector[0]])
@@ -26,7 +26,7 @@ describe('coordinates in the store', () => {
     log.register(node('n2'))
     log.register(node('n1'))
     const index = update(log, at('n2', 0.1), at('N1', 0.2), at('n2', 0.3))
-    assert.deepEqual(told(log), [
+    assert.deepEqual(reported(log), [
       ['N1', '', 0.2],
       ['n2', '', 0.3],
     ])
@@ -39,7 +39,7 @@ describe('coordinates in the store', () => {
     log.register(node('n1'))
     const index = update(log, at('n1', 0.1))
     update(log, at('stranger', 0.2))
-    assert.deepEqual(told(log), [['n1', '', 0.1]])
+    assert.deepEqual(reported(log), [['n1', '', 0.1]])
     assert.equal(log.store.coordinates().index, index)
   })
 
@@ -47,7 +47,7 @@ describe('coordinates in the store', () => {
     const log = new Log()
     log.register(node('n1'))
     update(log, at('n1', 0.2, 'b'), at('n1', 0.1))
-    assert.deepEqual(told(log), [
+    assert.deepEqual(reported(log), [
       ['n1', '', 0.1],
       ['n1', 'b', 0.2],
     ])
@@ -59,9 +59,9 @@ describe('coordinates in the store', () => {
     log.register(node('n10'))
     update(log, at('n1', 0.1), at('n1', 0.1, 'b'), at('n10', 0.2))
     log.deregister('n1', { serviceId: 'web' })
-    assert.equal(told(log).length, 3)
+    assert.equal(reported(log).length, 3)
     log.deregister('n1')
-    assert.deepEqual(told(log), [['n10', '', 0.2]])
+    assert.deepEqual(reported(log), [['n10', '', 0.2]])
     assert.equal(log.store.coordinates().index, log.last)
     assert.deepEqual(log.store.nodeCoordinates('n1'), { index: log.last, value: [] })
     log.register(node('n1'))
@@ -74,7 +74,7 @@ describe('coordinates in the store', () => {
     log.register(node('n1', { id }))
     update(log, at('n1', 0.1))
     log.register(node('n2', { id }))
-    assert.deepEqual(told(log), [])
+    assert.deepEqual(reported(log), [])
   })
 
   it('come back when the transaction that took their node failed', () => {
@@ -88,7 +88,7 @@ describe('coordinates in the store', () => {
         { type: 'kv.check', key: 'absent', index: 1 },
       ],
     })
-    assert.deepEqual(told(log), [['n1', '', 0.1]])
+    assert.deepEqual(reported(log), [['n1', '', 0.1]])
     assert.equal(log.store.coordinates().index, index)
   })
 

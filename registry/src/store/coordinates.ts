@@ -2,7 +2,7 @@
 import type { Index, NodeCoordinate, NodeName } from '../model.ts'
 import type { CatalogRows } from './catalog/rows.ts'
 import type { Result } from './command.ts'
-import { folded, separator, sortKey, Table } from './table.ts'
+import { caseFolded, separator, sortKey, Table } from './table.ts'
 import type { Indexed } from './view.ts'
 import type { Watchers } from './watchers.ts'
 
@@ -91,5 +91,5 @@ export function coordinateKey({ node, segment }: NodeCoordinate): string {
 }
 
 function nodePrefix(node: NodeName): string {
-  return sortKey(folded(node) + separator)
+  return sortKey(caseFolded(node) + separator)
 }

@@ -1,10 +1,10 @@
 /**
- * Fields that rows have from `newerApiLevel` on. Older builds skip them in a command, so below that level every replica does, and
+ * Fields that rows have from `newerApiFormat` on. Older builds skip them in a command, so below that level every replica does, and
  * the states stay equal. A field without a value is absent: most rows keep their size. Each function copies in a fixed order,
  * because snapshots are compared byte by byte.
  */
 import type { AclTokenDefinition, Grants } from '../acl/model.ts'
-import { type Level, newerApiLevel } from '../format-versions.ts'
+import { type FormatVersion, newerApiFormat } from '../format-versions.ts'
 import type { CheckResult, ServiceDefinition } from '../model.ts'
 
 type ServiceFields = Pick<ServiceDefinition, 'socketPath' | 'ports' | 'locality'>
@@ -12,8 +12,11 @@ type CheckFields = Pick<CheckResult, 'interval' | 'timeout'>
 type GrantFields = Pick<Grants, 'templatedPolicies'>
 type TokenFields = Pick<AclTokenDefinition, 'name' | 'authMethod' | 'isCopy'>
 
-export function newerServiceFields({ socketPath, ports, locality }: ServiceFields, level: Level): ServiceFields {
-  if (level < newerApiLevel) return {}
+export function newerServiceFields(
+  { socketPath, ports, locality }: ServiceFields,
+  level: FormatVersion,
+): ServiceFields {
+  if (level < newerApiFormat) return {}
   return {
     ...(socketPath && { socketPath }),
     ...(ports?.length && { ports: ports.map(({ name, port, isDefault }) => ({ name, port, isDefault })) }),
@@ -21,19 +24,19 @@ export function newerServiceFields({ socketPath, ports, locality }: ServiceField
   }
 }
 
-export function newerCheckFields({ interval, timeout }: CheckFields, level: Level): CheckFields {
-  return level < newerApiLevel ? {} : { ...(interval && { interval }), ...(timeout && { timeout }) }
+export function newerCheckFields({ interval, timeout }: CheckFields, level: FormatVersion): CheckFields {
+  return level < newerApiFormat ? {} : { ...(interval && { interval }), ...(timeout && { timeout }) }
 }
 
-export function newerGrantFields({ templatedPolicies = [] }: GrantFields, level: Level): GrantFields {
-  if (level < newerApiLevel || templatedPolicies.length === 0) return {}
+export function newerGrantFields({ templatedPolicies = [] }: GrantFields, level: FormatVersion): GrantFields {
+  if (level < newerApiFormat || templatedPolicies.length === 0) return {}
   return {
     templatedPolicies: templatedPolicies.map(({ template, name, datacenters }) => ({ template, name, datacenters })),
   }
 }
 
-export function newerTokenFields({ name, authMethod, isCopy }: TokenFields, level: Level): TokenFields {
-  return level < newerApiLevel
+export function newerTokenFields({ name, authMethod, isCopy }: TokenFields, level: FormatVersion): TokenFields {
+  return level < newerApiFormat
     ? {}
     : { ...(name && { name }), ...(authMethod && { authMethod, ...(isCopy && { isCopy }) }) }
 }

@@ -44,11 +44,11 @@ describe('the level of the cluster', () => {
 
   it('is that of a log from the command on that raises it', () => {
     const store = new Store()
-    assert.equal(store.levelOf(raised(2)), 2)
-    assert.equal(store.levelOf(encodeCommand({ type: 'level.set', level: 7 }, ['a', 1, 0])), 7)
+    assert.equal(store.formatOf(raised(2)), 2)
+    assert.equal(store.formatOf(encodeCommand({ type: 'level.set', level: 7 }, ['a', 1, 0])), 7)
     const set = { type: 'kv.set', key: 'level.set', value: Buffer.from('level.set'), flags: '0' } as const
-    assert.equal(store.levelOf(encodeCommand(set)), 1)
-    assert.equal(store.levelOf(new Uint8Array()), 1)
+    assert.equal(store.formatOf(encodeCommand(set)), 1)
+    assert.equal(store.formatOf(new Uint8Array()), 1)
   })
 
   it('is refused unless it is a number above 1', () => {

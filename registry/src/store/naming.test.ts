@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict'
 import { autopilotDefault } from '../model.ts'
 import type { Command } from './command.ts'
-import { namingLevel } from './naming.ts'
+import { namingFormat } from './naming.ts'
 import { encodeCommand, Store } from './store.ts'
 
 function storeAfter(...commands: Command[]): Store {
@@ -10,11 +10,11 @@ function storeAfter(...commands: Command[]): Store {
   return store
 }
 
-const raise: Command = { type: 'level.set', level: namingLevel }
+const raise: Command = { type: 'level.set', level: namingFormat }
 const firstDuty: Command = { type: 'autopilot.set', configuration: autopilotDefault, initial: true }
 
-function restored(store: Store, levelMax?: number): Store {
-  const copy = new Store(levelMax)
+function restored(store: Store, formatMax?: number): Store {
+  const copy = new Store(formatMax)
   copy.restore(store.snapshot())
   return copy
 }
@@ -22,7 +22,7 @@ function restored(store: Store, levelMax?: number): Store {
 describe('the naming of containers in the store', () => {
   it('is by project in a cluster that begins at its level, and stays by image in one that rises to it', () => {
     assert.equal(storeAfter(raise, firstDuty).naming.scheme, 'project')
-    const former = restored(storeAfter({ type: 'level.set', level: namingLevel - 1 }, firstDuty), namingLevel - 1)
+    const former = restored(storeAfter({ type: 'level.set', level: namingFormat - 1 }, firstDuty), namingFormat - 1)
     const upgraded = restored(former)
     upgraded.apply(upgraded.index + 1, encodeCommand(raise))
     assert.equal(restored(upgraded).naming.scheme, 'image')

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict'
 import { aclToken, aclUuid, authMethod, bytesOf, check, EventLog, node, service } from '../../test/store/samples.ts'
 import { readOnlyPolicyId } from '../acl/model.ts'
-import { newerApiLevel } from '../format-versions.ts'
-import { type Command, neededLevel } from './command.ts'
+import { newerApiFormat } from '../format-versions.ts'
+import { type Command, requiredFormat } from './command.ts'
 import { Store } from './store.ts'
 
 const ofService = { socketPath: '/run/s', ports: [{ name: 'http', port: 80, isDefault: true }] }
@@ -31,49 +31,49 @@ const rows = [
 ] as const
 
 function filled() {
-  const log = new EventLog(newerApiLevel)
+  const log = new EventLog(newerApiFormat)
   for (const command of [registration, ...rows]) assert.deepEqual(log.apply(command), { value: true })
   return log
 }
 
 describe('the level that stores what programs of newer Consuls write', () => {
   it('below it, newer fields change no byte of the state, as on older builds', () => {
-    const [given, plain] = [new EventLog(newerApiLevel - 1), new EventLog(newerApiLevel - 1)]
+    const [given, plain] = [new EventLog(newerApiFormat - 1), new EventLog(newerApiFormat - 1)]
     given.apply(registration)
     given.apply(rows[2])
     plain.register(node('n1'), service('web'), check('c'))
     plain.apply({ type: 'acl.token.set', token: aclToken(1), create: true })
     assert.deepEqual(bytesOf(given.store.snapshot()), bytesOf(plain.store.snapshot()))
-    assert.deepEqual(rows.map(neededLevel), Array(4).fill(newerApiLevel))
+    assert.deepEqual(rows.map(requiredFormat), Array(4).fill(newerApiFormat))
   })
 
   it('a state of the level before rises to it, and gets the policy that reads everything', () => {
-    const log = new EventLog(newerApiLevel - 1)
+    const log = new EventLog(newerApiFormat - 1)
     log.apply({ type: 'acl.token.set', token: aclToken(1), create: true })
     const store = new Store()
     store.restore(log.store.snapshot())
     assert.equal(store.acl.policy(readOnlyPolicyId), undefined)
-    const raised = { type: 'level.set', level: newerApiLevel } as const
+    const raised = { type: 'level.set', level: newerApiFormat } as const
     store.apply(100, new Uint8Array(), raised)
     assert.equal(store.acl.policyByName('builtin/global-read-only')?.id, readOnlyPolicyId)
     assert.deepEqual([store.acl.index, store.acl.tokens().length], [100, 2])
   })
 
   it('replicas agree after the rise, whether or not they came from a snapshot since an archive was restored', () => {
-    const log = new EventLog(newerApiLevel - 1)
+    const log = new EventLog(newerApiFormat - 1)
     log.apply({ type: 'replacement.add', id: 'r', part: 0, rows: [], pairs: [] })
     log.apply({ type: 'replacement.take', id: 'r', parts: 1 })
     const copy = new Store()
     copy.restore(log.store.snapshot())
     for (const store of [log.store, copy])
-      store.apply(100, new Uint8Array(), { type: 'level.set', level: newerApiLevel })
+      store.apply(100, new Uint8Array(), { type: 'level.set', level: newerApiFormat })
     assert.deepEqual(bytesOf(copy.snapshot()), bytesOf(log.store.snapshot()))
   })
 
   it('snapshots and restored archives have all of it', () => {
     const copy = new Store()
     copy.restore(filled().store.snapshot())
-    const restored = new EventLog(newerApiLevel)
+    const restored = new EventLog(newerApiFormat)
     restored.apply({ type: 'replacement.add', id: 'r', part: 0, rows: [...rows.toReversed(), registration], pairs: [] })
     assert.deepEqual(restored.apply({ type: 'replacement.take', id: 'r', parts: 1 }), { value: true })
     for (const store of [copy, restored.store]) {

@@ -1,7 +1,7 @@
-/** The notices of all hosts, and whether ports of containers get a check by default. From `noticesLevel` on. */
+/** The notices of all hosts, and whether ports of containers get a check by default. From `noticesFormat` on. */
 
 import { type Notice, noticeFactsMax, noticesMax, noticeTextMax } from '../api/notices.ts'
-import type { Level } from '../format-versions.ts'
+import type { FormatVersion } from '../format-versions.ts'
 import type { NodeName } from '../model.ts'
 import {
   expectBoolean,
@@ -12,9 +12,9 @@ import {
   type Fields,
   malformedField,
 } from './command-validation.ts'
-import { folded } from './table.ts'
+import { caseFolded } from './table.ts'
 
-export const noticesLevel: Level = 6
+export const noticesFormat: FormatVersion = 6
 /** The most sources of notices per node. */
 export const sourcesMax = 20
 
@@ -28,7 +28,7 @@ export interface NoticeList {
 export type NoticeCommand = ({ type: 'notices.set' } & NoticeList) | { type: 'defaultChecks.set'; isOn: boolean }
 
 export function withNoticeList(lists: readonly NoticeList[], { node, source, notices }: NoticeList): NoticeList[] {
-  const isOfNode = (list: NoticeList) => folded(list.node) === folded(node)
+  const isOfNode = (list: NoticeList) => caseFolded(list.node) === caseFolded(node)
   const others = lists.filter((list) => !isOfNode(list) || list.source !== source)
   const hasRoom = others.filter(isOfNode).length < sourcesMax
   return notices.length > 0 && hasRoom ? [...others, { node, source, notices }] : others

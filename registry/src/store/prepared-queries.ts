@@ -7,7 +7,7 @@ import type { Index, PreparedQuery, PreparedQueryDefinition, SessionId } from '.
 import type { Result } from './command.ts'
 import { normalizedId, parseSessionId, type Sessions } from './kv/sessions.ts'
 import { queryWithoutSecret, type Sha256 } from './secrets.ts'
-import { folded, separator, sortKey, Table } from './table.ts'
+import { caseFolded, separator, sortKey, Table } from './table.ts'
 import type { Watchers } from './watchers.ts'
 
 /** The placeholder for a query's token, as in Consul. */
@@ -209,7 +209,7 @@ export function parseQueryId(text: string): string | undefined {
 }
 
 function nameKey(name: string): string {
-  return sortKey(folded(name))
+  return sortKey(caseFolded(name))
 }
 
 function commonLength(one: string, other: string): number {

@@ -8,7 +8,7 @@
  * the index they know. With the indexes of the archive, some would wait too long, and some would overwrite values that they
  * have never seen.
  */
-import { newerApiLevel } from '../format-versions.ts'
+import { newerApiFormat } from '../format-versions.ts'
 import type { Index, RaftIndexes, Session, SessionId } from '../model.ts'
 import { restoredAclState } from './acl/acls.ts'
 import type { Command } from './command.ts'
@@ -29,15 +29,15 @@ export const replacementRows = [
   'query.set',
   'coordinates.update',
   'autopilot.set',
-  // From `aclLevel` on.
+  // From `aclFormat` on.
   'acl.token.set',
   'acl.policy.set',
   'acl.role.set',
-  // From `namingLevel` on.
+  // From `namingFormat` on.
   'naming.set',
-  // From `noticesLevel` on.
+  // From `noticesFormat` on.
   'defaultChecks.set',
-  // From `newerApiLevel` on.
+  // From `newerApiFormat` on.
   'acl.method.set',
   'acl.rule.set',
   'config.set',
@@ -99,7 +99,7 @@ export function restoredState(index: Index, next: StoreState, before: StoreState
     acls: restoredAclState(index, next.acls, before.acls),
     // Snapshots below their level do not have the index, so it must not move there.
     configEntries:
-      before.level < newerApiLevel
+      before.level < newerApiFormat
         ? before.configEntries
         : { changed: index, entries: next.configEntries.entries.map(stamped) },
     security: before.security,

@@ -3,7 +3,7 @@ import { hash } from 'node:crypto'
 import fc from 'fast-check'
 import { aclToken, anyLog, bytesOf, Log, preparedQuery } from '../../test/store/samples.ts'
 import { secretHash } from '../acl/secret-hash.ts'
-import { newestLevel } from '../format-versions.ts'
+import { newestFormat } from '../format-versions.ts'
 import { encodeCommand } from './command.ts'
 import { canHaveSecrets, commandWithoutSecrets } from './secrets.ts'
 import { Store } from './store.ts'
@@ -23,7 +23,7 @@ describe('a store without secrets', () => {
           const index = server.next++
           const result = server.store.apply(index, data)
           if (at < joinsAt) continue
-          if (command.type === 'level.set' && observer.level < newestLevel) {
+          if (command.type === 'level.set' && observer.level < newestFormat) {
             observer.apply(index, data)
             observer.forgetSecrets(sha256)
             continue
@@ -34,10 +34,10 @@ describe('a store without secrets', () => {
           }
           const bare = canHaveSecrets(data) ? commandWithoutSecrets(data, sha256) : data
           if (bare !== data) sent++
-          if (server.store.level === newestLevel) assert.equal(Buffer.from(bare).includes('secret '), false)
+          if (server.store.level === newestFormat) assert.equal(Buffer.from(bare).includes('secret '), false)
           assert.deepEqual(observer.apply(index, bare), result)
         }
-        if (joinsAt >= commands.length || server.store.level < newestLevel) return
+        if (joinsAt >= commands.length || server.store.level < newestFormat) return
         const bytes = bytesOf(observer.snapshot())
         assert.equal(bytes.includes('secret '), false)
         assert.deepEqual(bytes, bytesOf(server.store.snapshotWithoutSecrets(sha256)))
@@ -49,7 +49,7 @@ describe('a store without secrets', () => {
 
   it('finds tokens by the hash of their secret, also the one that a query has captured', () => {
     const log = new Log()
-    log.apply({ type: 'level.set', level: newestLevel })
+    log.apply({ type: 'level.set', level: newestFormat })
     log.apply({ type: 'acl.token.set', token: aclToken(1, { hash: hashOf('secret 1') }), create: true })
     log.apply({ type: 'query.set', query: preparedQuery('q', { token: 'secret 1' }), create: true })
     const observer = new Store()
@@ -72,7 +72,7 @@ describe('a store without secrets', () => {
       rows: [{ type: 'query.set', query: preparedQuery('r', { token: 'secret 2' }), create: true }],
     })
     assert.equal(bytesOf(log.store.snapshotWithoutSecrets(sha256)).includes('secret '), true, 'former agents show it')
-    log.apply({ type: 'level.set', level: newestLevel })
+    log.apply({ type: 'level.set', level: newestFormat })
     const before = log.store.queries().index
     log.store.forgetSecrets(sha256)
     assert.equal(bytesOf(log.store.snapshot()).includes('secret '), false)

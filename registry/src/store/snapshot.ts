@@ -8,7 +8,7 @@ import { pack } from 'msgpackr/pack'
 import { unpack } from 'msgpackr/unpack'
 import type { AclPolicy, AclRole, AclToken, AuthMethod, BindingRule } from '../acl/model.ts'
 import { Corrupt, TooNew } from '../errors.ts'
-import { firstLevel, type Level, newerApiLevel, newestLevel } from '../format-versions.ts'
+import { type FormatVersion, firstFormat, newerApiFormat, newestFormat } from '../format-versions.ts'
 import type {
   Check,
   ClusterEvent,
@@ -20,7 +20,7 @@ import type {
   Service,
   Session,
 } from '../model.ts'
-import { aclLevel } from './acl/acl-commands.ts'
+import { aclFormat } from './acl/acl-commands.ts'
 import { type AclState, freshAclState } from './acl/acls.ts'
 import { methodKey } from './acl/logins.ts'
 import type { AutopilotRow } from './autopilot.ts'
@@ -28,7 +28,7 @@ import type { CatalogState } from './catalog/catalog.ts'
 import type { NodeIndexes, ServiceIndexes } from './catalog/change-indexes.ts'
 import { InternPool } from './catalog/intern.ts'
 import { rowKey } from './catalog/rows.ts'
-import { type ClusterEventsState, type EventSecond, eventKey, eventsLevel } from './cluster-events.ts'
+import { type ClusterEventsState, type EventSecond, eventKey, eventsFormat } from './cluster-events.ts'
 import { noSecurity, type SecurityState } from './cluster-security.ts'
 import { type ConfigEntriesState, configEntryKey } from './config-entries.ts'
 import { type CoordinateRow, type CoordinatesState, coordinateKey } from './coordinates.ts'
@@ -37,12 +37,12 @@ import type { Hold, LockDelay } from './kv/locks.ts'
 import { Pairs } from './kv/pairs.ts'
 import type { SessionsState } from './kv/sessions.ts'
 import { readValue } from './kv/value-encoding.ts'
-import { type Naming, namingLevel, namingOf } from './naming.ts'
-import { type NoticeList, noticesLevel } from './notices.ts'
+import { type Naming, namingFormat, namingOf } from './naming.ts'
+import { type NoticeList, noticesFormat } from './notices.ts'
 import type { PreparedQueriesState } from './prepared-queries.ts'
 import type { ReplacementProgress } from './replacement.ts'
 import { queryWithoutSecret, type Sha256, stateWithoutSecrets, tokenWithoutSecret } from './secrets.ts'
-import { folded, sortKey, Table } from './table.ts'
+import { caseFolded, sortKey, Table } from './table.ts'
 import type { OriginRow } from './write-deduplication.ts'
 
 /**
@@ -53,7 +53,7 @@ import type { OriginRow } from './write-deduplication.ts'
  *
  * A cluster of level 1 has agents that read no version above 5, and they get snapshots from the others.
  */
-const version = versionOf(newestLevel).version
+const version = versionOf(newestFormat).version
 const versionMin = 1
 /** A slice ends at this many rows or characters, whichever comes first, so that none blocks the event loop for long. */
 const sliceRowsMax = 1000
@@ -63,7 +63,7 @@ const frameLengthMax = 1 << 30
 
 export interface StoreState {
   index: Index
-  level: Level
+  level: FormatVersion
   kv: KvState
   sessions: SessionsState
   catalog: CatalogState
@@ -86,7 +86,7 @@ interface Header {
   format: 'rollcall-store'
   version: number
   /** Absent before version 6, for level 1. */
-  level?: Level
+  level?: FormatVersion
   index: Index
   /** `stampMin` is absent before version 5, and while no archive was restored. */
   kv: { changed: Index; stampMin?: Index }
@@ -146,7 +146,7 @@ export function* writeSnapshot(state: StoreState, sha256?: Sha256): Generator<Ui
     state.catalog.changeIndexes
   const { stampMin } = state.kv.pairs
   const { queries } = state.queries
-  const hiding = state.level < aclLevel ? undefined : sha256
+  const hiding = state.level < aclFormat ? undefined : sha256
   const header: Header = {
     format: 'rollcall-store',
     ...versionOf(state.level),
@@ -157,16 +157,16 @@ export function* writeSnapshot(state: StoreState, sha256?: Sha256): Generator<Ui
     queries: { changed: state.queries.changed },
     catalog: { nodes, services, checks, serviceExtinction, nodeExtinction, states },
     ...(state.autopilot === undefined ? {} : { autopilot: state.autopilot }),
-    ...(state.level < eventsLevel ? {} : { clusterEvents: state.clusterEvents.second }),
-    ...(state.level < aclLevel
+    ...(state.level < eventsFormat ? {} : { clusterEvents: state.clusterEvents.second }),
+    ...(state.level < aclFormat
       ? {}
       : {
           acls: { changed: state.acls.changed, bootstrapped: state.acls.bootstrapped },
           security: hiding === undefined ? state.security : stateWithoutSecrets(state.security),
         }),
-    ...(state.level < namingLevel ? {} : { naming: state.naming }),
-    ...(state.level < noticesLevel ? {} : { notices: state.notices, hasDefaultChecks: state.hasDefaultChecks }),
-    ...(state.level < newerApiLevel ? {} : { configEntries: { changed: state.configEntries.changed } }),
+    ...(state.level < namingFormat ? {} : { naming: state.naming }),
+    ...(state.level < noticesFormat ? {} : { notices: state.notices, hasDefaultChecks: state.hasDefaultChecks }),
+    ...(state.level < newerApiFormat ? {} : { configEntries: { changed: state.configEntries.changed } }),
     origins: state.origins,
   }
   yield* frame(header)
@@ -188,7 +188,7 @@ export function* writeSnapshot(state: StoreState, sha256?: Sha256): Generator<Ui
       () => 1000,
     ],
     ['clusterEvents', eventFields(state.clusterEvents.rows.rows(), state.level), () => 250],
-    ...(state.level < aclLevel ? [] : aclSections(state.acls, hiding !== undefined)),
+    ...(state.level < aclFormat ? [] : aclSections(state.acls, hiding !== undefined)),
     ['configEntries', state.configEntries.entries.rows(), ({ json }: ConfigEntry) => 100 + json.length],
   ]
   for (const { rows: count, pieces } of state.kv.pairs.packed(pairsBytes)) {
@@ -220,9 +220,9 @@ export function* writeSnapshot(state: StoreState, sha256?: Sha256): Generator<Ui
   yield* frame({ end: total })
 }
 
-function versionOf(level: Level): Pick<Header, 'version' | 'level'> {
+function versionOf(level: FormatVersion): Pick<Header, 'version' | 'level'> {
   // Each level has brought one version.
-  return { version: level + 4, ...(level > firstLevel && { level }) }
+  return { version: level + 4, ...(level > firstFormat && { level }) }
 }
 
 type Sections = [string, Iterable<unknown>, (row: never) => number][]
@@ -253,17 +253,17 @@ type EventFields = [
   cause: string,
   count: number,
   since: number,
-  /** `by` and the two fields after it are absent below `aclLevel`. */
+  /** `by` and the two fields after it are absent below `aclFormat`. */
   by?: string,
   acl?: string,
   aclName?: string,
 ]
 
-function* eventFields(events: Iterable<ClusterEvent>, level: Level): Generator<EventFields> {
+function* eventFields(events: Iterable<ClusterEvent>, level: FormatVersion): Generator<EventFields> {
   for (const event of events) {
     const { id, index, at, kind, node, service, instance, check, checkName, key, status, cause, count, since } = event
     const fields = [id, index, at, kind, node, service, instance, check, checkName, key, status, cause, count, since]
-    yield (level < aclLevel ? fields : [...fields, event.by, event.acl, event.aclName]) as EventFields
+    yield (level < aclFormat ? fields : [...fields, event.by, event.acl, event.aclName]) as EventFields
   }
 }
 
@@ -302,7 +302,7 @@ function emptySections() {
   const pool = new InternPool()
   return {
     tombstones: new Section((row: Tombstone) => sortKey(row.key)),
-    nodes: new Section((row: Node) => sortKey(folded(row.name))),
+    nodes: new Section((row: Node) => sortKey(caseFolded(row.name))),
     services: new Section(
       (row: Service) => rowKey(row.node, row.id),
       (row) => pool.service(row),
@@ -363,7 +363,7 @@ export class SnapshotReader {
       const tables = { nodes: nodes.table, services: services.table, checks: checks.table }
       return {
         index: header.index,
-        level: header.level ?? firstLevel,
+        level: header.level ?? firstFormat,
         kv: { changed: header.kv.changed, pairs: this.#pairs, tombstones: tombstones.table, locks },
         sessions: { changed: header.sessions?.changed ?? 0, sessions: sessions.table },
         catalog: {

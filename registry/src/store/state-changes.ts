@@ -7,7 +7,7 @@
  */
 import { isDeepStrictEqual } from 'node:util'
 import { containerPhase, isStarting, startedCause } from '../api/container-meta.ts'
-import { type Level, newerApiLevel } from '../format-versions.ts'
+import { type FormatVersion, newerApiFormat } from '../format-versions.ts'
 import {
   type Check,
   type ClusterEvent,
@@ -52,13 +52,18 @@ export type EventDraft = Pick<ClusterEvent, 'kind'> &
 const keysMax = 5
 
 /** @param cause why the command was written; '' if it does not say */
-export function eventsOf(changes: readonly StateChange[], cause: string, level: Level): EventDraft[] {
+export function eventsOf(changes: readonly StateChange[], cause: string, level: FormatVersion): EventDraft[] {
   const left = new Set<NodeName>()
   return changes.flatMap((change) => eventOf(change, cause, left, level))
 }
 
 /** @param left members that the command has removed so far: their services and checks went with them */
-function eventOf(change: StateChange, cause: string, left: Set<NodeName>, level: Level): EventDraft | EventDraft[] {
+function eventOf(
+  change: StateChange,
+  cause: string,
+  left: Set<NodeName>,
+  level: FormatVersion,
+): EventDraft | EventDraft[] {
   switch (change.type) {
     case 'service':
       return serviceEvent(change.before, change.after, cause)
@@ -123,32 +128,32 @@ const settings = ['meta', 'taggedAddresses', 'weights', 'enableTagOverride', 'so
 /** The changes of an instance that was registered already, in words. */
 function news(before: Service, after: Service): string {
   const isSame = (field: keyof Service) => isDeepStrictEqual(before[field], after[field])
-  const place = after.address === '' ? `port ${after.port}` : `address ${after.address} port ${after.port}`
+  const address = after.address === '' ? `port ${after.port}` : `address ${after.address} port ${after.port}`
   return joined(
     isSame('name') ? '' : `it was ${before.name}`,
-    isSame('address') && isSame('port') ? '' : `new ${place}`,
+    isSame('address') && isSame('port') ? '' : `new ${address}`,
     isSame('tags') ? '' : after.tags.length === 0 ? 'no tags any more' : `new tags ${after.tags.join(', ')}`,
     isSame('ports') ? '' : 'other named ports',
     settings.every(isSame) ? '' : 'new settings',
   )
 }
 
-function checkEvent(before: Check | undefined, after: Check, cause: string, level: Level): EventDraft | [] {
+function checkEvent(before: Check | undefined, after: Check, cause: string, level: FormatVersion): EventDraft | [] {
   const { id, status, output } = after
   if (id === serfHealthId) return memberEvent(before, after, cause)
   if (isMaintenance(after)) return before === undefined ? maintenanceEvent('maintenance', after, after.notes) : []
   // A container's wait for its first health check is no event. The result is one, even if a failure keeps the status.
-  const starts = (check: Check | undefined) => level >= newerApiLevel && check !== undefined && isStarting(check)
+  const starts = (check: Check | undefined) => level >= newerApiFormat && check !== undefined && isStarting(check)
   if (after.serviceId === consulServiceId || starts(after) || !(starts(before) || hasTurned(before, after))) return []
   const isDraining = status !== 'passing' && containerPhase({ output }) === 'draining'
-  const words = output === '' || (isDraining && cause !== '') ? cause : output
+  const text = output === '' || (isDraining && cause !== '') ? cause : output
   return {
     ...ofCheck(after),
     kind: isDraining ? 'draining' : 'check-changed',
     check: id,
     checkName: after.name,
     status,
-    cause: starts(before) && status === 'passing' ? startedCause : words,
+    cause: starts(before) && status === 'passing' ? startedCause : text,
   }
 }
 

@@ -5,7 +5,7 @@
 
 import type { AclView } from '../acl/model.ts'
 import { assert, TooNew } from '../errors.ts'
-import { firstLevel, type Level, newestLevel } from '../format-versions.ts'
+import { type FormatVersion, firstFormat, newestFormat } from '../format-versions.ts'
 import type {
   Check,
   ConfigEntry,
@@ -22,23 +22,23 @@ import type {
   Session,
   SessionId,
 } from '../model.ts'
-import { aclLevel } from './acl/acl-commands.ts'
+import { aclFormat } from './acl/acl-commands.ts'
 import { Acls } from './acl/acls.ts'
 import { Autopilot, type AutopilotRow } from './autopilot.ts'
 import { Catalog, type Dependents } from './catalog/catalog.ts'
 import { CatalogReader } from './catalog/catalog-reader.ts'
 import type { CatalogRows } from './catalog/rows.ts'
-import { ClusterEvents, eventsLevel } from './cluster-events.ts'
+import { ClusterEvents, eventsFormat } from './cluster-events.ts'
 import { applySecurity, noSecurity, type SecurityCommand, type SecurityState } from './cluster-security.ts'
-import { type Applied, type Command, decodeCommand, type LoggedCommand, levelOf, type Result } from './command.ts'
+import { type Applied, type Command, decodeCommand, formatOf, type LoggedCommand, type Result } from './command.ts'
 import { ConfigEntries } from './config-entries.ts'
 import { Coordinates } from './coordinates.ts'
 import type { Intention, IntentionQuery } from './intentions.ts'
 import { Kv, pairsWithHolders } from './kv/kv.ts'
 import type { LockDelay } from './kv/locks.ts'
 import { missingSession, normalizedId, Sessions } from './kv/sessions.ts'
-import { applyNaming, type Naming, namingLevel, namingOf } from './naming.ts'
-import { type NoticeList, noticesLevel, withNoticeList } from './notices.ts'
+import { applyNaming, type Naming, namingFormat, namingOf } from './naming.ts'
+import { type NoticeList, noticesFormat, withNoticeList } from './notices.ts'
 import type { ReadOperation } from './operation.ts'
 import { PreparedQueryTable } from './prepared-queries.ts'
 import {
@@ -60,9 +60,9 @@ export { decodeCommand, encodeCommand } from './command.ts'
 
 export class Store implements StoreView {
   readonly #watchers = new Watchers()
-  readonly levelMax: Level
+  readonly formatMax: FormatVersion
   #index: Index = 0
-  #level: Level = firstLevel
+  #level: FormatVersion = firstFormat
   #kv = new Kv(this.#watchers)
   #queries = new PreparedQueryTable(this.#watchers)
   #sessions = new Sessions(this.#watchers, this.#kv, this.#queries, (change) => this.#changes?.push(change))
@@ -88,9 +88,9 @@ export class Store implements StoreView {
   #origins = new WriteDeduplication()
   #replacement: (ReplacementProgress & { store: Store }) | undefined
 
-  /** @param levelMax the highest level whose formats this store reads and writes */
-  constructor(levelMax = newestLevel) {
-    this.levelMax = levelMax
+  /** @param formatMax the highest level whose formats this store reads and writes */
+  constructor(formatMax = newestFormat) {
+    this.formatMax = formatMax
   }
 
   /** The index of the last applied entry or the restored snapshot. */
@@ -98,7 +98,7 @@ export class Store implements StoreView {
     return this.#index
   }
 
-  get level(): Level {
+  get level(): FormatVersion {
     return this.#level
   }
 
@@ -128,8 +128,8 @@ export class Store implements StoreView {
   }
 
   /** The level needed to understand this command of the log. */
-  levelOf(data: Uint8Array): Level {
-    return levelOf(data)
+  formatOf(data: Uint8Array): FormatVersion {
+    return formatOf(data)
   }
 
   /** The current state in slices of about 1,000 rows; later commands do not affect it. */
@@ -137,12 +137,12 @@ export class Store implements StoreView {
     return writeSnapshot(this.#state())
   }
 
-  /** A snapshot for non-servers. Below `aclLevel`, where no token is in force, it is the same as `snapshot`. */
+  /** A snapshot for non-servers. Below `aclFormat`, where no token is in force, it is the same as `snapshot`. */
   snapshotWithoutSecrets(sha256: Sha256): Iterable<Uint8Array> {
     return writeSnapshot(this.#state(), sha256)
   }
 
-  /** Removes the secrets that a non-server agent received before the cluster reached `aclLevel`. */
+  /** Removes the secrets that a non-server agent received before the cluster reached `aclFormat`. */
   forgetSecrets(sha256: Sha256): void {
     this.#queries.forgetSecrets(sha256)
     this.#replacement?.store.forgetSecrets(sha256)
@@ -204,7 +204,7 @@ export class Store implements StoreView {
 
   /** Replaces everything but the record of applied writes, because the command that calls this is recorded there. */
   #install(state: StoreState): void {
-    if (state.level > this.levelMax) throw new TooNew('the state', state.level, this.levelMax)
+    if (state.level > this.formatMax) throw new TooNew('the state', state.level, this.formatMax)
     this.#index = state.index
     this.#level = state.level
     this.#kv = new Kv(this.#watchers, state.kv)
@@ -226,7 +226,7 @@ export class Store implements StoreView {
     this.#replacement = undefined
     if (state.replacement !== undefined) {
       const { id, parts, state: next } = state.replacement
-      this.#replacement = { id, parts, store: new Store(this.levelMax) }
+      this.#replacement = { id, parts, store: new Store(this.formatMax) }
       this.#replacement.store.#replace(next)
     }
     this.#watchers.everythingChanged()
@@ -434,13 +434,13 @@ export class Store implements StoreView {
 
   #applyWithEvents(index: Index, command: LoggedCommand): Result {
     const { at, cause = '', by = '' } = command
-    if (at === undefined || this.#level < eventsLevel) return this.#apply(index, command)
+    if (at === undefined || this.#level < eventsFormat) return this.#apply(index, command)
     this.#changes = []
     const result = this.#apply(index, command)
     const changes = this.#changes
     this.#changes = undefined
     if ('value' in result && result.value) {
-      this.#clusterEvents.add(index, at, eventsOf(changes, cause, this.#level), this.#level < aclLevel ? '' : by)
+      this.#clusterEvents.add(index, at, eventsOf(changes, cause, this.#level), this.#level < aclFormat ? '' : by)
     }
     return result
   }
@@ -549,26 +549,26 @@ export class Store implements StoreView {
   }
 
   /** @throws TooNew when this build does not know the level: it could not read what follows in the log */
-  #raiseLevel(index: Index, level: Level): Result {
-    if (level > this.levelMax) throw new TooNew('the log', level, this.levelMax)
+  #raiseLevel(index: Index, level: FormatVersion): Result {
+    if (level > this.formatMax) throw new TooNew('the log', level, this.formatMax)
     if (level <= this.#level) return { value: false }
     this.#setLevel(index, level)
     // A new cluster: its first leader raises the level before anything else.
-    if (level >= namingLevel && this.#autopilot.row === undefined) this.#naming = namingOf('project')
-    if (level >= noticesLevel && this.#autopilot.row === undefined) this.#hasDefaultChecks = true
-    if (this.#replacement !== undefined) this.#replacement.store.#setLevel(index, levelOfReplacement(level))
+    if (level >= namingFormat && this.#autopilot.row === undefined) this.#naming = namingOf('project')
+    if (level >= noticesFormat && this.#autopilot.row === undefined) this.#hasDefaultChecks = true
+    if (this.#replacement !== undefined) this.#replacement.store.#setLevel(index, formatOfReplacement(level))
     return { value: true }
   }
 
-  #setLevel(index: Index, level: Level): void {
+  #setLevel(index: Index, level: FormatVersion): void {
     this.#level = level
-    this.#acls.levelRose(index)
+    this.#acls.onFormatUpgrade(index)
   }
 
   #addToReplacement(index: Index, { id, part, rows, pairs }: Extract<Command, { type: 'replacement.add' }>): Result {
     if (part === 0) {
-      this.#replacement = { id, parts: 0, store: new Store(this.levelMax) }
-      this.#replacement.store.#setLevel(index, levelOfReplacement(this.#level))
+      this.#replacement = { id, parts: 0, store: new Store(this.formatMax) }
+      this.#replacement.store.#setLevel(index, formatOfReplacement(this.#level))
     }
     const replacement = this.#replacement
     if (replacement?.id !== id || replacement.parts !== part) return { error: replacementGone }
@@ -634,7 +634,7 @@ export class Store implements StoreView {
   }
 }
 
-/** A replacement state has the level of the cluster from `aclLevel` on. Former builds left it at the first. */
-function levelOfReplacement(level: Level): Level {
-  return level < aclLevel ? firstLevel : level
+/** A replacement state has the level of the cluster from `aclFormat` on. Former builds left it at the first. */
+function formatOfReplacement(level: FormatVersion): FormatVersion {
+  return level < aclFormat ? firstFormat : level
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import fc from 'fast-check'
 import { byEffort } from '../../../test/effort.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
-import { byBytes, folded, sortKey, Table } from './table.ts'
+import { byBytes, caseFolded, sortKey, Table } from './table.ts'
 
 function tableOf(keys: string[], rows: number[]): Table<number> {
   const table = new Table<number>()
@@ -28,7 +28,7 @@ describe('order keys', () => {
   })
 
   it('names fold in ASCII only', () => {
-    assert.equal(folded('Host-1.ÄÖ'), 'host-1.ÄÖ')
+    assert.equal(caseFolded('Host-1.ÄÖ'), 'host-1.ÄÖ')
   })
 })
 

@@ -50,7 +50,7 @@ const upperCase = /[A-Z]+/g
  * Case folding for names that compare case-insensitively. ASCII only, as in DNS (RFC 4343): Unicode's lower case depends on the
  * version of the runtime, and all replicas must agree.
  */
-export function folded(name: string): string {
+export function caseFolded(name: string): string {
   return name.replace(upperCase, (letters) => letters.toLowerCase())
 }
 

@@ -5,7 +5,7 @@
 
 import type { AclPolicy, AclRole, AclToken, AclView, AuthMethod, BindingRule } from '../acl/model.ts'
 import type { NamingScheme } from '../api/container-meta.ts'
-import type { Level } from '../format-versions.ts'
+import type { FormatVersion } from '../format-versions.ts'
 import type {
   Check,
   ClusterEvent,
@@ -216,7 +216,7 @@ interface QueryReads {
 /** The log of events. */
 export interface EventReads {
   /**
-   * The cluster's events, newest first; at level 3 and above (`eventsLevel`). The rows are those of this moment, and
+   * The cluster's events, newest first; at level 3 and above (`eventsFormat`). The rows are those of this moment, and
    * are looked up as they are taken, so taking the first few costs little. Watch topic `clusterEvents`.
    */
   clusterEvents(): EventRows
@@ -232,7 +232,7 @@ export interface StoreView extends KeyReads, CatalogReads, SessionReads, Coordin
   /** The last index applied here. */
   readonly index: Index
   /** The level of the cluster: newer formats must not be written yet. */
-  readonly level: Level
+  readonly level: FormatVersion
   /** The autopilot configuration; undefined until it is first set. */
   autopilot(): AutopilotRow | undefined
   readonly acl: AclView

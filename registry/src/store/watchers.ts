@@ -2,7 +2,7 @@
  * Subscriptions to changes of the store. A change marks the watchers of its topics; after the command, each marked watcher is
  * called once. The cost depends on what a change affects, not on the number of watchers of other topics.
  */
-import { folded } from './table.ts'
+import { caseFolded } from './table.ts'
 import type { Topic } from './view.ts'
 
 interface Watcher {
@@ -19,15 +19,15 @@ function topicKey(topic: Exclude<Topic, { kind: 'prefix' }>): string {
     case 'key':
       return `key ${topic.key}`
     case 'node':
-      return `node ${folded(topic.node)}`
+      return `node ${caseFolded(topic.node)}`
     case 'service':
-      return `service ${folded(topic.service)}`
+      return `service ${caseFolded(topic.service)}`
     case 'locations':
-      return `locations ${folded(topic.service)}`
+      return `locations ${caseFolded(topic.service)}`
     case 'checks':
       return trackedStates.includes(topic.state ?? 'any') ? `checks ${topic.state}` : 'checks'
     case 'coordinates':
-      return topic.node === undefined ? 'coordinates' : `coordinates ${folded(topic.node)}`
+      return topic.node === undefined ? 'coordinates' : `coordinates ${caseFolded(topic.node)}`
     case 'nodes':
     case 'services':
     case 'sessions':

@@ -6,7 +6,7 @@
  * Once the sender has settled a number, because the write was answered or given up, its result is forgotten and late copies are
  * never applied: they could undo newer writes.
  */
-import type { Level } from '../format-versions.ts'
+import type { FormatVersion } from '../format-versions.ts'
 import type { Index } from '../model.ts'
 import type { Result } from './command.ts'
 import { readResult, writtenResult } from './kv/value-encoding.ts'
@@ -71,7 +71,7 @@ export class WriteDeduplication {
    * The origins in id order, so that equal states have equal bytes.
    * @param level the level of the cluster
    */
-  rows(level: Level): OriginRow[] {
+  rows(level: FormatVersion): OriginRow[] {
     return [...this.#origins]
       .map(([id, { settled, last, results }]): OriginRow => {
         const written = [...results].map(([sequence, result]): [number, unknown] => [

@@ -1,6 +1,6 @@
 /** The frame around each page: navigation, search, and whether the content is up to date. */
 
-import type { MembersSurface } from '../agent/agent-api.ts'
+import type { MembersApi } from '../agent/agent-api.ts'
 import { membersByRpcAddress } from '../diagnosis/cluster-state.ts'
 import { address } from '../diagnosis/links.ts'
 import { type Html, html } from './html.ts'
@@ -31,22 +31,22 @@ interface Reader extends Pick<PageAccess, 'signIn' | 'extent'> {
   readsAcls: boolean
 }
 
-export function frameState({ surface, token, signIn, extent }: PageAccess, build: string): FrameState {
-  const { datacenter, name } = surface.identity
+export function frameState({ api, token, signIn, extent }: PageAccess, build: string): FrameState {
+  const { datacenter, name } = api.identity
   return {
     datacenter,
     agent: name,
-    leader: leaderName(surface),
-    isFounding: surface.peers().length === 0,
+    leader: leaderName(api),
+    isFounding: api.peers().length === 0,
     build,
     reader: token && { signIn, extent, name: tokenName(token), readsAcls: token.authorizer.allows('acl', 'read', '') },
   }
 }
 
 /** The name of the leader, its address if gossip does not know it, '' while there is none. */
-function leaderName(surface: MembersSurface): string {
-  const leader = surface.leader()
-  return membersByRpcAddress(surface.members('lan')).get(leader)?.name ?? leader
+function leaderName(api: MembersApi): string {
+  const leader = api.leader()
+  return membersByRpcAddress(api.members('lan')).get(leader)?.name ?? leader
 }
 
 interface ShownAddress {

@@ -3,15 +3,15 @@
  * rendering, so a page that is left open follows the rights, and shows nothing more once the token is gone.
  */
 
-import type { Need } from '../acl/access.ts'
+import type { RequiredPermission } from '../acl/access.ts'
 import { tokenRules } from '../acl/token-authorizer.ts'
-import { restrictedSurface } from '../agent/acl/authorized-api.ts'
-import type { AgentSurface, SelfSurface, StateSurface, TokenAccess } from '../agent/agent-api.ts'
+import { authorizedApi } from '../agent/acl/authorized-api.ts'
+import type { AgentApi, SelfApi, StateApi, TokenAccess } from '../agent/agent-api.ts'
 import { AclNotFound, PermissionDenied } from '../errors.ts'
 
 export interface PageAccess {
   /** All that pages may use of the agent. */
-  surface: AgentSurface
+  api: AgentApi
   /** The token of the sign-in, else the agent's, else the anonymous one; undefined without access control. */
   token: TokenAccess | undefined
   /** `lost`: the token of the sign-in is gone. */
@@ -21,22 +21,22 @@ export interface PageAccess {
 }
 
 /** @param signInKey the browser's key; '' if nobody has signed in there */
-export function pageAccess(agent: AgentSurface, signInKey: string): PageAccess {
+export function pageAccess(agent: AgentApi, signInKey: string): PageAccess {
   const { acl } = agent
-  if (!acl.enabled) return { surface: agent, token: undefined, signIn: 'none', extent: 'everything' }
+  if (!acl.enabled) return { api: agent, token: undefined, signIn: 'none', extent: 'everything' }
   try {
     const token = signInKey === '' ? acl.access('') : acl.signedInAccess(signInKey)
     const signIn = token.origin === 'request' ? 'present' : 'none'
-    return { surface: restrictedSurface(agent, token), token, signIn, extent: extentOf(agent, token) }
+    return { api: authorizedApi(agent, token), token, signIn, extent: extentOf(agent, token) }
   } catch (error) {
     if (!(error instanceof AclNotFound)) throw error
-    const surface = restrictedSurface(agent, nobody)
-    return { surface, token: nobody, signIn: signInKey === '' ? 'none' : 'lost', extent: 'nothing' }
+    const api = authorizedApi(agent, nobody)
+    return { api, token: nobody, signIn: signInKey === '' ? 'none' : 'lost', extent: 'nothing' }
   }
 }
 
 /** @throws PermissionDenied */
-export function expectPermission({ token }: PageAccess, need: Need): void {
+export function expectPermission({ token }: PageAccess, need: RequiredPermission): void {
   if (token?.authorizer.allows(need.resource, need.access, need.name) === false) {
     throw new PermissionDenied(undefined, need)
   }
@@ -51,17 +51,14 @@ const nobody: TokenAccess = {
   authorizer: {
     allows: () => false,
     allowsAllBelow: () => false,
-    ruling: () => ({ allowed: false, rule: undefined, source: undefined }),
+    decision: () => ({ allowed: false, rule: undefined, source: undefined }),
   },
 }
 
 const shown = ['node', 'service', 'key', 'session'] as const
 
 /** @throws AclNotFound */
-function extentOf(
-  { view, identity }: SelfSurface & StateSurface,
-  { accessor, authorizer }: TokenAccess,
-): PageAccess['extent'] {
+function extentOf({ view, identity }: SelfApi & StateApi, { accessor, authorizer }: TokenAccess): PageAccess['extent'] {
   if (shown.every((resource) => authorizer.allowsAllBelow(resource, 'read', ''))) return 'everything'
   // Allowed by the default policy, or by the rules of a token that is not in the state.
   if (shown.some((resource) => authorizer.allows(resource, 'read', ''))) return 'part'

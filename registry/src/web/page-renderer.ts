@@ -1,7 +1,7 @@
 /** Finds the page of an address and renders it with its frame, for the first request and for live updates alike. */
 
 import { SecretAttempts } from '../acl/secret-attempts.ts'
-import type { AgentSurface } from '../agent/agent-api.ts'
+import type { AgentApi } from '../agent/agent-api.ts'
 import { AclNotFound, NoLeader, PermissionDenied, Stopped } from '../errors.ts'
 import { body, type FrameState, frameState } from './frame.ts'
 import { type Html, html } from './html.ts'
@@ -35,12 +35,12 @@ interface Found {
 }
 
 export class PageRenderer {
-  readonly #surface: AgentSurface
+  readonly #api: AgentApi
   readonly #services: WebServices
   readonly #signInAttempts: SecretAttempts
 
-  constructor(surface: AgentSurface, services: WebServices) {
-    this.#surface = surface
+  constructor(api: AgentApi, services: WebServices) {
+    this.#api = api
     this.#services = services
     this.#signInAttempts = new SecretAttempts(services.clock)
   }
@@ -92,17 +92,17 @@ export class PageRenderer {
 
   #find(address: string, client: PageClient): Found {
     const { definition, name, query } = findPage(address)
-    const access = pageAccess(this.#surface, client.signInKey)
-    const { surface } = access
+    const access = pageAccess(this.#api, client.signInKey)
+    const { api } = access
     const { mayWrite, timeZone, isConfidential } = client
     const services = this.#services
     const asked = { mayWrite, timeZone, isConfidential, address, name, query }
-    return { definition, context: { ...asked, access, surface, view: surface.view, services } }
+    return { definition, context: { ...asked, access, api, view: api.view, services } }
   }
 
   /** The frame's current state for that browser. */
   frameStateFor({ signInKey }: PageClient): FrameState {
-    return frameState(pageAccess(this.#surface, signInKey), this.#services.build)
+    return frameState(pageAccess(this.#api, signInKey), this.#services.build)
   }
 
   #denied(error: PermissionDenied, { access, address }: PageContext): Page {

@@ -5,7 +5,7 @@
  */
 
 import type { SecretAttempts } from '../acl/secret-attempts.ts'
-import type { AgentSurface } from '../agent/agent-api.ts'
+import type { AgentApi } from '../agent/agent-api.ts'
 import type { StoreView, Topic } from '../store/view.ts'
 import type { Html } from './html.ts'
 import type { PageAccess } from './page-access.ts'
@@ -43,7 +43,7 @@ export interface PageContext extends PageRequest {
   /** The page's address below the root, with the query. */
   address: string
   /** The agent as the request's token may use it. */
-  surface: AgentSurface
+  api: AgentApi
   /** This agent's copy of the state: pages never wait for a leader. */
   view: StoreView
   services: WebServices

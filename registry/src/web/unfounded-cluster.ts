@@ -1,8 +1,8 @@
 /** Replaces the pages Overview and Cluster while this agent belongs to no cluster: how the others find it. */
 
-import type { AgentSurface } from '../agent/agent-api.ts'
+import type { AgentApi } from '../agent/agent-api.ts'
 import type { ClusterState } from '../diagnosis/cluster-state.ts'
-import { unfoundedWords } from '../diagnosis/headline.ts'
+import { noClusterText } from '../diagnosis/headline.ts'
 import { isKeptOut, withPoolProblems } from '../diagnosis/problems/pool-problems.ts'
 import { shellWord } from '../lib/shell-word.ts'
 import { type Html, html } from './html.ts'
@@ -11,16 +11,16 @@ import { copyButton } from './parts/copy.ts'
 import { mark } from './parts/marks.ts'
 import { problemList } from './parts/problem-list.ts'
 
-export function unfoundedCluster(title: string, state: ClusterState, surface: AgentSurface): Page {
-  const { missing, headline, summary } = unfoundedWords(state, surface)
+export function unfoundedCluster(title: string, state: ClusterState, api: AgentApi): Page {
+  const { missing, headline, summary } = noClusterText(state, api)
   // Another join would be refused, too.
-  const isRefused = isKeptOut(surface)
+  const isRefused = isKeptOut(api)
   return {
     title,
     content: html`<h1>${headline}</h1><p class="sub">${summary}</p>
 <ol class="problems">${state.hosts.map(({ node }) => html`<li id="joined/${node.name}">${mark('good')}<div><strong>${node.name}</strong><p><code>${node.address}</code></p></div></li>`)}
-${!isRefused && (missing > 0 ? others(surface.identity.address) : joining)}</ol>
-${isRefused && problemList(withPoolProblems(surface, []))}`,
+${!isRefused && (missing > 0 ? others(api.identity.address) : joining)}</ol>
+${isRefused && problemList(withPoolProblems(api, []))}`,
     topics: [{ kind: 'nodes' }],
     polled: true,
   }

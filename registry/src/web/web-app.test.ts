@@ -10,7 +10,7 @@ const client = { host: '127.0.0.1:8500', address: '127.0.0.1' }
 function page({ mayWrite }: { mayWrite?: (address: string) => boolean } = {}) {
   const node = new SingleNode()
   let isStopping = false
-  const app = webApp(node.surface, {
+  const app = webApp(node.api, {
     root: '/ui/',
     clock: node.options.clock,
     log: node.options.log,

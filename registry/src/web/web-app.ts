@@ -3,7 +3,7 @@ import { type Context, Hono } from 'hono'
 import { bodyLimit } from 'hono/body-limit'
 import { getCookie } from 'hono/cookie'
 import { streamSSE } from 'hono/streaming'
-import type { AgentSurface } from '../agent/agent-api.ts'
+import type { AgentApi } from '../agent/agent-api.ts'
 import { isConfidential, isOwnForm, isOwnHost, securityHeadersFor } from './access.ts'
 import { htmlDocument } from './frame.ts'
 import { liveEvents, subscriptionsMax, versionOf } from './live/live-stream.ts'
@@ -24,9 +24,9 @@ type WebContext = Context<{ Bindings: WebBindings }>
 
 const foreverSeconds = 31_536_000
 
-export function webApp(surface: AgentSurface, options: WebOptions): Hono<{ Bindings: WebBindings }> {
+export function webApp(api: AgentApi, options: WebOptions): Hono<{ Bindings: WebBindings }> {
   const { root, hostNames, clock, assets, mayWrite, isStopping } = options
-  const renderer = new PageRenderer(surface, options)
+  const renderer = new PageRenderer(api, options)
   const app = new Hono<{ Bindings: WebBindings }>()
   const below = ({ req }: WebContext) => addressBelow(root, req.url)
   const clientOf = (context: WebContext): PageClient => {
@@ -77,7 +77,7 @@ export function webApp(surface: AgentSurface, options: WebOptions): Hono<{ Bindi
       stream.onAbort(() => gone.abort())
       const events = liveEvents(
         subscriptions,
-        { surface, renderer, client: clientOf(context), clock, isStopping },
+        { api, renderer, client: clientOf(context), clock, isStopping },
         gone.signal,
       )
       for await (const event of events) await stream.writeSSE(event)

@@ -65,7 +65,7 @@ export function situation(members: Member[], changes: Partial<Situation> = {}): 
     statuses: new Map(),
     autopilot: autopilotDefault,
     initial: autopilotDefault,
-    nextLevel: undefined,
+    nextFormat: undefined,
     managementToken: undefined,
     heard: () => true,
     stable: () => true,

@@ -8,9 +8,9 @@ import { checkCommand } from '../../src/agent/acl/command-check.ts'
 import { AclReplication } from '../../src/agent/acl/replication.ts'
 import type { ForwardedRequest } from '../../src/agent/agent-api.ts'
 import { DatacenterLost } from '../../src/errors.ts'
-import { newerApiLevel, newestLevel } from '../../src/format-versions.ts'
+import { newerApiFormat, newestFormat } from '../../src/format-versions.ts'
 import { Random } from '../../src/io/random.ts'
-import { type Command, neededLevel } from '../../src/store/command.ts'
+import { type Command, requiredFormat } from '../../src/store/command.ts'
 import { aclPolicy, aclRole, aclToken, aclUuid, authMethod } from '../store/samples.ts'
 import { SingleNode } from './single-node.ts'
 import { addToken } from './token-with-rules.ts'
@@ -19,7 +19,7 @@ const acl = { enabled: true, defaultPolicy: 'deny' } as const
 const place = { id: '38502396-82fb-bb58-6aeb-e90dac4376ea', name: 'golden2', host: '127.0.0.41', port: 8300 }
 
 /** @param rules the rules of the replication token in dc1 */
-async function two({ copiesTokens = true, rules = 'acl = "write"', levels = [newestLevel, newestLevel] } = {}) {
+async function two({ copiesTokens = true, rules = 'acl = "write"', levels = [newestFormat, newestFormat] } = {}) {
   const primary = new SingleNode({ acl, level: levels[0]! })
   const secondary = new SingleNode({ acl, level: levels[1]!, identity: { ...place, datacenter: 'dc2' } })
   const replicator = addToken(primary, 'replicator', rules)
@@ -45,7 +45,7 @@ async function two({ copiesTokens = true, rules = 'acl = "write"', levels = [new
     propose: async (command) => {
       written.push(command.type)
       try {
-        assert.ok(neededLevel(command) <= secondary.store.level)
+        assert.ok(requiredFormat(command) <= secondary.store.level)
         return { result: secondary.apply(command) }
       } catch (error) {
         return { result: { error: (error as Error).message } }
@@ -253,7 +253,9 @@ describe('replication of what newer Consuls have', () => {
   })
 
   it('below their level tokens have the same rights by ordinary policies, and all the rest when it has risen', async () => {
-    const { primary, secondary, replication, run, contents } = await two({ levels: [newerApiLevel, newerApiLevel - 1] })
+    const { primary, secondary, replication, run, contents } = await two({
+      levels: [newerApiFormat, newerApiFormat - 1],
+    })
     fill(primary)
     await run()
     assert.equal(replication.status().error, '')
@@ -272,10 +274,10 @@ describe('replication of what newer Consuls have', () => {
     addToken(primary, 'next', '')
     assert.deepEqual(await run(), ['acl.policy.set', 'acl.token.set'])
     assert.equal(
-      secondary.logged.filter(({ level, message }) => level === 'info' && mentions(message, newerApiLevel)).length,
+      secondary.logged.filter(({ level, message }) => level === 'info' && mentions(message, newerApiFormat)).length,
       1,
     )
-    secondary.apply({ type: 'level.set', level: newerApiLevel })
+    secondary.apply({ type: 'level.set', level: newerApiFormat })
     addToken(primary, 'last', '')
     await run()
     assert.deepEqual(
@@ -286,7 +288,7 @@ describe('replication of what newer Consuls have', () => {
   })
 
   it('keeps the built-in policy that a primary of a lower level lacks', async () => {
-    const { secondary, replication, run } = await two({ levels: [newerApiLevel - 1, newerApiLevel] })
+    const { secondary, replication, run } = await two({ levels: [newerApiFormat - 1, newerApiFormat] })
     await run()
     assert.equal(replication.status().error, '')
     assert.ok(secondary.store.acl.policy(readOnlyPolicyId))

@@ -64,7 +64,7 @@ describe('why a request is allowed or refused', () => {
     assert.equal((await why(request('PUT /v1/agent/leave'), undefined, management)).Allowed, true)
     const registration = '{"Name":"x"}'
     assert.equal((await why(request('PUT /v1/agent/service/register'), registration, management)).Allowed, true)
-    assert.deepEqual([single.index, single.left, single.surface.local.services().length], [before, false, 0])
+    assert.deepEqual([single.index, single.left, single.api.local.services().length], [before, false, 0])
   })
 
   it('a narrower rule that forbids a part is named', async () => {

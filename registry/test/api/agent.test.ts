@@ -10,7 +10,7 @@ async function definitionOf(body: unknown, path = '/v1/agent/check/register') {
   const node = new SingleNode()
   const answer = await node.request('PUT', path, JSON.stringify(body))
   assert.equal(answer.status, 200, answer.text)
-  return node.surface.local.checks().map(({ definition }) => definition)
+  return node.api.local.checks().map(({ definition }) => definition)
 }
 
 describe('registering with the agent', () => {
@@ -131,7 +131,7 @@ describe('registering with the agent', () => {
         JSON.stringify({ Name: 'w', Check: { Interval: '7s', ...given } }),
       )
       assert.equal(answer.status, 200, answer.text)
-      const [check] = node.surface.local.checks()
+      const [check] = node.api.local.checks()
       assert.partialDeepStrictEqual(check?.definition.how, how)
       assert.equal(check?.result.type, (how as { type: string }).type)
     }
@@ -194,7 +194,7 @@ describe('registering with the agent', () => {
       if (typeof text === 'string') assert.equal(answer.text, text)
       else assert.match(answer.text, text)
       assert.equal(node.index, before)
-      assert.deepEqual(node.surface.local.services(), [])
+      assert.deepEqual(node.api.local.services(), [])
     })
   }
 
@@ -278,7 +278,7 @@ describe('the agent', () => {
 
   it('reports that force-leave does not remove an alive member', async () => {
     const node = new SingleNode()
-    node.surface.forceLeave = async () => 'stays'
+    node.api.forceLeave = async () => 'stays'
     const { status, text } = await node.request('PUT', '/v1/agent/force-leave/golden')
     assert.equal(status, 200)
     assertMentions(text, 'golden')
@@ -300,8 +300,8 @@ describe('reads', () => {
     const node = new SingleNode()
     node.lastContact = 5000
     const modes: string[] = []
-    const { read } = node.surface
-    node.surface.read = (freshness) => {
+    const { read } = node.api
+    node.api.read = (freshness) => {
       modes.push(freshness)
       return read(freshness)
     }

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { namedPort } from '../../src/api/port-names.ts'
 import type { PortShape } from '../../src/api/shapes.ts'
-import { newerApiLevel } from '../../src/format-versions.ts'
+import { newerApiFormat } from '../../src/format-versions.ts'
 import { encodeCommand, Store } from '../../src/store/store.ts'
 
 export interface Registration {
@@ -34,7 +34,7 @@ interface RegisteredCheck {
 export function storeWithCatalog(registrations: readonly Registration[]): Store {
   const store = new Store()
   if (registrations.some(({ Service }) => Service?.Ports))
-    store.apply(1, encodeCommand({ type: 'level.set', level: newerApiLevel }))
+    store.apply(1, encodeCommand({ type: 'level.set', level: newerApiFormat }))
   for (const registration of registrations) register(store, registration)
   return store
 }

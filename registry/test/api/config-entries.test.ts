@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
-import { newerApiLevel } from '../../src/format-versions.ts'
+import { newerApiFormat } from '../../src/format-versions.ts'
 import { StateReader } from '../../src/http/endpoints/snapshot/state-records.ts'
 import { SingleNode, type SingleNodeOptions, settle } from './single-node.ts'
 import { addToken } from './token-with-rules.ts'
@@ -183,9 +183,9 @@ describe('intentions', () => {
 
   it('of writers to one destination at the same time are all kept', async () => {
     const { node, ask, get } = agent()
-    const write = node.surface.write.bind(node.surface)
+    const write = node.api.write.bind(node.api)
     // As in a cluster, all have read before the first write is applied.
-    node.surface.write = (command) => settle().then(() => write(command))
+    node.api.write = (command) => settle().then(() => write(command))
     const names = [...'abcdefgh']
     await ask('PUT', exact('old', 'db'), { Action: 'deny' })
     await Promise.all([
@@ -267,7 +267,7 @@ describe('configuration entries in archives', () => {
     await put({ Kind: 'proxy-defaults', Config: { a: null } })
     await put({ Kind: 'service-intentions', Name: 'db', Sources: [{ Name: 'a', Permissions: [{ Action: 'allow' }] }] })
     const archive = new Uint8Array(await (await node.fetch('/v1/snapshot')).arrayBuffer())
-    const [same, older] = [agent(), agent({ level: newerApiLevel - 1 })]
+    const [same, older] = [agent(), agent({ level: newerApiFormat - 1 })]
     for (const { node } of [same, older]) assert.equal((await node.request('PUT', '/v1/snapshot', archive)).status, 200)
     assert.deepEqual(await same.get('/v1/config/'), await get('/v1/config/'))
     assert.deepEqual(await older.get('/v1/config/'), [])

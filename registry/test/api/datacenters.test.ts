@@ -5,7 +5,7 @@ import { connect } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { setImmediate } from 'node:timers/promises'
 import { byEffort } from '../../../test/effort.ts'
-import type { DatacentersSurface, ForwardedRequest, ForwardHandler } from '../../src/agent/agent-api.ts'
+import type { DatacentersApi, ForwardedRequest, ForwardHandler } from '../../src/agent/agent-api.ts'
 import { Busy, DatacenterLost, LeadershipLost, NoPath, Stopped } from '../../src/errors.ts'
 import { serve } from '../../src/http/server/listener.ts'
 import { requestFor, SingleNode, type SingleNodeOptions } from './single-node.ts'
@@ -14,11 +14,11 @@ import { addToken } from './token-with-rules.ts'
 const place = { id: '38502396-82fb-bb58-6aeb-e90dac4376ea', name: 'golden2', host: '127.0.0.41', port: 8300 }
 
 /** A node of dc1 that can reach dc2, and the requests that it forwarded. */
-function two(http?: DatacentersSurface['http'], options: Pick<SingleNodeOptions, 'acl'> = {}) {
+function two(http?: DatacentersApi['http'], options: Pick<SingleNodeOptions, 'acl'> = {}) {
   const other = new SingleNode({ identity: { ...place, datacenter: 'dc2' }, ...options })
   const answer: ForwardHandler = (request, signal) => other.dispatcher.dispatchForwarded(request, signal)
   const sent: { request: ForwardedRequest; waits: number }[] = []
-  const remote: Partial<DatacentersSurface> = {
+  const remote: Partial<DatacentersApi> = {
     knows: (datacenter) => datacenter === 'dc2',
     http: (datacenter, request, waits, abandoned = new AbortController().signal) => {
       sent.push({ request, waits })

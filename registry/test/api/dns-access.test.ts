@@ -68,7 +68,7 @@ describe('DNS with access control', () => {
     await send('POST', '/v1/query', { Name: 'q-tok', Token: secret(1), Service: { Service: 'web' } })
     await policy('nodes', 'node_prefix "" { policy = "read" }')
     await policy('services', 'service_prefix "" { policy = "read" }')
-    const agent = Object.create(single.surface, {
+    const agent = Object.create(single.api, {
       lastContactAtTick: { get: () => lastContact },
       containers: { value: {} },
     })
@@ -155,7 +155,7 @@ describe('DNS with access control', () => {
     lastContact = Number.POSITIVE_INFINITY
     assert.deepEqual(said(), [])
     lastContact = 0
-    const empty = Object.create(single.surface, { view: { value: new Store() }, lastContactAtTick: { value: 0 } })
+    const empty = Object.create(single.api, { view: { value: new Store() }, lastContactAtTick: { value: 0 } })
     new DnsAccess(empty, single.options.log).tick(now)
     assert.deepEqual(single.logged, [])
     expectOneLine('warn')

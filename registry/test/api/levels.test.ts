@@ -1,6 +1,6 @@
 /** `/v1/rollcall/levels`: the formats of the cluster and the builds of its agents. */
 import assert from 'node:assert/strict'
-import { newestLevel } from '../../src/format-versions.ts'
+import { newestFormat } from '../../src/format-versions.ts'
 import { SingleNode } from './single-node.ts'
 
 describe('/v1/rollcall/levels', () => {
@@ -9,9 +9,9 @@ describe('/v1/rollcall/levels', () => {
     assert.equal(status, 200)
     assert.deepEqual(json(), {
       Level: 1,
-      NewestLevel: newestLevel,
+      NewestLevel: newestFormat,
       Obstacles: [],
-      Agents: [{ Name: 'golden', Status: 'alive', Server: true, Build: '0.2.0', Level: newestLevel }],
+      Agents: [{ Name: 'golden', Status: 'alive', Server: true, Build: '0.2.0', Level: newestFormat }],
     })
   })
 
@@ -24,8 +24,8 @@ describe('/v1/rollcall/levels', () => {
   it('is raised by a PUT', async () => {
     const node = new SingleNode({ level: 1 })
     const { status, text } = await node.request('PUT', '/v1/rollcall/levels/raise')
-    assert.deepEqual([status, text], [200, `{"Level":${newestLevel}}`])
-    assert.equal(node.store.level, newestLevel)
+    assert.deepEqual([status, text], [200, `{"Level":${newestFormat}}`])
+    assert.equal(node.store.level, newestFormat)
   })
 
   it('is that of this datacenter', async () => {

@@ -5,7 +5,7 @@ import { createHmac } from 'node:crypto'
 import { assertMentions, mentioning } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { checkCommand } from '../../src/agent/acl/command-check.ts'
-import { newerApiLevel } from '../../src/format-versions.ts'
+import { newerApiFormat } from '../../src/format-versions.ts'
 import { nodeIssuers } from '../../src/io/node-issuers.ts'
 import { certificateFile, encoded, JwtIssuer, SigningKey } from './jwt-issuer.ts'
 import { SingleNode, type SingleNodeOptions } from './single-node.ts'
@@ -132,7 +132,7 @@ describe('auth methods and binding rules', () => {
   })
 
   it('are absent below their level, where deleting one is no error', async () => {
-    const { ask, login } = await guardedNode({ level: newerApiLevel - 1 })
+    const { ask, login } = await guardedNode({ level: newerApiFormat - 1 })
     assert.equal((await ask('DELETE /v1/acl/auth-method/ci')).said, '200 true')
     assert.equal((await login()).said, '403 ACL not found: auth method "ci" not found')
   })
@@ -256,9 +256,9 @@ describe('a login', () => {
     const { node } = await nodeWithLogins()
     const [accessor, secret, other] = [1, 2, 3].map(() => node.acl.newSecret()) as [string, string, string]
     const request = { method: 'ci', jwt: key.jwt({ iat: now, sub: 'web' }), meta: '', accessor, secret }
-    await Promise.all([request, request].map((each) => node.surface.logins.login(each)))
+    await Promise.all([request, request].map((each) => node.api.logins.login(each)))
     assert.equal(node.store.acl.tokens().filter(({ authMethod }) => authMethod).length, 1)
-    await assert.rejects(node.surface.logins.login({ ...request, secret: other }), /AccessorID is already in use/)
+    await assert.rejects(node.api.logins.login({ ...request, secret: other }), /AccessorID is already in use/)
   })
 
   it('makes a token that may delete itself and nothing else, and that nobody without it can end', async () => {

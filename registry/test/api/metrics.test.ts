@@ -10,7 +10,7 @@ import { statsdLines, statsdPackets } from '../../src/daemon/statsd.ts'
 import { isMetricAllowed, startTelemetry, telemetryDump } from '../../src/daemon/telemetry-sinks.ts'
 import { RequestTimes } from '../../src/http/request-times.ts'
 import { NameResolver } from '../../src/io/node-name-resolver.ts'
-import { type Metric, Tally } from '../../src/lib/counters.ts'
+import { type Metric, Summary } from '../../src/lib/counters.ts'
 import { Page } from '../prometheus.ts'
 import { requestFor, SingleNode, settle } from './single-node.ts'
 
@@ -22,19 +22,19 @@ function counting({ hostname }: { hostname?: string } = {}) {
   const clock = { now: () => time.now, wall: () => start + time.now }
   const telemetry = new Telemetry({ clock, prefix: 'consul', hostname })
   const counted = { leader: 0, applied: 7 }
-  const tally = new Tally()
+  const summary = new Summary()
   telemetry.add((): Metric[] => [
     { type: 'gauge', name: 'raft.applied_index', value: counted.applied },
     { type: 'counter', name: 'raft.state.leader', total: counted.leader },
-    { type: 'sample', name: 'raft.commitTime', tally },
-    { type: 'sample', name: 'api.http', labels: { path: 'v1.kv._', method: 'GET' }, tally },
+    { type: 'sample', name: 'raft.commitTime', summary },
+    { type: 'sample', name: 'api.http', labels: { path: 'v1.kv._', method: 'GET' }, summary },
     { type: 'counter', name: 'process_cpu_seconds_total', ofProcess: true, total: 3 },
   ])
   const advance = (by: number) => {
     time.now += by
     telemetry.tick(time.now)
   }
-  return { telemetry, counted, tally, advance, single: new SingleNode({ telemetry }) }
+  return { telemetry, counted, summary, advance, single: new SingleNode({ telemetry }) }
 }
 
 describe('metrics over HTTP', () => {
@@ -58,10 +58,10 @@ describe('metrics over HTTP', () => {
   })
 
   it('show the last ten seconds in the shape that Consul was recorded to use', async () => {
-    const { single, counted, tally, advance } = counting()
+    const { single, counted, summary, advance } = counting()
     counted.leader = 2
-    tally.add(1)
-    tally.add(3)
+    summary.add(1)
+    summary.add(3)
     advance(10_000)
     counted.leader = 3
     counted.applied = 9
@@ -88,9 +88,9 @@ describe('metrics over HTTP', () => {
   })
 
   it('before the first interval is over show what there is of it, and idle ones without what did not happen', async () => {
-    const { single, counted, tally, advance } = counting()
+    const { single, counted, summary, advance } = counting()
     counted.leader = 1
-    tally.add(5)
+    summary.add(5)
     const names = async () => {
       const { Counters, Samples } = (await single.request('GET', '/v1/agent/metrics')).json()
       return [...Counters, ...Samples].map(({ Name }) => Name)
@@ -108,9 +108,9 @@ describe('metrics over HTTP', () => {
   })
 
   it('for Prometheus go on from the start of the agent, with quantiles of what was lately', async () => {
-    const { single, counted, tally, advance } = counting()
+    const { single, counted, summary, advance } = counting()
     const page = async () => new Page((await single.request('GET', '/v1/agent/metrics?format=prometheus')).text)
-    for (const value of [1, 2, 100]) tally.add(value)
+    for (const value of [1, 2, 100]) summary.add(value)
     counted.leader = 1
     advance(10_000)
     counted.leader = 4
@@ -171,9 +171,9 @@ describe('metrics over HTTP', () => {
 
 describe('metrics elsewhere', () => {
   it('at SIGUSR1 are a line each, as Consul writes them', () => {
-    const { telemetry, counted, tally, advance } = counting()
+    const { telemetry, counted, summary, advance } = counting()
     counted.leader = 2
-    for (const value of [1, 2, 3]) tally.add(value)
+    for (const value of [1, 2, 3]) summary.add(value)
     advance(10_000)
     assert.deepEqual(telemetryDump(telemetry.latest), [
       "[2026-11-22 10:05:30 +0000 UTC][G] 'consul.raft.applied_index': 7.000",
@@ -184,9 +184,9 @@ describe('metrics elsewhere', () => {
   })
 
   it('for statsd are what came in the interval, many of one size as a share; a packet takes what fits', () => {
-    const { telemetry, counted, tally, advance } = counting()
+    const { telemetry, counted, summary, advance } = counting()
     counted.leader = 2
-    tally.add(5, 4)
+    summary.add(5, 4)
     advance(10_000)
     assert.deepEqual(statsdLines(telemetry.latest), [
       'consul.raft.applied_index:7|g',

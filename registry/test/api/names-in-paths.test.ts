@@ -26,8 +26,7 @@ const verbs = ['GET', 'PUT', 'DELETE', 'POST'] as const
 describe('a name that is unclean in a path', () => {
   const node = new SingleNode()
   const named = node.dispatcher.context.router.routes.filter(({ path }) => path.endsWith('/'))
-  const state = () =>
-    JSON.stringify([node.index, node.surface.local.services(), node.surface.local.checks(), node.joined])
+  const state = () => JSON.stringify([node.index, node.api.local.services(), node.api.local.checks(), node.joined])
 
   before(async () => {
     for (const key of ['a/b', 'b', 'b/c']) await node.request('PUT', `/v1/kv/${key}`, 'x')

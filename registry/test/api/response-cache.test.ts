@@ -63,7 +63,7 @@ describe('the response cache', () => {
     ])
     for (const change of changes) {
       await ask(parsedByNode, change)
-      const fresh = await opened(node, new Dispatcher(node.surface, node.options, node.options))
+      const fresh = await opened(node, new Dispatcher(node.api, node.options, node.options))
       for (const each of reads) {
         const expected = await ask(fresh, each)
         for (const at of [inFastLane, inFastLane, parsedByNode])

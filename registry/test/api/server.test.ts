@@ -142,7 +142,7 @@ function testListener({ serve, connect }: Transport): void {
       assert.match(found, /^HTTP\/1\.1 200 .*\r\nConnection: close\r\n.*\r\na$/s)
       const reason = 'm\u00fcde, \ud83d\ude34'.replace(' ', '+')
       await send(`PUT /v1/agent/maintenance?enable=true&reason=${reason} HTTP/1.1\r\nHost: x\r\n\r\n`)
-      assert.equal(node.surface.local.checks()[0]?.result.notes, 'm\u00fcde, \ud83d\ude34')
+      assert.equal(node.api.local.checks()[0]?.result.notes, 'm\u00fcde, \ud83d\ude34')
     })
 
     it('with lines that end with LF alone, in one piece or several', async () => {
@@ -236,7 +236,7 @@ function testListener({ serve, connect }: Transport): void {
         return super.dispatch(request)
       }
     }
-    const other = await serve(new Observed(node.surface, node.options), { host: '127.0.0.1', port: 0 })
+    const other = await serve(new Observed(node.api, node.options), { host: '127.0.0.1', port: 0 })
     const socket = connect({ port: other.port, host: other.host })
     sockets.push(socket)
     const put = 'PUT /v1/kv/a HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n'

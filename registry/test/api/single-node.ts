@@ -9,14 +9,14 @@ import { AccessControl, type AclSettings } from '../../src/agent/acl/access-cont
 import { Logins } from '../../src/agent/acl/logins.ts'
 import type {
   AclReplicationStatus,
-  AgentSurface,
-  DatacentersSurface,
+  AgentApi,
+  DatacentersApi,
+  FormatStatus,
+  FormatVersionsApi,
   KeyChange,
-  LevelStatus,
-  LevelsSurface,
-  LocalSurface,
-  OperatorSurface,
-  PoolFaults,
+  LocalApi,
+  OperatorApi,
+  PoolState,
   ReadResult,
   WriteResult,
 } from '../../src/agent/agent-api.ts'
@@ -27,13 +27,13 @@ import { KeyRotation } from '../../src/agent/encryption/key-rotation.ts'
 import { Keyring } from '../../src/agent/encryption/keyring.ts'
 import { Events } from '../../src/agent/events/events.ts'
 import { LocalState } from '../../src/agent/local/local-state.ts'
-import { noPoolFaults } from '../../src/agent/members/pool-state.ts'
+import { emptyPoolState } from '../../src/agent/members/pool-state.ts'
 import { NoticeBoard } from '../../src/agent/notice-board.ts'
 import { Queries } from '../../src/agent/queries/queries.ts'
 import { unprotected } from '../../src/agent/security/unprotected.ts'
 import { Snapshots } from '../../src/agent/storage/snapshots.ts'
 import { NoLeader, NoPath, NotFound, Refused } from '../../src/errors.ts'
-import { firstLevel, type Level, newestLevel } from '../../src/format-versions.ts'
+import { type FormatVersion, firstFormat, newestFormat } from '../../src/format-versions.ts'
 import { origin } from '../../src/gossip/coordinate.ts'
 import { Gossip, lanConfig } from '../../src/gossip/gossip.ts'
 import { Dispatcher } from '../../src/http/dispatcher.ts'
@@ -100,14 +100,14 @@ export interface SingleNodeOptions extends Partial<HttpServices & HttpSettings> 
   /** false: a server that never had a leader, and so has an empty store */
   hasLeader?: boolean
   /** The level of the cluster; default: the newest. */
-  level?: Level
+  level?: FormatVersion
   /** Default: no access control. */
   acl?: Omit<AclSettings, 'datacenter'>
   /** Enables gossip encryption with this key. */
   key?: string
   identity?: NodeIdentity
   /** Access to other datacenters; by default there are none. */
-  remote?: Partial<DatacentersSurface>
+  remote?: Partial<DatacentersApi>
 }
 
 /** The node of the recordings, with the service and the check that a leader registers for it. */
@@ -119,7 +119,7 @@ export class SingleNode {
   lastContact: Millis = 0
   readonly logged: { level: LogLevel; message: string; fields?: Record<string, unknown> | undefined }[] = []
   readonly joined: string[] = []
-  poolFaults: Partial<PoolFaults> = {}
+  poolState: Partial<PoolState> = {}
   left = false
   /** The health of the server that Autopilot reports. */
   healthy = true
@@ -137,7 +137,7 @@ export class SingleNode {
   readonly #key: string | undefined
   #timers: { at: Millis; fire: () => void }[] = []
   readonly events: Events
-  readonly surface: AgentSurface
+  readonly api: AgentApi
   readonly acl: AccessControl
   /** Other datacenters use it too. */
   readonly queries: Queries
@@ -146,7 +146,7 @@ export class SingleNode {
 
   constructor({
     hasLeader = true,
-    level = newestLevel,
+    level = newestFormat,
     key,
     acl = { enabled: false, defaultPolicy: 'allow' },
     identity = golden,
@@ -177,7 +177,7 @@ export class SingleNode {
       ...options,
     }
     this.events = this.#userEvents()
-    const elsewhere: DatacentersSurface = {
+    const elsewhere: DatacentersApi = {
       knows: () => false,
       names: async () => [datacenter],
       http: () => Promise.reject(new NoPath()),
@@ -195,10 +195,10 @@ export class SingleNode {
       cipher: aesGcm(randomFillSync),
       isCurrent: () => this.hasLeader,
     })
-    this.surface = this.#surface(elsewhere)
-    this.dispatcher = new Dispatcher(this.surface, this.options, this.options)
+    this.api = this.#api(elsewhere)
+    this.dispatcher = new Dispatcher(this.api, this.options, this.options)
     if (hasLeader) {
-      if (level > firstLevel) this.store.apply(this.#index, encodeCommand({ type: 'level.set', level }))
+      if (level > firstFormat) this.store.apply(this.#index, encodeCommand({ type: 'level.set', level }))
       this.apply({ type: 'catalog.register', node: this.node, service: consulService(), checks: [serfHealth()] })
     }
   }
@@ -276,7 +276,7 @@ export class SingleNode {
       io: { clock, random, log } as unknown as Io,
       deadlines,
       node: self.name,
-      services: () => this.surface.local.services(),
+      services: () => this.api.local.services(),
       gossip: (fire) => {
         const fired = fire(gossip, this.now)
         for (const news of gossip.ready().events) if (news.type === 'userEvent') events.receive(news.event)
@@ -286,7 +286,7 @@ export class SingleNode {
     return events
   }
 
-  #surface(datacenters: DatacentersSurface): AgentSurface {
+  #api(datacenters: DatacentersApi): AgentApi {
     const self = this
     const { id, name, datacenter, host, port } = this.#identity
     const rpc = `${host}:${port}`
@@ -392,8 +392,8 @@ export class SingleNode {
         pool === 'lan'
           ? [member('golden', 18301, { ...tags, wan_join_port: '18302' })]
           : [member('golden.dc1', 18302, tags)],
-      poolFaults: () => ({ ...noPoolFaults, ...self.poolFaults }),
-      ownMember: () => self.surface.members('lan').find((each) => each.name === name),
+      poolState: () => ({ ...emptyPoolState, ...self.poolState }),
+      ownMember: () => self.api.members('lan').find((each) => each.name === name),
       async join(addresses) {
         if (addresses[0]?.startsWith('127.0.0.1:1'))
           throw new Error('dial tcp 127.0.0.1:1: connect: connection refused')
@@ -423,7 +423,7 @@ export class SingleNode {
       forward: {
         requestLeader: (_method, _request, lead) => lead(),
         proposeOwn: async (command) => ({ result: this.#outcome(command), index: this.#index }),
-        waitUntilFresh: async () => void (await this.surface.read('default')),
+        waitUntilFresh: async () => void (await this.api.read('default')),
         expectCluster() {},
       },
     })
@@ -439,21 +439,21 @@ export class SingleNode {
     return new Snapshots({ io, replication: { term: 2 }, write })
   }
 
-  /** The levels surface of this server alone. */
-  #levels(): LevelsSurface {
-    const status = async (stale: boolean): Promise<LevelStatus> => {
+  /** The `FormatVersionsApi` of this server alone. */
+  #levels(): FormatVersionsApi {
+    const status = async (stale: boolean): Promise<FormatStatus> => {
       if (!stale && !this.hasLeader) throw new NoLeader()
-      const agents = [{ name: 'golden', status: 'alive' as const, server: true, build: '0.2.0', level: newestLevel }]
-      return { level: this.store.level, newest: newestLevel, agents, obstacles: [] }
+      const agents = [{ name: 'golden', status: 'alive' as const, server: true, build: '0.2.0', level: newestFormat }]
+      return { level: this.store.level, newest: newestFormat, agents, obstacles: [] }
     }
     const raise = async () => {
-      this.apply({ type: 'level.set', level: newestLevel })
+      this.apply({ type: 'level.set', level: newestFormat })
       return this.store.level
     }
     return { status, raise }
   }
 
-  #operator(): OperatorSurface {
+  #operator(): OperatorApi {
     const own = { id: nodeId, name: 'golden', address: '127.0.0.1:18300', leader: true, voter: true }
     return {
       servers: async () => {
@@ -515,7 +515,7 @@ export class SingleNode {
   }
 
   /** The agent's own local state on a simulated disk. The catalog has its changes at once. */
-  #local(): LocalSurface {
+  #local(): LocalApi {
     const { clock, random } = this.options
     const disk = new SimulatedDisk(new Random(2)).open()
     const io = { clock, random, log() {}, disk, probe: () => new Promise(() => {}) } as unknown as Io

@@ -7,7 +7,7 @@ import { matchSnapshot } from '../../../test/snapshot.ts'
 import { anonymousAccessor, managementPolicyId, readOnlyPolicyId } from '../../src/acl/model.ts'
 import { ruleText } from '../../src/acl/rules.ts'
 import { tokenRules } from '../../src/acl/token-authorizer.ts'
-import { newerApiLevel } from '../../src/format-versions.ts'
+import { newerApiFormat } from '../../src/format-versions.ts'
 import { aclRole, aclToken, aclUuid } from '../store/samples.ts'
 import { SingleNode } from './single-node.ts'
 
@@ -132,7 +132,7 @@ describe('HTTP: /v1/snapshot', () => {
     const token = aclToken(1, { ...grants, name: 'job', secret: 's', hash: node.acl.digest('s') })
     node.apply({ type: 'acl.token.set', token, create: true })
     const { bytes } = await asking(node)('GET', '/v1/snapshot')
-    const [same, lower] = [new SingleNode(), new SingleNode({ level: newerApiLevel - 1 })]
+    const [same, lower] = [new SingleNode(), new SingleNode({ level: newerApiFormat - 1 })]
     const rules = ({ store: { acl } }: SingleNode) =>
       tokenRules(acl.token(token.accessor)!, acl, 'dc1').map(ruleText).sort()
     for (const other of [same, lower]) {

@@ -1,6 +1,6 @@
 /** `translate_wan_addrs`, compared with answers of Consul 1.8.7 in `dc1` about these three nodes in `dc2`. */
 import assert from 'node:assert/strict'
-import type { DatacentersSurface } from '../../src/agent/agent-api.ts'
+import type { DatacentersApi } from '../../src/agent/agent-api.ts'
 import { lookUp } from '../../src/agent/datacenters/lookup.ts'
 import { answerRemote } from '../../src/dns/answer.ts'
 import { dnsDefaults, dnsSettings } from '../../src/dns/dns-options.ts'
@@ -49,7 +49,7 @@ describe('translate_wan_addrs', () => {
     for (const each of registrations) {
       assert.equal((await there.request('PUT', '/v1/catalog/register', JSON.stringify(each))).text, 'true')
     }
-    const remote: Partial<DatacentersSurface> = {
+    const remote: Partial<DatacentersApi> = {
       knows: (datacenter) => datacenter === 'dc2',
       http: (_datacenter, request, _waits, abandoned = new AbortController().signal) =>
         there.dispatcher.dispatchForwarded(request, abandoned),

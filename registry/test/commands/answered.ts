@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { plainStyle } from '../../src/cli/colour.ts'
 import type { Command, Invocation } from '../../src/cli/command.ts'
-import { flagsOf, parseWords } from '../../src/cli/command-args.ts'
+import { flagsOf, parseArgs } from '../../src/cli/command-args.ts'
 import { Client } from '../../src/client/client.ts'
 import { type GivenFlags, readFlags } from '../../src/formats/typed-flags.ts'
 
@@ -19,8 +19,8 @@ interface Place {
 
 /** The part of an invocation that the flags on a command line produce. */
 export function parsedFlags(command: Command, args: readonly string[] = []): GivenFlags<object> {
-  const { values, mistakes } = parseWords(command, args)
-  assert.deepEqual(mistakes, [])
+  const { values, errors } = parseArgs(command, args)
+  assert.deepEqual(errors, [])
   return readFlags(flagsOf(command), values)
 }
 

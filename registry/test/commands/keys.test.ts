@@ -35,9 +35,9 @@ describe('trees of keys', () => {
     matchOutput(await type('kv', 'import', '-dry-run', file('same.txt', output)), 0)
     await type('kv', 'import', file('changed.txt', output.replace('color = red', 'color = blue')))
     assert.deepEqual([await host.get('app/color'), await host.get('app/motd')], ['blue', 'Hello\n'])
-    const mistake = await type('kv', 'import', file('wrong.txt', 'a = 1\nb'))
-    assertMentions(mistake.output, 2, '"b"')
-    matchOutput(mistake, 1)
+    const error = await type('kv', 'import', file('wrong.txt', 'a = 1\nb'))
+    assertMentions(error.output, 2, '"b"')
+    matchOutput(error, 1)
     assert.equal(await host.get('a'), undefined)
   })
 

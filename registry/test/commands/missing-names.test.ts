@@ -29,15 +29,15 @@ import { lineWith } from './output.ts'
 const minute: Millis = 60_000
 
 function situation(node = new SingleNode()) {
-  const { surface, options } = node
-  const parts = { acl: node.acl, containers: { doubts: undefined }, lastContactAtTick: 0 }
-  const access = new DnsAccess(Object.assign(Object.create(surface), parts), options.log)
+  const { api, options } = node
+  const parts = { acl: node.acl, containers: { unconfirmed: undefined }, lastContactAtTick: 0 }
+  const access = new DnsAccess(Object.assign(Object.create(api), parts), options.log)
   const settings = dnsSettings(dnsDefaults)
   const told: Notice[][] = []
-  const agent = Object.assign(Object.create(surface), { dns: access })
+  const agent = Object.assign(Object.create(api), { dns: access })
   const missingNames = new MissingNames(agent, settings, options.clock, (notices) => {
     told.push(notices)
-    surface.notices.tell('dns', notices)
+    api.notices.report('dns', notices)
   })
   const counting = { metrics: new DnsMetrics('golden', () => 0), missingNames, clock: options.clock }
   const responder = dnsResponder({ ...agentSources(access, settings, undefined, options), counting })
@@ -174,7 +174,7 @@ describe('a name that is asked for in vain', () => {
     assert.deepEqual(await problemIds(), ['dead/services/web'])
     matchSnapshot(lineWith(await listed(), '"up"', 'host1', 'critical', 'refused'))
     keepAsking(4 * minute, 'db.service.consul')
-    const state = clusterState(node.surface)
+    const state = clusterState(node.api)
     assert.equal(missingNameProblems(state, []).length, 1)
     assert.deepEqual(missingNameProblems(state, [{ service: 'DB' } as Problem]), [])
   })
@@ -253,12 +253,12 @@ describe('a name that is asked for in vain', () => {
       checks: [],
     })
     const notice = { kind: 'missing-name', subject: 'vault.node.consul', service: 'vault', reason: '', since: 0, facts }
-    node.surface.notices.tell('test', [notice])
+    node.api.notices.report('test', [notice])
     assert.deepEqual(
       [/vault/.test((await listed(all)).join()), /vault/.test((await listed(blind)).join())],
       [true, false],
     )
-    node.surface.notices.tell('test', [])
+    node.api.notices.report('test', [])
     await node.acl.setAgentToken('dns', all)
     keepAsking(missingNamesRound, 'secret-db.service.consul')
     assert.equal((await listed(all)).length, 1)

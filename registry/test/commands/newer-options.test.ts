@@ -64,7 +64,7 @@ describe('options of newer Consuls', () => {
 
   it('force-leave -wan reaches the agent', async () => {
     const asked: unknown[] = []
-    node.surface.forceLeave = async (...given) => void asked.push(given)
+    node.api.forceLeave = async (...given) => void asked.push(given)
     await type('force-leave', '-wan', 'a.dc2')
     await type('force-leave', 'a')
     assert.deepEqual(asked, [
@@ -104,7 +104,7 @@ describe('options of newer Consuls', () => {
 
   it('snapshot save -append-filename', async () => {
     const { err } = await type('snapshot', 'save', '-append-filename=status,dc,colour,version,node', file('b.tar.gz'))
-    assert.ok(existsSync(file(`b.tar-${node.surface.identity.version}-dc1-golden-leader.gz`)))
+    assert.ok(existsSync(file(`b.tar-${node.api.identity.version}-dc1-golden-leader.gz`)))
     matchSnapshot(lineWith(err, /^Warning: /, '-append-filename', '"colour"'))
   })
 

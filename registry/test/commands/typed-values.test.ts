@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { assertMentions, mentioning } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import type { Command, Invocation } from '../../src/cli/command.ts'
-import { parseWords } from '../../src/cli/command-args.ts'
+import { parseArgs } from '../../src/cli/command-args.ts'
 import { kvDelete } from '../../src/cli/commands/kv-delete.ts'
 import { kvImport } from '../../src/cli/commands/kv-import.ts'
 import { register } from '../../src/cli/commands/services-register.ts'
@@ -34,7 +34,7 @@ describe('values as people type them', () => {
     return join(folder, 'file')
   }
   const run = async (command: Command, words: string[], more: object = {}) => {
-    const { args } = parseWords(command, words)
+    const { args } = parseArgs(command, words)
     const lines: string[] = []
     const code = await command.run({
       calledAs: 'registry',
@@ -110,9 +110,9 @@ describe('values as people type them', () => {
   })
 
   it('a flag with a typographic dash is no argument, except behind --', () => {
-    matchSnapshot(lineWith(parseWords(kvDelete, ['a', '—recurse']).mistakes, '-recurse'))
-    assert.deepEqual(parseWords(kvDelete, ['--', '–recurse']).args, ['–recurse'])
-    assert.deepEqual(parseWords(kvDelete, ['–other']).args, ['–other'])
+    matchSnapshot(lineWith(parseArgs(kvDelete, ['a', '—recurse']).errors, '-recurse'))
+    assert.deepEqual(parseArgs(kvDelete, ['--', '–recurse']).args, ['–recurse'])
+    assert.deepEqual(parseArgs(kvDelete, ['–other']).args, ['–other'])
   })
 
   it('a token is found among quotes, line ends, comments, and the output of acl token create', () => {

@@ -7,7 +7,7 @@ import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { assertMentions, mentions } from '../../../test/mentions.ts'
-import { newestLevel } from '../../src/format-versions.ts'
+import { newestFormat } from '../../src/format-versions.ts'
 import { refusalReason } from '../conformance/later/error-rules.ts'
 import { Cluster, run, until } from '../processes/cluster.ts'
 import { typed } from '../processes/typed.ts'
@@ -270,7 +270,9 @@ describe('acl commands beside those of a real Consul', () => {
     })
     for (const host of [asked, own]) {
       await until('access control to be ready', async () => {
-        return (await host.json<{ Level: number }>('/v1/rollcall/levels').catch(() => undefined))?.Level === newestLevel
+        return (
+          (await host.json<{ Level: number }>('/v1/rollcall/levels').catch(() => undefined))?.Level === newestFormat
+        )
       })
     }
     const consulAsks = (host: string) => (words: readonly string[], token: string) =>

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { until } from '../../../test/until.ts'
 import { type AclTokenDefinition, managementPolicyId } from '../../src/acl/model.ts'
-import { firstLevel, newestLevel } from '../../src/format-versions.ts'
+import { firstFormat, newestFormat } from '../../src/format-versions.ts'
 import { type HttpListener, serve } from '../../src/http/server/listener.ts'
 import { SingleNode } from '../api/single-node.ts'
 import { formerText } from '../conformance/later/later-answers.ts'
@@ -56,7 +56,7 @@ describe('snapshots beside a real Consul', () => {
       }),
     )
 
-  for (const level of [firstLevel, newestLevel]) {
+  for (const level of [firstFormat, newestFormat]) {
     it(`its command saves, verifies and inspects ours of level ${level}, and Consul takes it as its own`, async () => {
       if (level > ours.store.level) ours.apply({ type: 'level.set', level })
       await ours.request(

@@ -7,7 +7,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 
 import { dirname, join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { assertMentions } from '../../../test/mentions.ts'
-import { newestLevel } from '../../src/format-versions.ts'
+import { newestFormat } from '../../src/format-versions.ts'
 import { Cluster, type Host, until } from './cluster.ts'
 
 const alone = ['-server', '-bootstrap', '-dns-port=-1']
@@ -143,7 +143,7 @@ describe('a data directory that is in trouble', () => {
     await until('the build on the disk', () => /"build"/.test(readFileSync(join(host.dataDir, 'node.json'), 'utf8')))
     await host.process?.signal('SIGTERM')
     const bytes = readFileSync(firstSegment(host))
-    bytes.write(`${newestLevel + 1}`, 5)
+    bytes.write(`${newestFormat + 1}`, 5)
     bytes.writeUInt32BE(crc32(bytes.subarray(0, 28)), 28)
     writeFileSync(firstSegment(host), bytes)
     // Its service is not registered, so a start removes it.
@@ -163,7 +163,7 @@ describe('a data directory that is in trouble', () => {
     )
     const newer = host.start(...alone)
     assert.equal((await newer.ended).code, 1)
-    assertMentions(newer.lastError, 'raft/wal/0000000001.wal', newestLevel + 1, newestLevel, /Rollcall \d/)
+    assertMentions(newer.lastError, 'raft/wal/0000000001.wal', newestFormat + 1, newestFormat, /Rollcall \d/)
     assert.deepEqual(readFileSync(firstSegment(host)), bytes)
     assert.ok(existsSync(orphan))
   })

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { Resolver } from 'node:dns/promises'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { newestLevel } from '../../src/format-versions.ts'
+import { newestFormat } from '../../src/format-versions.ts'
 import { Page } from '../prometheus.ts'
 import { Cluster, until } from './cluster.ts'
 
@@ -25,7 +25,7 @@ describe('metrics of an agent', () => {
     await host.process?.shows(/Synced node info/)
     // The writes of a new leader count, too, so they must be over.
     await until('the newest level', async () => {
-      return (await host.json<{ Level: number }>('/v1/rollcall/levels')).Level === newestLevel
+      return (await host.json<{ Level: number }>('/v1/rollcall/levels')).Level === newestFormat
     })
     await until('the server in the catalog', async () => {
       return (await host.json<unknown[]>('/v1/health/service/consul?passing&consistent')).length === 1

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
-import { newestLevel } from '../../src/format-versions.ts'
+import { newestFormat } from '../../src/format-versions.ts'
 import { Cluster, Process, run, until } from './cluster.ts'
 
 describe('a cluster that is connected to another datacenter', () => {
@@ -38,7 +38,7 @@ describe('a cluster that protects itself', () => {
     assert.ok(one !== undefined)
     await until(
       'the newest level',
-      async () => (await one.json<{ Level: number }>('/v1/rollcall/levels')).Level === newestLevel,
+      async () => (await one.json<{ Level: number }>('/v1/rollcall/levels')).Level === newestFormat,
     )
     let writes = 0
     let isOver = false

@@ -118,19 +118,19 @@ export class Cluster {
   #turn(host: Host): void {
     const { raft } = host
     for (let ready = raft.ready(this.now); ready !== undefined; ready = raft.ready(this.now)) {
-      for (const event of ready.events) this.#tell(describeEvent(host.id, event))
+      for (const event of ready.events) this.#report(describeEvent(host.id, event))
       this.#post(host.id, ready.messages)
       if (ready.save !== undefined) host.saving.push(ready)
       if (ready.snapshot !== undefined) {
         host.applied = [`(snapshot at ${ready.snapshot.index})`]
-        this.#tell(`${host.id} restores the snapshot at ${ready.snapshot.index}`)
+        this.#report(`${host.id} restores the snapshot at ${ready.snapshot.index}`)
       }
       for (const entry of ready.committed) {
         if (entry.kind === 'command') host.applied.push(Buffer.from(entry.data).toString())
       }
-      if (ready.committed.length > 0) this.#tell(`${host.id} applies ${describeEntries(ready.committed)}`)
+      if (ready.committed.length > 0) this.#report(`${host.id} applies ${describeEntries(ready.committed)}`)
       for (const { id, index } of ready.reads)
-        this.#tell(`${host.id} read ${id} ${index === undefined ? 'fails' : `at ${index}`}`)
+        this.#report(`${host.id} read ${id} ${index === undefined ? 'fails' : `at ${index}`}`)
       host.reads.push(...ready.reads)
       if (!host.slowDisk) this.save(host.id)
     }
@@ -291,12 +291,12 @@ export class Cluster {
     return told
   }
 
-  #tell(line: string): void {
+  #report(line: string): void {
     this.#transcript.push(line)
   }
 
   say(line: string): void {
-    this.#tell(line)
+    this.#report(line)
   }
 
   /** `leader term 3 voted a log 1.1.3 commit 3`: the log as the terms of its entries, `-` for what is compacted away. */

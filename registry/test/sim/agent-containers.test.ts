@@ -5,8 +5,8 @@ import { matchSnapshot } from '../../../test/snapshot.ts'
 import { dockerCheckId, unconfirmedOutput } from '../../src/api/container-meta.ts'
 import type { ClusterStatusShape, NameClaimsShape, NamesShape } from '../../src/api/shapes.ts'
 import { hostAddress, serviceAddress } from '../../src/diagnosis/links.ts'
-import { newestLevel } from '../../src/format-versions.ts'
-import { namingLevel } from '../../src/store/naming.ts'
+import { newestFormat } from '../../src/format-versions.ts'
+import { namingFormat } from '../../src/store/naming.ts'
 import { cluster, servers } from './server-trio.ts'
 
 describe('the service of a container', () => {
@@ -165,12 +165,12 @@ describe('the naming of containers', () => {
 
   it('stays by image over an upgrade until somebody says so, and names the programs that ask for former names', async () => {
     const { agents, agent, until, during, settled, ask, get, register, lookUp, problems } = await cluster(
-      namingLevel - 1,
+      namingFormat - 1,
     )
     const names = () => get<NamesShape>('s1', '/v1/rollcall/names')
     for (const name of servers) {
       await settled(agents.stop(name))
-      agents.station(name).levelMax = undefined
+      agents.station(name).formatMax = undefined
       agents.start(name)
       await during(() => true, 10_000)
     }
@@ -180,7 +180,7 @@ describe('the naming of containers', () => {
       'registry operator levels -raise',
     )
     await ask('s1', 'PUT', '/v1/rollcall/levels/raise')
-    assert.deepEqual([agent('s1').view.level, (await names()).Scheme], [newestLevel, 'image'])
+    assert.deepEqual([agent('s1').view.level, (await names()).Scheme], [newestFormat, 'image'])
 
     assert.equal((await ask('s1', 'PUT', '/v1/rollcall/names?scheme=both')).status, 200)
     await register('s2', 'postgres', 5432, { 'registrator-new-name': 'blog-db' })

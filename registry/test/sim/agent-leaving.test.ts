@@ -3,9 +3,9 @@ import assert from 'node:assert/strict'
 import { assertMentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { hostTokenAccessors } from '../../src/agent/security/host-tokens.ts'
-import type { ProtectionParts } from '../../src/agent/security/security-setup.ts'
+import type { ClusterSecurityParts } from '../../src/agent/security/security-setup.ts'
 import type { CertificateRequest } from '../../src/certificates/certificate-authority.ts'
-import { newestLevel } from '../../src/format-versions.ts'
+import { newestFormat } from '../../src/format-versions.ts'
 import { Random } from '../../src/io/random.ts'
 import type { Millis } from '../../src/model.ts'
 import { securityStages } from '../../src/store/cluster-security.ts'
@@ -16,7 +16,7 @@ import { World } from './world.ts'
 const management = '6a1f9a0e-4d1b-4c53-8f3c-0a5f6f7a1b2c'
 
 /** A certificate is its request as text. */
-const certificates: ProtectionParts['certificates'] = {
+const certificates: ClusterSecurityParts['certificates'] = {
   newKey: () => 'key',
   publicKey: (key) => key,
   issue: async (_authority, request) => JSON.stringify(request),
@@ -66,7 +66,7 @@ async function protectedCluster() {
   }
   const agent = (name: string) => agents.station(name).life!.agent
   const tokensOf = (host: string) => hostTokenAccessors(host, agent('s1').view.acl)
-  await until('the level', () => agents.running().length === 3 && agent('s1').view.level === newestLevel)
+  await until('the level', () => agents.running().length === 3 && agent('s1').view.level === newestFormat)
   await settled(agent('s1').security.protect(securityStages.certificates))
   await until('the tokens', () => ['s1', 's2', 's3'].every((host) => tokensOf(host).length === 4))
   return { agents, until, ask, agent, tokensOf }

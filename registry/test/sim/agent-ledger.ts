@@ -4,7 +4,7 @@
  * with it. A violation throws at once.
  */
 import { createHash, hash } from 'node:crypto'
-import { firstLevel, type Level } from '../../src/format-versions.ts'
+import { type FormatVersion, firstFormat } from '../../src/format-versions.ts'
 import type { Index, Term } from '../../src/model.ts'
 import { type Command, decodeCommand, type Result } from '../../src/store/command.ts'
 import { canHaveSecrets, commandWithoutSecrets } from '../../src/store/secrets.ts'
@@ -51,7 +51,7 @@ export class Ledger {
   /** The state at the end of the log, and the results of repeating those commands. */
   #end: { index: Index; digests: Digests; repeated: string } | undefined
   /** From which index on the cluster has which level. */
-  readonly #levels: { index: Index; level: Level }[] = [{ index: 0, level: firstLevel }]
+  readonly #levels: { index: Index; level: FormatVersion }[] = [{ index: 0, level: firstFormat }]
   /** Called once for each entry, before the first store applies it. */
   readonly before: ((command: Command) => void)[] = []
   /** A store with all entries so far. */
@@ -124,7 +124,7 @@ export class Ledger {
   }
 
   /** The level is the same at the same index everywhere. */
-  expectLevel(node: string, { index, level }: Pick<Store, 'index' | 'level'>): void {
+  expectFormat(node: string, { index, level }: Pick<Store, 'index' | 'level'>): void {
     const expected = this.#levels.findLast((each) => each.index <= index)!.level
     if (level !== expected) throw new Violation(`at index ${index} ${node} has level ${level}, the log ${expected}`)
   }

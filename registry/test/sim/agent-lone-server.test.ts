@@ -3,7 +3,7 @@
  * cluster of others with an empty catalog, and nothing that a client wrote is lost.
  */
 import assert from 'node:assert/strict'
-import { firstLevel } from '../../src/format-versions.ts'
+import { firstFormat } from '../../src/format-versions.ts'
 import { openScene, type Scene } from './agent-scene.ts'
 
 const seeds = Array.from({ length: Number(process.env.SEEDS ?? 5) }, (_, at) => Number(process.env.SEED ?? 1) + at)
@@ -12,7 +12,7 @@ const later = { server: true, expect: 0, joins: ['s1'] }
 
 /** s1 began alone, s2 and s3 joined it; it holds a key. */
 async function three(seed: number, older: readonly string[] = []): Promise<Scene> {
-  const levels = (name: string) => (older.includes(name) ? { levelMax: firstLevel } : {})
+  const levels = (name: string) => (older.includes(name) ? { formatMax: firstFormat } : {})
   const stations = {
     s1: { ...first, ...levels('s1') },
     s2: { ...later, ...levels('s2') },
@@ -124,7 +124,7 @@ describe('the first server, its disk gone and nobody to join', () => {
     for (const seed of seeds) {
       const { agents, until, allFollow, has, wipe } = await three(seed, ['s1', 's2'])
       wipe('s1')
-      agents.station('s1').levelMax = undefined
+      agents.station('s1').formatMax = undefined
       agents.start('s1')
       await until('one cluster', () => allFollow() && has('s1', 'kept'), 60_000)
     }

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict'
 import { mentions } from '../../../test/mentions.ts'
 import { matchSnapshot } from '../../../test/snapshot.ts'
-import type { ProtectionParts } from '../../src/agent/security/security-setup.ts'
-import { firstLevel } from '../../src/format-versions.ts'
+import type { ClusterSecurityParts } from '../../src/agent/security/security-setup.ts'
+import { firstFormat } from '../../src/format-versions.ts'
 import { Random } from '../../src/io/random.ts'
 import { securityStages } from '../../src/store/cluster-security.ts'
 import { Ledger } from './agent-ledger.ts'
@@ -13,7 +13,7 @@ import { World } from './world.ts'
 const protection = {
   certificates: {
     newAuthority: async () => ({ certificate: '', privateKey: '' }),
-  } as unknown as ProtectionParts['certificates'],
+  } as unknown as ClusterSecurityParts['certificates'],
   identity: undefined,
   founding: undefined,
   useTls: () => {},
@@ -32,7 +32,7 @@ describe('an agent whose leader has an older build', () => {
     agents.add('old', { server: true, expect: 1 })
     agents.add('new', { server: false, expect: 0 })
     for (const station of agents.stations.values()) {
-      station.levelMax = firstLevel
+      station.formatMax = firstFormat
       agents.start(station.name)
     }
     const agent = () => agents.station('new').life?.agent

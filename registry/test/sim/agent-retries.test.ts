@@ -3,14 +3,14 @@ import assert from 'node:assert/strict'
 import { matchSnapshot } from '../../../test/snapshot.ts'
 import { hostTokenAccessors, hostTokenPolicies } from '../../src/agent/security/host-tokens.ts'
 import { parseJoinToken } from '../../src/agent/security/join-token.ts'
-import type { ProtectionParts } from '../../src/agent/security/security-setup.ts'
+import type { ClusterSecurityParts } from '../../src/agent/security/security-setup.ts'
 import { LeadershipLost, PermissionDenied } from '../../src/errors.ts'
 import { securityStages } from '../../src/store/cluster-security.ts'
 import { openScene } from './agent-scene.ts'
 
 const acl = { enabled: true, defaultPolicy: 'deny' }
 let keys = 0
-const protection: ProtectionParts = {
+const protection: ClusterSecurityParts = {
   certificates: {
     newAuthority: async () => ({ certificate: 'authority', privateKey: 'key' }),
     newKey: () => `key ${++keys}`,

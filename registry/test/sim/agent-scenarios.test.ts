@@ -1,6 +1,6 @@
 /** Failures found by random runs, each reduced to the shortest scenario that shows it. */
 import assert from 'node:assert/strict'
-import { firstLevel, type Level, newestLevel } from '../../src/format-versions.ts'
+import { type FormatVersion, firstFormat, newestFormat } from '../../src/format-versions.ts'
 import { Random } from '../../src/io/random.ts'
 import type { Millis } from '../../src/model.ts'
 import { Ledger } from './agent-ledger.ts'
@@ -8,7 +8,7 @@ import { Agents, votersOf } from './agents.ts'
 import { World } from './world.ts'
 
 /** Three servers with a leader, all of them voters, and one other agent. */
-async function cluster(seed = 1, levelMax?: Level) {
+async function cluster(seed = 1, formatMax?: FormatVersion) {
   const world = new World(seed)
   const ledger = new Ledger()
   let failure: Error | undefined
@@ -20,7 +20,7 @@ async function cluster(seed = 1, levelMax?: Level) {
   for (const name of ['s1', 's2', 's3']) agents.add(name, { server: true, expect: name === 's1' ? 3 : 0 })
   agents.add('c1', { server: false, expect: 0 })
   for (const station of agents.stations.values()) {
-    station.levelMax = levelMax
+    station.formatMax = formatMax
     agents.start(station.name)
   }
   const until = async (what: string, condition: () => boolean, within: Millis) => {
@@ -233,11 +233,11 @@ describe('scenarios of whole agents', () => {
   })
 
   it('a higher level is asked for at an agent that has not seen yet that it rose', async () => {
-    const { world, agents, until, leader } = await cluster(1, firstLevel)
+    const { world, agents, until, leader } = await cluster(1, firstFormat)
     for (const station of agents.stations.values()) {
       void agents.stop(station.name)
       await until(`the end of ${station.name}`, () => !agents.isUp(station.name), 5000)
-      station.levelMax = undefined
+      station.formatMax = undefined
       agents.start(station.name)
       await until(
         `${station.name} again`,
@@ -254,10 +254,10 @@ describe('scenarios of whole agents', () => {
     await world.runFor(2000)
     for (const { name } of agents.servers()) world.network.cut(name, 'c1')
     raise(leader())
-    await until('the level of the servers', () => levels().join() === [...Array(3).fill(newestLevel), 1].join(), 5000)
+    await until('the level of the servers', () => levels().join() === [...Array(3).fill(newestFormat), 1].join(), 5000)
     world.network.heal()
     raise('c1')
     await until('both answers', () => answers.length === 2, 10_000)
-    assert.deepEqual(answers, Array(2).fill(`200 {"Level":${newestLevel}}`))
+    assert.deepEqual(answers, Array(2).fill(`200 {"Level":${newestFormat}}`))
   })
 })

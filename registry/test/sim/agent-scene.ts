@@ -13,7 +13,7 @@ class SeveralClusters extends Ledger {
   override belongs(): void {}
   override led(): void {}
   override applies(): void {}
-  override expectLevel(): void {}
+  override expectFormat(): void {}
   override restored(): void {}
 }
 

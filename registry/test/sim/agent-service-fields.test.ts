@@ -1,11 +1,11 @@
 /** Named ports and the times of checks in a cluster that is upgraded to their level. */
 import assert from 'node:assert/strict'
-import { newerApiLevel } from '../../src/format-versions.ts'
+import { newerApiFormat } from '../../src/format-versions.ts'
 import { cluster, servers } from './server-trio.ts'
 
 describe('newer fields of a registration', () => {
   it('outlast a restart, and arrive in the catalog when the level rises', async () => {
-    const { agents, agent, ask, settled, during, lookUp } = await cluster(newerApiLevel - 1)
+    const { agents, agent, ask, settled, during, lookUp } = await cluster(newerApiFormat - 1)
     const Ports = [
       { Name: 'http', Port: 8080, Default: true },
       { Name: 'metrics', Port: 9090 },
@@ -15,7 +15,7 @@ describe('newer fields of a registration', () => {
     await ask('s2', 'PUT', '/v1/agent/service/register', { Name: 'db', Check })
     for (const name of servers) {
       await settled(agents.stop(name))
-      agents.station(name).levelMax = undefined
+      agents.station(name).formatMax = undefined
       agents.start(name)
       await during(() => true, 10_000)
     }

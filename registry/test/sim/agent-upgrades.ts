@@ -7,9 +7,9 @@
  * higher level is not asked for at an agent that does not know yet which build another one was put back to.
  */
 
-import { knownLevel } from '../../src/agent/format-versions/agent-formats.ts'
+import { knownFormat } from '../../src/agent/format-versions/agent-formats.ts'
 import { Refused, TooNew } from '../../src/errors.ts'
-import { firstLevel, newestLevel } from '../../src/format-versions.ts'
+import { firstFormat, newestFormat } from '../../src/format-versions.ts'
 import type { Random } from '../../src/io/random.ts'
 import type { Millis } from '../../src/model.ts'
 import { healWithin } from './agent-faults.ts'
@@ -103,7 +103,7 @@ export class Upgrades {
     this.#options = options
     const { agents, random, plan } = options
     for (const station of agents.stations.values()) {
-      if (random.chance(plan.released)) station.levelMax = firstLevel
+      if (random.chance(plan.released)) station.formatMax = firstFormat
     }
     agents.onLevelSaved = (name) => this.#interrupt(name)
     agents.mayRefuseStart = (station, error) => this.#isTooNew(station, error)
@@ -130,9 +130,9 @@ export class Upgrades {
   async finish(): Promise<void> {
     const { world, agents, ledger, random, plan, missing, introduce, during } = this.#options
     this.#active = false
-    const isMixed = () => agents.running().some(({ levelMax }) => levelMax !== undefined)
+    const isMixed = () => agents.running().some(({ formatMax }) => formatMax !== undefined)
     await during(() => this.#acting, healWithin, 50)
-    if (plan.mixedEnd && ledger.model.level === firstLevel && isMixed()) {
+    if (plan.mixedEnd && ledger.model.level === firstFormat && isMixed()) {
       world.note('agents of both builds have to agree')
       await this.#expect(
         () => missing() === undefined,
@@ -140,8 +140,8 @@ export class Upgrades {
         () => `agents of two builds: ${missing()}`,
       )
     }
-    for (const { name, levelMax } of random.shuffle([...agents.stations.values()])) {
-      if (levelMax === undefined) continue
+    for (const { name, formatMax } of random.shuffle([...agents.stations.values()])) {
+      if (formatMax === undefined) continue
       await this.#expect(
         () => agents.station(name).life !== undefined,
         healWithin,
@@ -155,7 +155,7 @@ export class Upgrades {
     const agreed = random.chance(0.5)
     // Gossip leaves out a member now and then, which learns from the next exchange of tables what the others know.
     const knows = ({ agent }: Life) =>
-      agent.members('lan').every(({ status, tags }) => status !== 'alive' || knownLevel(tags) === newestLevel)
+      agent.members('lan').every(({ status, tags }) => status !== 'alive' || knownFormat(tags) === newestFormat)
     const isKnown = () => agents.running().every(({ life }) => knows(life))
     if (agreed)
       await this.#expect(
@@ -166,7 +166,7 @@ export class Upgrades {
     const within = agreed ? raiseWithin : healWithin
     const end = world.now + within
     let answer = ''
-    while (ledger.model.level < newestLevel) {
+    while (ledger.model.level < newestFormat) {
       const name = random.pick(agents.running())?.name
       if (name !== undefined) {
         let done = false
@@ -176,8 +176,8 @@ export class Upgrades {
         })
         await during(() => !done, healWithin, 10)
       }
-      if (world.now > end) throw new Violation(`all know level ${newestLevel}, and it does not rise: ${answer}`)
-      await during(() => ledger.model.level < newestLevel, 500, 10)
+      if (world.now > end) throw new Violation(`all know level ${newestFormat}, and it does not rise: ${answer}`)
+      await during(() => ledger.model.level < newestFormat, 500, 10)
     }
   }
 
@@ -189,8 +189,8 @@ export class Upgrades {
   async #act(): Promise<void> {
     const { agents, random, plan } = this.#options
     const running = agents.running()
-    const released = running.filter(({ levelMax }) => levelMax !== undefined)
-    const present = random.pick(running.filter(({ levelMax }) => levelMax === undefined))?.name
+    const released = running.filter(({ formatMax }) => formatMax !== undefined)
+    const present = random.pick(running.filter(({ formatMax }) => formatMax === undefined))?.name
     const former = random.pick(released)?.name
     const step = random.pick(released.length > 0 ? stepsBefore : stepsAfter)!
     if (step === 'upgrade' && former !== undefined) await this.#replace(former, undefined)
@@ -199,12 +199,12 @@ export class Upgrades {
     else if (step === 'raise' && present !== undefined) {
       if ((await this.#levels(present)) !== undefined) await this.#raise(present)
     } else if (step === 'putBack' && present !== undefined && plan.returns) {
-      if (await this.#mayPutBack(present)) await this.#replace(present, firstLevel)
+      if (await this.#mayPutBack(present)) await this.#replace(present, firstFormat)
     }
   }
 
   /** Stops an agent and starts the other build on its data directory. */
-  async #replace(name: string, levelMax: Station['levelMax']): Promise<void> {
+  async #replace(name: string, formatMax: Station['formatMax']): Promise<void> {
     const { world, agents, random } = this.#options
     if (this.#replacing.has(name)) return
     this.#replacing.add(name)
@@ -212,9 +212,9 @@ export class Upgrades {
     else agents.down(name, true)
     // It may have been restarted by someone else already.
     if (!agents.isUp(name)) {
-      agents.station(name).levelMax = levelMax
+      agents.station(name).formatMax = formatMax
       this.replaced++
-      world.note(`${name} gets the ${levelMax === undefined ? 'new' : 'released'} build`)
+      world.note(`${name} gets the ${formatMax === undefined ? 'new' : 'released'} build`)
       await world.sleep(random.pick([10, 300, 2000])!)
       this.#restart(name)
     }
@@ -232,10 +232,10 @@ export class Upgrades {
     const answer = await agents.request(name, 'GET', '/v1/rollcall/levels')
     if (answer?.status !== 200) return undefined
     const levels = JSON.parse(answer.text) as LevelsAnswer
-    const known = new Map(levels.Agents.map(({ Name, Level }) => [Name, Level]))
+    const known = new Map(levels.Agents.map(({ Name, Level: FormatVersion }) => [Name, FormatVersion]))
     const isTrue = [...agents.stations.values()].every(
       (station) =>
-        this.#replacing.size === 0 && (station.levelMax === undefined || known.get(station.name) !== newestLevel),
+        this.#replacing.size === 0 && (station.formatMax === undefined || known.get(station.name) !== newestFormat),
     )
     return isTrue ? levels : undefined
   }
@@ -250,7 +250,7 @@ export class Upgrades {
       if (status !== 200) return false
     }
     const levels = await this.#levels(name)
-    if (levels?.Level !== firstLevel) return false
+    if (levels?.Level !== firstFormat) return false
     this.#unansweredUntil = undefined
     return true
   }
@@ -353,8 +353,8 @@ export class Upgrades {
 
   /** The data directory refuses the released build: the operator starts the new one again. */
   #isTooNew(station: Station, error: Error): boolean {
-    if (station.levelMax === undefined || !(error instanceof TooNew) || !this.#touched.has(station.name)) return false
-    station.levelMax = undefined
+    if (station.formatMax === undefined || !(error instanceof TooNew) || !this.#touched.has(station.name)) return false
+    station.formatMax = undefined
     return true
   }
 }

@@ -3,7 +3,7 @@ import { Agent, type AgentOptions } from '../../src/agent/agent.ts'
 import { dnsDefaults, dnsSettings } from '../../src/dns/dns-options.ts'
 import { RemoteDatacenters } from '../../src/dns/remote-datacenters.ts'
 import { dnsResponder, type Responder } from '../../src/dns/responder.ts'
-import { firstLevel, type Level } from '../../src/format-versions.ts'
+import { type FormatVersion, firstFormat } from '../../src/format-versions.ts'
 import { decode } from '../../src/formats/dns/codec.ts'
 import { type Message, types } from '../../src/formats/dns/message.ts'
 import { Dispatcher } from '../../src/http/dispatcher.ts'
@@ -36,7 +36,7 @@ export interface Station {
   /** The address where it listens; changes when it moves. */
   host: string
   /** The highest level that its build knows, from its next start on. Undefined: the highest of this build. */
-  levelMax: Level | undefined
+  formatMax: FormatVersion | undefined
   /** The node id of its last run; '' before the first. */
   id: NodeId
   /** When it last received a frame or a datagram. */
@@ -49,7 +49,7 @@ export interface Station {
   gone: 'dead' | 'left' | undefined
 }
 
-export type NewStation = Pick<Station, 'server' | 'expect'> & Partial<Pick<Station, 'joins' | 'levelMax'>>
+export type NewStation = Pick<Station, 'server' | 'expect'> & Partial<Pick<Station, 'joins' | 'formatMax'>>
 
 /** The timeout of an HTTP client. */
 const patienceDefault: Millis = 12_000
@@ -112,7 +112,7 @@ export class Agents {
   }
 
   /** `expect`: the number of servers to wait for before bootstrapping; 0: never bootstrap. */
-  add(name: string, { server, expect, joins, levelMax }: NewStation): void {
+  add(name: string, { server, expect, joins, formatMax }: NewStation): void {
     const host = `${this.#place.network}.0.${this.stations.size + 1}`
     this.#world.place(name, addressesOf(host, server))
     this.stations.set(name, {
@@ -121,7 +121,7 @@ export class Agents {
       expect,
       joins,
       host,
-      levelMax,
+      formatMax,
       id: '',
       heardAt: 0,
       life: undefined,
@@ -186,7 +186,7 @@ export class Agents {
           dispatcher,
           dns: dnsResponder({
             view: () => agent.view,
-            doubts: () => agent.containers.doubts,
+            unconfirmed: () => agent.containers.unconfirmed,
             names: agent.names,
             random: new Random(this.#options.random.word()),
             settings: dnsSettings({ ...dnsDefaults, datacenter: this.#place.datacenter }),
@@ -317,7 +317,7 @@ export class Agents {
     const io = world.boot(station.name)
     const current = this.#current(station.name)
     const { network } = io
-    const { name, levelMax } = station
+    const { name, formatMax } = station
     return {
       ...io,
       network: {
@@ -330,7 +330,7 @@ export class Agents {
         onFrame: (channel, receive) =>
           network.onFrame(channel, (bytes, reply) => {
             station.heardAt = world.now
-            if (levelMax === firstLevel) this.#try(() => expectFirstLevel(name, bytes))
+            if (formatMax === firstFormat) this.#try(() => expectFirstLevel(name, bytes))
             receive(bytes, reply)
           }),
       },
@@ -354,16 +354,16 @@ export class Agents {
     const store = agent.view as Store
     const apply = store.apply.bind(store)
     const restore = store.restore.bind(store)
-    const levelOf = store.levelOf.bind(store)
+    const formatOf = store.formatOf.bind(store)
     store.apply = (index, data) => {
       this.#try(() => ledger.applies(name, index, data, server))
       const result = apply(index, data)
-      this.#try(() => ledger.expectLevel(name, store))
+      this.#try(() => ledger.expectFormat(name, store))
       return result
     }
-    store.levelOf = (data) => {
-      const level = levelOf(data)
-      if (level > firstLevel) this.onLevelSaved(name)
+    store.formatOf = (data) => {
+      const level = formatOf(data)
+      if (level > firstFormat) this.onLevelSaved(name)
       return level
     }
     store.restore = (chunks) => {
@@ -417,7 +417,7 @@ export class Agents {
     }
   }
 
-  #agentOptions({ name, server, expect, host, levelMax }: Station): AgentOptions {
+  #agentOptions({ name, server, expect, host, formatMax }: Station): AgentOptions {
     const at = (port: number): Address => ({ host, port })
     return {
       name,
@@ -442,7 +442,7 @@ export class Agents {
       checkUpdateInterval: 300_000,
       version: '1.8.0',
       build: '0.2.0',
-      ...(levelMax === undefined ? {} : { levelMax }),
+      ...(formatMax === undefined ? {} : { formatMax }),
       configuration: {},
     }
   }
@@ -470,7 +470,7 @@ const higherLevelMarks = ['level.set', 'event.add', 'SNAPv2', 'SNAPv3'] as const
 function expectFirstLevel(name: string, bytes: Uint8Array): void {
   const frame = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length)
   const mark = higherLevelMarks.find((each) => frame.includes(each))
-  if (mark !== undefined) throw new Violation(`${name} knows only level ${firstLevel} and receives ${mark}`)
+  if (mark !== undefined) throw new Violation(`${name} knows only level ${firstFormat} and receives ${mark}`)
 }
 
 function addressesOf(host: string, server: boolean): NodePlace['addresses'] {

@@ -1,7 +1,7 @@
 /** Replicas in a simulated world. They replicate a list, unless another state machine is given. */
 import { createHash } from 'node:crypto'
 import { Corrupt } from '../../src/errors.ts'
-import type { Level } from '../../src/format-versions.ts'
+import type { FormatVersion } from '../../src/format-versions.ts'
 import type { Disk } from '../../src/io/io.ts'
 import type { Index, Millis } from '../../src/model.ts'
 import type { ServerChange } from '../../src/raft/message.ts'
@@ -38,7 +38,7 @@ export class List implements StateMachine {
   }
 
   /** Writes that begin with "newer" are of level 2. */
-  levelOf(data: Uint8Array): Level {
+  formatOf(data: Uint8Array): FormatVersion {
     return Buffer.from(data).subarray(0, 5).toString() === 'newer' ? 2 : 1
   }
 

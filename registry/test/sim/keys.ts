@@ -3,7 +3,7 @@
  * and through it with all other nodes. Snapshots at the same index must have the same bytes everywhere.
  */
 import { createHash } from 'node:crypto'
-import { firstLevel, type Level } from '../../src/format-versions.ts'
+import { type FormatVersion, firstFormat } from '../../src/format-versions.ts'
 import type { Index } from '../../src/model.ts'
 import type { StateMachine } from '../../src/replica/state-machine.ts'
 import { type Command, decodeCommand, type Result } from '../../src/store/command.ts'
@@ -83,17 +83,17 @@ export class Keys implements StateMachine {
   readonly store = new Store()
   readonly #node: string
   readonly #reference: Reference
-  readonly #levelOf: (data: Uint8Array) => Level
+  readonly #formatOf: (data: Uint8Array) => FormatVersion
 
-  /** @param levelOf default: all commands are of the first level */
-  constructor(node: string, reference: Reference, levelOf: (data: Uint8Array) => Level = () => firstLevel) {
+  /** @param formatOf default: all commands are of the first level */
+  constructor(node: string, reference: Reference, formatOf: (data: Uint8Array) => FormatVersion = () => firstFormat) {
     this.#node = node
     this.#reference = reference
-    this.#levelOf = levelOf
+    this.#formatOf = formatOf
   }
 
-  levelOf(data: Uint8Array): Level {
-    return this.#levelOf(data)
+  formatOf(data: Uint8Array): FormatVersion {
+    return this.#formatOf(data)
   }
 
   /** The index of the last applied command. */

@@ -3,7 +3,7 @@
  * heals, and the cluster must agree and serve clients again within ten seconds.
  */
 import { crc32 } from 'node:zlib'
-import { firstLevel, newestLevel } from '../../src/format-versions.ts'
+import { firstFormat, newestFormat } from '../../src/format-versions.ts'
 import { Random } from '../../src/io/random.ts'
 import type { Millis } from '../../src/model.ts'
 import { History, Violation } from './checkers.ts'
@@ -81,7 +81,7 @@ async function runSeed(
   const proposalsMax = random.pick([8, 100, 8192])!
   const invariants = new Invariants(history, proposalsMax)
   // In a quarter of all runs some commands are of the next level, and the first of them begins a segment of the log.
-  const levelOf = (data: Uint8Array) => (seed % 4 === 3 && crc32(data) % 64 === 0 ? newestLevel : firstLevel)
+  const formatOf = (data: Uint8Array) => (seed % 4 === 3 && crc32(data) % 64 === 0 ? newestFormat : firstFormat)
   const cluster = new Cluster<Keys>(
     world,
     history,
@@ -92,12 +92,12 @@ async function runSeed(
       proposalsMax,
     },
     {
-      machine: (name) => new Keys(name, reference, levelOf),
+      machine: (name) => new Keys(name, reference, formatOf),
       disk: (id, disk) => invariants.disk(id, disk),
       started: (id, replica, disk) => {
         invariants.started(id, replica, disk)
         // On a full disk the log goes on in the present segment.
-        if (!plan.fullDisks && !lies) expectLevels(id, disk, levelOf)
+        if (!plan.fullDisks && !lies) expectLevels(id, disk, formatOf)
       },
       changed: (id, replica) => invariants.changed(id, replica),
     },

@@ -6,7 +6,7 @@
  * from the writer.
  */
 
-import { firstLevel, type Level } from '../../src/format-versions.ts'
+import { type FormatVersion, firstFormat } from '../../src/format-versions.ts'
 import type { Disk } from '../../src/io/io.ts'
 import type { Index, Term } from '../../src/model.ts'
 import type { HardState } from '../../src/raft/message.ts'
@@ -143,14 +143,14 @@ export class WrittenLog {
  * Each segment must name the highest level of its commands and of everything before them, so that an older build refuses the log.
  * @throws Violation
  */
-export function expectLevels(id: string, disk: SimulatedDisk, levelOf: (command: Uint8Array) => Level): void {
-  let highest = firstLevel
+export function expectLevels(id: string, disk: SimulatedDisk, formatOf: (command: Uint8Array) => FormatVersion): void {
+  let highest = firstFormat
   for (const file of disk.files().filter((each) => /^raft\/wal\/\d+\.wal$/.test(each))) {
     const bytes = disk.peek(file)!
-    const { level = firstLevel } = decodeSegmentHeader(bytes) ?? {}
+    const { level = firstFormat } = decodeSegmentHeader(bytes) ?? {}
     for (const { kind, payload } of recordsIn(bytes, segmentHeaderLength)) {
       if (kind === kinds.entry && payload[12] === commandKind)
-        highest = Math.max(highest, levelOf(payload.subarray(13)))
+        highest = Math.max(highest, formatOf(payload.subarray(13)))
     }
     if (level < highest) throw new Violation(`${file} of ${id} names level ${level}, and has a record of ${highest}`)
     highest = level

@@ -9,7 +9,7 @@ import {
   anonymousAccessor,
   managementPolicyId,
 } from '../../src/acl/model.ts'
-import { newestLevel } from '../../src/format-versions.ts'
+import { newestFormat } from '../../src/format-versions.ts'
 import type {
   CheckResult,
   ClusterEvent,
@@ -20,7 +20,7 @@ import type {
   ServiceDefinition,
   SessionDefinition,
 } from '../../src/model.ts'
-import { eventsLevel } from '../../src/store/cluster-events.ts'
+import { eventsFormat } from '../../src/store/cluster-events.ts'
 import { type Command, dated, type Result } from '../../src/store/command.ts'
 import type { Operation } from '../../src/store/operation.ts'
 import { type ReplacementPair, type ReplacementRow, replacementRows } from '../../src/store/replacement.ts'
@@ -163,13 +163,13 @@ export class Log {
 export class EventLog extends Log {
   now = Date.UTC(2026, 0, 1)
 
-  constructor(level = eventsLevel) {
+  constructor(level = eventsFormat) {
     super()
     this.apply({ type: 'level.set', level })
   }
 
   /** Applies the command a second later than the one before. */
-  tell(command: Command, cause?: string, after = 1000) {
+  report(command: Command, cause?: string, after = 1000) {
     this.now += after
     return this.apply({ ...command, at: this.now, ...(cause !== undefined && { cause }) } as Command)
   }
@@ -593,7 +593,7 @@ export const anyLog: fc.Arbitrary<Command[]> = fc.oneof(
   fc.array(anyCommand, { maxLength: 60 }),
   fc
     .array(fc.oneof(anyCommand, aclCommand, aclCommand, commandWithSecrets), { maxLength: 60 })
-    .map((commands): Command[] => [{ type: 'level.set', level: newestLevel }, ...commands]),
+    .map((commands): Command[] => [{ type: 'level.set', level: newestFormat }, ...commands]),
 )
 
 export interface Question {

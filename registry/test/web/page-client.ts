@@ -28,7 +28,7 @@ export class PageClient {
 
   constructor(options: Partial<WebOptions> = {}, node = new SingleNode()) {
     this.node = node
-    this.#app = webApp(this.node.surface, {
+    this.#app = webApp(this.node.api, {
       root: '/ui/',
       clock: this.node.options.clock,
       log: this.node.options.log,

@@ -3,8 +3,8 @@ import { dnsDefaults, dnsSettings } from '../../src/dns/dns-options.ts'
 import { Inquiries } from '../../src/dns/explain/inquiries.ts'
 import type { SingleNode } from '../api/single-node.ts'
 
-export function pageDns({ surface, options: { clock, log } }: SingleNode, surfaceOfPage = surface): Inquiries {
+export function pageDns({ api, options: { clock, log } }: SingleNode, pageApi = api): Inquiries {
   const settings = dnsSettings(dnsDefaults)
-  const leader = () => surfaceOfPage.leader()
-  return new Inquiries({ agent: surfaceOfPage, leader, settings, recursors: undefined, clock, log })
+  const leader = () => pageApi.leader()
+  return new Inquiries({ agent: pageApi, leader, settings, recursors: undefined, clock, log })
 }

@@ -1,6 +1,6 @@
 /** Reads pages of the web page as a person does: the text of `<main>`, from one store without a cluster. */
 import assert from 'node:assert/strict'
-import type { AgentSurface } from '../../src/agent/agent-api.ts'
+import type { AgentApi } from '../../src/agent/agent-api.ts'
 import type { CheckResult, Member, NodeName, ServiceDefinition } from '../../src/model.ts'
 import { serfHealthId } from '../../src/model.ts'
 import { PageRenderer, type RenderedPage } from '../../src/web/page-renderer.ts'
@@ -35,7 +35,7 @@ export class PageReader {
   client = { ...samplePageClient }
   services: Partial<WebServices> = {}
   /** Change it to have other members or another leader. */
-  readonly surface: AgentSurface = Object.create(this.node.surface)
+  readonly api: AgentApi = Object.create(this.node.api)
 
   /** Members besides the one that a `SingleNode` has; all are servers, and voters while they are in `peers`. */
   setServers(statuses: Readonly<Record<NodeName, Member['status']>>): void {
@@ -51,7 +51,7 @@ export class PageReader {
       }
     })
     const peers = members.map(({ address }) => `${address.host}:8300`)
-    Object.assign(this.surface, { members: () => members, peers: () => peers, leader: () => peers[0] })
+    Object.assign(this.api, { members: () => members, peers: () => peers, leader: () => peers[0] })
   }
 
   register({ name, serfHealth = 'passing', checks = [], services = [] }: RegisteredHost): void {
@@ -82,8 +82,8 @@ export class PageReader {
 
   async render(address: string): Promise<RenderedPage> {
     const { clock, log } = this.node.options
-    const dns = pageDns(this.node, this.surface)
-    const renderer = new PageRenderer(this.surface, {
+    const dns = pageDns(this.node, this.api)
+    const renderer = new PageRenderer(this.api, {
       clock,
       log,
       build: '0.2.0',

@@ -13,7 +13,7 @@ import type { Cipher, Clock } from '../../io/io.ts'
 import { BoundedCache } from '../../lib/bounded-cache.ts'
 import type { Index, Millis, NodeName, PreparedQueryDefinition } from '../../model.ts'
 import { type SecurityStage, securityStages } from '../../store/cluster-security.ts'
-import type { AclSurface, TokenAccess, TokenOrigin } from '../agent-api.ts'
+import type { AclApi, TokenAccess, TokenOrigin } from '../agent-api.ts'
 import { type AgentTokenKind, AgentTokens, tokenOptions } from './agent-tokens.ts'
 
 /** `default_policy`: the decision where no rule matches. */
@@ -84,7 +84,7 @@ class AccessMemory {
   }
 }
 
-export class AccessControl implements AclSurface {
+export class AccessControl implements AclApi {
   readonly #options: AccessControlOptions
   /** The security stage of a cluster that protects itself; 0 for others. */
   #stage: SecurityStage | 0 = 0
@@ -158,7 +158,7 @@ export class AccessControl implements AclSurface {
     return this.#settings.keyListPolicy === true
   }
 
-  get primary(): AclSurface['primary'] {
+  get primary(): AclApi['primary'] {
     const { datacenter, primaryDatacenter = '', tokenReplication = false } = this.#settings
     if (primaryDatacenter === '' || primaryDatacenter === datacenter) return undefined
     return { datacenter: primaryDatacenter, hasTokens: tokenReplication }

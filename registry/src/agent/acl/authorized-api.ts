@@ -1,32 +1,38 @@
 /**
- * An agent as one token may use it. Everything that answers clients gets such a surface while access control is on, so
+ * An agent as one token may use it. Everything that answers clients gets this API while access control is on, so
  * that no endpoint or page can show or change more than the token may, whatever it asks for. The permissions of an
  * endpoint as a whole are in its row of the table (`http/permissions.ts`).
  */
 
 import type { Access, Resource } from '../../acl/access.ts'
 import { PermissionDenied } from '../../errors.ts'
-import { aclLevel } from '../../store/acl/acl-commands.ts'
+import { aclFormat } from '../../store/acl/acl-commands.ts'
 import { attributed, type Command } from '../../store/command.ts'
 import type {
-  AgentSurface,
-  NamesSurface,
-  NoticesSurface,
-  OperatorSurface,
+  AgentApi,
+  NamesApi,
+  NoticesApi,
+  OperatorApi,
   Pool,
-  SecuritySurface,
-  StateSurface,
+  SecurityApi,
+  StateApi,
   TokenAccess,
 } from '../agent-api.ts'
-import { noPoolFaults } from '../members/pool-state.ts'
-import { expectKnown, missingForReplacedChecks, missingPermission, need, sessionNeed } from './command-permissions.ts'
-import type { LoginsSurface } from './logins.ts'
+import { emptyPoolState } from '../members/pool-state.ts'
+import {
+  expectKnown,
+  missingForReplacedChecks,
+  missingPermission,
+  need,
+  sessionPermission,
+} from './command-permissions.ts'
+import type { LoginsApi } from './logins.ts'
 import { queryRights } from './query-rights.ts'
 import { restrictedLocal } from './restricted-local.ts'
 import { RestrictedView } from './restricted-view.ts'
 import { RowAccess } from './row-access.ts'
 
-export function restrictedSurface(agent: AgentSurface, access: TokenAccess): AgentSurface {
+export function authorizedApi(agent: AgentApi, access: TokenAccess): AgentApi {
   const { acl, identity } = agent
   const rows = new RowAccess(access)
   const view = new RestrictedView(agent.view, access, acl.keyListPolicy)
@@ -34,7 +40,7 @@ export function restrictedSurface(agent: AgentSurface, access: TokenAccess): Age
     if (!rows.may(resource, name, needed)) throw new PermissionDenied(undefined, need(resource, needed, name))
   }
   // Agents of older builds do not know the accessor field.
-  const signed = (command: Command) => (agent.view.level < aclLevel ? command : attributed(command, access.accessor))
+  const signed = (command: Command) => (agent.view.level < aclFormat ? command : attributed(command, access.accessor))
   const write = async (command: Command) => {
     if (command.type === 'txn') {
       const { refused, readable, readableResults } = view.restrictedTransaction(command.operations)
@@ -92,7 +98,7 @@ export function restrictedSurface(agent: AgentSurface, access: TokenAccess): Age
     bootstrapAcl: (token) => agent.bootstrapAcl(token),
     aclReplication: () => agent.aclReplication(),
     async renewSession(id) {
-      const needed = sessionNeed(id, agent.view)
+      const needed = sessionPermission(id, agent.view)
       if (needed !== undefined && !rows.may('session', needed.name, 'write'))
         throw new PermissionDenied(undefined, needed)
       return agent.renewSession(id)
@@ -130,7 +136,7 @@ export function restrictedSurface(agent: AgentSurface, access: TokenAccess): Age
       expect('agent', 'read', identity.name)
       return agent.ownMember()
     },
-    poolFaults: () => (rows.may('agent', identity.name) ? agent.poolFaults() : noPoolFaults),
+    poolState: () => (rows.may('agent', identity.name) ? agent.poolState() : emptyPoolState),
     async join(addresses, pool: Pool) {
       expect('agent', 'write', identity.name)
       return agent.join(addresses, pool)
@@ -155,28 +161,28 @@ export function restrictedSurface(agent: AgentSurface, access: TokenAccess): Age
 }
 
 function restrictedNotices(
-  { notices, identity: { name } }: AgentSurface,
+  { notices, identity: { name } }: AgentApi,
   access: TokenAccess,
   expect: (resource: Resource, needed: Access, name: string) => void,
-): NoticesSurface {
+): NoticesApi {
   return {
     own: () => new RowAccess(access).notices(name, notices.own()),
-    toldBy: (program) =>
+    reportedBy: (program) =>
       access.authorizer.allowsAllBelow('service', 'write', '')
-        ? notices.toldBy(program)
-        : new RowAccess(access).notices(name, notices.toldBy(program)),
-    tell(source, list) {
+        ? notices.reportedBy(program)
+        : new RowAccess(access).notices(name, notices.reportedBy(program)),
+    report(source, list) {
       expect('agent', 'write', name)
-      notices.tell(source, list)
+      notices.report(source, list)
     },
-    tellFor(program, list) {
+    reportFor(program, list) {
       if (!access.authorizer.allowsAllBelow('service', 'write', '')) expect('agent', 'write', name)
-      notices.tellFor(program, list)
+      notices.reportFor(program, list)
     },
   }
 }
 
-function restrictedLogins(logins: LoginsSurface, expect: (resource: Resource, access: Access) => void): LoginsSurface {
+function restrictedLogins(logins: LoginsApi, expect: (resource: Resource, access: Access) => void): LoginsApi {
   return {
     async expectUsable(method) {
       expect('acl', 'write')
@@ -186,7 +192,7 @@ function restrictedLogins(logins: LoginsSurface, expect: (resource: Resource, ac
   }
 }
 
-function restrictedNames(names: NamesSurface, rows: RowAccess): NamesSurface {
+function restrictedNames(names: NamesApi, rows: RowAccess): NamesApi {
   return {
     get scheme() {
       return names.scheme
@@ -200,9 +206,9 @@ function restrictedNames(names: NamesSurface, rows: RowAccess): NamesSurface {
 }
 
 function restrictedReads(
-  agent: AgentSurface,
-  view: AgentSurface['view'],
-): Pick<StateSurface, 'read' | 'readNow' | 'waitForChange'> {
+  agent: AgentApi,
+  view: AgentApi['view'],
+): Pick<StateApi, 'read' | 'readNow' | 'waitForChange'> {
   return {
     // Each read passes here, also one from the cache: an async function would take three turns more.
     read: (freshness) =>
@@ -217,10 +223,10 @@ function restrictedReads(
 }
 
 function restrictedOperator(
-  operator: OperatorSurface,
+  operator: OperatorApi,
   mayReplaceState: () => boolean,
   expect: (resource: Resource, access: Access) => void,
-): OperatorSurface {
+): OperatorApi {
   return {
     async servers(stale) {
       // A snapshot names the servers.
@@ -246,10 +252,7 @@ function restrictedOperator(
   }
 }
 
-function restrictedSecurity(
-  security: SecuritySurface,
-  expect: (resource: Resource, access: Access) => void,
-): SecuritySurface {
+function restrictedSecurity(security: SecurityApi, expect: (resource: Resource, access: Access) => void): SecurityApi {
   return {
     status: () => security.status(),
     onRequestWithoutToken: (...client) => security.onRequestWithoutToken(...client),

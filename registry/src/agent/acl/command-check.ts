@@ -4,7 +4,7 @@
  */
 import { refusalMessage } from '../../acl/refusal-message.ts'
 import { PermissionDenied, Refused } from '../../errors.ts'
-import { aclLevel } from '../../store/acl/acl-commands.ts'
+import { aclFormat } from '../../store/acl/acl-commands.ts'
 import type { Command } from '../../store/command.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { AccessControl } from './access-control.ts'
@@ -12,7 +12,7 @@ import { missingPermission, refusedOperations } from './command-permissions.ts'
 
 /** @param tokenKey '' for the anonymous one @throws PermissionDenied, AclNotFound */
 export function checkCommand(command: Command, tokenKey: string, acl: AccessControl, view: StoreView): void {
-  if (!acl.enabled || view.level < aclLevel) return
+  if (!acl.enabled || view.level < aclFormat) return
   if (isLogout(command, tokenKey, acl, view)) return
   const access = acl.forwardedAccess(tokenKey)
   const missing =

@@ -3,7 +3,7 @@
  * server that proposes a command for another agent checks again. A command that no client may write needs `operator:write`.
  */
 
-import type { Access, Authorizer, Need, Resource } from '../../acl/access.ts'
+import type { Access, Authorizer, RequiredPermission, Resource } from '../../acl/access.ts'
 import { lookedUp } from '../../acl/refusal-message.ts'
 import { Refused } from '../../errors.ts'
 import {
@@ -35,8 +35,9 @@ export function missingPermission(
   command: Exclude<Command, { type: 'txn' }>,
   view: StoreView,
   token: Question,
-): Need | undefined {
-  const first = (...needs: (Need | undefined)[]) => needs.find((need) => need !== undefined && !isMet(token, need))
+): RequiredPermission | undefined {
+  const first = (...needs: (RequiredPermission | undefined)[]) =>
+    needs.find((need) => need !== undefined && !isMet(token, need))
   switch (command.type) {
     case 'kv.set':
     case 'kv.lock':
@@ -45,23 +46,23 @@ export function missingPermission(
     case 'kv.delete':
       return command.recurse === true ? missingBelow(token, command.key) : first(need('key', 'write', command.key))
     case 'catalog.register':
-      return first(...registrationNeeds(command, view))
+      return first(...registrationPermissions(command, view))
     case 'catalog.deregister':
-      return first(deregistrationNeed(command, view, token))
+      return first(deregistrationPermission(command, view, token))
     case 'session.create':
-      return first(...nodeNeeds('session', command.session.node, view))
+      return first(...nodePermissions('session', command.session.node, view))
     case 'session.destroy':
     case 'session.expire':
-      return first(sessionNeed(command.id, view))
+      return first(sessionPermission(command.id, view))
     case 'coordinates.update':
-      return first(...command.updates.flatMap(({ node }) => nodeNeeds('node', node, view)))
+      return first(...command.updates.flatMap(({ node }) => nodePermissions('node', node, view)))
     case 'query.set': {
       const known = view.query(command.query.id).value
-      return first(queryNeed(command.query, view, 'write'), known && storedQueryNeed(known, view, 'write'))
+      return first(queryPermission(command.query, view, 'write'), known && storedQueryPermission(known, view, 'write'))
     }
     case 'query.delete': {
       const known = view.query(command.id).value
-      return known && first(storedQueryNeed(known, view, 'write'))
+      return known && first(storedQueryPermission(known, view, 'write'))
     }
     case 'replacement.add':
     case 'replacement.take':
@@ -94,7 +95,7 @@ export function missingPermission(
       return missingForEntry(command, 'write', token)
     case 'naming.use':
     case 'notices.set':
-      return first(...nodeNeeds('node', command.node, view))
+      return first(...nodePermissions('node', command.node, view))
     case 'naming.set':
     case 'defaultChecks.set':
     case 'autopilot.set':
@@ -113,14 +114,14 @@ export function refusedOperations(
   operations: readonly Operation[],
   view: StoreView,
   token: Question,
-): { operation: number; missing: Need }[] {
+): { operation: number; missing: RequiredPermission }[] {
   return operations.flatMap((operation, position) => {
     const missing = missingForOperation(operation, view, token)
     return missing === undefined ? [] : [{ operation: position, missing }]
   })
 }
 
-function missingForOperation(operation: Operation, view: StoreView, token: Question): Need | undefined {
+function missingForOperation(operation: Operation, view: StoreView, token: Question): RequiredPermission | undefined {
   const missing = (command: Exclude<Command, { type: 'txn' }>) => missingPermission(command, view, token)
   switch (operation.type) {
     case 'kv.get':
@@ -139,7 +140,7 @@ function missingForOperation(operation: Operation, view: StoreView, token: Quest
     case 'kv.unlock':
       return missing(operation)
     case 'node.set':
-      return nodeNeeds('node', operation.node.name, view).find((each) => !isMet(token, each))
+      return nodePermissions('node', operation.node.name, view).find((each) => !isMet(token, each))
     case 'node.delete':
       return missing({ type: 'catalog.deregister', node: operation.node })
     case 'service.set':
@@ -155,21 +156,21 @@ function missingForOperation(operation: Operation, view: StoreView, token: Quest
   }
 }
 
-export function need(resource: Resource, access: Access, name = ''): Need {
+export function need(resource: Resource, access: Access, name = ''): RequiredPermission {
   return { resource, access, name }
 }
 
-function isMet(token: Question, { resource, access, name }: Need): boolean {
+function isMet(token: Question, { resource, access, name }: RequiredPermission): boolean {
   return token.allows(resource, access, name)
 }
 
 /** One narrower rule without `write` refuses the deletion of the whole folder. */
-function missingBelow(token: Question, prefix: string): Need | undefined {
+function missingBelow(token: Question, prefix: string): RequiredPermission | undefined {
   return token.allowsAllBelow('key', 'write', prefix) ? undefined : need('key', 'write', prefix)
 }
 
 /** The store finds a node in any case of its name, but rules are case-sensitive: the stored name is checked as well. */
-function nodeNeeds(resource: 'node' | 'session', name: NodeName, view: CatalogReads): Need[] {
+function nodePermissions(resource: 'node' | 'session', name: NodeName, view: CatalogReads): RequiredPermission[] {
   const known = view.node(name).value?.node.name ?? name
   return [...new Set([name, known])].map((each) => lookedUp(need(resource, 'write', each), name))
 }
@@ -194,11 +195,14 @@ function registrationOn(
 }
 
 /** Registering a service on an unchanged node needs only the service's permission. */
-function registrationNeeds({ node, service, checks, skipNodeUpdate }: Registration, view: StoreView): Need[] {
+function registrationPermissions(
+  { node, service, checks, skipNodeUpdate }: Registration,
+  view: StoreView,
+): RequiredPermission[] {
   const known = view.node(node.name).value
-  const needs: Need[] = []
+  const needs: RequiredPermission[] = []
   const isChanged = known === undefined || (skipNodeUpdate !== true && !isSameNode(known.node, node))
-  if (isChanged) needs.push(...nodeNeeds('node', node.name, view))
+  if (isChanged) needs.push(...nodePermissions('node', node.name, view))
   const nameOf = (id: ServiceId) => known?.services.find((each) => each.id === id)?.name
   if (service !== undefined) {
     // Replacing an instance of another service needs the permission on both.
@@ -208,7 +212,7 @@ function registrationNeeds({ node, service, checks, skipNodeUpdate }: Registrati
       needs.push(lookedUp(need('service', 'write', replaced), service.id))
     }
     // This service has the key that other hosts use to send to this one: a program on another host must not replace it.
-    if (service.name === privateNetworkService) needs.push(...nodeNeeds('node', node.name, view))
+    if (service.name === privateNetworkService) needs.push(...nodePermissions('node', node.name, view))
   }
   const ofNode = lookedUp(need('node', 'write', known?.node.name ?? node.name), node.name)
   for (const { serviceId } of checks) {
@@ -226,7 +230,7 @@ export function missingForReplacedChecks(
   { node, checks }: Pick<Registration, 'node' | 'checks'>,
   view: CatalogReads,
   token: Question,
-): Need | undefined {
+): RequiredPermission | undefined {
   const known = view.node(node.name).value
   return checks
     .flatMap(({ id, serviceId }) => known?.checks.find((each) => each.id === id && each.serviceId !== serviceId) ?? [])
@@ -250,11 +254,11 @@ const sorted = (record: Readonly<Record<string, string>> | null) => Object.entri
 type Deregistration = Extract<Command, { type: 'catalog.deregister' }>
 
 /** The service's permission suffices for its instance and checks, and the node's for everything on it. */
-function deregistrationNeed(
+function deregistrationPermission(
   { node, serviceId, checkId }: Omit<Deregistration, 'type'>,
   view: CatalogReads,
   token: Question,
-): Need {
+): RequiredPermission {
   const known = view.node(node).value
   const ofNode = lookedUp(need('node', 'write', known?.node.name ?? node), node)
   if (isMet(token, ofNode)) return ofNode
@@ -277,24 +281,32 @@ export function expectKnown({ node, serviceId, checkId }: Deregistration, view: 
 }
 
 /** The permission that a session needs; undefined: there is no such session. */
-export function sessionNeed(id: SessionId, view: SessionReads, access: Access = 'write'): Need | undefined {
+export function sessionPermission(
+  id: SessionId,
+  view: SessionReads,
+  access: Access = 'write',
+): RequiredPermission | undefined {
   const session = view.session(normalizedId(id)).value
   return session && lookedUp(need('session', access, session.node), id)
 }
 
 /** A query without a name belongs to its session. Undefined: it has no owner, since the session is gone. */
-function queryNeed(
+function queryPermission(
   { name, session, template }: { name: string; session: string; template: { type: string } },
   view: SessionReads,
   access: Access,
-): Need | undefined {
+): RequiredPermission | undefined {
   if (isNamed({ name, template })) return need('query', access, name)
-  return session === '' ? undefined : sessionNeed(session, view, access)
+  return session === '' ? undefined : sessionPermission(session, view, access)
 }
 
 /** The permission for a query that was found by its id. */
-export function storedQueryNeed(query: PreparedQuery, view: SessionReads, access: Access): Need | undefined {
-  const needed = queryNeed(query, view, access)
+export function storedQueryPermission(
+  query: PreparedQuery,
+  view: SessionReads,
+  access: Access,
+): RequiredPermission | undefined {
+  const needed = queryPermission(query, view, access)
   return needed && lookedUp(needed, query.id)
 }
 

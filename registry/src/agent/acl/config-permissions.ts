@@ -1,5 +1,5 @@
 /** The kinds of configuration entries, and the permissions that each needs. */
-import type { Access, Authorizer, Need } from '../../acl/access.ts'
+import type { Access, Authorizer, RequiredPermission } from '../../acl/access.ts'
 import type { ConfigEntry } from '../../model.ts'
 
 type Guard = 'service' | 'intention' | 'mesh'
@@ -30,7 +30,7 @@ export function missingForEntry(
   { kind, name }: EntryName,
   access: Exclude<Access, 'list'>,
   token: Pick<Authorizer, 'allows' | 'allowsAllBelow'>,
-): Need | undefined {
+): RequiredPermission | undefined {
   const resource = configKinds.has(kind) ? configKinds.get(kind)?.[access] : 'mesh'
   if (resource === undefined) return undefined
   // Intentions for all services take the permission on each.

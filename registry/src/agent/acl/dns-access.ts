@@ -9,14 +9,14 @@ import { AclNotFound } from '../../errors.ts'
 import type { Log } from '../../io/io.ts'
 import type { Index, Millis } from '../../model.ts'
 import type { StoreView } from '../../store/view.ts'
-import type { AgentSurface, DatacentersSurface, QueriesSurface, TokenAccess } from '../agent-api.ts'
+import type { AgentApi, DatacentersApi, QueriesApi, TokenAccess } from '../agent-api.ts'
 import type { ContainerGuard } from '../local/container-guard.ts'
 import type { AccessControl } from './access-control.ts'
-import { restrictedSurface } from './authorized-api.ts'
+import { authorizedApi } from './authorized-api.ts'
 
-interface DnsAgent extends AgentSurface {
+interface DnsAgent extends AgentApi {
   readonly acl: AccessControl
-  readonly containers: Pick<ContainerGuard, 'doubts'>
+  readonly containers: Pick<ContainerGuard, 'unconfirmed'>
   /** Time since the leader was heard. */
   readonly lastContactAtTick: Millis
 }
@@ -27,7 +27,7 @@ const visibilityInterval: Millis = 5_000
 /** The parts of the agent that DNS may use now. */
 interface Allowed {
   access: TokenAccess
-  surface: AgentSurface
+  api: AgentApi
 }
 
 const nothing: Authorizer = new RuleAuthorizer([], false)
@@ -36,8 +36,8 @@ const noAccess: TokenAccess = { accessor: '', key: '', description: '', origin: 
 export class DnsAccess {
   readonly #agent: DnsAgent
   readonly #log: Log
-  readonly queries: Omit<QueriesSurface, 'execute' | 'restrictedTo'>
-  readonly datacenters: Pick<DatacentersSurface, 'knows' | 'lookUp' | 'executeQuery'>
+  readonly queries: Omit<QueriesApi, 'execute' | 'restrictedTo'>
+  readonly datacenters: Pick<DatacentersApi, 'knows' | 'lookUp' | 'executeQuery'>
   #allowed: Allowed | undefined
   readonly #withoutToken: Allowed
   /** The ACL index at which `#allowed` was looked up; -1: look it up again. */
@@ -49,12 +49,12 @@ export class DnsAccess {
   constructor(agent: DnsAgent, log: Log) {
     this.#agent = agent
     this.#log = log
-    this.#withoutToken = { access: noAccess, surface: restrictedSurface(agent, noAccess) }
+    this.#withoutToken = { access: noAccess, api: authorizedApi(agent, noAccess) }
     agent.acl.tokens.subscribe(() => {
       this.#index = -1
       this.#nextLook = Number.NEGATIVE_INFINITY
     })
-    const queries = () => (agent.acl.enabled ? this.#current.surface.queries : agent.queries)
+    const queries = () => (agent.acl.enabled ? this.#current.api.queries : agent.queries)
     this.queries = {
       resolve: (name) => queries().resolve(name),
       executeLocally: (query, parameters) => queries().executeLocally(query, parameters),
@@ -77,12 +77,12 @@ export class DnsAccess {
     return this.#agent.names
   }
 
-  get doubts() {
-    return this.#agent.containers.doubts
+  get unconfirmed() {
+    return this.#agent.containers.unconfirmed
   }
 
   get view(): StoreView {
-    return this.#agent.acl.enabled ? this.#current.surface.view : this.#agent.view
+    return this.#agent.acl.enabled ? this.#current.api.view : this.#agent.view
   }
 
   /** The DNS token does not exist, so names that DNS does not find may exist. */
@@ -94,12 +94,11 @@ export class DnsAccess {
     return this.#agent.lastContactAtTick
   }
 
-  read: AgentSurface['read'] = (freshness) => this.#agent.read(freshness)
+  read: AgentApi['read'] = (freshness) => this.#agent.read(freshness)
 
-  readNow: AgentSurface['readNow'] = (freshness) => this.#agent.readNow(freshness)
+  readNow: AgentApi['readNow'] = (freshness) => this.#agent.readNow(freshness)
 
-  waitForChange: AgentSurface['waitForChange'] = (topics, wait, signal) =>
-    this.#agent.waitForChange(topics, wait, signal)
+  waitForChange: AgentApi['waitForChange'] = (topics, wait, signal) => this.#agent.waitForChange(topics, wait, signal)
 
   /** Warns once when DNS cannot see any of the catalog, and logs when it can again. */
   tick(now: Millis): void {
@@ -139,7 +138,7 @@ export class DnsAccess {
         const access = acl.agentAccess('dns')
         // The caches of DNS last as long as the view.
         if (access.accessor !== this.#allowed?.access.accessor) {
-          this.#allowed = { access, surface: restrictedSurface(this.#agent, access) }
+          this.#allowed = { access, api: authorizedApi(this.#agent, access) }
         }
         this.#index = view.acl.index
       }

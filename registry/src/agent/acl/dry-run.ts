@@ -1,16 +1,16 @@
 /**
  * An agent for dry runs of requests: reads work, and each change throws `DryRun` instead. Methods that are not listed
- * here count as changes, so a new method of the surface is safe by default.
+ * here count as changes, so a new method of `AgentApi` is safe by default.
  */
-import type { AgentSurface } from '../agent-api.ts'
+import type { AgentApi } from '../agent-api.ts'
 
 /** The request would now change something, or ask other agents. */
 export class DryRun extends Error {
   override name = 'DryRun'
 }
 
-type MembersByPath = { '': (keyof AgentSurface)[] } & {
-  [Part in keyof AgentSurface as `${Part}.`]?: (keyof AgentSurface[Part])[]
+type MembersByPath = { '': (keyof AgentApi)[] } & {
+  [Part in keyof AgentApi as `${Part}.`]?: (keyof AgentApi[Part])[]
 }
 
 const readable: Partial<Record<string, string[]>> = {
@@ -32,10 +32,10 @@ const readable: Partial<Record<string, string[]>> = {
   'queries.': ['resolve', 'executeLocally', 'hasFailover', 'restrictedTo'],
   'datacenters.': ['knows'],
   'acl.': ['access', 'signInKey', 'signedInAccess', 'forwardedAccess', 'digest', 'newSecret', 'agentAccess'],
-  'notices.': ['own', 'toldBy'],
+  'notices.': ['own', 'reportedBy'],
 } satisfies MembersByPath
 
-export function dryRunSurface(agent: AgentSurface): AgentSurface {
+export function dryRunApi(agent: AgentApi): AgentApi {
   return guarded(agent, '')
 }
 

@@ -12,14 +12,14 @@ import type { Io } from '../../io/io.ts'
 import { methodKey } from '../../store/acl/logins.ts'
 import { parseUuid } from '../../store/uuid.ts'
 import type { StoreView } from '../../store/view.ts'
-import type { AclSurface } from '../agent-api.ts'
+import type { AclApi } from '../agent-api.ts'
 import type { Forward } from '../rpc/forward.ts'
 import { parseFields } from '../rpc/parse-fields.ts'
 import type { Replication } from '../rpc/replication.ts'
 import type { RpcChannel } from '../rpc/rpc-channel.ts'
 import { IssuerKeys } from './issuer-keys.ts'
 
-export interface LoginsSurface {
+export interface LoginsApi {
   /** Reads the configuration of the method, and fetches its keys. @throws Refused */
   expectUsable(method: AuthMethodDefinition): Promise<void>
   /** Resolves when this node's store has the token. @throws AclNotFound, PermissionDenied, Refused, BadRequest, NoLeader */
@@ -39,7 +39,7 @@ interface LoginRequest {
 interface LoginsOptions {
   io: Pick<Io, 'clock' | 'log' | 'issuers'>
   store: Pick<StoreView, 'acl'>
-  acl: Pick<AclSurface, 'digest' | 'primary'>
+  acl: Pick<AclApi, 'digest' | 'primary'>
   datacenter: string
   forward: Pick<Forward, 'requestLeader' | 'proposeOwn' | 'waitUntilFresh' | 'expectCluster'>
   replication: Pick<Replication, 'cluster' | 'isLeader'>
@@ -49,7 +49,7 @@ interface LoginsOptions {
 /** The size limit of a login's meta: every agent keeps it for as long as the token lives. */
 const metaLengthMax = 4096
 
-export class Logins implements LoginsSurface {
+export class Logins implements LoginsApi {
   readonly #options: LoginsOptions
   /** The keys of each method, by row: writing a method again drops its keys. */
   readonly #keys = new WeakMap<AuthMethodDefinition, IssuerKeys>()

@@ -1,7 +1,7 @@
 /**
  * Makes the policies, roles and tokens of this datacenter those of the primary one, command by command. Rows that
  * others refer to are written first and deleted last. Local tokens are left alone, here and there. Below
- * `newerApiLevel` rows are copied as `formerRow` makes them, and again in full when the level has risen.
+ * `newerApiFormat` rows are copied as `formerRow` makes them, and again in full when the level has risen.
  */
 
 import { policyHash, roleHash, tokenHash } from '../../acl/content-hash.ts'
@@ -18,7 +18,7 @@ import {
   readOnlyPolicyId,
 } from '../../acl/model.ts'
 import type { AclPolicyShape, AclRoleShape, AclTokenShape } from '../../api/acl-shapes.ts'
-import { type Level, newerApiLevel } from '../../format-versions.ts'
+import { type FormatVersion, newerApiFormat } from '../../format-versions.ts'
 import type { AclCommand } from '../../store/acl/acl-commands.ts'
 import type { Result } from '../../store/command.ts'
 import type { PrimaryReader } from './primary-reader.ts'
@@ -34,7 +34,7 @@ interface PrimaryLists {
 
 interface PrimaryCopyOptions {
   view: () => AclView
-  level: () => Level
+  level: () => FormatVersion
   digest: (text: string) => string
   reader: Pick<PrimaryReader, 'row'>
   /** @throws NotLeader, LeadershipLost */
@@ -50,7 +50,7 @@ export class PrimaryCopy {
   /** Writes that the state did not allow in this run. */
   #refusals: string[] = []
   #written = 0
-  /** Whether this run began below `newerApiLevel`. */
+  /** Whether this run began below `newerApiFormat`. */
   #isFormer = false
 
   constructor(options: PrimaryCopyOptions) {
@@ -63,7 +63,7 @@ export class PrimaryCopy {
     this.#written = 0
     const { digest } = this.#options
     const acl = this.#options.view()
-    this.#isFormer = this.#options.level() < newerApiLevel
+    this.#isFormer = this.#options.level() < newerApiFormat
     const substitutes = this.#substitutes([...roles, ...(tokens ?? []).filter(({ Local }) => !Local)])
     const listed = [
       ...policies.map(listedRow),
@@ -109,7 +109,7 @@ export class PrimaryCopy {
   }
 
   #isBuiltin(id: string): boolean {
-    return id === managementPolicyId || (id === readOnlyPolicyId && this.#options.level() >= newerApiLevel)
+    return id === managementPolicyId || (id === readOnlyPolicyId && this.#options.level() >= newerApiFormat)
   }
 
   #tokenChanges(all: readonly AclTokenShape[], acl: AclView) {

@@ -1,6 +1,6 @@
 /** Reads from the HTTP API of the primary datacenter, with the replication token, whose rules there limit what is read. */
 import type { Index, Millis } from '../../model.ts'
-import type { DatacentersSurface } from '../agent-api.ts'
+import type { DatacentersApi } from '../agent-api.ts'
 
 interface PrimaryReaderOptions {
   datacenter: string
@@ -8,7 +8,7 @@ interface PrimaryReaderOptions {
   node: string
   /** The current secret of the replication token. */
   token: () => string
-  http: DatacentersSurface['http']
+  http: DatacentersApi['http']
 }
 
 /** The wait time of a blocking list request. The primary adds up to a sixteenth. */
@@ -23,7 +23,7 @@ export class PrimaryReader {
 
   /**
    * @param after waits until there is something newer than this index; 0: answers at once
-   * @throws Error with the answer, if it is a refusal; as `DatacentersSurface.http`
+   * @throws Error with the answer, if it is a refusal; as `DatacentersApi.http`
    */
   async list<Row>(table: string, after: Index, signal: AbortSignal): Promise<{ rows: Row[]; index: Index }> {
     const query = after === 0 ? '' : `index=${after}&wait=${listWait / 1000}s`

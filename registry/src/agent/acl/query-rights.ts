@@ -1,8 +1,8 @@
 /** The results of prepared queries that a token may see. Permissions on nodes and services count, none on the query. */
-import type { AclSurface, QueryRights, TokenAccess } from '../agent-api.ts'
+import type { AclApi, QueryRights, TokenAccess } from '../agent-api.ts'
 import { RowAccess } from './row-access.ts'
 
-export function queryRights(acl: Pick<AclSurface, 'capturedAccess'>, access: TokenAccess): QueryRights {
+export function queryRights(acl: Pick<AclApi, 'capturedAccess'>, access: TokenAccess): QueryRights {
   return (query) => {
     // The token that the query was created with, if any, decides for all clients.
     const hasOwn = query.token !== '' || query.tokenHash !== undefined

@@ -5,14 +5,14 @@
 
 import type { AclPolicyShape, AclRoleShape, AclTokenShape } from '../../api/acl-shapes.ts'
 import { NotLeader } from '../../errors.ts'
-import { newerApiLevel } from '../../format-versions.ts'
+import { newerApiFormat } from '../../format-versions.ts'
 import type { Io } from '../../io/io.ts'
 import { Reconciler } from '../../lib/reconciler.ts'
 import type { Index, Millis } from '../../model.ts'
-import { type AclCommand, aclLevel } from '../../store/acl/acl-commands.ts'
+import { type AclCommand, aclFormat } from '../../store/acl/acl-commands.ts'
 import type { Result } from '../../store/command.ts'
 import type { StoreView } from '../../store/view.ts'
-import type { AclReplicationStatus, DatacentersSurface } from '../agent-api.ts'
+import type { AclReplicationStatus, DatacentersApi } from '../agent-api.ts'
 import type { AccessControl } from './access-control.ts'
 import { PrimaryCopy } from './primary-copy.ts'
 import { PrimaryReader } from './primary-reader.ts'
@@ -27,7 +27,7 @@ interface AclReplicationOptions {
   view: Pick<StoreView, 'acl' | 'level'>
   acl: Pick<AccessControl, 'enabled' | 'tokens' | 'digest'>
   isLeader: () => boolean
-  http: DatacentersSurface['http']
+  http: DatacentersApi['http']
   /** @throws NotLeader, LeadershipLost */
   propose: (command: AclCommand) => Promise<{ result: Result }>
 }
@@ -48,7 +48,7 @@ export class AclReplication {
   #index: Index = 0
   /** Aborted when this server's leadership ends. */
   #term: AbortController | undefined
-  #hasToldOfLevel = false
+  #hasReportedFormat = false
 
   constructor(options: AclReplicationOptions) {
     this.#options = options
@@ -100,7 +100,7 @@ export class AclReplication {
     const { primary, datacenter, view, acl, isLeader } = this.#options
     if (primary === '' || primary === datacenter || !acl.enabled) return false
     // A new cluster reaches that level in its first moments.
-    return view.level >= aclLevel && isLeader()
+    return view.level >= aclFormat && isLeader()
   }
 
   #begin(): AbortController {
@@ -128,7 +128,7 @@ export class AclReplication {
     const roles = await this.#reader.list<AclRoleShape>('roles', 0, signal)
     const tokens = copiesTokens ? await this.#reader.list<AclTokenShape>('tokens', 0, signal) : undefined
     const lists = { policies: policies.rows, roles: roles.rows, tokens: tokens?.rows }
-    this.#tellOfLevel([...roles.rows, ...(tokens?.rows ?? [])])
+    this.#reportFormat([...roles.rows, ...(tokens?.rows ?? [])])
     const before = view.acl.index
     const changes = await this.#copy.update(lists, signal)
     // One index counts for all tables, so the next run waits for what came after the first list.
@@ -144,14 +144,14 @@ export class AclReplication {
     io.log(level, 'acl', 'ACL replication completed through remote index', { index: policies.index, changes })
   }
 
-  #tellOfLevel(rows: readonly (AclRoleShape | AclTokenShape)[]): void {
+  #reportFormat(rows: readonly (AclRoleShape | AclTokenShape)[]): void {
     const { io, view } = this.#options
-    if (this.#hasToldOfLevel || view.level >= newerApiLevel) return
-    this.#hasToldOfLevel = rows.some(
+    if (this.#hasReportedFormat || view.level >= newerApiFormat) return
+    this.#hasReportedFormat = rows.some(
       (row) => row.TemplatedPolicies || ('Local' in row && !row.Local && (row.Name || row.AuthMethod)),
     )
-    if (!this.#hasToldOfLevel) return
-    const until = `until this datacenter has level ${newerApiLevel}`
+    if (!this.#hasReportedFormat) return
+    const until = `until this datacenter has level ${newerApiFormat}`
     io.log(
       'info',
       'acl',

@@ -6,7 +6,7 @@
 import type { AclView } from '../../acl/model.ts'
 import { lookedUp, refusalMessage } from '../../acl/refusal-message.ts'
 import { PermissionDenied } from '../../errors.ts'
-import type { Level } from '../../format-versions.ts'
+import type { FormatVersion } from '../../format-versions.ts'
 import type {
   Check,
   ConfigEntry,
@@ -44,7 +44,7 @@ import type {
   Topic,
 } from '../../store/view.ts'
 import type { TokenAccess } from '../agent-api.ts'
-import { isNamed, need, refusedOperations, storedQueryNeed } from './command-permissions.ts'
+import { isNamed, need, refusedOperations, storedQueryPermission } from './command-permissions.ts'
 import { missingForEntry } from './config-permissions.ts'
 import { restrictedCatalog } from './restricted-catalog.ts'
 import { filtered, type NodeContents, RowAccess } from './row-access.ts'
@@ -75,7 +75,7 @@ export class RestrictedView implements StoreView {
     return this.#view.index
   }
 
-  get level(): Level {
+  get level(): FormatVersion {
     return this.#view.level
   }
 
@@ -238,7 +238,7 @@ export class RestrictedView implements StoreView {
   query(id: string): Indexed<PreparedQuery | undefined> {
     const { index, value } = this.#view.query(id)
     if (value === undefined) return { index, value }
-    const needed = storedQueryNeed(value, this.#view, 'read')
+    const needed = storedQueryPermission(value, this.#view, 'read')
     if (needed !== undefined && !this.#seesTokens && !this.#rows.may(needed.resource, needed.name)) {
       throw new PermissionDenied(undefined, needed)
     }
@@ -311,14 +311,14 @@ export class RestrictedView implements StoreView {
     }))
     // Other keys are not read at all: an error would tell which of them exist.
     const isReadable = (each: Operation) => each.type !== 'kv.get' || this.#rows.may('key', each.key)
-    const places = operations.flatMap((each, place) => (isReadable(each) ? [place] : []))
-    const atPlace = (error: OperationError) => ({ ...error, operation: places[error.operation]! })
+    const positions = operations.flatMap((each, position) => (isReadable(each) ? [position] : []))
+    const atPosition = (error: OperationError) => ({ ...error, operation: positions[error.operation]! })
     return {
       refused: errors.length === 0 ? undefined : { value: false, errors },
       readable: operations.filter(isReadable),
       readableResults: (done) => ({
         ...done,
-        ...(done.errors && { errors: done.errors.map(atPlace) }),
+        ...(done.errors && { errors: done.errors.map(atPosition) }),
         ...(done.results && { results: done.results.filter((result) => this.#mayRead(result)) }),
       }),
     }

@@ -1,5 +1,5 @@
 /** Finds out which rows of a table differ from those of another datacenter, by id and hash of the content. */
-import { folded } from '../../store/table.ts'
+import { caseFolded } from '../../store/table.ts'
 
 /** A row of the other datacenter's list. */
 interface ListedRow {
@@ -25,14 +25,14 @@ export function rowDifferences<Row extends { id: string; name: string }>(
 ): RowDifferences<Row> {
   const known = new Map(ours.map((row) => [row.id, row]))
   const listed = new Set(theirs.map(({ id }) => id))
-  const owners = new Map(theirs.map(({ id, name }) => [folded(name), id]))
+  const owners = new Map(theirs.map(({ id, name }) => [caseFolded(name), id]))
   const isChanged = ({ id, hash }: ListedRow) => {
     const row = known.get(id)
     return row === undefined || hashOf(row) !== hash
   }
   return {
     changed: theirs.filter(isChanged).map(({ id }) => id),
-    inTheWay: ours.filter(({ id, name }) => (owners.get(folded(name)) ?? id) !== id),
+    inTheWay: ours.filter(({ id, name }) => (owners.get(caseFolded(name)) ?? id) !== id),
     gone: ours.filter(({ id }) => !listed.has(id)),
   }
 }

@@ -25,7 +25,7 @@ import type { AccessControl } from '../acl/access-control.ts'
 import { queryRights } from '../acl/query-rights.ts'
 import { RestrictedView } from '../acl/restricted-view.ts'
 import type {
-  DatacentersSurface,
+  DatacentersApi,
   ForwardedQuery,
   ForwardedRequest,
   ForwardedResponse,
@@ -94,7 +94,7 @@ interface DatacenterRequest {
   within: Millis
 }
 
-export class DatacenterRouter implements DatacentersSurface {
+export class DatacenterRouter implements DatacentersApi {
   readonly #options: DatacenterRouterOptions
   readonly #requests: LongRunningRequests
   /** Unresponsive servers by address, with the reason. They are skipped. */
@@ -284,8 +284,8 @@ export class DatacenterRouter implements DatacentersSurface {
         this.#excludeUntilReachable(rpc, error.message, datacenter)
         // A server that is stopping may have executed the request.
         if (!(error instanceof Unreachable || repeatable)) {
-          const words = `the request may or may not have been done: ${reason}`
-          throw new LeadershipLost(`${words}; look before you send it again`, { cause: error })
+          const message = `the request may or may not have been done: ${reason}`
+          throw new LeadershipLost(`${message}; look before you send it again`, { cause: error })
         }
         if (clock.now() - began >= tryingTimeout) break
       }

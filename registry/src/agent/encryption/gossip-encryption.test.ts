@@ -4,7 +4,7 @@ import { SimulatedDisk } from '../../../test/sim/disk.ts'
 import type { Io } from '../../io/io.ts'
 import { Random } from '../../io/random.ts'
 import { EncryptedChannel } from './encrypted-channel.ts'
-import { GossipProtection } from './gossip-encryption.ts'
+import { GossipEncryption } from './gossip-encryption.ts'
 import type { Keyrings } from './keyring-file.ts'
 
 const [key, another] = [1, 2].map((fill) => Buffer.alloc(32, fill).toString('base64')) as [string, string]
@@ -19,7 +19,7 @@ describe('encryption of gossip that begins while agents run', () => {
       const keyrings: Keyrings = { lan: undefined, wan: undefined }
       const heard: string[] = []
       lan.onDatagram('lan', (bytes) => heard.push(Buffer.from(bytes).toString()))
-      const protection = new GossipProtection(io, { server: false }, keyrings, { lan, wan: undefined })
+      const protection = new GossipEncryption(io, { server: false }, keyrings, { lan, wan: undefined })
       return { io, lan, keyrings, heard, protection }
     })
     const exchange = () => {

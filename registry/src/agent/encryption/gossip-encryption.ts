@@ -7,7 +7,7 @@ import type { AgentOptions } from '../agent-options.ts'
 import type { EncryptedChannel, EncryptionRules } from './encrypted-channel.ts'
 import { type Keyrings, openKeyrings } from './keyring-file.ts'
 
-export class GossipProtection {
+export class GossipEncryption {
   readonly #io: Io
   readonly #agent: Pick<AgentOptions, 'server' | 'encrypt'>
   readonly #keyrings: Keyrings

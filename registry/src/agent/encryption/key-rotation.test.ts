@@ -337,7 +337,7 @@ describe('concurrent key changes on an unreliable network, with random seeds', (
       const world = keyPools({ dc1: [some, some, some, some], ...(random.chance(0.3) && { dc2: [some, some] }) }, 2)
       const { wires, nodes, deadlines } = world
       const servers = nodes.filter(({ far }) => far !== undefined)
-      const faults = { loss: random.pick([0, 0, 0.02, 0.2]) as number, late: random.pick([0, 0.05, 0.2]) as number }
+      const errors = { loss: random.pick([0, 0, 0.02, 0.2]) as number, late: random.pick([0, 0.05, 0.2]) as number }
       const trouble = random.chance(0.5)
       const rings = ({ stored, wanStored, datacenter, name }: KeyNode) => [
         { pool: datacenter, name, texts: stored?.keyring.texts ?? [] },
@@ -375,7 +375,7 @@ describe('concurrent key changes on an unreliable network, with random seeds', (
           wires.now += random.between(100, 3_000)
           deadlines.tick(wires.now)
         } else {
-          wires.deliverAny(random, faults)
+          wires.deliverAny(random, errors)
           await Promise.resolve()
         }
         if (step % 10 === 0) await new Promise((resolve) => setImmediate(resolve))

@@ -8,7 +8,7 @@
  */
 import { Refused } from '../../errors.ts'
 import type { Io } from '../../io/io.ts'
-import type { KeyOperation, KeyReport, KeysSurface, Pool } from '../agent-api.ts'
+import type { KeyOperation, KeyReport, KeysApi, Pool } from '../agent-api.ts'
 import type { AgentOptions } from '../agent-options.ts'
 import type { Deadlines } from '../deadlines.ts'
 import type { Pools } from '../members/pools.ts'
@@ -27,7 +27,7 @@ interface KeyRotationOptions {
   wan: KeyedPool | undefined
 }
 
-export class KeyRotation implements KeysSurface {
+export class KeyRotation implements KeysApi {
   readonly #lan: PoolKeys
   readonly #wan: PoolKeys | undefined
   readonly #remote: RemoteDatacenterKeys | undefined

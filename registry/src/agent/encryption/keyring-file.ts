@@ -76,8 +76,8 @@ async function load(io: Io, file: string): Promise<string[] | undefined> {
   const loaded = await loadJson(io.disk, file).catch((error: Error) => {
     // The parser's message quotes the text, which may be part of a key and must not be logged.
     const line = /\bline \d+/.exec(error.message)?.[0]
-    const place = line === undefined ? '' : `; the mistake is in ${line}`
-    throw error instanceof Corrupt ? new Corrupt(`${where} is not a JSON list of keys; ${remedy}${place}`) : error
+    const location = line === undefined ? '' : `; the mistake is in ${line}`
+    throw error instanceof Corrupt ? new Corrupt(`${where} is not a JSON list of keys; ${remedy}${location}`) : error
   })
   if (loaded === undefined) return undefined
   if (!Array.isArray(loaded) || loaded.length === 0 || !loaded.every((text) => typeof text === 'string')) {

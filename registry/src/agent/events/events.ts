@@ -7,7 +7,7 @@ import { BadPattern, compilePattern, effortMax, type Pattern, PatternTooCostly }
 import type { Gossip } from '../../gossip/gossip.ts'
 import type { Io } from '../../io/io.ts'
 import type { Millis, NodeName, UserEvent } from '../../model.ts'
-import type { EventsSurface, LocalService, UserEventDraft } from '../agent-api.ts'
+import type { EventsApi, LocalService, UserEventDraft } from '../agent-api.ts'
 import type { Deadlines } from '../deadlines.ts'
 import { eventSizeError } from './event-size.ts'
 
@@ -25,7 +25,7 @@ interface EventsOptions {
   gossip(fire: (gossip: Gossip, now: Millis) => UserEvent): UserEvent
 }
 
-export class Events implements EventsSurface {
+export class Events implements EventsApi {
   readonly #options: EventsOptions
   #list: readonly UserEvent[] = []
   readonly #waiters = new Set<() => void>()

@@ -2,48 +2,48 @@
  * Which build each agent of this datacenter runs, which level (`levels.ts`) it knows, and which agents keep the cluster
  * from a higher one. An agent announces build and level in its gossip tags; release 0.1.0 announces neither.
  */
-import { firstLevel, type Level } from '../../format-versions.ts'
+import { type FormatVersion, firstFormat } from '../../format-versions.ts'
 import type { Member } from '../../model.ts'
 import type { Configuration } from '../../raft/message.ts'
-import type { AgentLevel } from '../agent-api.ts'
+import type { AgentFormat } from '../agent-api.ts'
 import { withoutStaleNames } from '../members/stale-names.ts'
 
 const firstBuild = '0.1.0'
 
 /** The gossip tags of an agent that knows this level. */
-export function levelTags(build: string, level: Level): Record<string, string> {
-  return level === firstLevel ? {} : { rollcall: build, level: String(level) }
+export function levelTags(build: string, level: FormatVersion): Record<string, string> {
+  return level === firstFormat ? {} : { rollcall: build, level: String(level) }
 }
 
 /** The highest level that an agent knows. */
-export function knownLevel({ level }: Member['tags']): Level {
+export function knownFormat({ level }: Member['tags']): FormatVersion {
   const known = Number(level)
-  return Number.isSafeInteger(known) && known > 0 ? known : firstLevel
+  return Number.isSafeInteger(known) && known > 0 ? known : firstFormat
 }
 
-function buildOf(tags: Member['tags']): Pick<AgentLevel, 'build' | 'level'> {
-  return { build: tags.rollcall ?? firstBuild, level: knownLevel(tags) }
+function buildOf(tags: Member['tags']): Pick<AgentFormat, 'build' | 'level'> {
+  return { build: tags.rollcall ?? firstBuild, level: knownFormat(tags) }
 }
 
 /** Every agent that applies the log, or may do so again: all members that have not left, and servers that gossip does not know. */
-export function agentLevels(members: readonly Member[], { servers }: Pick<Configuration, 'servers'>): AgentLevel[] {
+export function agentFormats(members: readonly Member[], { servers }: Pick<Configuration, 'servers'>): AgentFormat[] {
   const present = withoutStaleNames(members).filter(({ status }) => status !== 'left')
   const ids = new Set(present.map(({ tags }) => tags.id))
   return [
     ...present.map(({ name, status, tags }) => ({ name, status, server: tags.role === 'consul', ...buildOf(tags) })),
     ...servers
       .filter(({ id }) => !ids.has(id))
-      .map(({ address }) => ({ name: address, status: 'none' as const, server: true, build: '', level: firstLevel })),
+      .map(({ address }) => ({ name: address, status: 'none' as const, server: true, build: '', level: firstFormat })),
   ]
 }
 
 /** The highest level that all of these agents know. */
-export function commonLevel(agents: readonly AgentLevel[]): Level {
+export function commonFormat(agents: readonly AgentFormat[]): FormatVersion {
   return Math.min(...agents.map(({ level }) => level))
 }
 
 /** Why this agent keeps the cluster from `level`, and what helps; undefined when it does not. */
-export function obstacle({ name, status, build, level: known }: AgentLevel, level: Level): string | undefined {
+export function blocker({ name, status, build, level: known }: AgentFormat, level: FormatVersion): string | undefined {
   if (status === 'none') return `no member is the server ${name}: start it, or remove it from the Raft configuration`
   if (known < level)
     return `${name} runs Rollcall ${build}, which knows level ${known}: upgrade it, or force it to leave`
@@ -55,7 +55,12 @@ export function obstacle({ name, status, build, level: known }: AgentLevel, leve
  * Why an agent must not join: it could not read what the others write. Each side logs it.
  * @param level the level of the cluster
  */
-export function levelRefusal(name: string, tags: Member['tags'], level: Level, build: string): string | undefined {
+export function formatRefusal(
+  name: string,
+  tags: Member['tags'],
+  level: FormatVersion,
+  build: string,
+): string | undefined {
   const { build: theirs, level: known } = buildOf(tags)
   if (known >= level) return undefined
   return `"${name}" runs Rollcall ${theirs}, which knows level ${known}, and this cluster is at level ${level}: start Rollcall ${build} there`

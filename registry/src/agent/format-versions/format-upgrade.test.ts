@@ -3,8 +3,8 @@ import assert from 'node:assert/strict'
 import { assertMentions } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
 import type { Member } from '../../model.ts'
-import { agentLevels, levelRefusal, levelTags } from './agent-formats.ts'
-import { LevelRise } from './format-upgrade.ts'
+import { agentFormats, formatRefusal, levelTags } from './agent-formats.ts'
+import { FormatUpgrade } from './format-upgrade.ts'
 
 const day = 24 * 60 * 60 * 1000
 
@@ -19,7 +19,7 @@ const member = (name: string, level: number, status: Member['status'] = 'alive')
 const situation = (members: Member[], changes = {}) => ({
   now: 0,
   level: 1,
-  agents: agentLevels(members, { servers: [] }),
+  agents: agentFormats(members, { servers: [] }),
   isNew: false,
   isHealthy: true,
   ...changes,
@@ -29,13 +29,13 @@ describe('the level of a cluster', () => {
   const all = [member('a', 2), member('b', 2)]
 
   it('is at once the highest that all agents know when the cluster is new', () => {
-    assert.equal(new LevelRise().due(situation(all, { isNew: true })), 2)
-    assert.equal(new LevelRise().due(situation([...all, member('old', 1)], { isNew: true })), undefined)
-    assert.equal(new LevelRise().due(situation([member('a', 3), member('b', 2)], { isNew: true })), 2)
+    assert.equal(new FormatUpgrade().due(situation(all, { isNew: true })), 2)
+    assert.equal(new FormatUpgrade().due(situation([...all, member('old', 1)], { isNew: true })), undefined)
+    assert.equal(new FormatUpgrade().due(situation([member('a', 3), member('b', 2)], { isNew: true })), 2)
   })
 
   it('rises after a day in which all agents know the next one and are well', () => {
-    const rise = new LevelRise()
+    const rise = new FormatUpgrade()
     assert.equal(rise.due(situation(all)), undefined)
     assert.equal(rise.due(situation(all, { now: day - 1 })), undefined)
     assert.equal(rise.due(situation(all, { now: day })), 2)
@@ -48,7 +48,7 @@ describe('the level of a cluster', () => {
       situation(all, { now: 1000, isHealthy: false }),
     ]
     for (const interruption of interruptions) {
-      const rise = new LevelRise()
+      const rise = new FormatUpgrade()
       rise.due(situation(all))
       assert.equal(rise.due(interruption), undefined)
       assert.equal(rise.due(situation(all, { now: 2000 })), undefined)
@@ -58,7 +58,7 @@ describe('the level of a cluster', () => {
   })
 
   it('rises at once when an operator asks for it, but never past an agent that does not know it', () => {
-    const rise = new LevelRise()
+    const rise = new FormatUpgrade()
     rise.request()
     assert.equal(rise.due(situation(all)), 2)
     for (const other of [member('old', 1), member('c', 2, 'failed'), member('old', 1, 'failed')]) {
@@ -70,27 +70,27 @@ describe('the level of a cluster', () => {
 
   it('is not held back by an agent that left, or by the former name of one that is there', () => {
     const renamed = { ...member('former', 1, 'failed'), tags: { id: 'a' } }
-    const rise = new LevelRise()
+    const rise = new FormatUpgrade()
     rise.request()
     assert.equal(rise.due(situation([...all, member('old', 1, 'left'), renamed])), 2)
   })
 
   it('is held back by a server that gossip does not know', () => {
     const servers = [{ id: 'gone', address: '10.0.0.9:8300', voter: true }]
-    const rise = new LevelRise()
+    const rise = new FormatUpgrade()
     rise.request()
-    assert.equal(rise.due(situation([], { agents: agentLevels(all, { servers }) })), undefined)
+    assert.equal(rise.due(situation([], { agents: agentFormats(all, { servers }) })), undefined)
   })
 })
 
 describe('an agent that knows less than the level of the cluster', () => {
   it('is refused with both builds', () => {
-    const refusal = levelRefusal('host4', {}, 2, '0.2.0')
+    const refusal = formatRefusal('host4', {}, 2, '0.2.0')
     assertMentions(refusal, 'host4', '0.1.0', '0.2.0')
     matchSnapshot(refusal)
-    assert.equal(levelRefusal('host4', {}, 1, '0.2.0'), undefined)
-    assert.equal(levelRefusal('host4', levelTags('0.2.0', 2), 2, '0.2.0'), undefined)
-    const longest = levelRefusal('a-host-with-quite-a-long-name-of-its-own', levelTags('10.10.10', 10), 11, '10.11.10')
+    assert.equal(formatRefusal('host4', {}, 1, '0.2.0'), undefined)
+    assert.equal(formatRefusal('host4', levelTags('0.2.0', 2), 2, '0.2.0'), undefined)
+    const longest = formatRefusal('a-host-with-quite-a-long-name-of-its-own', levelTags('10.10.10', 10), 11, '10.11.10')
     assert.ok((longest ?? '').length <= 160, `${longest?.length}: gossip cuts reasons off there`)
   })
 })

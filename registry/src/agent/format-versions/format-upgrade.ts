@@ -3,26 +3,26 @@
  * that was upgraded stays where it is for a day in which all agents are well, so that there is a way back to the former build;
  * an operator may end that time earlier.
  */
-import type { Level } from '../../format-versions.ts'
+import type { FormatVersion } from '../../format-versions.ts'
 import type { Millis } from '../../model.ts'
-import type { AgentLevel } from '../agent-api.ts'
-import { commonLevel, obstacle } from './agent-formats.ts'
+import type { AgentFormat } from '../agent-api.ts'
+import { blocker, commonFormat } from './agent-formats.ts'
 
 const trialPeriod: Millis = 24 * 60 * 60 * 1000
 
-interface LevelSituation {
+interface FormatSituation {
   now: Millis
   /** The level of the cluster. */
-  level: Level
-  agents: readonly AgentLevel[]
+  level: FormatVersion
+  agents: readonly AgentFormat[]
   /** No leader has done its duties in this cluster yet. */
   isNew: boolean
   /** Every server is healthy. */
   isHealthy: boolean
 }
 
-export class LevelRise {
-  #wellSince: { level: Level; at: Millis } | undefined
+export class FormatUpgrade {
+  #wellSince: { level: FormatVersion; at: Millis } | undefined
   #requested = false
 
   /** An operator wants the cluster to rise as soon as it can. */
@@ -37,9 +37,9 @@ export class LevelRise {
   }
 
   /** The level to raise the cluster to now. Call it often: healthy time is counted between the calls. */
-  due({ now, level, agents, isNew, isHealthy }: LevelSituation): Level | undefined {
-    const next = commonLevel(agents)
-    if (next <= level || agents.some((agent) => obstacle(agent, next) !== undefined)) {
+  due({ now, level, agents, isNew, isHealthy }: FormatSituation): FormatVersion | undefined {
+    const next = commonFormat(agents)
+    if (next <= level || agents.some((agent) => blocker(agent, next) !== undefined)) {
       this.reset()
       return undefined
     }

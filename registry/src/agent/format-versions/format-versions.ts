@@ -1,37 +1,37 @@
 /** The status of the cluster's level, and an operator's request to raise it, which any agent forwards to the leader. */
 import { Refused } from '../../errors.ts'
-import type { Level } from '../../format-versions.ts'
+import type { FormatVersion } from '../../format-versions.ts'
 import type { Member } from '../../model.ts'
-import type { LevelStatus, LevelsSurface, OperatorSurface } from '../agent-api.ts'
+import type { FormatStatus, FormatVersionsApi, OperatorApi } from '../agent-api.ts'
 import type { LeaderLoop } from '../leader/leader-loop.ts'
 import type { Forward } from '../rpc/forward.ts'
 import type { ExpectServer } from '../rpc/frame-receiver.ts'
 import { parseFields } from '../rpc/parse-fields.ts'
 import type { Replication } from '../rpc/replication.ts'
 import type { RpcChannel } from '../rpc/rpc-channel.ts'
-import { agentLevels, commonLevel, obstacle } from './agent-formats.ts'
+import { agentFormats, blocker, commonFormat } from './agent-formats.ts'
 
 /** A request between agents. */
 interface RaiseRequest {
   cluster: string
 }
 
-interface LevelsOptions {
+interface FormatVersionsOptions {
   forward: Forward
   replication: Replication
   rpc: RpcChannel
-  operator: Pick<OperatorSurface, 'servers'>
+  operator: Pick<OperatorApi, 'servers'>
   members: () => readonly Member[]
-  level: () => Level
+  level: () => FormatVersion
   expectServer: ExpectServer
   /** Undefined on agents that are not servers. */
   leaderLoop: LeaderLoop | undefined
 }
 
-export class Levels implements LevelsSurface {
-  readonly #options: LevelsOptions
+export class FormatVersions implements FormatVersionsApi {
+  readonly #options: FormatVersionsOptions
 
-  constructor(options: LevelsOptions) {
+  constructor(options: FormatVersionsOptions) {
     this.#options = options
     const { rpc, forward } = options
     if (options.leaderLoop === undefined) return
@@ -43,27 +43,27 @@ export class Levels implements LevelsSurface {
     })
   }
 
-  async status(stale: boolean): Promise<LevelStatus> {
+  async status(stale: boolean): Promise<FormatStatus> {
     const { forward, members, operator, level } = this.#options
     // An agent that lags behind must not say that there is a way back to the former build.
     if (!stale) await forward.waitUntilFresh(false)
     const servers = await operator.servers(true).catch(() => [])
-    const agents = agentLevels(members(), { servers })
+    const agents = agentFormats(members(), { servers })
     const newest = Math.max(level(), ...agents.map((agent) => agent.level))
     return {
       level: level(),
       newest,
       agents,
-      obstacles: newest === level() ? [] : agents.flatMap((agent) => obstacle(agent, newest) ?? []),
+      obstacles: newest === level() ? [] : agents.flatMap((agent) => blocker(agent, newest) ?? []),
     }
   }
 
-  async raise(): Promise<Level> {
+  async raise(): Promise<FormatVersion> {
     const { forward, replication, level } = this.#options
     const { agents, newest, obstacles } = await this.status(false)
-    const next = commonLevel(agents)
+    const next = commonFormat(agents)
     if (newest === level()) return newest
-    if (next <= level() || agents.some((agent) => obstacle(agent, next) !== undefined)) {
+    if (next <= level() || agents.some((agent) => blocker(agent, next) !== undefined)) {
       throw new Refused(`the cluster stays at level ${level()}: ${obstacles.join('; ')}`)
     }
     const request: RaiseRequest = { cluster: replication.cluster }

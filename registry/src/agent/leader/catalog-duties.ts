@@ -18,7 +18,7 @@ import type { Command } from '../../store/command.ts'
 import type { StoreView } from '../../store/view.ts'
 import { unconfirmedTag } from '../local/container-guard.ts'
 import { withoutStaleNames } from '../members/stale-names.ts'
-import { cutOffCheck, cutOffCheckId, reachesLeader, syncFaultOf } from '../members/sync-problems.ts'
+import { cutOffCheck, cutOffCheckId, reachesLeader, syncProblemOf } from '../members/sync-problems.ts'
 import { serverOf } from '../servers/bootstrap.ts'
 import type { ServerSituation } from '../servers/server-changes.ts'
 
@@ -122,12 +122,12 @@ function cutOffDuties(known: Known, member: Member, { isCutOff }: CatalogSituati
     const command: Command = { type: 'catalog.deregister', node: member.name, checkId: cutOffCheckId }
     return [{ log: `member '${member.name}' writes again`, command }]
   }
-  const words = isCutOff(member.name) ? syncFaultOf(member)?.words : undefined
-  if (known === undefined || words === undefined || words === check?.output) return []
+  const text = isCutOff(member.name) ? syncProblemOf(member)?.words : undefined
+  if (known === undefined || text === undefined || text === check?.output) return []
   return [
     {
-      log: `member '${member.name}' cannot write, marking it critical: ${words}`,
-      command: { type: 'catalog.register', node: known.node, skipNodeUpdate: true, checks: [cutOffCheck(words)] },
+      log: `member '${member.name}' cannot write, marking it critical: ${text}`,
+      command: { type: 'catalog.register', node: known.node, skipNodeUpdate: true, checks: [cutOffCheck(text)] },
     },
   ]
 }

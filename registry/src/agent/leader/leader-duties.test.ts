@@ -51,8 +51,8 @@ describe('the leader', () => {
   })
 
   it('takes the fault for that of the servers when half of the other agents reach none, unless they know better', () => {
-    const cutOff = (...faults: string[]) =>
-      cutOffMembers(faults.map((sync, nth) => member(`host${nth}`, { tags: { role: 'node', sync } }))).length
+    const cutOff = (...problems: string[]) =>
+      cutOffMembers(problems.map((sync, nth) => member(`host${nth}`, { tags: { role: 'node', sync } }))).length
     assert.equal(cutOff('servers'), 1)
     assert.equal(cutOff('servers', 'servers', '', ''), 0)
     assert.equal(cutOff('servers', 'servers', '', '', 'token'), 2)

@@ -4,11 +4,11 @@
  * desired with the actual state as a whole, so running again is always safe.
  */
 import { LeadershipLost, NotLeader, Stopped } from '../../errors.ts'
-import type { Level } from '../../format-versions.ts'
+import type { FormatVersion } from '../../format-versions.ts'
 import type { Io } from '../../io/io.ts'
 import type { AutopilotConfiguration, NodeName } from '../../model.ts'
 import type { ServerChange } from '../../raft/message.ts'
-import { aclLevel } from '../../store/acl/acl-commands.ts'
+import { aclFormat } from '../../store/acl/acl-commands.ts'
 import type { Command, Result } from '../../store/command.ts'
 import { foreignServers, type ServerSituation, serverDuty } from '../servers/server-changes.ts'
 import { type CatalogSituation, catalogDuties } from './catalog-duties.ts'
@@ -19,7 +19,7 @@ export interface Situation extends CatalogSituation, ServerSituation {
   /** The autopilot configuration from this server's options; written when the store has none yet. */
   initial: AutopilotConfiguration
   /** The level to raise the cluster to (`format-upgrade.ts`), if it is time. */
-  nextLevel: Level | undefined
+  nextFormat: FormatVersion | undefined
   /** Makes the token of `acl.tokens.initial_management`, if it is missing. */
   managementToken: Command | undefined
 }
@@ -28,17 +28,17 @@ export interface Situation extends CatalogSituation, ServerSituation {
 export function duties(situation: Situation): Duty[] {
   const change = serverDuty(situation).duty
   const first: Duty[] = situation.view.autopilot() === undefined ? [initialAutopilot(situation.initial)] : []
-  const { managementToken, nextLevel, view } = situation
-  if (managementToken !== undefined && (nextLevel ?? view.level) >= aclLevel) {
+  const { managementToken, nextFormat, view } = situation
+  if (managementToken !== undefined && (nextFormat ?? view.level) >= aclFormat) {
     // Before autopilot, by which agents without that option know that the token is there (`awaitsFirstToken`).
     first.unshift({ log: 'Created the token of acl.tokens.initial_management', command: managementToken })
   }
   // Before everything else: another agent may join while the rest is done.
-  if (nextLevel !== undefined) first.unshift(higherLevel(nextLevel))
+  if (nextFormat !== undefined) first.unshift(higherFormat(nextFormat))
   return [...first, ...(change === undefined ? [] : [change]), ...catalogDuties(situation)]
 }
 
-function higherLevel(level: Level): Duty {
+function higherFormat(level: FormatVersion): Duty {
   return { log: `all agents know level ${level}, which the cluster uses now`, command: { type: 'level.set', level } }
 }
 

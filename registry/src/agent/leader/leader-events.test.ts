@@ -21,21 +21,21 @@ describe('the leader tells', () => {
 
   it('each election once, with those who voted', async () => {
     const events = new LeaderEvents()
-    const told: unknown[] = []
-    const write = async (command: object) => told.push(command)
-    await events.tell(leadership, write)
-    await events.tell(leadership, write)
-    assert.partialDeepStrictEqual(told, [{ type: 'event.add', kind: 'leader-elected', node: 'host1' }])
-    assert.equal(told.length, 1)
-    await events.tell({ ...leadership, term: 6, electedBy: ['id-host1'] }, write)
-    matchSnapshot(told)
+    const reported: unknown[] = []
+    const write = async (command: object) => reported.push(command)
+    await events.report(leadership, write)
+    await events.report(leadership, write)
+    assert.partialDeepStrictEqual(reported, [{ type: 'event.add', kind: 'leader-elected', node: 'host1' }])
+    assert.equal(reported.length, 1)
+    await events.report({ ...leadership, term: 6, electedBy: ['id-host1'] }, write)
+    matchSnapshot(reported)
   })
 
   it('why the former leader does not lead any more', async () => {
     const causes: unknown[] = []
     for (const handedOver of [true, false]) {
       const now = { ...leadership, predecessor: { id: 'id-host2', handedOver } }
-      await new LeaderEvents().tell(now, async (command) => causes.push('cause' in command && command.cause))
+      await new LeaderEvents().report(now, async (command) => causes.push('cause' in command && command.cause))
     }
     assert.notEqual(causes[0], causes[1])
     matchSnapshot(causes)
@@ -43,33 +43,33 @@ describe('the leader tells', () => {
 
   it('which servers were added and removed since, and tries again what could not be written', async () => {
     const events = new LeaderEvents()
-    await events.tell(leadership, async () => {})
+    await events.report(leadership, async () => {})
     const now = {
       ...leadership,
       configuration: { servers: ['host1', 'host2', 'host4'].map(server) },
       members: [member('host1'), member('host2'), member('host3', { status: 'left' }), member('host4')],
     }
-    const told: string[] = []
-    await assert.rejects(events.tell(now, () => Promise.reject(new Error('no majority'))))
-    await events.tell(now, async (command) =>
-      told.push(`${command.type === 'event.add' && `${command.kind} ${command.node}`}`),
+    const reported: string[] = []
+    await assert.rejects(events.report(now, () => Promise.reject(new Error('no majority'))))
+    await events.report(now, async (command) =>
+      reported.push(`${command.type === 'event.add' && `${command.kind} ${command.node}`}`),
     )
-    assert.deepEqual(told, ['server-removed host3', 'server-added host4'])
+    assert.deepEqual(reported, ['server-removed host3', 'server-added host4'])
   })
 
   it('nothing while the cluster has no log of events, and then the election at last', async () => {
     const events = new LeaderEvents()
-    await events.tell({ ...leadership, view: { level: 2 } }, () => assert.fail())
-    const told: unknown[] = []
-    await events.tell(leadership, async (command) => told.push(command))
-    assert.equal(told.length, 1)
+    await events.report({ ...leadership, view: { level: 2 } }, () => assert.fail())
+    const reported: unknown[] = []
+    await events.report(leadership, async (command) => reported.push(command))
+    assert.equal(reported.length, 1)
   })
 
   it('why a member came, failed, came back and left', () => {
     const log = new EventLog()
     const turn = (status: 'alive' | 'failed' | 'left') => {
       const now = situation([member('host1'), member('host2', { server: false, status })])
-      for (const { command } of catalogDuties({ ...now, view: log.store, accuser: () => 'host1' })) log.tell(command)
+      for (const { command } of catalogDuties({ ...now, view: log.store, accuser: () => 'host1' })) log.report(command)
     }
     turn('alive')
     log.register({ ...log.store.node('host2').value!.node }, service('web'))

@@ -6,7 +6,7 @@
 import type { Member, NodeName, Term } from '../../model.ts'
 import type { Configuration, ServerId } from '../../raft/message.ts'
 import type { Predecessor } from '../../raft/raft.ts'
-import { eventsLevel } from '../../store/cluster-events.ts'
+import { eventsFormat } from '../../store/cluster-events.ts'
 import type { Command } from '../../store/command.ts'
 import type { StoreView } from '../../store/view.ts'
 
@@ -32,9 +32,9 @@ export class LeaderEvents {
    * Writes the events since the last call, in order. The next call retries those that could not be written.
    * @throws as `write`
    */
-  async tell(leadership: Leadership, write: (command: Command) => Promise<unknown>): Promise<void> {
+  async report(leadership: Leadership, write: (command: Command) => Promise<unknown>): Promise<void> {
     // Below this level there is no event log.
-    if (leadership.view.level < eventsLevel) return
+    if (leadership.view.level < eventsFormat) return
     const { term, configuration } = leadership
     const names = new Map(configuration.servers.map(({ id, address }) => [id, nameOf(id, leadership) ?? address]))
     if (term !== this.#term) {

@@ -5,24 +5,24 @@
  */
 import { secretHash } from '../../acl/secret-hash.ts'
 import { LeadershipLost, NotLeader, Refused } from '../../errors.ts'
-import type { Level } from '../../format-versions.ts'
+import type { FormatVersion } from '../../format-versions.ts'
 import type { GossipEvent } from '../../gossip/gossip.ts'
 import type { Io } from '../../io/io.ts'
 import { Reconciler } from '../../lib/reconciler.ts'
 import type { AutopilotConfiguration, Member, Millis, NodeId, NodeName } from '../../model.ts'
 import { majority } from '../../raft/quorum.ts'
 import type { Replica } from '../../replica/replica.ts'
-import { aclLevel } from '../../store/acl/acl-commands.ts'
+import { aclFormat } from '../../store/acl/acl-commands.ts'
 import type { Command } from '../../store/command.ts'
 import type { StoreView } from '../../store/view.ts'
-import type { AgentLevel, Freshness, HealthReport, ReadResult } from '../agent-api.ts'
+import type { AgentFormat, Freshness, HealthReport, ReadResult } from '../agent-api.ts'
 import type { Deadlines } from '../deadlines.ts'
-import { agentLevels, commonLevel, obstacle } from '../format-versions/agent-formats.ts'
-import { LevelRise } from '../format-versions/format-upgrade.ts'
+import { agentFormats, blocker, commonFormat } from '../format-versions/agent-formats.ts'
+import { FormatUpgrade } from '../format-versions/format-upgrade.ts'
 import { AbsenceTimeouts, serverAbsenceTimeout, unheardTimeout } from '../members/absence-timeouts.ts'
 import type { Pools } from '../members/pools.ts'
 import { withoutStaleNames } from '../members/stale-names.ts'
-import { cutOffMembers, syncFaultDelay } from '../members/sync-problems.ts'
+import { cutOffMembers, syncProblemDelay } from '../members/sync-problems.ts'
 import type { Forward } from '../rpc/forward.ts'
 import type { RpcChannel } from '../rpc/rpc-channel.ts'
 import { ServerHealths } from '../servers/autopilot.ts'
@@ -49,7 +49,7 @@ const healthInterval: Millis = 1_000
 /** The interval between checks for old tombstones, abandoned restores, expired tokens and missing hosts. */
 const removalInterval: Millis = 500
 /** How long an operator's request to raise the level may take. */
-const levelTimeout: Millis = 5_000
+const formatUpgradeTimeout: Millis = 5_000
 /** A gap between two ticks from which this process counts as stalled. Replies that arrived meanwhile are not handled yet. */
 const stallMin: Millis = 300
 /** For this time after the bootstrap, servers that join vote as soon as they have caught up. */
@@ -84,13 +84,13 @@ export class LeaderLoop {
   readonly #absences = new AbsenceTimeouts()
   readonly #serverAbsences = new AbsenceTimeouts(serverAbsenceTimeout)
   readonly #unheard = new AbsenceTimeouts(unheardTimeout)
-  readonly #cutOff = new AbsenceTimeouts(syncFaultDelay)
+  readonly #cutOff = new AbsenceTimeouts(syncProblemDelay)
   /** Servers that leave or that an operator removed, and until when they are not added again. */
   readonly #leaving = new Map<NodeId, Millis>()
   readonly #healths = new ServerHealths()
   readonly #abandonedRestores = new AbandonedRestores()
   readonly #tokenExpiry = new TokenExpiry()
-  readonly #levelRise = new LevelRise()
+  readonly #formatUpgrade = new FormatUpgrade()
   readonly #events = new LeaderEvents()
   /** For each suspected member, the member that suspected it first. */
   readonly #accusers = new Map<NodeName, NodeName>()
@@ -118,9 +118,9 @@ export class LeaderLoop {
     this.#reconciler = new Reconciler({
       work: async () => {
         if (!this.#isLeader) return
-        await this.#tellEvents()
+        await this.#reportEvents()
         const changed = await duties.run()
-        await this.#tellEvents()
+        await this.#reportEvents()
         if (changed) {
           this.#changedAt = io.clock.now()
           this.wake()
@@ -161,7 +161,7 @@ export class LeaderLoop {
     if (this.#isLeader) {
       if (!stalled && now - this.#healthCheckedAt >= healthInterval) {
         const { healthy } = this.health()
-        if (this.#nextLevel(healthy) !== undefined) this.wake()
+        if (this.#nextFormat(healthy) !== undefined) this.wake()
       }
       this.#reconciler.tick(now)
       if (now >= this.#nextRemoval) {
@@ -185,7 +185,7 @@ export class LeaderLoop {
     this.#cutOff.reset()
     this.#healths.reset()
     this.#abandonedRestores.reset()
-    this.#levelRise.reset()
+    this.#formatUpgrade.reset()
   }
 
   /** This server has just bootstrapped the cluster. */
@@ -234,14 +234,14 @@ export class LeaderLoop {
     if (!this.#isLeader) throw new NotLeader()
     const before = view.level
     // The requesting agent has not seen the rise yet, or is retrying after a lost answer.
-    const agents = this.#agentLevels()
+    const agents = this.#agentFormats()
     if (agents.every(({ level }) => level <= before)) return
-    const next = Math.max(commonLevel(agents), before + 1)
-    const obstacles = agents.flatMap((agent) => obstacle(agent, next) ?? [])
-    if (obstacles.length > 0) throw new Refused(`the cluster stays at level ${before}: ${obstacles.join('; ')}`)
-    this.#levelRise.request()
+    const next = Math.max(commonFormat(agents), before + 1)
+    const blockers = agents.flatMap((agent) => blocker(agent, next) ?? [])
+    if (blockers.length > 0) throw new Refused(`the cluster stays at level ${before}: ${blockers.join('; ')}`)
+    this.#formatUpgrade.request()
     this.wake()
-    const until = io.clock.now() + levelTimeout
+    const until = io.clock.now() + formatUpgradeTimeout
     while (view.level === before) {
       // The command may be in the log already.
       if (!this.#isLeader || deadlines.stopped || io.clock.now() >= until) {
@@ -295,11 +295,11 @@ export class LeaderLoop {
     return this.#options.replica.status.role === 'leader'
   }
 
-  async #tellEvents(): Promise<void> {
+  async #reportEvents(): Promise<void> {
     const { forward, pools, replica, self, view } = this.#options
     const { term, electedBy, predecessor, configuration } = replica.status
     const members = pools.members('lan')
-    await this.#events.tell({ term, self, electedBy, predecessor, configuration, members, view }, (command) =>
+    await this.#events.report({ term, self, electedBy, predecessor, configuration, members, view }, (command) =>
       forward.proposeOwn(command),
     )
   }
@@ -319,7 +319,7 @@ export class LeaderLoop {
     if (ids.some((id) => !known.has(id) && !dead(id))) deadlines.at(now + serverAbsenceTimeout, () => this.wake())
     const cutOff = cutOffMembers(members).map(({ name }) => name)
     const isCutOff = this.#cutOff.update(cutOff, new Set(), now)
-    if (!cutOff.every(isCutOff)) deadlines.at(now + syncFaultDelay, () => this.wake())
+    if (!cutOff.every(isCutOff)) deadlines.at(now + syncProblemDelay, () => this.wake())
     const { healthy } = this.health()
     const autopilot = this.#autopilot
     const stabilization = now - this.#bootstrappedAt < bootstrapPeriod ? 0 : autopilot.serverStabilizationTime
@@ -333,7 +333,7 @@ export class LeaderLoop {
       statuses,
       autopilot,
       initial: this.#options.autopilot,
-      nextLevel: this.#nextLevel(healthy),
+      nextFormat: this.#nextFormat(healthy),
       managementToken: this.#managementToken(),
       heard: (id) => replica.hasRecentContact(id),
       stable: (id) => this.#healths.isStable(id, stabilization, now),
@@ -358,23 +358,23 @@ export class LeaderLoop {
     })
   }
 
-  #nextLevel(isHealthy: boolean): Level | undefined {
+  #nextFormat(isHealthy: boolean): FormatVersion | undefined {
     const { io, replica, view, access } = this.#options
     // A removed server may be of an older build.
     if (replica.hasRemovedFollowers) return undefined
-    if (access.denies && view.level < aclLevel) this.#levelRise.request()
-    return this.#levelRise.due({
+    if (access.denies && view.level < aclFormat) this.#formatUpgrade.request()
+    return this.#formatUpgrade.due({
       now: io.clock.now(),
       level: view.level,
-      agents: this.#agentLevels(),
+      agents: this.#agentFormats(),
       isNew: view.autopilot() === undefined,
       isHealthy,
     })
   }
 
-  #agentLevels(): AgentLevel[] {
+  #agentFormats(): AgentFormat[] {
     const { pools, replica } = this.#options
-    return agentLevels(pools.members('lan'), replica.status.configuration)
+    return agentFormats(pools.members('lan'), replica.status.configuration)
   }
 
   /** A living server does not vote yet, or at a former address: it is catching up, did not answer yet, or has just left. */
@@ -424,7 +424,7 @@ export class LeaderLoop {
   #removeExpiredTokens(): void {
     const { io, forward, view } = this.#options
     const upTo = Math.round(io.clock.wall())
-    if (view.level < aclLevel || !this.#tokenExpiry.isDue(upTo, view.acl)) return
+    if (view.level < aclFormat || !this.#tokenExpiry.isDue(upTo, view.acl)) return
     forward.proposeOwn({ type: 'acl.token.expire', upTo }).catch((error: Error) => {
       io.log('debug', 'acl', `removing expired tokens: ${error.message}`)
     })

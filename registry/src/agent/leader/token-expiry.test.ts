@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { aclToken, Log } from '../../../test/store/samples.ts'
-import { newestLevel } from '../../format-versions.ts'
+import { newestFormat } from '../../format-versions.ts'
 import { TokenExpiry } from './token-expiry.ts'
 
 describe('the expiry of tokens', () => {
@@ -8,7 +8,7 @@ describe('the expiry of tokens', () => {
     const log = new Log()
     const { acl } = log.store
     const expiry = new TokenExpiry()
-    log.apply({ type: 'level.set', level: newestLevel })
+    log.apply({ type: 'level.set', level: newestFormat })
     assert.equal(expiry.isDue(1e12, acl), false, 'most tokens never expire')
     log.apply({ type: 'acl.token.set', token: aclToken(1, { expires: 5000 }), create: true })
     log.apply({ type: 'acl.token.set', token: aclToken(2, { expires: 3000 }), create: true })

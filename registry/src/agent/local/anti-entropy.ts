@@ -3,7 +3,7 @@
  * either side, once a minute, and after a failure with a growing pause. `catalog-sync.ts` does one comparison.
  */
 import { LeadershipLost, NoLeader, Stopped } from '../../errors.ts'
-import type { Level } from '../../format-versions.ts'
+import type { FormatVersion } from '../../format-versions.ts'
 import type { Io } from '../../io/io.ts'
 import { Reconciler } from '../../lib/reconciler.ts'
 import { consulServiceId, type Millis, type NodeDefinition } from '../../model.ts'
@@ -12,7 +12,7 @@ import type { StoreView } from '../../store/view.ts'
 import type { AccessControl } from '../acl/access-control.ts'
 import type { Freshness, ReadResult, WriteResult } from '../agent-api.ts'
 import type { Deadlines } from '../deadlines.ts'
-import { cutOffCheckId, type SyncFault, SyncReport } from '../members/sync-problems.ts'
+import { cutOffCheckId, type SyncProblem, SyncReport } from '../members/sync-problems.ts'
 import type { Replication } from '../rpc/replication.ts'
 import { AcceptedRegistrations } from './accepted-registrations.ts'
 import { CatalogSync } from './catalog-sync.ts'
@@ -43,7 +43,7 @@ interface AntiEntropyOptions {
   acl: Pick<AccessControl, 'ownKey' | 'accessorOf' | 'digest' | 'tokens'>
   hasCertificateEnded(): boolean
   /** Sets the gossip tag `sync` (`members/sync-problems.ts`). */
-  tell(tag: string | undefined): void
+  report(tag: string | undefined): void
 }
 
 export class AntiEntropy {
@@ -62,7 +62,7 @@ export class AntiEntropy {
   /** The revision of the local state at the last check. */
   #revision = 0
   /** The cluster's level at the last check: rows of a higher level have more fields. */
-  #level: Level | undefined
+  #level: FormatVersion | undefined
   #rowsLost = false
   #stopped = false
 
@@ -90,9 +90,9 @@ export class AntiEntropy {
       outputInterval,
     })
     this.#report = new SyncReport({
-      fault: () => this.#fault(),
+      fault: () => this.#problem(),
       isMarked: () => options.view.nodeChecks(node.name).value.some(({ id }) => id === cutOffCheckId),
-      tell: options.tell,
+      report: options.report,
     })
     this.#reconciler = new Reconciler({
       work: () => this.#run(),
@@ -178,7 +178,7 @@ export class AntiEntropy {
     await this.#accepted.flush()
   }
 
-  #fault(): SyncFault | undefined {
+  #problem(): SyncProblem | undefined {
     const { replication, hasCertificateEnded } = this.#options
     if (this.#isCutOff || replication.leader === '') return hasCertificateEnded() ? 'certificate' : 'servers'
     return this.#catalogSync.lacksToken ? 'token' : undefined

@@ -4,7 +4,7 @@ import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { SimulatedDisk } from '../../../test/sim/disk.ts'
 import { service } from '../../../test/store/samples.ts'
 import { notAnsweredYetOutput, startingOutput } from '../../api/container-meta.ts'
-import { firstLevel, newerApiLevel } from '../../format-versions.ts'
+import { firstFormat, newerApiFormat } from '../../format-versions.ts'
 import { checkRegistration } from '../../http/json/registration.ts'
 import type { Io, ProbeOutcome } from '../../io/io.ts'
 import { Random } from '../../io/random.ts'
@@ -37,7 +37,7 @@ const check: CheckResult = {
 const here = (changes: Partial<LocalNode> = {}): LocalNode => ({
   node,
   server: false,
-  level: firstLevel,
+  level: firstFormat,
   services: [],
   checks: [],
   outputMayWait: () => false,
@@ -79,10 +79,10 @@ describe('anti-entropy', () => {
     const services = [{ ...web, socketPath: '/run/web.sock' }]
     const state = { services, checks: [{ ...check, serviceId: '', interval: '10s' }] }
     sync(store, here(state))
-    store.apply(store.index + 1, encodeCommand({ type: 'level.set', level: newerApiLevel }))
-    const done = sync(store, here({ ...state, level: newerApiLevel }))
+    store.apply(store.index + 1, encodeCommand({ type: 'level.set', level: newerApiFormat }))
+    const done = sync(store, here({ ...state, level: newerApiFormat }))
     assert.deepEqual(done, ["Synced service 'web1'", "Synced check 'service:web1'"])
-    assert.deepEqual(sync(store, here({ ...state, services: [web], level: newerApiLevel })), ["Synced service 'web1'"])
+    assert.deepEqual(sync(store, here({ ...state, services: [web], level: newerApiFormat })), ["Synced service 'web1'"])
   })
 
   it('writes the node anew when its datacenter was renamed, and leaves its services alone', () => {
@@ -118,14 +118,14 @@ describe('anti-entropy', () => {
   it('writes nothing while a live agent has the same name or id', () => {
     const store = new Store()
     const serfHealth = { ...check, id: 'serfHealth', serviceId: '', type: '' }
-    const tell = (index: number, status: string) =>
+    const report = (index: number, status: string) =>
       store.apply(index, encodeCommand({ type: 'catalog.register', node, checks: [{ ...serfHealth, status }] }))
-    tell(1, 'passing')
+    report(1, 'passing')
     assert.equal(identityConflict(node, store), undefined)
     const other = { ...node, id: '22222222-2222-4222-8222-222222222222' }
     matchSnapshot(identityConflict(other, store) ?? '')
     matchSnapshot(identityConflict({ ...node, name: 'host9' }, store) ?? '')
-    tell(2, 'critical')
+    report(2, 'critical')
     assert.equal(identityConflict(other, store), undefined)
     assert.equal(identityConflict({ ...node, name: 'host9' }, store), undefined)
   })
@@ -217,15 +217,15 @@ describe('the catalog while an agent restarts', () => {
     const { index } = store
     await run(0)
     assert.deepEqual([store.index, warnings.length], [index, 1])
-    assertMentions(warnings, 'SocketPath', newerApiLevel)
+    assertMentions(warnings, 'SocketPath', newerApiFormat)
     matchSnapshot(warnings)
-    write({ type: 'level.set', level: newerApiLevel })
+    write({ type: 'level.set', level: newerApiFormat })
     await run(0)
     assert.equal(store.instances('web').value[0]?.service.socketPath, '/run/web.sock')
   })
 
   it('says why the catalog changes: what the client said, or what the comparison found', async () => {
-    write({ type: 'level.set', level: store.levelMax })
+    write({ type: 'level.set', level: store.formatMax })
     const { local, run } = await start()
     const causes = () => [...store.clusterEvents().value].map(({ kind, cause }) => `${kind}: ${cause}`)
     const compare = async () => {

@@ -9,7 +9,7 @@
 
 import { containerPhase } from '../../api/container-meta.ts'
 import { AclNotFound, NoLeader, PermissionDenied, Refused, Stopped } from '../../errors.ts'
-import { type Level, newerApiLevel, newestLevel } from '../../format-versions.ts'
+import { type FormatVersion, newerApiFormat, newestFormat } from '../../format-versions.ts'
 import type { Log } from '../../io/io.ts'
 import {
   type Check,
@@ -27,7 +27,7 @@ import type { Command } from '../../store/command.ts'
 import { newerServiceFields } from '../../store/format-fields.ts'
 import type { CatalogReads, StoreView } from '../../store/view.ts'
 import type { AccessControl } from '../acl/access-control.ts'
-import type { LocalSurface } from '../agent-api.ts'
+import type { LocalApi } from '../agent-api.ts'
 import type { AcceptedRegistrations } from './accepted-registrations.ts'
 import type { LocalState } from './local-state.ts'
 import type { Registered } from './registration-notes.ts'
@@ -53,7 +53,7 @@ export interface LocalNode {
   node: NodeDefinition
   server: boolean
   /** The level of the cluster. Fields that its rows do not have yet do not count as differences. */
-  level: Level
+  level: FormatVersion
   services: ServiceDefinition[]
   checks: CheckResult[]
   /** Whether a check that differs only in its output can be written later (`check_update_interval`). */
@@ -185,7 +185,7 @@ export function identityConflict(node: NodeDefinition, view: CatalogReads): stri
 
 const nodeFields = (node: NodeDefinition) => [node.id, node.address, node.datacenter, node.taggedAddresses, node.meta]
 /** Stored digests are made of this list, so a service without the newer fields has nothing in their place. */
-const serviceFields = (service: ServiceDefinition, level: Level) => [
+const serviceFields = (service: ServiceDefinition, level: FormatVersion) => [
   service.name,
   service.tags,
   service.address,
@@ -196,8 +196,8 @@ const serviceFields = (service: ServiceDefinition, level: Level) => [
   service.enableTagOverride,
   ...Object.entries(newerServiceFields(service, level)),
 ]
-const checkFields = ({ name, status, notes, serviceId, type, interval, timeout }: CheckResult, level: Level) =>
-  level < newerApiLevel
+const checkFields = ({ name, status, notes, serviceId, type, interval, timeout }: CheckResult, level: FormatVersion) =>
+  level < newerApiFormat
     ? [name, status, notes, serviceId, type]
     : [name, status, notes, serviceId, type, interval, timeout]
 
@@ -261,7 +261,7 @@ function causeOf(command: Command, catalog: CatalogNode): string {
 interface CatalogSyncOptions {
   node: NodeDefinition
   server: boolean
-  local: LocalSurface & Pick<LocalState, 'resumeChecks' | 'causes'> & RegisteredTokens
+  local: LocalApi & Pick<LocalState, 'resumeChecks' | 'causes'> & RegisteredTokens
   syncedTags: SyncedTags
   accepted: AcceptedRegistrations
   /** A view at least as new as this agent's last acknowledged write; otherwise the next run would undo that write. */
@@ -279,7 +279,7 @@ export class CatalogSync {
   readonly #options: CatalogSyncOptions
   /** The cache of `LocalNode.matched`, valid at `#level`. */
   #matched = new WeakMap<ServiceDefinition, Service>()
-  #level: Level | undefined
+  #level: FormatVersion | undefined
   #saidWhatWaits = false
   readonly #digests = new WeakMap<ServiceDefinition, string>()
   readonly #outputDue = new Map<string, Millis>()
@@ -383,7 +383,7 @@ export class CatalogSync {
     const held: string[] = []
     for (const service of services) {
       const digest =
-        this.#digests.get(service) ?? acl.digest(JSON.stringify([service.id, serviceFields(service, newestLevel)]))
+        this.#digests.get(service) ?? acl.digest(JSON.stringify([service.id, serviceFields(service, newestFormat)]))
       this.#digests.set(service, digest)
       digests.set(digestKey(service.id), digest)
       if (rows.has(service.id) && this.#matched.get(service) === rows.get(service.id)) held.push(digest)
@@ -471,11 +471,11 @@ export class CatalogSync {
 
   /** Warns once of fields that wait for a higher level. Not of the times of checks, which nearly every agent has. */
   #logWhatWaits({ level, services }: LocalNode): void {
-    if (level >= newerApiLevel || this.#saidWhatWaits) return
+    if (level >= newerApiFormat || this.#saidWhatWaits) return
     const waiting = services.find(({ ports, socketPath, locality }) => ports ?? socketPath ?? locality)
     if (waiting === undefined) return
     this.#saidWhatWaits = true
-    const message = `Ports, SocketPath and Locality of services reach the catalog and DNS at level ${newerApiLevel}; "registry operator levels" says when that is`
+    const message = `Ports, SocketPath and Locality of services reach the catalog and DNS at level ${newerApiFormat}; "registry operator levels" says when that is`
     this.#options.log('warn', 'agent', message, { service: waiting.id })
   }
 

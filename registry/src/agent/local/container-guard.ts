@@ -25,7 +25,7 @@ import {
   type ServiceDefinition,
   type ServiceId,
 } from '../../model.ts'
-import { folded } from '../../store/table.ts'
+import { caseFolded } from '../../store/table.ts'
 import type { Deadlines } from '../deadlines.ts'
 import type { GossipPool } from '../members/gossip-pool.ts'
 import type { Replication } from '../rpc/replication.ts'
@@ -55,7 +55,7 @@ const holdMax: Millis = 30_000
 /** How long a starting agent needs at most to find a leader, if there is one. */
 const leaderTimeout: Millis = 5_000
 /** How long doubts last after the first comparison with the catalog: the leader needs seconds to find hosts that did not boot. */
-const doubtPeriod: Millis = 30_000
+const confirmationPeriod: Millis = 30_000
 
 interface ContainerGuardOptions {
   io: Io
@@ -93,7 +93,7 @@ const save = (io: Io, run: LastRun): Promise<void> =>
 export class ContainerGuard {
   readonly #options: ContainerGuardOptions
   readonly #startedAt: Millis
-  #hasDoubts = false
+  #hasUnconfirmed = false
   #hasTag = false
   /** After a restart of the agent alone, the tag stays until this time, or until a registrator has seen the containers. */
   #heldUntil: Millis = 0
@@ -109,7 +109,7 @@ export class ContainerGuard {
   begin(start: StartKind): void {
     const { io, lan } = this.#options
     const count = this.#containerServices().length
-    this.#hasDoubts = start === 'reboot'
+    this.#hasUnconfirmed = start === 'reboot'
     this.#isUncertain = start === 'uncertain'
     if (start === 'first' || count === 0) return
     this.#hasTag = true
@@ -133,7 +133,7 @@ export class ContainerGuard {
   tick(now: Millis): void {
     const { firstSyncAt } = this.#options.antiEntropy
     if (firstSyncAt === undefined) return
-    this.#hasDoubts &&= now - firstSyncAt < doubtPeriod
+    this.#hasUnconfirmed &&= now - firstSyncAt < confirmationPeriod
     if (!this.#hasTag || now < this.#heldUntil) return
     this.#options.lan.setTag(unconfirmedTag, undefined)
     this.#hasTag = false
@@ -141,8 +141,8 @@ export class ContainerGuard {
   }
 
   /** Tests whether an instance's address in the store may be another container's by now. Undefined: none is in doubt. */
-  get doubts(): ((instance: Instance) => boolean) | undefined {
-    return this.#hasDoubts || this.#doubtsOwn ? (instance) => this.#isInDoubt(instance) : undefined
+  get unconfirmed(): ((instance: Instance) => boolean) | undefined {
+    return this.#hasUnconfirmed || this.#isOwnUnconfirmed ? (instance) => this.#isUnconfirmed(instance) : undefined
   }
 
   /** To be called after a stop signal, while the agent still answers. */
@@ -159,26 +159,26 @@ export class ContainerGuard {
 
   async stop(): Promise<void> {
     const { io, bootId } = this.#options
-    const isCurrent = !this.#hasMarks && (!this.#hasDoubts || this.#options.antiEntropy.firstSyncAt !== undefined)
+    const isCurrent = !this.#hasMarks && (!this.#hasUnconfirmed || this.#options.antiEntropy.firstSyncAt !== undefined)
     if (bootId === undefined || !isCurrent) return
-    const hasRegistrator = this.#hasRegistrator || this.#doubtsOwn
+    const hasRegistrator = this.#hasRegistrator || this.#isOwnUnconfirmed
     await save(io, { bootId, stoppedAt: Math.round(io.clock.wall()), hasRegistrator })
   }
 
-  get #doubtsOwn(): boolean {
+  get #isOwnUnconfirmed(): boolean {
     return this.#isUncertain && this.#heldUntil > 0 && this.#options.io.clock.now() < this.#heldUntil
   }
 
-  #isInDoubt({ node, service }: Instance): boolean {
+  #isUnconfirmed({ node, service }: Instance): boolean {
     const { io, local, antiEntropy, replication, lan } = this.#options
     if (markOf(service, 'container') === undefined) return false
-    if (folded(node.name) === folded(this.#options.node)) {
+    if (caseFolded(node.name) === caseFolded(this.#options.node)) {
       if (this.#isUncertain && !this.#hasRegistrator) return true
       const own = local.service(service.id)
       const check = local.check(dockerCheckId(service.id))
-      return own === undefined || placeOf(own) !== placeOf(service) || (check !== undefined && isUnconfirmed(check))
+      return own === undefined || addressOf(own) !== addressOf(service) || (check !== undefined && isUnconfirmed(check))
     }
-    if (!this.#hasDoubts) return false
+    if (!this.#hasUnconfirmed) return false
     // Without a quorum nobody can have written anything newer.
     const isAlone = replication.leader === '' && io.clock.now() - this.#startedAt > leaderTimeout
     if (antiEntropy.firstSyncAt === undefined && !isAlone) return true
@@ -199,7 +199,7 @@ export class ContainerGuard {
   }
 }
 
-function placeOf({ name, address, port, taggedAddresses }: ServiceDefinition): string {
+function addressOf({ name, address, port, taggedAddresses }: ServiceDefinition): string {
   return [name, address, port, taggedAddresses?.[privateNetworkTag]?.address].join(' ')
 }
 

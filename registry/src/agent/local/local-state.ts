@@ -12,7 +12,7 @@ import type { Io, ProbeOutcome, ProbeRequest } from '../../io/io.ts'
 import { LogThrottle } from '../../io/log-throttle.ts'
 import type { CheckId, CheckResult, CheckStatus, Millis, NodeName, ServiceDefinition, ServiceId } from '../../model.ts'
 import { serfHealthId } from '../../model.ts'
-import type { LocalCheck, LocalService, LocalSurface } from '../agent-api.ts'
+import type { LocalApi, LocalCheck, LocalService } from '../agent-api.ts'
 import { AliasChecks, type AliasSources } from './alias-checks.ts'
 import { DefinitionFiles } from './definition-files.ts'
 import { type Definitions, noDefinitions, noScripts, type ScriptRules } from './definitions.ts'
@@ -43,7 +43,7 @@ const expiryInterval: Millis = 30_000
 /** Ticks further apart than this mean that the process was paused. */
 const stallMin: Millis = 1_000
 
-export class LocalState implements LocalSurface {
+export class LocalState implements LocalApi {
   readonly #io: Io
   readonly #reserved: ServiceId | undefined
   readonly #scripts: ScriptRules
@@ -230,7 +230,7 @@ export class LocalState implements LocalSurface {
   }
 
   /**
-   * As `LocalSurface.registerService`.
+   * As `LocalApi.registerService`.
    * @param onListed called when a new service is listed here and not yet on disk
    */
   registerService(

@@ -6,11 +6,11 @@
 import type { CheckDefinition } from '../../health/check-definition.ts'
 import type { CheckId, CheckStatus, ServiceDefinition, ServiceId } from '../../model.ts'
 import type { AccessControl } from '../acl/access-control.ts'
-import type { LocalCheck, LocalService, LocalSurface } from '../agent-api.ts'
+import type { LocalApi, LocalCheck, LocalService } from '../agent-api.ts'
 import type { AntiEntropy } from './anti-entropy.ts'
 import type { LocalState } from './local-state.ts'
 
-export class Registrations implements LocalSurface {
+export class Registrations implements LocalApi {
   readonly #state: LocalState
   readonly #antiEntropy: AntiEntropy
   readonly #acl: Pick<AccessControl, 'ownKey'>

@@ -20,7 +20,7 @@ export class ForcedLeaves {
     this.#pools = pools
   }
 
-  /** As `AgentSurface.forceLeave`. @param prune also remove it from the members */
+  /** As `AgentApi.forceLeave`. @param prune also remove it from the members */
   async force(name: NodeName, prune: boolean, onlyWan: boolean): Promise<'stays' | undefined> {
     const waiting = this.#waiters.get(name) ?? new Set()
     this.#waiters.set(name, waiting)

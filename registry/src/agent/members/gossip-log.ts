@@ -12,7 +12,7 @@ import type { AgentOptions } from '../agent-options.ts'
 import { serverOf } from '../servers/bootstrap.ts'
 import { addressMismatch } from './address-mismatch.ts'
 
-const memberWords = { join: 'Join', leave: 'Leave', failed: 'Failed', update: 'Update', reap: 'Reap' } as const
+const memberText = { join: 'Join', leave: 'Leave', failed: 'Failed', update: 'Update', reap: 'Reap' } as const
 
 export class GossipLog {
   readonly #io: Pick<Io, 'clock' | 'log'>
@@ -44,9 +44,9 @@ export class GossipLog {
     }
   }
 
-  #member(pool: Pool, type: keyof typeof memberWords, member: Member): void {
+  #member(pool: Pool, type: keyof typeof memberText, member: Member): void {
     const { log } = this.#io
-    log('info', 'serf', `EventMember${memberWords[type]}: ${member.name} ${member.address.host}`)
+    log('info', 'serf', `EventMember${memberText[type]}: ${member.name} ${member.address.host}`)
     const { datacenter, advertise } = this.#agent
     const mismatch =
       type === 'join' && !this.#isSelf(pool, member.name)

@@ -1,16 +1,16 @@
 /** Network problems between this agent and others, for the web page and for commands. */
 import { addressText } from '../../io/address.ts'
 import { isLive, type Member } from '../../model.ts'
-import type { PoolFaults } from '../agent-api.ts'
+import type { PoolState } from '../agent-api.ts'
 import type { Pools } from './pools.ts'
 import { withoutStaleNames } from './stale-names.ts'
 
-export const noPoolFaults: PoolFaults = {
+export const emptyPoolState: PoolState = {
   ...{ withoutDatagrams: [], nameConflicts: [], refusals: [] },
   ...{ refusedMembers: [], namesakes: [], lostDatacenters: [] },
 }
 
-export function poolFaults(pools: Pools): PoolFaults {
+export function poolState(pools: Pools): PoolState {
   const { gossip, refusals } = pools.lan
   const members = gossip.members()
   const live = members.filter(isLive)

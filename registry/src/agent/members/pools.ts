@@ -4,7 +4,7 @@
  */
 
 import { Refused } from '../../errors.ts'
-import { type Level, newestLevel } from '../../format-versions.ts'
+import { type FormatVersion, newestFormat } from '../../format-versions.ts'
 import { formatDuration } from '../../formats/duration.ts'
 import { Gossip, type GossipEvent, lanConfig, wanConfig } from '../../gossip/gossip.ts'
 import type { StateRecord } from '../../gossip/message.ts'
@@ -12,13 +12,13 @@ import { addressText } from '../../io/address.ts'
 import type { Io, Network } from '../../io/io.ts'
 import { isLive, type Member, type Millis, type NodeName } from '../../model.ts'
 import { majority } from '../../raft/quorum.ts'
-import type { Pool, PoolFaults } from '../agent-api.ts'
+import type { Pool, PoolState } from '../agent-api.ts'
 import type { AgentOptions } from '../agent-options.ts'
 import type { Deadlines } from '../deadlines.ts'
 import { EncryptedChannel } from '../encryption/encrypted-channel.ts'
-import { GossipProtection } from '../encryption/gossip-encryption.ts'
+import { GossipEncryption } from '../encryption/gossip-encryption.ts'
 import type { Keyrings } from '../encryption/keyring-file.ts'
-import { levelRefusal, levelTags } from '../format-versions/agent-formats.ts'
+import { formatRefusal, levelTags } from '../format-versions/agent-formats.ts'
 import type { Replication } from '../rpc/replication.ts'
 import { type ServerMember, serverOf } from '../servers/bootstrap.ts'
 import { JoinAttempts } from '../servers/join-attempts.ts'
@@ -38,7 +38,7 @@ interface PoolsOptions {
   keyrings: Keyrings
   agent: AgentOptions
   /** The level of the cluster. */
-  level(): Level
+  level(): FormatVersion
   replication: Pick<Replication, 'cluster' | 'leader' | 'peers'>
   /** Asks the process to restart. */
   restart(): void
@@ -54,7 +54,7 @@ const savePause: Millis = 5_000
 const rejoinPeriod: Millis = 120_000
 const rejoinInterval: Millis = 5_000
 /** While there is a leader, shorter TLS refusals are not reported: certificates are being replaced. */
-const tlsPatience: Millis = 10_000
+const tlsGracePeriod: Millis = 10_000
 /** A member that is refused asks again within this time, if its agent still runs. */
 const retryPeriod: Millis = 120_000
 
@@ -67,7 +67,7 @@ export class Pools {
   readonly wan: GossipPool | undefined
   /** The network channels of the pools. */
   readonly channels: { readonly lan: EncryptedChannel; readonly wan: EncryptedChannel | undefined }
-  readonly protection: GossipProtection
+  readonly protection: GossipEncryption
   readonly #wanJoins: WanJoins | undefined
   readonly #serverRejoin: ServerRejoin
   /** Members from before this start of which gossip has said nothing since. */
@@ -88,7 +88,7 @@ export class Pools {
     const channel = (pool: Pool) =>
       new EncryptedChannel(options.io, pool, options.keyrings[pool]?.keyring, { verifyIncoming, verifyOutgoing })
     this.channels = { lan: channel('lan'), wan: options.agent.server ? channel('wan') : undefined }
-    this.protection = new GossipProtection(options.io, options.agent, options.keyrings, this.channels)
+    this.protection = new GossipEncryption(options.io, options.agent, options.keyrings, this.channels)
     const open = (pool: Pool, network: Network) =>
       new GossipPool({ ...options.io, network }, pool, this.#gossip(pool), (event) => {
         this.#log.event(pool, event)
@@ -192,11 +192,11 @@ export class Pools {
   }
 
   /** The agents that keep this one out of its cluster, by gossip or by TLS. Within a cluster, a gossip refusal is their fault. */
-  refusals(): PoolFaults['refusals'] {
+  refusals(): PoolState['refusals'] {
     const { io, replication } = this.#options
     const { leader, peers } = replication
     const tls = (io.network.tlsRefusals?.() ?? [])
-      .filter(({ duration }) => leader === '' || duration >= tlsPatience)
+      .filter(({ duration }) => leader === '' || duration >= tlsGracePeriod)
       .map((each) => ({ ...each, channel: 'rpc' as const }))
     const recent = this.lan.refusals.recent()
     if (recent.length === 0) return tls
@@ -321,7 +321,7 @@ export class Pools {
 
   #lanRefusal(name: NodeName, tags: Member['tags']): string | undefined {
     const { io, agent, level } = this.#options
-    const reason = joinRefusal('lan', agent.datacenter, name, tags) ?? levelRefusal(name, tags, level(), agent.build)
+    const reason = joinRefusal('lan', agent.datacenter, name, tags) ?? formatRefusal(name, tags, level(), agent.build)
     const isKnown = reason !== undefined && this.lan.gossip.get(name)?.tags.id === tags.id
     if (isKnown) this.#refused.set(name, { reason, at: io.clock.now() })
     return reason
@@ -337,7 +337,7 @@ export class Pools {
   }
 
   #tags(pool: Pool): Record<string, string> {
-    const { server, datacenter, bootstrap, bootstrapExpect, advertise, version, build, levelMax, acl } =
+    const { server, datacenter, bootstrap, bootstrapExpect, advertise, version, build, formatMax, acl } =
       this.#options.agent
     const { id } = this.#options.nodeFile
     const cluster = pool === 'wan' ? clusterTag(this.#options.replication.cluster) : undefined
@@ -349,7 +349,7 @@ export class Pools {
       vsn: '2',
       vsn_min: '2',
       vsn_max: '3',
-      ...levelTags(build, levelMax ?? newestLevel),
+      ...levelTags(build, formatMax ?? newestFormat),
     }
     const { advertiseReconnectTimeout: timeout } = this.#options.agent
     if (!server) return { ...common, role: 'node', segment: '', ...(timeout && { rc_tm: formatDuration(timeout) }) }

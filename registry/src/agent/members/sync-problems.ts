@@ -5,21 +5,21 @@
  */
 import { type CheckResult, isLive, type Member, type Millis } from '../../model.ts'
 
-const faultWords = {
+const problemTexts = {
   certificate: 'Its certificate has ended, and the servers refuse it.',
   servers: 'It reaches no server that has a leader.',
   token: 'An instance there has failed or ended, and no token of its agent may write that.',
 }
-export type SyncFault = keyof typeof faultWords
+export type SyncProblem = keyof typeof problemTexts
 
 export const cutOffCheckId = '_agent_cut_off'
 /** The agent waits this long before it reports a fault, and the leader as long again within its own term: elections do not count. */
-export const syncFaultDelay: Millis = 30_000
+export const syncProblemDelay: Millis = 30_000
 
 /** The fault that a live member reports, with its description. */
-export function syncFaultOf(member: Member): { kind: SyncFault; words: string } | undefined {
-  const kind = member.tags.sync as SyncFault
-  return isLive(member) && Object.hasOwn(faultWords, kind) ? { kind, words: faultWords[kind] } : undefined
+export function syncProblemOf(member: Member): { kind: SyncProblem; words: string } | undefined {
+  const kind = member.tags.sync as SyncProblem
+  return isLive(member) && Object.hasOwn(problemTexts, kind) ? { kind, words: problemTexts[kind] } : undefined
 }
 
 /** Whether this member says that it reaches the leader. A missing tag proves nothing: the agent may just have started. */
@@ -33,7 +33,9 @@ export function cutOffMembers(members: readonly Member[]): Member[] {
   const clients = members.filter((member) => isLive(member) && member.tags.role !== 'consul')
   const unserved = clients.filter(({ tags }) => tags.sync === 'servers')
   const spared = new Set(unserved.length > 1 && 2 * unserved.length >= clients.length ? unserved : [])
-  return members.filter((member) => syncFaultOf(member) !== undefined && !reachesLeader(member) && !spared.has(member))
+  return members.filter(
+    (member) => syncProblemOf(member) !== undefined && !reachesLeader(member) && !spared.has(member),
+  )
 }
 
 export function cutOffCheck(output: string): CheckResult {
@@ -43,11 +45,11 @@ export function cutOffCheck(output: string): CheckResult {
 
 interface SyncReportOptions {
   /** The current fault. */
-  fault(): SyncFault | undefined
+  fault(): SyncProblem | undefined
   /** Whether the catalog has the leader's check for this node. */
   isMarked(): boolean
   /** Sets the tag; undefined removes it. */
-  tell(tag: string | undefined): void
+  report(tag: string | undefined): void
 }
 
 const reportInterval: Millis = 1_000
@@ -65,10 +67,10 @@ export class SyncReport {
   tick(now: Millis): void {
     if (now < this.#dueAt) return
     this.#dueAt = now + reportInterval
-    const { fault, isMarked, tell } = this.#options
-    const present = fault()
+    const { fault: problem, isMarked, report } = this.#options
+    const present = problem()
     this.#faultySince = present === undefined ? undefined : (this.#faultySince ?? now)
-    if (this.#faultySince === undefined) tell(isMarked() ? 'ok' : undefined)
-    else tell(now - this.#faultySince >= syncFaultDelay ? present : undefined)
+    if (this.#faultySince === undefined) report(isMarked() ? 'ok' : undefined)
+    else report(now - this.#faultySince >= syncProblemDelay ? present : undefined)
   }
 }

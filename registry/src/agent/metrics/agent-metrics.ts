@@ -3,7 +3,7 @@
  * only read here.
  */
 
-import type { Metric, Tally } from '../../lib/counters.ts'
+import type { Metric, Summary } from '../../lib/counters.ts'
 import { isLive } from '../../model.ts'
 import type { Replica } from '../../replica/replica.ts'
 import type { Store } from '../../store/store.ts'
@@ -81,7 +81,7 @@ function* serverMetrics(counted: MetricSources, replica: Replica): Generator<Met
   yield sample('raft.rpc.appendEntries.storeLogs', metrics.save.follower)
   yield sample('raft.fsm.apply', metrics.apply)
   yield sample('raft.snapshot.takeSnapshot', metrics.snapshot)
-  for (const [name, tally] of forward.commandTimings.tallies) yield sample(name, tally)
+  for (const [name, summary] of forward.commandTimings.summaries) yield sample(name, summary)
   if (replication.isLeader && leaderLoop !== undefined) {
     const { healthy, failureTolerance } = leaderLoop.health()
     yield gauge('autopilot.healthy', Number(healthy))
@@ -110,4 +110,4 @@ function* serverMetrics(counted: MetricSources, replica: Replica): Generator<Met
 
 const gauge = (name: string, value: number) => ({ type: 'gauge', name, value }) as const
 const counter = (name: string, total: number) => ({ type: 'counter', name, total }) as const
-const sample = (name: string, tally: Tally) => ({ type: 'sample', name, tally }) as const
+const sample = (name: string, summary: Summary) => ({ type: 'sample', name, summary }) as const

@@ -1,6 +1,6 @@
 /** How long commands take on the leader, from the request until they are applied, under the names of Consul's metrics. */
 
-import { Tally } from '../../lib/counters.ts'
+import { Summary } from '../../lib/counters.ts'
 import type { Millis } from '../../model.ts'
 import type { Command } from '../../store/command.ts'
 
@@ -29,10 +29,10 @@ const names: Partial<Record<Command['type'], string>> = {
 
 export class CommandTimings {
   /** The tallies by Consul's name. All exist from the start, so that a rate includes the first command. */
-  readonly tallies: ReadonlyMap<string, Tally> = new Map(Object.values(names).map((name) => [name, new Tally()]))
+  readonly summaries: ReadonlyMap<string, Summary> = new Map(Object.values(names).map((name) => [name, new Summary()]))
 
   add(type: Command['type'], took: Millis): void {
     const name = names[type]
-    if (name !== undefined) this.tallies.get(name)?.add(took)
+    if (name !== undefined) this.summaries.get(name)?.add(took)
   }
 }

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict'
-import { Tally } from '../../lib/counters.ts'
+import { Summary } from '../../lib/counters.ts'
 import { SlowDisk } from './slow-disk.ts'
 
 describe('the judgement of a disk', () => {
   /** @returns a function that lets seconds pass, with a write of that duration every five, and returns the judgement */
   function disk() {
-    const writes = new Tally()
+    const writes = new Summary()
     const judge = new SlowDisk([writes], 0)
     let now = 0
     return (seconds: number, duration?: number) => {

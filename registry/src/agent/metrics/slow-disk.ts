@@ -3,7 +3,7 @@
  * host, is no slow disk: the mean has to be high in several periods in a row. The disk is not probed, so without writes nothing is known.
  */
 
-import type { Tally } from '../../lib/counters.ts'
+import type { Summary } from '../../lib/counters.ts'
 import type { Millis } from '../../model.ts'
 
 const slowAbove: Millis = 500
@@ -16,13 +16,13 @@ const writesMin = 5
 const periodMax: Millis = 600_000
 
 export class SlowDisk {
-  readonly #writes: readonly Pick<Tally, 'count' | 'sum'>[]
+  readonly #writes: readonly Pick<Summary, 'count' | 'sum'>[]
   #start: { at: Millis; count: number; sum: Millis }
   #slowPeriods = 0
   /** The time of a write; undefined while the disk is not slow. Follows large changes only, since all hosts hear of each. */
   writeTime: Millis | undefined
 
-  constructor(writes: readonly Pick<Tally, 'count' | 'sum'>[], now: Millis) {
+  constructor(writes: readonly Pick<Summary, 'count' | 'sum'>[], now: Millis) {
     this.#writes = writes
     this.#start = this.#totals(now)
   }
@@ -40,7 +40,7 @@ export class SlowDisk {
   }
 
   #totals(at: Millis) {
-    const total = (field: 'count' | 'sum') => this.#writes.reduce((sum, tally) => sum + tally[field], 0)
+    const total = (field: 'count' | 'sum') => this.#writes.reduce((sum, summary) => sum + summary[field], 0)
     return { at, count: total('count'), sum: total('sum') }
   }
 }

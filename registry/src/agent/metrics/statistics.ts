@@ -2,7 +2,7 @@
 import type { Gossip } from '../../gossip/gossip.ts'
 import { addressText } from '../../io/address.ts'
 import type { Replica } from '../../replica/replica.ts'
-import type { LocalSurface } from '../agent-api.ts'
+import type { LocalApi } from '../agent-api.ts'
 import type { Replication } from '../rpc/replication.ts'
 
 interface Pool {
@@ -15,7 +15,7 @@ type Group = Record<string, string>
 
 interface StatisticsSources {
   options: { server: boolean; bootstrap: boolean; bootstrapExpect: number; version: string; runtime?: Group }
-  local: LocalSurface
+  local: LocalApi
   replication: Replication
   replica: Replica | undefined
   lan: Pool

@@ -4,7 +4,7 @@
  */
 
 import type { Clock } from '../../io/io.ts'
-import { Histogram, type Metric, type Tally } from '../../lib/counters.ts'
+import { Histogram, type Metric, type Summary } from '../../lib/counters.ts'
 import type { Millis } from '../../model.ts'
 
 interface TelemetryOptions {
@@ -110,7 +110,7 @@ export class Telemetry {
     return readings.map(({ reading, name, labels }): MetricSeries => {
       if (reading.type === 'gauge') return { type: 'gauge', name, labels, value: reading.value }
       if (reading.type === 'counter') return { type: 'counter', name, labels, value: reading.total }
-      const { count, sum, interval } = reading.tally
+      const { count, sum, interval } = reading.summary
       const both = Histogram.of([recent.get(keyOf({ name, labels })), interval])
       return { type: 'summary', name, labels, count, sum, recent: both }
     })
@@ -119,7 +119,7 @@ export class Telemetry {
   #interval(over: boolean): MetricInterval {
     const interval: MetricInterval = { at: this.#startedAt.wall, gauges: [], counters: [], samples: [] }
     const totals = new Map<string, number>()
-    const tallies: Tally[] = []
+    const summaries: Summary[] = []
     for (const { reading, name, labels } of this.#readings()) {
       if (reading.ofProcess) continue
       if (reading.type === 'gauge') {
@@ -132,15 +132,15 @@ export class Telemetry {
         const ones = { count: more, sum: more, min: 1, max: 1, mean: 1, deviation: 0 }
         interval.counters.push({ name, labels, spread: ones })
       } else {
-        const spread = reading.tally.interval
+        const spread = reading.summary.interval
         if (spread !== undefined) interval.samples.push({ name, labels, spread })
         // Restart it after all readings: a tally may appear under several names.
-        tallies.push(reading.tally)
+        summaries.push(reading.summary)
       }
     }
     if (over) {
       this.#previousTotals = totals
-      for (const tally of tallies) tally.startInterval()
+      for (const summary of summaries) summary.startInterval()
     }
     for (const list of [interval.gauges, interval.counters, interval.samples])
       list.sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1))

@@ -17,7 +17,7 @@ import type {
 } from '../../model.ts'
 import { isTemplate, parseQueryId } from '../../store/prepared-queries.ts'
 import type { CatalogReads, StoreView } from '../../store/view.ts'
-import type { DatacentersSurface, QueriesSurface, QueryParameters, QueryResult, QueryRights } from '../agent-api.ts'
+import type { DatacentersApi, QueriesApi, QueryParameters, QueryResult, QueryRights } from '../agent-api.ts'
 import { QueryTemplate } from './query-template.ts'
 import { sortByRoundTrip } from './sort-by-round-trip.ts'
 
@@ -25,7 +25,7 @@ interface QueriesOptions {
   view(): StoreView
   io: { random: Random; clock: Clock; log: Log }
   datacenter: string
-  datacenters: Pick<DatacentersSurface, 'names' | 'executeQuery'>
+  datacenters: Pick<DatacentersApi, 'names' | 'executeQuery'>
   /** The client's rights; absent: everything may be found. */
   rights?: QueryRights
 }
@@ -33,7 +33,7 @@ interface QueriesOptions {
 /** The most instances to send to another datacenter. */
 const sentInstancesMax = 2000
 
-export class Queries implements QueriesSurface {
+export class Queries implements QueriesApi {
   readonly #options: QueriesOptions
   /** A cache of parsed templates. Rows are never modified, only replaced. */
   readonly #templates = new WeakMap<PreparedQuery, QueryTemplate<PreparedQuery>>()

@@ -2,7 +2,7 @@
 
 import { type CoordinatesBySegment, roundTrip } from '../../gossip/coordinate.ts'
 import type { Millis, NodeName } from '../../model.ts'
-import { folded } from '../../store/table.ts'
+import { caseFolded } from '../../store/table.ts'
 import type { CoordinateReads, StoreView } from '../../store/view.ts'
 
 /** Sorts by round trip. Keeps the order of nodes without coordinates, and of all rows if `self` has none. */
@@ -27,7 +27,7 @@ export function roundTripsFrom(view: StoreView, self: NodeName): ((node: NodeNam
   const cache = new Map<NodeName, Millis | undefined>()
   return (node) => {
     // Its coordinate includes its own access link, so another node may seem nearer (and is sorted first by Consul).
-    if (folded(node) === folded(self)) return 0
+    if (caseFolded(node) === caseFolded(self)) return 0
     if (!cache.has(node)) cache.set(node, roundTrip(from, coordinatesOf(view, node)))
     return cache.get(node)
   }

@@ -41,10 +41,10 @@ import {
   decodeCommand,
   encodeCommand,
   type LoggedCommand,
-  neededLevel,
   type Result,
+  requiredFormat,
 } from '../../store/command.ts'
-import { bytesLevel, readResult, writtenResult } from '../../store/kv/value-encoding.ts'
+import { bytesFormat, readResult, writtenResult } from '../../store/kv/value-encoding.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { WriteId } from '../../store/write-deduplication.ts'
 import type { WriteResult } from '../agent-api.ts'
@@ -137,7 +137,7 @@ export class Forward {
    */
   async write(command: Command, tokenKey = ''): Promise<WriteResult> {
     const { replication, io } = this.#options
-    if (this.#options.store.level < neededLevel(command)) await this.#awaitLevel(command)
+    if (this.#options.store.level < requiredFormat(command)) await this.#awaitFormat(command)
     const sequence = ++this.#sequence
     this.#pendingWrites.add(sequence)
     let written: Written
@@ -234,11 +234,11 @@ export class Forward {
     if (replica === undefined || replica.status.role !== 'leader') throw new NotLeader()
     if (data.length > commandBytesMax) {
       const bytes = `expected a command of at most ${commandBytesMax} bytes, received ${data.length}`
-      const remedy = `values are a quarter shorter at level ${bytesLevel} of the cluster, see "registry operator levels"`
-      throw new TooLarge(store.level < bytesLevel ? `${bytes}; ${remedy}` : bytes)
+      const remedy = `values are a quarter shorter at level ${bytesFormat} of the cluster, see "registry operator levels"`
+      throw new TooLarge(store.level < bytesFormat ? `${bytes}; ${remedy}` : bytes)
     }
     const decoded = asked.command ?? decodeCommand(data)
-    this.#expectLevel(decoded)
+    this.#expectFormat(decoded)
     if (asked.tokenKey !== undefined) authorize(decoded, asked.tokenKey)
     const startedAt = this.#options.io.clock.now()
     const { index, result } = await replica.propose(data, decoded)
@@ -309,18 +309,18 @@ export class Forward {
    * A leader of an older build would skip the fields that it does not know, so the sender looks at the level, too. The first leader of a
    * cluster raises it a moment after its election, before it sets autopilot. @throws Refused
    */
-  async #awaitLevel(command: Command): Promise<void> {
+  async #awaitFormat(command: Command): Promise<void> {
     const { store, replication, io, holdTimeout } = this.#options
     await this.waitUntilFresh(false)
     const until = io.clock.now() + holdTimeout
-    while (store.level < neededLevel(command) && store.autopilot() === undefined) {
+    while (store.level < requiredFormat(command) && store.autopilot() === undefined) {
       if (!(await this.#waitApplied(replication.applied + 1, until))) break
     }
-    this.#expectLevel(command)
+    this.#expectFormat(command)
   }
 
-  #expectLevel(command: Command): void {
-    const [needed, { level }] = [neededLevel(command), this.#options.store]
+  #expectFormat(command: Command): void {
+    const [needed, { level }] = [requiredFormat(command), this.#options.store]
     if (level >= needed) return
     const reason = `"${command.type}" needs level ${needed} of the cluster, which has level ${level}`
     throw new Refused(`${reason}: "registry operator levels" says what it waits for`)
@@ -451,6 +451,6 @@ export class Forward {
 }
 
 function outcomeUnknown(reason: string, cause: Error | undefined): LeadershipLost {
-  const words = `the write may or may not have happened: ${reason}; look before you send it again`
-  return new LeadershipLost(words, { cause })
+  const message = `the write may or may not have happened: ${reason}; look before you send it again`
+  return new LeadershipLost(message, { cause })
 }

@@ -19,7 +19,7 @@
  * tells by how much. Entries of another cluster are not applied, unless all known servers belong to that one.
  */
 import { Refused, Stopped } from '../../errors.ts'
-import { firstLevel, type Level, newestLevel } from '../../format-versions.ts'
+import { type FormatVersion, firstFormat, newestFormat } from '../../format-versions.ts'
 import { addressText, parseAddress } from '../../io/address.ts'
 import type { Io } from '../../io/io.ts'
 import { LogThrottle } from '../../io/log-throttle.ts'
@@ -38,7 +38,7 @@ export interface FollowRequest {
   leader: NodeId | ''
   wait: Millis
   /** The highest level that the observer knows; absent: 1. */
-  level?: Level
+  level?: FormatVersion
 }
 
 /** `entries` undefined: the server's log does not continue from there; fetch a snapshot. */
@@ -57,7 +57,7 @@ export interface FollowReply {
 export interface StateRequest {
   token: number
   /** The highest level that the observer knows; absent: 1. */
-  level?: Level
+  level?: FormatVersion
 }
 export interface StateReply {
   token: number
@@ -74,7 +74,7 @@ interface ObserverOptions {
   /** Servers that gossip believes alive. */
   servers: () => Address[]
   /** The highest level that `apply` knows. Default: the highest that this build knows. */
-  level?: Level | undefined
+  level?: FormatVersion | undefined
   apply(index: Index, data: Uint8Array): void
   /** Restores a snapshot chunk by chunk; `finish` replaces the store. Both throw Corrupt for an invalid snapshot. */
   beginRestore(): { add(chunk: Uint8Array): void; finish(): void }
@@ -142,8 +142,8 @@ export class Observer implements Replication {
 
   /** The level that requests state for this agent. The first level is left out. */
   get #formats(): Pick<FollowRequest, 'level'> {
-    const { level = newestLevel } = this.#options
-    return level === firstLevel ? {} : { level }
+    const { level = newestFormat } = this.#options
+    return level === firstFormat ? {} : { level }
   }
 
   waitApplied(index: Index): Promise<void> {

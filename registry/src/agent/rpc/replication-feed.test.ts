@@ -13,7 +13,7 @@ function trial() {
   const packs: FollowReply[] = []
   const turns: (() => void)[] = []
   let now = 0
-  let told = () => {}
+  let reported = () => {}
   let firstKept: Index = 1
   let quorum: Index = 0
   const status = { applied: 0, leaderAddress: '10.0.0.1:8300', configuration: { servers: [{ id: 's1', voter: true }] } }
@@ -26,7 +26,7 @@ function trial() {
       return status.applied
     },
     subscribe: (onChange: () => void) => {
-      told = onChange
+      reported = onChange
       return () => {}
     },
   }
@@ -73,9 +73,9 @@ function trial() {
     },
     apply: (upTo: Index) => {
       status.applied = upTo
-      told()
+      reported()
     },
-    tell: () => told(),
+    report: () => reported(),
     /** Lets the loop turn once. @returns whether somebody waited for that */
     turn: async () => {
       const waiting = turns.splice(0)
@@ -137,16 +137,16 @@ describe('polls of observers', () => {
   })
 
   it('are not woken by other changes of the replica', async () => {
-    const { ask, apply, tell, turn } = trial()
+    const { ask, apply, report, turn } = trial()
     apply(1)
     void ask({ index: 1, term: 1 })
     while (await turn());
-    tell()
+    report()
     assert.equal(await turn(), false)
   })
 
   it('get an empty reply after their wait, and at once one about another leader', async () => {
-    const { ask, apply, pass, tell, turn, replication } = trial()
+    const { ask, apply, pass, report, turn, replication } = trial()
     apply(1)
     while (await turn());
     const nothing = ask({ index: 1, term: 1 })
@@ -154,24 +154,24 @@ describe('polls of observers', () => {
     assert.deepEqual(indexes(await nothing), [])
     const leader = ask({ index: 1, term: 1 })
     replication.leader = 's2'
-    tell()
+    report()
     await turn()
     assert.equal((await leader).leader, 's2')
   })
 
   it('learn that there is no leader at the end of their wait, for another one is usually elected before', async () => {
-    const { ask, apply, pass, tell, turn, replication } = trial()
+    const { ask, apply, pass, report, turn, replication } = trial()
     apply(1)
     while (await turn());
     const next = ask({ index: 1, term: 1 })
     const lost = ask({ index: 1, term: 1, wait: 100 })
     replication.leader = ''
-    tell()
+    report()
     while (await turn());
     await pass(100)
     assert.equal((await lost).leader, '')
     replication.leader = 's2'
-    tell()
+    report()
     while (await turn());
     assert.equal((await next).leader, 's2')
   })

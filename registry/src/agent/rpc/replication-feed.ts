@@ -4,12 +4,12 @@
  * packed reply. Sends committed entries only, without secrets, and none to an observer whose log has another history.
  */
 import { Busy, NoLeader, Refused, Stopped } from '../../errors.ts'
-import { firstLevel, type Level } from '../../format-versions.ts'
+import { type FormatVersion, firstFormat } from '../../format-versions.ts'
 import { inBatches } from '../../io/batches.ts'
 import type { Io } from '../../io/io.ts'
 import type { Index, Millis, NodeId } from '../../model.ts'
 import type { Replica } from '../../replica/replica.ts'
-import { aclLevel } from '../../store/acl/acl-commands.ts'
+import { aclFormat } from '../../store/acl/acl-commands.ts'
 import { canHaveSecrets, commandWithoutSecrets } from '../../store/secrets.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { AccessControl } from '../acl/access-control.ts'
@@ -42,7 +42,10 @@ const cacheTtl: Millis = 5
 export const noClusterYet = 'this server is not part of a cluster yet'
 
 /** @throws Refused when the state or the log may hold what the observer does not know */
-export function expectKnownLevel({ level = firstLevel }: { level?: Level }, store: Pick<StoreView, 'level'>): void {
+export function expectKnownFormat(
+  { level = firstFormat }: { level?: FormatVersion },
+  store: Pick<StoreView, 'level'>,
+): void {
   if (level >= store.level) return
   const reason = `this agent knows the formats of level ${level}, and the cluster is at level ${store.level}`
   throw new Refused(`${reason}: start a newer build of Rollcall here`)
@@ -78,7 +81,7 @@ export class ReplicationFeed {
     const until = io.clock.now() + Math.min(request.wait, waitMax)
     for (;;) {
       if (deadlines.stopped) throw new Stopped()
-      expectKnownLevel(request, store)
+      expectKnownFormat(request, store)
       // A server that was just added has an empty store, which must not replace the observer's.
       if (replication.cluster === '') throw new NoLeader(noClusterYet)
       if (cluster !== '' && cluster !== replication.cluster) return this.#pack(undefined)
@@ -94,7 +97,7 @@ export class ReplicationFeed {
         const reply = this.#replyTo(request, isOver)
         if (reply !== undefined) return reply
       }
-      await this.#waitForNews(until)
+      await this.#waitForChanges(until)
     }
   }
 
@@ -105,13 +108,13 @@ export class ReplicationFeed {
     const now = io.clock.now()
     // The loss of the leader is not reported until the poll is over: usually there is another one in a moment, and
     // until then the observer is no better off without the former.
-    const isNews = isOver || (replication.leader !== leader && replication.leader !== '')
+    const hasChanged = isOver || (replication.leader !== leader && replication.leader !== '')
     if (this.#cachedReply?.key === key && now - this.#cachedReply.at <= cacheTtl) {
-      if (index < replica.status.applied || isNews) return this.#cachedReply.reply
+      if (index < replica.status.applied || hasChanged) return this.#cachedReply.reply
     }
     const found = replica.committedAfter(index, term, replyBytesMax)
     if (found === undefined) return this.#pack(undefined)
-    if (found.entries.length === 0 && !isNews) return undefined
+    if (found.entries.length === 0 && !hasChanged) return undefined
     const reply = this.#pack(
       found.entries.map((entry) => ({
         index: entry.index,
@@ -125,7 +128,7 @@ export class ReplicationFeed {
 
   #sentData(data: Uint8Array): Uint8Array {
     const { io, store } = this.#options
-    if (store.level < aclLevel || !canHaveSecrets(data)) return data
+    if (store.level < aclFormat || !canHaveSecrets(data)) return data
     let sent = this.#withoutSecrets.get(data)
     if (sent === undefined) {
       sent = commandWithoutSecrets(data, io.cipher.sha256)
@@ -156,7 +159,7 @@ export class ReplicationFeed {
     await forward.waitUntilFresh(true)
   }
 
-  #waitForNews(until: Millis): Promise<void> {
+  #waitForChanges(until: Millis): Promise<void> {
     return new Promise((resolve) => {
       const done = () => {
         cancel()

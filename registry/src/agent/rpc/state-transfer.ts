@@ -10,7 +10,7 @@ import type { Store } from '../../store/store.ts'
 import type { Deadlines } from '../deadlines.ts'
 import type { StateReply, StateRequest } from './observer.ts'
 import { parseFields } from './parse-fields.ts'
-import { expectKnownLevel, noClusterYet } from './replication-feed.ts'
+import { expectKnownFormat, noClusterYet } from './replication-feed.ts'
 import type { RpcChannel } from './rpc-channel.ts'
 
 interface StateTransferOptions {
@@ -53,7 +53,7 @@ export function registerStateTransfer({ io, deadlines, rpc, replica, store }: St
   rpc.register('state', async (body): Promise<StateReply> => {
     const request = parseFields<StateRequest>(body, { token: 'number' })
     const { token: asked } = request
-    if (asked === 0) expectKnownLevel(request, store)
+    if (asked === 0) expectKnownFormat(request, store)
     const token = asked === 0 ? await start() : asked
     const transfer = transfers.get(token)
     if (transfer === undefined) throw new BadRequest('this transfer of the state is not known any more; begin again')

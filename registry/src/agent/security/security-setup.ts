@@ -8,7 +8,7 @@ import type { Io, PeerProof } from '../../io/io.ts'
 import { canonicalIp } from '../../lib/ip.ts'
 import { Reconciler } from '../../lib/reconciler.ts'
 import type { Member, Millis, NodeName } from '../../model.ts'
-import { aclLevel } from '../../store/acl/acl-commands.ts'
+import { aclFormat } from '../../store/acl/acl-commands.ts'
 import {
   type ClusterSecurity,
   type SecurityCommand,
@@ -17,7 +17,7 @@ import {
 } from '../../store/cluster-security.ts'
 import type { StoreView } from '../../store/view.ts'
 import type { AccessControl } from '../acl/access-control.ts'
-import type { Admission, AdmissionRequest, JoinTerms, SecurityStatus, SecuritySurface } from '../agent-api.ts'
+import type { Admission, AdmissionRequest, JoinTerms, SecurityApi, SecurityStatus } from '../agent-api.ts'
 import type { Keyrings } from '../encryption/keyring-file.ts'
 import { initialManagementToken } from '../leader/initial-management.ts'
 import type { Pools } from '../members/pools.ts'
@@ -36,7 +36,7 @@ import { type Arrival, StageProgress } from './stage-progress.ts'
 import { TokenlessClients } from './tokenless-clients.ts'
 
 /** The parts that the process provides. A simulation has none, and stays open. */
-export interface ProtectionParts {
+export interface ClusterSecurityParts {
   certificates: CertificateMaker
   /** The identity that was on the disk at the start. */
   identity: HostIdentity | undefined
@@ -59,7 +59,7 @@ export interface AgentParts {
   acl: AccessControl
 }
 
-interface ProtectionOptions extends ProtectionParts, AgentParts {
+interface ClusterSecuritySetupOptions extends ClusterSecurityParts, AgentParts {
   node: NodeName
   datacenter: string
   domain: string
@@ -75,8 +75,8 @@ const expiredTokenMemory: Millis = 86_400_000
 /** The timeout of a request for a new certificate. A server without a leader says so sooner. */
 const successorTimeout: Millis = 10_000
 
-export class Protection implements SecuritySurface {
-  readonly #options: ProtectionOptions
+export class ClusterSecuritySetup implements SecurityApi {
+  readonly #options: ClusterSecuritySetupOptions
   readonly #grants: IdentityGrants
   readonly #progress = new StageProgress()
   readonly #tokenless = new TokenlessClients()
@@ -89,13 +89,13 @@ export class Protection implements SecuritySurface {
   #isLeaving = false
   #term = 0
   /** The term and the stage that were last reported to the leader. */
-  #told = ''
+  #reported = ''
   /** The gossip key for a pool that has no keyring yet; other pools keep theirs. */
   #gossipKey: string | undefined
   /** Founding data that is not in the state yet. */
   #founding: Founding | undefined
 
-  constructor(options: ProtectionOptions) {
+  constructor(options: ClusterSecuritySetupOptions) {
     this.#options = options
     this.#identity = options.identity
     this.#founding = options.founding
@@ -167,7 +167,7 @@ export class Protection implements SecuritySurface {
   }
 
   async status(): Promise<SecurityStatus> {
-    if (!(await this.#hasLevel())) return this.#status()
+    if (!(await this.#hasFormat())) return this.#status()
     return (await this.#options.forward.requestLeader('security', {}, async () => this.#status())) as SecurityStatus
   }
 
@@ -267,31 +267,31 @@ export class Protection implements SecuritySurface {
   }
 
   /** Whether the cluster's level supports protection. Below it, the leader's build may not know these requests. */
-  async #hasLevel(): Promise<boolean> {
+  async #hasFormat(): Promise<boolean> {
     const { store, forward } = this.#options
-    if (store.level < aclLevel) await forward.waitUntilFresh(false)
-    return store.level >= aclLevel
+    if (store.level < aclFormat) await forward.waitUntilFresh(false)
+    return store.level >= aclFormat
   }
 
   /** Returns the state's answer. The leader writes these commands itself: permissions were checked before. */
   async #write(command: SecurityCommand): Promise<boolean> {
     const { forward } = this.#options
-    if (!(await this.#hasLevel())) throw this.#levelRefusal()
+    if (!(await this.#hasFormat())) throw this.#formatRefusal()
     return forward.requestProposal('secure', command, (numbered) => this.#proposeSecurity(numbered)) as Promise<boolean>
   }
 
   async #proposeSecurity(command: SecurityCommand): Promise<boolean> {
     if (!command.type.startsWith('security.')) throw new BadRequest('expected a command about the protection')
-    if (this.#options.store.level < aclLevel) throw this.#levelRefusal()
+    if (this.#options.store.level < aclFormat) throw this.#formatRefusal()
     const { result } = await this.#options.forward.proposeOwn(command)
     if ('error' in result) throw new Refused(result.error)
     return result.value
   }
 
-  #levelRefusal(): Refused {
+  #formatRefusal(): Refused {
     const { level } = this.#options.store
     return new Refused(
-      `the cluster is at level ${level}, and protection takes level ${aclLevel}: see "registry operator levels"`,
+      `the cluster is at level ${level}, and protection takes level ${aclFormat}: see "registry operator levels"`,
     )
   }
 
@@ -319,7 +319,7 @@ export class Protection implements SecuritySurface {
   async #found({ authority, gossipKey, managementToken: secret }: Founding): Promise<void> {
     const { store, forward, io } = this.#options
     if (store.security.security === undefined) {
-      if (store.level < aclLevel) return
+      if (store.level < aclFormat) return
       const hash = secretHash(io.cipher.sha256, secret)
       const uuid = () => io.random.uuid()
       const token = initialManagementToken({ secret, hash, acl: store.acl, uuid, wall: io.clock.wall() })
@@ -345,13 +345,13 @@ export class Protection implements SecuritySurface {
     await this.#renewIdentity(security)
     if (this.#applied < security.stage) await this.#apply(security)
     const { stage, target } = security
-    const told = `${stage} in ${replication.term}`
+    const reported = `${stage} in ${replication.term}`
     const isSettled = stage >= target && stage !== securityStages.tokens
-    if (isSettled && told === this.#told) return
+    if (isSettled && reported === this.#reported) return
     const tokenless = this.#tokenless.list(io.clock.now())
     const arrival: Arrival = { node, stage, ...(stage === securityStages.tokens && { tokenless }) }
     await forward.requestLeader('arrived', arrival, async () => this.#progress.onArrival(arrival))
-    this.#told = told
+    this.#reported = reported
   }
 
   /** Asks each server in turn: with a certificate that has ended, this agent does not learn which one leads. @throws Refused */

@@ -1,8 +1,8 @@
 /** Security for agents that cannot make certificates, as in simulations: the cluster stays as open as configured. */
 import { Refused } from '../../errors.ts'
-import type { SecuritySurface } from '../agent-api.ts'
+import type { SecurityApi } from '../agent-api.ts'
 
-export function unprotected(): SecuritySurface {
+export function unprotected(): SecurityApi {
   const refuse = async () => {
     throw new Refused('this agent cannot protect the cluster')
   }

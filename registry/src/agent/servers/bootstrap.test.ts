@@ -27,7 +27,7 @@ function trial(changes: {
   /** Milliseconds that each question takes. */
   takes?: number
   wan?: Member[]
-  obstacle?: string
+  blocker?: string
   encrypted?: boolean
 }) {
   const begun: Configuration[] = []
@@ -52,7 +52,7 @@ function trial(changes: {
     servers: () => changes.servers,
     members: (pool) => (pool === 'wan' ? (changes.wan ?? []) : []),
     datacenter: 'dc1',
-    attempts: { obstacle: () => changes.obstacle },
+    attempts: { blocker: () => changes.blocker },
     isAddressedByEncryptedPool: () => changes.encrypted === true,
     bootstrap: async (configuration) => {
       begun.push(configuration)
@@ -151,12 +151,12 @@ describe('bootstrap', () => {
 
   it('starts a single server only when no join target may know a cluster; several servers need not wait', async () => {
     const self = candidate('a', { expect: 1 })
-    const waits = trial({ expect: 1, servers: [self], obstacle: 'nobody answers at b yet' })
+    const waits = trial({ expect: 1, servers: [self], blocker: 'nobody answers at b yet' })
     assert.equal(await waits.bootstrap.run(), false)
     assert.equal(await waits.bootstrap.run(), false)
     assert.equal(waits.logged.length, 1)
     assertMentions(waits.logged, 'nobody answers at b yet')
-    const several = trial({ servers: three, obstacle: 'nobody answers at d yet' })
+    const several = trial({ servers: three, blocker: 'nobody answers at d yet' })
     assert.equal(await several.bootstrap.run(), true)
     assert.deepEqual([waits.begun.length, several.begun.length], [0, 1])
   })
@@ -167,9 +167,9 @@ describe('bootstrap', () => {
     assert.equal(await waits.bootstrap.run(), false)
     assertMentions(waits.logged, 'registry secure join')
     matchSnapshot(waits.logged)
-    const told = trial({ alone: true, expect: 0, servers: [candidate('a', { bootstrap: true })], encrypted: true })
-    await told.bootstrap.run()
-    assert.deepEqual([waits.begun.length, told.begun.length], [0, 1])
+    const reported = trial({ alone: true, expect: 0, servers: [candidate('a', { bootstrap: true })], encrypted: true })
+    await reported.bootstrap.run()
+    assert.deepEqual([waits.begun.length, reported.begun.length], [0, 1])
   })
 
   it('asks, for a single server, also servers of its datacenter that are in the WAN pool only', async () => {

@@ -79,7 +79,7 @@ interface BootstrapOptions {
   servers: () => ServerMember[]
   members: (pool: Pool) => Member[]
   datacenter: string
-  attempts: Pick<JoinAttempts, 'obstacle'>
+  attempts: Pick<JoinAttempts, 'blocker'>
   /** Members of an encrypted pool talk to this server, which cannot read them. */
   isAddressedByEncryptedPool: () => boolean
   bootstrap: (configuration: Configuration) => Promise<void>
@@ -112,8 +112,8 @@ export class Bootstrap {
       const first = known.filter((server) => server.expect !== 0).sort((a, b) => (a.id < b.id ? -1 : 1))[0]
       if (first?.id !== self) return this.#postpone(`${first?.name ?? 'another server'} begins the cluster`)
     }
-    const obstacle = single ? this.#obstacle() : undefined
-    if (obstacle !== undefined) return this.#postpone(obstacle, 'warn')
+    const blocker = single ? this.#blocker() : undefined
+    if (blocker !== undefined) return this.#postpone(blocker, 'warn')
     const begun = io.clock.now()
     const own = promise.answer({ by: self }, false, begun)
     if (!own.granted) return this.#postpone(own.reason)
@@ -142,7 +142,7 @@ export class Bootstrap {
     return true
   }
 
-  #obstacle(): string | undefined {
+  #blocker(): string | undefined {
     const { members, datacenter, self, attempts, alone, isAddressedByEncryptedPool } = this.#options
     if (!alone && isAddressedByEncryptedPool()) {
       return (
@@ -157,7 +157,7 @@ export class Bootstrap {
       const server = serverOf(member, datacenter)
       return member.status === 'failed' && server !== undefined && server.id !== self
     })
-    return attempts.obstacle(all.filter(isLive).map(address), failed.map(address))
+    return attempts.blocker(all.filter(isLive).map(address), failed.map(address))
   }
 
   /** Servers of this datacenter that are in the WAN pool only. */

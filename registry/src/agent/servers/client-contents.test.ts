@@ -24,8 +24,8 @@ describe('the contents of a cluster that clients wrote', () => {
   it('are not what its leader writes, nor what its own agent registers', () => {
     const own = { node: registered('host1'), service: service('web'), checks: [] }
     assert.equal(found({ type: 'catalog.register', ...own }), undefined)
-    const told: Command = { type: 'kv.set', key: '_rollcall/notify/cluster', value: Buffer.from('{}'), flags: '0' }
-    assert.equal(found(told), undefined)
+    const reported: Command = { type: 'kv.set', key: '_rollcall/notify/cluster', value: Buffer.from('{}'), flags: '0' }
+    assert.equal(found(reported), undefined)
   })
 
   it('are keys, sessions, queries, settings, and registrations that no agent here would repeat', () => {

@@ -53,7 +53,7 @@ export class ClusterMerge {
 
   /** This server would abandon its cluster for a larger one. Other servers ask for it, to decide which of two goes. */
   get isMergeable(): boolean {
-    return this.#isAlone && this.#obstacle() === undefined
+    return this.#isAlone && this.#blocker() === undefined
   }
 
   /** Looks for another cluster, and joins it if nothing is lost by that. Safe to call at any time. */
@@ -70,8 +70,8 @@ export class ClusterMerge {
     const staying = foreign.filter(({ status }) => status.mergeable !== true || status.cluster < configuration.cluster)
     const [other] = staying
     if (other === undefined) return
-    const obstacle = this.#obstacle()
-    if (obstacle !== undefined) this.#logOnce(other, obstacle)
+    const blocker = this.#blocker()
+    if (blocker !== undefined) this.#logOnce(other, blocker)
     else if (await this.#hasLeader(staying)) await this.#abandon(other)
   }
 
@@ -83,7 +83,7 @@ export class ClusterMerge {
   }
 
   /** Why this server stays in its cluster; undefined: nothing keeps it there. */
-  #obstacle(): string | undefined {
+  #blocker(): string | undefined {
     const { agent, nodeFile, replica, view } = this.#options
     // An operator wanted this cluster, or this id.
     if (agent.bootstrap) return 'runs with -bootstrap'
@@ -129,14 +129,14 @@ export class ClusterMerge {
     await nodeFile.abandonLog().finally(restart)
   }
 
-  #logOnce({ name, rpcAddress, status }: ForeignServer, obstacle: string): void {
-    const reason = `${status.cluster} ${obstacle}`
-    if (reason === this.#loggedReason || obstacle === 'is being written to') return
+  #logOnce({ name, rpcAddress, status }: ForeignServer, blocker: string): void {
+    const reason = `${status.cluster} ${blocker}`
+    if (reason === this.#loggedReason || blocker === 'is being written to') return
     this.#loggedReason = reason
     this.#options.io.log(
       'warn',
       'consul',
-      `this server ${obstacle}, so it stays in its own cluster, beside that of ${name}, ${status.cluster}. To bring it in, keep its ` +
+      `this server ${blocker}, so it stays in its own cluster, beside that of ${name}, ${status.cluster}. To bring it in, keep its ` +
         'keys with "registry kv export >keys.json", stop it, empty its data directory, start it with ' +
         `-retry-join=${addressText(rpcAddress).replace(/:\d+$/, '')}, and give it the keys with "registry kv import @keys.json"`,
     )

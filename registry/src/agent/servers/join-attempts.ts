@@ -90,7 +90,7 @@ export class JoinAttempts {
    * @param present addresses of live members
    * @param failed addresses of failed servers
    */
-  obstacle(present: readonly string[], failed: readonly string[]): string | undefined {
+  blocker(present: readonly string[], failed: readonly string[]): string | undefined {
     const now = this.#now()
     for (const target of failed) {
       if (this.#outcomes.get(target)?.type === 'silent') continue

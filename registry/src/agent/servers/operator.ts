@@ -9,7 +9,7 @@ import type { Clock } from '../../io/io.ts'
 import type { Millis, NodeId, NodeName } from '../../model.ts'
 import type { Replica } from '../../replica/replica.ts'
 import type { StoreView } from '../../store/view.ts'
-import type { ClockDifference, HealthReport, OperatorSurface, RaftServer } from '../agent-api.ts'
+import type { ClockDifference, HealthReport, OperatorApi, RaftServer } from '../agent-api.ts'
 import type { LeaderLoop } from '../leader/leader-loop.ts'
 import type { Pools } from '../members/pools.ts'
 import { withoutStaleNames } from '../members/stale-names.ts'
@@ -59,7 +59,7 @@ interface OperatorOptions {
 const staleTimeout: Millis = 1_000
 const clockTimeout: Millis = 1_000
 
-export class Operator implements OperatorSurface {
+export class Operator implements OperatorApi {
   readonly #options: OperatorOptions
 
   constructor(options: OperatorOptions) {

@@ -16,7 +16,7 @@ import {
 import type { Configuration, Server, ServerChange, ServerId } from '../../raft/message.ts'
 import { unheardMajority } from '../../replica/majority.ts'
 import type { StoreView } from '../../store/view.ts'
-import { knownLevel } from '../format-versions/agent-formats.ts'
+import { knownFormat } from '../format-versions/agent-formats.ts'
 import { withoutStaleNames } from '../members/stale-names.ts'
 import { deadServers } from './autopilot.ts'
 import { serverOf } from './bootstrap.ts'
@@ -155,7 +155,7 @@ function* additions(situation: ServerSituation): Generator<ServerDuty> {
     // Another process with this id is alive at the configured address: a copied data directory, not a server that moved.
     if (listed !== undefined && isAliveAt(members, datacenter, listed)) continue
     // The server joined while the level of the cluster rose, and could not read the log.
-    if (knownLevel(member.tags) < view.level) continue
+    if (knownFormat(member.tags) < view.level) continue
     // Gossip may be outdated: add or move only a server that answers at this address with this id.
     const status = statuses.get(server.id)
     if (status === undefined) continue

@@ -73,12 +73,12 @@ export async function recoverFromPeersFile(io: Io, nodeFile: NodeFile, machine: 
       done = plan.next
     }
   } catch (error) {
-    const words = (error as Error).message
+    const message = (error as Error).message
     if (error instanceof Refused || error instanceof BadRequest) {
-      throw new Refused(`${file} in the data directory: ${words}; correct the file, or remove it`, { cause: error })
+      throw new Refused(`${file} in the data directory: ${message}; correct the file, or remove it`, { cause: error })
     }
     if (error instanceof Corrupt) {
-      throw new Corrupt(`${file} cannot be followed, the log is damaged: ${words}`, { cause: error })
+      throw new Corrupt(`${file} cannot be followed, the log is damaged: ${message}`, { cause: error })
     }
     throw error
   }

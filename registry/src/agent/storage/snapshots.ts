@@ -7,7 +7,7 @@ import type { Io } from '../../io/io.ts'
 import type { Index, Millis, Term } from '../../model.ts'
 import type { Command } from '../../store/command.ts'
 import type { ReplacementProgress } from '../../store/replacement.ts'
-import type { SnapshotsSurface, SpooledFile, StateSource, WriteResult } from '../agent-api.ts'
+import type { SnapshotsApi, SpooledFile, StateSource, WriteResult } from '../agent-api.ts'
 import type { Replication } from '../rpc/replication.ts'
 
 type Write = (command: Command) => Promise<Pick<WriteResult, 'index'>>
@@ -21,7 +21,7 @@ interface SnapshotsOptions {
 const folder = 'restore'
 const readBytes = 256 * 1024
 
-export class Snapshots implements SnapshotsSurface {
+export class Snapshots implements SnapshotsApi {
   readonly #options: SnapshotsOptions
 
   constructor(options: SnapshotsOptions) {

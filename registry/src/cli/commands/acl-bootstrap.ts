@@ -25,19 +25,19 @@ SECRET_FILE, or "-" for standard input, has the secret that the token gets, a UU
   },
 })
 
-const patience: Millis = 20_000
+const timeout: Millis = 20_000
 const retryPause: Millis = 250
 
 /** Retries while a new cluster refuses for some seconds, which people would take for their own mistake. */
 async function whenReady<T>(ask: () => Promise<T>, { err }: Invocation): Promise<T> {
-  const end = timing.now() + patience
+  const end = timing.now() + timeout
   for (let isFirst = true; ; isFirst = false) {
     try {
       return await ask()
     } catch (error) {
       const { message } = error as Error
       if (!/legacy mode|needs level|No cluster leader/.test(message) || timing.now() > end) throw error
-      if (isFirst) err(`Not ready yet: ${message}; waiting up to ${patience / 1000} s`)
+      if (isFirst) err(`Not ready yet: ${message}; waiting up to ${timeout / 1000} s`)
       await timing.pause(retryPause)
     }
   }

@@ -1,6 +1,6 @@
 /** `acl why`: why a request, or a question to DNS, is allowed or refused to a token. */
 import type { Access, Resource } from '../../acl/access.ts'
-import { needText } from '../../acl/refusal-message.ts'
+import { permissionText } from '../../acl/refusal-message.ts'
 import { allowingRule } from '../../acl/rules.ts'
 import type { AclReasonShape } from '../../api/acl-shapes.ts'
 import { datacenterFlag } from '../../client/node/connection-flags.ts'
@@ -74,7 +74,7 @@ function explanation(asked: string, { Token, DefaultPolicy, Allowed, Needs, Note
       const need = { resource: resource as Resource, access: access as Access, name }
       const decided =
         Rule === null ? `no rule is about it, and the default policy is ${DefaultPolicy}` : `${Rule} in ${Source}`
-      const line = `Needs ${needText(need)}: ${Allowed ? 'allowed' : 'refused'}, ${decided}`
+      const line = `Needs ${permissionText(need)}: ${Allowed ? 'allowed' : 'refused'}, ${decided}`
       return Allowed ? [line] : [line, `  A policy with this rule allows it: ${allowingRule(need)}`]
     }),
     ...Notes,

@@ -58,7 +58,7 @@ export const completion = (table: CommandTable, timeout: Millis = 250): Command<
   async run({ args, calledAs, out }) {
     const [first = '', shell, replaced] = args
     if (first === 'words') {
-      const caller = { table, calledAs, environment: process.env, patience: timeout }
+      const caller = { table, calledAs, environment: process.env, timeout: timeout }
       const { COMP_LINE = '', COMP_TYPE } = process.env
       const line = typedLine(COMP_LINE)
       const { candidates, takesFiles } = await complete(line.words.slice(1), line.last, caller)

@@ -152,18 +152,18 @@ class Recording {
       over.abort()
     }
     for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, interrupt)
-    const place = { folder: '' }
+    const output = { folder: '' }
     let logs: Promise<void> | undefined
     const end = performance.now() + duration
     for (let nth = 0; !over.signal.aborted && performance.now() < end; nth++) {
-      place.folder = String(seconds())
-      await mkdir(join(this.#folder, place.folder), { recursive: true, mode: 0o700 })
+      output.folder = String(seconds())
+      await mkdir(join(this.#folder, output.folder), { recursive: true, mode: 0o700 })
       if (captured.includes('logs')) {
-        await this.#append(place.folder, '')
-        logs ??= this.#log(place, over.signal)
+        await this.#append(output.folder, '')
+        logs ??= this.#log(output, over.signal)
       }
       if (captured.includes('metrics')) {
-        await this.keep(`${place.folder}/metrics.json`, async () => (await this.#client.agent.metrics()).value)
+        await this.keep(`${output.folder}/metrics.json`, async () => (await this.#client.agent.metrics()).value)
       }
       out(`==> Capture successful ${new Date().toISOString()} (${nth + 1})`)
       const left = end - performance.now()
@@ -177,10 +177,10 @@ class Recording {
     return appendFile(join(this.#folder, folder, 'consul.log'), bytes, { mode: 0o600 })
   }
 
-  async #log(place: { folder: string }, signal: AbortSignal): Promise<void> {
+  async #log(output: { folder: string }, signal: AbortSignal): Promise<void> {
     try {
       for await (const bytes of this.#client.agent.monitor({ level: 'DEBUG', signal })) {
-        await this.#append(place.folder, bytes)
+        await this.#append(output.folder, bytes)
       }
     } catch (error) {
       if (!signal.aborted) this.#err(`[WARN] The log ends early: ${(error as Error).message}`)

@@ -66,8 +66,8 @@ Where agents speak TLS to servers, it does so with -ca-file, -client-cert and -c
     const servers: DnsServer[] = []
     try {
       await standby.caughtUp(index)
-      for (const { place, privateNetwork } of places) {
-        const { host, port } = place
+      for (const { place: address, privateNetwork } of places) {
+        const { host, port } = address
         servers.push(await dnsServer(standby, { hosts: [host], port }, { ...dns, privateNetwork }, io))
       }
       const addresses = servers.flatMap((server) => server.addresses()).map(addressText)

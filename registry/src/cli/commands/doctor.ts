@@ -71,7 +71,7 @@ function connectionFor(connection: ConnectOptions, hasAddressFlag: boolean): Omi
     if (!(error instanceof InvalidConnection)) throw error
     const isOther = ([name]: [string, unknown]) => !/^CONSUL_/.test(name)
     const environment = Object.fromEntries(Object.entries(env).filter(isOther))
-    return { connectionMistake: error.message, connection: {}, environment, client: connect({ timeout }, environment) }
+    return { connectionError: error.message, connection: {}, environment, client: connect({ timeout }, environment) }
   }
 }
 

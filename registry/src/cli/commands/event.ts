@@ -5,7 +5,7 @@ import { defineCommand, WrongUsage } from '../command.ts'
 import { confirmedForAll } from '../confirmation.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { requiredFlag } from '../required-flag.ts'
-import { eventFilters, filterMistake } from './shared/event-filters.ts'
+import { eventFilters, filterError } from './shared/event-filters.ts'
 
 const usage = 'event [options] [payload]'
 
@@ -29,9 +29,9 @@ export const event = defineCommand({
     const name = requiredFlag(call, 'name', 'Event name must be specified')
     if (args.length > 1) throw new WrongUsage(`Too many command line arguments.`)
     const filters = eventFilters(flags)
-    const mistake = filterMistake(filters)
-    if (mistake !== undefined) {
-      err(mistake)
+    const error = filterError(filters)
+    if (error !== undefined) {
+      err(error)
       return 1
     }
     if (!(await confirmedForAll(call, ['node', 'service', 'tag'], 'it chooses all'))) return 1

@@ -1,7 +1,7 @@
 /** `events`: what happened in the cluster. With -f it goes on, even if the agent restarts. */
 
 import { containerPhase } from '../../api/container-meta.ts'
-import { causeInWords } from '../../api/event-causes.ts'
+import { describeCause } from '../../api/event-causes.ts'
 import type { ClusterEventShape } from '../../api/shapes.ts'
 import { nextIndex, type QueryOptions, type ReadResult, UnexpectedAnswer } from '../../client/client.ts'
 import { interruptSignal, timing } from '../../client/node/command-timing.ts'
@@ -159,7 +159,7 @@ function happening(event: ClusterEventShape): string {
 
 function why({ Kind, Cause, Count, Since, By = '' }: ClusterEventShape): string {
   const repeated = Count === 1 || Kind === 'events-skipped' ? '' : `(${Count} times since ${localTime(Since)})`
-  return [causeInWords(Cause), By && `(by token ${By})`, repeated].filter((part) => part !== '').join(' ')
+  return [describeCause(Cause), By && `(by token ${By})`, repeated].filter((part) => part !== '').join(' ')
 }
 
 function localTime(time: string): string {

@@ -9,7 +9,7 @@ import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
 import type { Millis } from '../../model.ts'
 import { defineCommand, type Invocation, WrongUsage } from '../command.ts'
 import { confirmedForAll } from '../confirmation.ts'
-import { eventFilters, filterMistake } from './shared/event-filters.ts'
+import { eventFilters, filterError } from './shared/event-filters.ts'
 
 export const exec = defineCommand({
   usage: 'exec [options] COMMAND… | -',
@@ -45,9 +45,9 @@ Exit codes: 0 all that began ended with 0, 1 it could not be asked for, 2 it fai
     const filters = eventFilters(flags)
     const wait = durationFlag(flags, 'wait')
     const replication = durationFlag(flags, 'wait-repl')
-    const mistake = filterMistake(filters) ?? [wait, replication].find((each) => typeof each === 'string')
-    if (mistake !== undefined) {
-      err(String(mistake))
+    const error = filterError(filters) ?? [wait, replication].find((each) => typeof each === 'string')
+    if (error !== undefined) {
+      err(String(error))
       return 1
     }
     if (!(await confirmedForAll(call, ['node', 'service', 'tag'], 'it chooses all'))) return 1

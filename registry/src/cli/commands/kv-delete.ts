@@ -44,8 +44,8 @@ export const kvDelete = defineCommand({
       return 1
     }
     // The API does not say what it has deleted, and a token may delete keys that it may not list.
-    const isTold = recurse && calledAs === 'registry'
-    const keys = isTold ? (await client.kv.keys(key).catch(() => undefined))?.value : undefined
+    const isReported = recurse && calledAs === 'registry'
+    const keys = isReported ? (await client.kv.keys(key).catch(() => undefined))?.value : undefined
     const index = cas ? { cas: Number(modifyIndex) } : {}
     const done =
       isUnsafeInPath(key) && !recurse

@@ -70,7 +70,7 @@ async function valueAt(client: Client, key: string): Promise<KeyDocument> {
 interface KeyDocument {
   fileName: string
   content: Buffer
-  changes: (edited: Buffer) => KeyChange[] | { mistakes: string[] }
+  changes: (edited: Buffer) => KeyChange[] | { errors: string[] }
 }
 
 function valueDocument(key: string, before: KvPairShape | undefined): KeyDocument {
@@ -96,9 +96,9 @@ function treeDocument(prefix: string, present: readonly KvPairShape[]): KeyDocum
     fileName: `${prefix.split('/').at(-2) ?? 'keys'}.txt`,
     content: Buffer.from(title + keyTextRules + keyText(present)),
     changes(edited) {
-      const { operations, mistakes } = parseKeyText(decodeTextFile(edited))
-      for (const { Key } of operations) if (!Key.startsWith(prefix)) mistakes.push(`${Key} is not under ${prefix}`)
-      return mistakes.length > 0 ? { mistakes } : keyChanges(present, operations)
+      const { operations, errors } = parseKeyText(decodeTextFile(edited))
+      for (const { Key } of operations) if (!Key.startsWith(prefix)) errors.push(`${Key} is not under ${prefix}`)
+      return errors.length > 0 ? { errors } : keyChanges(present, operations)
     },
   }
 }
@@ -115,7 +115,7 @@ async function edit(call: Invocation, document: KeyDocument, file: EditedFile): 
     }
     const edited = await file.read()
     const changes = edited.equals(document.content) ? [] : document.changes(edited)
-    if (!('mistakes' in changes)) {
+    if (!('errors' in changes)) {
       if (changes.length === 0) out('Nothing was changed.')
       else for (const change of changes) out(changeText(change))
       const removals = changes.filter(isRemoval).length
@@ -125,7 +125,7 @@ async function edit(call: Invocation, document: KeyDocument, file: EditedFile): 
       }
       return changes.length === 0 || write(call, changes)
     }
-    for (const mistake of changes.mistakes) err(mistake)
+    for (const error of changes.errors) err(error)
     if (!(await asks('Nothing was written yet. Edit it again?'))) return false
   }
 }

@@ -21,7 +21,7 @@ import {
   type KeyChange,
   keyChanges,
 } from './shared/key-changes.ts'
-import { isAddressable, keyMistake } from './shared/key-names.ts'
+import { isAddressable, keyError } from './shared/key-names.ts'
 import { type KeyOperations, parseKeyText } from './shared/key-text.ts'
 import { writeKeys } from './shared/key-writes.ts'
 
@@ -90,9 +90,9 @@ async function operationsIn({
   }
   const path = data === '-' ? '-' : data.slice(1)
   const text = named ? decodeTextFile(await readBytes(path), path === '-' ? 'standard input' : path) : data
-  const { operations, mistakes } = parseKeys(text, flags.prefix ?? '')
-  if (mistakes.length > 0) {
-    for (const mistake of mistakes) err(mistake)
+  const { operations, errors } = parseKeys(text, flags.prefix ?? '')
+  if (errors.length > 0) {
+    for (const error of errors) err(error)
     err('Nothing was imported.')
     return undefined
   }
@@ -119,8 +119,8 @@ async function mayRemove(
 ) {
   if (!call.flags.yes) for (const removal of removals) call.err(changeText(removal))
   const folder = commonFolder(operations.map(({ Key }) => Key))
-  const place = folder === '' ? 'of all keys there are' : `under ${folder}`
-  return confirmedOrYes(call, `DATA does not have these keys ${place}: ${removals.length} would be deleted.`)
+  const location = folder === '' ? 'of all keys there are' : `under ${folder}`
+  return confirmedOrYes(call, `DATA does not have these keys ${location}: ${removals.length} would be deleted.`)
 }
 
 /** JSON, or plain text. JSON below a comment or in a fence of Markdown is JSON with a mistake: as plain text it would be one odd key. */
@@ -137,38 +137,36 @@ export function parseExport(text: string, prefix = ''): KeyOperations {
     entries = JSON.parse(text, ((_: string, value: unknown, { source }: { source?: string }) =>
       typeof value === 'number' ? { digits: source } : value) as (key: string, value: unknown) => unknown)
   } catch {
-    return { operations: [], mistakes: [`Cannot unmarshal data: ${jsonMistake(text)}`] }
+    return { operations: [], errors: [`Cannot unmarshal data: ${jsonError(text)}`] }
   }
   if (!Array.isArray(entries)) {
-    return { operations: [], mistakes: ['Cannot unmarshal data: expected a list of keys, as "kv export" writes it'] }
+    return { operations: [], errors: ['Cannot unmarshal data: expected a list of keys, as "kv export" writes it'] }
   }
   const operations: KvOperation[] = []
-  const mistakes: string[] = []
+  const errors: string[] = []
   for (const [at, entry] of entries.entries()) {
     const fields = new Map(Object.entries(entry ?? {}).map(([name, value]) => [name.toLowerCase(), value]))
     const key = fields.get('key')
     if (typeof key !== 'string' || key === '') {
-      mistakes.push(`Entry ${at + 1} has no key: expected {"key": …, "flags": …, "value": …}`)
+      errors.push(`Entry ${at + 1} has no key: expected {"key": …, "flags": …, "value": …}`)
       continue
     }
     const name = prefix + key
     const flags = flagsOf(fields.get('flags'))
     const value = base64Of(fields.get('value'))
-    const wrong = keyMistake(name)
-    if (wrong !== undefined) mistakes.push(wrong)
+    const wrong = keyError(name)
+    if (wrong !== undefined) errors.push(wrong)
     if (!/^\d+$/.test(flags) || BigInt(flags) >= 2n ** 64n) {
-      mistakes.push(
-        `Error reading flags for key ${name}: expected a number from 0 to 2^64-1, received ${flags || '""'}`,
-      )
+      errors.push(`Error reading flags for key ${name}: expected a number from 0 to 2^64-1, received ${flags || '""'}`)
     }
     if (typeof value === 'string') operations.push({ Verb: 'set', Key: name, Value: value, Flags: flags })
-    else mistakes.push(`Error base 64 decoding value for key ${name}: ${value.mistake}`)
+    else errors.push(`Error base 64 decoding value for key ${name}: ${value.mistake}`)
   }
-  return { operations, mistakes }
+  return { operations, errors }
 }
 
 /** The message for invalid JSON, as configuration files get it. */
-function jsonMistake(text: string): string {
+function jsonError(text: string): string {
   try {
     parseJsonText(text)
   } catch (error) {

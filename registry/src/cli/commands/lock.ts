@@ -47,8 +47,8 @@ Exit codes: 0 the child ran, 1 it did not, or the lock was lost; with -child-exi
   flags: lockFlags,
   async run(call) {
     const { client, flags, args, out, err } = call
-    const [prefix = '', ...words] = args
-    if (prefix === '' || words.length === 0) throw new WrongUsage('Key prefix and child command must be specified')
+    const [prefix = '', ...argv] = args
+    if (prefix === '' || argv.length === 0) throw new WrongUsage('Key prefix and child command must be specified')
     const read = settings(call)
     if (typeof read === 'string') {
       err(read)
@@ -73,14 +73,14 @@ Exit codes: 0 the child ran, 1 it did not, or the lock was lost; with -child-exi
     }
     let held: HeldLock
     try {
-      const name = flags.name || `Consul lock for '${words.join(' ')}' at '${path}'`
+      const name = flags.name || `Consul lock for '${argv.join(' ')}' at '${path}'`
       held = await acquire(client, { prefix: path, limit, name, retries, signal, timing, onFailure })
     } catch (error) {
       if (!signal.aborted) throw error
       err('Shutdown triggered or timeout during lock acquisition')
       return 1
     }
-    const code = await whileHeld(held, words, call, { say, interrupted })
+    const code = await whileHeld(held, argv, call, { say, interrupted })
     try {
       say(
         (await Promise.race([held.release(), releaseTimeout()])) ? 'Cleanup succeeded' : 'Cleanup aborted, lock in use',
@@ -106,13 +106,13 @@ interface LockOutput {
 
 async function whileHeld(
   { fencingToken, lost }: HeldLock,
-  words: readonly string[],
+  args: readonly string[],
   { flags, err }: InvocationWith<typeof lockFlags>,
   { say, interrupted }: LockOutput,
 ): Promise<number> {
   say('Starting handler')
   try {
-    const child = new Child(words, {
+    const child = new Child(args, {
       shell: flags.shell,
       environment: { CONSUL_LOCK_HELD: 'true', CONSUL_LOCK_INDEX: String(fencingToken) },
       input: flags['pass-stdin'] ? 'inherited' : undefined,

@@ -15,7 +15,7 @@ import {
 } from '../command.ts'
 import { confirmedForAll } from '../confirmation.ts'
 import { type FormatInvocation, formatFlag, printedAsJson } from '../format-flag.ts'
-import { localServiceIds, serviceMistake } from './shared/local-service.ts'
+import { localServiceIds, serviceError } from './shared/local-service.ts'
 import { whatIfLines } from './what-if.ts'
 
 const errorPrefix = 'Error querying the agent'
@@ -28,7 +28,7 @@ const nodeFlag = stringFlag(
 )
 
 /** Arguments that the user expects to change something. Any other, such as `status`, shows what is in maintenance. */
-const stateWords: readonly string[] = ['enable', 'disable']
+const stateText: readonly string[] = ['enable', 'disable']
 
 export const maint = defineCommand({
   usage: 'maint [-enable | -disable] [options]',
@@ -55,7 +55,7 @@ export const maint = defineCommand({
     if (enable && disable) throw new WrongUsage('Only one of -enable or -disable may be provided')
     if (!enable && reason !== '') throw new WrongUsage('Reason may only be provided with -enable')
     if (!isChange && service !== '') throw new WrongUsage('Service requires either -enable or -disable')
-    if (!isChange && stateWords.includes(word)) {
+    if (!isChange && stateText.includes(word)) {
       throw new WrongUsage(`"${word}" does nothing: expected -enable or -disable, or "maint on"`)
     }
     if (!(await isOwnNode(call))) return 1
@@ -88,7 +88,7 @@ there.
       if (service === undefined) return maintain(call, enable, '')
       const ids = localServiceIds((await call.client.agent.services()).value, service)
       if (ids.length === 1) return maintain(call, enable, ids[0]!)
-      call.err(`Error: ${serviceMistake(service, ids)}`)
+      call.err(`Error: ${serviceError(service, ids)}`)
       return 1
     },
   })
@@ -97,7 +97,7 @@ there.
 /** @param service an id; '' for the whole node */
 async function maintain(call: InvocationWith<[typeof reasonFlag]>, enable: boolean, service: string): Promise<number> {
   const { client, calledAs, flags, out, err } = call
-  if (enable && service === '' && calledAs === 'registry') await tellLostServices(call)
+  if (enable && service === '' && calledAs === 'registry') await reportLostServices(call)
   const step = `${enable ? 'enabling' : 'disabling'} ${service === '' ? 'node' : 'service'} maintenance`
   const { agent } = client
   const reason = flags.reason ?? ''
@@ -119,7 +119,7 @@ async function maintain(call: InvocationWith<[typeof reasonFlag]>, enable: boole
 }
 
 /** Prints the effect on services to stderr: scripts read stdout. Vote and locks stay. Older agents do not tell. */
-async function tellLostServices({ client, err, style }: Invocation): Promise<void> {
+async function reportLostServices({ client, err, style }: Invocation): Promise<void> {
   const found = await client.operator.whatIf().catch(() => undefined)
   if (found === undefined || found.ResultsFilteredByACLs) return
   const Consequences = found.Consequences.filter(({ Topic }) => Topic === 'services')

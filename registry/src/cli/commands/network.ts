@@ -36,20 +36,20 @@ addresses, and what it says of the ways to the others; and the containers of pro
     for (const { Node, Checks } of hosts) {
       out('')
       out(`${Node.Node}:`)
-      const told = Checks.filter(({ ServiceID, Status }) => ServiceID !== '' || Status !== 'passing')
-      for (const line of told.flatMap(({ Output }) => Output.split('\n'))) out(`  ${line}`)
+      const reported = Checks.filter(({ ServiceID, Status }) => ServiceID !== '' || Status !== 'passing')
+      for (const line of reported.flatMap(({ Output }) => Output.split('\n'))) out(`  ${line}`)
     }
     for (const { project, hosts: members, notes } of projectOverviews(
       hosts.map(({ Node, Service }) => readProjects(Node.Node, Service.Meta)),
     )) {
       out('')
       out(`Project ${project}:`)
-      const places = members.flatMap(({ host, containers }) =>
+      const addresses = members.flatMap(({ host, containers }) =>
         containers.length === 0
           ? [[host, '(no container)']]
           : containers.map((each) => [host, each.name, placeText(each)]),
       )
-      for (const line of [...columns(places), ...notes]) out(`  ${line}`)
+      for (const line of [...columns(addresses), ...notes]) out(`  ${line}`)
     }
     return hosts.every(isWell) ? 0 : 2
   },

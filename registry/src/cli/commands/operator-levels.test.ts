@@ -28,12 +28,12 @@ describe('operator levels', () => {
   })
 
   it('names an agent that joined while the level rose, and knows less', async () => {
-    const agent = (Name: string, Build: string, Level: number) => ({
+    const agent = (Name: string, Build: string, FormatVersion: number) => ({
       Name,
       Status: 'alive',
       Server: false,
       Build,
-      Level,
+      Level: FormatVersion,
     })
     const Agents = [agent('host1', '0.2.0', 2), agent('host2', '0.1.0', 1)]
     const client = answering(200, JSON.stringify({ Level: 2, NewestLevel: 2, Obstacles: [], Agents }))

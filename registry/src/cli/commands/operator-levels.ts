@@ -43,22 +43,22 @@ async function levelsOf(client: Client, raise: boolean): Promise<LevelsShape> {
   }
 }
 
-function lines({ Level, NewestLevel, Obstacles, Agents }: LevelsShape): string[] {
+function lines({ Level: FormatVersion, NewestLevel, Obstacles, Agents }: LevelsShape): string[] {
   const rows = Agents.map((agent) => [agent.Name, agent.Status, agent.Build || 'unknown', String(agent.Level)])
   const table = columns([['Node', 'Status', 'Rollcall', 'Level'], ...rows])
-  const first = `The cluster is at level ${Level}`
+  const first = `The cluster is at level ${FormatVersion}`
   // These agents joined while the level rose.
-  const outdated = Agents.filter((agent) => agent.Level < Level && agent.Status === 'alive').map(
+  const outdated = Agents.filter((agent) => agent.Level < FormatVersion && agent.Status === 'alive').map(
     ({ Name, Build, Level: known }) =>
       `  ${Name} runs Rollcall ${Build}, which knows level ${known}, and gets no data: upgrade it`,
   )
-  if (Level === NewestLevel) return [`${first}, the highest that its agents know.`, ...outdated, '', ...table]
+  if (FormatVersion === NewestLevel) return [`${first}, the highest that its agents know.`, ...outdated, '', ...table]
   const next =
     Obstacles.length === 0
       ? [
           `All agents know level ${NewestLevel}. The cluster rises after a day in which all are well,`,
           'or now with "registry operator levels -raise"; no agent can go back to an older build then.',
         ]
-      : [`Level ${NewestLevel} has to wait:`, ...Obstacles.map((obstacle) => `  ${obstacle}`)]
+      : [`Level ${NewestLevel} has to wait:`, ...Obstacles.map((blocker) => `  ${blocker}`)]
   return [`${first}.`, ...next, '', ...table]
 }

@@ -30,9 +30,9 @@ export const recoverCommand = defineCommand({
   ],
   async run({ flags, args }) {
     const dataDir = flags['data-dir']
-    const mistakes = args.map((word) => `unexpected argument: ${word}`)
-    if (dataDir === undefined) mistakes.push('-data-dir is required: the folder the agent keeps its state in')
-    if (dataDir === undefined || mistakes.length > 0) throw new WrongUsage(mistakes.join('\n'))
+    const errors = args.map((word) => `unexpected argument: ${word}`)
+    if (dataDir === undefined) errors.push('-data-dir is required: the folder the agent keeps its state in')
+    if (dataDir === undefined || errors.length > 0) throw new WrongUsage(errors.join('\n'))
     return recoverIn(dataDir, flags.advertise, flags.yes)
   },
 })

@@ -27,15 +27,15 @@ export const rtt = defineCommand({
     const to = second ?? (await during('Unable to look up agent info', agentName(client, wan)))
     if (wan && [from, to].some((name) => serverName(name) === undefined))
       throw new WrongUsage('Node names must be specified as <node name>.<datacenter> with -wan')
-    const places = wan ? await serverCoordinates(client, [from, to]) : await nodeCoordinates(client, [from, to])
+    const coordinates = wan ? await serverCoordinates(client, [from, to]) : await nodeCoordinates(client, [from, to])
     for (const [at, name] of [from, to].entries()) {
-      if (places[at]?.size) continue
+      if (coordinates[at]?.size) continue
       throw new RemediableError(
         `Could not find a coordinate for node "${name}"`,
         '"members" has the names; a node that has just joined has a coordinate some seconds later.',
       )
     }
-    const [a, b] = places as [Map<string, Coordinate>, Map<string, Coordinate>]
+    const [a, b] = coordinates as [Map<string, Coordinate>, Map<string, Coordinate>]
     const estimated = roundTrip(a, b)
     if (estimated === undefined) {
       err(`The nodes "${from}" and "${to}" share no network segment`)

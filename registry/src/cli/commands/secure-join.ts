@@ -18,10 +18,10 @@ Also for a host that was off for so long that its certificate has expired.`,
   flags: hostFlags,
   async run({ args, flags, readBytes, out }) {
     const [address, given, ...rest] = args
-    const mistakes = rest.map((word) => `"${word}" is not expected`)
-    if (address === undefined || given === undefined) mistakes.push('expected the address of a server and a join token')
-    if (address === undefined || given === undefined || mistakes.length > 0) {
-      throw new WrongUsage(mistakes.join('\n'))
+    const errors = rest.map((word) => `"${word}" is not expected`)
+    if (address === undefined || given === undefined) errors.push('expected the address of a server and a join token')
+    if (address === undefined || given === undefined || errors.length > 0) {
+      throw new WrongUsage(errors.join('\n'))
     }
     const { dataDir, node } = hostOf(flags)
     const { role, secret, fingerprint } = parseJoinToken(await tokenText(given, readBytes))

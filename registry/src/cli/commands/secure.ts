@@ -6,14 +6,14 @@ import { timing } from '../../client/node/command-timing.ts'
 import { booleanFlag } from '../../formats/typed-flags.ts'
 import { count } from '../../lib/counts.ts'
 import type { Millis } from '../../model.ts'
-import { aclLevel } from '../../store/acl/acl-commands.ts'
+import { aclFormat } from '../../store/acl/acl-commands.ts'
 import { securityStages } from '../../store/cluster-security.ts'
 import { columns, defineCommand, type Invocation } from '../command.ts'
 
 const pollInterval: Millis = 300
 /** After this time in one stage, say what it waits for: stages take a second or two. */
-const impatience: Millis = 5_000
-const patience: Millis = 20_000
+const slowAfter: Millis = 5_000
+const timeout: Millis = 20_000
 
 export const secure = defineCommand({
   usage: 'secure [options]',
@@ -81,7 +81,7 @@ async function followStages(
     }
     if (status.Stage >= target && status.Obstacles.length === 0) return status
     const obstacles = status.Obstacles.join('; ')
-    if (timing.now() - changed > impatience && obstacles !== complaint && obstacles !== '') {
+    if (timing.now() - changed > slowAfter && obstacles !== complaint && obstacles !== '') {
       complaint = obstacles
       err(`Waiting: ${obstacles}. This goes on by itself, also without this command.`)
     }
@@ -94,16 +94,16 @@ async function followStages(
  * @throws Error that names the agents of older builds
  */
 async function reachLevel({ client: { operator }, out }: Invocation): Promise<void> {
-  const end = timing.now() + patience
+  const end = timing.now() + timeout
   for (;;) {
     const { Level: level, Obstacles: obstacles } = await patiently(() => operator.levels())
-    if (level >= aclLevel) return
+    if (level >= aclFormat) return
     if (obstacles.length === 0) {
       const raised = await patiently(() => operator.raiseLevel())
       out(`The cluster uses the formats of level ${raised} now: its agents cannot go back to an older release.`)
     } else if (timing.now() > end) {
       const reasons = obstacles.join('; ')
-      throw new Error(`protection needs level ${aclLevel}, and the cluster stays at level ${level}: ${reasons}`)
+      throw new Error(`protection needs level ${aclFormat}, and the cluster stays at level ${level}: ${reasons}`)
     }
     await timing.pause(pollInterval)
   }
@@ -125,7 +125,7 @@ async function makeManagementToken({ client, out }: Invocation): Promise<boolean
 
 /** Retries while the error matches `passing`: busy hosts may lose their leader for a moment. */
 async function patiently<T>(ask: () => Promise<T>, passing = /No cluster leader/): Promise<T> {
-  const end = timing.now() + patience
+  const end = timing.now() + timeout
   for (;;) {
     try {
       return await ask()

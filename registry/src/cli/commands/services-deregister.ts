@@ -4,7 +4,7 @@ import type { AgentServiceShape } from '../../api/shapes.ts'
 import { stringFlag } from '../../formats/typed-flags.ts'
 import { shellWord } from '../../lib/shell-word.ts'
 import { defineCommand, WrongUsage } from '../command.ts'
-import { localServiceIds, serviceMistake } from './shared/local-service.ts'
+import { localServiceIds, serviceError } from './shared/local-service.ts'
 import { ignoredFlags, serviceField, serviceName, servicesInFiles } from './shared/service-files.ts'
 
 export const deregister = defineCommand({
@@ -49,7 +49,7 @@ export const deregister = defineCommand({
       if (found.length === 1) ids.push(...found)
       else {
         if (found.length === 0) err(`Error: config: Open failed on ${name}. open ${name}: no such file or directory`)
-        err(`Error: ${serviceMistake(name, found)}`)
+        err(`Error: ${serviceError(name, found)}`)
         return 1
       }
     }

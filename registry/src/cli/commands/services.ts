@@ -35,7 +35,7 @@ Two subcommands change what the agent has:
     $ registry services register -name=web -port=8080
     $ registry services deregister -id=web`,
   errorPrefix: 'Error reading the services',
-  tellsOfHiddenRows: true,
+  reportsHiddenRows: true,
   flags: [datacenterFlag, formatFlag],
   async run(call) {
     const { args } = call
@@ -94,7 +94,7 @@ async function one(call: FormatInvocation, name: string): Promise<number> {
 function description({ Headline, DNSNames, Instances, Time }: ServiceInstancesShape, style: TextStyle): string[] {
   const [dnsName = 'DNS cannot ask for this name'] = DNSNames
   const rows = Instances.map((instance) => [
-    ...[instance.Node, placeOf(instance), instance.ID].map(oneLine),
+    ...[instance.Node, addressOf(instance), instance.ID].map(oneLine),
     healthText(instance, Time, style),
   ])
   return [
@@ -106,7 +106,7 @@ function description({ Headline, DNSNames, Instances, Time }: ServiceInstancesSh
 }
 
 /** The instance's address and ports; without a port, its socket path or address. */
-function placeOf({ Address, Port, Ports, SocketPath }: InstanceStatusShape): string {
+function addressOf({ Address, Port, Ports, SocketPath }: InstanceStatusShape): string {
   if (Port === 0) return SocketPath ?? Address
   const named = Ports ? ` (${portsText(Ports.map(namedPort))})` : ''
   return addressText({ host: Address, port: Port }) + named
@@ -118,8 +118,8 @@ function healthText(
   now: string,
   { health }: TextStyle,
 ): string {
-  const words = health(tones[Status], Health)
-  return `${words}${sinceText(Since, now)}${Reason === '' ? '' : `: ${oneLine(Reason)}`}`
+  const text = health(tones[Status], Health)
+  return `${text}${sinceText(Since, now)}${Reason === '' ? '' : `: ${oneLine(Reason)}`}`
 }
 
 /** Other tools' words for our subcommands. */
@@ -141,6 +141,6 @@ function missing(found: ServiceInstancesShape, { args: [name = ''], calledAs }: 
     ...(others === '' ? [] : [`There ${NearNames.length === 1 ? 'is' : 'are'} ${others}.`]),
     ...(command === undefined ? [] : [`Did you mean "${calledAs} services ${command}"?`]),
   ]
-  const words = [`${oneLine(Headline)}.`, ...(hints.length > 0 ? hints : [`"${calledAs} services" lists them all.`])]
-  return [words.join(' '), ...(command === undefined ? missingServiceLines(found) : [])]
+  const text = [`${oneLine(Headline)}.`, ...(hints.length > 0 ? hints : [`"${calledAs} services" lists them all.`])]
+  return [text.join(' '), ...(command === undefined ? missingServiceLines(found) : [])]
 }

@@ -16,10 +16,10 @@ end: the lines count when the exit code is 0.
   async run({ args, err, writeBytes }) {
     const archive = await openSnapshot(fileArgument(args), err)
     if (archive === undefined) return 1
-    const { fault } = await readRecords(archive, ({ type, data }) =>
+    const { fault: problem } = await readRecords(archive, ({ type, data }) =>
       writeBytes(Buffer.from(`${JSON.stringify({ Type: type, Data: data }, asInGo)}\n`)),
     )
-    if (fault !== undefined) throw new Error(fault)
+    if (problem !== undefined) throw new Error(problem)
     return 0
   },
 })

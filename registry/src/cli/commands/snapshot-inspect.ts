@@ -30,7 +30,7 @@ export const inspectSnapshot = defineCommand({
     if (archive === undefined) return 1
     const [types, keys] = [new SpaceTable(), new SpaceTable()]
     let headerBytes = 0
-    const { meta, fault } = await readRecords(archive, ({ type, data, bytes }) => {
+    const { meta, fault: problem } = await readRecords(archive, ({ type, data, bytes }) => {
       // As in Consul, the header counts with the first record: the total is then the size of the state.
       if (type !== 'SnapshotHeader') types.add(type, headerBytes + bytes)
       headerBytes = type === 'SnapshotHeader' ? bytes : 0
@@ -38,7 +38,7 @@ export const inspectSnapshot = defineCommand({
       const key = String((data as { Key?: unknown } | null)?.Key)
       if (key.startsWith(prefix)) keys.add(key.split('/').slice(0, Number(depth)).join('/'), bytes)
     })
-    if (fault !== undefined) err(`Warning: the file is whole, but not all of its records are counted: ${fault}`)
+    if (problem !== undefined) err(`Warning: the file is whole, but not all of its records are counted: ${problem}`)
     const { ID, Size, Index, Term, Version } = meta
     const Meta = { ID, Size, Index, Term, Version }
     const StatsKV = hasKeys ? keys.rows() : null

@@ -34,7 +34,7 @@ knows itself, so this works without a leader, too.
 
     $ registry status || notify-somebody`,
   errorPrefix: 'Error reading the status',
-  tellsOfHiddenRows: true,
+  reportsHiddenRows: true,
   flags: [datacenterFlag, formatFlag],
   async run(call) {
     const { client, out, err, style, screenHeight = Number.POSITIVE_INFINITY } = call
@@ -95,23 +95,27 @@ function serversLine(found: ClusterStatusShape): string {
 }
 
 function problemLines({ Status, Title, Detail, Next }: ClusterProblemShape, { health, strong }: TextStyle): string[] {
-  const place = Next.Node === '' ? '' : `on ${oneLine(Next.Node)}: `
+  const location = Next.Node === '' ? '' : `on ${oneLine(Next.Node)}: `
   return [
     health(tones[Status], oneLine(Title)),
     ...(Detail === '' ? [] : wrap(oneLine(Detail), width - 2, '  ').split('\n')),
-    `  > ${place}${strong(oneLine(Next.Command))}`,
+    `  > ${location}${strong(oneLine(Next.Command))}`,
   ]
 }
 
 /** All rows, or those that are not well and how many others there are. */
-function folded<Row>(rows: readonly Row[], max: number, isWell: (row: Row) => boolean): { shown: Row[]; rest: number } {
+function collapsed<Row>(
+  rows: readonly Row[],
+  max: number,
+  isWell: (row: Row) => boolean,
+): { shown: Row[]; rest: number } {
   const shown = rows.length <= max ? [...rows] : rows.filter((row) => !isWell(row)).slice(0, unwellMax)
   return { shown, rest: rows.length - shown.length }
 }
 
 function hostLines(hosts: readonly HostStatusShape[], { health }: TextStyle): string[] {
   const isWell = ({ Status }: HostStatusShape) => Status === 'passing'
-  const { shown, rest } = folded(hosts, allMax.hosts, isWell)
+  const { shown, rest } = collapsed(hosts, allMax.hosts, isWell)
   const rows = shown.map(({ Name, Address, Role, Status, Health, Instances, Answering }) => [
     ...[oneLine(Name), Address, Role, health(tones[Status], Health)],
     Answering === Instances ? String(Instances) : `${Answering} of ${Instances} answer`,
@@ -124,7 +128,7 @@ function hostLines(hosts: readonly HostStatusShape[], { health }: TextStyle): st
 function serviceLines({ Services }: ClusterStatusShape, room: number, style: TextStyle): string[] {
   if (Services.length === 0) return []
   const isWell = ({ Status }: { Status: string }) => Status === 'passing'
-  const { shown, rest } = folded(Services, Math.min(allMax.services, room - blankLine - 1), isWell)
+  const { shown, rest } = collapsed(Services, Math.min(allMax.services, room - blankLine - 1), isWell)
   const table = shown.length === 0 ? [] : namedColumns(serviceTable(shown, style))
   return ['', ...table, ...restLines(rest, 'service', Services.filter(isWell).length, 'registry services')]
 }

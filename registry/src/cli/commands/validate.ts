@@ -25,13 +25,13 @@ such as data_dir, has to stand in the files. Certificates and keys are read too;
   ],
   async run({ flags, args, out, err, readBytes }) {
     if (args.length === 0) throw new WrongUsage('Must specify at least one config file or directory')
-    const words = args.map((path) => `-config-file=${path}`)
-    if (flags['config-format'] !== undefined) words.push(`-config-format=${flags['config-format']}`)
-    const configured = configure(words, await systemWithInput(args, readBytes), false)
+    const argv = args.map((path) => `-config-file=${path}`)
+    if (flags['config-format'] !== undefined) argv.push(`-config-format=${flags['config-format']}`)
+    const configured = configure(argv, await systemWithInput(args, readBytes), false)
     if ('help' in configured) return 0
-    const { mistakes, warnings } = 'config' in configured ? findingsOf(configured.config) : configured
-    if (mistakes.length > 0) {
-      err(`Config validation failed: ${[...mistakes, ...warnings].join('\n')}`)
+    const { errors, warnings } = 'config' in configured ? findingsOf(configured.config) : configured
+    if (errors.length > 0) {
+      err(`Config validation failed: ${[...errors, ...warnings].join('\n')}`)
       return 1
     }
     if (flags.quiet) return 0
@@ -42,17 +42,17 @@ such as data_dir, has to stand in the files. Certificates and keys are read too;
 })
 
 /** Mistakes and warnings; also reads certificates, as the agent does at its start. */
-function findingsOf(config: AgentConfig): { mistakes: string[]; warnings: string[] } {
+function findingsOf(config: AgentConfig): { errors: string[]; warnings: string[] } {
   const warnings = [...config.warnings, ...checksWithoutService(config.definitions)]
   try {
     new AgentTls(config.tls, (warning) => warnings.push(warning))
   } catch (error) {
     const { message, cause } = error as Error
-    if ((cause as NodeJS.ErrnoException | undefined)?.syscall === undefined) return { mistakes: [message], warnings }
+    if ((cause as NodeJS.ErrnoException | undefined)?.syscall === undefined) return { errors: [message], warnings }
     // A file that cannot be opened is no mistake: configurations are validated on other machines, and by other users.
     warnings.push(`an agent of this user does not start on this host: ${message}`)
   }
-  return { mistakes: [], warnings }
+  return { errors: [], warnings }
 }
 
 /** Checks of services that no file defines: the agent starts only if it has the service from elsewhere. */

@@ -81,20 +81,20 @@ async function awaitAnswer(
   const options = { signal, ...(datacenter === undefined ? {} : { datacenter }) }
   const said = new Set<string>()
   let last = 'the agent has not answered'
-  const tell = ({ kind, text }: Obstacle) => {
+  const report = ({ kind, text }: Blocker) => {
     last = oneLine(text)
     if (!said.has(kind)) err(`Waiting for ${typed}: ${last}`)
     said.add(kind)
   }
-  const states = follow<{ value: ServiceEntryShape | Obstacle; blocking: { index: Index; wait: Millis } }>(
+  const states = follow<{ value: ServiceEntryShape | Blocker; blocking: { index: Index; wait: Millis } }>(
     async (before) => {
       const { index, value: entries } = await client.health.service(service, { ...options, ...before?.blocking })
       const hosts = await doubtfulHosts(client, entries)
       const value = entries.length === 0 ? await absence(client, service, options) : best(entries, target, hosts)
       // An index of 0 would not block.
       const next = Math.max(1, nextIndex(before?.blocking.index ?? 0, index))
-      const hasDoubts = hosts.abandoned.size + hosts.unconfirmed.size > 0
-      return { value, blocking: { index: next, wait: hasDoubts ? retryMax : pollWait } }
+      const hasUnconfirmed = hosts.abandoned.size + hosts.unconfirmed.size > 0
+      return { value, blocking: { index: next, wait: hasUnconfirmed ? retryMax : pollWait } }
     },
     {
       signal,
@@ -102,12 +102,15 @@ async function awaitAnswer(
       onError(error) {
         const status = error instanceof UnexpectedAnswer ? error.status : undefined
         if (status !== undefined && status < 500 && status !== 429) throw error
-        tell({ kind: `failure ${status}`, text: error instanceof UnexpectedAnswer ? error.text.trim() : error.message })
+        report({
+          kind: `failure ${status}`,
+          text: error instanceof UnexpectedAnswer ? error.text.trim() : error.message,
+        })
       },
     },
   )
   for await (const { value } of states) {
-    if ('kind' in value) tell(value)
+    if ('kind' in value) report(value)
     else {
       const isChecked = value.Checks.some(({ ServiceID }) => ServiceID !== '')
       out(`${typed} ${isChecked ? 'answers' : 'runs, not checked,'} on ${oneLine(value.Node.Node)}`)
@@ -117,7 +120,7 @@ async function awaitAnswer(
   return `${typed}: ${last}`
 }
 
-interface Obstacle {
+interface Blocker {
   /** The kind of obstacle: equal for texts that differ only in details, such as the output of a check. */
   kind: string
   text: string
@@ -128,12 +131,12 @@ function best(
   entries: readonly ServiceEntryShape[],
   target: Target,
   hosts: DoubtfulHosts,
-): ServiceEntryShape | Obstacle {
-  const obstacles = entries.map((entry) => obstacleOf(entry, target, hosts))
-  return entries[obstacles.indexOf(undefined)] ?? obstacles.find((each) => each?.kind !== 'tag') ?? obstacles[0]!
+): ServiceEntryShape | Blocker {
+  const blockers = entries.map((entry) => blockerOf(entry, target, hosts))
+  return entries[blockers.indexOf(undefined)] ?? blockers.find((each) => each?.kind !== 'tag') ?? blockers[0]!
 }
 
-function obstacleOf(entry: ServiceEntryShape, { tag }: Target, hosts: DoubtfulHosts): Obstacle | undefined {
+function blockerOf(entry: ServiceEntryShape, { tag }: Target, hosts: DoubtfulHosts): Blocker | undefined {
   const instance = reasonedInstance(entry)
   const host = instance.node.name
   const lacking = withoutTag(instance, { tag })
@@ -149,7 +152,7 @@ function obstacleOf(entry: ServiceEntryShape, { tag }: Target, hosts: DoubtfulHo
   return { kind: 'port', text }
 }
 
-async function absence(client: Client, service: string, options: QueryOptions): Promise<Obstacle> {
+async function absence(client: Client, service: string, options: QueryOptions): Promise<Blocker> {
   // Consul and older agents do not have the endpoint.
   const found = await client.operator.instances(service, options).catch(() => options.signal?.throwIfAborted())
   if (found?.ResultsFilteredByACLs) {

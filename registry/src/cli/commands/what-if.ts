@@ -21,12 +21,12 @@ that cannot be told.
     $ registry what-if host2 host3
     $ registry what-if && reboot`,
   errorPrefix: 'Error reading the cluster',
-  tellsOfHiddenRows: true,
+  reportsHiddenRows: true,
   flags: [datacenterFlag, formatFlag],
   async run(call) {
     const { client, args, out, err, style } = call
     const found = await upgradeAdvice(client.operator.whatIf(args))
-    for (const mistake of found.Mistakes) err(mistake)
+    for (const error of found.Mistakes) err(error)
     if (found.Mistakes.length > 0) return 1
     if (!printedAsJson(call, found)) for (const line of whatIfLines(found, style.out)) out(line)
     if (found.Consequences.some(({ Status }) => Status === 'critical')) return 2

@@ -36,10 +36,10 @@ describe('what a word may become', () => {
   /** The word at the cursor is the last one. */
   const completed = async (
     line: string,
-    { calledAs = 'registry', patience = 60_000 }: { calledAs?: 'consul' | 'registry'; patience?: number } = {},
+    { calledAs = 'registry', timeout = 60_000 }: { calledAs?: 'consul' | 'registry'; timeout?: number } = {},
   ) => {
     const words = line.split(' ')
-    const caller = { table: commandTable, calledAs, environment: { CONSUL_HTTP_ADDR: address }, patience }
+    const caller = { table: commandTable, calledAs, environment: { CONSUL_HTTP_ADDR: address }, timeout }
     const { candidates, takesFiles } = await complete(words.slice(0, -1), words.at(-1) ?? '', caller)
     return [...candidates.map(({ value }) => value), ...(takesFiles ? ['FILES'] : [])]
   }
@@ -105,9 +105,9 @@ describe('what a word may become', () => {
   it('is nothing when the agent hangs, is away, or is no agent', async () => {
     const before = asked.length
     // On a busy machine the timeout can end before the request is sent.
-    for (let patience = 50; asked.length === before; patience *= 2) {
-      assert.ok(patience < 60_000, 'the agent is never asked')
-      assert.deepEqual(await completed(`kv get hangs${patience}/`, { patience }), [])
+    for (let timeout = 50; asked.length === before; timeout *= 2) {
+      assert.ok(timeout < 60_000, 'the agent is never asked')
+      assert.deepEqual(await completed(`kv get hangs${timeout}/`, { timeout }), [])
     }
     await expected({ 'kv get -http-addr=ftp://a b': [], 'kv get -token-file=/nowhere b': [] })
     // No request was repeated, and a wrong address or token file sent none.

@@ -5,7 +5,7 @@ import type { ConnectOptions, Environment } from '../../client/node/connect-opti
 import { readConnectOptions } from '../../client/node/connection-flags.ts'
 import type { Flag } from '../../formats/flags.ts'
 import type { Millis } from '../../model.ts'
-import { flagsOf, parseWords } from '../command-args.ts'
+import { flagsOf, parseArgs } from '../command-args.ts'
 import type { CommandEntry, CommandTable } from '../command-table.ts'
 import { commandIn, subcommandsOf } from '../help.ts'
 import { argumentValues, type Candidate, flagValueSource, type ValueSource } from './value-sources.ts'
@@ -25,7 +25,7 @@ interface Caller {
   calledAs: 'consul' | 'registry'
   environment: Environment
   /** How long the agent may take. Without an answer by then there are no names. */
-  patience: Millis
+  timeout: Millis
 }
 
 /** @param words those before the cursor, without the name of the program */
@@ -54,12 +54,12 @@ async function valuesOf(
   { name, load }: CommandEntry,
   words: readonly string[],
   last: string,
-  { environment, patience }: Caller,
+  { environment, timeout }: Caller,
 ): Promise<Completion> {
   const command = await load()
   const flags = flagsOf(command)
-  const { args, values } = parseWords(command, words)
-  const asked: Asked = { connection: readConnectOptions(values), environment, patience }
+  const { args, values } = parseArgs(command, words)
+  const asked: Asked = { connection: readConnectOptions(values), environment, timeout }
   // `-node=ho`, or `-node ho`.
   const [, joined, begun = ''] = /^(--?[^=]+=)(.*)$/s.exec(last) ?? []
   const before = flagNamed(flags, words.at(-1))
@@ -90,20 +90,20 @@ function flagNames(flags: readonly Flag[], last: string): Candidate[] {
   return matching(last, names)
 }
 
-interface Asked extends Pick<Caller, 'environment' | 'patience'> {
+interface Asked extends Pick<Caller, 'environment' | 'timeout'> {
   connection: ConnectOptions
 }
 
 async function fromSource(
   source: ValueSource,
   typed: string,
-  { connection, environment, patience }: Asked,
+  { connection, environment, timeout }: Asked,
 ): Promise<Completion> {
   if (source === 'files') return files
   if (typeof source !== 'function') return { ...nothing, candidates: matching(typed, source) }
   try {
     // Any server may answer: names are wanted at once, also without a leader.
-    const client = connect({ ...connection, stale: true, timeout: patience }, environment)
+    const client = connect({ ...connection, stale: true, timeout: timeout }, environment)
     const found = (await source(client, typed)).filter(isOneLine)
     const exact = found.filter(({ value }) => value.startsWith(typed))
     return { ...nothing, candidates: exact.length > 0 ? exact : found.filter(({ name }) => name?.startsWith(typed)) }

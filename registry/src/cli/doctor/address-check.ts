@@ -3,7 +3,7 @@
 import { reachableAddresses } from '../../config/addresses/agent-addresses.ts'
 import { hostAddresses } from '../../config/addresses/host-addresses.ts'
 import { hostSystem } from '../../config/host-system.ts'
-import { agentPlace, isInContainer } from './agent-location.ts'
+import { agentLocation, isInContainer } from './agent-location.ts'
 import { withAgent } from './cluster-problems.ts'
 import { type DoctorCheck, type Finding, ok, skipped } from './finding.ts'
 
@@ -23,7 +23,7 @@ export const addressCheck: DoctorCheck = {
   name: 'address',
   run: (context) =>
     withAgent(context, async ({ self, status }) => {
-      if ((await agentPlace(context)).kind === 'elsewhere') return [skipped('the agent runs on another host')]
+      if ((await agentLocation(context)).kind === 'elsewhere') return [skipped('the agent runs on another host')]
       const { NodeName } = self.Config
       const own = status?.Hosts.find(({ Name }) => Name === NodeName)
       const isRefused = status?.Problems.some(({ ID }) => ID.startsWith('refused-'))

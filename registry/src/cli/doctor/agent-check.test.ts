@@ -2,7 +2,7 @@ import assert from 'node:assert/strict'
 import { assertMentions } from '../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { judgeAgent } from './agent-check.ts'
-import { agentWords } from './local-agents.ts'
+import { agentArgs } from './local-agents.ts'
 
 describe('the check of the agent', () => {
   const facts: Parameters<typeof judgeAgent>[0] = {
@@ -36,11 +36,11 @@ describe('the check of the agent', () => {
   })
 
   it('tells agents by their command line from programs that speak of them', () => {
-    assert.deepEqual(agentWords(['/usr/bin/registry', 'agent', '-server']), ['-server'])
-    assert.deepEqual(agentWords(['node', '--x', '/src/registry/src/cli/main.ts', 'agent']), [])
-    assert.deepEqual(agentWords(['node', '/usr/local/lib/rollcall/registry.mjs', 'agent', '-dev']), ['-dev'])
-    assert.equal(agentWords(['sh', '-c', 'registry agent']), undefined)
-    assert.equal(agentWords(['grep', 'agent', 'registry']), undefined)
-    assert.equal(agentWords(['/usr/bin/registry', 'members']), undefined)
+    assert.deepEqual(agentArgs(['/usr/bin/registry', 'agent', '-server']), ['-server'])
+    assert.deepEqual(agentArgs(['node', '--x', '/src/registry/src/cli/main.ts', 'agent']), [])
+    assert.deepEqual(agentArgs(['node', '/usr/local/lib/rollcall/registry.mjs', 'agent', '-dev']), ['-dev'])
+    assert.equal(agentArgs(['sh', '-c', 'registry agent']), undefined)
+    assert.equal(agentArgs(['grep', 'agent', 'registry']), undefined)
+    assert.equal(agentArgs(['/usr/bin/registry', 'members']), undefined)
   })
 })

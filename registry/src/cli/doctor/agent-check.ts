@@ -35,7 +35,7 @@ const defaultAddress = '127.0.0.1:8500'
 
 export const agentCheck: DoctorCheck = {
   name: 'agent',
-  async run({ agent, connection, environment, hasAddressFlag, connectionMistake }) {
+  async run({ agent, connection, environment, hasAddressFlag, connectionError }) {
     const { base, socketPath } = agentAddress(connection, environment)
     const { host } = new URL(base)
     const found = localAgents()
@@ -52,8 +52,8 @@ export const agentCheck: DoctorCheck = {
       hasUnit: ['/etc', '/usr/lib', '/lib'].some((folder) => existsSync(`${folder}/systemd/system/rollcall.service`)),
       version: rollcallVersion,
     })
-    if (connectionMistake === undefined) return findings
-    const text = `the address, token or certificate for the agent cannot be used: ${connectionMistake}`
+    if (connectionError === undefined) return findings
+    const text = `the address, token or certificate for the agent cannot be used: ${connectionError}`
     const advice = 'Correct the option or the CONSUL_ variable. The other checks go on without these.'
     return [{ status: 'error', text, advice }, ...findings]
   },

@@ -4,16 +4,16 @@ import { hostAddresses } from '../../config/addresses/host-addresses.ts'
 import type { DoctorContext } from './finding.ts'
 import { askedAgent, isAgent, type LocalAgent } from './local-agents.ts'
 
-type AgentPlace =
+type AgentLocation =
   /** The agent's files, ports and addresses are those that this process sees. */
   | { kind: 'process'; agent: LocalAgent }
   /** The agent runs in a container of this host, which publishes its ports. */
   | { kind: 'container' }
   | { kind: 'elsewhere' }
 
-export async function agentPlace(
+export async function agentLocation(
   context: Pick<DoctorContext, 'agent' | 'connection' | 'environment'>,
-): Promise<AgentPlace> {
+): Promise<AgentLocation> {
   const agent = await askedAgent(context)
   if (agent !== undefined) return { kind: 'process', agent }
   return isOwnAddress(context) ? { kind: 'container' } : { kind: 'elsewhere' }

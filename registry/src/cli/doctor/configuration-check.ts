@@ -10,7 +10,7 @@ import { askedAgent, systemIn } from './local-agents.ts'
 
 interface ConfigurationFacts {
   source: Pick<ConfigSource, 'words' | 'isRunning'>
-  mistakes: readonly string[]
+  errors: readonly string[]
   warnings: readonly string[]
   /** The options in the files now, and in the running agent; undefined if they cannot be compared. */
   options: { now: Record<string, unknown>; running: Record<string, unknown> } | undefined
@@ -30,13 +30,13 @@ export const configurationCheck: DoctorCheck = {
     }
     if (source.isHidden) return [skipped('only root and the user of the agent may read its files')]
     const configured = configure(source.words, systemIn(source.folder), false)
-    if ('mistakes' in configured) return judgeConfiguration({ source, ...configured, options: undefined })
+    if ('errors' in configured) return judgeConfiguration({ source, ...configured, options: undefined })
     if (!('config' in configured)) return [skipped('the agent only shows its help')]
     const { config } = configured
     const isAsked = source.isRunning && asked.kind === 'agent' && (await askedAgent(context)) !== undefined
     return judgeConfiguration({
       source,
-      mistakes: [],
+      errors: [],
       // Services of a running agent may have been registered over HTTP.
       warnings: [...config.warnings, ...(source.isRunning ? [] : checksWithoutService(config.definitions))],
       options: isAsked ? { now: debugConfig(config, consulVersion), running: asked.self.DebugConfig } : undefined,
@@ -47,17 +47,17 @@ export const configurationCheck: DoctorCheck = {
 /** Options that the agent chooses itself, or that a reload changes. */
 const notCompared = /^(?:NodeID|Version.*|DNSPort|DNSAddrs|HTTPS.*|Logging|Revision|.*File|.*Path|Verify.*|Encrypt.*)$/
 
-export function judgeConfiguration({ source, mistakes, warnings, options }: ConfigurationFacts): Finding[] {
+export function judgeConfiguration({ source, errors, warnings, options }: ConfigurationFacts): Finding[] {
   const paths = source.words.flatMap((word) => /^--?config-(?:dir|file)=(.+)$/.exec(word)?.[1] ?? [])
-  const place = paths.join(' ')
-  if (mistakes.length > 0) {
+  const location = paths.join(' ')
+  if (errors.length > 0) {
     const consequence = source.isRunning
       ? 'The agent goes on as it was started, and would not start again.'
       : 'The agent does not start.'
-    return mistakes.map((mistake) => ({
+    return errors.map((error) => ({
       status: 'error',
-      text: mistake.trim(),
-      advice: `${consequence} Correct it${place === '' ? '' : `; "registry validate ${place}" says whether all is right`}.`,
+      text: error.trim(),
+      advice: `${consequence} Correct it${location === '' ? '' : `; "registry validate ${location}" says whether all is right`}.`,
     }))
   }
   const changed = options === undefined ? [] : changedOptions(options)
@@ -73,7 +73,7 @@ export function judgeConfiguration({ source, mistakes, warnings, options }: Conf
           },
         ]),
     ...(warnings.length + changed.length === 0
-      ? [ok(place === '' ? 'the options have no mistakes' : `${place} has no mistakes`)]
+      ? [ok(location === '' ? 'the options have no mistakes' : `${location} has no mistakes`)]
       : []),
   ]
 }

@@ -82,9 +82,9 @@ export function diagnosisLines(reports: readonly CheckReport[], verbose: boolean
           ),
         ]),
     )
-  const faults = [...linesWith('error'), ...linesWith('warning')]
+  const problems = [...linesWith('error'), ...linesWith('warning')]
   const others = verbose ? [...linesWith('skipped'), ...linesWith('ok')] : []
-  return [...faults, ...others, summary(reports)]
+  return [...problems, ...others, summary(reports)]
 }
 
 const namesMax = 3

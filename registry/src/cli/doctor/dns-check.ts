@@ -10,7 +10,7 @@ import { nameservers } from '../../formats/dns/resolv-conf.ts'
 import { addressText, parseAddress } from '../../io/address.ts'
 import type { Address, Millis } from '../../model.ts'
 import { askDns, dnsServerOf } from '../dns-exchange.ts'
-import { agentPlace, isInContainer } from './agent-location.ts'
+import { agentLocation, isInContainer } from './agent-location.ts'
 import { withAgent } from './cluster-problems.ts'
 import { type DoctorCheck, type Finding, ok, skipped } from './finding.ts'
 import { type ListeningSocket, listeningSockets } from './listening-sockets.ts'
@@ -53,7 +53,7 @@ export const dnsCheck: DoctorCheck = {
       const { base, socketPath } = agentAddress(context.connection, context.environment)
       const name = `consul.service.${facts.domain}`
       const ask = (server: Address) => outcomeOf(server, name, types.A)
-      const { kind } = await agentPlace(context)
+      const { kind } = await agentLocation(context)
       const docker =
         hostAddresses().find((each) => each.interface === 'docker0')?.address ??
         (kind === 'container' ? publishedDns(listeningSockets()) : undefined)

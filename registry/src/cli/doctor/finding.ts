@@ -31,7 +31,7 @@ export type AgentAnswer =
 
 export interface DoctorContext {
   /** Why the connection's options or variables are unusable; the other fields ignore them then. */
-  connectionMistake?: string | undefined
+  connectionError?: string | undefined
   connection: ConnectOptions
   /** Whether the address comes from `-http-addr`. */
   hasAddressFlag?: boolean

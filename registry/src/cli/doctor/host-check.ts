@@ -4,7 +4,7 @@ import { agentAddress } from '../../client/node/connect.ts'
 import { networksByRfc, within } from '../../config/addresses/address-filters.ts'
 import { hostAddresses } from '../../config/addresses/host-addresses.ts'
 import { readableText } from '../../config/readable-text.ts'
-import { agentPlace, isInContainer } from './agent-location.ts'
+import { agentLocation, isInContainer } from './agent-location.ts'
 import { problemsAbout } from './cluster-problems.ts'
 import { dataFolderOf, diskFindings, ownerFindings } from './data-folder.ts'
 import { type DoctorCheck, type DoctorContext, type Finding, ok } from './finding.ts'
@@ -15,8 +15,8 @@ export const hostCheck: DoctorCheck = {
   async run(context) {
     const answer = await context.agent
     if (answer.kind !== 'agent') return ownerFindings(context)
-    const place = await agentPlace(context)
-    const agent = place.kind === 'process' ? place.agent : undefined
+    const location = await agentLocation(context)
+    const agent = location.kind === 'process' ? location.agent : undefined
     const { operator, security } = context.client
     const [clocks, protection] = await Promise.all([
       operator.clocks().catch((): ClockShape[] => []),
@@ -33,12 +33,12 @@ export const hostCheck: DoctorCheck = {
       ...judgeClocks(clocks),
       ...(agent === undefined ? [] : judgeOpenFiles(openFilesLimit(agent.pid))),
       // A container does not see how its host publishes the port.
-      ...(place.kind === 'elsewhere' || isInContainer()
+      ...(location.kind === 'elsewhere' || isInContainer()
         ? []
         : judgeOpenApi(
             { ...httpSocket(context), own: ownAddresses(answer.self.DebugConfig) },
             { needsTokens, stage: protection?.Stage },
-            place.kind === 'container',
+            location.kind === 'container',
           )),
     ]
     const isBackedUp = answer.status?.Backup != null
@@ -119,7 +119,7 @@ const ownAddresses = ({ AdvertiseAddrLAN, AdvertiseAddrWAN }: Record<string, unk
   ...[AdvertiseAddrLAN, AdvertiseAddrWAN].filter((each) => typeof each === 'string'),
 ]
 
-interface Protection {
+interface SecurityState {
   needsTokens: boolean
   /** The stage of protection, from 0 (open) to 5 (tokens needed); undefined for another build, or without a leader. */
   stage: number | undefined
@@ -132,7 +132,7 @@ const isPrivate = within([...privateNetworks, 'fe80::/10'])
 /** An open API is the default in a private network, and a fault where the internet reaches it. */
 export function judgeOpenApi(
   { port, hosts, own }: HttpSocket & { own: readonly string[] },
-  { needsTokens, stage = 0 }: Protection,
+  { needsTokens, stage = 0 }: SecurityState,
   isContained = false,
 ): Finding[] {
   if (needsTokens || stage >= 5) return []

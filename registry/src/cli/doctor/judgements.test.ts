@@ -68,14 +68,14 @@ describe('the checks of doctor', () => {
     const source = { words: ['-config-dir=/etc/rollcall'], isRunning: true }
     const facts = {
       source,
-      mistakes: [],
+      errors: [],
       warnings: [],
       options: { now: { LogLevel: 'INFO' }, running: { LogLevel: 'INFO' } },
     }
     assert.deepEqual(statuses(judgeConfiguration(facts)), ['ok'])
     const changed = judgeConfiguration({ ...facts, options: { ...facts.options, now: { LogLevel: 'WARN' } } })
     assertMentions(changed[0]?.text, 'LogLevel')
-    matchSnapshot(judgeConfiguration({ ...facts, mistakes: ['bad'] })[0]?.advice)
+    matchSnapshot(judgeConfiguration({ ...facts, errors: ['bad'] })[0]?.advice)
   })
 
   it('members and speed: keys that some lack, servers that hardly follow, an agent that is late', () => {

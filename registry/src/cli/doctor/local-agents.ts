@@ -18,18 +18,18 @@ export interface LocalAgent {
 export function localAgents(): LocalAgent[] {
   return readdirSync('/proc').flatMap((name): LocalAgent[] => {
     const pid = Number(name)
-    const words = Number.isInteger(pid) ? agentWords(commandOf(pid)) : undefined
-    return words === undefined ? [] : [{ pid, words, isContained: isContained(pid) }]
+    const args = Number.isInteger(pid) ? agentArgs(commandOf(pid)) : undefined
+    return args === undefined ? [] : [{ pid, words: args, isContained: isContained(pid) }]
   })
 }
 
 /** In a container, process 1 is the agent or the init that started it and has its command line. */
-export const isAgent = (pid: number): boolean => agentWords(commandOf(pid)) !== undefined
+export const isAgent = (pid: number): boolean => agentArgs(commandOf(pid)) !== undefined
 
 const commandOf = (pid: number): string[] => readableText(`/proc/${pid}/cmdline`).split('\0').slice(0, -1)
 
 /** The options on the command line of an agent; undefined for any other program. */
-export function agentWords(command: readonly string[]): string[] | undefined {
+export function agentArgs(command: readonly string[]): string[] | undefined {
   const at = command.indexOf('agent')
   const program = command[at - 1] ?? ''
   // `node --option …/main.ts agent`, `registry agent`, `/usr/lib/…/registry.mjs agent`; not `sh -c …` or `grep agent`.

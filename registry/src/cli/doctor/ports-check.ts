@@ -87,9 +87,9 @@ export function judgePorts(wanted: readonly WantedPort[], taken: readonly TakenP
   const byOwner = Map.groupBy(taken, ({ owner }) => owner?.pid)
   return [...byOwner.values()].map((ports): Finding => {
     const [{ port, owner }] = ports as [TakenPort]
-    const places = ports.map(({ port }) => `${addressText(port)} (${port.protocol.toUpperCase()})`).join(', ')
+    const addresses = ports.map(({ port }) => `${addressText(port)} (${port.protocol.toUpperCase()})`).join(', ')
     const options = [...new Set(ports.map((each) => each.port.option))].join(', ')
-    const text = `the agent cannot start, for ${owner === undefined ? 'another process' : `${owner.name} (process ${owner.pid})`} has ${places}`
+    const text = `the agent cannot start, for ${owner === undefined ? 'another process' : `${owner.name} (process ${owner.pid})`} has ${addresses}`
     if (owner === undefined) {
       return {
         status: 'error',

@@ -6,7 +6,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { PeerCertificate, SecureContext } from 'node:tls'
-import { certificatesIn, keyFault, privateKeyIn } from '../../certificates/pem.ts'
+import { certificatesIn, keyError, privateKeyIn } from '../../certificates/pem.ts'
 import { typedText, typedTruth } from '../../formats/typed-values.ts'
 import { certificateAuthorities, isCertificate, secureContextOf } from '../../io/node-certificate-authorities.ts'
 import { decodeTextFile } from '../../lib/text-file.ts'
@@ -156,10 +156,10 @@ function secureContext(ca: string[] | undefined, pair: ClientPair | undefined): 
   } catch (error) {
     if (pair === undefined) throw error
     const mismatch = (error as NodeJS.ErrnoException).code === 'ERR_OSSL_X509_KEY_VALUES_MISMATCH'
-    const fault = isCertificate(pair.cert)
-      ? `failed to parse private key: ${keyFault(pair.key)}`
+    const problem = isCertificate(pair.cert)
+      ? `failed to parse private key: ${keyError(pair.key)}`
       : 'the certificate is damaged'
-    const reason = mismatch ? 'private key does not match public key' : fault
+    const reason = mismatch ? 'private key does not match public key' : problem
     throw new InvalidConnection(`tls: ${reason} (${pair.paths})`, { cause: error })
   }
 }

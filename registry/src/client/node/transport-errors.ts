@@ -7,7 +7,7 @@ import { tlsFailure, untrustedCodes } from '../../io/node-tls-errors.ts'
 import { canonicalIp } from '../../lib/ip.ts'
 
 /** The new error has no `cause`: the client would report that instead. */
-export function inGoWords(error: Error, url: URL, socketPath: string | undefined): Error {
+export function asGoMessage(error: Error, url: URL, socketPath: string | undefined): Error {
   // A name with several addresses gives an error for each.
   const first = error instanceof AggregateError ? (error.errors[0] as Error) : error
   const text =
@@ -48,15 +48,15 @@ function secureConnectionFailure(error: Error): string | undefined {
   }
   // An agent that refuses the certificate may close the connection without a word.
   if (code === 'ECONNRESET' || code === 'EPIPE') return `the agent closed the connection; ${clientCertificate}`
-  const words = tlsFailure(error)
-  if (untrustedCodes.has(code)) return `${words}; -ca-file or CONSUL_CACERT names the CA to trust`
-  if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') return `${words}; ${nameRemedies(error as WrongName)}`
+  const message = tlsFailure(error)
+  if (untrustedCodes.has(code)) return `${message}; -ca-file or CONSUL_CACERT names the CA to trust`
+  if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') return `${message}; ${nameRemedies(error as WrongName)}`
   if (code === 'CERT_HAS_EXPIRED' || code === 'CERT_NOT_YET_VALID') {
     const now = new Date().toISOString().replace(/\.\d+/, '')
     const remedy = code === 'CERT_HAS_EXPIRED' ? 'the agent needs a new one' : 'is the clock of this host right?'
-    return `${words}: current time ${now}; ${remedy}`
+    return `${message}: current time ${now}; ${remedy}`
   }
-  return words
+  return message
 }
 
 /** Node's error for a certificate that does not have the name of the address. */

@@ -49,8 +49,8 @@ function answerTo(url: URL, init: FetchInit, { socketPath, tls }: TransportOptio
   return new Promise((resolve, reject) => {
     request.once('response', resolve)
     request.on('error', async (error) => {
-      const { inGoWords } = await import('./transport-errors.ts')
-      reject(inGoWords(error, url, socketPath))
+      const { asGoMessage } = await import('./transport-errors.ts')
+      reject(asGoMessage(error, url, socketPath))
     })
     if (stream === undefined) request.end(body)
     // An error here destroys the request, which reports it.

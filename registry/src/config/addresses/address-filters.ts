@@ -234,6 +234,6 @@ export function offsetBy(by: string, value: string, at: HostAddress): HostAddres
   }
   const steps = BigInt(value.trim().replace('+', ''))
   if (by.toLowerCase() === 'address') return { ...at, address: textOf(BigInt.asUintN(width, own + steps), width) }
-  const place = steps >= 0n ? steps : free(at.bits) + 1n + steps
-  return { ...at, address: textOf((own & ~free(at.bits)) + (place & free(at.bits)), width) }
+  const offset = steps >= 0n ? steps : free(at.bits) + 1n + steps
+  return { ...at, address: textOf((own & ~free(at.bits)) + (offset & free(at.bits)), width) }
 }

@@ -12,9 +12,9 @@ const host = (...addresses: [name: string, address: string][]): HostSystem => ({
 })
 
 function one(given: string, machine: HostSystem): string {
-  const mistakes: string[] = []
-  const address = oneAddress('bind_addr', given, machine, mistakes)
-  return mistakes.length > 0 ? mistakes.join('\n') : address
+  const errors: string[] = []
+  const address = oneAddress('bind_addr', given, machine, errors)
+  return errors.length > 0 ? errors.join('\n') : address
 }
 
 describe('addresses of this host', () => {
@@ -52,9 +52,9 @@ describe('addresses of this host', () => {
 
   it('bound to all, the one private address is advertised; several must be chosen from', () => {
     const advertised = (machine: HostSystem, bind = '0.0.0.0') => {
-      const mistakes: string[] = []
-      const address = advertiseAddress('', bind, machine, mistakes)
-      return mistakes[0] ?? address
+      const errors: string[] = []
+      const address = advertiseAddress('', bind, machine, errors)
+      return errors[0] ?? address
     }
     assert.equal(advertised(usual), '10.0.0.2')
     assert.equal(advertised(usual, '::'), '10.0.0.2')
@@ -67,9 +67,9 @@ describe('addresses of this host', () => {
 
   it('without a private address that of a test network is advertised, then one that the host gave itself, then loopback', () => {
     const advertised = (...addresses: [name: string, address: string][]) => {
-      const mistakes: string[] = []
-      const address = advertiseAddress('', '0.0.0.0', host(...addresses), mistakes)
-      return mistakes[0] ?? address
+      const errors: string[] = []
+      const address = advertiseAddress('', '0.0.0.0', host(...addresses), errors)
+      return errors[0] ?? address
     }
     assert.equal(advertised(['eth0', '169.254.3.4'], ['eth1', '192.0.2.7']), '192.0.2.7')
     assert.equal(advertised(['eth0', 'fe80::1'], ['eth0', '169.254.3.4']), '169.254.3.4')
@@ -91,11 +91,11 @@ describe('addresses of this host', () => {
   it('with IPv6 alone, an agent that listens on :: advertises the only address that lasts', () => {
     const temporary = '2a02:aaaa::9f3c'
     const advertised = (bind: string, ...addresses: string[]) => {
-      const mistakes: string[] = []
+      const errors: string[] = []
       const machine = host(...['fe80::1', ...addresses].map((address): [string, string] => ['eth0', address]))
       const all = machine.addresses().map((each) => ({ ...each, isTemporary: each.address === temporary }))
-      const address = advertiseAddress('', bind, { ...machine, addresses: () => all }, mistakes)
-      return mistakes[0] ?? address
+      const address = advertiseAddress('', bind, { ...machine, addresses: () => all }, errors)
+      return errors[0] ?? address
     }
     assert.equal(advertised('::', '2a02:aaaa::11'), '2a02:aaaa::11')
     assert.equal(advertised('::', temporary, 'fd12::11'), 'fd12::11')

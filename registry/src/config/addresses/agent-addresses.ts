@@ -18,23 +18,23 @@ const isLinkLocal = within([...networksByRfc['3927']!, 'fe80::/10'])
 
 interface AddressContext {
   host: HostSystem
-  mistakes: string[]
+  errors: string[]
   warnings: string[]
 }
 
 /** Resolves one IP address or a template for one. A mistake lists the addresses to choose from. */
-export function oneAddress(key: string, given: string, host: HostSystem, mistakes: string[]): string {
+export function oneAddress(key: string, given: string, host: HostSystem, errors: string[]): string {
   const missed: string[] = []
-  const words = expandedWords(key, given, { host, mistakes, missed })
+  const words = expandedWords(key, given, { host, errors, missed })
   if (words === undefined) return given
   const [word = '', ...others] = words
   const bare = word.replace(/^\[(.*)\]$/, '$1')
   if (others.length === 0 && isIP(bare) !== 0) return bare
-  if (missed.length > 0 && words.length === 0) mistakes.push(`${key}: ${nothingFound(missed, host)}`)
+  if (missed.length > 0 && words.length === 0) errors.push(`${key}: ${nothingFound(missed, host)}`)
   else if (words.length > 1 && words.every((each) => isIP(each) !== 0)) {
     const found = words.join(' ') === given.trim() ? '' : `, which is ${words.join(' ')}`
-    mistakes.push(`${key} cannot contain multiple addresses, received "${given}"${found}; choose one of them`)
-  } else mistakes.push(`${key}: expected an IP address or one of ${examples}, received "${given}"`)
+    errors.push(`${key} cannot contain multiple addresses, received "${given}"${found}; choose one of them`)
+  } else errors.push(`${key}: expected an IP address or one of ${examples}, received "${given}"`)
   return given
 }
 
@@ -44,7 +44,7 @@ const examples = '{{ GetPrivateIP }}, {{ GetPublicIP }} or {{ GetInterfaceIP "et
 function expandedWords(
   key: string,
   given: string,
-  { host, mistakes, missed }: { host: HostSystem; mistakes: string[]; missed: string[] },
+  { host, errors, missed }: { host: HostSystem; errors: string[]; missed: string[] },
 ): string[] | undefined {
   try {
     return expandTemplates(typedText(given), given.includes('{{') ? host.addresses() : [], missed)
@@ -53,7 +53,7 @@ function expandedWords(
       .filter((word) => word !== '')
   } catch (error) {
     if (!(error instanceof BadRequest)) throw error
-    mistakes.push(
+    errors.push(
       `${key}: expected one of ${examples}, or another template that is known, received "${given}": ${error.message}`,
     )
     return undefined
@@ -73,7 +73,7 @@ export function reachableAddresses(host: Pick<HostSystem, 'addresses'>): HostAdd
 export function peerAddresses(
   key: string,
   given: readonly string[],
-  { host, mistakes, warnings }: AddressContext,
+  { host, errors, warnings }: AddressContext,
 ): string[] {
   // `ip address` prints 10.0.0.1/24. A server that finds nobody there would begin a cluster of its own.
   const withoutNetwork = (word: string) => {
@@ -86,7 +86,7 @@ export function peerAddresses(
     // Cloud auto-join: validation refuses it and shows the whole string.
     if (/\bprovider=/.test(each)) return [each]
     const missed: string[] = []
-    const words = expandedWords(key, each, { host, mistakes, missed }) ?? []
+    const words = expandedWords(key, each, { host, errors, missed }) ?? []
     if (missed.length > 0) warnings.push(`${key}: ${nothingFound(missed, host)}; it is left out`)
     // Keep an empty string, mostly an unset variable, for validation to report.
     return words.length === 0 && missed.length === 0 ? [each] : words.map(withoutNetwork)
@@ -112,35 +112,35 @@ export function severalAddresses(
   given: string,
   {
     host,
-    mistakes,
+    errors,
     warnings,
     sockets = false,
     interfaces = false,
   }: AddressContext & { sockets?: boolean; interfaces?: boolean },
 ): string[] {
   const missed: string[] = []
-  const words = expandedWords(key, given, { host, mistakes, missed })
+  const words = expandedWords(key, given, { host, errors, missed })
   if (words === undefined) return []
   if (missed.length > 0) {
-    if (words.length === 0) mistakes.push(`${key}: ${nothingFound(missed, host)}`)
+    if (words.length === 0) errors.push(`${key}: ${nothingFound(missed, host)}`)
     else warnings.push(`${key}: ${nothingFound(missed, host)}; it is left out`)
   }
   return words.map((word) => {
     const path = unixSocketPath(word)
     if (interfaces && interfaceName.test(word)) return word
-    if (path === undefined) return oneAddress(key, word, host, mistakes)
-    if (!sockets) mistakes.push(`${key} cannot be a unix socket, received "${word}"; addresses.http can`)
+    if (path === undefined) return oneAddress(key, word, host, errors)
+    if (!sockets) errors.push(`${key} cannot be a unix socket, received "${word}"; addresses.http can`)
     else if (!path.startsWith('/'))
-      mistakes.push(`${key}: expected a whole path such as unix:///run/consul.sock, received "${word}"`)
+      errors.push(`${key}: expected a whole path such as unix:///run/consul.sock, received "${word}"`)
     return word
   })
 }
 
 /** The address given, else the bound one, else the private IPv4 address of this host, or its IPv6 address if it has no other kind. */
-export function advertiseAddress(given: string, bind: string, host: HostSystem, mistakes: string[]): string {
+export function advertiseAddress(given: string, bind: string, host: HostSystem, errors: string[]): string {
   if (given !== '') {
-    const address = oneAddress('advertise_addr', given, host, mistakes)
-    rejectUnspecified('advertise_addr', address, mistakes)
+    const address = oneAddress('advertise_addr', given, host, errors)
+    rejectUnspecified('advertise_addr', address, errors)
     return address
   }
   if (!wildcards.includes(bind)) return bind
@@ -148,17 +148,17 @@ export function advertiseAddress(given: string, bind: string, host: HostSystem, 
   // Offline, or a container without a network. A link-local address still reaches a host on the same cable.
   if (reached.length === 0) return host.addresses().find(isLinkLocal4)?.address ?? '127.0.0.1'
   const narrow = reached.filter(({ address }) => !isWide(address))
-  if (narrow.length === 0 && bind === '::') return lastingAddress(reached, mistakes)
+  if (narrow.length === 0 && bind === '::') return lastingAddress(reached, errors)
   // Without private addresses, those of test networks.
   const candidates = [isPrivate, isSpecial].map((kind) => narrow.filter(kind)).find((found) => found.length > 0) ?? []
   if (candidates.length > 1) {
-    mistakes.push(
+    errors.push(
       "Multiple private IPv4 addresses found. Please configure one with 'bind' and/or 'advertise'. " +
         `Found: ${listed(candidates)}`,
     )
   }
   if (candidates.length === 0) {
-    mistakes.push(
+    errors.push(
       "No private IPv4 address found. Please configure one with 'bind' and/or 'advertise'. " +
         `${narrow.length === 0 ? 'This host has IPv6 alone: -bind=:: uses it. ' : ''}Found: ${listed(reached)}`,
     )
@@ -166,20 +166,20 @@ export function advertiseAddress(given: string, bind: string, host: HostSystem, 
   return candidates[0]?.address ?? ''
 }
 
-function lastingAddress(wide: readonly HostAddress[], mistakes: string[]): string {
+function lastingAddress(wide: readonly HostAddress[], errors: string[]): string {
   const lasting = wide.filter(({ isTemporary }) => !isTemporary)
   if (lasting.length !== 1) {
     const [what, found] =
       lasting.length === 0 ? ['No lasting IPv6 address', wide] : ['Multiple IPv6 addresses', lasting]
-    mistakes.push(`${what} found. Please configure one with 'bind' and/or 'advertise'. Found: ${listed(found)}`)
+    errors.push(`${what} found. Please configure one with 'bind' and/or 'advertise'. Found: ${listed(found)}`)
   }
   return lasting[0]?.address ?? ''
 }
 
 /** Others cannot connect to a wildcard address. */
-export function rejectUnspecified(key: string, address: string, mistakes: string[]): void {
+export function rejectUnspecified(key: string, address: string, errors: string[]): void {
   if (wildcards.includes(address)) {
-    mistakes.push(
+    errors.push(
       `Advertise address cannot be 0.0.0.0, :: or [::] (${key} is ${address}); give the one that others reach this host at`,
     )
   }

@@ -7,7 +7,7 @@ const uuid = /^[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}$/i
 
 export function validateAcl(
   reader: OptionReader,
-  { mistakes, warnings }: { mistakes: string[]; warnings: string[] },
+  { errors, warnings }: { errors: string[]; warnings: string[] },
 ): Pick<AgentConfig, 'acl' | 'tokens' | 'primaryDatacenter'> {
   const { text, has, optionalBoolean } = reader
   const first = (...keys: OptionKey[]) => text(keys.find(has) ?? keys[0]!)
@@ -16,7 +16,7 @@ export function validateAcl(
   }
   const enabled = optionalBoolean('acl.enabled') ?? has('acl_datacenter')
   // Without ACLs a wrong word changes nothing, and agents have started with it.
-  const reports = enabled ? mistakes : warnings
+  const reports = enabled ? errors : warnings
   const initialManagement = first('acl.tokens.initial_management', 'acl.tokens.master', 'acl_master_token')
   if (enabled && initialManagement !== '' && !uuid.test(initialManagement)) {
     warnings.push('acl.tokens.initial_management is no UUID: such secrets are easier to guess; "uuidgen" makes one')

@@ -14,19 +14,19 @@ import type { ValidationContext } from './validation-context.ts'
 
 export function validateAddresses(
   { has, text }: OptionReader,
-  { host, mistakes, warnings }: ValidationContext,
+  { host, errors, warnings }: ValidationContext,
   notes: string[],
 ) {
-  const one = (key: OptionKey) => oneAddress(key, text(key), host, mistakes)
+  const one = (key: OptionKey) => oneAddress(key, text(key), host, errors)
   const bind = one('bind_addr')
-  const advertise = advertiseAddress(text('advertise_addr'), bind, host, mistakes)
+  const advertise = advertiseAddress(text('advertise_addr'), bind, host, errors)
   const advertiseWan = has('advertise_addr_wan') ? one('advertise_addr_wan') : advertise
-  rejectUnspecified('advertise_addr_wan', advertiseWan, mistakes)
+  rejectUnspecified('advertise_addr_wan', advertiseWan, errors)
   const offline = !has('advertise_addr') && advertise !== bind && reachableAddresses(host).length === 0
   reportAdvertiseAddress({ bind, advertise, host, warnings, notes })
-  const context = { host, mistakes, warnings }
+  const context = { host, errors, warnings }
   const clients = severalAddresses('client_addr', text('client_addr'), context)
-  if (clients.length === 0) mistakes.push('client_addr cannot be empty')
+  if (clients.length === 0) errors.push('client_addr cannot be empty')
   const web = (key: 'addresses.http' | 'addresses.https') =>
     has(key) ? severalAddresses(key, text(key), { ...context, sockets: true }) : clients
   const listen = {
@@ -40,7 +40,7 @@ export function validateAddresses(
   }
   const mode = text('unix_sockets.mode')
   if (!/^[0-7]{0,4}$/.test(mode)) {
-    mistakes.push(`unix_sockets.mode: expected octal digits such as "0660", received "${mode}"`)
+    errors.push(`unix_sockets.mode: expected octal digits such as "0660", received "${mode}"`)
   }
   const sockets = {
     user: text('unix_sockets.user') || undefined,
@@ -52,7 +52,7 @@ export function validateAddresses(
 
 export function validatePorts(
   { number }: OptionReader,
-  { explicitPorts, asConsul, mistakes }: ValidationContext,
+  { explicitPorts, asConsul, errors }: ValidationContext,
 ): AgentConfig['ports'] {
   const ports = {
     dns: explicitPorts.dns ? number('ports.dns') : number('ports.dns_default') || number('ports.dns'),
@@ -64,11 +64,11 @@ export function validatePorts(
     serfLan: number('ports.serf_lan'),
     serfWan: number('ports.serf_wan'),
   }
-  checkPorts(ports, mistakes)
+  checkPorts(ports, errors)
   return ports
 }
 
-function checkPorts(ports: AgentConfig['ports'], mistakes: string[]): void {
+function checkPorts(ports: AgentConfig['ports'], errors: string[]): void {
   const needed: [string, number][] = [
     ['ports.server', ports.server],
     ['ports.serf_lan', ports.serfLan],
@@ -83,17 +83,17 @@ function checkPorts(ports: AgentConfig['ports'], mistakes: string[]): void {
     ...needed,
   ]
   for (const [key, port] of named) {
-    if (port > 65535) mistakes.push(`${key}: expected a port up to 65535, received ${port}`)
+    if (port > 65535) errors.push(`${key}: expected a port up to 65535, received ${port}`)
   }
   for (const [key, port] of needed) {
-    if (port < 0) mistakes.push(`${key} cannot be turned off, received ${port}`)
+    if (port < 0) errors.push(`${key} cannot be turned off, received ${port}`)
   }
   // No two ports may have the same number, even on different addresses.
   const taken = new Map<number, string>()
   for (const [key, port] of named) {
     if (port <= 0) continue
     const other = taken.get(port)
-    if (other !== undefined) mistakes.push(`${key} and ${other} are both ${port}; give each its own port`)
+    if (other !== undefined) errors.push(`${key} and ${other} are both ${port}; give each its own port`)
     else taken.set(port, key)
   }
 }

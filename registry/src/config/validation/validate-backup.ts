@@ -10,18 +10,17 @@ const intervalMin: Millis = 60_000
 export function validateBackup(
   { text, number, duration }: OptionReader,
   server: boolean,
-  { mistakes, warnings }: Pick<ValidationContext, 'mistakes' | 'warnings'>,
+  { errors, warnings }: Pick<ValidationContext, 'errors' | 'warnings'>,
 ): AgentConfig['backup'] {
   const every = duration('backup.interval')
   const keep = number('backup.keep')
-  if (keep < 1) mistakes.push(`backup.keep cannot be ${keep}. Must be at least 1`)
+  if (keep < 1) errors.push(`backup.keep cannot be ${keep}. Must be at least 1`)
   if (every === 0) return undefined
   if (every < intervalMin)
-    mistakes.push(`backup.interval cannot be ${text('backup.interval')}. Must be at least 1m, or 0`)
+    errors.push(`backup.interval cannot be ${text('backup.interval')}. Must be at least 1m, or 0`)
   const dataDir = text('data_dir')
   const folder = text('backup.folder') || (dataDir === '' ? '' : `${dataDir.replace(/\/+$/, '')}/backups`)
-  if (folder === '')
-    mistakes.push('backup.interval: there is no data directory to keep snapshots in; give backup.folder')
+  if (folder === '') errors.push('backup.interval: there is no data directory to keep snapshots in; give backup.folder')
   if (!server) {
     warnings.push('backup.interval has no effect here: only servers have all that belongs into a snapshot')
     return undefined

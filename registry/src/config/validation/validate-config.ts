@@ -26,8 +26,8 @@ import { validateWeb } from './validate-web.ts'
 import type { ValidationContext } from './validation-context.ts'
 
 export function validateConfig(values: OptionValues, context: ValidationContext): AgentConfig {
-  const { definitions, watches, scripts, mistakes, warnings, dev } = context
-  const reader = optionReader(values, mistakes)
+  const { definitions, watches, scripts, errors, warnings, dev } = context
+  const reader = optionReader(values, errors)
   const { has, text, isTrue, optionalBoolean, number, duration } = reader
   const role = validateServer(reader, context)
   const { server } = role
@@ -41,10 +41,10 @@ export function validateConfig(values: OptionValues, context: ValidationContext)
   }
   const multiplier = number('performance.raft_multiplier')
   if (multiplier < 1 || multiplier > 10) {
-    mistakes.push(`performance.raft_multiplier cannot be ${multiplier}. Must be between 1 and 10`)
+    errors.push(`performance.raft_multiplier cannot be ${multiplier}. Must be between 1 and 10`)
   }
   if (number('check_output_max_size') < 1) {
-    mistakes.push('check_output_max_size must be positive, to discard check output use the discard_check_output flag')
+    errors.push('check_output_max_size must be positive, to discard check output use the discard_check_output flag')
   }
   const tls = validateTls(reader, context)
   if ((tls.rpc.verifyOutgoing || tls.rpc.verifyIncoming) && !has('encrypt')) {
@@ -58,11 +58,11 @@ export function validateConfig(values: OptionValues, context: ValidationContext)
     explicitPorts: context.explicitPorts,
     ...validateJoining(reader, context, server),
     ...validateTableSettings(reader),
-    encrypt: validateEncryption(reader, mistakes),
+    encrypt: validateEncryption(reader, errors),
     ...validateAcl(reader, context),
     tls,
     web: validateWeb(reader, warnings),
-    ...validateLogging(reader, mistakes),
+    ...validateLogging(reader, errors),
     pidFile: text('pid_file') || undefined,
     leaveOnTerminate: optionalBoolean('leave_on_terminate') ?? !server,
     skipLeaveOnInterrupt: optionalBoolean('skip_leave_on_interrupt') ?? server,
@@ -72,10 +72,10 @@ export function validateConfig(values: OptionValues, context: ValidationContext)
     http: validateHttp(reader, context),
     raftMultiplier: multiplier,
     gossip: validateGossip(reader, dev, warnings),
-    advertiseReconnectTimeout: validateAdvertisedTimeout(reader, server, mistakes),
+    advertiseReconnectTimeout: validateAdvertisedTimeout(reader, server, errors),
     autopilot: validateAutopilot(reader),
-    dns: validateDns(reader, mistakes),
-    telemetry: validateTelemetry(reader, mistakes),
+    dns: validateDns(reader, errors),
+    telemetry: validateTelemetry(reader, errors),
     notify: validateNotify(reader, context),
     backup: validateBackup(reader, server, context),
     definitions,
@@ -86,6 +86,6 @@ export function validateConfig(values: OptionValues, context: ValidationContext)
     warnings,
     notes,
   }
-  if (mistakes.length === 0) checkDnsStart(config, context)
+  if (errors.length === 0) checkDnsStart(config, context)
   return config
 }

@@ -8,19 +8,19 @@ import type { ValidationContext } from './validation-context.ts'
 
 export function validateDns(
   { text, isTrue, number, list, map, duration, parsedDuration, requireNonNegative }: OptionReader,
-  mistakes: string[],
+  errors: string[],
 ): AgentConfig['dns'] {
   requireNonNegative('dns_config.udp_answer_limit', 'dns_config.a_record_limit')
   for (const key of ['refresh', 'retry', 'expire', 'min_ttl'] as const) {
     const seconds = number(`dns_config.soa.${key}`)
     // RFC 2181 §8: a TTL above 2^31 - 1 is invalid.
     if (seconds < 0 || seconds >= 2 ** 31) {
-      mistakes.push(`dns_config.soa.${key}: expected seconds from 0 to 2147483647, received ${seconds}`)
+      errors.push(`dns_config.soa.${key}: expected seconds from 0 to 2147483647, received ${seconds}`)
     }
   }
   const strategy = text('dns_config.recursor_strategy')
   if (!isRecursorStrategy(strategy)) {
-    mistakes.push(`dns_config.recursor_strategy: expected "sequential" or "random", received "${strategy}"`)
+    errors.push(`dns_config.recursor_strategy: expected "sequential" or "random", received "${strategy}"`)
   }
   return {
     onlyPassing: isTrue('dns_config.only_passing'),
@@ -52,11 +52,11 @@ export function validateDns(
 }
 
 /** Parses domains and recursors as DNS does at its start. An agent without DNS starts whatever they are. */
-export function checkDnsStart(config: AgentConfig, { mistakes, warnings }: ValidationContext): void {
+export function checkDnsStart(config: AgentConfig, { errors, warnings }: ValidationContext): void {
   try {
     dnsSettings(agentDnsOptions(config))
   } catch (error) {
-    const found = config.ports.dns < 0 ? warnings : mistakes
+    const found = config.ports.dns < 0 ? warnings : errors
     found.push((error as Error).message)
   }
 }

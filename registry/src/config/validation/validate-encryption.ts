@@ -6,9 +6,9 @@ import { typedText } from '../../formats/typed-values.ts'
 import type { AgentConfig } from '../agent-config.ts'
 import type { OptionReader } from '../option-reader.ts'
 
-export function validateEncryption({ text, isTrue }: OptionReader, mistakes: string[]): AgentConfig['encrypt'] {
+export function validateEncryption({ text, isTrue }: OptionReader, errors: string[]): AgentConfig['encrypt'] {
   return {
-    key: encryptKey(text('encrypt'), mistakes),
+    key: encryptKey(text('encrypt'), errors),
     verifyIncoming: isTrue('encrypt_verify_incoming'),
     verifyOutgoing: isTrue('encrypt_verify_outgoing'),
     keepFile: !isTrue('disable_keyring_file'),
@@ -16,7 +16,7 @@ export function validateEncryption({ text, isTrue }: OptionReader, mistakes: str
 }
 
 /** Ignores blanks, a byte-order mark and quotes around the key, which files and shells leave there. */
-function encryptKey(given: string, mistakes: string[]): string | undefined {
+function encryptKey(given: string, errors: string[]): string | undefined {
   const key = typedText(given)
   if (key === '') return undefined
   try {
@@ -31,7 +31,7 @@ function encryptKey(given: string, mistakes: string[]): string | undefined {
       : /^([A-Za-z\d+/]{22}|[A-Za-z\d+/]{43})$/.test(key)
         ? 'the "=" at its end is missing'
         : '"registry keygen" makes one'
-    mistakes.push(`encrypt has invalid key: ${message}${where}; ${remedy}`)
+    errors.push(`encrypt has invalid key: ${message}${where}; ${remedy}`)
     return undefined
   }
 }

@@ -14,13 +14,9 @@ const reconnectTimeoutMin: Millis = 8 * 3_600_000
 /** Agents tick every 100 ms, so shorter intervals are impossible. */
 const intervalMin: Millis = 100
 
-export function validateAdvertisedTimeout(
-  reader: OptionReader,
-  server: boolean,
-  mistakes: string[],
-): Millis | undefined {
+export function validateAdvertisedTimeout(reader: OptionReader, server: boolean, errors: string[]): Millis | undefined {
   const timeout = reader.optionalDuration('advertise_reconnect_timeout', 0) || undefined
-  if (server && timeout !== undefined) mistakes.push('advertise_reconnect_timeout can only be used on a client')
+  if (server && timeout !== undefined) errors.push('advertise_reconnect_timeout can only be used on a client')
   return timeout
 }
 

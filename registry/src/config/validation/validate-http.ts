@@ -8,11 +8,11 @@ import type { ValidationContext } from './validation-context.ts'
 
 export function validateHttp(
   { isTrue, number, text, list, map }: OptionReader,
-  { scripts, mistakes, warnings }: ValidationContext,
+  { scripts, errors, warnings }: ValidationContext,
 ): AgentConfig['http'] {
   const writers = list('http_config.allow_write_http_from')
-  writeAccessFilter(writers, mistakes)
-  checkHeaders(map('http_config.response_headers'), mistakes)
+  writeAccessFilter(writers, errors)
+  checkHeaders(map('http_config.response_headers'), errors)
   if (scripts.remote && writers.length === 0) {
     warnings.push(
       'enable_script_checks: whoever reaches the HTTP API runs programs on this host; enable_local_script_checks allows it to files only, http_config.allow_write_http_from says who may write',
@@ -20,7 +20,7 @@ export function validateHttp(
   }
   const bodyLimit = (key: 'limits.kv_max_value_size' | 'limits.txn_max_req_len') => {
     const bytes = number(key)
-    if (bytes < 0) mistakes.push(`${key}: expected bytes from 0 to ${bodyLimitMax}, received ${bytes}`)
+    if (bytes < 0) errors.push(`${key}: expected bytes from 0 to ${bodyLimitMax}, received ${bytes}`)
     if (bytes > bodyLimitMax) {
       warnings.push(`${key} is ${bodyLimitMax} instead of ${bytes}: an entry of the log holds no more`)
     }
@@ -28,7 +28,7 @@ export function validateHttp(
   }
   const mode = text('limits.request_limits.mode').toLowerCase()
   if (!isMode(mode)) {
-    mistakes.push(`limits.request_limits.mode: expected disabled, permissive or enforcing, received "${mode}"`)
+    errors.push(`limits.request_limits.mode: expected disabled, permissive or enforcing, received "${mode}"`)
   }
   const rate = (key: 'read_rate' | 'write_rate') => {
     const given = number(`limits.request_limits.${key}`)
@@ -55,12 +55,12 @@ const isMode = (mode: string): mode is RequestRates['mode'] =>
   mode === 'disabled' || mode === 'permissive' || mode === 'enforcing'
 
 /** An invalid header would make every response fail. */
-function checkHeaders(headers: Record<string, string>, mistakes: string[]): void {
+function checkHeaders(headers: Record<string, string>, errors: string[]): void {
   for (const [name, value] of Object.entries(headers)) {
     const sound = /^[!#$%&'*+.^_`|~0-9A-Za-z-]+$/.test(name) && /^[\t\x20-\x7e\x80-\xff]*$/.test(value)
-    if (!sound) mistakes.push(`http_config.response_headers: "${name}: ${value}" is no header`)
+    if (!sound) errors.push(`http_config.response_headers: "${name}: ${value}" is no header`)
     else if (/^(connection|content-(length|encoding)|transfer-encoding|trailer)$/i.test(name)) {
-      mistakes.push(`http_config.response_headers: ${name} follows from the answer and cannot be set`)
+      errors.push(`http_config.response_headers: ${name} follows from the answer and cannot be set`)
     }
   }
 }

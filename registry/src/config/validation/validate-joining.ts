@@ -8,14 +8,14 @@ import type { OptionReader } from '../option-reader.ts'
 import type { ValidationContext } from './validation-context.ts'
 
 export function validateJoining({ list }: OptionReader, checking: ValidationContext, server: boolean) {
-  const { mistakes } = checking
+  const { errors } = checking
   const hosts = (key: 'start_join' | 'start_join_wan' | 'retry_join' | 'retry_join_wan' | 'recursors') => {
     const addresses = peerAddresses(key, list(key), checking)
     for (const address of addresses) checkAddress(key, address, checking)
     return addresses
   }
   for (const key of ['start_join_wan', 'retry_join_wan'] as const) {
-    if (!server && list(key).length > 0) mistakes.push(`'${key}' requires 'server = true'`)
+    if (!server && list(key).length > 0) errors.push(`'${key}' requires 'server = true'`)
   }
   return {
     join: hosts('start_join'),
@@ -26,11 +26,11 @@ export function validateJoining({ list }: OptionReader, checking: ValidationCont
   }
 }
 
-function checkAddress(key: string, address: string, { mistakes, warnings }: ValidationContext): void {
+function checkAddress(key: string, address: string, { errors, warnings }: ValidationContext): void {
   if (/\bprovider=/.test(address)) {
     const instead = 'there is no cloud auto-join; give addresses, or a name that has them all'
     const received = JSON.stringify(address)
-    mistakes.push(`${key}: ${instead}; received ${received}. In Kubernetes a headless service has such a name`)
+    errors.push(`${key}: ${instead}; received ${received}. In Kubernetes a headless service has such a name`)
     return
   }
   try {
@@ -38,6 +38,6 @@ function checkAddress(key: string, address: string, { mistakes, warnings }: Vali
     // Only a warning: the agent may find its cluster by other addresses, or know it from before.
     if (!isHost(host) && key !== 'recursors') warnings.push(`${key} ${hostMistake(host)}; no agent is found there`)
   } catch (error) {
-    mistakes.push(`${key}: ${(error as BadRequest).message}`)
+    errors.push(`${key}: ${(error as BadRequest).message}`)
   }
 }

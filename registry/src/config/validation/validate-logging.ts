@@ -2,14 +2,14 @@
 import type { AgentConfig } from '../agent-config.ts'
 import type { OptionReader } from '../option-reader.ts'
 
-export function validateLogging({ has, text, isTrue, number, duration }: OptionReader, mistakes: string[]) {
+export function validateLogging({ has, text, isTrue, number, duration }: OptionReader, errors: string[]) {
   const level = levels.get(text('log_level').toUpperCase())
   if (level === undefined) {
-    mistakes.push(`Invalid log level: ${text('log_level')}. Valid log levels are: [TRACE DEBUG INFO WARN ERR ERROR]`)
+    errors.push(`Invalid log level: ${text('log_level')}. Valid log levels are: [TRACE DEBUG INFO WARN ERR ERROR]`)
   }
   const facility = text('syslog_facility').toUpperCase()
   if (!facilities.has(facility)) {
-    mistakes.push(`syslog_facility: expected one of ${[...facilities.keys()].join(' ')}, received "${facility}"`)
+    errors.push(`syslog_facility: expected one of ${[...facilities.keys()].join(' ')}, received "${facility}"`)
   }
   const file = {
     path: text('log_file'),

@@ -6,13 +6,13 @@ import type { ValidationContext } from './validation-context.ts'
 
 export function validateNotify(
   { text, has, isTrue, duration }: OptionReader,
-  { mistakes, warnings }: Pick<ValidationContext, 'mistakes' | 'warnings'>,
+  { errors, warnings }: Pick<ValidationContext, 'errors' | 'warnings'>,
 ): AgentConfig['notify'] {
   const pause = duration('notify.pause')
   const format = text('notify.format').toLowerCase()
   const isKnown = (word: string): word is WebhookFormat => (webhookFormats as readonly string[]).includes(word)
   if (!isKnown(format)) {
-    mistakes.push(
+    errors.push(
       `notify.format: expected ${webhookFormats.join(', ')}, received ${JSON.stringify(text('notify.format'))}`,
     )
     return undefined
@@ -26,9 +26,9 @@ export function validateNotify(
   }
   // The agent shows paths, so a secret URL or header must not be given in place of one.
   if (/^\w+:\/\//.test(text('notify.url_file')))
-    mistakes.push('notify.url_file: expected the path of a file with the URL in it, received the URL itself')
+    errors.push('notify.url_file: expected the path of a file with the URL in it, received the URL itself')
   if (/^[\w-]+:\s/.test(text('notify.headers_file')))
-    mistakes.push('notify.headers_file: expected the path of a file with the headers in it, received a header itself')
+    errors.push('notify.headers_file: expected the path of a file with the headers in it, received a header itself')
   return {
     urlFile: text('notify.url_file'),
     headersFile: text('notify.headers_file') || undefined,

@@ -2,18 +2,18 @@
 import type { OptionReader } from '../option-reader.ts'
 import type { ValidationContext } from './validation-context.ts'
 
-export function validateServer({ isTrue, number }: OptionReader, { dev, mistakes, warnings }: ValidationContext) {
+export function validateServer({ isTrue, number }: OptionReader, { dev, errors, warnings }: ValidationContext) {
   const server = isTrue('server')
   const bootstrap = isTrue('bootstrap')
   const bootstrapExpect = number('bootstrap_expect')
-  if (bootstrap && !server) mistakes.push("'bootstrap = true' requires 'server = true'")
+  if (bootstrap && !server) errors.push("'bootstrap = true' requires 'server = true'")
   if (bootstrapExpect < 0) {
-    mistakes.push(`bootstrap_expect cannot be ${bootstrapExpect}. Must be greater than or equal to zero`)
+    errors.push(`bootstrap_expect cannot be ${bootstrapExpect}. Must be greater than or equal to zero`)
   }
-  if (bootstrapExpect > 0 && !server) mistakes.push("'bootstrap_expect > 0' requires 'server = true'")
-  if (bootstrapExpect > 0 && dev) mistakes.push("'bootstrap_expect > 0' not allowed in dev mode")
+  if (bootstrapExpect > 0 && !server) errors.push("'bootstrap_expect > 0' requires 'server = true'")
+  if (bootstrapExpect > 0 && dev) errors.push("'bootstrap_expect > 0' not allowed in dev mode")
   else if (bootstrapExpect > 0 && bootstrap) {
-    mistakes.push("'bootstrap_expect > 0' and 'bootstrap = true' are mutually exclusive")
+    errors.push("'bootstrap_expect > 0' and 'bootstrap = true' are mutually exclusive")
   }
   if (bootstrapExpect === 2) {
     warnings.push('bootstrap_expect = 2: A cluster with 2 servers will provide no failure tolerance')

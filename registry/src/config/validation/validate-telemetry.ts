@@ -9,32 +9,32 @@ import type { OptionReader } from '../option-reader.ts'
 
 export function validateTelemetry(
   { text, isTrue, list, duration }: OptionReader,
-  mistakes: string[],
+  errors: string[],
 ): AgentConfig['telemetry'] {
   return {
     prometheusRetention: duration('telemetry.prometheus_retention_time'),
     prefix: text('telemetry.metrics_prefix'),
     disableHostname: isTrue('telemetry.disable_hostname'),
-    statsd: sinkAddress('telemetry.statsd_address', text('telemetry.statsd_address'), mistakes),
-    statsite: sinkAddress('telemetry.statsite_address', text('telemetry.statsite_address'), mistakes),
+    statsd: sinkAddress('telemetry.statsd_address', text('telemetry.statsd_address'), errors),
+    statsite: sinkAddress('telemetry.statsite_address', text('telemetry.statsite_address'), errors),
     filterDefault: isTrue('telemetry.filter_default'),
-    prefixFilter: metricRules(list('telemetry.prefix_filter'), mistakes),
+    prefixFilter: metricRules(list('telemetry.prefix_filter'), errors),
   }
 }
 
-function sinkAddress(key: string, address: string, mistakes: string[]): Address | undefined {
+function sinkAddress(key: string, address: string, errors: string[]): Address | undefined {
   if (address === '') return undefined
   try {
     return parseAddress(typedText(address), 8125)
   } catch (error) {
-    mistakes.push(`${key}: ${(error as BadRequest).message}`)
+    errors.push(`${key}: ${(error as BadRequest).message}`)
     return undefined
   }
 }
 
-function metricRules(rules: string[], mistakes: string[]): string[] {
+function metricRules(rules: string[], errors: string[]): string[] {
   for (const rule of rules.filter((each) => !/^[+-]./.test(each))) {
-    mistakes.push(
+    errors.push(
       `telemetry.prefix_filter: expected + or - and the beginning of a name, received ${JSON.stringify(rule)}`,
     )
   }

@@ -13,7 +13,7 @@ type TextName = 'ca_file' | 'ca_path' | 'cert_file' | 'key_file' | 'tls_min_vers
 
 export function validateTls(
   reader: OptionReader,
-  { mistakes, warnings }: Pick<ValidationContext, 'mistakes' | 'warnings'>,
+  { errors, warnings }: Pick<ValidationContext, 'errors' | 'warnings'>,
 ): TlsConfig {
   const { text, isTrue, duration, optionalBoolean, number } = reader
   /** Both interfaces mostly have the same settings, thus the same mistakes. */
@@ -49,7 +49,7 @@ export function validateTls(
     },
     checks: isTrue('enable_agent_tls_for_checks') ? { serverName: text('server_name') } : undefined,
   }
-  mistakes.push(...new Set([...found, ...mistakesOf(config)]))
+  errors.push(...new Set([...found, ...errorsOf(config)]))
   const servesHttps = number('ports.https') > 0 || text('addresses.https').includes('unix://')
   if (servesHttps && config.https.certFile === '') {
     // Only a warning: agents of 0.1.0 start with such files, and the certificate may come later.
@@ -61,7 +61,7 @@ export function validateTls(
 }
 
 /** The messages begin with Consul's words. */
-function* mistakesOf({ https, rpc }: TlsConfig): Iterable<string> {
+function* errorsOf({ https, rpc }: TlsConfig): Iterable<string> {
   for (const { caFile, caPath, certFile, keyFile, verifyIncoming } of [https, rpc]) {
     if ((certFile === '') !== (keyFile === '')) {
       const [given, missing] = certFile === '' ? ['key_file', 'cert_file'] : ['cert_file', 'key_file']
@@ -93,10 +93,10 @@ const versions = new Map<string, TlsVersion>([
   ['tlsv1_3', 'TLSv1.3'],
 ])
 
-function tlsVersion(given: string, mistakes: string[]): TlsVersion {
+function tlsVersion(given: string, errors: string[]): TlsVersion {
   const version = versions.get(given.toLowerCase())
   if (version === undefined) {
-    mistakes.push(
+    errors.push(
       `TLSMinVersion: value ${given} not supported, please specify one of [tls10, tls11, tls12, tls13], or TLSv1_2 in its newer spelling`,
     )
   }
@@ -115,12 +115,12 @@ const suites = new Map(
   ]),
 )
 
-function cipherSuites(given: string, mistakes: string[]): string {
+function cipherSuites(given: string, errors: string[]): string {
   const names = given.split(',').flatMap((name) => name.trim() || [])
   const unknown = names.filter((name) => !suites.has(name))
   if (unknown.length > 0) {
     const list = unknown.map((name) => `unsupported cipher ${JSON.stringify(name)}`).join(', ')
-    mistakes.push(`tls_cipher_suites: invalid tls cipher suites: ${list}; expected of ${[...suites.keys()].join(', ')}`)
+    errors.push(`tls_cipher_suites: invalid tls cipher suites: ${list}; expected of ${[...suites.keys()].join(', ')}`)
   }
   return names.flatMap((name) => suites.get(name) ?? []).join(':')
 }

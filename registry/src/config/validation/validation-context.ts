@@ -9,7 +9,7 @@ export interface ValidationContext {
   watches: WatchDefinition[]
   scripts: ScriptRules
   host: HostSystem
-  mistakes: string[]
+  errors: string[]
   warnings: string[]
   dev: boolean
   explicitPorts: AgentConfig['explicitPorts']

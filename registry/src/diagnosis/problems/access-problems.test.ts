@@ -9,7 +9,7 @@ import { securityStages } from '../../store/cluster-security.ts'
 describe('a cluster that has become protected', () => {
   it('says on its pages that it is still open, until it requires tokens', async () => {
     const reader = new PageReader()
-    const acl = reader.surface.acl as AccessControl
+    const acl = reader.api.acl as AccessControl
     const stage = securityStages.tokens
     reader.node.apply({ type: 'security.begin', security: { stage, target: stage, authority: { certificate: '' } } })
     acl.useStage(stage)

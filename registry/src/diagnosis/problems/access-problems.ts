@@ -4,17 +4,17 @@
  */
 import { anonymousAccessor } from '../../acl/model.ts'
 import { tokenRules } from '../../acl/token-authorizer.ts'
-import type { AgentSurface } from '../../agent/agent-api.ts'
+import type { AgentApi } from '../../agent/agent-api.ts'
 import { listed } from '../../lib/counts.ts'
 import { securityStages } from '../../store/cluster-security.ts'
-import type { ClusterState, ClusterSurface } from '../cluster-state.ts'
+import type { ClusterApi, ClusterState } from '../cluster-state.ts'
 import { policyAddress, tokenAddress } from '../links.ts'
-import { subjectWords } from '../permission-text.ts'
+import { subjectText } from '../permission-text.ts'
 import { code, phrase } from '../phrase.ts'
 import type { Problem } from './problem.ts'
 
 /** Agents whose own configuration denies stay as strict as they are. */
-export const isStillOpen = ({ view, acl }: Pick<ClusterSurface, 'view' | 'acl'>): boolean =>
+export const isStillOpen = ({ view, acl }: Pick<ClusterApi, 'view' | 'acl'>): boolean =>
   view.security.security?.stage === securityStages.tokens && acl.defaultPolicy === 'allow'
 
 export const openCluster = (state: ClusterState): Problem[] => (state.isStillOpen ? [stillOpen] : [])
@@ -28,7 +28,7 @@ const stillOpen: Problem = {
   next: { address: 'access', label: 'See who may do what', command: 'registry secure -require-tokens' },
 }
 
-export function accessProblems({ acl, view, identity }: Pick<AgentSurface, 'acl' | 'view' | 'identity'>): Problem[] {
+export function accessProblems({ acl, view, identity }: Pick<AgentApi, 'acl' | 'view' | 'identity'>): Problem[] {
   if (acl.defaultPolicy === 'allow') return [isStillOpen({ view, acl }) ? stillOpen : allowedByDefault]
   const anonymous = view.acl.token(anonymousAccessor)
   const rules = anonymous === undefined ? [] : tokenRules(anonymous, view.acl, identity.datacenter)
@@ -42,7 +42,7 @@ export function accessProblems({ acl, view, identity }: Pick<AgentSurface, 'acl'
       topic: 'access',
       tone: 'warn',
       title: 'Everybody may change something without a token',
-      detail: `It is about ${listed([...new Set(open.map(subjectWords))])}, because of ${first.source}.`,
+      detail: `It is about ${listed([...new Set(open.map(subjectText))])}, because of ${first.source}.`,
       next: policy
         ? { address: policyAddress(policy), label: 'See the policy' }
         : { address: tokenAddress(anonymousAccessor), label: 'See the anonymous token' },

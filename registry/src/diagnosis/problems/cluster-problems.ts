@@ -21,7 +21,7 @@ export function leaderProblems(state: ClusterState): Problem[] {
       ? 'This agent has not found a cluster yet.'
       : answering < majority(voters)
         ? `${present}, and ${majority(voters)} are needed.`
-        : own?.syncFault === undefined
+        : own?.syncProblem === undefined
           ? `${present}. They should elect one within seconds.`
           : `${present}, and yet this agent has known no leader for half a minute: see that the server port (8300) is open.`
   const general: Problem = {
@@ -55,11 +55,11 @@ function ownCause(own: HostState, state: ClusterState, detail: string): Partial<
       next: step('iptables -S; sysctl net.ipv4.ip_forward', host),
     }
   }
-  if (own.syncFault?.kind === 'certificate') {
+  if (own.syncProblem?.kind === 'certificate') {
     return {
       host,
       title: `${host} reaches no server`,
-      detail: `${own.syncFault.words} Make a token on a server, stop this agent, and give the token to "registry secure join" here.`,
+      detail: `${own.syncProblem.words} Make a token on a server, stop this agent, and give the token to "registry secure join" here.`,
       next: { ...seeServers, ...syncRemedies.certificate(host), ...(other !== undefined && { on: other }) },
     }
   }

@@ -3,12 +3,12 @@ import { containerNotices, markOf } from '../../api/container-meta.ts'
 import type { Notice } from '../../api/notices.ts'
 import { count, shortened } from '../../lib/counts.ts'
 import { shellWord } from '../../lib/shell-word.ts'
-import { folded } from '../../store/table.ts'
+import { caseFolded } from '../../store/table.ts'
 import type { ClusterState, HostState } from '../cluster-state.ts'
 import { address, hostAddress, serviceAddress } from '../links.ts'
 import { outputEnd } from '../output-line.ts'
 import { code, phrase, time } from '../phrase.ts'
-import { foldedAbove, type Problem } from './problem.ts'
+import { collapseAbove, type Problem } from './problem.ts'
 
 interface HostNotice extends Notice {
   host: HostState
@@ -18,19 +18,19 @@ export function containerProblems({ hosts, services }: ClusterState): Problem[] 
   const all = hosts.flatMap((host) => host.notices.map((notice) => ({ ...notice, host })))
   if (all.length === 0) return []
   const ofKind = (kind: keyof typeof containerNotices) => all.filter((notice) => notice.kind === containerNotices[kind])
-  const present = new Set([...services.keys()].map(folded))
+  const present = new Set([...services.keys()].map(caseFolded))
   const loops = ofKind('crashLoop')
-  const crashes = ofKind('crash').filter(({ service }) => !present.has(folded(service)))
+  const crashes = ofKind('crash').filter(({ service }) => !present.has(caseFolded(service)))
   // The last container of each service counts.
   const last = new Map(
-    crashes.sort((one, other) => one.since - other.since).map((each) => [folded(each.service), each]),
+    crashes.sort((one, other) => one.since - other.since).map((each) => [caseFolded(each.service), each]),
   )
-  for (const { service } of loops) last.delete(folded(service))
+  for (const { service } of loops) last.delete(caseFolded(service))
   return [
     ...ofKind('token').map(refusedToken),
-    ...foldedAbove([...last.values()], crash, many('crashed', 'service', 'have no instance any more')),
-    ...foldedAbove(loops, (each) => crashLoop(each, hosts), many('crashing', 'container', 'keep crashing')),
-    ...foldedAbove(ofKind('refusal'), refusal, many('unregistered', 'container', 'are refused by their agents')),
+    ...collapseAbove([...last.values()], crash, many('crashed', 'service', 'have no instance any more')),
+    ...collapseAbove(loops, (each) => crashLoop(each, hosts), many('crashing', 'container', 'keep crashing')),
+    ...collapseAbove(ofKind('refusal'), refusal, many('unregistered', 'container', 'are refused by their agents')),
   ]
 }
 
@@ -63,7 +63,7 @@ function crashLoop(notice: HostNotice, hosts: ClusterState['hosts']): Problem {
   const { service, subject, host, facts } = notice
   const others = hosts
     .flatMap(({ isSilent, instances }) => (isSilent ? [] : instances))
-    .filter((each) => !each.isLeftOut && folded(each.service.name) === folded(service))
+    .filter((each) => !each.isLeftOut && caseFolded(each.service.name) === caseFolded(service))
     .filter((each) => markOf(each.service, 'container') !== facts.id)
   return {
     ...about(notice, logsOf(notice)),
@@ -99,14 +99,14 @@ function refusedToken({ host: { node }, reason, since }: HostNotice): Problem {
 }
 
 const many =
-  (id: string, noun: string, words: string) =>
+  (id: string, noun: string, text: string) =>
   (notices: readonly HostNotice[]): Problem => {
     const [first] = notices as [HostNotice]
     return {
       id,
       topic: 'services',
       tone: 'bad',
-      title: `${count(notices.length, noun)} ${words}`,
+      title: `${count(notices.length, noun)} ${text}`,
       detail: `${shortened(notices.map(({ service, host }) => `${service} on ${host.node.name}`))}${outputEnd(first.reason)}`,
       next: { address: address('events'), label: 'See the events', command: 'docker ps -a', on: first.host.node.name },
     }

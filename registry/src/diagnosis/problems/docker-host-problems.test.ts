@@ -9,7 +9,7 @@ const notice = (given: Partial<Notice>): Notice => ({
 })
 
 describe('faults of a Docker host', () => {
-  const faults: Partial<Notice>[] = [
+  const problems: Partial<Notice>[] = [
     { kind: 'forwarding-off' },
     { kind: 'docker-rules-gone' },
     { kind: 'dns-blocked', subject: '172.17.0.1' },
@@ -21,13 +21,13 @@ describe('faults of a Docker host', () => {
   it('are problems for as long as their notices last', async () => {
     const reader = new PageReader()
     reader.register({ name: 'golden', services: [{ name: 'web' }] })
-    for (const given of faults) {
-      reader.surface.notices.tell('test', [notice(given)])
+    for (const given of problems) {
+      reader.api.notices.report('test', [notice(given)])
       const { problemIds, lead } = await reader.open('')
       assert.equal(problemIds.length, 1)
       matchSnapshot(lead)
     }
-    reader.surface.notices.tell('test', [])
+    reader.api.notices.report('test', [])
     assert.deepEqual((await reader.open('')).problemIds, [])
   })
 
@@ -35,7 +35,7 @@ describe('faults of a Docker host', () => {
     const reader = new PageReader()
     reader.setServers({ golden: 'alive', host2: 'failed', host3: 'failed' })
     reader.register({ name: 'host2', serfHealth: 'critical' })
-    reader.surface.notices.tell('test', [notice({ kind: 'forwarding-off' })])
+    reader.api.notices.report('test', [notice({ kind: 'forwarding-off' })])
     assert.deepEqual((await reader.open('')).problemIds, ['forwarding-off/hosts/golden', 'silent/hosts/host2'])
   })
 
@@ -43,7 +43,7 @@ describe('faults of a Docker host', () => {
     const reader = new PageReader()
     const checks = [{ id: 'service:web:heartbeat', status: 'critical' }]
     reader.register({ name: 'golden', services: [{ name: 'web', checks }] })
-    reader.surface.notices.tell('test', [notice({ kind: 'engine-unusable' })])
+    reader.api.notices.report('test', [notice({ kind: 'engine-unusable' })])
     assert.deepEqual((await reader.open('')).problemIds, ['registrator/hosts/golden'])
   })
 })

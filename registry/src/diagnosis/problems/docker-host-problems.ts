@@ -5,12 +5,12 @@
 import type { Notice } from '../../api/notices.ts'
 import { count, shortened } from '../../lib/counts.ts'
 import type { ClusterState, HostState } from '../cluster-state.ts'
-import { registratorFault } from '../health.ts'
+import { failedRegistratorCheck } from '../health.ts'
 import { address, hostAddress } from '../links.ts'
 import { code, type Phrase, phrase, time } from '../phrase.ts'
-import { foldedAbove, type Problem } from './problem.ts'
+import { collapseAbove, type Problem } from './problem.ts'
 
-interface FaultWords extends Pick<Problem, 'topic' | 'tone'> {
+interface ProblemText extends Pick<Problem, 'topic' | 'tone'> {
   /** @param where the name of a host, or a number of hosts */
   title(where: string): string
   detail(notice: Notice): Phrase
@@ -21,7 +21,7 @@ const cutOff =
   'Its agent and its containers reach no other host. If the others seem to be away from there, they are not: recover nothing.'
 
 /** The words for each kind of notice. */
-const faults: Readonly<Record<string, FaultWords>> = {
+const problems: Readonly<Record<string, ProblemText>> = {
   'forwarding-off': {
     topic: 'docker',
     tone: 'bad',
@@ -73,10 +73,10 @@ const faults: Readonly<Record<string, FaultWords>> = {
 }
 
 export function dockerHostProblems({ hosts }: ClusterState): Problem[] {
-  return Object.entries(faults).flatMap(([kind, { topic, tone, title, detail, command }]) => {
+  return Object.entries(problems).flatMap(([kind, { topic, tone, title, detail, command }]) => {
     const found = hosts.flatMap((host) => {
       const notice = host.notices.find((each) => each.kind === kind)
-      return notice === undefined || isToldElsewhere(kind, host) ? [] : [{ name: host.node.name, notice }]
+      return notice === undefined || isReportedElsewhere(kind, host) ? [] : [{ name: host.node.name, notice }]
     })
     const each = ({ name, notice }: (typeof found)[number]): Problem => ({
       id: `${kind}/${hostAddress(name)}`,
@@ -88,7 +88,7 @@ export function dockerHostProblems({ hosts }: ClusterState): Problem[] {
       detail: detail(notice),
       next: { address: hostAddress(name), label: 'See the host', command, on: name },
     })
-    return foldedAbove(found, each, () => {
+    return collapseAbove(found, each, () => {
       const first = each(found[0] as (typeof found)[number])
       return {
         id: kind,
@@ -103,5 +103,5 @@ export function dockerHostProblems({ hosts }: ClusterState): Problem[] {
 }
 
 /** A registrator whose instances have left DNS is a problem of `instance-problems.ts`. */
-const isToldElsewhere = (kind: string, { instances }: HostState) =>
-  kind === 'engine-unusable' && registratorFault(instances) !== undefined
+const isReportedElsewhere = (kind: string, { instances }: HostState) =>
+  kind === 'engine-unusable' && failedRegistratorCheck(instances) !== undefined

@@ -1,15 +1,15 @@
 /** Hosts that are silent, cannot write, are in maintenance or fail a check of their own, each with what that does to its instances. */
 
-import { cutOffCheckId, type SyncFault } from '../../agent/members/sync-problems.ts'
+import { cutOffCheckId, type SyncProblem } from '../../agent/members/sync-problems.ts'
 import { count, shortened } from '../../lib/counts.ts'
 import { shellWord } from '../../lib/shell-word.ts'
 import type { Check, NodeName } from '../../model.ts'
 import type { ChangeTimes, ClusterState, HostState } from '../cluster-state.ts'
-import { maintenanceReason, quotedCheck, registratorFault } from '../health.ts'
+import { failedRegistratorCheck, maintenanceReason, quotedCheck } from '../health.ts'
 import { address, hostAddress } from '../links.ts'
 import { outputEnd } from '../output-line.ts'
 import { phrase, time } from '../phrase.ts'
-import { foldedAbove, type NextStep, type Problem } from './problem.ts'
+import { collapseAbove, type NextStep, type Problem } from './problem.ts'
 
 export function silentHosts(state: ClusterState, times: ChangeTimes): Problem[] {
   // The other hosts run, and the problem about the leader says so.
@@ -28,7 +28,7 @@ export function silentHosts(state: ClusterState, times: ChangeTimes): Problem[] 
       next: hostStep(host, 'What to do'),
     }
   }
-  const others = foldedAbove(silent, each, () => ({
+  const others = collapseAbove(silent, each, () => ({
     id: 'silent',
     topic: 'members',
     tone: 'bad',
@@ -76,7 +76,7 @@ function agreement({ servers: { voters, answering, spare }, hasLeader }: Cluster
 
 const namesOf = (hosts: readonly HostState[]) => shortened(hosts.map(({ node }) => node.name))
 
-export const syncRemedies: Record<SyncFault, (host: NodeName) => Pick<NextStep, 'command' | 'on'>> = {
+export const syncRemedies: Record<SyncProblem, (host: NodeName) => Pick<NextStep, 'command' | 'on'>> = {
   certificate: () => ({ command: 'registry secure join-token -client' }),
   servers: (on) => ({ command: 'registry doctor', on }),
   token: (on) => ({ command: 'registry acl set-agent-token agent SECRET', on }),
@@ -84,25 +84,25 @@ export const syncRemedies: Record<SyncFault, (host: NodeName) => Pick<NextStep, 
 
 /** Hosts that run and cannot write to the catalog. Without a leader none can. An agent that has started again has only the leader's check. */
 export function unsyncedHosts({ hosts, hasLeader }: ClusterState): Problem[] {
-  const unsynced = hosts.filter((host) => !host.isSilent && (isCutOff(host) || (hasLeader && host.syncFault)))
+  const unsynced = hosts.filter((host) => !host.isSilent && (isCutOff(host) || (hasLeader && host.syncProblem)))
   const each = (host: HostState): Problem => {
-    const { node, syncFault, checks, instances } = host
-    const words = syncFault?.words ?? checks.find(({ id }) => id === cutOffCheckId)?.output
+    const { node, syncProblem, checks, instances } = host
+    const text = syncProblem?.words ?? checks.find(({ id }) => id === cutOffCheckId)?.output
     return {
       id: `unsynced/${hostAddress(node.name)}`,
       topic: 'members',
       host: node.name,
       tone: 'bad',
       title: `${node.name} runs, but cannot write to the catalog`,
-      detail: `${words} ${effectOn(instances)}`.trim(),
+      detail: `${text} ${effectOn(instances)}`.trim(),
       next: {
         address: hostAddress(node.name),
         label: 'See the host',
-        ...syncRemedies[syncFault?.kind ?? 'servers'](node.name),
+        ...syncRemedies[syncProblem?.kind ?? 'servers'](node.name),
       },
     }
   }
-  return foldedAbove(unsynced, each, () => ({
+  return collapseAbove(unsynced, each, () => ({
     id: 'unsynced',
     topic: 'members',
     tone: 'bad',
@@ -117,7 +117,7 @@ const isCutOff = ({ health }: HostState) => health.cause?.id === cutOffCheckId
 /** Live hosts with a check of their own that does not pass. */
 export function unwellHosts({ hosts }: ClusterState): Problem[] {
   const unwell = hosts.filter((host) => !host.isSilent && host.health.tone !== 'good' && !isCutOff(host))
-  return foldedAbove(unwell, unwellHost, () => ({
+  return collapseAbove(unwell, unwellHost, () => ({
     id: 'unwell',
     topic: 'members',
     tone: unwell.some(({ health }) => health.tone === 'bad') ? 'bad' : 'warn',
@@ -160,7 +160,7 @@ export function hostStep({ node, isOwn, isSilent, health, instances }: HostState
   const page = { address: hostAddress(node.name), label }
   if (isSilent && !isOwn) return { ...page, command: `ping ${shellWord(node.address)}` }
   if (health.word === 'in maintenance') return { ...page, command: 'registry maint -disable', on: node.name }
-  if (registratorFault(instances) !== undefined)
+  if (failedRegistratorCheck(instances) !== undefined)
     return { ...page, command: 'docker logs --tail 20 "$(docker ps -aqf name=registrator | head -1)"', on: node.name }
   return { ...page, command: `registry events -node=${shellWord(node.name)}` }
 }

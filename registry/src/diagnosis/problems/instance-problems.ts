@@ -9,12 +9,19 @@ import { count, shortened } from '../../lib/counts.ts'
 import { shellWord } from '../../lib/shell-word.ts'
 import type { Check, Millis } from '../../model.ts'
 import type { ChangeTimes, ClusterState, HostState, InstanceState, ServiceCounts } from '../cluster-state.ts'
-import { type Health, healthOf, isHeartbeat, maintenanceReason, quotedCheck, registratorFault } from '../health.ts'
+import {
+  failedRegistratorCheck,
+  type Health,
+  healthOf,
+  isHeartbeat,
+  maintenanceReason,
+  quotedCheck,
+} from '../health.ts'
 import { address, hostAddress, serviceAddress } from '../links.ts'
 import { outputEnd } from '../output-line.ts'
 import { type Phrase, phrase, time } from '../phrase.ts'
 import { hostStep } from './host-problems.ts'
-import { foldedAbove, type Problem } from './problem.ts'
+import { collapseAbove, type Problem } from './problem.ts'
 
 interface Unwell {
   host: HostState
@@ -69,18 +76,18 @@ export function instanceProblems(state: ClusterState, times: ChangeTimes, now: M
   const someFail = failing.filter(({ counts }) => counts.answering > 0)
   return {
     registrators: [...registrators].map(([host, instances]) => silentRegistrator(host, instances, times)),
-    services: foldedAbove(dead, (group) => deadService(group, times), manyDead),
-    instances: foldedAbove(
+    services: collapseAbove(dead, (group) => deadService(group, times), manyDead),
+    instances: collapseAbove(
       someFail,
       (group) => failingInstances(group, times),
       (groups) => manyServices(groups, 'failing', 'have instances that are out of DNS'),
     ),
-    planned: foldedAbove(
+    planned: collapseAbove(
       groupsOf(kinds.planned, state),
       (group) => plannedInstances(group, times),
       (groups) => manyServices(groups, 'planned', 'have instances that are being stopped or in maintenance'),
     ),
-    warnings: foldedAbove(
+    warnings: collapseAbove(
       groupsOf(kinds.warnings, state),
       (group) => warnedInstances(group, times),
       (groups) => manyServices(groups, 'warnings', 'have instances with a warning'),
@@ -140,8 +147,8 @@ function failure(subject: string, { health }: Unwell, times: ChangeTimes): Phras
   const check = health.cause as Check
   const at = times.checkTurned(check)
   const name = quotedCheck(check)
-  const words = at === undefined ? `fails its check ${name}` : phrase`has failed its check ${name} ${time(at, 'since')}`
-  return phrase`${subject} ${words}${outputEnd(check.output)}`
+  const text = at === undefined ? `fails its check ${name}` : phrase`has failed its check ${name} ${time(at, 'since')}`
+  return phrase`${subject} ${text}${outputEnd(check.output)}`
 }
 
 function deadService(group: Group, times: ChangeTimes): Problem {
@@ -185,7 +192,7 @@ function plannedInstances(group: Group, times: ChangeTimes): Problem {
   const [{ host, health }] = unwell as [Unwell]
   const check = health.cause as Check
   const at = times.checkTurned(check)
-  const words = health.word === 'stopping' ? 'being stopped' : 'in maintenance'
+  const text = health.word === 'stopping' ? 'being stopped' : 'in maintenance'
   const since = phrase`Out of DNS${at !== undefined && phrase` since ${time(at)}`}`
   const reason = health.word === 'stopping' ? ', while its container finishes.' : outputEnd(maintenanceReason(check))
   return {
@@ -193,8 +200,8 @@ function plannedInstances(group: Group, times: ChangeTimes): Problem {
     tone: 'warn',
     title:
       unwell.length === 1
-        ? `${service} on ${host.node.name} is ${words}`
-        : `${count(unwell.length, 'instance')} of ${service} are ${words}`,
+        ? `${service} on ${host.node.name} is ${text}`
+        : `${count(unwell.length, 'instance')} of ${service} are ${text}`,
     detail: [since, reason, ' ', othersAnswer(group)],
   }
 }
@@ -216,9 +223,9 @@ function warnedInstances(group: Group, times: ChangeTimes): Problem {
 
 function silentRegistrator(host: HostState, instances: readonly InstanceState[], times: ChangeTimes): Problem {
   const { node } = host
-  const fault = registratorFault(instances) as Check
-  const mark = isUnconfirmed(fault)
-  const at = times.checkTurned(fault)
+  const problem = failedRegistratorCheck(instances) as Check
+  const mark = isUnconfirmed(problem)
+  const at = times.checkTurned(problem)
   const reason = mark ? 'Docker or the host has stopped, and containers may have other ports now. ' : ''
   const names = [...new Set(instances.map(({ service }) => service.name))]
   return {

@@ -5,11 +5,11 @@ import { phrase, time } from '../phrase.ts'
 import type { Problem } from './problem.ts'
 
 /** Delivery may fail this long before it is a problem: a receiver may be away for a moment. */
-const patience: Millis = 120_000
+const gracePeriod: Millis = 120_000
 
 export function messageProblems(agent: string, { undelivered, clock }: OwnFacts): Problem[] {
   const failure = undelivered?.()
-  if (failure === undefined || clock.wall() - failure.since < patience) return []
+  if (failure === undefined || clock.wall() - failure.since < gracePeriod) return []
   return [
     {
       id: 'messages',

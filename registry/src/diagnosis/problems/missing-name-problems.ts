@@ -6,7 +6,7 @@ import type { ClusterState } from '../cluster-state.ts'
 import { address } from '../links.ts'
 import { type MissingName, missingNames } from '../missing-names.ts'
 import { phrase } from '../phrase.ts'
-import { foldedAbove, type Problem } from './problem.ts'
+import { collapseAbove, type Problem } from './problem.ts'
 
 /** @param others all other problems of the cluster */
 export function missingNameProblems(state: ClusterState, others: readonly Problem[]): Problem[] {
@@ -21,7 +21,7 @@ export function missingNameProblems(state: ClusterState, others: readonly Proble
       .flatMap((problem) => problem.parts?.() ?? [problem])
       .flatMap(({ service }) => (service === undefined || state.services.has(service) ? [] : [service.toLowerCase()])),
   )
-  return foldedAbove(
+  return collapseAbove(
     names.filter(({ wanted }) => !explained.has(wanted)),
     (each) => askedInVain(each, state),
     (all) => ({

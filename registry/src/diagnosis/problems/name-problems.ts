@@ -6,7 +6,7 @@ import type { Service } from '../../model.ts'
 import type { ClusterState } from '../cluster-state.ts'
 import { address, hostAddress, serviceAddress } from '../links.ts'
 import { code, phrase, time } from '../phrase.ts'
-import { foldedAbove, type Problem } from './problem.ts'
+import { collapseAbove, type Problem } from './problem.ts'
 
 export function nameProblems(state: ClusterState): Problem[] {
   const isByImage = state.naming.scheme === 'image'
@@ -34,7 +34,7 @@ export function nameProblems(state: ClusterState): Problem[] {
   }
   const mixed = [...applications].filter(([, each]) => each.size > 1)
   return [
-    ...foldedAbove(
+    ...collapseAbove(
       mixed,
       ([name, each]) => mixedName(name, [...each.values()], state),
       (all) =>
@@ -45,7 +45,7 @@ export function nameProblems(state: ClusterState): Problem[] {
           isByImage ? 'registry names' : undefined,
         ),
     ),
-    ...foldedAbove([...apart.values()], takenName, (all) =>
+    ...collapseAbove([...apart.values()], takenName, (all) =>
       many(
         'taken-names',
         `${count(all.length, 'application')} do not have their names`,

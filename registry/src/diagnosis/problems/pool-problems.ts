@@ -1,37 +1,40 @@
 /** Agents that do not reach each other, or do not let each other in, as this agent finds it. */
-import type { PoolFaults } from '../../agent/agent-api.ts'
+import type { PoolState } from '../../agent/agent-api.ts'
 import { addressText, parseAddress } from '../../io/address.ts'
 import { shortened } from '../../lib/counts.ts'
 import { shellWord } from '../../lib/shell-word.ts'
-import type { ClusterSurface } from '../cluster-state.ts'
+import type { ClusterApi } from '../cluster-state.ts'
 import type { Problem } from './problem.ts'
 
 const seeHosts = { address: 'hosts', label: 'See the hosts' }
 const seeDatacenters = { address: 'cluster', label: 'See the servers', command: 'registry members -wan' }
 
 /** The given problems, plus those of the gossip pool, as the overview shows them. */
-export function withPoolProblems(surface: ClusterSurface, others: readonly Problem[]): Problem[] {
-  const faults = surface.poolFaults()
+export function withPoolProblems(api: ClusterApi, others: readonly Problem[]): Problem[] {
+  const problems = api.poolState()
   // The other hosts are silent to an agent that is kept out, and it has no leader, for that one reason.
-  const isHidden = isKeptOut(surface, faults)
+  const isHidden = isKeptOut(api, problems)
   const shown = others.filter(({ topic }) => !isHidden || (topic !== 'leader' && topic !== 'members'))
   return [
-    ...refusalProblems(surface, faults),
-    ...memberProblems(faults),
-    ...datacenterProblems(faults),
-    ...shown.map((problem) => withRefusalReason(problem, faults)),
+    ...refusalProblems(api, problems),
+    ...memberProblems(problems),
+    ...datacenterProblems(problems),
+    ...shown.map((problem) => withRefusalReason(problem, problems)),
   ]
 }
 
 /** Whether this agent is outside of its cluster because of a problem of this file. */
-export function isKeptOut(surface: ClusterSurface, faults: PoolFaults = surface.poolFaults()): boolean {
-  const { name, datacenter } = surface.identity
-  const hasNamesake = surface.peers().length === 0 && faults.namesakes.some(([{ tags }]) => tags.dc === datacenter)
-  const channels = new Set(faults.refusals.map(({ channel }) => channel))
+export function isKeptOut(api: ClusterApi, problems: PoolState = api.poolState()): boolean {
+  const { name, datacenter } = api.identity
+  const hasNamesake = api.peers().length === 0 && problems.namesakes.some(([{ tags }]) => tags.dc === datacenter)
+  const channels = new Set(problems.refusals.map(({ channel }) => channel))
   // A server that gossip refuses may go on to receive the log.
-  if (surface.leader() !== '') return channels.has('lan') && surface.peers().length > 1
+  if (api.leader() !== '') return channels.has('lan') && api.peers().length > 1
   return (
-    channels.has('lan') || channels.has('rpc') || hasNamesake || faults.nameConflicts.some((each) => each.name === name)
+    channels.has('lan') ||
+    channels.has('rpc') ||
+    hasNamesake ||
+    problems.nameConflicts.some((each) => each.name === name)
   )
 }
 
@@ -95,10 +98,10 @@ const remedyFor = (reason: string): Remedy => remedies.find((each) => each.reaso
 const sentence = (reason: string): string => (/[.?]$/.test(reason) ? reason : `${reason}.`)
 
 /** One problem for all agents that refuse for the same kind of reason. */
-function refusalProblems({ identity: { name } }: ClusterSurface, { refusals }: PoolFaults): Problem[] {
+function refusalProblems({ identity: { name } }: ClusterApi, { refusals }: PoolState): Problem[] {
   const sorted = refusals.toSorted((one, other) => (one.address < other.address ? -1 : 1))
   return [...Map.groupBy(sorted, ({ reason }) => remedyFor(reason))].map(([{ advice, command, isThere }, group]) => {
-    const { address, reason } = group[0] as PoolFaults['refusals'][number]
+    const { address, reason } = group[0] as PoolState['refusals'][number]
     const others = group.slice(1).map((each) => each.address)
     const isTheirs = isThere === true
     return {
@@ -120,7 +123,7 @@ function refusalProblems({ identity: { name } }: ClusterSurface, { refusals }: P
 }
 
 /** A failed member whose agent runs, and is refused, is not silent. */
-export function withRefusalReason(problem: Problem, { refusedMembers }: PoolFaults): Problem {
+export function withRefusalReason(problem: Problem, { refusedMembers }: PoolState): Problem {
   const refused = problem.id.startsWith('silent/') && refusedMembers.find(({ name }) => name === problem.host)
   if (!refused) return problem
   return {
@@ -136,7 +139,7 @@ export function withRefusalReason(problem: Problem, { refusedMembers }: PoolFaul
   }
 }
 
-function memberProblems({ nameConflicts, withoutDatagrams }: PoolFaults): Problem[] {
+function memberProblems({ nameConflicts, withoutDatagrams }: PoolState): Problem[] {
   const next = { ...seeHosts, command: 'registry members -health' }
   return [
     ...nameConflicts.map(
@@ -166,7 +169,7 @@ function memberProblems({ nameConflicts, withoutDatagrams }: PoolFaults): Proble
   ]
 }
 
-function datacenterProblems({ namesakes, lostDatacenters }: PoolFaults): Problem[] {
+function datacenterProblems({ namesakes, lostDatacenters }: PoolState): Problem[] {
   return [
     ...namesakes.map((servers): Problem => {
       const [one, other] = servers.map(({ name, address }) => `${name} at ${addressText(address)}`).sort()

@@ -40,11 +40,11 @@ export interface NextStep {
 /** Up to this many problems of a kind have rows of their own; more are folded into one row. */
 const rowsMax = 4
 
-/** @param folded makes one problem of all */
-export function foldedAbove<Item>(
+/** @param collapsed makes one problem of all */
+export function collapseAbove<Item>(
   items: readonly Item[],
   each: (item: Item) => Problem,
-  folded: (items: readonly Item[]) => Problem,
+  collapsed: (items: readonly Item[]) => Problem,
 ): Problem[] {
-  return items.length > rowsMax ? [{ ...folded(items), parts: () => items.map(each) }] : items.map(each)
+  return items.length > rowsMax ? [{ ...collapsed(items), parts: () => items.map(each) }] : items.map(each)
 }

@@ -82,7 +82,7 @@ describe('problems', () => {
   it('come with the servers that are needed while there is no leader', async () => {
     const reader = new PageReader()
     reader.setServers({ golden: 'alive', host2: 'failed', host3: 'failed' })
-    Object.assign(reader.surface, { leader: () => '' })
+    Object.assign(reader.api, { leader: () => '' })
     await assertProblems(reader, ['leader'])
   })
 
@@ -98,7 +98,7 @@ describe('problems', () => {
     reader.setServers({ golden: 'alive', host1: 'alive', host2: 'alive' })
     for (const name of ['host1', 'host2']) reader.register({ name })
     const builds = ['0.2.0', '0.2.0', '0.3.0']
-    for (const [at, member] of reader.surface.members('lan').entries()) member.tags.rollcall = builds[at] as string
+    for (const [at, member] of reader.api.members('lan').entries()) member.tags.rollcall = builds[at] as string
     await assertProblems(reader, ['builds'])
   })
   it('give the reason for the maintenance of a host, if there is one', async () => {
@@ -121,8 +121,8 @@ describe('problems', () => {
   it('name agents that do not let this one in, ask for the name of another, or get no datagrams', async () => {
     const reader = new PageReader()
     reader.setServers({ golden: 'alive', host2: 'alive', host3: 'alive' })
-    const [, host2] = reader.surface.members('lan') as [Member, Member]
-    reader.node.poolFaults = {
+    const [, host2] = reader.api.members('lan') as [Member, Member]
+    reader.node.poolState = {
       withoutDatagrams: [host2],
       nameConflicts: [{ name: 'host3', owner: '10.0.0.3:8301', other: '10.0.0.9:8301' }],
       refusals: [{ address: '10.0.0.8:8301', reason: 'it is full', channel: 'lan' }],
@@ -134,12 +134,12 @@ describe('problems', () => {
     const reader = new PageReader()
     reader.setServers({})
     const noAnswer = () => Promise.reject(new NoLeader())
-    Object.assign(reader.surface, {
+    Object.assign(reader.api, {
       leader: () => '',
       peers: () => [],
       operator: { servers: noAnswer, health: noAnswer },
     })
-    reader.node.poolFaults = {
+    reader.node.poolState = {
       refusals: [{ address: '10.0.0.2:8301', reason: 'it is of datacenter "home"', channel: 'lan' }],
     }
     for (const page of ['', 'cluster']) {

@@ -8,25 +8,27 @@ import { shellWord } from '../../lib/shell-word.ts'
 import type { ClusterState, HostState } from '../cluster-state.ts'
 import { address, hostAddress } from '../links.ts'
 import { code, type Phrase, phrase } from '../phrase.ts'
-import { foldedAbove, type Problem } from './problem.ts'
+import { collapseAbove, type Problem } from './problem.ts'
 
 export function registrationProblems({ hosts }: ClusterState): Problem[] {
   const ofKind = (wanted: string, problem: (host: HostState, notice: Notice) => Problem) =>
     hosts.flatMap((host) => host.notices.filter(({ kind }) => kind === wanted).map((notice) => problem(host, notice)))
   const missing = ofKind('missing-token', missingToken)
   // `unsyncedHosts` already reports the agent's token where it keeps a dead instance in DNS.
-  const unsynced = new Set(hosts.filter(({ syncFault }) => syncFault?.kind === 'token').map(({ node }) => node.name))
+  const unsynced = new Set(
+    hosts.filter(({ syncProblem }) => syncProblem?.kind === 'token').map(({ node }) => node.name),
+  )
   const refused = ofKind('refused-write', refusedWrite).filter(
     ({ tone, host = '' }) => tone === 'bad' || !unsynced.has(host),
   )
   return [
-    ...folded('tokenless', missing, `Tokens of ${count(missing.length, 'host')} do not exist`),
-    ...folded('unwritten', refused, `${count(refused.length, 'registration')} may not be written to the catalog`),
+    ...collapsed('tokenless', missing, `Tokens of ${count(missing.length, 'host')} do not exist`),
+    ...collapsed('unwritten', refused, `${count(refused.length, 'registration')} may not be written to the catalog`),
   ]
 }
 
-function folded(id: string, problems: readonly Problem[], title: string): Problem[] {
-  return foldedAbove(
+function collapsed(id: string, problems: readonly Problem[], title: string): Problem[] {
+  return collapseAbove(
     problems,
     (problem) => problem,
     () => {
@@ -82,7 +84,7 @@ function refusedWrite({ node }: HostState, { subject, service, facts, since }: N
   const [preparation, grant] = identityName.test(name)
     ? ['', `${kind}-identity=${shellWord(service || `${name}:${node.datacenter}`)}`]
     : [`registry acl policy create -name=${policy} -rules=${shellWord(rule)}; `, `policy-name=${policy}`]
-  const places: Record<RefusedWrite['origin'], Phrase> = {
+  const locations: Record<RefusedWrite['origin'], Phrase> = {
     file: phrase`write its secret into the definition as ${code('token')}; then run ${code('registry reload')} on ${node.name}`,
     request: 'register it again with that. The registrator does so when the container is restarted',
     agent: phrase`run ${code('registry acl set-agent-token agent SECRET')} on ${node.name}; ${code(tokenOptions.agent)} keeps it`,
@@ -101,7 +103,7 @@ function refusedWrite({ node }: HostState, { subject, service, facts, since }: N
     detail:
       token === 'denied'
         ? phrase`Its token lacks the rule ${code(rule)}. The agent tries again as soon as the token changes.`
-        : phrase`${reason}. Make one, and ${Object.hasOwn(places, origin) ? places[origin] : places.request}.`,
+        : phrase`${reason}. Make one, and ${Object.hasOwn(locations, origin) ? locations[origin] : locations.request}.`,
     next: {
       address: hostAddress(node.name),
       label: 'See the host',

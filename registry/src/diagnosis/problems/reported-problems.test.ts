@@ -9,7 +9,7 @@ import { reportedProblems } from './reported-problems.ts'
 const failing = { id: 'up', status: 'critical' as const, output: 'row 7 of customers' }
 
 function read(reader: PageReader, withOutput = false) {
-  return reportedProblems(reader.surface, clusterState(reader.surface, !withOutput), reader.node.options)
+  return reportedProblems(reader.api, clusterState(reader.api, !withOutput), reader.node.options)
 }
 
 describe('problems for messages', () => {
@@ -75,7 +75,7 @@ describe('problems for messages', () => {
       { kind: 'missing-token', subject: '', service: '', reason: '', since: 0, facts: { kinds: 'agent' } },
     ]
     const ids = () => [read(reader).own, read(reader).cluster].map((each) => each.map(({ id }) => id))
-    reader.surface.notices.tell('agent', notices)
+    reader.api.notices.report('agent', notices)
     assert.deepEqual(ids(), [['tokenless/hosts/golden'], []])
     reader.node.apply({ type: 'notices.set', node: 'golden', source: 'agent', notices })
     assert.deepEqual(ids(), [[], ['tokenless/hosts/golden']])
@@ -89,7 +89,7 @@ describe('problems for messages', () => {
   it('are unknown without a leader, which is told by itself', () => {
     const reader = new PageReader()
     reader.setServers({ golden: 'alive', host2: 'failed', host3: 'failed' })
-    Object.assign(reader.surface, { leader: () => '' })
+    Object.assign(reader.api, { leader: () => '' })
     for (const name of ['golden', 'host2', 'host3']) reader.register({ name })
     const { own, cluster, isCovered } = read(reader)
     assert.deepEqual(

@@ -3,8 +3,8 @@
 import type { Notice } from '../../api/notices.ts'
 import { shortened } from '../../lib/counts.ts'
 import type { ReportedProblem } from '../../notifications/notification-state.ts'
-import { folded } from '../../store/table.ts'
-import type { ClusterSurface } from '../cluster-state.ts'
+import { caseFolded } from '../../store/table.ts'
+import type { ClusterApi } from '../cluster-state.ts'
 import { ChangeTimes, type ClusterState, type HostState } from '../cluster-state.ts'
 import { hostAddress, serviceAddress } from '../links.ts'
 import type { OwnFacts } from '../own-facts.ts'
@@ -27,24 +27,26 @@ interface ReportedProblems {
 const leaderId = 'leader'
 
 /** @param state without the output of checks, unless that may be sent */
-export function reportedProblems(surface: ClusterSurface, state: ClusterState, facts: OwnFacts): ReportedProblems {
-  const { name } = surface.identity
+export function reportedProblems(api: ClusterApi, state: ClusterState, facts: OwnFacts): ReportedProblems {
+  const { name } = api.identity
   const speakers = speakersOf(state)
-  const faults = surface.poolFaults()
-  const times = new ChangeTimes(surface.view)
+  const problems = api.poolState()
+  const times = new ChangeTimes(api.view)
   const problemsOf = (each: ClusterState) =>
-    clusterProblems(each, times, facts.clock.wall()).flatMap((problem) => reported(withRefusalReason(problem, faults)))
-  const shared = sharedState(surface, state)
+    clusterProblems(each, times, facts.clock.wall()).flatMap((problem) =>
+      reported(withRefusalReason(problem, problems)),
+    )
+  const shared = sharedState(api, state)
   const all = problemsOf(shared)
   const unshared = shared === state ? [] : problemsOf(state).filter(({ id }) => !all.some((each) => each.id === id))
   // An agent that has never found a cluster is being set up.
   const leaderless =
-    state.servers.voters === 0 || isKeptOut(surface, faults) ? [] : all.filter(({ id }) => id === leaderId)
+    state.servers.voters === 0 || isKeptOut(api, problems) ? [] : all.filter(({ id }) => id === leaderId)
   // Nobody else reports lost hosts while there is no leader.
   const lost = state.hosts.filter(({ isSilent, isOwn }) => isSilent && !isOwn).map(({ node }) => node.name)
   if (lost.length > 0) for (const problem of leaderless) problem.detail += ` Not heard from: ${shortened(lost)}.`
-  const isFirst = state.hasLeader && folded(speakers[0] ?? '') === folded(name)
-  const pool = withPoolProblems(surface, []).flatMap(reported)
+  const isFirst = state.hasLeader && caseFolded(speakers[0] ?? '') === caseFolded(name)
+  const pool = withPoolProblems(api, []).flatMap(reported)
   const isOwn = ({ id }: ReportedProblem) => id.startsWith('refused-')
   const isCovered = coveredIn(state)
   return {
@@ -63,9 +65,9 @@ export function reportedProblems(surface: ClusterSurface, state: ClusterState, f
 }
 
 /** The state without notices that only this host has: an agent whose token is gone cannot write that to the catalog. */
-function sharedState({ view, identity }: ClusterSurface, state: ClusterState): ClusterState {
+function sharedState({ view, identity }: ClusterApi, state: ClusterState): ClusterState {
   const stored = view.notices
-    .filter(({ node }) => folded(node) === folded(identity.name))
+    .filter(({ node }) => caseFolded(node) === caseFolded(identity.name))
     .flatMap((list) => list.notices)
   const isStored = (notice: Notice) =>
     stored.some(({ kind, subject }) => kind === notice.kind && subject === notice.subject)

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict'
 import { responderOf } from '../../../test/api/dns-responder.ts'
 import { SingleNode } from '../../../test/api/single-node.ts'
 import { service as sampleService } from '../../../test/store/samples.ts'
-import type { AgentSurface } from '../../agent/agent-api.ts'
+import type { AgentApi } from '../../agent/agent-api.ts'
 import { decode, encode } from '../../formats/dns/codec.ts'
 import { classes, type Message, queryMessage, record, types } from '../../formats/dns/message.ts'
 import { type DnsOptions, dnsDefaults, dnsSettings } from '../dns-options.ts'
@@ -16,7 +16,7 @@ const service = sampleService('web')
 interface Situation {
   options?: Partial<DnsOptions>
   addresses?: readonly string[]
-  agent?: Partial<AgentSurface> & { lastContactAtTick?: number }
+  agent?: Partial<AgentApi> & { lastContactAtTick?: number }
 }
 
 /** An agent with these instances of `web`, and a recursor that knows 192.0.2.1 for each name. */
@@ -44,12 +44,12 @@ function situation({ options = {}, addresses = [], agent = {} }: Situation = {})
     },
   }
   const { clock, log } = node.options
-  const surface = Object.assign(Object.create(node.surface), agent)
+  const api = Object.assign(Object.create(node.api), agent)
   const settings = dnsSettings({ ...dnsDefaults, ...options })
   return {
     node,
     asked,
-    inquiries: new Inquiries({ agent: surface, leader: surface.leader, settings, recursors, clock, log }),
+    inquiries: new Inquiries({ agent: api, leader: api.leader, settings, recursors, clock, log }),
   }
 }
 
@@ -103,7 +103,7 @@ describe('questions of the web page', () => {
         lookUps.push(datacenter)
         return { index: 1, instances: [], node: undefined }
       },
-    } as unknown as AgentSurface['datacenters']
+    } as unknown as AgentApi['datacenters']
     const { inquiries } = situation({ agent: { datacenters } })
     assert.equal(await recordsOf(inquiries, 'web.service.dc2.consul'), undefined)
     assert.deepEqual(lookUps, [])

@@ -5,7 +5,7 @@
  * `answer` asks no other server, and is quick enough for pages that follow each change. Where recursors or other datacenters are
  * needed, `ask` asks them once, and `answer` has the result from then on.
  */
-import type { AgentSurface } from '../../agent/agent-api.ts'
+import type { AgentApi } from '../../agent/agent-api.ts'
 import { decode, encode } from '../../formats/dns/codec.ts'
 import { type Message, type Question, queryMessage, type Transport } from '../../formats/dns/message.ts'
 import type { Clock, Log } from '../../io/io.ts'
@@ -55,7 +55,7 @@ interface InquiryResponse {
 interface InquiriesOptions {
   /** The agent, with the permissions of its DNS port. */
   agent: CompleteAgent
-  leader: AgentSurface['leader']
+  leader: AgentApi['leader']
   settings: DnsSettings
   recursors: RecursorLookup | undefined
   clock: Clock

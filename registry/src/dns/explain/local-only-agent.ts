@@ -2,26 +2,26 @@
  * An agent that asks no other server when it answers DNS, and notes where it would have: for pages that follow each change, and must
  * neither wait nor send anything.
  */
-import type { AgentSurface } from '../../agent/agent-api.ts'
+import type { AgentApi } from '../../agent/agent-api.ts'
 import { NoLeader, NoPath } from '../../errors.ts'
 import type { AnsweringAgent } from '../agent-sources.ts'
 import type { RecursorLookup } from '../recursors/recursors.ts'
 import type { LeaderContact } from '../stages/staleness-stage.ts'
 
 /** An agent with all sources of DNS answers. */
-export type CompleteAgent = Pick<AgentSurface, 'view' | 'identity'> &
+export type CompleteAgent = Pick<AgentApi, 'view' | 'identity'> &
   Required<Pick<AnsweringAgent, 'datacenters' | 'queries'>> &
   Partial<LeaderContact>
 
 export class LocalOnlyAgent implements AnsweringAgent {
   readonly #agent: CompleteAgent
-  readonly #leader: AgentSurface['leader']
+  readonly #leader: AgentApi['leader']
   /** The question cannot be answered without other servers. */
   isHelpless = false
   /** Addresses behind an alias are missing in the answer. */
   isIncomplete = false
 
-  constructor(agent: CompleteAgent, leader: AgentSurface['leader']) {
+  constructor(agent: CompleteAgent, leader: AgentApi['leader']) {
     this.#agent = agent
     this.#leader = leader
   }
@@ -39,7 +39,7 @@ export class LocalOnlyAgent implements AnsweringAgent {
   }
 
   /** Whether the leader could be asked is known without asking it. */
-  read: AgentSurface['read'] = async () => {
+  read: AgentApi['read'] = async () => {
     if (this.#leader() === '') throw new NoLeader()
     return { view: this.view, knownLeader: true, lastContact: 0 }
   }

@@ -21,7 +21,7 @@ const persistentRounds = 8
 const pauseMax: Millis = 120_000
 const forgottenAfter: Millis = 3_600_000
 /** The most names reported. As many again are tracked as candidates. */
-const toldMax = 50
+const reportedMax = 50
 /** The most new names in one round. */
 const newMax = 200
 const clientsMax = 3
@@ -48,19 +48,19 @@ export class MissingNames {
   readonly #sources: AbsenceSources
   readonly #settings: DnsSettings
   readonly #clock: Clock
-  readonly #tell: (notices: Notice[]) => void
+  readonly #report: (notices: Notice[]) => void
   /** The names asked for, by their octets in lower case. */
   #asked = new Map<string, AskedName>()
   #replies = 0
   #new = 0
-  #told = '[]'
+  #reported = '[]'
   #nextChange: Millis = Number.NEGATIVE_INFINITY
 
-  constructor(sources: AbsenceSources, settings: DnsSettings, clock: Clock, tell: (notices: Notice[]) => void) {
+  constructor(sources: AbsenceSources, settings: DnsSettings, clock: Clock, report: (notices: Notice[]) => void) {
     this.#sources = sources
     this.#settings = settings
     this.#clock = clock
-    this.#tell = tell
+    this.#report = report
   }
 
   /** @param reply this agent's reply to any query */
@@ -94,14 +94,14 @@ export class MissingNames {
     // Random names come in one round each, and give way to those that come again.
     const weight = ({ streak }: AskedName) => (now - streak.last > pauseMax ? 0 : streak.rounds)
     missing.sort((one, other) => weight(other.asked) - weight(one.asked) || other.asked.times - one.asked.times)
-    this.#asked = new Map(missing.slice(0, 2 * toldMax).map(({ key, asked }) => [key, asked]))
-    const notices = missing.slice(0, toldMax).map(({ asked, absence }) => noticeOf(asked, absence, now))
+    this.#asked = new Map(missing.slice(0, 2 * reportedMax).map(({ key, asked }) => [key, asked]))
+    const notices = missing.slice(0, reportedMax).map(({ asked, absence }) => noticeOf(asked, absence, now))
     notices.sort((one, other) => (one.subject < other.subject ? -1 : 1))
     const text = JSON.stringify(notices)
-    if (text === this.#told || now < this.#nextChange) return
-    this.#told = text
+    if (text === this.#reported || now < this.#nextChange) return
+    this.#reported = text
     this.#nextChange = Math.max(this.#nextChange, now - changesAtOnce * changeInterval) + changeInterval
-    this.#tell(notices)
+    this.#report(notices)
   }
 
   #add(key: string, reply: Uint8Array): AskedName | undefined {

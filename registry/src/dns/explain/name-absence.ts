@@ -1,5 +1,5 @@
 /** Decides whether an NXDOMAIN name is a cluster name that a program needs, and which part of it is missing. */
-import type { AgentSurface } from '../../agent/agent-api.ts'
+import type { AgentApi } from '../../agent/agent-api.ts'
 import { askedInstances, portNameIn } from '../../api/port-names.ts'
 import { Refused } from '../../errors.ts'
 import type { Name } from '../../formats/dns/message.ts'
@@ -20,7 +20,7 @@ export interface Absence {
   domain: string
 }
 
-export interface AbsenceSources extends Pick<AgentSurface, 'view' | 'identity' | 'local' | 'queries' | 'datacenters'> {
+export interface AbsenceSources extends Pick<AgentApi, 'view' | 'identity' | 'local' | 'queries' | 'datacenters'> {
   /** The catalog as the token of DNS may read it. */
   readonly dns: { readonly view: CatalogReads }
 }

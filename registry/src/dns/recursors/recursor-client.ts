@@ -14,12 +14,12 @@ import { ResolvFiles } from './resolv-files.ts'
 /** Sends queries to recursors, each from a new socket and so from a new port (RFC 5452 §9.2). */
 export class RecursorClient {
   readonly #abandon = new Set<(reason: Error) => void>()
-  readonly #tell: (notices: Notice[]) => void
+  readonly #report: (notices: Notice[]) => void
   #watchTimer: NodeJS.Timeout | undefined
 
-  /** @param tell gets a notice while no recursor answers */
-  constructor(tell: (notices: Notice[]) => void = () => {}) {
-    this.#tell = tell
+  /** @param report gets a notice while no recursor answers */
+  constructor(report: (notices: Notice[]) => void = () => {}) {
+    this.#report = report
   }
 
   /** The configured recursors; undefined when there are none. */
@@ -34,7 +34,7 @@ export class RecursorClient {
       servers,
       ask: (question) =>
         recursors.forward({ question, recursionDesired: true, checkingDisabled: false, edns: undefined }, 'udp'),
-      tell: this.#tell,
+      report: this.#report,
       wall: () => io.clock.wall(),
     })
     this.#watchTimer = setInterval(() => void watch.look(), recursorLookInterval).unref()

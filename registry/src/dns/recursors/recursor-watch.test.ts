@@ -12,8 +12,8 @@ function agent(isConfigured: boolean) {
   const ask = (question: Question) =>
     recursors.forward({ question, recursionDesired: true, checkingDisabled: false, edns: undefined }, 'udp')
   const servers = () => [server]
-  const tell = (notices: Notice[]) => Object.assign(world, { notices })
-  const watch = new RecursorWatch({ isConfigured, servers, ask, tell, wall: () => 0 })
+  const report = (notices: Notice[]) => Object.assign(world, { notices })
+  const watch = new RecursorWatch({ isConfigured, servers, ask, report, wall: () => 0 })
   const recursors: Recursors = new Recursors({
     servers,
     timeout: 2000,

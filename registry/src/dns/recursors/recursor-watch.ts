@@ -13,7 +13,7 @@ interface RecursorWatchOptions {
   servers(): readonly { host: string }[]
   /** Sends a question. Its outcome has been passed to `note` when this resolves. */
   ask(question: Question): Promise<unknown>
-  tell(notices: Notice[]): void
+  report(notices: Notice[]): void
   wall(): Millis
 }
 
@@ -32,16 +32,16 @@ export class RecursorWatch {
 
   /** Records the outcome of a query, after all servers were tried. */
   note(question: Question, isAnswered: boolean): void {
-    const { isConfigured, tell, wall } = this.#options
+    const { isConfigured, report, wall } = this.#options
     if (isAnswered) {
-      if ((this.#outage?.looks ?? 0) >= looksMin) tell([])
+      if ((this.#outage?.looks ?? 0) >= looksMin) report([])
       this.#answered = question
       this.#outage = undefined
     } else if (isConfigured || this.#answered !== undefined) this.#outage ??= { since: wall(), looks: 0 }
   }
 
   async look(): Promise<void> {
-    const { isConfigured, servers, ask, tell } = this.#options
+    const { isConfigured, servers, ask, report } = this.#options
     const outage = this.#outage
     if (outage === undefined) return
     await Promise.all([ask(root), this.#answered && ask(this.#answered)])
@@ -50,6 +50,6 @@ export class RecursorWatch {
       servers: [...new Set(servers().map(({ host }) => host))].join(', '),
       origin: isConfigured ? 'configuration' : 'host',
     }
-    tell([{ kind: 'recursors-silent', subject: '', service: '', reason: '', since: outage.since, facts }])
+    report([{ kind: 'recursors-silent', subject: '', service: '', reason: '', since: outage.since, facts }])
   }
 }

@@ -14,7 +14,7 @@ const store = storeWithCatalog([{ Node: 'a', Address: '10.0.0.1', Service: { Ser
 /** An agent that heard the leader `lastContact` ago; now the leader replies, does not reply, or does not exist. */
 function agent(lastContact: number, leader: 'there' | 'silent' | 'none') {
   const asked = { times: 0 }
-  const surface: LeaderContact = {
+  const api: LeaderContact = {
     lastContactAtTick: lastContact,
     read: async () => {
       asked.times++
@@ -25,16 +25,11 @@ function agent(lastContact: number, leader: 'there' | 'silent' | 'none') {
     // No time passes here: the wait ends after all other callbacks of this turn.
     waitForChange: () => new Promise((over) => setImmediate(over)),
   }
-  return { surface, asked }
+  return { api, asked }
 }
 
-async function ask(
-  { surface }: { surface: LeaderContact },
-  maxStale: number,
-  dig = 'web.service.consul',
-  view = store,
-) {
-  const responder = responderOf(view, { maxStale }, { leader: surface })
+async function ask({ api }: { api: LeaderContact }, maxStale: number, dig = 'web.service.consul', view = store) {
+  const responder = responderOf(view, { maxStale }, { leader: api })
   const reply = await responder.respond(encode(digQuery(dig).query), 'udp')
   const message = decode(reply as Uint8Array)
   return [message?.rcode, message?.answers.length]

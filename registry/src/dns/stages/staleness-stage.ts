@@ -2,7 +2,7 @@
  * Consul's `dns_config.max_stale` (and `allow_stale`): when the leader was last heard longer ago than that, it is asked before the
  * next stage answers from the store. Without a leader the reply is SERVFAIL: the client may ask another server.
  */
-import type { AgentSurface } from '../../agent/agent-api.ts'
+import type { AgentApi } from '../../agent/agent-api.ts'
 import { encode } from '../../formats/dns/codec.ts'
 import { rcodes, type Transport } from '../../formats/dns/message.ts'
 import type { Millis } from '../../model.ts'
@@ -17,14 +17,14 @@ const catchUpTimeout: Millis = 2_000
 /** The most queries that wait for the leader; further ones get SERVFAIL at once. */
 const waitingMax = 10_000
 
-export type LeaderContact = Pick<AgentSurface, 'read' | 'waitForChange'> & {
+export type LeaderContact = Pick<AgentApi, 'read' | 'waitForChange'> & {
   /** Time since the leader was heard. */
   readonly lastContactAtTick: Millis
 }
 
 /** False for a store without a cluster, as tests have it. */
-export function hasLeaderContact(surface: Partial<LeaderContact>): surface is LeaderContact {
-  return surface.read !== undefined
+export function hasLeaderContact(api: Partial<LeaderContact>): api is LeaderContact {
+  return api.read !== undefined
 }
 
 export class StalenessStage implements Stage {

@@ -4,14 +4,14 @@ import { BadRequest } from '../../errors.ts'
 import type { Millis, UserEvent } from '../../model.ts'
 import { readBody } from '../body.ts'
 import type { EndpointCall, Endpoints } from '../endpoint.ts'
-import { needsOnName } from '../permissions.ts'
+import { permissionsOnName } from '../permissions.ts'
 import { type HttpResponse, json } from '../response.ts'
 import { expectLocalDatacenter, isUint64, parseReadOptions, waitForChange } from '../store-reads.ts'
 
 export const eventEndpoints: Endpoints = {
   'PUT /v1/event/fire/:event': {
     summary: 'Fires a user event; the body is its payload. `?node=`, `?service=`, `?tag=`: for some agents alone.',
-    permission: needsOnName('event', 'write'),
+    permission: permissionsOnName('event', 'write'),
     answer: fire,
   },
   'GET /v1/event/list': {
@@ -23,10 +23,10 @@ export const eventEndpoints: Endpoints = {
 }
 
 async function fire(call: EndpointCall): Promise<HttpResponse<EventShape>> {
-  const { surface, name, query } = call
+  const { api, name, query } = call
   if (name === '') throw new BadRequest('Missing name')
   expectLocalDatacenter(call)
-  const event = surface.events.fire({
+  const event = api.events.fire({
     name,
     payload: await readBody(call),
     nodeFilter: query.get('node') ?? '',
@@ -42,21 +42,21 @@ async function fire(call: EndpointCall): Promise<HttpResponse<EventShape>> {
  * events that pass the filter `name` count. (As in Consul, `node`, `service` and `tag` have no effect here.)
  */
 async function list(call: EndpointCall): Promise<HttpResponse<EventShape[]>> {
-  const { surface, query } = call
+  const { api, query } = call
   const read = parseReadOptions(call)
   const name = query.get('name') ?? ''
   const known = knownIndex(query.get('index') ?? '')
   const look = () => {
-    const events = name === '' ? surface.events.list : surface.events.list.filter((event) => event.name === name)
+    const events = name === '' ? api.events.list : api.events.list.filter((event) => event.name === name)
     return { events, index: eventIndex(events) }
   }
   const waits = {
-    waitForChange: (_: unknown, wait: Millis, abandoned?: AbortSignal) => surface.events.waitForEvent(wait, abandoned),
+    waitForChange: (_: unknown, wait: Millis, abandoned?: AbortSignal) => api.events.waitForEvent(wait, abandoned),
   }
   const found =
     known === 0n
       ? look()
-      : await waitForChange({ ...call, surface: waits }, read.wait, [], (over) => {
+      : await waitForChange({ ...call, api: waits }, read.wait, [], (over) => {
           const now = look()
           return over || now.index !== known ? now : undefined
         })

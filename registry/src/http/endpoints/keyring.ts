@@ -1,6 +1,6 @@
 /** `/v1/operator/keyring`: lists and changes the keys of gossip encryption on all members. */
 
-import type { AgentSurface, KeyChange, KeyOperation, KeyReport } from '../../agent/agent-api.ts'
+import type { AgentApi, KeyChange, KeyOperation, KeyReport } from '../../agent/agent-api.ts'
 import type { KeyringShape } from '../../api/shapes.ts'
 import { BadRequest, Refused } from '../../errors.ts'
 import { readBody } from '../body.ts'
@@ -46,19 +46,19 @@ async function change(call: EndpointCall, type: KeyChange): Promise<HttpResponse
   if (isLocalOnly(call.query)) {
     throw new BadRequest('Invalid use of local-only: local-only can only be set for list requests')
   }
-  await runKeyOperation(call.surface, { type, key })
+  await runKeyOperation(call.api, { type, key })
   return empty()
 }
 
 async function list(call: EndpointCall): Promise<HttpResponse<KeyringShape[]>> {
   checkRelayFactor(call.query)
-  const pools = await runKeyOperation(call.surface, { type: 'list', localOnly: isLocalOnly(call.query) })
+  const pools = await runKeyOperation(call.api, { type: 'list', localOnly: isLocalOnly(call.query) })
   return json(call, pools.map(poolShape))
 }
 
 /** @throws Refused in Consul's words when a member rejected the operation or did not answer */
-async function runKeyOperation(surface: AgentSurface, operation: KeyOperation): Promise<KeyReport[]> {
-  const pools = await surface.keys.operate(operation)
+async function runKeyOperation(api: AgentApi, operation: KeyOperation): Promise<KeyReport[]> {
+  const pools = await api.keys.operate(operation)
   const errors = pools.flatMap(({ wan, datacenter, error, failures }) => {
     if (error === '') return []
     const pool = wan ? 'WAN' : `${datacenter} (LAN)`

@@ -79,12 +79,12 @@ async function get(call: EndpointCall): Promise<HttpResponse<SentPair[] | string
 }
 
 async function put(call: EndpointCall): Promise<HttpResponse> {
-  const { surface, query, name: key } = call
+  const { api, query, name: key } = call
   requireKey(key)
   const { flags, cas } = query.size === 0 ? { flags: '0' } : putParameters(call)
   const value = await readBody(call)
   const command = putCommand(query, { key, value, flags }, cas)
-  return json(call, (await surface.write(command)).value)
+  return json(call, (await api.write(command)).value)
 }
 
 function putParameters(call: EndpointCall): { flags: string; cas?: number | undefined } {
@@ -109,14 +109,14 @@ function putCommand(
 }
 
 async function remove(call: EndpointCall): Promise<HttpResponse> {
-  const { surface, query, name: key } = call
+  const { api, query, name: key } = call
   const recurse = query.has('recurse')
   if (!recurse) requireKey(key)
   refuseConflict(query, ['recurse', 'cas'])
   const cas = casOf(query)
   expectLocalDatacenter(call)
   const command: Command = { type: 'kv.delete', key, ...(cas !== undefined && { cas }), ...(recurse && { recurse }) }
-  return json(call, (await surface.write(command)).value)
+  return json(call, (await api.write(command)).value)
 }
 
 function requireKey(key: string): void {

@@ -62,7 +62,7 @@ export const operatorEndpoints: Endpoints = {
   'GET /v1/operator/autopilot/state': {
     summary: 'Health of each server, in the form of newer Consuls.',
     ...operatorRead,
-    answer: async (call) => json(call, stateShape(await call.surface.operator.health())),
+    answer: async (call) => json(call, stateShape(await call.api.operator.health())),
   },
   'GET /v1/operator/usage': {
     summary: 'Numbers of nodes, services and instances. `?global`: of all datacenters.',
@@ -75,12 +75,12 @@ export const clockEndpoints: Endpoints = {
   'GET /v1/rollcall/clocks': {
     summary: 'Seconds by which the clocks of the other servers are ahead.',
     ...operatorRead,
-    answer: async (call) => json(call, (await call.surface.operator.clocks()).map(clockShape)),
+    answer: async (call) => json(call, (await call.api.operator.clocks()).map(clockShape)),
   },
 }
 
 async function health(call: EndpointCall): Promise<HttpResponse<AutopilotHealthShape>> {
-  const { healthy, failureTolerance, servers } = await call.surface.operator.health()
+  const { healthy, failureTolerance, servers } = await call.api.operator.health()
   const shape = { Healthy: healthy, FailureTolerance: failureTolerance, Servers: servers.map(healthShape) }
   return json(call, shape, undefined, healthy ? 200 : 429)
 }
@@ -88,8 +88,8 @@ async function health(call: EndpointCall): Promise<HttpResponse<AutopilotHealthS
 /** How many seconds another server's clock is ahead of the answering agent's. */
 const clockShape = ({ name, ahead }: ClockDifference): ClockShape => ({ Node: name, Ahead: ahead / 1000 })
 
-async function raftConfiguration({ surface, query }: EndpointCall): Promise<RaftConfigurationShape> {
-  const servers = await surface.operator.servers(query.has('stale'))
+async function raftConfiguration({ api, query }: EndpointCall): Promise<RaftConfigurationShape> {
+  const servers = await api.operator.servers(query.has('stale'))
   // Consul 1.8 always answers 0.
   return { Servers: servers.map(serverShape), Index: 0 }
 }
@@ -107,25 +107,25 @@ function serverShape({ id, name, address, leader, voter, lastIndex = 0 }: RaftSe
   }
 }
 
-async function removePeer({ surface, query }: EndpointCall): Promise<HttpResponse> {
+async function removePeer({ api, query }: EndpointCall): Promise<HttpResponse> {
   const id = query.get('id')
   const address = query.get('address')
   if (id === null && address === null) {
     throw new BadRequest("Must specify either ?id with the server's ID or ?address with IP:port of peer to remove")
   }
   if (id !== null && address !== null) throw new BadRequest('Must specify only one of ?id or ?address')
-  await surface.operator.removeServer(id === null ? { address: address ?? '' } : { id })
+  await api.operator.removeServer(id === null ? { address: address ?? '' } : { id })
   return empty()
 }
 
 /** Consul has this endpoint from 1.15 on. */
 async function transferLeader(call: EndpointCall): Promise<HttpResponse> {
-  await call.surface.operator.transferLeadership(call.query.get('id') || undefined)
+  await call.api.operator.transferLeadership(call.query.get('id') || undefined)
   return json(call, { Success: true })
 }
 
-async function autopilotConfiguration({ surface, query }: EndpointCall): Promise<AutopilotShape> {
-  const { view } = await surface.read(query.has('stale') ? 'stale' : 'default')
+async function autopilotConfiguration({ api, query }: EndpointCall): Promise<AutopilotShape> {
+  const { view } = await api.read(query.has('stale') ? 'stale' : 'default')
   const row = view.autopilot()
   const stamps = { CreateIndex: row?.createIndex ?? 0, ModifyIndex: row?.modifyIndex ?? 0 }
   return { ...configurationShape(row ?? autopilotDefault), ...stamps }
@@ -151,7 +151,7 @@ async function setAutopilot(call: EndpointCall): Promise<HttpResponse> {
   const command: Command = { type: 'autopilot.set', configuration }
   const cas = call.query.get('cas')
   if (cas !== null) command.cas = casIndex(cas)
-  return json(call, (await call.surface.write(command)).value)
+  return json(call, (await call.api.write(command)).value)
 }
 
 function casIndex(text: string): Index {

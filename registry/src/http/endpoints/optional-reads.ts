@@ -48,23 +48,23 @@ export async function writeTransaction(
   operations: readonly (Operation | OptionalRead)[],
   write: (operations: Operation[]) => Promise<Applied>,
 ): Promise<Applied> {
-  const isOptional = (place: number) => operations[place]?.type === 'kv.optional'
+  const isOptional = (position: number) => operations[position]?.type === 'kv.optional'
   if (!operations.some(({ type }) => type === 'kv.optional')) return write(operations as Operation[])
   // The results are matched to operations by position, and only `get-tree` has an unknown number of them.
   if (operations.some(({ type }) => type === 'kv.tree')) {
     throw new BadRequest('get-or-empty and get-tree cannot be in one transaction that writes; send two')
   }
   const missing = new Set<number>()
-  for (const [place, each] of operations.entries()) {
+  for (const [position, each] of operations.entries()) {
     if (each.type !== 'kv.optional') continue
     const { value, leftOut } = view.kv(each.key)
-    if (value === undefined && leftOut !== true) missing.add(place)
+    if (value === undefined && leftOut !== true) missing.add(position)
   }
   for (let tries = 0; tries < triesMax; tries++) {
     const done = await write(
-      operations.map((each, place) => {
+      operations.map((each, position) => {
         if (each.type !== 'kv.optional') return each
-        return { type: missing.has(place) ? 'kv.absent' : 'kv.get', key: each.key }
+        return { type: missing.has(position) ? 'kv.absent' : 'kv.get', key: each.key }
       }),
     )
     if (done.value) return { ...done, results: [...withEmptyPairs(operations, missing, done.results ?? [])] }
@@ -82,8 +82,8 @@ function* withEmptyPairs(
   results: readonly OperationResult[],
 ): Generator<OperationResult> {
   const rest = [...results]
-  for (const [place, each] of operations.entries()) {
-    if (each.type === 'kv.optional' && missing.has(place)) yield { type: 'kv', pair: emptyPair(each.key) }
+  for (const [position, each] of operations.entries()) {
+    if (each.type === 'kv.optional' && missing.has(position)) yield { type: 'kv', pair: emptyPair(each.key) }
     else if (rest[0] !== undefined && isResultOf(each, rest[0])) yield rest.shift() as OperationResult
   }
 }

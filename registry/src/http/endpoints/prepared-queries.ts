@@ -39,8 +39,8 @@ import { toWanAddresses } from '../wan-addresses.ts'
 const failoverTimeout: Millis = 10_000
 
 /** Only servers can show a captured token. Everything else about queries is known everywhere. */
-const needsServer = ({ name, surface }: EndpointCall) =>
-  !name.endsWith('/execute') && surface.view.queries().value.some(({ tokenHash }) => tokenHash !== undefined)
+const needsServer = ({ name, api }: EndpointCall) =>
+  !name.endsWith('/execute') && api.view.queries().value.some(({ tokenHash }) => tokenHash !== undefined)
 const readsQueries = { permission: 'rows', failsWithIndex: true, needsServer } as const
 
 export const preparedQueryEndpoints: Endpoints = {
@@ -109,7 +109,7 @@ async function create(call: EndpointCall): Promise<HttpResponse> {
   if (given.id !== '') throw new Refused('ID must be empty when creating a new prepared query')
   validateQuery(given)
   const query = { ...given, id: call.services.random.uuid() }
-  await call.surface.write({ type: 'query.set', query, create: true })
+  await call.api.write({ type: 'query.set', query, create: true })
   return json(call, { ID: query.id })
 }
 
@@ -117,35 +117,35 @@ async function update(call: EndpointCall): Promise<HttpResponse> {
   const given = queryDefinition(parseJson(await readBody(call)))
   expectLocalDatacenter(call)
   const id = queryIdOf(call)
-  const { view } = await call.surface.read('default')
+  const { view } = await call.api.read('default')
   if (view.query(id).value === undefined) throw new Refused(missingQuery(call.name))
   validateQuery(given)
-  await call.surface.write({ type: 'query.set', query: { ...given, id }, create: false })
+  await call.api.write({ type: 'query.set', query: { ...given, id }, create: false })
   return empty()
 }
 
 async function remove(call: EndpointCall): Promise<HttpResponse> {
   expectLocalDatacenter(call)
-  await call.surface.write({ type: 'query.delete', id: queryIdOf(call) })
+  await call.api.write({ type: 'query.delete', id: queryIdOf(call) })
   return empty()
 }
 
 async function execute(call: EndpointCall, name: string): Promise<HttpResponse<QueryExecutionShape>> {
-  const { surface, query, request } = call
+  const { api, query, request } = call
   const read = parseReadOptions(call)
   const limit = limitOf(query.get('limit') ?? '')
   const connect = connectOf(query.get('connect') ?? '')
   const answered = await runRead(call, async () => {
-    const fresh = await freshView(surface, read)
-    const agent = request.forwardedBy ?? surface.identity.name
+    const fresh = await freshView(api, read)
+    const agent = request.forwardedBy ?? api.identity.name
     const wanted = { near: query.get('near') ?? '', ip: addressOf(call), agent, limit, connect }
-    return { fresh, found: await surface.queries.execute(name, wanted, failoverTimeout) }
+    return { fresh, found: await api.queries.execute(name, wanted, failoverTimeout) }
   })
   const { fresh, found } = answered
   if (found === undefined) throw new NotFound('Query not found')
   const { service, instances, ttl, datacenter, failovers } = found
-  const shape = datacenter === surface.identity.datacenter ? localInstance : remoteInstance
-  const afar = call.settings.translateWanAddresses && datacenter !== surface.identity.datacenter
+  const shape = datacenter === api.identity.datacenter ? localInstance : remoteInstance
+  const afar = call.settings.translateWanAddresses && datacenter !== api.identity.datacenter
   const body = {
     Service: service,
     Nodes: afar ? toWanAddresses(instances.map(shape)) : instances.map(shape),
@@ -159,8 +159,8 @@ async function execute(call: EndpointCall, name: string): Promise<HttpResponse<Q
 async function explain(call: EndpointCall, name: string): Promise<HttpResponse> {
   const read = parseReadOptions(call)
   const { fresh, query } = await runRead(call, async () => {
-    const fresh = await freshView(call.surface, read)
-    const found = call.surface.queries.resolve(name)
+    const fresh = await freshView(call.api, read)
+    const found = call.api.queries.resolve(name)
     if (found === undefined) return { fresh, query: undefined }
     // Executing a query needs no permission on it, but reading it does; and its token may be hidden.
     const { token = '' } = fresh.view.query(found.id).value ?? {}

@@ -79,17 +79,17 @@ function readSession(view: SessionReads, name: string): Indexed<Session[]> {
 }
 
 async function create(call: EndpointCall): Promise<HttpResponse<Pick<SessionShape, 'ID'>>> {
-  const { surface } = call
+  const { api } = call
   const bytes = await readBody(call)
   const given = bytes.length === 0 ? {} : parseJson(bytes)
-  const session = sessionDefinition(given, call.request.forwardedBy ?? surface.identity.name, call.services)
+  const session = sessionDefinition(given, call.request.forwardedBy ?? api.identity.name, call.services)
   expectLocalDatacenter(call)
   if (session.node === '') throw new Refused('Must provide Node')
   const { behavior, ttl } = session
   if (behavior !== 'release' && behavior !== 'delete') throw new Refused(`Invalid Behavior setting '${behavior}'`)
   const lasts = ttlOf(ttl, call.settings.sessionTtlMin)
-  if (session.node === surface.identity.name) await waitForOwnNode(call)
-  await surface.write({ type: 'session.create', session: { ...session, behavior, lasts } })
+  if (session.node === api.identity.name) await waitForOwnNode(call)
+  await api.write({ type: 'session.create', session: { ...session, behavior, lasts } })
   return json(call, { ID: session.id })
 }
 
@@ -98,9 +98,9 @@ async function create(call: EndpointCall): Promise<HttpResponse<Pick<SessionShap
  * `ownNodeMax`.
  */
 async function waitForOwnNode(call: EndpointCall): Promise<void> {
-  const { name: node } = call.surface.identity
+  const { name: node } = call.api.identity
   const known = () => {
-    const { value, leftOut } = call.surface.view.nodeChecks(node)
+    const { value, leftOut } = call.api.view.nodeChecks(node)
     // A token that may not read the node cannot see whether it is complete; the write then says so.
     return leftOut === true || value.some(({ id }) => id === serfHealthId)
   }
@@ -114,13 +114,13 @@ async function destroy(call: EndpointCall): Promise<HttpResponse> {
   const named = parseSessionId(call.name)
   // No session has an id that is no UUID, and destroying an unknown session succeeds.
   if ('error' in named || !named.id.includes('-')) return json(call, true)
-  return json(call, (await call.surface.write({ type: 'session.destroy', id: named.id })).value)
+  return json(call, (await call.api.write({ type: 'session.destroy', id: named.id })).value)
 }
 
 async function renew(call: EndpointCall): Promise<HttpResponse<SessionShape[]>> {
   requireSession(call.name)
   expectLocalDatacenter(call)
-  const session = await call.surface.renewSession(normalizedId(call.name))
+  const session = await call.api.renewSession(normalizedId(call.name))
   if (session === undefined) return text(404, `Session id '${call.name}' not found`)
   return json(call, [consulSession(session)])
 }

@@ -7,12 +7,12 @@ export const statusEndpoints: Endpoints = {
     summary: 'Address of the leader.',
     permission: 'open',
     datacenter: 'checked',
-    answer: (call) => json(call, call.surface.leader()),
+    answer: (call) => json(call, call.api.leader()),
   },
   'GET /v1/status/peers': {
     summary: 'Addresses of the servers that vote.',
     permission: 'open',
     datacenter: 'checked',
-    answer: (call) => json(call, call.surface.peers()),
+    answer: (call) => json(call, call.api.peers()),
   },
 }

@@ -36,13 +36,13 @@ export const txnEndpoints: Endpoints = {
 }
 
 async function txn(call: EndpointCall): Promise<HttpResponse> {
-  const { surface } = call
+  const { api } = call
   const bytes = await readBody(call)
   const given = withTxnErrors(() => listOf(bytes))
   if (given.length > operationsMax) {
     return text(413, `Transaction contains too many operations (${given.length} > ${operationsMax})`)
   }
-  const read = withTxnErrors(() => given.flatMap((each) => operationOf(each, surface.identity.datacenter)))
+  const read = withTxnErrors(() => given.flatMap((each) => operationOf(each, api.identity.datacenter)))
   const { bytes: valueMax } = valueLimit(call.settings)
   for (const each of read) {
     const size = 'value' in each ? each.value.length : 0
@@ -60,8 +60,8 @@ async function txn(call: EndpointCall): Promise<HttpResponse> {
   expectLocalDatacenter(call)
   const done =
     refused ??
-    (await writeTransaction(surface.view, operations, (all) =>
-      surface.write({ type: 'txn', operations: all, cause: writeCause(call) }),
+    (await writeTransaction(api.view, operations, (all) =>
+      api.write({ type: 'txn', operations: all, cause: writeCause(call) }),
     ))
   if (done.value && operations.some(({ type }) => !type.startsWith('kv.')))
     logDroppedFields(call, given, 'node', 'catalog')
@@ -76,7 +76,7 @@ async function answerReads(
 ): Promise<HttpResponse> {
   const read = parseReadOptions(call)
   expectLocalDatacenter(call)
-  const fresh = await freshView(call.surface, { ...read, cached: false })
+  const fresh = await freshView(call.api, { ...read, cached: false })
   const { view, knownLeader } = fresh
   const lastContact = lastContactMillis(fresh)
   const done = refused ?? readTransaction(view, operations)

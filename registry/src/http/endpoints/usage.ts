@@ -8,23 +8,23 @@ import { type HttpResponse, json } from '../response.ts'
 import { effectiveConsistency, lastContactMillis, parseReadOptions, readStore } from '../store-reads.ts'
 
 export async function usage(call: EndpointCall): Promise<HttpResponse<UsageShape>> {
-  const { surface } = call
+  const { api } = call
   const read = parseReadOptions(call)
   const { value, index, headers } = await readStore(call, {
     topics: [{ kind: 'services' }, { kind: 'nodes' }],
     read: () => {
-      const value = surface.wholeCatalog()
+      const value = api.wholeCatalog()
       return { index: Math.max(value.taggedNames().index, value.nodes().index), value }
     },
   })
-  const { datacenter } = surface.identity
+  const { datacenter } = api.identity
   const found: UsageShape['Usage'] = { [datacenter]: await countUsage(call, value) }
   if (call.query.has('global')) {
-    for (const other of await surface.datacenters.names()) {
+    for (const other of await api.datacenters.names()) {
       if (other !== datacenter) found[other] = await usageOf(call, other)
     }
   }
-  const fresh = await surface.read('stale')
+  const fresh = await api.read('stale')
   const body = {
     Usage: found,
     Index: index,

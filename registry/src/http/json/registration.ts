@@ -11,7 +11,7 @@ import { hostMistake, isHost } from '../../formats/typed-values.ts'
 import type { CheckDefinition } from '../../health/check-definition.ts'
 import type { CheckStatus, ServiceAddress, ServiceDefinition } from '../../model.ts'
 import { JsonFields } from './decode-json.ts'
-import { expectUsable, type OnDoubt, refuse, servicePlace } from './service-fields.ts'
+import { expectUsable, type OnWarning, refuse, serviceAddress } from './service-fields.ts'
 
 export interface ServiceWithChecks {
   service: ServiceDefinition
@@ -29,7 +29,7 @@ export const remoteScriptsDisabled: ScriptPolicy = {
 export function serviceRegistration(
   body: unknown,
   scripts: ScriptPolicy = remoteScriptsDisabled,
-  onDoubt = refuse,
+  onWarning = refuse,
 ): ServiceWithChecks {
   const fields = new JsonFields(body, '')
   const service = readService(fields)
@@ -39,14 +39,14 @@ export function serviceRegistration(
     ...(isDeepStrictEqual(single, emptyCheck) ? [] : [single]),
     ...fields.list('Checks').map((check) => readCheck(new JsonFields(check, ''))),
   ]
-  expectUsable(fields, service, 'agent', onDoubt)
+  expectUsable(fields, service, 'agent', onWarning)
   if (service.name === '') throw new BadRequest('Missing service name')
   if (isUnspecifiedAddress(service.address)) throw new BadRequest('Invalid service address')
   const wrongWeights = weightsError(service.weights)
   if (wrongWeights !== undefined) throw new BadRequest(`Invalid Weights: ${wrongWeights}`)
   const wrongMeta = metadataError(service.meta)
   if (wrongMeta !== undefined) throw new BadRequest(`Invalid Service Meta: ${wrongMeta}`)
-  for (const check of given) validateCheck(check, onDoubt)
+  for (const check of given) validateCheck(check, onWarning)
   for (const { Status } of given) {
     if (!isStatus(Status)) throw new BadRequest("Status for checks must 'passing', 'warning', 'critical'")
   }
@@ -63,13 +63,13 @@ export function serviceRegistration(
 export function checkRegistration(
   body: unknown,
   scripts: ScriptPolicy = remoteScriptsDisabled,
-  onDoubt = refuse,
+  onWarning = refuse,
 ): CheckDefinition {
   const fields = new JsonFields(body, '')
   const check = readCheck(fields)
   if (check.Name === '') throw new BadRequest('Missing check name')
   if (!isStatus(check.Status)) throw new BadRequest('Bad check status')
-  validateCheck(check, onDoubt)
+  validateCheck(check, onWarning)
   const definition = checkDefinition(check, check.CheckID || check.Name, check.Name, fields.text('ServiceID'))
   rejectScripts(definition, scripts)
   return definition
@@ -110,7 +110,7 @@ function readService(fields: JsonFields<keyof ServiceRegistration>): ServiceDefi
     name,
     tags: fields.texts('Tags'),
     address: fields.text('Address'),
-    ...servicePlace(fields, 'digits'),
+    ...serviceAddress(fields, 'digits'),
     taggedAddresses: serviceAddresses(fields),
     meta: fields.textMap('Meta'),
     weights: weightsOf(fields),
@@ -206,7 +206,7 @@ function argsOf(fields: JsonFields): string[] {
 }
 
 /** Applies Consul's rules in Consul's order. */
-function validateCheck(check: GivenCheck, onDoubt: OnDoubt): void {
+function validateCheck(check: GivenCheck, onWarning: OnWarning): void {
   const invalid = (reason: string) => new BadRequest(`Invalid check: ${reason}`)
   const periodic = isPeriodic(check)
   const alias = check.AliasNode !== '' || check.AliasService !== ''
@@ -218,7 +218,7 @@ function validateCheck(check: GivenCheck, onDoubt: OnDoubt): void {
   if (!periodic && !alias && check.TTL <= 0) throw invalid('TTL must be > 0 for TTL checks')
   if (check.OutputMaxSize < 0) throw invalid('MaxOutputMaxSize must be positive')
   if (check.FailuresBeforeWarning > Math.max(0, check.FailuresBeforeCritical)) {
-    onDoubt("Invalid check: FailuresBeforeWarning can't be higher than FailuresBeforeCritical")
+    onWarning("Invalid check: FailuresBeforeWarning can't be higher than FailuresBeforeCritical")
   }
 }
 

@@ -5,20 +5,20 @@ import type { NamedPort, ServiceDefinition } from '../../model.ts'
 import { JsonFields } from './decode-json.ts'
 
 /** Called for a mistake that released builds accepted. It fails a request, but in a file must not stop an agent. */
-export type OnDoubt = (mistake: string) => void
+export type OnWarning = (error: string) => void
 
-export const refuse: OnDoubt = (mistake) => {
-  throw new BadRequest(mistake)
+export const refuse: OnWarning = (error) => {
+  throw new BadRequest(error)
 }
 
-type Place = Pick<ServiceDefinition, 'port' | 'ports' | 'socketPath' | 'locality'>
+type ServiceAddress = Pick<ServiceDefinition, 'port' | 'ports' | 'socketPath' | 'locality'>
 
 /**
  * `Port`, `Ports`, `SocketPath` and `Locality`. Without `Port`, the default one of `Ports` stands there, for clients that know one
  * port only. Does not judge the ports: `expectUsable` does.
  * @param digits also accepts a string of digits, which old clients send when they register with an agent
  */
-export function servicePlace(fields: JsonFields, digits: 'digits' | 'numbers' = 'numbers'): Place {
+export function serviceAddress(fields: JsonFields, digits: 'digits' | 'numbers' = 'numbers'): ServiceAddress {
   const port = fields.integer('Port', digits)
   const ports = fields.list('Ports').map((value, _, all): NamedPort => {
     const each = new JsonFields(value, 'ServicePort')
@@ -44,18 +44,18 @@ export function expectUsable(
   fields: JsonFields,
   service: ServiceDefinition,
   at: 'agent' | 'catalog',
-  onDoubt = refuse,
+  onWarning = refuse,
 ): void {
   const refusal = at === 'agent' || isProxyKind(fields.text('Kind')) ? meshRefusal(fields) : undefined
   if (refusal !== undefined) throw new BadRequest(refusal)
-  const mistake = portsMistake(service)
-  if (mistake === undefined) return
+  const error = portsError(service)
+  if (error === undefined) return
   const given = service.ports?.map(({ name, port, isDefault }) => `${name}:${port}${isDefault ? ' (Default)' : ''}`)
-  onDoubt(`Invalid Ports: ${mistake}, received ${given?.join(', ')}`)
+  onWarning(`Invalid Ports: ${error}, received ${given?.join(', ')}`)
 }
 
 /** Unlike Consul we accept `Port` beside `Ports`: answers have both, and clients send them back. */
-function portsMistake({ port, ports }: ServiceDefinition): string | undefined {
+function portsError({ port, ports }: ServiceDefinition): string | undefined {
   if (ports === undefined) return undefined
   if (ports.some(({ name }) => name.trim() === '')) return 'give each port a Name'
   if (ports.some((each) => each.port < 1 || each.port > 65_535)) return 'expected each Port to be from 1 to 65535'

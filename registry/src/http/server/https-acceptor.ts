@@ -30,7 +30,7 @@ export function httpsAcceptor(
     protocols: ['http/1.1'],
     onSecure: (socket, { settings }) => {
       if (!settings.verifyIncoming || socket.authorized) return take(socket)
-      const problem = certificateFault(socket)
+      const problem = certificateError(socket)
       warn(clientOf(socket), problem)
       refuseClient(socket, problem)
     },
@@ -55,7 +55,7 @@ function refuseClient(socket: TLSSocket, problem: string): void {
   refuseConnection(socket, `${head.join('\r\n')}\r\nConnection: close\r\n\r\n${body}`)
 }
 
-function certificateFault(socket: TLSSocket): string {
+function certificateError(socket: TLSSocket): string {
   const code = String(socket.authorizationError)
   const reason = untrustedCodes.has(code) ? undefined : tlsFailure({ code, message: code })
   return `the client certificate is not ${reason === undefined ? 'of its authority' : `a valid one (${reason})`}`

@@ -282,24 +282,24 @@ function cannotListen(error: NodeJS.ErrnoException, host: string, port: number, 
       cause: error,
     })
   }
-  const place = `${host.includes(':') ? `[${host}]` : host}:${port}`
+  const address = `${host.includes(':') ? `[${host}]` : host}:${port}`
   switch (error.code) {
     case 'EADDRINUSE':
       return new Error(
-        `cannot listen on ${place}: the port is taken; stop the program that uses it, or choose another with ${flag}`,
+        `cannot listen on ${address}: the port is taken; stop the program that uses it, or choose another with ${flag}`,
         {
           cause: error,
         },
       )
     case 'EACCES':
-      return new Error(`cannot listen on ${place}: ports below 1024 need privileges; choose another with ${flag}`, {
+      return new Error(`cannot listen on ${address}: ports below 1024 need privileges; choose another with ${flag}`, {
         cause: error,
       })
     case 'EADDRNOTAVAIL':
-      return new Error(`cannot listen on ${place}: this machine does not have that address; choose it with -client`, {
+      return new Error(`cannot listen on ${address}: this machine does not have that address; choose it with -client`, {
         cause: error,
       })
     default:
-      return new Error(`cannot listen on ${place}: ${error.message}`, { cause: error })
+      return new Error(`cannot listen on ${address}: ${error.message}`, { cause: error })
   }
 }

@@ -3,7 +3,7 @@
  * name, what is missing, and the rule that decided; never with a secret.
  */
 
-import { isNameSecret, needText, refusalMessage } from '../../acl/refusal-message.ts'
+import { isNameSecret, permissionText, refusalMessage } from '../../acl/refusal-message.ts'
 import type { TokenAccess } from '../../agent/agent-api.ts'
 import {
   AclNotFound,
@@ -42,10 +42,10 @@ function denial({ message, need }: PermissionDenied, call: EndpointCall): HttpRe
     // The token has just been deleted.
     return errorResponse(error as Error, call)
   }
-  const { rule, source } = token.authorizer.ruling(need)
+  const { rule, source } = token.authorizer.decision(need)
   call.services.log('warn', 'acl', 'Request refused', {
     request: requestLine(call),
-    needs: needText(need),
+    needs: permissionText(need),
     accessorID: token.accessor,
     token: token.description,
     because: rule === undefined ? 'no rule of the token is about it' : `${source} has ${rule}`,
@@ -65,7 +65,7 @@ export function errorResponse(error: Error, call: EndpointCall): HttpResponse {
   }
   if (error instanceof BadRequest) return text(400, error.message)
   if (error instanceof NoTokensYet)
-    return text(500, call.surface.identity.server ? error.message : `${error.message}. ${noServerReason(call.surface)}`)
+    return text(500, call.api.identity.server ? error.message : `${error.message}. ${noServerReason(call.api)}`)
   if (error instanceof AclNotFound) {
     log('warn', 'acl', 'Request refused: there is no such token', { request: requestLine(call) })
     return text(403, error.message)

@@ -2,7 +2,7 @@
  * Scripts wait until `/v1/status/leader` names a leader, and then use the token of `acl.tokens.initial_management`. The leader makes
  * that token a moment after its election, and other agents have it later still. Requests that come between the two are held.
  */
-import type { AgentSurface } from '../../agent/agent-api.ts'
+import type { AgentApi } from '../../agent/agent-api.ts'
 import type { Millis } from '../../model.ts'
 import type { Topic } from '../../store/view.ts'
 import type { Step } from '../endpoint.ts'
@@ -14,7 +14,7 @@ const holdMax: Millis = 5_000
 const topics: Topic[] = [{ kind: 'acl' }, { kind: 'nodes' }]
 
 /** Holds requests only once, when this agent first knows a leader. */
-export function holdForFirstToken(agent: AgentSurface, { clock }: HttpServices): Step {
+export function holdForFirstToken(agent: AgentApi, { clock }: HttpServices): Step {
   let isOver = false
   let hold: Promise<void> | undefined
   const untilToken = async () => {

@@ -2,7 +2,7 @@
  * A registrator whose token is refused cannot send notices, so the agent makes this one. Its texts are the agent's own, since the
  * client has no permission. It ends with the registrator's next requests once none is refused any more, or with the lease of notices.
  */
-import type { AgentSurface } from '../../agent/agent-api.ts'
+import type { AgentApi } from '../../agent/agent-api.ts'
 import { containerNotices } from '../../api/container-meta.ts'
 import type { Notice } from '../../api/notices.ts'
 import { BadRequest } from '../../errors.ts'
@@ -16,11 +16,11 @@ const seriesMin: Millis = 15_000
 /** A registrator begins each comparison with this request, which is refused only to unknown tokens. */
 const claimsPath = '/v1/rollcall/names/claims'
 
-export function noteRefusedRegistrator(surface: AgentSurface, { clock }: HttpServices): Step {
+export function noteRefusedRegistrator(api: AgentApi, { clock }: HttpServices): Step {
   let series: { since: Millis; firstAt: Millis; lastAt: Millis } | undefined
-  const tell = (notices: Notice[]) => {
+  const report = (notices: Notice[]) => {
     try {
-      surface.notices.tellFor('refused-registrator', notices)
+      api.notices.reportFor('refused-registrator', notices)
     } catch (error) {
       // Too many programs have notices. The response must not depend on that.
       if (!(error instanceof BadRequest)) throw error
@@ -29,16 +29,16 @@ export function noteRefusedRegistrator(surface: AgentSurface, { clock }: HttpSer
   const note = ({ route }: EndpointCall, response: HttpResponse) => {
     const now = clock.now()
     if (series !== undefined && now - series.lastAt > seriesMin) {
-      if (series.lastAt - series.firstAt >= seriesMin) tell([])
+      if (series.lastAt - series.firstAt >= seriesMin) report([])
       series = undefined
     }
     // Without a leader this agent may not know a new token yet.
-    if (response.status !== 403 || surface.leader() === '') return response
+    if (response.status !== 403 || api.leader() === '') return response
     series ??= { since: clock.wall(), firstAt: now, lastAt: now }
     series.lastAt = now
     if (now - series.firstAt < seriesMin) return response
     const reason = route.path === claimsPath ? 'the cluster does not know it' : 'it may not register services'
-    tell([{ kind: containerNotices.token, subject: '', service: '', reason, since: series.since, facts: {} }])
+    report([{ kind: containerNotices.token, subject: '', service: '', reason, since: series.since, facts: {} }])
     return response
   }
   return (call, next) => {

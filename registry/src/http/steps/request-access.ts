@@ -1,7 +1,7 @@
 /** Access control for requests: whether a token has what the row of an endpoint needs, and the agent as that token may use it. */
 import type { Authorizer } from '../../acl/access.ts'
-import { restrictedSurface } from '../../agent/acl/authorized-api.ts'
-import type { AgentSurface, TokenAccess } from '../../agent/agent-api.ts'
+import { authorizedApi } from '../../agent/acl/authorized-api.ts'
+import type { AgentApi, TokenAccess } from '../../agent/agent-api.ts'
 import { AclNotFound, NoTokensYet, PermissionDenied } from '../../errors.ts'
 import type { ApiContext, EndpointCall } from '../endpoint.ts'
 import { RequestLimit } from '../request-limit.ts'
@@ -10,12 +10,12 @@ import { accessOf } from '../request-token.ts'
 /** Data that is kept for as long as a token's rights stay the same. */
 interface TokenScope {
   authorizer: Authorizer
-  surface: AgentSurface
+  api: AgentApi
   scope: string
 }
 
 export class RequestAccess {
-  /** `AclSurface` returns the same access for a token until something about access control changes. */
+  /** `AclApi` returns the same access for a token until something about access control changes. */
   readonly #scopes = new WeakMap<TokenAccess, TokenScope>()
   #scopesMade = 0
   readonly #limit: RequestLimit | undefined
@@ -29,7 +29,7 @@ export class RequestAccess {
    * @throws AclNotFound, PermissionDenied, TooManyRequests
    */
   restricted(call: EndpointCall): EndpointCall {
-    const { surface: agent, endpoint, request } = call
+    const { api: agent, endpoint, request } = call
     const { address } = request.client
     if (!agent.acl.enabled || endpoint.permission === 'open') {
       this.#limit?.count(address ?? '', request.method)
@@ -49,10 +49,10 @@ export class RequestAccess {
     }
     let known = this.#scopes.get(access)
     if (known?.authorizer !== authorizer) {
-      known = { authorizer, surface: restrictedSurface(agent, access), scope: `${++this.#scopesMade} ` }
+      known = { authorizer, api: authorizedApi(agent, access), scope: `${++this.#scopesMade} ` }
       this.#scopes.set(access, known)
     }
-    return { ...call, surface: known.surface, scope: known.scope }
+    return { ...call, api: known.api, scope: known.scope }
   }
 
   /** @throws AclNotFound, TooManyRequests */
@@ -73,9 +73,9 @@ const notBootstrapped =
   'ACL system must be bootstrapped before making any requests that require authorization: ACL not found'
 
 /** Whether the token is unknown because none was ever made. Other agents compare the usual words, and get those. */
-function awaitsBootstrap(error: unknown, { surface, request }: EndpointCall): boolean {
+function awaitsBootstrap(error: unknown, { api, request }: EndpointCall): boolean {
   if (!(error instanceof AclNotFound) || error instanceof NoTokensYet || request.forwardedBy !== undefined) return false
-  const { acl } = surface.view
+  const { acl } = api.view
   // The anonymous token is always there.
-  return acl.bootstrapped === 0 && surface.acl.primary === undefined && acl.tokens().length === 1
+  return acl.bootstrapped === 0 && api.acl.primary === undefined && acl.tokens().length === 1
 }

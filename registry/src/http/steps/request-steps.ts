@@ -106,16 +106,16 @@ export function finishResponse(encode: ResponseEncoder): Step {
 
 export const refuseNamespace: Step = (call, next) => {
   const { endpoint, query, request } = call
-  const place = query.get('ns')
+  const location = query.get('ns')
     ? 'query parameter: "ns"'
     : request.headers['x-consul-namespace'] && 'header: "X-Consul-Namespace"'
-  if (!place || !endpoint.refusesNamespace) return next(call)
-  throw new BadRequest(`Invalid ${place} - Namespaces are a Consul Enterprise feature`)
+  if (!location || !endpoint.refusesNamespace) return next(call)
+  throw new BadRequest(`Invalid ${location} - Namespaces are a Consul Enterprise feature`)
 }
 
 /** Access control can be switched on while the agent runs, so each request looks. */
 export const refuseWithoutAcl: Step = (call, next) =>
-  call.endpoint.needsAcl && !call.surface.acl.enabled ? text(401, 'ACL support disabled') : next(call)
+  call.endpoint.needsAcl && !call.api.acl.enabled ? text(401, 'ACL support disabled') : next(call)
 
 export const refuseUnknownDatacenter: Step = (call, next) => {
   if (call.endpoint.datacenter === 'checked') expectLocalDatacenter(call)

@@ -57,10 +57,10 @@ export class ResponseCache {
   respond(key: string, call: EndpointCall, make: () => Answer): Answer {
     const cached = this.#responses.get(key)
     if (cached === undefined) return this.#fill(key, call, make)
-    const now = call.surface.readNow(cached.freshness)
+    const now = call.api.readNow(cached.freshness)
     if (now !== undefined) return withFreshness(cached.response, now)
     const refill = () => this.#fill(key, call, make)
-    return call.surface.read(cached.freshness).then(
+    return call.api.read(cached.freshness).then(
       // The entry may have been deleted or replaced meanwhile.
       (result) => (this.#responses.get(key) === cached ? withFreshness(cached.response, result) : refill()),
       // The endpoint knows how to refuse this.
@@ -73,8 +73,8 @@ export class ResponseCache {
     // Subscribes before the state is read, so that no change is missed.
     let changed = false
     // Requests for former names are counted.
-    const isObserved = 'service' in topic && call.surface.names.isFormer(topic.service)
-    const unwatch = call.surface.view.watch(topic, () => {
+    const isObserved = 'service' in topic && call.api.names.isFormer(topic.service)
+    const unwatch = call.api.view.watch(topic, () => {
       changed = true
       this.#responses.delete(key)
     })

@@ -17,7 +17,7 @@ const cacheMax = 4 * 1024 * 1024
 
 export type ResponseEncoder = (response: HttpResponse, request: HttpRequest) => HttpResponse | Promise<HttpResponse>
 
-export function responseEncoder({ settings, services, surface }: ApiContext): ResponseEncoder {
+export function responseEncoder({ settings, services, api }: ApiContext): ResponseEncoder {
   const { responseHeaders, translateWanAddresses } = settings
   const { gzip, compression } = services
   const headersFor = (policy: string) => ({
@@ -31,7 +31,7 @@ export function responseEncoder({ settings, services, surface }: ApiContext): Re
   return (response, request) => {
     const { status, headers, body, stream } = response
     // The policy changes while a cluster becomes protected. Cached responses belong to a token's scope, which ends then.
-    const commonHeaders = surface.acl.defaultPolicy === 'deny' && surface.acl.enabled ? denying : allowing
+    const commonHeaders = api.acl.defaultPolicy === 'deny' && api.acl.enabled ? denying : allowing
     const plain: HttpResponse = { status, headers: { ...commonHeaders, ...headers }, body, ...(stream && { stream }) }
     if (cache === undefined || (body.length < gzipBytesMin && stream === undefined)) return plain
     if (!acceptsGzip(request.headers['accept-encoding'])) return plain

@@ -29,25 +29,25 @@ export class SharedPolls {
 
   /** @param key the same for requests with the same response */
   respond(key: string, call: EndpointCall, make: Make): Answer {
-    const { surface, request } = call
+    const { api, request } = call
     const poll = this.#polls.get(key)
     const begin = () => this.#begin(key, call, make)
     const isJoinable = ({ joinableUntil, cluster }: SharedPoll) =>
-      this.#services.clock.now() <= joinableUntil && cluster === surface.identity.cluster
+      this.#services.clock.now() <= joinableUntil && cluster === api.identity.cluster
     if (poll === undefined || !isJoinable(poll)) return begin()
     // The endpoint has accepted the same parameters for the poll, so this does not throw.
     const { freshness } = parseReadOptions(call)
     // Freshness is established for each client before it waits, as in `readStore`.
-    return freshView(surface, { freshness, maxStale: Number.POSITIVE_INFINITY, cached: false }).then(
+    return freshView(api, { freshness, maxStale: Number.POSITIVE_INFINITY, cached: false }).then(
       () => (isJoinable(poll) ? poll.join(request.client) : begin()),
       // The endpoint knows how to refuse this.
       begin,
     )
   }
 
-  #begin(key: string, { surface, request: { client } }: EndpointCall, make: Make): Answer {
+  #begin(key: string, { api, request: { client } }: EndpointCall, make: Make): Answer {
     const poll: SharedPoll = new SharedPoll(this.#services, () => {
-      poll.cluster = surface.identity.cluster
+      poll.cluster = api.identity.cluster
       this.#polls.set(key, poll)
     })
     const response = make(poll)

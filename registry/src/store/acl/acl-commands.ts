@@ -1,7 +1,7 @@
-/** Commands that change access control, from `aclLevel` on. The state checks names and references; the faces check everything else. */
+/** Commands that change access control, from `aclFormat` on. The state checks names and references; the front ends check everything else. */
 
 import type { AclPolicyDefinition, AclRoleDefinition, AclTokenDefinition, Grants } from '../../acl/model.ts'
-import type { Level } from '../../format-versions.ts'
+import type { FormatVersion } from '../../format-versions.ts'
 import type { Index, Millis } from '../../model.ts'
 import {
   expectBoolean,
@@ -16,7 +16,7 @@ import {
 import { type LoginCommand, loginShapes } from './logins.ts'
 
 /** From this level on the replicated state has tokens, policies and roles. */
-export const aclLevel: Level = 4
+export const aclFormat: FormatVersion = 4
 
 export type AclCommand =
   /** Creates the first management token. `reset`: repeats the bootstrap, if the last one was at this index. */
@@ -104,7 +104,7 @@ export const aclShapes: Readonly<Record<AclCommand['type'], (command: Fields) =>
 }
 
 /**
- * Whether the command has something that a cluster below `newerApiLevel` would lose. `builtin/global-read-only` is an ordinary policy
+ * Whether the command has something that a cluster below `newerApiFormat` would lose. `builtin/global-read-only` is an ordinary policy
  * there, when an archive or the primary datacenter has brought it.
  */
 export function isOfNewerApi(command: AclCommand): boolean {

@@ -2,11 +2,11 @@ import assert from 'node:assert/strict'
 import { matchSnapshot } from '../../../../test/snapshot.ts'
 import { aclPolicy, aclRole, aclToken, aclUuid, bytesOf, EventLog } from '../../../test/store/samples.ts'
 import { anonymousAccessor, managementPolicyId } from '../../acl/model.ts'
-import { newestLevel } from '../../format-versions.ts'
+import { newestFormat } from '../../format-versions.ts'
 import type { Command } from '../command.ts'
 import { Store } from '../store.ts'
 
-const log = () => new EventLog(newestLevel)
+const log = () => new EventLog(newestFormat)
 const done = { value: true }
 const set = (number: number, changes = {}, create = true): Command => ({
   type: 'acl.token.set',
@@ -146,16 +146,16 @@ describe('tokens, policies and roles', () => {
 
   it('every change is an event of its own that says what was asked for, by which token, and no secret', () => {
     const one = log()
-    const tell = (command: Command) => one.tell({ ...command, by: 'asker' } as Command, 'PUT')
-    tell(setPolicy(1, { name: 'ops' }))
-    tell(setPolicy(1, { name: 'ops', rules: 'key "a" { policy = "read" }' }, false))
-    tell(setRole(1, { name: 'ci', policies: [aclUuid(1)] }))
+    const report = (command: Command) => one.report({ ...command, by: 'asker' } as Command, 'PUT')
+    report(setPolicy(1, { name: 'ops' }))
+    report(setPolicy(1, { name: 'ops', rules: 'key "a" { policy = "read" }' }, false))
+    report(setRole(1, { name: 'ci', policies: [aclUuid(1)] }))
     for (const description of ['first', 'second', 'third', 'fourth']) {
-      tell(set(1, { description, roles: [aclUuid(1)], policies: [aclUuid(1)] }, description === 'first'))
+      report(set(1, { description, roles: [aclUuid(1)], policies: [aclUuid(1)] }, description === 'first'))
     }
-    tell({ type: 'acl.policy.delete', id: aclUuid(1) })
-    tell({ type: 'acl.token.delete', accessor: aclUuid(1) })
-    tell({ type: 'acl.token.delete', accessor: aclUuid(1) })
+    report({ type: 'acl.policy.delete', id: aclUuid(1) })
+    report({ type: 'acl.token.delete', accessor: aclUuid(1) })
+    report({ type: 'acl.token.delete', accessor: aclUuid(1) })
     const events = one.events.reverse()
     assert.deepEqual(
       events.map(({ kind, aclName }) => `${kind} ${aclName}`),

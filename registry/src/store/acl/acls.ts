@@ -4,7 +4,7 @@
  * removed from all tokens and roles, so no reference dangles. Error texts are those of Consul 1.8.
  */
 
-import { templateWords } from '../../acl/implied-policies.ts'
+import { templateText } from '../../acl/implied-policies.ts'
 import {
   type AclPolicy,
   type AclPolicyDefinition,
@@ -20,12 +20,12 @@ import {
   managementPolicyId,
   readOnlyPolicyId,
 } from '../../acl/model.ts'
-import { type Level, newerApiLevel } from '../../format-versions.ts'
+import { type FormatVersion, newerApiFormat } from '../../format-versions.ts'
 import type { Index, Millis } from '../../model.ts'
 import type { Result } from '../command.ts'
 import { newerGrantFields, newerTokenFields } from '../format-fields.ts'
 import type { StateChange } from '../state-changes.ts'
-import { folded, Table } from '../table.ts'
+import { caseFolded, Table } from '../table.ts'
 import type { Watchers } from '../watchers.ts'
 import type { AclCommand } from './acl-commands.ts'
 import { anonymousToken, managementDescription, managementPolicy, readOnlyPolicy } from './builtin-acls.ts'
@@ -58,7 +58,7 @@ export class Acls implements AclView {
   readonly #watchers: Watchers
   readonly #onChange: (change: StateChange) => void
   readonly #state: AclState
-  readonly #level: () => Level
+  readonly #level: () => FormatVersion
   readonly #byHash = new Map<string, AclToken>()
   readonly #policiesByName = new Map<string, AclPolicy>()
   readonly #rolesByName = new Map<string, AclRole>()
@@ -66,7 +66,7 @@ export class Acls implements AclView {
   constructor(
     watchers: Watchers,
     onChange: (change: StateChange) => void,
-    level: () => Level,
+    level: () => FormatVersion,
     state: AclState = freshAclState(),
   ) {
     this.#level = level
@@ -74,8 +74,8 @@ export class Acls implements AclView {
     this.#onChange = onChange
     this.#state = state
     for (const token of state.tokens.rows()) this.#byHash.set(token.hash, token)
-    for (const policy of state.policies.rows()) this.#policiesByName.set(folded(policy.name), policy)
-    for (const role of state.roles.rows()) this.#rolesByName.set(folded(role.name), role)
+    for (const policy of state.policies.rows()) this.#policiesByName.set(caseFolded(policy.name), policy)
+    for (const role of state.roles.rows()) this.#rolesByName.set(caseFolded(role.name), role)
   }
 
   /** The state as copy-on-write clones. */
@@ -93,8 +93,8 @@ export class Acls implements AclView {
   }
 
   /** Brings the built-in policies to the cluster's level. This does not count as a use of access control. */
-  levelRose(index: Index): void {
-    if (this.#level() < newerApiLevel) return
+  onFormatUpgrade(index: Index): void {
+    if (this.#level() < newerApiFormat) return
     const management = this.policy(managementPolicyId)
     if (management?.description === managementPolicy.description) {
       this.#putPolicy({ ...management, description: managementDescription, modifyIndex: index })
@@ -134,7 +134,7 @@ export class Acls implements AclView {
   }
 
   policyByName(name: string): AclPolicy | undefined {
-    return this.#policiesByName.get(folded(name))
+    return this.#policiesByName.get(caseFolded(name))
   }
 
   policies(): AclPolicy[] {
@@ -146,7 +146,7 @@ export class Acls implements AclView {
   }
 
   roleByName(name: string): AclRole | undefined {
-    return this.#rolesByName.get(folded(name))
+    return this.#rolesByName.get(caseFolded(name))
   }
 
   roles(): AclRole[] {
@@ -326,7 +326,7 @@ export class Acls implements AclView {
         return `Changing the Rules for the builtin ${builtin} policy is not permitted`
       }
     }
-    if (known !== undefined) this.#policiesByName.delete(folded(known.name))
+    if (known !== undefined) this.#policiesByName.delete(caseFolded(known.name))
     const row = policyRow(policy, known?.createIndex ?? index, index)
     this.#putPolicy(row)
     if (known === undefined) return { kind: 'policy-created', acl: row.id, aclName: row.name }
@@ -345,12 +345,12 @@ export class Acls implements AclView {
 
   #putPolicy(row: AclPolicy): void {
     this.#state.policies.set(row.id, row)
-    this.#policiesByName.set(folded(row.name), row)
+    this.#policiesByName.set(caseFolded(row.name), row)
   }
 
   #builtinName(id: string): string | undefined {
     if (id === managementPolicyId) return managementPolicy.name
-    return id === readOnlyPolicyId && this.#level() >= newerApiLevel ? readOnlyPolicy.name : undefined
+    return id === readOnlyPolicyId && this.#level() >= newerApiFormat ? readOnlyPolicy.name : undefined
   }
 
   #deletePolicy(index: Index, id: string): AclChange | string | undefined {
@@ -359,7 +359,7 @@ export class Acls implements AclView {
     const known = this.policy(id)
     if (known === undefined) return undefined
     this.#state.policies.delete(id)
-    this.#policiesByName.delete(folded(known.name))
+    this.#policiesByName.delete(caseFolded(known.name))
     const hasPolicy = ({ policies }: Grants) => policies.includes(id)
     const without = ({ policies }: Grants) => ({ policies: policies.filter((each) => each !== id), modifyIndex: index })
     const tokens = this.tokens().filter(hasPolicy)
@@ -385,7 +385,7 @@ export class Acls implements AclView {
       const missing = this.#missingPolicy(role)
       if (missing !== undefined) return missing
     }
-    if (known !== undefined) this.#rolesByName.delete(folded(known.name))
+    if (known !== undefined) this.#rolesByName.delete(caseFolded(known.name))
     const row = roleRow(role, known?.createIndex ?? index, index, this.#level())
     this.#putRole(row)
     const kind = known === undefined ? 'role-created' : 'role-changed'
@@ -394,14 +394,14 @@ export class Acls implements AclView {
 
   #putRole(row: AclRole): void {
     this.#state.roles.set(row.id, row)
-    this.#rolesByName.set(folded(row.name), row)
+    this.#rolesByName.set(caseFolded(row.name), row)
   }
 
   #deleteRole(index: Index, id: string): AclChange | undefined {
     const known = this.role(id)
     if (known === undefined) return undefined
     this.#state.roles.delete(id)
-    this.#rolesByName.delete(folded(known.name))
+    this.#rolesByName.delete(caseFolded(known.name))
     const tokens = this.tokens().filter(({ roles }) => roles.includes(id))
     for (const token of tokens) {
       this.#putToken({ ...token, roles: token.roles.filter((each) => each !== id), modifyIndex: index })
@@ -419,7 +419,7 @@ export class Acls implements AclView {
       ['roles', roles.map((id) => this.role(id)?.name)],
       ['services', serviceIdentities.map(({ service }) => service)],
       ['nodes', nodeIdentities.map(({ node }) => node)],
-      ['templates', templatedPolicies.map(templateWords)],
+      ['templates', templatedPolicies.map(templateText)],
     ]
     const given = lists.filter(([, names]) => names.length > 0).map(([what, names]) => `${what} ${names.join(', ')}`)
     return given.length === 0 ? 'without any policy' : given.join('; ')
@@ -469,7 +469,7 @@ function secretOf({ hash, secret }: AclTokenDefinition): Pick<AclTokenDefinition
 
 // Rows are copied field by field in a fixed order, because snapshots are compared byte by byte.
 
-function tokenRow(token: AclTokenDefinition, createIndex: Index, modifyIndex: Index, level: Level): AclToken {
+function tokenRow(token: AclTokenDefinition, createIndex: Index, modifyIndex: Index, level: FormatVersion): AclToken {
   const { accessor, description, roles, local, created, expires, legacy } = token
   return {
     accessor,
@@ -487,7 +487,7 @@ function tokenRow(token: AclTokenDefinition, createIndex: Index, modifyIndex: In
   }
 }
 
-function grantsRow(grants: Grants, level: Level): Grants {
+function grantsRow(grants: Grants, level: FormatVersion): Grants {
   const { policies, serviceIdentities, nodeIdentities } = grants
   return {
     policies,
@@ -502,7 +502,7 @@ function policyRow(policy: AclPolicyDefinition, createIndex: Index, modifyIndex:
   return { id, name, description, rules, datacenters, createIndex, modifyIndex }
 }
 
-function roleRow(role: AclRoleDefinition, createIndex: Index, modifyIndex: Index, level: Level): AclRole {
+function roleRow(role: AclRoleDefinition, createIndex: Index, modifyIndex: Index, level: FormatVersion): AclRole {
   const { id, name, description } = role
   return { id, name, description, ...grantsRow(role, level), createIndex, modifyIndex }
 }

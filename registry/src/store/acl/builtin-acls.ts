@@ -61,10 +61,10 @@ session_prefix "" {
   modifyIndex: 1,
 }
 
-/** The management policy's description from `newerApiLevel` on, unless an operator has changed it. */
+/** The management policy's description from `newerApiFormat` on, unless an operator has changed it. */
 export const managementDescription = 'A built-in policy that grants read and write access to all Consul features'
 
-/** The built-in read-only policy, from `newerApiLevel` on. */
+/** The built-in read-only policy, from `newerApiFormat` on. */
 export const readOnlyPolicy: AclPolicy = {
   ...managementPolicy,
   id: readOnlyPolicyId,

@@ -1,8 +1,8 @@
-/** Auth methods and their binding rules: a part of `Acls`, which has the tokens that they make. From `newerApiLevel` on. */
+/** Auth methods and their binding rules: a part of `Acls`, which has the tokens that they make. From `newerApiFormat` on. */
 import type { AuthMethod, AuthMethodDefinition, BindingRule, BindingRuleDefinition } from '../../acl/model.ts'
 import type { ClusterEvent, Index } from '../../model.ts'
 import { expectBoolean, expectIndex, expectRecord, expectText, expectUuid, type Fields } from '../command-validation.ts'
-import { folded, sortKey, type Table } from '../table.ts'
+import { caseFolded, sortKey, type Table } from '../table.ts'
 
 export type LoginCommand =
   | { type: 'acl.method.set'; method: AuthMethodDefinition }
@@ -39,7 +39,7 @@ export interface LoginState {
 }
 
 export function methodKey(name: string): string {
-  return sortKey(folded(name))
+  return sortKey(caseFolded(name))
 }
 
 /**

@@ -1,7 +1,7 @@
 /** Answers questions about the catalog, each with its index. Frequent answers are cached until they change. */
 import { BoundedCache } from '../../lib/bounded-cache.ts'
 import type { Check, Index, Instance, Node, NodeName, Service, ServiceName } from '../../model.ts'
-import { byBytes, folded } from '../table.ts'
+import { byBytes, caseFolded } from '../table.ts'
 import type { CatalogView, Indexed, Location, TaggedName } from '../view.ts'
 import type { Catalog } from './catalog.ts'
 import type { NodeIndexes, ServiceCache, ServiceIndexes } from './change-indexes.ts'
@@ -126,12 +126,12 @@ export class CatalogReader implements CatalogView {
   /** Reuses former instances: usually only one has changed, and finding the checks of each takes most of the time. */
   #joinMany(service: ServiceName, rows: readonly Service[]): Instance[] {
     const former = this.#former.get(service)
-    const places = new Map(former?.instances.map((each, place) => [each.service, place]))
+    const positions = new Map(former?.instances.map((each, position) => [each.service, position]))
     const nodes = rows.map(({ node }) => this.#catalog.changeIndexes.node(node))
     const instances = rows.map((each, at) => {
-      const place = places.get(each)
-      const isSame = place !== undefined && nodes[at] !== undefined && nodes[at] === former?.nodes[place]
-      return (isSame ? former?.instances[place] : undefined) ?? this.#instance(each)
+      const position = positions.get(each)
+      const isSame = position !== undefined && nodes[at] !== undefined && nodes[at] === former?.nodes[position]
+      return (isSame ? former?.instances[position] : undefined) ?? this.#instance(each)
     })
     this.#former.set(service, { instances, nodes }, instances.length)
     return instances
@@ -165,9 +165,9 @@ function indexed<T>(index: Index, value: T): Indexed<T> {
 /** Instances that have all the tags, compared case-insensitively. */
 function withTags(instances: Instance[], tags: readonly string[]): Instance[] {
   if (tags.length === 0) return instances
-  const wanted = tags.map(folded)
+  const wanted = tags.map(caseFolded)
   return instances.filter(({ service }) => {
-    const carried = service.tags.map(folded)
+    const carried = service.tags.map(caseFolded)
     return wanted.every((tag) => carried.includes(tag))
   })
 }

@@ -4,7 +4,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util'
-import { type Level, newerApiLevel } from '../../format-versions.ts'
+import { type FormatVersion, newerApiFormat } from '../../format-versions.ts'
 import {
   type Check,
   type CheckId,
@@ -35,7 +35,7 @@ export interface Dependents {
   checkFailed(index: Index, node: NodeName, id: CheckId): void
   changed(change: StateChange): void
   /** The level of the cluster. */
-  level(): Level
+  level(): FormatVersion
 }
 
 export interface CatalogState {
@@ -172,7 +172,7 @@ export class Catalog {
 
   /** Removes a check whose instance or node stays: the events show its failure as ended. Registrators end a pause this way. */
   #removeCheckAlone(index: Index, check: Check): void {
-    if (this.#dependents.level() >= newerApiLevel && check.id !== serfHealthId) {
+    if (this.#dependents.level() >= newerApiFormat && check.id !== serfHealthId) {
       const after = { ...check, status: 'passing', output: 'the check was removed' }
       this.#dependents.changed({ type: 'check', before: check, after })
     }
@@ -210,7 +210,12 @@ function isUnchanged<Row extends RaftIndexes>(before: Row, after: Row): boolean 
 }
 
 /** Copies field by field: rows hold known fields only, in a fixed order, because snapshots are compared byte by byte. */
-function serviceRow(node: NodeName, definition: ServiceDefinition, indexes: RaftIndexes, level: Level): Service {
+function serviceRow(
+  node: NodeName,
+  definition: ServiceDefinition,
+  indexes: RaftIndexes,
+  level: FormatVersion,
+): Service {
   const { id, name, tags, address, port, taggedAddresses, meta, weights, enableTagOverride } = definition
   return {
     node,
@@ -234,7 +239,7 @@ function checkRow(
   result: CheckResult,
   service: Service | undefined,
   indexes: RaftIndexes,
-  level: Level,
+  level: FormatVersion,
 ): Check {
   const { id, name, status, notes, output, type, definition } = result
   return {

@@ -26,7 +26,7 @@
  * An index of 0 means "never changed".
  */
 import type { Check, Index, Instance, NodeName, ServiceName } from '../../model.ts'
-import { folded, sortKey, Table } from '../table.ts'
+import { caseFolded, sortKey, Table } from '../table.ts'
 import type { TaggedName } from '../view.ts'
 import { trackedStates, type Watchers } from '../watchers.ts'
 
@@ -131,7 +131,7 @@ export class ChangeIndexes {
 
   /** Undefined for a service without instances. Each change creates a new object. */
   service(name: ServiceName): ServiceIndexes | undefined {
-    return this.#state.byService.get(sortKey(folded(name)))
+    return this.#state.byService.get(sortKey(caseFolded(name)))
   }
 
   /** All services with instances. */
@@ -146,7 +146,7 @@ export class ChangeIndexes {
 
   /** Undefined for a node that is not registered. */
   node(name: NodeName): NodeIndexes | undefined {
-    return this.#state.byNode.get(sortKey(folded(name)))
+    return this.#state.byNode.get(sortKey(caseFolded(name)))
   }
 
   /** The index of every node that is not registered. */
@@ -169,7 +169,7 @@ export class ChangeIndexes {
   nodeRemoved(index: Index, node: NodeName): void {
     this.#state.nodes = index
     this.#state.nodeExtinction = index
-    this.#state.byNode.delete(sortKey(folded(node)))
+    this.#state.byNode.delete(sortKey(caseFolded(node)))
     this.#watchers.changed({ kind: 'nodes' })
     this.#watchers.changed({ kind: 'node', node })
   }
@@ -188,7 +188,7 @@ export class ChangeIndexes {
     this.#state.serviceExtinction = index
     this.#watchers.changed({ kind: 'services' })
     this.#markNode(index, node, { checks: false })
-    this.#state.byService.delete(sortKey(folded(service)))
+    this.#state.byService.delete(sortKey(caseFolded(service)))
     this.#watchers.changed({ kind: 'service', service })
     this.#watchers.changed({ kind: 'locations', service })
   }
@@ -218,7 +218,7 @@ export class ChangeIndexes {
   }
 
   #markService(index: Index, service: ServiceName, what: { locations: boolean; checks: boolean }): void {
-    const name = folded(service)
+    const name = caseFolded(service)
     const before = this.#state.byService.get(sortKey(name))
     this.#state.byService.set(sortKey(name), {
       service: name,
@@ -230,7 +230,7 @@ export class ChangeIndexes {
   }
 
   #markNode(index: Index, node: NodeName, what: { checks: boolean }): void {
-    const name = folded(node)
+    const name = caseFolded(node)
     const before = this.#state.byNode.get(sortKey(name))
     this.#state.byNode.set(sortKey(name), {
       node: name,

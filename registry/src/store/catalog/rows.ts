@@ -5,7 +5,7 @@
  */
 import { canonicalIp } from '../../lib/ip.ts'
 import type { Check, CheckId, Node, NodeId, NodeName, Service, ServiceId, ServiceName } from '../../model.ts'
-import { folded, separator, sortKey, Table } from '../table.ts'
+import { caseFolded, separator, sortKey, Table } from '../table.ts'
 
 function key(...parts: string[]): string {
   return sortKey(parts.join(separator))
@@ -97,7 +97,7 @@ export class CatalogRows {
   }
 
   node(name: NodeName): Node | undefined {
-    return this.#nodes.get(key(folded(name)))
+    return this.#nodes.get(key(caseFolded(name)))
   }
 
   nodeById(id: NodeId): Node | undefined {
@@ -122,12 +122,12 @@ export class CatalogRows {
   putNode(node: Node): void {
     const previous = this.node(node.name)
     if (previous !== undefined) this.#unindexNode(previous)
-    this.#nodes.set(key(folded(node.name)), node)
+    this.#nodes.set(key(caseFolded(node.name)), node)
     this.#indexNode(node)
   }
 
   removeNode(node: Node): void {
-    this.#nodes.delete(key(folded(node.name)))
+    this.#nodes.delete(key(caseFolded(node.name)))
     this.#unindexNode(node)
   }
 
@@ -137,7 +137,7 @@ export class CatalogRows {
 
   /** The services of a node, in id order. */
   servicesOf(node: NodeName): Service[] {
-    return this.#services.withPrefix(keyPrefix(folded(node)))
+    return this.#services.withPrefix(keyPrefix(caseFolded(node)))
   }
 
   /** All instances, in node, then id order. */
@@ -147,11 +147,11 @@ export class CatalogRows {
 
   /** The instances of a service, in node, then id order. */
   instancesOf(service: ServiceName): Service[] {
-    return this.#instances.withPrefix(keyPrefix(folded(service)))
+    return this.#instances.withPrefix(keyPrefix(caseFolded(service)))
   }
 
   hasInstances(service: ServiceName): boolean {
-    return this.#instances.hasPrefix(keyPrefix(folded(service)))
+    return this.#instances.hasPrefix(keyPrefix(caseFolded(service)))
   }
 
   /** The first instance, by service name, with this address of its own, in the form of `canonicalIp`. */
@@ -178,17 +178,17 @@ export class CatalogRows {
 
   /** Checks of the node and of its services, in id order. */
   checksOf(node: NodeName): Check[] {
-    return this.#checks.withPrefix(keyPrefix(folded(node)))
+    return this.#checks.withPrefix(keyPrefix(caseFolded(node)))
   }
 
   /** Checks of the service, or of the node itself when `service` is ''. In id order. */
   checksOfService(node: NodeName, service: ServiceId): Check[] {
-    return this.#checksByService.withPrefix(keyPrefix(folded(node), service))
+    return this.#checksByService.withPrefix(keyPrefix(caseFolded(node), service))
   }
 
   /** Checks of the instance's node, then its own, each in id order. */
   checksOfInstance({ node, id }: Service): Check[] {
-    const prefix = keyPrefix(folded(node))
+    const prefix = keyPrefix(caseFolded(node))
     const ofNode = this.#checksByService.withPrefix(prefix + separator)
     // `concat` allocates the exact length; an array that grew by `push` has room for 17.
     return ofNode.concat(this.#checksByService.withPrefix(prefix + keyPrefix(id)))
@@ -230,14 +230,14 @@ export class CatalogRows {
   #indexNode(node: Node): void {
     if (node.id !== '') this.#nodesById.set(key(node.id), node)
     const address = canonicalIp(node.address)
-    if (address !== undefined) this.#nodesByAddress.set(key(address, folded(node.name)), node)
+    if (address !== undefined) this.#nodesByAddress.set(key(address, caseFolded(node.name)), node)
     if (node.name.includes('.')) this.#nodesByLabels.set(key(...labelsFromLast(node.name)), node)
   }
 
   #unindexNode(node: Node): void {
     if (this.nodeById(node.id) === node) this.#nodesById.delete(key(node.id))
     const address = canonicalIp(node.address)
-    if (address !== undefined) this.#nodesByAddress.delete(key(address, folded(node.name)))
+    if (address !== undefined) this.#nodesByAddress.delete(key(address, caseFolded(node.name)))
     if (node.name.includes('.')) this.#nodesByLabels.delete(key(...labelsFromLast(node.name)))
   }
 
@@ -257,18 +257,18 @@ export class CatalogRows {
 }
 
 function labelsFromLast(name: NodeName): string[] {
-  return folded(name).split('.').reverse()
+  return caseFolded(name).split('.').reverse()
 }
 
 /** The key of a service or a check in its table. */
 export function rowKey(node: NodeName, id: ServiceId | CheckId): string {
-  return key(folded(node), folded(id), id)
+  return key(caseFolded(node), caseFolded(id), id)
 }
 
 function instanceKey(service: Service): string {
-  return key(folded(service.name), folded(service.node), folded(service.id), service.id)
+  return key(caseFolded(service.name), caseFolded(service.node), caseFolded(service.id), service.id)
 }
 
 function serviceCheckKey(check: Check): string {
-  return key(folded(check.node), check.serviceId, folded(check.id), check.id)
+  return key(caseFolded(check.node), check.serviceId, caseFolded(check.id), check.id)
 }

@@ -8,7 +8,7 @@ import type { CatalogRows } from '../catalog/rows.ts'
 import type { Result } from '../command.ts'
 import type { PreparedQueryTable } from '../prepared-queries.ts'
 import type { StateChange } from '../state-changes.ts'
-import { folded, separator, sortKey, Table } from '../table.ts'
+import { caseFolded, separator, sortKey, Table } from '../table.ts'
 import { parseUuid } from '../uuid.ts'
 import type { Watchers } from '../watchers.ts'
 import type { Kv } from './kv.ts'
@@ -177,7 +177,7 @@ function requiredChecks({ checks, nodeChecks, serviceChecks }: SessionDefinition
 
 /** Check ids are exact, as in the catalog; node names compare case-insensitively. */
 function sessionKey(node: NodeName, ...parts: string[]): string {
-  return sortKey([folded(node), ...parts].join(separator))
+  return sortKey([caseFolded(node), ...parts].join(separator))
 }
 
 /** Copies field by field in a fixed order, because snapshots are compared byte by byte. */

@@ -2,16 +2,16 @@
  * Values of keys in commands and results, as they are sent and stored. Inside the process they are bytes. Release 0.1.0 knows
  * them only as base64 text, so they are written as text while the cluster is at level 1. Both forms are read at every level.
  */
-import type { Level } from '../../format-versions.ts'
+import type { FormatVersion } from '../../format-versions.ts'
 import type { Base64 } from '../../model.ts'
-import { aclLevel } from '../acl/acl-commands.ts'
-import { eventsLevel } from '../cluster-events.ts'
+import { aclFormat } from '../acl/acl-commands.ts'
+import { eventsFormat } from '../cluster-events.ts'
 import type { Command, Result } from '../command.ts'
 import { malformedField } from '../command-validation.ts'
 import type { OperationResult } from '../operation.ts'
 
 /** From this level on, values are written as bytes. */
-export const bytesLevel: Level = 2
+export const bytesFormat: FormatVersion = 2
 
 export const emptyValue: Uint8Array = Buffer.alloc(0)
 
@@ -53,9 +53,9 @@ export function readValue(written: unknown): Uint8Array {
 }
 
 /** The command as it is written at this level. */
-export function writtenCommand(given: Command, level: Level): object {
-  const command = level < aclLevel ? withOlderOccasion(given, level) : given
-  if (level >= bytesLevel) return command
+export function writtenCommand(given: Command, level: FormatVersion): object {
+  const command = level < aclFormat ? withOlderOccasion(given, level) : given
+  if (level >= bytesFormat) return command
   switch (command.type) {
     case 'kv.set':
     case 'kv.lock':
@@ -74,17 +74,17 @@ export function writtenCommand(given: Command, level: Level): object {
 }
 
 /** The command without the `Occasion` fields that this level lacks. The other fields keep their order. */
-function withOlderOccasion(command: Command, level: Level): Command {
+function withOlderOccasion(command: Command, level: FormatVersion): Command {
   if (!('at' in command || 'cause' in command || 'by' in command)) return command
   const { by, ...rest } = command
-  if (level >= eventsLevel) return rest as Command
+  if (level >= eventsFormat) return rest as Command
   const { at, cause, ...decision } = rest
   return decision as Command
 }
 
 /** The result as it is sent to the agent that wrote, and stored in snapshots, at this level. */
-export function writtenResult(result: Result, level: Level): unknown {
-  if (level >= bytesLevel || !hasPairs(result)) return result
+export function writtenResult(result: Result, level: FormatVersion): unknown {
+  if (level >= bytesFormat || !hasPairs(result)) return result
   const results = result.results.map((each) => (each.type === 'kv' ? { ...each, pair: withText(each.pair) } : each))
   return { ...result, results }
 }

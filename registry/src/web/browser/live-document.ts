@@ -34,10 +34,10 @@ export class LiveDocument {
   update({ title, body }: PageUpdate): boolean {
     const next = new DOMParser().parseFromString(body, 'text/html').body
     const known = new Map([...this.#sent.querySelectorAll('[id]')].map((element) => [element.id, element]))
-    for (const place of next.querySelectorAll('[data-same]')) {
-      const same = known.get(place.id)
+    for (const placeholder of next.querySelectorAll('[data-same]')) {
+      const same = known.get(placeholder.id)
       if (same === undefined) return false
-      place.replaceWith(same)
+      placeholder.replaceWith(same)
     }
     this.replace(title, next)
     return true

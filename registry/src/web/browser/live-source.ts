@@ -75,9 +75,9 @@ export class LiveSource {
     const query = new URLSearchParams([...new Set(pages)].map((page) => ['page', page]))
     const stream = new EventSource(`${this.#url}?${query}`)
     this.#stream = stream
-    this.#expectNews()
+    this.#expectUpdate()
     stream.addEventListener('alive', ({ data }) => {
-      this.#expectNews()
+      this.#expectUpdate()
       this.#notify({ type: 'alive', wall: Number(data) })
     })
     stream.addEventListener('page', ({ data }) => this.#update(JSON.parse(data) as PageUpdate))
@@ -92,7 +92,7 @@ export class LiveSource {
     }
   }
 
-  #expectNews(): void {
+  #expectUpdate(): void {
     clearTimeout(this.#silence)
     this.#silence = setTimeout(() => this.#lose(), silenceMax)
   }

@@ -7,7 +7,7 @@ import { hasBegunForm, LiveDocument } from './live-document.ts'
 import type { LiveMessage } from './live-source.ts'
 import { listenForShortcuts } from './shortcuts.ts'
 import { listenForSnapshots } from './snapshot-download.ts'
-import { tellTimeZone, writeTimes } from './times.ts'
+import { sendTimeZone, writeTimes } from './times.ts'
 
 const stateInterval = 1_000
 /** Least time between reloads: behind one name there may be agents of two builds. */
@@ -80,5 +80,5 @@ const page = new LivePage(new URL(script?.dataset.worker ?? '', document.baseURI
 listenForFilters((next) => page.show(next))
 listenForCopies()
 listenForSnapshots()
-tellTimeZone()
+sendTimeZone()
 listenForShortcuts()

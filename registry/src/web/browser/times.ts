@@ -15,7 +15,7 @@ function clockText(at: Date, now: Date): string {
 }
 
 /** Tells the server the user's time zone, so that it groups events by the user's days. */
-export function tellTimeZone(): void {
+export function sendTimeZone(): void {
   const { timeZone } = exact.resolvedOptions()
   document.getElementById('zone')?.append(`Times are those of this browser: ${timeZone}.`)
   const path = new URL(document.baseURI).pathname

@@ -14,11 +14,11 @@ const keys = (prefix: string) => `key_prefix "${prefix}" { policy = "read" }`
 /** The stream of the page Keys for a browser that is signed in with this secret. */
 function openStream({ node }: ReturnType<typeof guardedPage>, secret: string) {
   const { clock, log } = node.options
-  const renderer = new PageRenderer(node.surface, { clock, log, build: '', valueBytesMax: 1000, dns: pageDns(node) })
+  const renderer = new PageRenderer(node.api, { clock, log, build: '', valueBytesMax: 1000, dns: pageDns(node) })
   const client = { ...samplePageClient, signInKey: node.acl.signInKey(secret) }
   const gone = new AbortController()
   const sent: string[] = []
-  const options = { surface: node.surface, renderer, client, clock, isStopping: () => false }
+  const options = { api: node.api, renderer, client, clock, isStopping: () => false }
   const ended = (async () => {
     for await (const { event, data } of liveEvents([{ address: 'keys', version: '' }], options, gone.signal))
       if (event === 'page') sent.push((JSON.parse(data) as PageUpdate).body)

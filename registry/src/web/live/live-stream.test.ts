@@ -12,7 +12,7 @@ describe('the live stream', () => {
     const render = async () => ({ title: '', topics: [], status: 200, ...page() })
     const renderer = { frameStateFor: () => ({}), render } as unknown as PageRenderer
     const clock = { ...node.options.clock, wall: () => node.now }
-    const options = { surface: node.surface, renderer, client: samplePageClient, clock, isStopping: () => false }
+    const options = { api: node.api, renderer, client: samplePageClient, clock, isStopping: () => false }
     const gone = new AbortController()
     const sent: string[] = []
     const stream = (async () => {

@@ -7,7 +7,7 @@
  */
 import { isDeepStrictEqual } from 'node:util'
 import { crc32 } from 'node:zlib'
-import type { AgentSurface } from '../../agent/agent-api.ts'
+import type { AgentApi } from '../../agent/agent-api.ts'
 import { Stopped } from '../../errors.ts'
 import type { Clock } from '../../io/io.ts'
 import type { Millis } from '../../model.ts'
@@ -34,7 +34,7 @@ export const versionOf = (body: string) => crc32(body).toString(36)
 /** One page of a stream. */
 class PageFeed {
   readonly #subscription: Subscription
-  readonly #surface: AgentSurface
+  readonly #api: AgentApi
   readonly #client: PageClient
   #version: string
   #rows: Rows | undefined
@@ -44,9 +44,9 @@ class PageFeed {
   #incompletePages = 0
   #unwatch: (() => void)[] | undefined
 
-  constructor(subscription: Subscription, surface: AgentSurface, client: PageClient) {
+  constructor(subscription: Subscription, api: AgentApi, client: PageClient) {
     this.#subscription = subscription
-    this.#surface = surface
+    this.#api = api
     this.#client = client
     this.#version = subscription.version
   }
@@ -73,7 +73,7 @@ class PageFeed {
   async update(renderer: PageRenderer): Promise<PageUpdate | undefined> {
     if (!this.#isChanged) return undefined
     this.#isChanged = false
-    const { view } = this.#surface
+    const { view } = this.#api
     const { index } = view
     const { address } = this.#subscription
     const page = await renderer.render(address, this.#client)
@@ -87,9 +87,9 @@ class PageFeed {
     this.close()
     this.#unwatch = this.#topics.map((topic) => view.watch(topic, () => this.invalidate()))
     this.#incompletePages = page.isIncomplete ? this.#incompletePages + 1 : 0
-    const isPatient = this.#incompletePages > 0 && this.#incompletePages <= incompletePagesMax
+    const isInGracePeriod = this.#incompletePages > 0 && this.#incompletePages <= incompletePagesMax
     // Without a version, the browser shows nothing that could stay.
-    if (isPatient && this.#version !== '') return undefined
+    if (isInGracePeriod && this.#version !== '') return undefined
     const body = String(page.body)
     const version = versionOf(body)
     const rows = this.#rows
@@ -106,7 +106,7 @@ class PageFeed {
 }
 
 interface LiveOptions {
-  surface: AgentSurface
+  api: AgentApi
   renderer: PageRenderer
   client: PageClient
   clock: Clock
@@ -116,10 +116,10 @@ interface LiveOptions {
 /** Ends when `signal` aborts or the agent stops. */
 export async function* liveEvents(
   subscriptions: readonly Subscription[],
-  { surface, renderer, client, clock, isStopping }: LiveOptions,
+  { api, renderer, client, clock, isStopping }: LiveOptions,
   signal: AbortSignal,
 ): AsyncGenerator<LiveEvent> {
-  const feeds = subscriptions.map((subscription) => new PageFeed(subscription, surface, client))
+  const feeds = subscriptions.map((subscription) => new PageFeed(subscription, api, client))
   let aliveAt: Millis = Number.NEGATIVE_INFINITY
   let frame = renderer.frameStateFor(client)
   try {
@@ -140,10 +140,10 @@ export async function* liveEvents(
       const renderedAt = clock.now()
       if (!feeds.some(({ isChanged }) => isChanged)) {
         const topics = feeds.flatMap((feed) => feed.topics)
-        await surface.waitForChange(topics, aliveAt + aliveInterval - renderedAt, signal)
+        await api.waitForChange(topics, aliveAt + aliveInterval - renderedAt, signal)
       }
       const pause = renderedAt + renderInterval - clock.now()
-      if (pause > 0) await surface.waitForChange([], pause, signal)
+      if (pause > 0) await api.waitForChange([], pause, signal)
     }
   } catch (error) {
     if (!(error instanceof Stopped)) throw error

@@ -10,35 +10,35 @@ import type { SearchGroup, SearchResult } from '../search/search-group.ts'
 
 export const searchPage: PageDefinition = { path: 'search', section: undefined, render: searchResults }
 
-function searchResults({ view, query, surface }: PageContext): Page | Redirect {
-  const words = (query.get('q') ?? '').trim()
-  const groups = search(surface, words)
+function searchResults({ view, query, api }: PageContext): Page | Redirect {
+  const searchText = (query.get('q') ?? '').trim()
+  const groups = search(api, searchText)
   const only = onlyMatch(groups)
   if (only !== undefined && query.has('go')) return { location: only.address }
   return {
-    title: words === '' ? 'Search' : `${words} · Search`,
+    title: searchText === '' ? 'Search' : `${searchText} · Search`,
     content:
-      words === ''
+      searchText === ''
         ? hints
         : groups.length === 0
-          ? nothing(words, nearestName(view, words))
-          : found(words, groups, only),
+          ? nothing(searchText, nearestName(view, searchText))
+          : found(searchText, groups, only),
     topics: [{ kind: 'nodes' }, { kind: 'services' }, { kind: 'sessions' }],
   }
 }
 
 const hints = html`<h1>Search everything</h1><p class="sub">Part of a name is enough: of a service, a tag, a host, a container, a check, a key or a session. Addresses, settings of services and DNS names are found, too. Services can be selected as on their page: <code>tag:v1</code>, <code>host:host1</code>, <code>meta.team:a</code>, <code>web|api</code>.</p>`
 
-function nothing(words: string, nearest: string | undefined): Html {
-  return html`<h1>Nothing is called “${words}”</h1>
+function nothing(searchText: string, nearest: string | undefined): Html {
+  return html`<h1>Nothing is called “${searchText}”</h1>
 <p class="sub">${nearest === undefined ? 'Part of a name is enough; values of keys and output of checks are not searched.' : html`Did you mean <a href="${address('search', { q: nearest, go: 1 })}">${nearest}</a>?`}</p>`
 }
 
 /** @param only the result to which Enter leads */
-function found(words: string, groups: readonly SearchGroup[], only: SearchResult | undefined): Html {
+function found(searchText: string, groups: readonly SearchGroup[], only: SearchResult | undefined): Html {
   const all = groups.reduce((sum, group) => sum + group.count, 0)
   const isPartial = groups.some((group) => group.isPartial)
-  return html`<h1>${isPartial && 'At least '}${count(all, 'match', 'matches')} for “${words}”</h1>
+  return html`<h1>${isPartial && 'At least '}${count(all, 'match', 'matches')} for “${searchText}”</h1>
 <p class="sub">${only === undefined ? 'Those that are called most like it come first.' : html`Enter opens <a href="${only.address}">${only.title}</a>.`}</p>
 ${groups.map(section)}`
 }

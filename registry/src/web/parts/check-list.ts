@@ -22,11 +22,11 @@ interface CheckListOptions {
 export function checkList(checks: readonly Check[], options: CheckListOptions): Html {
   const failing = checks.filter(({ status }) => status !== 'passing')
   const passing = checks.filter(({ status }) => status === 'passing')
-  const folded =
+  const collapsed =
     options.isExplained &&
     failing.length > 1 &&
     html`<details id="failing-checks"><summary>${count(failing.length, 'check')} do not pass</summary>${list(failing, options)}</details>`
-  return html`${folded || (failing.length > 0 && list(failing, options))}
+  return html`${collapsed || (failing.length > 0 && list(failing, options))}
 ${passing.length > 0 && html`<details id="passing-checks"><summary>${count(passing.length, 'check')} ${passing.length === 1 ? 'passes' : 'pass'}</summary>${list(passing, options)}</details>`}`
 }
 

@@ -16,7 +16,7 @@ const event = (kind: string, more: Partial<ClusterEvent> = {}): ClusterEvent =>
   ({ ...none, id: 1, index: 9, at, since: at, count: 1, kind, ...more }) as ClusterEvent
 
 /** The visible text of one event, without its time and mark. */
-function told(one: ClusterEvent, about?: 'service' | 'host'): string {
+function reported(one: ClusterEvent, about?: 'service' | 'host'): string {
   const text = `${eventList([one], { limit: 1, ...(about && { about }) })}`.replace(/^.*?<\/time><span.*?<\/span>/, '')
   return text.replaceAll(/<[^>]*>/g, '').replaceAll('&quot;', '"')
 }
@@ -65,11 +65,11 @@ describe('event list', () => {
       event('events-skipped', { count: 1500 }),
       event('disk-full', { node: 'host1', cause: 'no room' }),
     ]
-    for (const one of events) matchSnapshot(`${one.kind}: ${told(one)}`)
+    for (const one of events) matchSnapshot(`${one.kind}: ${reported(one)}`)
   })
 
   it('names the container, or else the instance, unless its service or the cause does', () => {
-    const of = (instance: string, cause = '') => told(event('service-registered', { ...web, instance, cause }))
+    const of = (instance: string, cause = '') => reported(event('service-registered', { ...web, instance, cause }))
     matchSnapshot(of('host2:web.1:8080', 'new port 1'))
     matchSnapshot(of('host2:web.1:53:udp'))
     matchSnapshot(of('host2:web.1:8080', 'container web.1'))
@@ -78,16 +78,16 @@ describe('event list', () => {
 
   it('leaves out the name of the service or host that the page is about', () => {
     const began = event('service-registered', web)
-    matchSnapshot(told(began, 'service'))
-    matchSnapshot(told(event('check-changed', { ...check, status: 'critical' }), 'service'))
-    matchSnapshot(told(began, 'host'))
-    matchSnapshot(told(event('member-failed', { node: 'host3' }), 'host'))
+    matchSnapshot(reported(began, 'service'))
+    matchSnapshot(reported(event('check-changed', { ...check, status: 'critical' }), 'service'))
+    matchSnapshot(reported(began, 'host'))
+    matchSnapshot(reported(event('member-failed', { node: 'host3' }), 'host'))
   })
 
   it('says how often something happened and since when, and the last failure also when all is well', () => {
     const turned = { ...check, count: 12, since: at - 60_000, cause: 'connection refused' }
-    matchSnapshot(told(event('check-changed', { ...turned, status: 'critical' })))
-    matchSnapshot(told(event('check-changed', { ...turned, status: 'passing' })))
+    matchSnapshot(reported(event('check-changed', { ...turned, status: 'critical' })))
+    matchSnapshot(reported(event('check-changed', { ...turned, status: 'passing' })))
   })
 
   it('has at most as many rows as asked for, and reads no further', () => {

@@ -8,14 +8,14 @@ import type { Millis } from '../../model.ts'
 import { type Html, html } from '../html.ts'
 
 /** Where a cell has several conditions, the one listed later shows: a short failure is seen in a month's bar. */
-const conditionWords = {
+const conditionLabels = {
   answered: 'answered',
   unknown: 'not known',
   absent: 'absent',
   partly: 'failed in part',
   failed: 'failed',
 } satisfies Record<Condition, string>
-const conditions = Object.keys(conditionWords) as Condition[]
+const conditions = Object.keys(conditionLabels) as Condition[]
 
 const cellMin: Millis = 8_000
 
@@ -37,10 +37,10 @@ export function timeScale(since: Millis | undefined, now: Millis, cellsMax: numb
 export function historyBar(periods: readonly Period[], { from, to, cell }: TimeScale): Html {
   const number = (to - from) / cell
   const cells = new Array<Condition | undefined>(number).fill(undefined)
-  const place = (at: Millis) => Math.min(Math.max((at - from) / cell, 0), number)
+  const offset = (at: Millis) => Math.min(Math.max((at - from) / cell, 0), number)
   const began = beginning(periods)
   for (const [at, { from: start, condition }] of periods.entries()) {
-    const [left, right] = [place(start), place(periods[at + 1]?.from ?? Infinity)]
+    const [left, right] = [offset(start), offset(periods[at + 1]?.from ?? Infinity)]
     // Uneventful periods get only the cells of which they cover the greater part.
     const isQuiet = condition === 'unknown' || at < began
     const [first, end] = isQuiet ? [Math.round(left), Math.round(right)] : [Math.floor(left), Math.ceil(right)]
@@ -68,7 +68,7 @@ export function legend(periods?: readonly Period[]): Html[] {
 
 /** A piece of the bar with its word. */
 export function conditionSample(condition: Condition): Html {
-  return html`<svg class="history" viewBox="0 0 2 2" preserveAspectRatio="none" aria-hidden="true">${line(condition, 0, 2)}</svg> ${conditionWords[condition]}`
+  return html`<svg class="history" viewBox="0 0 2 2" preserveAspectRatio="none" aria-hidden="true">${line(condition, 0, 2)}</svg> ${conditionLabels[condition]}`
 }
 
 /** The index of the first period in which the service is known to have had an instance; -1 without one. */
@@ -96,8 +96,8 @@ export function historyText(periods: readonly Period[]): string {
   const isGone = own.at(-1)?.condition === 'absent' && own.pop() !== undefined
   const times = (['failed', 'partly', 'absent'] as const).flatMap((wanted) => {
     const number = own.filter(({ condition }) => condition === wanted).length
-    const words = wanted === 'absent' ? 'was absent' : conditionWords[wanted]
-    return number === 0 ? [] : `${words} ${['once', 'twice'][number - 1] ?? count(number, 'time')}`
+    const text = wanted === 'absent' ? 'was absent' : conditionLabels[wanted]
+    return number === 0 ? [] : `${text} ${['once', 'twice'][number - 1] ?? count(number, 'time')}`
   })
   const hasGaps = periods.slice(1).some(({ condition }) => condition === 'unknown')
   return `${listed(times) || 'answered without a failure'}${hasGaps ? ', as far as is known' : ''}${isGone ? '; it is absent now' : ''}`

@@ -1,8 +1,8 @@
 /** Why access control refused something: which token asked, what it lacks, and which rule said no. */
-import type { Need } from '../../acl/access.ts'
+import type { RequiredPermission } from '../../acl/access.ts'
 import { isNameSecret } from '../../acl/refusal-message.ts'
 import type { TokenAccess } from '../../agent/agent-api.ts'
-import { allowingRule, needWords } from '../../diagnosis/permission-text.ts'
+import { allowingRule, permissionPhrase } from '../../diagnosis/permission-text.ts'
 import type { PermissionDenied } from '../../errors.ts'
 import { type Content, type Html, html } from '../html.ts'
 import type { Page } from '../page.ts'
@@ -14,47 +14,47 @@ export const tokenName = (token: Pick<TokenAccess, 'accessor' | 'description'> &
   token.description || token.name || token.accessor
 
 /** `“deploy” may not change the key app/a` */
-function refusalHeadline(need: Need, { token, signIn }: PageAccess): string {
-  if (signIn !== 'present' || token === undefined) return `Without a sign-in you may not ${needWords(need)}`
-  return `“${tokenName(token)}” may not ${needWords(need)}`
+function refusalHeadline(need: RequiredPermission, { token, signIn }: PageAccess): string {
+  if (signIn !== 'present' || token === undefined) return `Without a sign-in you may not ${permissionPhrase(need)}`
+  return `“${tokenName(token)}” may not ${permissionPhrase(need)}`
 }
 
 /** The rule that decided, in a sentence. */
-function refusalReason(need: Need, { token }: PageAccess): Content {
+function refusalReason(need: RequiredPermission, { token }: PageAccess): Content {
   if (token === undefined) return undefined
-  const { rule, source } = token.authorizer.ruling(need)
+  const { rule, source } = token.authorizer.decision(need)
   if (rule === undefined) return 'None of its rules is about that, and what no rule allows is refused.'
   return html`<code>${rule}</code> of ${source ?? ''} decides.`
 }
 
 /** How the reader can get the permission. */
-function refusalRemedy(need: Need, { signIn }: PageAccess): Html {
+function refusalRemedy(need: RequiredPermission, { signIn }: PageAccess): Html {
   const rule = copyButton(allowingRule(need))
   if (signIn !== 'present') return html`<p><a href="sign-in">Sign in</a> with a token that has this rule: ${rule}</p>`
   return html`<p>Somebody who may change policies can give it this rule: ${rule}</p>`
 }
 
 /** A sentence in place of a button; undefined if the action is allowed. */
-export function hindrance(need: Need, access: PageAccess): string | undefined {
+export function hindrance(need: RequiredPermission, access: PageAccess): string | undefined {
   const isAllowed = access.token?.authorizer.allows(need.resource, need.access, need.name) ?? true
   return isAllowed ? undefined : `${refusalHeadline(need, access)}.`
 }
 
 /** The missing permission; undefined also if it contains a name that the reader may not learn. */
-function shownNeed({ need }: PermissionDenied, { token }: PageAccess): Need | undefined {
+function shownPermission({ need }: PermissionDenied, { token }: PageAccess): RequiredPermission | undefined {
   return need && token && isNameSecret(need, token.authorizer) ? undefined : need
 }
 
 /** The refusal as text, for a form that keeps its content. */
 export function refusalText(error: PermissionDenied, access: PageAccess): Content {
-  const need = shownNeed(error, access)
+  const need = shownPermission(error, access)
   if (need === undefined) return `${error.message}.`
   return [`${refusalHeadline(need, access)}. `, refusalReason(need, access), ' What you typed is still here.']
 }
 
 /** The answer to a page request or a form that the token has no permission for. */
 export function deniedPage(error: PermissionDenied, access: PageAccess): Page {
-  const need = shownNeed(error, access)
+  const need = shownPermission(error, access)
   const title = need === undefined ? error.message : refusalHeadline(need, access)
   return {
     title: 'Not allowed',

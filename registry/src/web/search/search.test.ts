@@ -43,7 +43,7 @@ async function found(reader: PageReader, words: string): Promise<string[]> {
 }
 
 /** Where Enter leads; undefined: to the list. */
-const entered = ({ surface }: PageReader, words: string) => onlyMatch(search(surface, words))?.address
+const entered = ({ api }: PageReader, words: string) => onlyMatch(search(api, words))?.address
 
 describe('the search', () => {
   it('finds services, tags, hosts, containers, addresses, settings, checks, keys, sessions and pages', async () => {

@@ -3,7 +3,7 @@
  * reads the rows anew: that takes milliseconds, and an index would cost every agent memory for a page that nobody looks at.
  */
 
-import type { AgentSurface, SelfSurface, StateSurface } from '../../agent/agent-api.ts'
+import type { AgentApi, SelfApi, StateApi } from '../../agent/agent-api.ts'
 import { withoutSecrets } from '../../api/secrets.ts'
 import type { Tone } from '../../diagnosis/health.ts'
 import { healthOf } from '../../diagnosis/health.ts'
@@ -28,8 +28,8 @@ import { NameMatcher, type Rank, ranks } from './name-matcher.ts'
 import { ResultCollector, resultsMax, type SearchGroup, type SearchResult } from './search-group.ts'
 
 /** The groups with the best matches first; none without words. */
-export function search(surface: AgentSurface, words: string): SearchGroup[] {
-  const { view } = surface
+export function search(api: AgentApi, words: string): SearchGroup[] {
+  const { view } = api
   const matcher = new NameMatcher(words)
   if (matcher.isEmpty) return []
   const catalog = view.catalogSnapshot()
@@ -48,13 +48,13 @@ export function search(surface: AgentSurface, words: string): SearchGroup[] {
     if (found !== undefined) instances.add(found.rank, () => instanceResult(service, found))
   }
   const groups = [
-    serviceGroup(matcher, services, selected, surface),
+    serviceGroup(matcher, services, selected, api),
     hostGroup(matcher, view),
     instances,
     keyGroup(view, matcher),
     checkGroup(matcher, catalog.eachCheckInState('any').value),
     sessionGroup(matcher, view.sessions().value),
-    pageGroup(matcher, surface.identity.domain),
+    pageGroup(matcher, api.identity.domain),
   ]
   return groups
     .filter((group) => group.count > 0)
@@ -87,15 +87,15 @@ function serviceGroup(
   matcher: NameMatcher,
   services: ReadonlyMap<ServiceName, ReadonlySet<string>>,
   selected: ReadonlySet<ServiceName>,
-  surface: SelfSurface & StateSurface,
+  api: SelfApi & StateApi,
 ): ResultCollector {
   const group = new ResultCollector('Services', address('services', { q: matcher.text }))
-  const onlyPassing = surface.configuration().DNSOnlyPassing === true
+  const onlyPassing = api.configuration().DNSOnlyPassing === true
   for (const [name, tags] of services) {
     const rank = matcher.rank(name) ?? (selected.has(name) ? 'other' : undefined)
     if (rank === undefined) continue
     group.add(rank, () => {
-      const { tone, words } = answers(surface.view.instances(name).value, onlyPassing)
+      const { tone, words } = answers(api.view.instances(name).value, onlyPassing)
       return { address: serviceAddress(name), title: name, detail: [words, ...[...tags].slice(0, 5)].join(', '), tone }
     })
   }
@@ -152,11 +152,11 @@ function matchInstance(matcher: NameMatcher, service: Service): InstanceMatch | 
 }
 
 function instanceResult({ id, name, node, address, port }: Service, { setting }: InstanceMatch) {
-  const place = `${name} on ${node}, ${address === '' ? 'port ' : `${address}:`}${port}`
+  const location = `${name} on ${node}, ${address === '' ? 'port ' : `${address}:`}${port}`
   return {
     address: `${serviceAddress(name)}#instance-${encodeURIComponent(`${node}-${id}`)}`,
     title: instanceName(id),
-    detail: setting === undefined ? place : `${place}, ${setting}`,
+    detail: setting === undefined ? location : `${location}, ${setting}`,
   }
 }
 

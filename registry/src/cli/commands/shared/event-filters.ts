@@ -12,7 +12,7 @@ export function eventFilters({
 }
 
 /** Returns undefined for filters that an event can have. */
-export function filterMistake(filters: EventFilters): string | undefined {
+export function filterError(filters: EventFilters): string | undefined {
   for (const [name, pattern] of Object.entries(filters)) {
     try {
       compilePattern(pattern)

@@ -45,8 +45,8 @@ export function changeCounts(changes: readonly KeyChange[]): string {
   const removed = changes.filter(isRemoval).length
   const added = changes.filter(({ before }) => before === undefined).length
   const counts = { new: added, changed: changes.length - added - removed, deleted: removed }
-  const told = Object.entries(counts).filter(([, count]) => count > 0)
-  return told.length === 0 ? 'no difference' : told.map(([what, count]) => `${count} ${what}`).join(', ')
+  const reported = Object.entries(counts).filter(([, count]) => count > 0)
+  return reported.length === 0 ? 'no difference' : reported.map(([what, count]) => `${count} ${what}`).join(', ')
 }
 
 export function commonPrefix(keys: readonly string[]): string {

@@ -2,7 +2,7 @@
 import { parsePath } from '../../../http/request-target.ts'
 
 /** An error message if the text is no valid key. */
-export function keyMistake(key: string): string | undefined {
+export function keyError(key: string): string | undefined {
   if (key.startsWith('/')) return `Invalid key. Key must not begin with a '/': ${key}`
   if (key === '') return 'Invalid key. Expected a name, received ""'
   return key.isWellFormed() ? undefined : `Invalid key. Expected Unicode: ${JSON.stringify(key)}`

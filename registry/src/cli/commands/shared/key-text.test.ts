@@ -10,8 +10,8 @@ const pair = (Key: string, value: string | Uint8Array, Flags = '0') => ({
   Flags,
 })
 const read = (text: string) => {
-  const { operations, mistakes } = parseKeyText(text)
-  assert.deepEqual(mistakes, [])
+  const { operations, errors } = parseKeyText(text)
+  assert.deepEqual(errors, [])
   return operations.map(({ Key, Value, Flags }) => ({ Key, Value, Flags }))
 }
 
@@ -86,10 +86,10 @@ app/pid (flags 42) = 17
   it('have each mistake named by its line', () => {
     const text =
       'a = 1\njust words\na = 2\n"b = 3\nc = "x" y\nd = base64:!\n/e = 1\nf = << x\ng (flags 18446744073709551616) = 1\nh = <<END\nx'
-    const { mistakes } = parseKeyText(text)
-    assert.equal(mistakes.length, 9)
-    for (const [at, mistake] of mistakes.entries()) assertMentions(mistake, at + 2)
-    matchSnapshot(mistakes)
+    const { errors } = parseKeyText(text)
+    assert.equal(errors.length, 9)
+    for (const [at, error] of errors.entries()) assertMentions(error, at + 2)
+    matchSnapshot(errors)
   })
 
   it('have values that are told in a line', () => {

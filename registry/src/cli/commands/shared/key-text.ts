@@ -4,7 +4,7 @@
  */
 import type { KvOperation, KvPairShape } from '../../../api/shapes.ts'
 import { readBase64 } from '../../../formats/base64.ts'
-import { keyMistake } from './key-names.ts'
+import { keyError } from './key-names.ts'
 
 export const keyTextRules = `# One key a line: KEY = VALUE. What follows the "=" is the value as it stands; in double quotes it is read as JSON.
 # Several lines stand between KEY = <<END and END. Bytes that are no text: KEY = base64:…
@@ -76,7 +76,7 @@ function freeMark(lines: readonly string[]): string {
 
 export interface KeyOperations {
   operations: KvOperation[]
-  mistakes: string[]
+  errors: string[]
 }
 
 const longestFlags = 2n ** 64n
@@ -85,13 +85,13 @@ const longestFlags = 2n ** 64n
 export function parseKeyText(text: string, prefix = ''): KeyOperations {
   const lines = text.split(/\r\n|\r|\n/)
   const operations: KvOperation[] = []
-  const mistakes: string[] = []
+  const errors: string[] = []
   const seen = new Map<string, number>()
   for (let at = 0; at < lines.length; at++) {
     const line = (lines[at] as string).trim()
     if (line === '' || line.startsWith('#')) continue
     const number = at + 1
-    const wrong = (what: string) => mistakes.push(`line ${number}: ${what}`)
+    const wrong = (what: string) => errors.push(`line ${number}: ${what}`)
     const head = /^(?<name>"(?:[^"\\]|\\.)*"|[^"=][^=]*?)\s*(?:\(flags (?<flags>\d+)\)\s*)?=\s*(?<rest>.*)$/.exec(line)
     const { name = '', flags = '0', rest = '' } = head?.groups ?? {}
     const block = /^<<(?<mark>\w+)$/.exec(rest)?.groups?.mark
@@ -113,11 +113,11 @@ export function parseKeyText(text: string, prefix = ''): KeyOperations {
     else if (BigInt(flags) >= longestFlags) wrong(`expected flags from 0 to 2^64-1, received ${flags}`)
     else if (typeof value === 'object') wrong(value.mistake)
     else if (seen.has(key)) wrong(`${key} is in line ${seen.get(key)} already`)
-    else if (keyMistake(prefix + key) !== undefined) wrong(keyMistake(prefix + key) as string)
+    else if (keyError(prefix + key) !== undefined) wrong(keyError(prefix + key) as string)
     else operations.push({ Verb: 'set', Key: prefix + key, Value: value, Flags: BigInt(flags).toString() })
     if (key !== undefined && !seen.has(key)) seen.set(key, number)
   }
-  return { operations, mistakes }
+  return { operations, errors }
 }
 
 /** Base64 of the value in one line. */

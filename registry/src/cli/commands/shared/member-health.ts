@@ -72,13 +72,15 @@ async function coordinatesOf(client: Client): Promise<Coordinates> {
 
 /** A slow member is far from all others, and these are far from it alone: so it is found from any agent. */
 function medianDistances(members: readonly MemberShape[], coordinates: Coordinates): Map<string, Millis> {
-  const places = members.flatMap(({ Name }) => {
-    const place = coordinates.get(Name.toLowerCase())
-    return place === undefined ? [] : [{ Name, place }]
+  const positions = members.flatMap(({ Name }) => {
+    const coordinate = coordinates.get(Name.toLowerCase())
+    return coordinate === undefined ? [] : [{ Name, place: coordinate }]
   })
   const found = new Map<string, Millis>()
-  for (const { Name, place } of places) {
-    const distances = places.flatMap((other) => (other.place === place ? [] : (roundTrip(place, other.place) ?? [])))
+  for (const { Name, place: coordinate } of positions) {
+    const distances = positions.flatMap((other) =>
+      other.place === coordinate ? [] : (roundTrip(coordinate, other.place) ?? []),
+    )
     const median = lowerMedian(distances)
     if (median !== undefined) found.set(Name, median)
   }

@@ -20,15 +20,15 @@ export async function servicesInFiles({
 }: Pick<Invocation, 'args' | 'err' | 'readBytes'>): Promise<ServiceRegistration[] | undefined> {
   const host = await systemWithInput(args, readBytes)
   const files: ParsedFiles = { values: new Map(), definitions: [], unsupported: new Map(), encodingErrors: [] }
-  const mistakes: string[] = []
+  const errors: string[] = []
   const warnings: string[] = []
-  for (const path of args) readPathInto(files, path, { host, format: undefined, mistakes, warnings })
-  mistakes.unshift(...files.encodingErrors)
+  for (const path of args) readPathInto(files, path, { host, format: undefined, errors, warnings })
+  errors.unshift(...files.encodingErrors)
   // The agent decides whether checks may run programs.
-  const { services, checks } = readDefinitions(files.definitions, { remote: true, files: true }, mistakes, warnings)
+  const { services, checks } = readDefinitions(files.definitions, { remote: true, files: true }, errors, warnings)
   for (const warning of warnings) err(warning)
-  for (const mistake of mistakes) err(`Error: ${mistake}`)
-  if (mistakes.length > 0) return undefined
+  for (const error of errors) err(`Error: ${error}`)
+  if (errors.length > 0) return undefined
   const written = files.definitions.filter(({ key }) => key.startsWith('service')).flatMap(({ value }) => value)
   if (services.length < written.length) {
     err('Error: nothing was done. Take the proxies and gateways out of the files.')

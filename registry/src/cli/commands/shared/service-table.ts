@@ -34,13 +34,13 @@ export function uncheckedLines(services: readonly ServiceStatusShape[]): string[
 }
 
 /** Width of the hosts column: the rest of 80 columns. */
-const placesMax = 28
+const hostsMax = 28
 
 /** `host1, host2 and 8 more` */
 function places(hosts: readonly string[]): string {
   const first = (shown: number) => `${hosts.slice(0, shown).join(', ')} and ${hosts.length - shown} more`
-  if (hosts.length === 1 || hosts.join(', ').length <= placesMax) return hosts.join(', ')
+  if (hosts.length === 1 || hosts.join(', ').length <= hostsMax) return hosts.join(', ')
   let shown = 1
-  while (shown < hosts.length - 1 && first(shown + 1).length <= placesMax) shown++
+  while (shown < hosts.length - 1 && first(shown + 1).length <= hostsMax) shown++
   return first(shown)
 }

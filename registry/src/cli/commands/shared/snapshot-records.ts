@@ -31,19 +31,19 @@ export async function readRecords(
   const decoder = new MessagePackDecoder()
   /** The type of the next value; undefined if that value is itself a kind. */
   let type: string | undefined = 'SnapshotHeader'
-  let fault: string | undefined
+  let problem: string | undefined
   /** Bytes added since the end of the last record. */
   let bytes = 0
   const next = () => {
     try {
       return decoder.next()
     } catch (error) {
-      fault = (error as Error).message
+      problem = (error as Error).message
       return undefined
     }
   }
   const meta = await readArchive(archive, compression, async (piece) => {
-    if (fault !== undefined) return
+    if (problem !== undefined) return
     decoder.add(piece)
     bytes += piece.length
     for (let data = next(); data !== undefined; data = next()) {
@@ -55,5 +55,5 @@ export async function readRecords(
       }
     }
   })
-  return { meta, fault: fault ?? (bytes > 0 ? 'the state ends in the middle of a record' : undefined) }
+  return { meta, fault: problem ?? (bytes > 0 ? 'the state ends in the middle of a record' : undefined) }
 }

@@ -9,7 +9,7 @@ import type { EndpointCall, Endpoints } from '../../endpoint.ts'
 import { JsonFields, parseJson } from '../../json/decode-json.ts'
 import { whileAclEnabled } from '../../permissions.ts'
 import { type HttpResponse, json } from '../../response.ts'
-import { expectAclLevel } from './acl-requests.ts'
+import { expectAclFormat } from './acl-requests.ts'
 import { tokenShape } from './acl-shapes.ts'
 
 export const aclBootstrapEndpoints: Endpoints = {
@@ -23,12 +23,12 @@ export const aclBootstrapEndpoints: Endpoints = {
 }
 
 async function bootstrap(call: EndpointCall): Promise<HttpResponse<AclTokenShape>> {
-  const { surface } = call
-  const secret = (await chosenSecret(call)) ?? surface.acl.newSecret()
+  const { api } = call
+  const secret = (await chosenSecret(call)) ?? api.acl.newSecret()
   const token: AclTokenDefinition = {
     accessor: call.services.random.uuid(),
     secret,
-    hash: surface.acl.digest(secret),
+    hash: api.acl.digest(secret),
     description: 'Bootstrap Token (Global Management)',
     policies: [managementPolicyId],
     roles: [],
@@ -41,16 +41,16 @@ async function bootstrap(call: EndpointCall): Promise<HttpResponse<AclTokenShape
     legacy: { type: 'management', rules: '' },
   }
   try {
-    expectAclLevel(surface)
-    await surface.bootstrapAcl(token)
+    expectAclFormat(api)
+    await api.bootstrapAcl(token)
   } catch (error) {
     if (!(error instanceof Refused && error.message.startsWith('ACL bootstrap no longer allowed'))) throw error
     throw new PermissionDenied(`Permission denied: ${error.message}`)
   }
-  const { acl: view } = surface.view
+  const { acl: view } = api.view
   const written = view.token(token.accessor) ?? { ...token, createIndex: 0, modifyIndex: 0 }
   // Clients for Consul before 1.4 look for the secret in `ID`.
-  return json(call, { ID: secret, ...tokenShape(written, view, surface.acl.digest, secret) })
+  return json(call, { ID: secret, ...tokenShape(written, view, api.acl.digest, secret) })
 }
 
 /** `{"BootstrapSecret":"<uuid>"}`, from Consul 1.13 on. Undefined: the client leaves the choice to us. */

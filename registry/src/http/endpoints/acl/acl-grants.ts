@@ -1,6 +1,6 @@
 /** Policies, roles, identities and templates in the body of a token or role. They are named by id or name, and stored by id. */
 import type { AclView, Grants, TemplatedPolicy } from '../../../acl/model.ts'
-import { isIdentityName, templateFault } from '../../../acl/policy-templates.ts'
+import { isIdentityName, templateError } from '../../../acl/policy-templates.ts'
 import { Refused } from '../../../errors.ts'
 import { JsonFields } from '../../json/decode-json.ts'
 import { rejectUnknownFields } from '../../json/unknown-fields.ts'
@@ -96,8 +96,8 @@ function templatedPolicies(fields: JsonFields, isLocal: boolean): TemplatedPolic
     const given = knownFields(each, ['TemplateName', 'TemplateID', 'TemplateVariables', 'Datacenters'])
     const [template, datacenters] = [given.text('TemplateName'), given.texts('Datacenters')]
     const use = { template, name: templateVariable(given.any('TemplateVariables')), datacenters }
-    const fault = templateFault(use)
-    if (fault !== undefined) throw new Refused(fault)
+    const problem = templateError(use)
+    if (problem !== undefined) throw new Refused(problem)
     if (isLocal && datacenters.length > 0) {
       throw new Refused(`templated policy "${template}" cannot specify a list of datacenters on a local token`)
     }

@@ -16,7 +16,7 @@ import { aclRead, aclWrite, readAcl, writeAcl } from './acl-requests.ts'
 const anonymousSecret = 'anonymous'
 
 const reads = { ...aclRead, needsServer: whileAclEnabled } as const
-const changesShared = ({ surface }: EndpointCall) => surface.acl.primary?.hasTokens === true
+const changesShared = ({ api }: EndpointCall) => api.acl.primary?.hasTokens === true
 const changes = { ...aclWrite, needsServer: whileAclEnabled, changesShared } as const
 
 export const aclLegacyEndpoints: Endpoints = {
@@ -69,8 +69,8 @@ async function set(call: EndpointCall, isUpdate: boolean): Promise<HttpResponse>
   if (type !== 'client' && type !== 'management') throw new Refused('Invalid ACL Type')
   const rules = fields.text('Rules')
   expectLegacyRules(rules)
-  const { acl: view } = (await call.surface.read('default')).view
-  const secret = given || call.surface.acl.newSecret()
+  const { acl: view } = (await call.api.read('default')).view
+  const secret = given || call.api.acl.newSecret()
   const known = tokenOf(call, view, secret)
   if (secret === anonymousSecret || (known !== undefined && known.legacy === undefined)) {
     throw new Refused('Cannot use legacy endpoint to modify a non-legacy token')
@@ -87,7 +87,7 @@ interface LegacyContent {
 }
 
 function legacyToken(
-  { surface, services }: EndpointCall,
+  { api, services }: EndpointCall,
   secret: string,
   { name, type, rules }: LegacyContent,
   known?: AclToken,
@@ -95,7 +95,7 @@ function legacyToken(
   return {
     accessor: known?.accessor ?? services.random.uuid(),
     secret,
-    hash: surface.acl.digest(secret),
+    hash: api.acl.digest(secret),
     description: name,
     policies: type === 'management' ? [managementPolicyId] : [],
     roles: [],
@@ -120,15 +120,15 @@ function expectLegacyRules(rules: string): void {
 async function destroy(call: EndpointCall): Promise<HttpResponse> {
   const secret = namedSecret(call)
   if (secret === anonymousSecret) throw new PermissionDenied('Permission denied: Cannot delete anonymous token')
-  const token = tokenOf(call, (await call.surface.read('default')).view.acl, secret)
+  const token = tokenOf(call, (await call.api.read('default')).view.acl, secret)
   if (token !== undefined) await writeAcl(call, { type: 'acl.token.delete', accessor: token.accessor })
   return json(call, true)
 }
 
 async function clone(call: EndpointCall): Promise<HttpResponse> {
-  const from = tokenOf(call, (await call.surface.read('default')).view.acl, namedSecret(call))
+  const from = tokenOf(call, (await call.api.read('default')).view.acl, namedSecret(call))
   if (from?.legacy === undefined) throw new PermissionDenied()
-  const secret = call.surface.acl.newSecret()
+  const secret = call.api.acl.newSecret()
   const token = legacyToken(call, secret, { name: from.description, ...from.legacy })
   await writeAcl(call, { type: 'acl.token.set', token, create: true })
   return json(call, { ID: secret })
@@ -140,8 +140,8 @@ function namedSecret({ name }: EndpointCall): string {
   return name
 }
 
-function tokenOf({ surface }: EndpointCall, view: AclView, secret: string): AclToken | undefined {
-  return view.tokenByHash(surface.acl.digest(secret))
+function tokenOf({ api }: EndpointCall, view: AclView, secret: string): AclToken | undefined {
+  return view.tokenByHash(api.acl.digest(secret))
 }
 
 /** The legacy form of a token; none for a newer token. */

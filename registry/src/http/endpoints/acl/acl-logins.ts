@@ -68,7 +68,7 @@ export const aclLoginEndpoints: Endpoints = {
   'POST /v1/acl/logout': {
     summary: 'Deletes the token of the request, if a login has made it.',
     ...open,
-    changesShared: (call) => call.surface.acl.primary?.hasTokens === true && ownToken(call)?.local === false,
+    changesShared: (call) => call.api.acl.primary?.hasTokens === true && ownToken(call)?.local === false,
     answer: logout,
   },
   'POST /v1/acl/oidc/:path': {
@@ -83,7 +83,7 @@ const stamps = (row: RaftIndexes | undefined) => ({
   CreateIndex: row?.createIndex ?? 0,
   ModifyIndex: row?.modifyIndex ?? 0,
 })
-const currentView = async ({ surface }: EndpointCall) => (await surface.read('default')).view.acl
+const currentView = async ({ api }: EndpointCall) => (await api.read('default')).view.acl
 
 function methodName({ name }: EndpointCall): string {
   if (name === '') throw new BadRequest('Missing auth method name')
@@ -114,7 +114,7 @@ function readMethod(call: EndpointCall): Promise<HttpResponse<AuthMethodShape>> 
 }
 
 async function writeMethod(call: EndpointCall): Promise<HttpResponse<AuthMethodShape>> {
-  const { surface } = call
+  const { api } = call
   const known = ['Name', 'Type', 'DisplayName', 'Description', 'MaxTokenTTL', 'TokenLocality', 'Config']
   const given = methodOf(await aclBody(call, known))
   if (call.name !== '' && given.name !== '' && given.name !== call.name) {
@@ -126,14 +126,14 @@ async function writeMethod(call: EndpointCall): Promise<HttpResponse<AuthMethodS
   const method = { ...given, name, type: given.type || (former?.type ?? '') }
   if (former !== undefined && former.type !== method.type)
     throw new Refused('the Type field of an Auth Method is immutable')
-  expectValidMethod(method, surface.acl.primary?.datacenter)
-  if (method.type === 'jwt') await surface.logins.expectUsable(method)
+  expectValidMethod(method, api.acl.primary?.datacenter)
+  if (method.type === 'jwt') await api.logins.expectUsable(method)
   await writeAcl(call, { type: 'acl.method.set', method })
   if (method.type !== 'jwt') {
     const outcome = 'An auth method of type kubernetes is stored without its ServiceAccountJWT, and refuses all logins'
     call.services.log('warn', 'acl', `${outcome}: ${jwtInstead}`, { method: name })
   }
-  return json(call, { ...consulMethod(method), ...stamps(surface.view.acl.authMethod(name)) })
+  return json(call, { ...consulMethod(method), ...stamps(api.view.acl.authMethod(name)) })
 }
 
 /** @param primary undefined: this datacenter has no other as its primary one */
@@ -151,7 +151,7 @@ function expectValidMethod({ type, tokenLifetime, locality }: AuthMethodDefiniti
   }
 }
 
-/** Writes nothing for an unknown method, as `removeRule` does: below `newerApiLevel` the leader would refuse it. */
+/** Writes nothing for an unknown method, as `removeRule` does: below `newerApiFormat` the leader would refuse it. */
 async function removeMethod(call: EndpointCall): Promise<HttpResponse> {
   const name = methodName(call)
   if ((await currentView(call)).authMethod(name)) await writeAcl(call, { type: 'acl.method.delete', name })
@@ -196,7 +196,7 @@ async function writeRule(call: EndpointCall): Promise<HttpResponse<BindingRuleSh
     )
   expectValidRule(rule, jwtConfig(method.config))
   await writeAcl(call, { type: 'acl.rule.set', rule, create })
-  return json(call, { ...consulRule(rule), ...stamps(call.surface.view.acl.bindingRule(id)) })
+  return json(call, { ...consulRule(rule), ...stamps(call.api.view.acl.bindingRule(id)) })
 }
 
 async function removeRule(call: EndpointCall): Promise<HttpResponse> {
@@ -206,7 +206,7 @@ async function removeRule(call: EndpointCall): Promise<HttpResponse> {
 }
 
 async function login(call: EndpointCall): Promise<HttpResponse<AclTokenShape>> {
-  const { acl, logins, view } = call.surface
+  const { acl, logins, view } = call.api
   const fields = await aclBody<keyof LoginRequestShape>(call, ['AuthMethod', 'BearerToken', 'Meta'])
   const meta = fields.textMap('Meta') ?? {}
   const [accessor, secret] = [call.services.random.uuid(), acl.newSecret()]
@@ -220,18 +220,18 @@ async function login(call: EndpointCall): Promise<HttpResponse<AclTokenShape>> {
 }
 
 /** The request's own token. Never the agent's default token, which a client without a token must not log out. */
-function ownToken({ surface: { acl, view }, query, request }: EndpointCall) {
+function ownToken({ api: { acl, view }, query, request }: EndpointCall) {
   const secret = requestSecret(query, request.headers)
   return secret === '' ? undefined : view.acl.tokenByHash(acl.digest(secret))
 }
 
 async function logout(call: EndpointCall): Promise<HttpResponse> {
-  const { surface, query, request } = call
+  const { api, query, request } = call
   await currentView(call)
   const token = ownToken(call)
   if (token === undefined || token.accessor === anonymousAccessor) throw new AclNotFound()
   if (!token.authMethod) throw new PermissionDenied("Permission denied: token wasn't created via login")
-  const key = surface.acl.signInKey(requestSecret(query, request.headers))
-  await surface.write({ type: 'acl.token.delete', accessor: token.accessor, logout: true }, key)
+  const key = api.acl.signInKey(requestSecret(query, request.headers))
+  await api.write({ type: 'acl.token.delete', accessor: token.accessor, logout: true }, key)
   return json(call, true)
 }

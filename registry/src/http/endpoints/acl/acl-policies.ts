@@ -39,16 +39,16 @@ export const aclPolicyEndpoints: Endpoints = {
 
 function list(call: EndpointCall): Promise<HttpResponse<AclPolicyShape[]>> {
   refuseFilter(call)
-  const { digest } = call.surface.acl
+  const { digest } = call.api.acl
   return readAcl(call, (view) => ({ body: view.policies().map((policy) => policyShape(policy, digest, false)) }))
 }
 
 function read(call: EndpointCall, by: 'ID' | 'Name'): Promise<HttpResponse<AclPolicyShape>> {
-  const { name, surface } = call
+  const { name, api } = call
   if (name === '') throw new BadRequest(`Missing policy ${by}`)
   return readAcl(call, (view) => {
     const policy = by === 'ID' ? view.policy(aclId(name, lookup)) : view.policyByName(name)
-    return policy === undefined ? notFound : { body: policyShape(policy, surface.acl.digest, true) }
+    return policy === undefined ? notFound : { body: policyShape(policy, api.acl.digest, true) }
   })
 }
 
@@ -73,8 +73,8 @@ async function write(call: EndpointCall): Promise<HttpResponse<AclPolicyShape>> 
   const warnings = warningsAbout(rules)
   const policy = { id, name, description: fields.text('Description'), rules, datacenters }
   await writeAcl(call, { type: 'acl.policy.set', policy, create })
-  const written = call.surface.view.acl.policy(id) ?? { ...policy, createIndex: 0, modifyIndex: 0 }
-  const shape = policyShape(written, call.surface.acl.digest, true)
+  const written = call.api.view.acl.policy(id) ?? { ...policy, createIndex: 0, modifyIndex: 0 }
+  const shape = policyShape(written, call.api.acl.digest, true)
   // Consul stores such rules without a warning.
   return json(call, warnings.length === 0 ? shape : { ...shape, Warnings: warnings })
 }

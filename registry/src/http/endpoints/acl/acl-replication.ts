@@ -15,7 +15,7 @@ export const aclReplicationEndpoints: Endpoints = {
 }
 
 async function replication(call: EndpointCall) {
-  const status = await call.surface.aclReplication()
+  const status = await call.api.aclReplication()
   return json(call, {
     Enabled: status.running,
     Running: status.running,

@@ -2,9 +2,9 @@
 
 import type { Access } from '../../../acl/access.ts'
 import type { AclView } from '../../../acl/model.ts'
-import type { StateSurface } from '../../../agent/agent-api.ts'
+import type { StateApi } from '../../../agent/agent-api.ts'
 import { BadRequest, PermissionDenied, Refused } from '../../../errors.ts'
-import { type AclCommand, aclLevel } from '../../../store/acl/acl-commands.ts'
+import { type AclCommand, aclFormat } from '../../../store/acl/acl-commands.ts'
 import { parseUuid } from '../../../store/uuid.ts'
 import type { StoreView } from '../../../store/view.ts'
 import { readBody } from '../../body.ts'
@@ -114,16 +114,16 @@ export function aclId(text: string, lookup: string): string {
   return found.id
 }
 
-/** @throws as `expectAclLevel` and `AgentSurface.write` */
-export async function writeAcl({ surface }: EndpointCall, command: AclCommand): Promise<void> {
-  expectAclLevel(surface)
-  await surface.write(command)
+/** @throws as `expectAclFormat` and `AgentApi.write` */
+export async function writeAcl({ api }: EndpointCall, command: AclCommand): Promise<void> {
+  expectAclFormat(api)
+  await api.write(command)
 }
 
 /** @throws Refused while agents of an older build are in the cluster */
-export function expectAclLevel({ view: { level } }: StateSurface): void {
-  if (level < aclLevel) {
+export function expectAclFormat({ view: { level } }: StateApi): void {
+  if (level < aclFormat) {
     const remedy = '"registry operator levels" says what that waits for'
-    throw new Refused(`access control needs level ${aclLevel} of the cluster, which has level ${level}; ${remedy}`)
+    throw new Refused(`access control needs level ${aclFormat} of the cluster, which has level ${level}; ${remedy}`)
   }
 }

@@ -43,22 +43,22 @@ function list(call: EndpointCall): Promise<HttpResponse<AclRoleShape[]>> {
   const policy = call.query.get('policy') ?? ''
   return readAcl(call, (view) => {
     const rows = view.roles().filter(({ policies }) => policy === '' || policies.includes(policy))
-    return { body: rows.map((role) => roleShape(role, view, call.surface.acl.digest)) }
+    return { body: rows.map((role) => roleShape(role, view, call.api.acl.digest)) }
   })
 }
 
 function read(call: EndpointCall, by: 'ID' | 'Name'): Promise<HttpResponse<AclRoleShape>> {
-  const { name, surface } = call
+  const { name, api } = call
   if (name === '') throw new BadRequest(`Missing role ${by}`)
   return readAcl(call, (view) => {
     const role = by === 'ID' ? view.role(aclId(name, lookup)) : view.roleByName(name)
-    return role === undefined ? noRole : { body: roleShape(role, view, surface.acl.digest) }
+    return role === undefined ? noRole : { body: roleShape(role, view, api.acl.digest) }
   })
 }
 
 /** Creates a role, or replaces the one in the path. */
 async function write(call: EndpointCall): Promise<HttpResponse<AclRoleShape>> {
-  const { surface } = call
+  const { api } = call
   const fields = await aclBody<keyof AclRoleShape>(call, ['ID', 'Name', 'Description', ...grantFields])
   const given = fields.text('ID')
   if (given !== '' && given !== call.name) {
@@ -68,11 +68,11 @@ async function write(call: EndpointCall): Promise<HttpResponse<AclRoleShape>> {
   expectAclName('Role', name)
   const create = call.name === ''
   const id = create ? call.services.random.uuid() : roleId(call.name)
-  const { acl: view } = (await surface.read('default')).view
+  const { acl: view } = (await api.read('default')).view
   const role = { id, name, description: fields.text('Description'), ...grantsOf(fields, view, 'role') }
   await writeAcl(call, { type: 'acl.role.set', role, create })
-  const written = surface.view.acl.role(id) ?? { ...role, createIndex: 0, modifyIndex: 0 }
-  return json(call, roleShape(written, surface.view.acl, surface.acl.digest))
+  const written = api.view.acl.role(id) ?? { ...role, createIndex: 0, modifyIndex: 0 }
+  return json(call, roleShape(written, api.view.acl, api.acl.digest))
 }
 
 function roleId(text: string): string {

@@ -1,6 +1,6 @@
 /** `/v1/acl/templated-policy` and `/v1/acl/templated-policies`. Templates belong to the build, so these requests never wait. */
 import { templatePolicy } from '../../../acl/implied-policies.ts'
-import { type PolicyTemplate, policyTemplate, policyTemplates, templateFault } from '../../../acl/policy-templates.ts'
+import { type PolicyTemplate, policyTemplate, policyTemplates, templateError } from '../../../acl/policy-templates.ts'
 import type { AclPolicyShape, PolicyTemplateShape } from '../../../api/acl-shapes.ts'
 import { BadRequest } from '../../../errors.ts'
 import { readBody } from '../../body.ts'
@@ -31,16 +31,16 @@ function list(call: EndpointCall): HttpResponse<Record<string, PolicyTemplateSha
 
 function read(call: EndpointCall): HttpResponse<PolicyTemplateShape> {
   const found = policyTemplate(call.name)
-  if (found === undefined) throw new BadRequest(`${templateFault({ template: call.name, name: '' })}`)
+  if (found === undefined) throw new BadRequest(`${templateError({ template: call.name, name: '' })}`)
   return json(call, templateShape(found))
 }
 
 async function preview(call: EndpointCall): Promise<HttpResponse<AclPolicyShape>> {
   const body = await readBody(call)
   const use = { template: call.name, name: body.length === 0 ? '' : templateVariable(parseJson(body)), datacenters: [] }
-  const fault = templateFault(use)
-  if (fault !== undefined) throw new BadRequest(fault)
-  const { digest } = call.surface.acl
+  const problem = templateError(use)
+  if (problem !== undefined) throw new BadRequest(problem)
+  const { digest } = call.api.acl
   return json(call, impliedPolicyShape(templatePolicy(use), digest))
 }
 

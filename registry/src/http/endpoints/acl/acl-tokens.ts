@@ -9,8 +9,8 @@ import {
 } from '../../../acl/model.ts'
 import type { AclTokenShape, ExpandedTokenShape } from '../../../api/acl-shapes.ts'
 import { AclNotFound, BadRequest, Refused } from '../../../errors.ts'
-import { newerApiLevel } from '../../../format-versions.ts'
-import { folded } from '../../../store/table.ts'
+import { newerApiFormat } from '../../../format-versions.ts'
+import { caseFolded } from '../../../store/table.ts'
 import { parseUuid } from '../../../store/uuid.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
 import { JsonFields, parseJson } from '../../json/decode-json.ts'
@@ -58,7 +58,7 @@ export const aclTokenEndpoints: Endpoints = {
       'All tokens; their secrets with `acl:write`. One of `?policy=ID`, `?role=ID`, `?servicename=` and `?authmethod=` selects some.',
     ...aclRead,
     // A server of an older build would answer a selection with all tokens.
-    needsServer: (call) => whileAclEnabled(call) && mayAcl(call, 'write') && call.surface.view.level >= newerApiLevel,
+    needsServer: (call) => whileAclEnabled(call) && mayAcl(call, 'write') && call.api.view.level >= newerApiFormat,
     answer: list,
   },
   'PUT /v1/acl/token': { summary: 'Makes a token.', ...changesTokens, answer: decoding(failure, createToken) },
@@ -85,7 +85,7 @@ export const aclTokenEndpoints: Endpoints = {
 }
 
 /** Whether the token in the path or the body is not local. Without token replication, all are changed locally. */
-function isSharedToken({ surface: { acl, view }, name, request }: EndpointCall): boolean {
+function isSharedToken({ api: { acl, view }, name, request }: EndpointCall): boolean {
   if (acl.primary?.hasTokens !== true) return false
   const found = parseUuid(name.split('/', 1)[0] ?? '')
   if (!('error' in found)) return view.acl.token(found.id)?.local !== true
@@ -107,14 +107,14 @@ function change(call: EndpointCall): Promise<HttpResponse<AclTokenShape>> {
 const selections: Readonly<Record<string, (token: AclToken, value: string) => boolean>> = {
   policy: ({ policies }, id) => policies.includes(id),
   role: ({ roles }, id) => roles.includes(id),
-  servicename: ({ serviceIdentities }, name) => serviceIdentities.some(({ service }) => folded(service) === name),
-  authmethod: ({ authMethod = '' }, name) => folded(authMethod) === name,
+  servicename: ({ serviceIdentities }, name) => serviceIdentities.some(({ service }) => caseFolded(service) === name),
+  authmethod: ({ authMethod = '' }, name) => caseFolded(authMethod) === name,
 }
 
 function list(call: EndpointCall): Promise<HttpResponse<AclTokenShape[]>> {
   refuseFilter(call)
   const wanted = Object.entries(selections).flatMap(([name, has]) => {
-    const value = folded(call.query.get(name) ?? '')
+    const value = caseFolded(call.query.get(name) ?? '')
     return value === '' ? [] : [(token: AclToken) => has(token, value)]
   })
   return readAcl(call, (view) => {
@@ -123,13 +123,13 @@ function list(call: EndpointCall): Promise<HttpResponse<AclTokenShape[]>> {
     }
     const rows = view.tokens().filter((token) => !isExpired(token, call.services) && (wanted[0]?.(token) ?? true))
     const secretOf = shownSecret(call)
-    return { body: rows.map((token) => tokenStubShape(token, view, call.surface.acl.digest, secretOf(token))) }
+    return { body: rows.map((token) => tokenStubShape(token, view, call.api.acl.digest, secretOf(token))) }
   })
 }
 
 function read(call: EndpointCall): Promise<HttpResponse<AclTokenShape | ExpandedTokenShape>> {
   if (call.name === '') throw new BadRequest('Missing token ID')
-  const { acl, identity } = call.surface
+  const { acl, identity } = call.api
   return readAcl(call, (view) => {
     const token = liveToken(call, view, aclId(call.name, lookup))
     if (token === undefined) return notFound
@@ -149,7 +149,7 @@ function shownSecret(call: EndpointCall): (token: AclToken) => string {
 
 /** The request's token, which any token may read. Callers without a secret do not learn the default token's secret. */
 function readOwn(call: EndpointCall): Promise<HttpResponse<AclTokenShape>> {
-  const { acl } = call.surface
+  const { acl } = call.api
   const hasSecret = requestSecret(call.query, call.request.headers) !== ''
   const look = (view: AclView) => {
     const { accessor } = accessOf(call)
@@ -161,12 +161,12 @@ function readOwn(call: EndpointCall): Promise<HttpResponse<AclTokenShape>> {
 }
 
 async function createToken(call: EndpointCall): Promise<HttpResponse<AclTokenShape>> {
-  const { surface } = call
+  const { api } = call
   const fields = await aclBody(call, tokenFields)
-  const { acl: view } = (await surface.read('default')).view
+  const { acl: view } = (await api.read('default')).view
   const accessor = chosenAccessor(fields.text('AccessorID'), view) ?? call.services.random.uuid()
-  const secret = chosenSecret(fields.text('SecretID'), view, call) ?? surface.acl.newSecret()
-  const hash = surface.acl.digest(secret)
+  const secret = chosenSecret(fields.text('SecretID'), view, call) ?? api.acl.newSecret()
+  const hash = api.acl.digest(secret)
   if (fields.text('AuthMethod') !== '') {
     throw new Refused('AuthMethod field is disallowed outside of login')
   }
@@ -185,7 +185,7 @@ async function updateToken(call: EndpointCall): Promise<HttpResponse<AclTokenSha
     throw new BadRequest('Token Accessor ID in URL and payload do not match')
   }
   const accessor = aclId(call.name, `Failed acl token lookup by accessor: ${lookup}`)
-  const { acl: view } = (await call.surface.read('default')).view
+  const { acl: view } = (await call.api.read('default')).view
   const token = liveToken(call, view, accessor)
   if (token === undefined) throw new Refused(`Cannot find token ${JSON.stringify(accessor)}`)
   expectSameSecret(fields.text('SecretID'), token, call)
@@ -201,19 +201,19 @@ async function updateToken(call: EndpointCall): Promise<HttpResponse<AclTokenSha
 
 /** Makes a token with the same grants and the same expiry. */
 async function cloneToken(call: EndpointCall, accessor: string): Promise<HttpResponse<AclTokenShape>> {
-  const { surface } = call
+  const { api } = call
   const fields = await aclBody(call, tokenFields)
-  const { acl: view } = (await surface.read('default')).view
+  const { acl: view } = (await api.read('default')).view
   const token = liveToken(call, view, aclId(accessor, lookup))
   if (token === undefined) throw new AclNotFound()
   if (token.authMethod !== undefined) throw new Refused('Cannot clone a token created from an auth method')
   const { policies, roles, serviceIdentities, nodeIdentities, templatedPolicies, local, expires } = token
   const name = fields.text('Name') || token.name
-  const secret = surface.acl.newSecret()
+  const secret = api.acl.newSecret()
   const copy: AclTokenDefinition = {
     accessor: call.services.random.uuid(),
     secret,
-    hash: surface.acl.digest(secret),
+    hash: api.acl.digest(secret),
     description: fields.text('Description') || token.description,
     policies,
     roles,
@@ -245,9 +245,9 @@ async function write(
   create: boolean,
 ): Promise<HttpResponse<AclTokenShape>> {
   await writeAcl(call, { type: 'acl.token.set', token, create })
-  const { acl: view } = call.surface.view
+  const { acl: view } = call.api.view
   const written = view.token(token.accessor) ?? { ...token, createIndex: 0, modifyIndex: 0 }
-  return json(call, tokenShape(written, view, call.surface.acl.digest, written.secret ?? hidden))
+  return json(call, tokenShape(written, view, call.api.acl.digest, written.secret ?? hidden))
 }
 
 /** Undefined if the token does not exist or has expired. */
@@ -285,9 +285,9 @@ function constantOf({ accessor, hash, secret, local, created, expires, authMetho
   }
 }
 
-function expectSameSecret(given: string, token: AclToken, { surface }: EndpointCall): void {
+function expectSameSecret(given: string, token: AclToken, { api }: EndpointCall): void {
   if (given === '' || given === hidden) return
-  const isSame = token.hash === '' ? given === token.secret : surface.acl.digest(given) === token.hash
+  const isSame = token.hash === '' ? given === token.secret : api.acl.digest(given) === token.hash
   if (!isSame) throw new Refused('Changing a tokens SecretID is not permitted')
 }
 
@@ -304,10 +304,10 @@ function chosenAccessor(given: string, view: AclView): string | undefined {
 }
 
 /** Undefined if the client leaves the choice to us. @throws Refused, never with the secret in its message */
-function chosenSecret(given: string, view: AclView, { surface }: EndpointCall): string | undefined {
+function chosenSecret(given: string, view: AclView, { api }: EndpointCall): string | undefined {
   if (given === '') return undefined
   if ('error' in parseUuid(given)) throw new Refused('Invalid Token: SecretID is not a valid UUID')
-  if (view.tokenByHash(surface.acl.digest(given)) !== undefined) {
+  if (view.tokenByHash(api.acl.digest(given)) !== undefined) {
     throw new Refused('Invalid Token: SecretID is already in use')
   }
   expectFree(given)

@@ -4,13 +4,13 @@
  * changes nothing (`dry-run.ts`), so the answer comes from the checks themselves. One that depends on its body is sent with POST.
  */
 
-import type { Need, Ruling } from '../../../acl/access.ts'
-import { AskedAuthorizer, type AskedNeed } from '../../../acl/asked-authorizer.ts'
+import type { Decision, RequiredPermission } from '../../../acl/access.ts'
+import { AskedAuthorizer, type CheckedPermission } from '../../../acl/asked-authorizer.ts'
 import { isNameSecret } from '../../../acl/refusal-message.ts'
 import { tokenAuthorizer } from '../../../acl/token-authorizer.ts'
-import { restrictedSurface } from '../../../agent/acl/authorized-api.ts'
-import { DryRun, dryRunSurface } from '../../../agent/acl/dry-run.ts'
-import type { AgentSurface, TokenAccess } from '../../../agent/agent-api.ts'
+import { authorizedApi } from '../../../agent/acl/authorized-api.ts'
+import { DryRun, dryRunApi } from '../../../agent/acl/dry-run.ts'
+import type { AgentApi, TokenAccess } from '../../../agent/agent-api.ts'
 import type { AclReasonShape } from '../../../api/acl-shapes.ts'
 import { AclNotFound, BadRequest, PermissionDenied } from '../../../errors.ts'
 import { readBody } from '../../body.ts'
@@ -41,14 +41,14 @@ export const aclWhyEndpoints: Endpoints = {
 
 /** The outcome of a dry run. */
 interface Attempt {
-  refused: Need | undefined
+  refused: RequiredPermission | undefined
   /** The missing permission as its check gave it, which says whether the name is from the state. */
-  missing?: Need | undefined
+  missing?: RequiredPermission | undefined
   notes: string[]
 }
 
 async function explain(call: EndpointCall): Promise<HttpResponse<AclReasonShape>> {
-  const { acl } = call.surface
+  const { acl } = call.api
   const [request, name] = [call.query.get('request') ?? '', call.query.get('name') ?? '']
   if ((request === '') === (name === '')) {
     throw new BadRequest('expected ?request=, such as GET /v1/kv/a, or ?name= with a name as DNS is asked for it')
@@ -56,35 +56,35 @@ async function explain(call: EndpointCall): Promise<HttpResponse<AclReasonShape>
   const own = askedToken(call, name !== '')
   const authorizer = new AskedAuthorizer(own.authorizer)
   const access: TokenAccess = { ...own, authorizer }
-  const restricted = restrictedSurface(dryRunSurface(call.surface), access)
+  const restricted = authorizedApi(dryRunApi(call.api), access)
   const attempt =
     name === '' ? await tryRequest(call, request, restricted, authorizer) : tryName(name, restricted, authorizer)
   const { asked } = authorizer
   const isRefused =
     attempt.refused !== undefined ||
-    asked.some(({ need, ruling }) => !ruling.allowed && need.access !== 'read') ||
-    (asked.length > 0 && asked.every(({ ruling }) => !ruling.allowed))
+    asked.some(({ need, decision }) => !decision.allowed && need.access !== 'read') ||
+    (asked.length > 0 && asked.every(({ decision }) => !decision.allowed))
   // The names of rows that the token may not read stay secret, unless the request itself has them.
-  const isTold = ({ need }: AskedNeed) => need.name === '' || `${request}${name}`.includes(need.name)
+  const isReported = ({ need }: CheckedPermission) => need.name === '' || `${request}${name}`.includes(need.name)
   // The rights of the asking token count, not those of the token that it asks about.
   const named =
     attempt.missing && isNameSecret(attempt.missing, accessOf(call).authorizer) ? undefined : attempt.refused
-  const told = asked.filter((each) => each.ruling.allowed || each.need === named || isTold(each))
-  const leftOut = told.length < asked.length ? ['Rows that the token may not read are left out'] : []
+  const reported = asked.filter((each) => each.decision.allowed || each.need === named || isReported(each))
+  const leftOut = reported.length < asked.length ? ['Rows that the token may not read are left out'] : []
   // Neither a request nor DNS has one of the agent's other tokens.
   const origin = access.origin as AclReasonShape['Token']['Origin']
   return json(call, {
     Token: { AccessorID: access.accessor, Description: access.description, Origin: origin },
     DefaultPolicy: acl.defaultPolicy,
     Allowed: !isRefused,
-    Needs: told.map(({ need, ruling }) => needShape(need, ruling)),
-    Notes: [...told.flatMap(manyNames), ...leftOut, ...attempt.notes],
+    Needs: reported.map(({ need, decision }) => permissionShape(need, decision)),
+    Notes: [...reported.flatMap(manyNames), ...leftOut, ...attempt.notes],
   })
 }
 
 /** @throws PermissionDenied, AclNotFound */
 function askedToken(call: EndpointCall, isDns: boolean): TokenAccess {
-  const { acl, view, identity } = call.surface
+  const { acl, view, identity } = call.api
   const accessor = call.query.get('accessor') ?? ''
   if (accessor === '') return isDns ? acl.agentAccess('dns') : accessOf(call)
   expectAcl(call, 'read')
@@ -99,7 +99,7 @@ function askedToken(call: EndpointCall, isDns: boolean): TokenAccess {
 async function tryRequest(
   call: EndpointCall,
   asked: string,
-  restricted: AgentSurface,
+  restricted: AgentApi,
   authorizer: AskedAuthorizer,
 ): Promise<Attempt> {
   const [verb = '', target = ''] = asked.trim().split(/\s+/, 2)
@@ -124,7 +124,7 @@ async function tryRequest(
   for (const parameter of ['index', 'wait', 'dc']) tried.query.delete(parameter)
   const body = await readBody(call)
   const headers = { 'content-length': String(body.length) }
-  return outcome({ ...tried, surface: restricted, request: { ...request, headers, body } }, authorizer)
+  return outcome({ ...tried, api: restricted, request: { ...request, headers, body } }, authorizer)
 }
 
 /** @throws BadRequest when more depends on the body than was asked */
@@ -136,7 +136,7 @@ async function outcome(call: EndpointCall, authorizer: AskedAuthorizer): Promise
   } catch (thrown) {
     const error = thrown instanceof FailedRead ? thrown.cause : thrown
     if (error instanceof PermissionDenied) {
-      return { refused: refusedNeed(error, authorizer), missing: error.need, notes: [] }
+      return { refused: refusedPermission(error, authorizer), missing: error.need, notes: [] }
     }
     if (error instanceof DryRun) return { refused: undefined, notes: [] }
     const { message } = error as Error
@@ -149,10 +149,10 @@ async function outcome(call: EndpointCall, authorizer: AskedAuthorizer): Promise
 }
 
 /** The refused permission: the same object as among the questions, if it was one of them. */
-function refusedNeed({ need }: PermissionDenied, authorizer: AskedAuthorizer): Need | undefined {
-  const isSame = (asked: Need) =>
+function refusedPermission({ need }: PermissionDenied, authorizer: AskedAuthorizer): RequiredPermission | undefined {
+  const isSame = (asked: RequiredPermission) =>
     asked.resource === need?.resource && asked.access === need.access && asked.name === need.name
-  const known = authorizer.asked.find((each) => !each.ruling.allowed && isSame(each.need))
+  const known = authorizer.asked.find((each) => !each.decision.allowed && isSame(each.need))
   if (known !== undefined || need === undefined) return known?.need
   authorizer.ask(need)
   return need
@@ -161,7 +161,7 @@ function refusedNeed({ need }: PermissionDenied, authorizer: AskedAuthorizer): N
 /** Labels of a name that say what it is about: `web.service`, `n1.node`, `q.query`, perhaps with a datacenter behind them. */
 const dnsName = /^(?:(?<before>.+)\.)?(?<name>[^.]+)\.(?<kind>service|node|query)(?:\.[^.]+)?$/i
 
-function tryName(asked: string, restricted: AgentSurface, authorizer: AskedAuthorizer): Attempt {
+function tryName(asked: string, restricted: AgentApi, authorizer: AskedAuthorizer): Attempt {
   const { domain } = restricted.identity
   const plain = asked.replace(/\.$/, '').toLowerCase()
   const below = plain.endsWith(`.${domain}`) ? plain.slice(0, -domain.length - 1) : undefined
@@ -190,12 +190,12 @@ function tryName(asked: string, restricted: AgentSurface, authorizer: AskedAutho
   return { refused: undefined, notes: [] }
 }
 
-function needShape({ resource, access, name }: Need, { allowed, rule, source }: Ruling) {
+function permissionShape({ resource, access, name }: RequiredPermission, { allowed, rule, source }: Decision) {
   const decided = { Rule: rule ?? null, Source: source ?? null }
   return { Resource: resource, Access: access, Name: name, Allowed: allowed, ...decided }
 }
 
-function manyNames({ need: { resource, access, name }, names }: AskedNeed): string[] {
+function manyNames({ need: { resource, access, name }, names }: CheckedPermission): string[] {
   if (names.size === 1) return []
   return [`${resource}:${access} is needed for ${names.size} names, of which ${JSON.stringify(name)} is one`]
 }

@@ -1,12 +1,12 @@
 /** `/v1/agent/health/service/`: the health of a local service as one word and a status code, for load balancers. */
 
-import type { AgentSurface, LocalCheck, SelfSurface } from '../../../agent/agent-api.ts'
+import type { AgentApi, LocalCheck, SelfApi } from '../../../agent/agent-api.ts'
 import { Refused } from '../../../errors.ts'
 import { isMaintenance } from '../../../health/worst-status.ts'
 import type { ServiceDefinition } from '../../../model.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
 import { agentCheck, agentService } from '../../json/response-shapes.ts'
-import { needsOnLocalService, needsOnName } from '../../permissions.ts'
+import { permissionsOnLocalService, permissionsOnName } from '../../permissions.ts'
 import { type HttpResponse, json } from '../../response.ts'
 import { ofLocalState, sortedById, sortedServices } from './local-services.ts'
 
@@ -19,13 +19,13 @@ export const agentHealthEndpoints: Endpoints = {
   'GET /v1/agent/health/service/name/:service': {
     summary:
       'Health of a service of the agent: 200 passing, 429 warning, 503 critical, 404 unknown. `?format=text`: one word.',
-    permission: needsOnName('service', 'read'),
+    permission: permissionsOnName('service', 'read'),
     ...ofLocalState,
     answer: byName,
   },
   'GET /v1/agent/health/service/id/:service_id': {
     summary: 'Health of one instance of the agent, with the same status codes.',
-    permission: needsOnLocalService('read'),
+    permission: permissionsOnLocalService('read'),
     ...ofLocalState,
     takesId: true,
     answer: byId,
@@ -34,9 +34,9 @@ export const agentHealthEndpoints: Endpoints = {
 
 function byName(call: EndpointCall): HttpResponse {
   if (call.name === '') throw new Refused('Missing service Name')
-  const found = sortedServices(call.surface)
+  const found = sortedServices(call.api)
     .filter(({ name }) => name === call.name)
-    .map((service) => healthOf(call.surface, service))
+    .map((service) => healthOf(call.api, service))
   if (found.length === 0) return answer(call, 404, `ServiceName ${call.name} Not Found`, [])
   const worst = found.map(({ AggregatedStatus }) => AggregatedStatus).reduce(moreSevere)
   return answer(call, statusCode[worst], worst, found)
@@ -44,30 +44,30 @@ function byName(call: EndpointCall): HttpResponse {
 
 function byId(call: EndpointCall): HttpResponse {
   if (call.name === '') throw new Refused('Missing serviceID')
-  const service = sortedServices(call.surface).find(({ id }) => id === call.name)
+  const service = sortedServices(call.api).find(({ id }) => id === call.name)
   if (service === undefined) {
     const nothing = { AggregatedStatus: 'critical', Service: null, Checks: null }
     return answer(call, 404, `ServiceId ${call.name} not found`, nothing)
   }
-  const health = healthOf(call.surface, service)
+  const health = healthOf(call.api, service)
   return answer(call, statusCode[health.AggregatedStatus], health.AggregatedStatus, health)
 }
 
-function healthOf(surface: AgentSurface, service: ServiceDefinition) {
-  const checks = sortedById(surface.local.healthChecks(service.id))
+function healthOf(api: AgentApi, service: ServiceDefinition) {
+  const checks = sortedById(api.local.healthChecks(service.id))
   const own = checks.filter(({ result }) => result.serviceId !== '')
   const first = [...own, ...checks.filter(({ result }) => result.serviceId === '')]
   return {
     AggregatedStatus: checks.map(statusOf).reduce(moreSevere, 'passing'),
-    Service: agentService(service, surface.identity.datacenter),
-    Checks: first.map((check) => shapedCheck(surface, check, service)),
+    Service: agentService(service, api.identity.datacenter),
+    Checks: first.map((check) => shapedCheck(api, check, service)),
   }
 }
 
 /** On these paths Consul writes the definition with all its zero values, and leaves the type empty. */
-function shapedCheck(surface: SelfSurface, check: LocalCheck, service: ServiceDefinition) {
+function shapedCheck(api: SelfApi, check: LocalCheck, service: ServiceDefinition) {
   const ofService = check.result.serviceId === '' ? undefined : service
-  const shaped = agentCheck(surface.identity.name, check, ofService)
+  const shaped = agentCheck(api.identity.name, check, ofService)
   return {
     ...shaped,
     ServiceTags: shaped.ServiceTags.length === 0 ? null : shaped.ServiceTags,

@@ -5,7 +5,7 @@ import { typedTruth } from '../../../formats/typed-values.ts'
 import type { CheckDefinition } from '../../../health/check-definition.ts'
 import { nodeMaintenanceId, serviceMaintenancePrefix } from '../../../model.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
-import { needsOnAgent, needsOnLocalService } from '../../permissions.ts'
+import { permissionsOnAgent, permissionsOnLocalService } from '../../permissions.ts'
 import { empty, type HttpResponse } from '../../response.ts'
 import { writeCause } from '../catalog/write-cause.ts'
 import { localServices, ofLocalState, unknownIdMessage } from './local-services.ts'
@@ -13,13 +13,13 @@ import { localServices, ofLocalState, unknownIdMessage } from './local-services.
 export const maintenanceEndpoints: Endpoints = {
   'PUT /v1/agent/maintenance': {
     summary: 'Takes the node out of service with `?enable=true`, and back with `?enable=false`. `?reason=` is shown.',
-    permission: needsOnAgent('node', 'write'),
+    permission: permissionsOnAgent('node', 'write'),
     datacenter: 'agent',
     answer: nodeMaintenance,
   },
   'PUT /v1/agent/service/maintenance/:service_id': {
     summary: 'Takes a service out of service with `?enable=true`, and back with `?enable=false`. `?reason=` is shown.',
-    permission: needsOnLocalService('write'),
+    permission: permissionsOnLocalService('write'),
     ...ofLocalState,
     takesId: true,
     answer: serviceMaintenance,
@@ -36,10 +36,10 @@ function nodeMaintenance(call: EndpointCall): Promise<HttpResponse> {
 }
 
 function serviceMaintenance(call: EndpointCall): Promise<HttpResponse> {
-  const { surface, name, query } = call
+  const { api, name, query } = call
   if (name === '') throw new BadRequest('Missing service ID')
   enableParameter(query)
-  if (!localServices(surface).has(name)) throw new NotFound(unknownIdMessage('service', name))
+  if (!localServices(api).has(name)) throw new NotFound(unknownIdMessage('service', name))
   return setMaintenance(call, {
     ...maintenanceCheck('service', query),
     id: serviceMaintenancePrefix + name,
@@ -50,11 +50,11 @@ function serviceMaintenance(call: EndpointCall): Promise<HttpResponse> {
 
 /** Enabling twice keeps the first reason, as in Consul. */
 async function setMaintenance(call: EndpointCall, check: CheckDefinition): Promise<HttpResponse> {
-  const { surface } = call
+  const { api } = call
   const enable = enableParameter(call.query)
-  const on = surface.local.checks().some(({ result }) => result.id === check.id)
-  if (enable && !on) await surface.local.registerCheck(check)
-  if (!enable && on) await surface.local.deregisterCheck(check.id, writeCause(call))
+  const on = api.local.checks().some(({ result }) => result.id === check.id)
+  if (enable && !on) await api.local.registerCheck(check)
+  if (!enable && on) await api.local.deregisterCheck(check.id, writeCause(call))
   return empty()
 }
 

@@ -4,7 +4,7 @@ import { NotFound } from '../../../errors.ts'
 import { readBody } from '../../body.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
 import { JsonFields, parseJson } from '../../json/decode-json.ts'
-import { needsOnAgent } from '../../permissions.ts'
+import { permissionsOnAgent } from '../../permissions.ts'
 import { empty, type HttpResponse } from '../../response.ts'
 
 const kinds = new Map<string, AgentTokenKind>([
@@ -25,7 +25,7 @@ export const agentTokenEndpoints: Endpoints = {
   'PUT /v1/agent/token/:kind': {
     summary:
       "Sets one of the agent's own tokens: `default`, `agent`, `agent_recovery`, `replication`, `dns` or `config_file_service_registration`.",
-    permission: needsOnAgent('agent', 'write'),
+    permission: permissionsOnAgent('agent', 'write'),
     datacenter: 'agent',
     needsAcl: true,
     answer: setToken,
@@ -34,10 +34,10 @@ export const agentTokenEndpoints: Endpoints = {
 
 /** As in Consul, whether the token exists is not checked: it may be made later. */
 async function setToken(call: EndpointCall): Promise<HttpResponse> {
-  const { name, surface } = call
+  const { name, api } = call
   const fields = new JsonFields(parseJson(await readBody(call)), 'api.AgentToken')
   const kind = kinds.get(name)
   if (kind === undefined) throw new NotFound(`Token ${JSON.stringify(name)} is unknown`)
-  await surface.acl.setAgentToken(kind, fields.text('Token').trim())
+  await api.acl.setAgentToken(kind, fields.text('Token').trim())
   return empty()
 }

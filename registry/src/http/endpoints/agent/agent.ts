@@ -3,7 +3,7 @@
  * members as gossip reports them, and operations on the agent itself: join, leave, reload.
  */
 
-import type { AgentSurface, MembersSurface, SelfSurface, StateSurface } from '../../../agent/agent-api.ts'
+import type { AgentApi, MembersApi, SelfApi, StateApi } from '../../../agent/agent-api.ts'
 import { hostTokenAccessors } from '../../../agent/security/host-tokens.ts'
 import type { AgentServiceShape, CheckShape, MemberShape, SelfShape } from '../../../api/shapes.ts'
 import { BadRequest, NotFound, PermissionDenied, Refused } from '../../../errors.ts'
@@ -25,7 +25,7 @@ import {
   serviceRegistration,
 } from '../../json/registration.ts'
 import { agentCheck, agentService, consulMember } from '../../json/response-shapes.ts'
-import { needs, needsOnAgent, needsOnLocalService } from '../../permissions.ts'
+import { needs, permissionsOnAgent, permissionsOnLocalService } from '../../permissions.ts'
 import { empty, type HttpResponse, json, text } from '../../response.ts'
 import { leftOutHeader, parseReadOptions, waitForChange } from '../../store-reads.ts'
 import { consulCoordinate } from '../catalog/coordinates.ts'
@@ -33,8 +33,8 @@ import { logDroppedFields } from '../catalog/dropped-fields.ts'
 import { writeCause } from '../catalog/write-cause.ts'
 import { localServices, ofLocalState, sortedById, sortedServices, unknownIdMessage } from './local-services.ts'
 
-const readsAgent = { permission: needsOnAgent('agent', 'read'), datacenter: 'agent' } as const
-const changesAgent = { permission: needsOnAgent('agent', 'write'), datacenter: 'agent' } as const
+const readsAgent = { permission: permissionsOnAgent('agent', 'read'), datacenter: 'agent' } as const
+const changesAgent = { permission: permissionsOnAgent('agent', 'write'), datacenter: 'agent' } as const
 const ofRows = { permission: 'rows', ...ofLocalState } as const
 const ofOneRow = { ...ofRows, takesId: true } as const
 
@@ -42,12 +42,12 @@ export const agentEndpoints: Endpoints = {
   'GET /v1/agent/self': {
     summary: 'Configuration, member and coordinate of the agent.',
     ...readsAgent,
-    answer: (call) => json(call, selfShape(call.surface)),
+    answer: (call) => json(call, selfShape(call.api)),
   },
   'GET /v1/agent/version': {
     summary: 'Version of the agent.',
     ...readsAgent,
-    answer: (call) => json(call, version(call.surface)),
+    answer: (call) => json(call, version(call.api)),
   },
   'GET /v1/agent/members': {
     summary: 'Members that the agent knows by gossip. `?wan=1`: servers of all datacenters.',
@@ -88,7 +88,7 @@ export const localEndpoints: Endpoints = {
   'GET /v1/agent/service/:service_id': {
     summary: 'One service that is registered with the agent.',
     ...ofOneRow,
-    permission: needsOnLocalService('read'),
+    permission: permissionsOnLocalService('read'),
     answer: service,
   },
   'PUT /v1/agent/service/register': {
@@ -130,10 +130,10 @@ export const localEndpoints: Endpoints = {
   },
 }
 
-function selfShape(surface: AgentSurface) {
-  const { identity } = surface
-  const own = surface.ownMember()
-  const configuration = surface.configuration()
+function selfShape(api: AgentApi) {
+  const { identity } = api
+  const own = api.ownMember()
+  const configuration = api.configuration()
   return {
     Config: {
       Datacenter: identity.datacenter,
@@ -146,20 +146,20 @@ function selfShape(surface: AgentSurface) {
       BuildDate: noBuildDate,
     },
     DebugConfig: { ...configuration, NodeID: identity.id },
-    Coord: consulCoordinate(surface.coordinates.own),
+    Coord: consulCoordinate(api.coordinates.own),
     Member: own === undefined ? null : consulMember(own),
-    Stats: surface.statistics(),
+    Stats: api.statistics(),
     Meta: identity.meta,
   } satisfies Omit<SelfShape, 'Member'> & Record<'Coord' | 'Member', unknown>
 }
 
 /** The version endpoint of Consul 1.11 and later. There is no build date or commit: the agent runs from source. */
-function version({ identity }: SelfSurface): unknown {
+function version({ identity }: SelfApi): unknown {
   return { SHA: '', BuildDate: noBuildDate, HumanVersion: identity.version, FIPS: '' }
 }
 
 function members(call: EndpointCall): HttpResponse<MemberShape[]> {
-  const { surface, query } = call
+  const { api, query } = call
   const segment = query.get('segment') ?? ''
   if (segment !== '' && segment !== '_all') {
     throw new Refused('Network segments are not supported in this version of Consul')
@@ -167,7 +167,7 @@ function members(call: EndpointCall): HttpResponse<MemberShape[]> {
   // As in Consul 1.8, `?wan` without a value selects the LAN.
   const pool = query.get('wan') ? 'wan' : 'lan'
   const keep = filterOf(query, memberSchema)
-  const all = surface.members(pool).map(consulMember)
+  const all = api.members(pool).map(consulMember)
   // This agent is a member itself: without any, the token may read none.
   const headers = pool === 'lan' && all.length === 0 ? leftOutHeader({ leftOut: true }) : {}
   return json(call, keep === undefined ? all : all.filter(keep), headers)
@@ -175,13 +175,13 @@ function members(call: EndpointCall): HttpResponse<MemberShape[]> {
 
 function services(call: EndpointCall): HttpResponse<Record<string, AgentServiceShape>> {
   const keep = filterOf(call.query, serviceSchema)
-  const all = sortedServices(call.surface).map((each) => agentService(each, call.surface.identity.datacenter))
+  const all = sortedServices(call.api).map((each) => agentService(each, call.api.identity.datacenter))
   const kept = keep === undefined ? all : all.filter(keep)
   return json(call, Object.fromEntries(kept.map((each) => [each.ID, each])))
 }
 
 function checks(call: EndpointCall): HttpResponse<Record<string, CheckShape>> {
-  const { surface } = call
+  const { api } = call
   let keep: ReturnType<typeof filterOf>
   try {
     keep = filterOf(call.query, checkSchema)
@@ -189,9 +189,9 @@ function checks(call: EndpointCall): HttpResponse<Record<string, CheckShape>> {
     // On this path alone, Consul leaves out the prefix of the message.
     throw new Refused((error as Error).message.replace(/^Failed to create boolean expression evaluator: /, ''))
   }
-  const services = localServices(surface)
-  const all = sortedById(surface.local.checks()).map((check) =>
-    agentCheck(surface.identity.name, check, services.get(check.result.serviceId)),
+  const services = localServices(api)
+  const all = sortedById(api.local.checks()).map((check) =>
+    agentCheck(api.identity.name, check, services.get(check.result.serviceId)),
   )
   const kept = keep === undefined ? all : all.filter(keep)
   return json(call, Object.fromEntries(kept.map((each) => [each.CheckID, each])))
@@ -199,11 +199,11 @@ function checks(call: EndpointCall): HttpResponse<Record<string, CheckShape>> {
 
 /** One service; with `?hash=`, waits until its content hash differs. */
 async function service(call: EndpointCall): Promise<HttpResponse<AgentServiceShape>> {
-  const { surface, name, query } = call
+  const { api, name, query } = call
   const look = () => {
-    const found = localServices(surface).get(name)
+    const found = localServices(api).get(name)
     if (found === undefined) throw new NotFound(`unknown service ID: ${name}`)
-    const shaped = agentService(found, surface.identity.datacenter)
+    const shaped = agentService(found, api.identity.datacenter)
     return { shaped, hash: contentHash(encode(shaped)) }
   }
   const read = parseReadOptions(call)
@@ -211,7 +211,7 @@ async function service(call: EndpointCall): Promise<HttpResponse<AgentServiceSha
   let found = look()
   if (known === found.hash) {
     // A local registration wakes this wait when anti-entropy has written it to the catalog.
-    const topics = [{ kind: 'node' as const, node: surface.identity.name }]
+    const topics = [{ kind: 'node' as const, node: api.identity.name }]
     found = await waitForChange(call, read.wait, topics, (over) => {
       const now = look()
       return over || now.hash !== known ? now : undefined
@@ -238,7 +238,7 @@ async function registerService(call: EndpointCall): Promise<HttpResponse> {
     const { service, checks } = serviceRegistration(body, scriptsOf(call))
     for (const warning of dnsWarnings(service)) call.services.log('warn', 'agent', warning)
     const replace = typedTruth(call.query.get('replace-existing-checks') ?? '').value === true
-    await call.surface.local.registerService(service, checks, replace, writeCause(call))
+    await call.api.local.registerService(service, checks, replace, writeCause(call))
     call.once(refusals).delete(service.id)
     logDroppedFields(call, body, 'service', 'agent')
     return empty()
@@ -255,22 +255,22 @@ function scriptsOf({ settings }: EndpointCall): ScriptPolicy {
 
 /** As in Consul 1.8, an unknown id is no error: clients often deregister twice when they stop. */
 async function deregisterService(call: EndpointCall): Promise<HttpResponse> {
-  const { surface, name } = call
+  const { api, name } = call
   if (name === '') throw new Refused('ServiceID missing')
-  await ignoreNotFound(surface.local.deregisterService(name, writeCause(call)))
+  await ignoreNotFound(api.local.deregisterService(name, writeCause(call)))
   return empty()
 }
 
 async function registerCheck(call: EndpointCall): Promise<HttpResponse> {
   const body = parseJson(await readBody(call))
-  await call.surface.local.registerCheck(checkRegistration(body, scriptsOf(call)))
+  await call.api.local.registerCheck(checkRegistration(body, scriptsOf(call)))
   logDroppedFields(call, body, 'check', 'agent')
   return empty()
 }
 
-async function deregisterCheck({ surface, name }: EndpointCall): Promise<HttpResponse> {
+async function deregisterCheck({ api, name }: EndpointCall): Promise<HttpResponse> {
   if (name === '') throw new Refused('CheckID missing')
-  await ignoreNotFound(surface.local.deregisterCheck(name))
+  await ignoreNotFound(api.local.deregisterCheck(name))
   return empty()
 }
 
@@ -292,31 +292,31 @@ async function updateCheck(call: EndpointCall): Promise<HttpResponse> {
 }
 
 async function updateTtl(
-  { surface, name: id, query }: EndpointCall,
+  { api, name: id, query }: EndpointCall,
   status: CheckStatus,
   output = query.get('note') ?? '',
 ): Promise<HttpResponse> {
   const withoutTtl = `CheckID ${JSON.stringify(id)} does not have associated TTL`
   if (isMaintenance(id)) throw new Refused(withoutTtl)
   try {
-    await surface.local.updateTtl(id, status, output, query.get('reason') ?? undefined)
+    await api.local.updateTtl(id, status, output, query.get('reason') ?? undefined)
   } catch (error) {
     if (!(error instanceof NotFound || error instanceof BadRequest)) throw error
     // Clients register again upon the status and the words of Consul 1.8, and npm's `consul` drops texts of 80 characters or more.
     // So the hint of later Consuls follows only where it names the mistake.
-    const isName = surface.local.checks().some(({ definition }) => [definition.name, definition.serviceId].includes(id))
+    const isName = api.local.checks().some(({ definition }) => [definition.name, definition.serviceId].includes(id))
     const isMistaken = error instanceof NotFound && id !== '' && isName
     throw new Refused(isMistaken ? `${withoutTtl}. ${unknownIdMessage('check', id)}` : withoutTtl)
   }
   return empty()
 }
 
-async function join({ surface, name, query }: EndpointCall): Promise<HttpResponse> {
+async function join({ api, name, query }: EndpointCall): Promise<HttpResponse> {
   const pool = query.get('wan') ? 'wan' : 'lan'
-  if (pool === 'wan' && !surface.identity.server) throw new Refused('Must be a server to join WAN cluster')
+  if (pool === 'wan' && !api.identity.server) throw new Refused('Must be a server to join WAN cluster')
   if (name === '') throw joinFailed(['Failed to resolve : lookup : no such host'])
   try {
-    await surface.join([name], pool)
+    await api.join([name], pool)
   } catch (error) {
     const host = name.replace(/^\[(.*)\](:\d+)?$|^([^:]*):\d+$/, '$1$3')
     const causes: unknown[] = error instanceof AggregateError ? error.errors : [error]
@@ -342,16 +342,16 @@ async function reload({ services }: EndpointCall): Promise<HttpResponse> {
   return empty()
 }
 
-async function leave({ surface }: EndpointCall): Promise<HttpResponse> {
-  await surface.leave(true)
+async function leave({ api }: EndpointCall): Promise<HttpResponse> {
+  await api.leave(true)
   return empty()
 }
 
-async function forceLeave({ surface, name, query }: EndpointCall): Promise<HttpResponse> {
+async function forceLeave({ api, name, query }: EndpointCall): Promise<HttpResponse> {
   const onlyWan = query.has('wan')
-  const tokens = query.has('prune') && !onlyWan ? hostTokenAccessors(name, surface.view.acl) : []
+  const tokens = query.has('prune') && !onlyWan ? hostTokenAccessors(name, api.view.acl) : []
   try {
-    const done = await surface.forceLeave(name, query.has('prune'), onlyWan)
+    const done = await api.forceLeave(name, query.has('prune'), onlyWan)
     // Consul's answer is empty, and clients ignore the body.
     if (done === 'stays') {
       return text(200, `${name} is alive and stays a member; let it leave by itself, or stop it and ask again`)
@@ -361,20 +361,20 @@ async function forceLeave({ surface, name, query }: EndpointCall): Promise<HttpR
     // The node's tokens may outlast its gossip entry.
     if (tokens.length === 0) throw new Refused(`agent: No node found with name '${name}'`)
   }
-  return tokens.length === 0 ? empty() : removeTokens(surface, name, tokens)
+  return tokens.length === 0 ? empty() : removeTokens(api, name, tokens)
 }
 
 /** Deletes the tokens that the cluster gave to a host that is gone. */
 async function removeTokens(
-  surface: StateSurface & MembersSurface,
+  api: StateApi & MembersApi,
   host: string,
   accessors: readonly string[],
 ): Promise<HttpResponse> {
-  if (surface.members('lan').some((member) => member.name === host && isLive(member))) {
+  if (api.members('lan').some((member) => member.name === host && isLive(member))) {
     return text(200, `${host} is not known to have failed yet, so it keeps its tokens; ask again when it is`)
   }
   try {
-    for (const accessor of accessors) await surface.write({ type: 'acl.token.delete', accessor })
+    for (const accessor of accessors) await api.write({ type: 'acl.token.delete', accessor })
   } catch (error) {
     if (!(error instanceof PermissionDenied)) throw error
     return text(200, `${host} is no member any more, but its tokens stay: to remove them takes acl:write`)

@@ -1,17 +1,17 @@
 /** Services and checks registered at this agent, in the order and form that the endpoints need. */
-import type { AgentSurface, LocalCheck } from '../../../agent/agent-api.ts'
+import type { AgentApi, LocalCheck } from '../../../agent/agent-api.ts'
 import type { ServiceDefinition, ServiceId } from '../../../model.ts'
 
 /** The fields of the rows for these services and checks. */
 export const ofLocalState = { datacenter: 'agent', refusesNamespace: true } as const
 
-export function localServices(surface: AgentSurface): Map<ServiceId, ServiceDefinition> {
-  return new Map(surface.local.services().map(({ definition }) => [definition.id, definition]))
+export function localServices(api: AgentApi): Map<ServiceId, ServiceDefinition> {
+  return new Map(api.local.services().map(({ definition }) => [definition.id, definition]))
 }
 
 /** The services sorted by id, as Go prints maps. */
-export function sortedServices(surface: AgentSurface): ServiceDefinition[] {
-  return surface.local
+export function sortedServices(api: AgentApi): ServiceDefinition[] {
+  return api.local
     .services()
     .map(({ definition }) => definition)
     .sort((a, b) => (a.id < b.id ? -1 : a.id > b.id ? 1 : 0))

@@ -7,20 +7,20 @@ import { intervalLength, type MetricInterval, type ValueSummary } from '../../..
 import { encode, sorted } from '../../../formats/encode-json.ts'
 import { goTimeString } from '../../../formats/go-time.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
-import { needsOnAgent } from '../../permissions.ts'
+import { permissionsOnAgent } from '../../permissions.ts'
 import { empty, type HttpResponse, json } from '../../response.ts'
 import { consulFamilies, ownFamilies, prometheusPage } from './prometheus-page.ts'
 
 export const metricsEndpoints: Endpoints = {
   'GET /v1/agent/metrics': {
     summary: 'Metrics of the last ten seconds. `?format=prometheus`: since the start, with the names of Consul.',
-    permission: needsOnAgent('agent', 'read'),
+    permission: permissionsOnAgent('agent', 'read'),
     datacenter: 'agent',
     answer: metrics,
   },
   'GET /v1/agent/metrics/stream': {
     summary: 'The same every ten seconds, a line of JSON each, for as long as the client is connected.',
-    permission: needsOnAgent('agent', 'read'),
+    permission: permissionsOnAgent('agent', 'read'),
     datacenter: 'agent',
     answer: metricsStream,
   },
@@ -29,7 +29,7 @@ export const metricsEndpoints: Endpoints = {
 export const prometheusEndpoints: Endpoints = {
   'GET /metrics': {
     summary: 'Metrics for Prometheus, since the start of the agent.',
-    permission: needsOnAgent('agent', 'read'),
+    permission: permissionsOnAgent('agent', 'read'),
     answer: ({ services: { telemetry } }) =>
       telemetry === undefined ? empty(404) : prometheusPage(ownFamilies(telemetry.unprefixedSeries())),
   },

@@ -187,9 +187,9 @@ describe('the monitor over a socket', () => {
         logs.log('info', 'agent', `end ${ends++};`)
         return /end (\d+);/.exec(received)
       })
-      const told = received.slice(0, received.indexOf(`end ${end};`))
-      const read = told.match(/line \d+;/g)?.length ?? 0
-      const lost = [...told.matchAll(/dropped_count=(\d+)/g)].reduce((sum, [, count]) => sum + Number(count), 0)
+      const reported = received.slice(0, received.indexOf(`end ${end};`))
+      const read = reported.match(/line \d+;/g)?.length ?? 0
+      const lost = [...reported.matchAll(/dropped_count=(\d+)/g)].reduce((sum, [, count]) => sum + Number(count), 0)
       assert.ok(lost > 0, 'everything fitted into the buffers of the system')
       assert.equal(read + lost, total + Number(end))
     } finally {

@@ -10,7 +10,7 @@ import type { LogLevel } from '../../../io/io.ts'
 import { oneLine } from '../../../lib/one-line.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
 import type { LogEntry } from '../../http-options.ts'
-import { needsOnAgent } from '../../permissions.ts'
+import { permissionsOnAgent } from '../../permissions.ts'
 import type { HttpResponse } from '../../response.ts'
 import { empty } from '../../response.ts'
 
@@ -27,7 +27,7 @@ const levels: Readonly<Record<string, LogLevel>> = {
 export const monitorEndpoints: Endpoints = {
   'GET /v1/agent/monitor': {
     summary: 'Log of the agent as it is written. `?loglevel=`: from this level on. `?logjson`: as JSON.',
-    permission: needsOnAgent('agent', 'read'),
+    permission: permissionsOnAgent('agent', 'read'),
     datacenter: 'agent',
     answer: monitor,
   },

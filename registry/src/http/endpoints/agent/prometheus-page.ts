@@ -56,9 +56,9 @@ function exposition(all: readonly NamedSeries[]): string {
   for (const { name, help, labels, factor, series } of all) {
     const lines = families.get(name) ?? [`# HELP ${name} ${help}`, `# TYPE ${name} ${series.type}`]
     families.set(name, lines)
-    const place = name + labelled(labels)
-    if (seen.has(place)) continue
-    seen.add(place)
+    const seriesName = name + labelled(labels)
+    if (seen.has(seriesName)) continue
+    seen.add(seriesName)
     const line = (suffix: string, value: number, more: Labels = {}) =>
       lines.push(`${name}${suffix}${labelled({ ...labels, ...more })} ${value}`)
     if (series.type !== 'summary') {

@@ -29,7 +29,7 @@ import {
   weightsOf,
 } from '../../json/registration.ts'
 import { consulNode, nodeService, serviceNode } from '../../json/response-shapes.ts'
-import { expectUsable, servicePlace } from '../../json/service-fields.ts'
+import { expectUsable, serviceAddress } from '../../json/service-fields.ts'
 import { type HttpResponse, json, jsonText } from '../../response.ts'
 import {
   effectiveConsistency,
@@ -93,7 +93,7 @@ export const catalogEndpoints: Endpoints = {
     permission: 'open',
     datacenter: 'ignored',
     failsWithIndex: true,
-    answer: async (call) => json(call, await call.surface.datacenters.names()),
+    answer: async (call) => json(call, await call.api.datacenters.names()),
   },
   'PUT /v1/catalog/register': {
     summary: 'Registers a node, a service or checks without an agent.',
@@ -131,7 +131,7 @@ export function catalogRead(call: EndpointCall): CatalogRead {
 
 async function nodes(call: EndpointCall): Promise<HttpResponse<NodeShape[]>> {
   const read = catalogRead(call)
-  const order = nearSorter<Node>(call.surface, call.query, ({ name }) => name)
+  const order = nearSorter<Node>(call.api, call.query, ({ name }) => name)
   const matches = nodeMetaFilter(call.query)
   const { value, headers } = await read({
     topics: [{ kind: 'nodes' }],
@@ -194,13 +194,13 @@ const locationTexts = () => new JsonCache((all: readonly Location[]) => all.map(
 
 async function service(call: EndpointCall): Promise<HttpResponse<CatalogServiceShape[]>> {
   const read = catalogRead(call)
-  const { surface, name, query } = call
+  const { api, name, query } = call
   if (name === '') throw new BadRequest('Missing service name')
   noteFormerName(call)
   const tags = query.getAll('tag')
   const meta = nodeMetaFilter(query)
   const matches = meta && (({ node }: Location) => meta(node))
-  const order = nearSorter<Location>(surface, query, ({ node }) => node.name)
+  const order = nearSorter<Location>(api, query, ({ node }) => node.name)
   const { value: rows, headers } = await read({
     topics: [{ kind: 'locations', service: name }],
     read: (view) => view.locations(name, tags),
@@ -216,7 +216,7 @@ async function service(call: EndpointCall): Promise<HttpResponse<CatalogServiceS
 async function node(call: EndpointCall, form: 'map' | 'list'): Promise<HttpResponse> {
   const read = catalogRead(call)
   if (call.name === '') throw new BadRequest('Missing node name')
-  const name = call.surface.view.nodeById(call.name)?.name ?? call.name
+  const name = call.api.view.nodeById(call.name)?.name ?? call.name
   const { value, headers } = await read({
     // The node with this id may not be there yet.
     topics: [{ kind: 'node', node: name }, ...(uuidError(call.name.toLowerCase()) ? [] : [{ kind: 'nodes' as const }])],
@@ -243,7 +243,7 @@ async function register(call: EndpointCall): Promise<HttpResponse> {
   const body = await readBody(call)
   const given = parseJson(body)
   const fields = new JsonFields(given, 'RegisterRequest')
-  const command = registerCommand(fields, call.surface.identity.datacenter)
+  const command = registerCommand(fields, call.api.identity.datacenter)
   if (command.service !== undefined)
     expectUsable(fields.object('Service', 'NodeService.Service'), command.service, 'catalog')
   const datacenter = fields.text('Datacenter') || (call.query.get('dc') ?? '')
@@ -253,11 +253,11 @@ async function register(call: EndpointCall): Promise<HttpResponse> {
   expectLocalDatacenter(call, datacenter)
   validateRegistration(command)
   try {
-    const { value } = await call.surface.write({ ...command, cause: writeCause(call) })
+    const { value } = await call.api.write({ ...command, cause: writeCause(call) })
     logDroppedFields(call, given, 'node', 'catalog')
     return json(call, value)
   } catch (error) {
-    throw unknownServiceError(error, command, call.surface.view) ?? error
+    throw unknownServiceError(error, command, call.api.view) ?? error
   }
 }
 
@@ -319,7 +319,7 @@ export function catalogService(fields: JsonFields): ServiceDefinition {
     name,
     tags: fields.texts('Tags'),
     address: fields.text('Address'),
-    ...servicePlace(fields),
+    ...serviceAddress(fields),
     taggedAddresses: serviceAddresses(fields),
     meta: fields.textMap('Meta'),
     // As in Consul, invalid weights are replaced with the default.
@@ -371,7 +371,7 @@ async function deregister(call: EndpointCall): Promise<HttpResponse> {
   }
   expectLocalDatacenter(call, datacenter)
   if (node === '') throw new Refused('Must provide node')
-  await call.surface.write({
+  await call.api.write({
     type: 'catalog.deregister',
     node,
     ...(serviceId !== '' && { serviceId }),
@@ -382,8 +382,8 @@ async function deregister(call: EndpointCall): Promise<HttpResponse> {
 }
 
 /** Notes the request if it names a service by a former name. */
-export function noteFormerName({ surface, name, request }: EndpointCall): void {
-  if (!surface.names.isFormer(name)) return
+export function noteFormerName({ api, name, request }: EndpointCall): void {
+  if (!api.names.isFormer(name)) return
   const program = request.headers['user-agent']?.split(' ')[0]
-  surface.names.noteQuery(name, `${request.client.address ?? 'a program'} by HTTP${program ? ` (${program})` : ''}`)
+  api.names.noteQuery(name, `${request.client.address ?? 'a program'} by HTTP${program ? ` (${program})` : ''}`)
 }

@@ -8,7 +8,7 @@ import { forwardRequest, isForwarded } from '../../datacenter-forwarding.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
 import { JsonFields, parseJson } from '../../json/decode-json.ts'
 import { listResponse } from '../../json/list-response.ts'
-import { needsOnName } from '../../permissions.ts'
+import { permissionsOnName } from '../../permissions.ts'
 import { empty, type HttpResponse, json } from '../../response.ts'
 import { expectLocalDatacenter, readStore } from '../../store-reads.ts'
 
@@ -28,7 +28,7 @@ export const coordinateEndpoints: Endpoints = {
   },
   'GET /v1/coordinate/node/:node': {
     summary: 'Network coordinate of a node.',
-    permission: needsOnName('node', 'read'),
+    permission: permissionsOnName('node', 'read'),
     failsWithIndex: true,
     answer: node,
   },
@@ -49,7 +49,7 @@ export function consulNodeCoordinate({ node: name, segment, coordinate }: NodeCo
 }
 
 async function datacenters(call: EndpointCall): Promise<HttpResponse<DatacenterCoordinatesShape[]>> {
-  const all = await call.surface.coordinates.datacenters()
+  const all = await call.api.coordinates.datacenters()
   return json(
     call,
     all.map(({ datacenter, coordinates }) => ({
@@ -103,12 +103,12 @@ async function update(call: EndpointCall): Promise<HttpResponse> {
     adjustment: given.float('Adjustment'),
     height: given.float('Height'),
   }
-  const told: NodeCoordinate = { node: fields.text('Node'), segment: fields.text('Segment'), coordinate }
+  const reported: NodeCoordinate = { node: fields.text('Node'), segment: fields.text('Segment'), coordinate }
   if (isForwarded(call, datacenter)) {
     return forwardRequest(call, { datacenter, body })
   }
   expectLocalDatacenter(call, datacenter)
   if (!isCoordinate(coordinate)) throw new Refused('incompatible coordinate')
-  await call.surface.coordinates.update(told)
+  await call.api.coordinates.update(reported)
   return empty()
 }

@@ -1,6 +1,6 @@
 /** Logs, once for each field, the fields of an accepted registration that the catalog does not keep. */
 
-import { newerApiLevel } from '../../../format-versions.ts'
+import { newerApiFormat } from '../../../format-versions.ts'
 import type { EndpointCall } from '../../endpoint.ts'
 
 type Row = 'node' | 'service' | 'check'
@@ -11,7 +11,7 @@ const neverKept: Readonly<Record<Row, readonly string[]>> = {
   service: [...ofEnterprise, 'Kind', 'Proxy', 'Connect', 'AI'],
   check: [...ofEnterprise, 'ExposedPort', 'Definition.SessionName'],
 }
-/** Fields that the catalog keeps from `newerApiLevel` on. Until then only the agent keeps them. */
+/** Fields that the catalog keeps from `newerApiFormat` on. Until then only the agent keeps them. */
 const keptLater: Readonly<Record<Row, readonly string[]>> = {
   node: [],
   service: ['Ports', 'SocketPath', 'Locality'],
@@ -30,7 +30,7 @@ const said = () => new Set<string>()
 
 /** @param body as it was sent @param row the kind of its top level; operations of a transaction name their own */
 export function logDroppedFields(call: EndpointCall, body: unknown, row: Row, to: 'agent' | 'catalog'): void {
-  const isEarly = to === 'catalog' && call.surface.view.level < newerApiLevel
+  const isEarly = to === 'catalog' && call.api.view.level < newerApiFormat
   for (const [kind, path] of givenFields(body, row)) {
     const isIt = (name: string) => name.toLowerCase() === path
     const never = neverKept[kind].find(isIt)
@@ -40,7 +40,7 @@ export function logDroppedFields(call: EndpointCall, body: unknown, row: Row, to
     call.once(said).add(subject)
     const reason = never
       ? 'it has no meaning here'
-      : `the catalog has it from level ${newerApiLevel} on. Register again when "registry operator levels" shows that`
+      : `the catalog has it from level ${newerApiFormat} on. Register again when "registry operator levels" shows that`
     call.services.log('warn', 'agent', `${subject} was registered and is not kept: ${reason}`)
   }
 }

@@ -4,7 +4,7 @@ import type { CheckShape, ServiceEntryShape } from '../../../api/shapes.ts'
 import { BadRequest } from '../../../errors.ts'
 import { typedTruth } from '../../../formats/typed-values.ts'
 import type { Check, Instance } from '../../../model.ts'
-import { folded } from '../../../store/table.ts'
+import { caseFolded } from '../../../store/table.ts'
 import type { Indexed, StoreView, Topic } from '../../../store/view.ts'
 import { always, type EndpointCall, type Endpoints } from '../../endpoint.ts'
 import { checkSchema, checkServiceNodeSchema } from '../../json/filter-selector.ts'
@@ -57,14 +57,14 @@ const instanceTexts = () => ({
 
 async function service(call: EndpointCall): Promise<HttpResponse<ServiceEntryShape[]>> {
   const read = catalogRead(call)
-  const { surface, query } = call
-  const order = nearSorter<Instance>(surface, query, ({ node }) => node.name)
+  const { api, query } = call
+  const order = nearSorter<Instance>(api, query, ({ node }) => node.name)
   const name = required(call, 'Missing service name')
   noteFormerName(call)
   const tags = query.getAll('tag')
   const datacenter = query.get('dc') ?? ''
   // As in Consul, an unknown datacenter is reported before an invalid value of `?passing`.
-  const passing = (datacenter === '' || datacenter === surface.identity.datacenter) && passingOnly(query)
+  const passing = (datacenter === '' || datacenter === api.identity.datacenter) && passingOnly(query)
   const meta = nodeMetaFilter(query)
   const { value: rows, headers } = await read({
     topics: [{ kind: 'service', service: name }],
@@ -92,7 +92,7 @@ async function checks(
   const read = catalogRead(call)
   required(call, `Missing ${subject}`)
   const meta = nodeMetaFilter(call.query)
-  const order = nearSorter<Check>(call.surface, call.query, ({ node }) => node)
+  const order = nearSorter<Check>(call.api, call.query, ({ node }) => node)
   const { value, headers } = await read({
     topics: meta === undefined ? [topic] : [topic, { kind: 'nodes' }],
     filterSchema: checkSchema,
@@ -100,8 +100,8 @@ async function checks(
       const { index, value: rows } = look(view)
       if (meta === undefined) return { index, value: { rows } }
       const all = view.nodes()
-      const nodes = new Set(all.value.flatMap((node) => (meta(node) ? folded(node.name) : [])))
-      const matches = ({ node }: Check) => nodes.has(folded(node))
+      const nodes = new Set(all.value.flatMap((node) => (meta(node) ? caseFolded(node.name) : [])))
+      const matches = ({ node }: Check) => nodes.has(caseFolded(node))
       return { index: Math.max(index, all.index), value: { rows, matches } }
     },
   })

@@ -4,7 +4,7 @@
  * answer: a change of them wakes no blocking query.
  */
 
-import type { SelfSurface, StateSurface } from '../../../agent/agent-api.ts'
+import type { SelfApi, StateApi } from '../../../agent/agent-api.ts'
 import { sortByRoundTrip } from '../../../agent/queries/sort-by-round-trip.ts'
 import type { NodeName } from '../../../model.ts'
 
@@ -14,14 +14,14 @@ import type { NodeName } from '../../../model.ts'
  * @param nodeOf the node of a row; rows of one node must be adjacent
  */
 export function nearSorter<Row>(
-  surface: SelfSurface & StateSurface,
+  api: SelfApi & StateApi,
   query: URLSearchParams,
   nodeOf: (row: Row) => NodeName,
 ): ((rows: readonly Row[]) => Row[]) | undefined {
   const near = query.size === 0 ? '' : (query.get('near') ?? '')
   if (near === '') return undefined
   return (rows) => {
-    const { view, identity } = surface
+    const { view, identity } = api
     // Sort nodes instead of rows: there are fewer of them.
     const nodes: { node: NodeName; rows: Row[] }[] = []
     for (const row of rows) {

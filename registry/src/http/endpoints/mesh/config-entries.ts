@@ -49,7 +49,7 @@ export function readEntries<T>(call: EndpointCall, read: (view: StoreView) => In
 async function write(call: EndpointCall): Promise<HttpResponse<boolean>> {
   const entry = decoded(await readBody(call))
   if (entry.kind === 'service-intentions') await expectOwnIds(call, entry)
-  const { value } = await call.surface.write({ type: 'config.set', entry, ...casOf(call) })
+  const { value } = await call.api.write({ type: 'config.set', entry, ...casOf(call) })
   call.once(warnOfNoEffect)
   return json(call, value === true)
 }
@@ -60,7 +60,7 @@ async function expectOwnIds(call: EndpointCall, { kind, name, json }: ConfigEntr
     JSON.parse(text).Sources?.flatMap(({ LegacyID }: { LegacyID?: string }) => LegacyID || []) ?? []
   const given = idsOf(json)
   if (given.length === 0) return
-  const known = idsOf((await call.surface.read('default')).view.configEntry(kind, name).value?.json)
+  const known = idsOf((await call.api.read('default')).view.configEntry(kind, name).value?.json)
   const foreign = given.find((id) => !known.includes(id))
   if (foreign !== undefined)
     throw new Refused(`LegacyID ${JSON.stringify(foreign)} is not one of this entry; leave it out`)
@@ -90,7 +90,7 @@ async function remove(call: EndpointCall): Promise<HttpResponse> {
   const { kind, name } = named(call, BadRequest)
   if (name === undefined) throw new NotFound('Must provide both a kind and name to delete')
   const condition = casOf(call)
-  const { value } = await call.surface.write({ type: 'config.delete', kind, name, ...condition })
+  const { value } = await call.api.write({ type: 'config.delete', kind, name, ...condition })
   return json(call, condition.cas === undefined ? {} : value === true)
 }
 

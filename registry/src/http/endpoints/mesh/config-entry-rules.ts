@@ -46,7 +46,7 @@ export function expectDefault(field: string, value: unknown): void {
 }
 
 /** The complaint about the name of a source or destination, if there is one. */
-export function nameMistake(field: string, name: string | undefined): string | undefined {
+export function nameError(field: string, name: string | undefined): string | undefined {
   if (!name) return `${field} must be set`
   if (name !== '*' && name.includes('*')) return `${field}: wildcard character '*' cannot be used with partial values`
   return undefined
@@ -56,22 +56,22 @@ export const isAction = (action: unknown): boolean => action === 'allow' || acti
 
 /** The sources with their precedence, the highest first. */
 function rankedSources(destination: string, sources: readonly IntentionSource[]): IntentionSource[] {
-  const refuse = (mistake: string | false | undefined) => {
-    if (mistake) throw new Refused(mistake)
+  const refuse = (error: string | false | undefined) => {
+    if (error) throw new Refused(error)
   }
-  refuse(nameMistake('Name', destination))
+  refuse(nameError('Name', destination))
   refuse(sources.length === 0 && 'At least one source is required')
   const seen = new Set<string>()
   const ranked = sources.map((source, at) => {
     const { Name, Peer, Action, Permissions, Type } = source
-    const place = `Sources[${at}]`
-    refuse(nameMistake(`${place}.Name`, Name))
-    for (const field of ['Namespace', 'Partition']) expectDefault(`${place}.${field}`, Reflect.get(source, field))
-    if (Permissions?.length) refuse(Action && `${place}.Action must be omitted if Permissions are specified`)
-    else refuse(!isAction(Action) && `${place}.Action must be set to 'allow' or 'deny'`)
-    refuse(Type && Type !== 'consul' && `${place}.Type must be set to 'consul'`)
+    const location = `Sources[${at}]`
+    refuse(nameError(`${location}.Name`, Name))
+    for (const field of ['Namespace', 'Partition']) expectDefault(`${location}.${field}`, Reflect.get(source, field))
+    if (Permissions?.length) refuse(Action && `${location}.Action must be omitted if Permissions are specified`)
+    else refuse(!isAction(Action) && `${location}.Action must be set to 'allow' or 'deny'`)
+    refuse(Type && Type !== 'consul' && `${location}.Type must be set to 'consul'`)
     const key = JSON.stringify([Name, Peer ?? ''])
-    refuse(seen.has(key) && `${place} defines ${JSON.stringify(Name)} more than once`)
+    refuse(seen.has(key) && `${location} defines ${JSON.stringify(Name)} more than once`)
     seen.add(key)
     return { ...source, Precedence: (destination === '*' ? 6 : 9) - (Name === '*' ? 1 : 0), Type: 'consul' }
   })

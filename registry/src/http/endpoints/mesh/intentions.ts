@@ -25,7 +25,7 @@ import { readStore } from '../../store-reads.ts'
 import { timeShape } from '../acl/acl-shapes.ts'
 import { readEntries, warnOfNoEffect } from './config-entries.ts'
 import { entryFields } from './config-entry-fields.ts'
-import { entryDefinition, expectDefault, isAction, nameMistake } from './config-entry-rules.ts'
+import { entryDefinition, expectDefault, isAction, nameError } from './config-entry-rules.ts'
 
 const writes = { permission: 'rows', datacenter: 'checked' } as const
 
@@ -123,7 +123,7 @@ async function check(call: EndpointCall): Promise<HttpResponse<{ Allowed: boolea
   const { source: name, destination } = namesOf(call)
   const { value } = await readEntries(call, (view) => view.intentions({ by: 'destination', name: destination }))
   const found = value.find(({ source }) => isLocalSource(source, name) || isLocalSource(source, '*'))
-  const { enabled, defaultPolicy } = call.surface.acl
+  const { enabled, defaultPolicy } = call.api.acl
   const byDefault = call.settings.defaultIntentionPolicy ?? (enabled ? defaultPolicy : 'allow')
   call.once(warnOfNoEffect)
   // An intention with `Permissions` has no action, and allows no connection as a whole.
@@ -176,7 +176,7 @@ async function changeById(
   verb: string,
   change: (source: IntentionSource, destination: string) => IntentionSource[],
 ): Promise<void> {
-  const { view } = await call.surface.read('default')
+  const { view } = await call.api.read('default')
   const missing = new Refused(`Cannot ${verb} non-existent intention: '${call.name}'`)
   const destination = view.intentions(byId(call)).value[0]?.entry.name
   if (destination === undefined) throw missing
@@ -192,14 +192,14 @@ async function changeSources(
   name: string,
   change: (sources: IntentionSource[]) => IntentionSource[],
 ): Promise<void> {
-  const { surface, request } = call
+  const { api, request } = call
   for (;;) {
-    const known = entryToChange((await surface.read('default')).view, name)
+    const known = entryToChange((await api.read('default')).view, name)
     const fields = known === undefined ? { Kind: intentionsKind, Name: name, Sources: [] } : JSON.parse(known.json)
     const Sources = change(fields.Sources)
     if (known === undefined && Sources.length === 0) return
     const cas = known?.modifyIndex ?? 0
-    const { value } = await surface.write(
+    const { value } = await api.write(
       Sources.length === 0
         ? { type: 'config.delete', kind: intentionsKind, name, cas }
         : { type: 'config.set', entry: entryDefinition(entryFields({ ...fields, Sources })), cas },
@@ -240,15 +240,15 @@ async function requested(call: EndpointCall) {
 async function requestedWithId(call: EndpointCall) {
   const { source, destination, Meta, SourcePeer } = await requested(call)
   if (SourcePeer !== '') throw new Refused(peerRefusal)
-  const mistakes = [
-    nameMistake('SourceName', source.Name),
-    nameMistake('DestinationName', destination),
+  const errors = [
+    nameError('SourceName', source.Name),
+    nameError('DestinationName', destination),
     !isAction(source.Action) && "Action must be set to 'allow' or 'deny'",
     source.Permissions && 'Permissions must not be set when using the legacy APIs',
     source.Type && source.Type !== 'consul' && "SourceType must be set to 'consul'",
-  ].flatMap((mistake) => (mistake ? `\t* ${mistake}\n` : []))
-  if (mistakes.length > 0) {
-    throw new Refused(`${mistakes.length} error${mistakes.length > 1 ? 's' : ''} occurred:\n${mistakes.join('')}\n`)
+  ].flatMap((error) => (error ? `\t* ${error}\n` : []))
+  if (errors.length > 0) {
+    throw new Refused(`${errors.length} error${errors.length > 1 ? 's' : ''} occurred:\n${errors.join('')}\n`)
   }
   const LegacyUpdateTime = timeShape(call.services.clock.wall())
   return { source: { ...source, ...(Meta && { LegacyMeta: Meta }), LegacyUpdateTime }, destination }
@@ -273,7 +273,7 @@ function namesOf(call: EndpointCall): { source: string; destination: string } {
 const defaultNamespace = /^(?:default\/){1,2}/
 const serviceIn = (name: string) => name.replace(defaultNamespace, '')
 
-function intentionShape({ surface }: EndpointCall, { entry, source }: Intention): IntentionShape {
+function intentionShape({ api }: EndpointCall, { entry, source }: Intention): IntentionShape {
   const { LegacyID: ID, LegacyCreateTime: CreatedAt, LegacyUpdateTime: UpdatedAt } = source
   return {
     ...(ID && { CreatedAt, UpdatedAt, ID }),
@@ -288,7 +288,7 @@ function intentionShape({ surface }: EndpointCall, { entry, source }: Intention)
     Permissions: source.Permissions ?? undefined,
     Meta: source.LegacyMeta ?? undefined,
     Precedence: source.Precedence ?? 0,
-    ...(ID && { Hash: Buffer.from(surface.acl.digest(JSON.stringify(source)), 'hex').toString('base64') }),
+    ...(ID && { Hash: Buffer.from(api.acl.digest(JSON.stringify(source)), 'hex').toString('base64') }),
     CreateIndex: entry.createIndex,
     ModifyIndex: entry.modifyIndex,
   }

@@ -8,7 +8,7 @@ import type { StoreView, Topic } from '../../../store/view.ts'
 import { always, type EndpointCall, type EndpointHandler, type Endpoints } from '../../endpoint.ts'
 import { checkServiceNodeSchema, type FilterSchema, serviceNodeSchema } from '../../json/filter-selector.ts'
 import { listResponse } from '../../json/list-response.ts'
-import { needsOnName } from '../../permissions.ts'
+import { permissionsOnName } from '../../permissions.ts'
 import { json } from '../../response.ts'
 import { FailedRead } from '../../store-reads.ts'
 import { catalogRead, readsCatalog } from '../catalog/catalog.ts'
@@ -19,7 +19,7 @@ const disabled = 'Connect must be enabled in order to use this endpoint'
 const missingService = 'Missing service name'
 const missingGateway = 'Missing gateway name'
 const readsInstances = { ...readsCatalog, hasWanAddresses: always } as const
-const ofService = { permission: needsOnName('service', 'read'), refusesNamespace: true } as const
+const ofService = { permission: permissionsOnName('service', 'read'), refusesNamespace: true } as const
 
 export const meshEndpoints: Endpoints = {
   'GET /v1/catalog/connect/:service': {

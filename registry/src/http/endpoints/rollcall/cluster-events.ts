@@ -9,8 +9,8 @@ import { BadRequest, Refused } from '../../../errors.ts'
 import { parseDuration } from '../../../formats/duration.ts'
 import { parseRfc3339, rfc3339Time } from '../../../formats/go-time.ts'
 import { type ClusterEvent, clusterEventKinds, type Index } from '../../../model.ts'
-import { eventsLevel } from '../../../store/cluster-events.ts'
-import { folded } from '../../../store/table.ts'
+import { eventsFormat } from '../../../store/cluster-events.ts'
+import { caseFolded } from '../../../store/table.ts'
 import type { Indexed, StoreView } from '../../../store/view.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
 import type { FilterSchema } from '../../json/filter-selector.ts'
@@ -35,7 +35,8 @@ async function list(call: EndpointCall): Promise<HttpResponse<ClusterEventShape[
     topics: [{ kind: 'clusterEvents' }],
     filterSchema: eventSchema,
     // `?filter` applies to all events, so the limit must come after it.
-    read: (view) => newsSince(read.index, view, matches, call.query.has('filter') ? Number.POSITIVE_INFINITY : limit),
+    read: (view) =>
+      changesSince(read.index, view, matches, call.query.has('filter') ? Number.POSITIVE_INFINITY : limit),
   })
   const order = (newestFirst: ClusterEvent[]) => newestFirst.slice(0, limit).reverse()
   return listResponse(call, { rows: found.value, order, toJson: eventShape, filterSchema: eventSchema }, found.headers)
@@ -44,10 +45,10 @@ async function list(call: EndpointCall): Promise<HttpResponse<ClusterEventShape[
 type Matcher = (event: ClusterEvent) => boolean
 
 /** The events since `index`, newest first. Only a matching event raises the index and so ends a blocking query. */
-function newsSince(index: Index, view: StoreView, matches: Matcher, max: number): Indexed<Iterable<ClusterEvent>> {
-  if (view.level < eventsLevel && view.index > 0) {
-    const words = `the cluster remembers events from level ${eventsLevel} on, and it is at level ${view.level}`
-    throw new Refused(`${words}: "registry operator levels" says what it waits for`)
+function changesSince(index: Index, view: StoreView, matches: Matcher, max: number): Indexed<Iterable<ClusterEvent>> {
+  if (view.level < eventsFormat && view.index > 0) {
+    const message = `the cluster remembers events from level ${eventsFormat} on, and it is at level ${view.level}`
+    throw new Refused(`${message}: "registry operator levels" says what it waits for`)
   }
   const { value: all } = view.clusterEvents()
   const [newest] = selected(all, index, matches, 1)
@@ -79,12 +80,12 @@ function matcherOf(query: URLSearchParams, now: number): Matcher {
     if (clusterEventKinds.some((known) => known === kind)) continue
     throw invalid('kind', kind, `one of ${clusterEventKinds.join(', ')}`)
   }
-  const [service, node] = [folded(query.get('service') ?? ''), folded(query.get('node') ?? '')]
+  const [service, node] = [caseFolded(query.get('service') ?? ''), caseFolded(query.get('node') ?? '')]
   return (event) =>
     event.at >= since &&
     (kinds.size === 0 || kinds.has(event.kind)) &&
-    (service === '' || folded(event.service) === service) &&
-    (node === '' || folded(event.node) === node)
+    (service === '' || caseFolded(event.service) === service) &&
+    (node === '' || caseFolded(event.node) === node)
 }
 
 function sinceOf(query: URLSearchParams, now: number): number {

@@ -36,7 +36,7 @@ async function status(call: EndpointCall): Promise<HttpResponse<ClusterStatusSha
   const { clock, facts = { clock } } = call.services
   const { clusterStatusSteps } = await import('../../../diagnosis/cluster-status.ts')
   let found: ClusterStatusShape | undefined
-  await forEachSliced(call, clusterStatusSteps(call.surface, facts), (step) => {
+  await forEachSliced(call, clusterStatusSteps(call.api, facts), (step) => {
     found = step
   })
   return json(call, found, filteredHeader(found))
@@ -46,15 +46,15 @@ async function instances(call: EndpointCall): Promise<HttpResponse<ServiceInstan
   const service = call.query.get('service') ?? ''
   if (service === '') throw new BadRequest('Missing service name: expected ?service=NAME')
   const { serviceStatus } = await import('../../../diagnosis/service-status.ts')
-  const found = serviceStatus(call.surface, service, call.services.clock.wall())
+  const found = serviceStatus(call.api, service, call.services.clock.wall())
   return json(call, found, filteredHeader(found))
 }
 
 async function whatIf(call: EndpointCall): Promise<HttpResponse<WhatIfShape | undefined>> {
-  const hosts = call.query.has('host') ? call.query.getAll('host') : [call.surface.identity.name]
+  const hosts = call.query.has('host') ? call.query.getAll('host') : [call.api.identity.name]
   const { whatIfSteps } = await import('../../../diagnosis/what-if.ts')
   let found: WhatIfShape | undefined
-  await forEachSliced(call, whatIfSteps(call.surface, hosts), (step) => {
+  await forEachSliced(call, whatIfSteps(call.api, hosts), (step) => {
     found = step
   })
   return json(call, found, filteredHeader(found))

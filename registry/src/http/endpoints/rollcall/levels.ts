@@ -1,6 +1,6 @@
 /** `/v1/rollcall/levels`: which formats the cluster uses, which builds its agents run, and what keeps it from the next level. */
 
-import type { LevelStatus } from '../../../agent/agent-api.ts'
+import type { FormatStatus } from '../../../agent/agent-api.ts'
 import type { LevelsShape } from '../../../api/shapes.ts'
 import type { Endpoints } from '../../endpoint.ts'
 import { whileAclEnabled } from '../../permissions.ts'
@@ -11,17 +11,17 @@ export const levelEndpoints: Endpoints = {
   'GET /v1/rollcall/levels': {
     summary: 'Formats that the cluster uses, and agents that hold newer ones back.',
     ...operatorRead,
-    answer: async (call) => json(call, levelShape(await call.surface.levels.status(call.query.has('stale')))),
+    answer: async (call) => json(call, levelShape(await call.api.levels.status(call.query.has('stale')))),
   },
   'PUT /v1/rollcall/levels/raise': {
     summary: 'Lets the cluster use the newest formats that all agents know.',
     ...operatorWrite,
     needsServer: whileAclEnabled,
-    answer: async (call) => json(call, { Level: await call.surface.levels.raise() }),
+    answer: async (call) => json(call, { Level: await call.api.levels.raise() }),
   },
 }
 
-function levelShape({ level, newest, agents, obstacles }: LevelStatus): LevelsShape {
+function levelShape({ level, newest, agents, obstacles }: FormatStatus): LevelsShape {
   return {
     Level: level,
     NewestLevel: newest,

@@ -4,7 +4,7 @@ import { isNamingScheme, markOf, namingSchemes } from '../../../api/container-me
 import type { NameClaimsShape, NamesShape } from '../../../api/shapes.ts'
 import { BadRequest, Refused } from '../../../errors.ts'
 import { rfc3339Time } from '../../../formats/go-time.ts'
-import { namingLevel } from '../../../store/naming.ts'
+import { namingFormat } from '../../../store/naming.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
 import { empty, type HttpResponse, json } from '../../response.ts'
 import { operatorWrite } from '../operator.ts'
@@ -32,7 +32,7 @@ export const namingEndpoints: Endpoints = {
 }
 
 async function names(call: EndpointCall): Promise<HttpResponse<NamesShape>> {
-  const { view } = await call.surface.read(call.query.has('stale') ? 'stale' : 'default')
+  const { view } = await call.api.read(call.query.has('stale') ? 'stale' : 'default')
   const renamed = new Map<string, Set<string>>()
   for (const instances of view.catalogSnapshot().everyInstance()) {
     for (const { service } of instances) {
@@ -55,25 +55,25 @@ async function names(call: EndpointCall): Promise<HttpResponse<NamesShape>> {
   })
 }
 
-async function setScheme({ surface, query }: EndpointCall): Promise<HttpResponse> {
+async function setScheme({ api, query }: EndpointCall): Promise<HttpResponse> {
   const scheme = query.get('scheme') ?? ''
   if (!isNamingScheme(scheme)) {
     throw new BadRequest(
       `expected ?scheme= to be one of ${namingSchemes.join(', ')}, received ${JSON.stringify(scheme)}`,
     )
   }
-  const { level } = (await surface.read('default')).view
-  if (level >= namingLevel) await surface.write({ type: 'naming.set', scheme })
+  const { level } = (await api.read('default')).view
+  if (level >= namingFormat) await api.write({ type: 'naming.set', scheme })
   else if (scheme !== 'image') {
     throw new Refused(
-      `other names need level ${namingLevel} of the cluster, which has level ${level}; once all hosts are upgraded: registry operator levels -raise`,
+      `other names need level ${namingFormat} of the cluster, which has level ${level}; once all hosts are upgraded: registry operator levels -raise`,
     )
   }
   return empty()
 }
 
 function claims(call: EndpointCall): HttpResponse<NameClaimsShape> {
-  const { names } = call.surface
+  const { names } = call.api
   if (call.query.get('seen') === '1') names.noteContainersSeen()
   const Claims = call.query.getAll('name').map((Name) => {
     const { holders, isFormer, isRouted } = names.claimOf(Name)
@@ -84,5 +84,5 @@ function claims(call: EndpointCall): HttpResponse<NameClaimsShape> {
     }))
     return { Name, Holders, IsFormer: isFormer, IsRouted: isRouted }
   })
-  return json(call, { Scheme: names.scheme ?? null, DefaultChecks: call.surface.view.hasDefaultChecks, Claims })
+  return json(call, { Scheme: names.scheme ?? null, DefaultChecks: call.api.view.hasDefaultChecks, Claims })
 }

@@ -6,7 +6,7 @@ import type { DefaultChecksShape, NoticeShape } from '../../../api/shapes.ts'
 import { BadRequest, Refused } from '../../../errors.ts'
 import { parseRfc3339 } from '../../../formats/go-time.ts'
 import { typedTruth } from '../../../formats/typed-values.ts'
-import { noticesLevel } from '../../../store/notices.ts'
+import { noticesFormat } from '../../../store/notices.ts'
 import { readBody } from '../../body.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
 import { empty, type HttpResponse, json } from '../../response.ts'
@@ -18,13 +18,13 @@ export const noticeEndpoints: Endpoints = {
       'For registrators: replaces the list of facts that this program knows of its host. It ends after five minutes. Needs `write` on all services, or on the agent.',
     permission: 'rows',
     datacenter: 'agent',
-    answer: tell,
+    answer: report,
   },
   'GET /v1/rollcall/notices/:program': {
     summary: 'That list, for a program that has restarted.',
     permission: 'rows',
     datacenter: 'agent',
-    answer: (call) => json(call, call.surface.notices.toldBy(call.name).map(noticeShape)),
+    answer: (call) => json(call, call.api.notices.reportedBy(call.name).map(noticeShape)),
   },
   'GET /v1/rollcall/default-checks': {
     summary: 'Whether TCP ports of containers get a check by default.',
@@ -40,10 +40,10 @@ export const noticeEndpoints: Endpoints = {
   },
 }
 
-async function tell(call: EndpointCall): Promise<HttpResponse> {
+async function report(call: EndpointCall): Promise<HttpResponse> {
   if (!/^[\w-]{1,40}$/.test(call.name))
     throw new BadRequest(`expected the name of a program after notices/, received ${JSON.stringify(call.name)}`)
-  call.surface.notices.tellFor(call.name, noticesOf(Buffer.from(await readBody(call)).toString()))
+  call.api.notices.reportFor(call.name, noticesOf(Buffer.from(await readBody(call)).toString()))
   return empty()
 }
 
@@ -65,20 +65,20 @@ function noticesOf(body: string): Notice[] {
 }
 
 async function defaultChecks(call: EndpointCall): Promise<HttpResponse<DefaultChecksShape>> {
-  const { view } = await call.surface.read(call.query.has('stale') ? 'stale' : 'default')
+  const { view } = await call.api.read(call.query.has('stale') ? 'stale' : 'default')
   return json(call, { Enabled: view.hasDefaultChecks })
 }
 
-async function setDefaultChecks({ surface, query }: EndpointCall): Promise<HttpResponse> {
+async function setDefaultChecks({ api, query }: EndpointCall): Promise<HttpResponse> {
   const text = query.get('enable') ?? ''
   const isOn = typedTruth(text).value
   if (text === '' || isOn === undefined)
     throw new BadRequest(`expected ?enable= to be true or false, received ${JSON.stringify(text)}`)
-  const { level } = (await surface.read('default')).view
-  if (level >= noticesLevel) await surface.write({ type: 'defaultChecks.set', isOn })
+  const { level } = (await api.read('default')).view
+  if (level >= noticesFormat) await api.write({ type: 'defaultChecks.set', isOn })
   else if (isOn) {
     throw new Refused(
-      `default checks need level ${noticesLevel} of the cluster, which has level ${level}; once all hosts are upgraded: registry operator levels -raise`,
+      `default checks need level ${noticesFormat} of the cluster, which has level ${level}; once all hosts are upgraded: registry operator levels -raise`,
     )
   }
   return empty()

@@ -8,7 +8,7 @@ describe('hosts that want to join', () => {
   it('have to wait after a few wrong tokens, each address for itself', async () => {
     const node = new SingleNode()
     let asked = 0
-    node.surface.security.admit = async () => {
+    node.api.security.admit = async () => {
       asked++
       throw new PermissionDenied('this join token is not known')
     }

@@ -54,7 +54,7 @@ async function fieldsOf<Field extends string = string>(call: EndpointCall): Prom
 }
 
 async function status(call: EndpointCall): Promise<HttpResponse<SecurityShape>> {
-  const { stage, target, obstacles, authority, tokenless } = await call.surface.security.status()
+  const { stage, target, obstacles, authority, tokenless } = await call.api.security.status()
   return json(call, {
     Stage: stage,
     Target: target,
@@ -75,7 +75,7 @@ async function protect(call: EndpointCall): Promise<HttpResponse<SecurityShape>>
   if (!Object.values(securityStages).includes(target as SecurityStage)) {
     throw new BadRequest(`Target: expected a stage from 1 to 5, received ${target}`)
   }
-  await call.surface.security.protect(target as SecurityStage)
+  await call.api.security.protect(target as SecurityStage)
   return status(call)
 }
 
@@ -90,7 +90,7 @@ async function addJoinToken(call: EndpointCall): Promise<HttpResponse> {
   }
   const uses = fields.integer('Uses') || 1
   if (uses < 1) throw new BadRequest(`Uses: expected at least 1, received ${uses}`)
-  const token = await call.surface.security.addJoinToken({ role, uses, expires: call.services.clock.wall() + lasts })
+  const token = await call.api.security.addJoinToken({ role, uses, expires: call.services.clock.wall() + lasts })
   return json(call, { Token: token, Role: role, Uses: uses, TTL: formatDuration(lasts) })
 }
 
@@ -109,7 +109,7 @@ async function join(call: EndpointCall): Promise<HttpResponse> {
   const [secret, node, publicKey] = [fields.text('Secret'), fields.text('Node'), fields.text('PublicKey')]
   if (secret === '' || node === '' || publicKey === '') throw new BadRequest('expected Secret, Node and PublicKey')
   const request = { secret, node, publicKey, addresses: fields.texts('Addresses') }
-  const admission = await call.surface.security.admit(request).catch((error: unknown) => {
+  const admission = await call.api.security.admit(request).catch((error: unknown) => {
     if (error instanceof PermissionDenied) attempts.countWrong(from)
     throw error
   })
@@ -122,6 +122,6 @@ async function join(call: EndpointCall): Promise<HttpResponse> {
     Certificate: admission.certificate,
     GossipKeys: admission.gossipKeys,
     Tokens: admission.tokens,
-    Peers: call.surface.peers(),
+    Peers: call.api.peers(),
   })
 }

@@ -22,7 +22,7 @@ export const aclKinds = { token: 17, policy: 19, role: 23 } as const
 /** The kind of record that holds a named index: when something last changed. */
 const indexKind = 16
 
-/** `digest` of `AclSurface`. */
+/** `digest` of `AclApi`. */
 type Digest = (text: string) => string
 
 export function* aclRecords(
@@ -101,7 +101,7 @@ export function aclRow(kind: number, fields: JsonFields, digest: Digest): Replac
   }
 }
 
-/** A row of an archive for a cluster below `newerApiLevel`, which can then take every token and role. */
+/** A row of an archive for a cluster below `newerApiFormat`, which can then take every token and role. */
 export function formerAclRows(given: ReplacementRow, digest: Digest): ReplacementRow[] {
   const made = (policy: AclPolicyDefinition) => ({ type: 'acl.policy.set', policy, create: true }) as const
   if (given.type === 'acl.token.set') {

@@ -1,13 +1,13 @@
 /** `/v1/snapshot`: saves the whole state as an archive, and replaces the state with that of an archive. */
 
-import type { AgentSurface, StatePart, StateSource } from '../../../agent/agent-api.ts'
+import type { AgentApi, StatePart, StateSource } from '../../../agent/agent-api.ts'
 import { BadRequest, Refused } from '../../../errors.ts'
-import { firstLevel, type Level, newerApiLevel } from '../../../format-versions.ts'
+import { type FormatVersion, firstFormat, newerApiFormat } from '../../../format-versions.ts'
 import type { Compression } from '../../../io/io.ts'
 import type { Index, Millis } from '../../../model.ts'
 import { agentKeysPrefix } from '../../../notifications/notification-state.ts'
-import { aclLevel } from '../../../store/acl/acl-commands.ts'
-import { type Command, decodeCommand, encodeCommand, neededLevel } from '../../../store/command.ts'
+import { aclFormat } from '../../../store/acl/acl-commands.ts'
+import { type Command, decodeCommand, encodeCommand, requiredFormat } from '../../../store/command.ts'
 import type { StoreView } from '../../../store/view.ts'
 import { bodyChunks, readBody } from '../../body.ts'
 import { forwardRequest } from '../../datacenter-forwarding.ts'
@@ -23,7 +23,7 @@ import { StateReader, statePieces } from './state-records.ts'
 const shortMax = 64 * 1024
 
 /** An archive has the secrets of tokens, if there are any. */
-const hasSecrets = ({ surface: { view } }: EndpointCall) =>
+const hasSecrets = ({ api: { view } }: EndpointCall) =>
   view.acl.wasUsed || view.queries().value.some(({ tokenHash }) => tokenHash !== undefined)
 
 export const snapshotEndpoints: Endpoints = {
@@ -59,9 +59,9 @@ async function save(call: EndpointCall): Promise<HttpResponse> {
   if (packing === undefined) return empty(404)
   const read = parseReadOptions(call)
   expectLocalDatacenter(call)
-  const fresh = await freshView(call.surface, read)
+  const fresh = await freshView(call.api, read)
   const stale = read.freshness === 'stale'
-  const { index, pieces } = await stateArchive(call.surface, fresh.view, call.services.clock.wall(), packing, stale)
+  const { index, pieces } = await stateArchive(call.api, fresh.view, call.services.clock.wall(), packing, stale)
   return {
     status: 200,
     headers: { 'Content-Type': 'application/x-gzip', ...indexHeaders(index, fresh, read) },
@@ -71,36 +71,36 @@ async function save(call: EndpointCall): Promise<HttpResponse> {
 
 /** Everything in `view`, as an archive. @param stale there may be no leader @throws NoLeader */
 export async function stateArchive(
-  surface: AgentSurface,
+  api: AgentApi,
   view: StoreView,
   wall: Millis,
   packing: Compression,
   stale = false,
 ): Promise<{ index: Index; pieces: AsyncIterable<Uint8Array> }> {
-  const servers = await surface.operator.servers(stale).catch((error) => {
+  const servers = await api.operator.servers(stale).catch((error) => {
     // A stale snapshot must also work on a server that has lost its leader.
     if (!stale) throw error
     return []
   })
   // Read in one turn of the event loop, so that term and state belong together.
-  const { term } = surface.snapshots
+  const { term } = api.snapshots
   const everything = view.exportState()
   const { index } = everything
-  const pieces = () => statePieces(everything, surface.acl.digest)
+  const pieces = () => statePieces(everything, api.acl.digest)
   return { index, pieces: writeArchive({ index, term, servers, at: wall, pieces }, packing) }
 }
 
 /** Reads an archive as a restore does, and changes nothing. @throws Refused for one that could not be restored */
 export async function checkArchive(
   packed: AsyncIterable<Uint8Array>,
-  { identity, acl }: AgentSurface,
+  { identity, acl }: AgentApi,
   packing: Compression,
 ): Promise<void> {
   await readState(packed, packing, new StateReader(identity.datacenter, acl.digest), async () => {})
 }
 
 function restore(call: EndpointCall): Promise<HttpResponse> {
-  const { identity, view, snapshots } = call.surface
+  const { identity, view, snapshots } = call.api
   const target = { datacenter: identity.datacenter, level: async () => view.level }
   return restoreArchive(call, target, (read) => snapshots.restore(read))
 }
@@ -118,17 +118,17 @@ function restoreElsewhere(call: EndpointCall, datacenter: string): Promise<HttpR
     if (status !== 200) throw new Refused(`datacenter ${datacenter} refused a part of the snapshot: ${status} ${text}`)
     return { index: Number(text) }
   }
-  const target = { datacenter, level: () => levelOf(call, datacenter) }
-  return restoreArchive(call, target, (read) => call.surface.snapshots.restore(read, write))
+  const target = { datacenter, level: () => formatOf(call, datacenter) }
+  return restoreArchive(call, target, (read) => call.api.snapshots.restore(read, write))
 }
 
 /** The level of another datacenter. Agents of the first build do not tell it. */
-async function levelOf(call: EndpointCall, datacenter: string): Promise<Level> {
+async function formatOf(call: EndpointCall, datacenter: string): Promise<FormatVersion> {
   const { status, body } = await forwardRequest(call, { datacenter, method: 'GET', path: '/v1/rollcall/levels' })
-  if (status === 404) return firstLevel
+  if (status === 404) return firstFormat
   const text = Buffer.from(body).toString()
   if (status !== 200) throw new Refused(`datacenter ${datacenter} does not tell its level: ${status} ${text}`)
-  return (JSON.parse(text) as { Level: Level }).Level
+  return (JSON.parse(text) as { Level: FormatVersion }).Level
 }
 
 /** Size limit of a forwarded part, which must fit in a frame. */
@@ -139,12 +139,12 @@ async function applyPart(call: EndpointCall): Promise<HttpResponse> {
   if (call.request.forwardedBy === undefined) return empty(404)
   const command = decodeCommand(await readBody(call))
   if (!command.type.startsWith('replacement.')) throw new BadRequest(`expected a part, received ${command.type}`)
-  return text(200, String((await call.surface.write(command)).index))
+  return text(200, String((await call.api.write(command)).index))
 }
 
 interface RestoreTarget {
   datacenter: string
-  level(): Promise<Level>
+  level(): Promise<FormatVersion>
 }
 
 async function restoreArchive(
@@ -154,23 +154,23 @@ async function restoreArchive(
 ): Promise<HttpResponse> {
   const { compression: packing } = call.services
   if (packing === undefined) return empty(404)
-  const kept = await call.surface.snapshots.spool(bodyChunks(call.request))
+  const kept = await call.api.snapshots.spool(bodyChunks(call.request))
   try {
     const read = (take: (part: StatePart) => Promise<void>) =>
-      readState(kept.read(), packing, new StateReader(target.datacenter, call.surface.acl.digest), take)
-    const newer: [type: string, needed: Level][] = []
+      readState(kept.read(), packing, new StateReader(target.datacenter, call.api.acl.digest), take)
+    const newer: [type: string, needed: FormatVersion][] = []
     // Verify the whole archive before any of it is used.
     const { meta, leftOut } = await read(async ({ rows }) => {
-      for (const row of rows) if (neededLevel(row) > firstLevel) newer.push([row.type, neededLevel(row)])
+      for (const row of rows) if (requiredFormat(row) > firstFormat) newer.push([row.type, requiredFormat(row)])
       for (const row of rows) {
         const service = row.type === 'catalog.register' ? row.service : undefined
-        if (service?.ports ?? service?.socketPath ?? service?.locality) newer.push([row.type, newerApiLevel])
+        if (service?.ports ?? service?.socketPath ?? service?.locality) newer.push([row.type, newerApiFormat])
       }
     })
-    const level = newer.length > 0 ? await target.level() : firstLevel
+    const level = newer.length > 0 ? await target.level() : firstFormat
     for (const [type] of newer.filter(([, needed]) => needed > level)) {
-      const isKept = level >= aclLevel && (type === 'acl.token.set' || type === 'acl.role.set')
-      const what = isKept ? newerAclWords : (settingWords[type] ?? 'tokens, policies and roles')
+      const isKept = level >= aclFormat && (type === 'acl.token.set' || type === 'acl.role.set')
+      const what = isKept ? newerAclText : (settingText[type] ?? 'tokens, policies and roles')
       leftOut.set(what, (leftOut.get(what) ?? 0) + 1)
     }
     if (newer.some(([type, needed]) => type === 'config.set' && needed <= level)) call.once(warnOfNoEffect)
@@ -182,10 +182,9 @@ async function restoreArchive(
     const index = await put((take) =>
       read(({ rows, pairs }) =>
         take({
-          rows: (level < newerApiLevel
-            ? rows.flatMap((row) => formerAclRows(row, call.surface.acl.digest))
-            : rows
-          ).filter((row) => neededLevel(row) <= level),
+          rows: (level < newerApiFormat ? rows.flatMap((row) => formerAclRows(row, call.api.acl.digest)) : rows).filter(
+            (row) => requiredFormat(row) <= level,
+          ),
           // Leaves out the agents' own keys, or agents would report the problems of that time.
           pairs: pairs.filter(([key]) => !key.startsWith(agentKeysPrefix)),
         }),
@@ -237,9 +236,9 @@ async function bodyOf(pieces: AsyncIterable<Uint8Array>): Promise<Pick<HttpRespo
   return { body: '', stream }
 }
 
-const newerAclWords = 'names and auth methods of tokens, or templated policies (ordinary ones take their place)'
+const newerAclText = 'names and auth methods of tokens, or templated policies (ordinary ones take their place)'
 
-const settingWords: Readonly<Record<string, string>> = {
+const settingText: Readonly<Record<string, string>> = {
   'acl.method.set': 'auth methods',
   'acl.rule.set': 'binding rules',
   'catalog.register': 'Ports, SocketPath or Locality of services',

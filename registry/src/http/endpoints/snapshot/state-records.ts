@@ -23,7 +23,7 @@ import type {
 import type { AutopilotRow } from '../../../store/autopilot.ts'
 import { emptyValue } from '../../../store/kv/value-encoding.ts'
 import type { ReplacementPair, ReplacementRow } from '../../../store/replacement.ts'
-import { folded } from '../../../store/table.ts'
+import { caseFolded } from '../../../store/table.ts'
 import type { StateExport } from '../../../store/view.ts'
 import { JsonFields } from '../../json/decode-json.ts'
 import { consulCheck, nodeService } from '../../json/response-shapes.ts'
@@ -37,7 +37,7 @@ import { aclKinds, aclRecords, aclRow } from './acl-records.ts'
 import { ConfigRecordReader, configRecordKinds, configRecords } from './config-records.ts'
 import { loginKinds, loginRecords, loginRow } from './login-records.ts'
 
-/** `digest` of `AclSurface`. */
+/** `digest` of `AclApi`. */
 type Digest = (text: string) => string
 
 const kinds = { register: 0, pair: 2, session: 3, coordinates: 6, query: 7, autopilot: 9 } as const
@@ -57,7 +57,7 @@ const pieceBytes = 64 * 1024
 
 /**
  * The state in Consul's order: a record comes after those that it refers to.
- * @param digest the function `AclSurface.digest`
+ * @param digest the function `AclApi.digest`
  */
 export function* statePieces(everything: StateExport, digest: Digest): Generator<Uint8Array> {
   const { index, naming, hasDefaultChecks } = everything
@@ -86,10 +86,10 @@ function* recordsOf(everything: StateExport, digest: Digest): Generator<[kind: n
   const nodes = new Map<string, Node>()
   const register = (node: Node, what: object) => [kinds.register, { ...nodeRecord(node), ...what }] as [number, unknown]
   for (const node of everything.nodes()) {
-    nodes.set(folded(node.name), node)
+    nodes.set(caseFolded(node.name), node)
     yield register(node, {})
   }
-  const nodeOf = ({ node }: { node: string }) => nodes.get(folded(node)) as Node
+  const nodeOf = ({ node }: { node: string }) => nodes.get(caseFolded(node)) as Node
   for (const service of everything.services())
     yield register(nodeOf(service), { Service: { ...nodeService(service), ...stamps(service) } })
   for (const check of everything.checks()) yield register(nodeOf(check), { Check: checkRecord(check) })
@@ -180,7 +180,7 @@ export class StateReader {
 
   /**
    * @param datacenter that all nodes belong to from now on
-   * @param digest the function `AclSurface.digest`
+   * @param digest the function `AclApi.digest`
    */
   constructor(datacenter: string, digest: Digest) {
     this.#datacenter = datacenter
@@ -334,15 +334,15 @@ function sessionRow(fields: JsonFields): ReplacementRow {
 function coordinatesRow(record: unknown): ReplacementRow {
   const updates = (record as unknown[]).map((each): NodeCoordinate => {
     const fields = new JsonFields(each, 'Coordinate')
-    const place = fields.object('Coord')
+    const coordinate = fields.object('Coord')
     return {
       node: fields.text('Node'),
       segment: fields.text('Segment'),
       coordinate: {
-        vector: place.floats('Vec'),
-        error: place.float('Error'),
-        adjustment: place.float('Adjustment'),
-        height: place.float('Height'),
+        vector: coordinate.floats('Vec'),
+        error: coordinate.float('Error'),
+        adjustment: coordinate.float('Adjustment'),
+        height: coordinate.float('Height'),
       },
     }
   })

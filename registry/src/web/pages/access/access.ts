@@ -1,6 +1,6 @@
 /** The page Access: tokens, policies and roles, and the answer for any key, service or host. */
-import type { Need } from '../../../acl/access.ts'
-import { templateWords } from '../../../acl/implied-policies.ts'
+import type { RequiredPermission } from '../../../acl/access.ts'
+import { templateText } from '../../../acl/implied-policies.ts'
 import {
   type AclPolicy,
   type AclRole,
@@ -12,7 +12,7 @@ import {
 import { tokenRules } from '../../../acl/token-authorizer.ts'
 import { byName } from '../../../diagnosis/cluster-state.ts'
 import { policyLink, roleLink, tokenAddress } from '../../../diagnosis/links.ts'
-import { needWords } from '../../../diagnosis/permission-text.ts'
+import { permissionPhrase } from '../../../diagnosis/permission-text.ts'
 import { time } from '../../../diagnosis/phrase.ts'
 import { accessProblems } from '../../../diagnosis/problems/access-problems.ts'
 import { count, listed } from '../../../lib/counts.ts'
@@ -23,33 +23,33 @@ import { problemList } from '../../parts/problem-list.ts'
 import { tokenName } from '../../parts/refusal.ts'
 import { grantLinks } from './grant-links.ts'
 import { openAccess } from './open-access.ts'
-import { answer, askedNeed, questionForm, tokenRuling } from './question.ts'
+import { answer, checkedPermission, questionForm, tokenDecision } from './question.ts'
 
 export const accessPage: PageDefinition = { path: 'access', section: 'Access', render: access }
 
 const rowsMax = 200
 
 function access(context: PageContext): Page {
-  const { surface, view, query } = context
-  if (!surface.acl.enabled) return openAccess(surface)
+  const { api, view, query } = context
+  if (!api.acl.enabled) return openAccess(api)
   expectPermission(context.access, readingAcls)
   const { acl } = view
   const tokens = acl.tokens().toSorted((one, other) => byName(tokenName(one), tokenName(other)))
-  const need = askedNeed(query)
+  const need = checkedPermission(query)
   return {
     title: 'Access',
     content: html`<h1>${headline(context)}</h1>
 <p class="sub">${listed([count(tokens.length, 'token'), count(acl.policies().length, 'policy', 'policies'), count(acl.roles().length, 'role')])}. They are changed with <code>registry acl</code>.</p>
-${problemList(accessProblems(surface))}
+${problemList(accessProblems(api))}
 <h2>Who may do what</h2>${questionForm(query, 'a token', 'access')}
 ${need === undefined ? lists(tokens, acl, (query.get('q') ?? '').trim()) : answers(tokens, need, context)}`,
     topics: [{ kind: 'acl' }],
   }
 }
 
-export const readingAcls: Need = { resource: 'acl', access: 'read', name: '' }
+export const readingAcls: RequiredPermission = { resource: 'acl', access: 'read', name: '' }
 
-function headline({ surface: { acl, identity }, view }: PageContext): string {
+function headline({ api: { acl, identity }, view }: PageContext): string {
   if (acl.defaultPolicy === 'allow') return 'Everybody may do what no rule forbids'
   const anonymous = view.acl.token(anonymousAccessor)
   const rules = anonymous === undefined ? [] : tokenRules(anonymous, view.acl, identity.datacenter)
@@ -59,29 +59,29 @@ function headline({ surface: { acl, identity }, view }: PageContext): string {
     : 'Nobody gets in without a token'
 }
 
-function answers(tokens: readonly AclToken[], need: Need, context: PageContext): Html {
-  const rulings = tokens.map((token) => ({ token, ruling: tokenRuling(token, need, context) }))
-  const allowed = rulings.filter(({ ruling }) => ruling.allowed).length
-  const sorted = rulings.toSorted((one, other) => Number(other.ruling.allowed) - Number(one.ruling.allowed))
-  const row = ({ token, ruling }: (typeof rulings)[0]) => {
-    const { word, reason } = answer(ruling)
+function answers(tokens: readonly AclToken[], need: RequiredPermission, context: PageContext): Html {
+  const decisions = tokens.map((token) => ({ token, decision: tokenDecision(token, need, context) }))
+  const allowed = decisions.filter(({ decision }) => decision.allowed).length
+  const sorted = decisions.toSorted((one, other) => Number(other.decision.allowed) - Number(one.decision.allowed))
+  const row = ({ token, decision }: (typeof decisions)[0]) => {
+    const { word, reason } = answer(decision)
     return html`<tr id="may-${token.accessor}"><td>${tokenLink(token)}</td><td class="short">${word}</td><td>${reason}</td></tr>`
   }
-  return html`<p>${allowed === 0 ? 'No token' : count(allowed, 'token')} may ${needWords(need)}. <a href="access">See all tokens</a></p>
+  return html`<p>${allowed === 0 ? 'No token' : count(allowed, 'token')} may ${permissionPhrase(need)}. <a href="access">See all tokens</a></p>
 <table><thead><tr><th scope="col">Token</th><th scope="col">May it?</th><th scope="col">Because</th></tr></thead><tbody>${sorted.slice(0, rowsMax).map(row)}</tbody></table>`
 }
 
 const tokenLink = (token: AclToken): Html => html`<a href="${tokenAddress(token.accessor)}">${tokenName(token)}</a>`
 
-function lists(tokens: readonly AclToken[], acl: AclView, words: string): Html {
-  const isFound = (...texts: string[]) => texts.some((text) => text.toLowerCase().includes(words.toLowerCase()))
+function lists(tokens: readonly AclToken[], acl: AclView, description: string): Html {
+  const isFound = (...texts: string[]) => texts.some((text) => text.toLowerCase().includes(description.toLowerCase()))
   const found = tokens.filter((token) =>
     isFound(token.description, token.accessor, token.name ?? '', token.authMethod ?? '', ...namesOf(token, acl)),
   )
   const policies = acl.policies().filter(({ id, name, description, rules }) => isFound(id, name, description, rules))
   const roles = acl.roles().filter((role) => isFound(role.id, role.name, role.description, ...namesOf(role, acl)))
-  return html`<form class="filters" data-live method="get" action="access"><input type="text" name="q" value="${words}" placeholder="Find tokens, policies and roles" aria-label="Find tokens, policies and roles" autocomplete="off" spellcheck="false"></form>
-${words !== '' && found.length + policies.length + roles.length === 0 && html`<p>No token, policy or role has “${words}” in it.</p>`}
+  return html`<form class="filters" data-live method="get" action="access"><input type="text" name="q" value="${description}" placeholder="Find tokens, policies and roles" aria-label="Find tokens, policies and roles" autocomplete="off" spellcheck="false"></form>
+${description !== '' && found.length + policies.length + roles.length === 0 && html`<p>No token, policy or role has “${description}” in it.</p>`}
 ${section('Tokens', ['Token', 'May do', 'Expires'], found, (token) => tokenRow(token, acl))}
 ${section('Policies', ['Policy', 'About', 'Used by'], sorted(policies), (policy) => policyRow(policy, acl))}
 ${section('Roles', ['Role', 'May do', 'Used by'], sorted(roles), (role) => roleRow(role, acl))}`
@@ -96,7 +96,7 @@ function namesOf(grants: Grants, acl: AclView): string[] {
     ...policies.flatMap((id) => acl.policy(id)?.name ?? []),
     ...serviceIdentities.map(({ service }) => service),
     ...nodeIdentities.map(({ node }) => node),
-    ...templatedPolicies.map(templateWords),
+    ...templatedPolicies.map(templateText),
   ]
 }
 

@@ -1,5 +1,5 @@
 /** The parts of a token or a role, each with a link. */
-import { templateWords } from '../../../acl/implied-policies.ts'
+import { templateText } from '../../../acl/implied-policies.ts'
 import type { AclToken, AclView, Grants } from '../../../acl/model.ts'
 import { hostLink, policyLink, roleLink, serviceLink } from '../../../diagnosis/links.ts'
 import { type Content, type Html, html } from '../../html.ts'
@@ -11,7 +11,7 @@ export function grantLinks(grants: Grants & Partial<Pick<AclToken, 'roles'>>, ac
     ...roles.map((id) => html`role ${roleLink(acl.role(id)?.name ?? id)}`),
     ...serviceIdentities.map(({ service }) => html`what ${serviceLink(service)} needs`),
     ...nodeIdentities.map(({ node }) => html`what the agent of ${hostLink(node)} needs`),
-    ...templatedPolicies.map((use) => html`template <code>${templateWords(use)}</code>`),
+    ...templatedPolicies.map((use) => html`template <code>${templateText(use)}</code>`),
   ]
   return html`${parts.length === 0 ? 'nothing' : parts.map((part, at) => [at > 0 && ', ', part])}`
 }

@@ -1,12 +1,12 @@
 /** The page Access while access control is off: what that means, and how it is turned on. */
-import type { AgentSurface } from '../../../agent/agent-api.ts'
+import type { AgentApi } from '../../../agent/agent-api.ts'
 import { html } from '../../html.ts'
 import type { Page } from '../../page.ts'
 import { isReachedFromOutside } from '../../parts/commands.ts'
 import { copyButton } from '../../parts/copy.ts'
 
-export function openAccess(surface: AgentSurface): Page {
-  const isOutside = isReachedFromOutside(surface)
+export function openAccess(api: AgentApi): Page {
+  const isOutside = isReachedFromOutside(api)
   return {
     title: 'Access',
     content: html`<h1>Whoever reaches this agent may do everything</h1>

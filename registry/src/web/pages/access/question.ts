@@ -1,5 +1,5 @@
 /** "May this token do that, and why?": the form, and the answer for any token. */
-import { type Access, type Need, type Resource, type Ruling, resources } from '../../../acl/access.ts'
+import { type Access, type Decision, type RequiredPermission, type Resource, resources } from '../../../acl/access.ts'
 import type { AclToken } from '../../../acl/model.ts'
 import { isNameless } from '../../../acl/rules.ts'
 import { tokenAuthorizer } from '../../../acl/token-authorizer.ts'
@@ -26,7 +26,7 @@ const subjects: Readonly<Record<Resource, string>> = {
 }
 
 /** The permission that the query asks about, if any. */
-export function askedNeed(query: URLSearchParams): Need | undefined {
+export function checkedPermission(query: URLSearchParams): RequiredPermission | undefined {
   const resource = resources.find((each) => each === query.get('what')) ?? 'key'
   const access = (['list', 'write'] as const).find((each) => each === query.get('to')) ?? 'read'
   const name = query.get('on') ?? ''
@@ -39,7 +39,7 @@ export function askedNeed(query: URLSearchParams): Need | undefined {
 export function questionForm(query: URLSearchParams, who: string, action: string): Html {
   const options = (texts: Readonly<Record<string, string>>, chosen: string) =>
     Object.entries(texts).map(
-      ([value, words]) => html`<option value="${value}" ${value === chosen && html`selected`}>${words}</option>`,
+      ([value, label]) => html`<option value="${value}" ${value === chosen && html`selected`}>${label}</option>`,
     )
   return html`<form class="filters question" data-live method="get" action="${action}"><span>May ${who}</span>
 <select name="to" aria-label="Do what">${options(verbs, query.get('to') ?? 'read')}</select>
@@ -48,18 +48,18 @@ export function questionForm(query: URLSearchParams, who: string, action: string
 <noscript><button>Ask</button></noscript></form>`
 }
 
-export function tokenRuling(
+export function tokenDecision(
   token: AclToken,
-  need: Need,
-  { surface, view }: Pick<PageContext, 'surface' | 'view'>,
-): Ruling {
-  const { datacenter } = surface.identity
-  const allowsByDefault = surface.acl.defaultPolicy === 'allow'
-  return tokenAuthorizer(token, view.acl, { datacenter, allowsByDefault }).ruling(need)
+  need: RequiredPermission,
+  { api, view }: Pick<PageContext, 'api' | 'view'>,
+): Decision {
+  const { datacenter } = api.identity
+  const allowsByDefault = api.acl.defaultPolicy === 'allow'
+  return tokenAuthorizer(token, view.acl, { datacenter, allowsByDefault }).decision(need)
 }
 
 /** `✓ yes`, with the rule that decides. */
-export function answer({ allowed, rule, source }: Ruling): { word: Html; reason: Html } {
+export function answer({ allowed, rule, source }: Decision): { word: Html; reason: Html } {
   return {
     word: html`${mark(allowed ? 'good' : 'bad')} ${allowed ? 'yes' : 'no'}`,
     reason:

@@ -3,7 +3,7 @@ import { type AclToken, anonymousAccessor, managementPolicyId } from '../../../a
 import type { Rule } from '../../../acl/rules.ts'
 import { tokenRules } from '../../../acl/token-authorizer.ts'
 import { tokenAddress } from '../../../diagnosis/links.ts'
-import { needWords } from '../../../diagnosis/permission-text.ts'
+import { permissionPhrase } from '../../../diagnosis/permission-text.ts'
 import { time } from '../../../diagnosis/phrase.ts'
 import { html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
@@ -15,17 +15,17 @@ import { ruleTable } from '../../parts/rule-table.ts'
 import { readingAcls } from './access.ts'
 import { grantLinks, sourceLink } from './grant-links.ts'
 import { accessCrumb, missingEntry } from './missing-entry.ts'
-import { answer, askedNeed, questionForm, tokenRuling } from './question.ts'
+import { answer, checkedPermission, questionForm, tokenDecision } from './question.ts'
 
 export const tokenPage: PageDefinition = { path: 'tokens/:name', section: 'Access', render: token }
 
 function token(context: PageContext): Page {
   expectPermission(context.access, readingAcls)
-  const { view, name, query, surface } = context
+  const { view, name, query, api } = context
   const found = view.acl.token(name.toLowerCase())
   if (found === undefined) return missingEntry('token', name)
-  const rules = tokenRules(found, view.acl, surface.identity.datacenter)
-  const need = askedNeed(query)
+  const rules = tokenRules(found, view.acl, api.identity.datacenter)
+  const need = checkedPermission(query)
   return {
     title: tokenName(found),
     content: html`${accessCrumb('Tokens')}
@@ -38,10 +38,10 @@ ${need && decision(need, found, context)}
   }
 }
 
-function decision(need: NonNullable<ReturnType<typeof askedNeed>>, token: AclToken, context: PageContext) {
-  const ruling = tokenRuling(token, need, context)
-  const { allowed } = ruling
-  return html`<p class="answer" role="status">${mark(allowed ? 'good' : 'bad')} <strong>It ${allowed ? 'may' : 'may not'} ${needWords(need)}</strong>: ${answer(ruling).reason}.</p>`
+function decision(need: NonNullable<ReturnType<typeof checkedPermission>>, token: AclToken, context: PageContext) {
+  const accessDecision = tokenDecision(token, need, context)
+  const { allowed } = accessDecision
+  return html`<p class="answer" role="status">${mark(allowed ? 'good' : 'bad')} <strong>It ${allowed ? 'may' : 'may not'} ${permissionPhrase(need)}</strong>: ${answer(accessDecision).reason}.</p>`
 }
 
 function headline(token: AclToken, rules: readonly Rule[]): string {

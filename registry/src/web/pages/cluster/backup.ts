@@ -1,6 +1,6 @@
 /** How a snapshot of everything is taken and put back. */
 
-import type { AgentSurface } from '../../../agent/agent-api.ts'
+import type { AgentApi } from '../../../agent/agent-api.ts'
 import type { BackupState, OwnFacts } from '../../../diagnosis/own-facts.ts'
 import { time } from '../../../diagnosis/phrase.ts'
 import { shellWord } from '../../../lib/shell-word.ts'
@@ -13,7 +13,7 @@ import type { ServersState } from './servers.ts'
 /** The section on snapshots; undefined if the reader's token may not take one. */
 export function backup(
   { hasLeader }: ServersState,
-  { identity }: AgentSurface,
+  { identity }: AgentApi,
   { access: { token }, isConfidential }: Pick<PageContext, 'access' | 'isConfidential'>,
   { backup: saved }: Pick<OwnFacts, 'backup'>,
 ): Html | undefined {

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict'
 import { assertMentions } from '../../../../../test/mentions.ts'
 import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import { PageReader } from '../../../../test/web/page-reader.ts'
-import type { LevelStatus, ServerHealth } from '../../../agent/agent-api.ts'
+import type { FormatStatus, ServerHealth } from '../../../agent/agent-api.ts'
 import { NoLeader } from '../../../errors.ts'
 import type { MemberStatus } from '../../../model.ts'
 
@@ -12,11 +12,11 @@ const noAnswer = async () => {
   throw new NoLeader()
 }
 
-/** Servers with their gossip statuses; their operator surface does not answer. */
+/** Servers with their gossip statuses; their operator API does not answer. */
 function servers(statuses: Record<string, MemberStatus>, more = {}): PageReader {
   const reader = new PageReader()
   reader.setServers(statuses)
-  Object.assign(reader.surface, { operator: { servers: noAnswer, health: noAnswer }, ...more })
+  Object.assign(reader.api, { operator: { servers: noAnswer, health: noAnswer }, ...more })
   return reader
 }
 
@@ -40,7 +40,7 @@ function reported(...list: ServerHealth[]): PageReader {
   const reader = servers(Object.fromEntries(list.map(({ name }) => [name, 'alive'])))
   const health = async () => ({ healthy: true, failureTolerance: 0, servers: list })
   return Object.assign(reader, {
-    surface: Object.assign(reader.surface, { operator: { servers: async () => list, health } }),
+    api: Object.assign(reader.api, { operator: { servers: async () => list, health } }),
   })
 }
 
@@ -61,7 +61,7 @@ describe('the page Cluster', () => {
       { a: 'alive', b: 'failed', c: 'failed' },
       { leader: () => '', configuration: () => ({ DataDir: '/data' }) },
     )
-    Object.assign(reader.surface.operator, { health: () => assert.fail('this waits for a leader') })
+    Object.assign(reader.api.operator, { health: () => assert.fail('this waits for a leader') })
     const { text, lines } = await reader.open('cluster')
     matchSnapshot(lines)
     assert.match(text, /registry recover -data-dir \/data/)
@@ -81,7 +81,7 @@ describe('the page Cluster', () => {
 
   it('waits on the first host for as many servers as Overview does', async () => {
     const reader = servers({ golden: 'alive' }, { leader: () => '', peers: () => [] })
-    for (const { tags } of reader.surface.members('lan')) tags.expect = '3'
+    for (const { tags } of reader.api.members('lan')) tags.expect = '3'
     const { text, lead } = await reader.open('cluster')
     matchSnapshot(lead)
     assert.equal(text, await reader.read(''))
@@ -104,7 +104,7 @@ describe('the page Cluster', () => {
     const agent = (name: string, build: string, level: number) =>
       ({ name, build, level, status: 'alive', server: true }) as const
     const agents = [agent('a', '0.2.0', 3), agent('b', '0.1.0', 1)]
-    const read = (status: LevelStatus) =>
+    const read = (status: FormatStatus) =>
       servers({ a: 'alive' }, { levels: { status: async () => status } }).open('cluster')
     const held = await read({ level: 1, newest: 3, agents, obstacles: ['b runs Rollcall 0.1.0: upgrade it'] })
     assertMentions(held.text, '0.2.0', '0.1.0', 'b runs Rollcall 0.1.0: upgrade it')

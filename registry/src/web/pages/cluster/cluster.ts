@@ -1,6 +1,6 @@
 /** How the servers agree, how many of them may be lost, and what to do then. Shows what this agent knows while there is no leader. */
 
-import type { AgentSurface, SelfSurface } from '../../../agent/agent-api.ts'
+import type { AgentApi, SelfApi } from '../../../agent/agent-api.ts'
 import { clusterState } from '../../../diagnosis/cluster-state.ts'
 import { isStillOpen } from '../../../diagnosis/problems/access-problems.ts'
 import { count, listed, spelled } from '../../../lib/counts.ts'
@@ -17,23 +17,23 @@ import { versions } from './versions.ts'
 
 export const clusterPage: PageDefinition = { path: 'cluster', section: 'Cluster', render: cluster }
 
-async function cluster({ surface, view, access, services, isConfidential }: PageContext): Promise<Page> {
+async function cluster({ api, view, access, services, isConfidential }: PageContext): Promise<Page> {
   const [state, levels, datacenters] = await Promise.all([
-    serversState(surface),
-    answerOrUndefined(surface, surface.levels.status(true)),
-    answerOrUndefined(surface, surface.datacenters.names()),
+    serversState(api),
+    answerOrUndefined(api, api.levels.status(true)),
+    answerOrUndefined(api, api.datacenters.names()),
   ])
-  if (!state.hasLeader && state.voters === 0) return unfoundedCluster('Cluster', clusterState(surface), surface)
+  if (!state.hasLeader && state.voters === 0) return unfoundedCluster('Cluster', clusterState(api), api)
   const { clock, certificates } = services
   const mayOperate = access.token?.authorizer.allows('operator', 'read', '') ?? true
-  const { name } = surface.identity
-  const { DataDir = 'DIR' } = surface.configuration()
+  const { name } = api.identity
+  const { DataDir = 'DIR' } = api.configuration()
   return {
     title: 'Cluster',
-    content: html`<h1>${headline(state)}</h1><p class="sub">${summary(state, surface)}</p>
-${!state.hasLeader && recoverySteps(state, name, surface.identity.server ? String(DataDir) : 'DIR')}
+    content: html`<h1>${headline(state)}</h1><p class="sub">${summary(state, api)}</p>
+${!state.hasLeader && recoverySteps(state, name, api.identity.server ? String(DataDir) : 'DIR')}
 ${state.servers.length > 0 && [html`<h2>Servers</h2>`, serverTable(state, view, clock.wall())]}
-<div class="two">${state.hasLeader && lossAdvice(state)}${backup(state, surface, { access, isConfidential }, services)}${mayOperate && versions(levels)}${facts(surface, datacenters, certificates?.().length ?? 0)}</div>`,
+<div class="two">${state.hasLeader && lossAdvice(state)}${backup(state, api, { access, isConfidential }, services)}${mayOperate && versions(levels)}${facts(api, datacenters, certificates?.().length ?? 0)}</div>`,
     topics: [{ kind: 'sessions' }],
     polled: true,
     isIncomplete: mayOperate && state.hasLeader && state.servers.some(({ report }) => report === undefined),
@@ -48,7 +48,7 @@ function headline({ voters, agreeing, needed, hasLeader }: ServersState): string
   return `${who} servers agree. ${spare <= 0 ? 'None' : spelled(spare)} may fail.`
 }
 
-function summary({ voters, agreeing, needed, hasLeader, servers }: ServersState, { identity }: AgentSurface): string {
+function summary({ voters, agreeing, needed, hasLeader, servers }: ServersState, { identity }: AgentApi): string {
   if (!hasLeader && agreeing >= needed)
     return `${identity.name} hears ${agreeing} of ${count(voters, 'server')}: they should elect a leader within seconds.`
   if (!hasLeader)
@@ -61,36 +61,36 @@ function summary({ voters, agreeing, needed, hasLeader, servers }: ServersState,
   return `${leads}A change counts when ${needed} of the ${voters} have it on disk.`
 }
 
-function facts(surface: AgentSurface, datacenters: readonly string[] | undefined, certificates: number): Html {
-  const { view, identity } = surface
+function facts(api: AgentApi, datacenters: readonly string[] | undefined, certificates: number): Html {
+  const { view, identity } = api
   const sessions = view.sessions().value
   const locks = sessions.reduce((sum, { id }) => sum + view.lockedKeys(id).length, 0)
-  const encrypted = surface.statistics().serf_lan?.encrypted
+  const encrypted = api.statistics().serf_lan?.encrypted
   const others = datacenters?.filter((name) => name !== identity.datacenter)
   return html`<section><h2>Also in this cluster</h2><dl class="facts">
 <dt>Sessions</dt><dd>${sessions.length === 0 ? 'none, so no locks' : html`<a href="sessions">${count(sessions.length, 'session')}</a> ${sessions.length === 1 ? 'holds' : 'hold'} ${locks === 0 ? 'no lock' : count(locks, 'lock')}`}</dd>
 <dt>Datacenters</dt><dd>${identity.datacenter}${others === undefined ? '; others are not known yet' : others.length === 0 ? ' only' : `, joined with ${listed(others)}`}</dd>
 ${encrypted !== undefined && html`<dt>Gossip</dt><dd>${encrypted === 'true' ? 'encrypted: an agent needs the key to join' : 'not encrypted: any agent that reaches these hosts can join'}</dd>`}
-<dt>TLS</dt><dd>${tlsText(surface, certificates)}</dd>
-<dt>Access</dt><dd>${accessText(surface)}</dd>
+<dt>TLS</dt><dd>${tlsText(api, certificates)}</dd>
+<dt>Access</dt><dd>${accessText(api)}</dd>
 </dl></section>`
 }
 
 /** @param certificates how many this agent shows to others */
-function tlsText(surface: SelfSurface, certificates: number): Html | string {
+function tlsText(api: SelfApi, certificates: number): Html | string {
   if (certificates > 0) return 'this agent has a certificate'
-  if (surface.configuration().VerifyOutgoing === true) return 'this agent speaks it to servers'
+  if (api.configuration().VerifyOutgoing === true) return 'this agent speaks it to servers'
   return html`off: what agents send each other can be read on its way. <code>registry secure</code> turns it on`
 }
 
 /** The state of access control. It is no problem on the overview: many clusters are open on purpose. */
-function accessText(surface: AgentSurface): Html | string {
-  const { enabled, defaultPolicy } = surface.acl
+function accessText(api: AgentApi): Html | string {
+  const { enabled, defaultPolicy } = api.acl
   if (enabled && defaultPolicy === 'deny') return 'by token: what its rules allow'
-  if (isStillOpen(surface)) {
+  if (isStillOpen(api)) {
     return html`still open: requests without a token succeed. <code>registry secure -require-tokens</code> closes it`
   }
   if (enabled) return html`open: requests without a token succeed. <a href="access">How to change that</a>`
-  const who = isReachedFromOutside(surface) ? 'whoever reaches the API of an agent' : 'programs on this host'
+  const who = isReachedFromOutside(api) ? 'whoever reaches the API of an agent' : 'programs on this host'
   return html`open: ${who} may do everything. <a href="access">How to change that</a>`
 }

@@ -1,5 +1,5 @@
 /** The servers as the page Cluster shows them: from the leader's report where there is one, else from what this agent knows. */
-import type { AgentSurface, HealthReport, RaftServer } from '../../../agent/agent-api.ts'
+import type { AgentApi, HealthReport, RaftServer } from '../../../agent/agent-api.ts'
 import { byName, hidesHosts, membersByRpcAddress, serverNameAt } from '../../../diagnosis/cluster-state.ts'
 import { isLive } from '../../../model.ts'
 import { majority } from '../../../raft/quorum.ts'
@@ -27,26 +27,26 @@ export interface ServersState {
   hasLeader: boolean
 }
 
-export async function serversState(surface: AgentSurface): Promise<ServersState> {
-  const leader = surface.leader()
+export async function serversState(api: AgentApi): Promise<ServersState> {
+  const leader = api.leader()
   const [known, health] = await Promise.all([
-    answerOrUndefined(surface, surface.operator.servers(true)),
+    answerOrUndefined(api, api.operator.servers(true)),
     // Without a leader, the request would wait for one.
-    leader === '' ? undefined : answerOrUndefined(surface, surface.operator.health()),
+    leader === '' ? undefined : answerOrUndefined(api, api.operator.health()),
   ])
-  const members = membersByRpcAddress(surface.members('lan'))
+  const members = membersByRpcAddress(api.members('lan'))
   const reports = new Map(health?.servers.map((report) => [report.id, report]))
-  const servers = (known ?? surface.peers().map(peer))
+  const servers = (known ?? api.peers().map(peer))
     .map(({ id, name, address, voter }): ServerState => {
-      const formerName = members.has(address) ? undefined : serverNameAt(surface.view, address)
-      const member = members.get(address) ?? surface.members('lan').find((each) => each.name === formerName)
+      const formerName = members.has(address) ? undefined : serverNameAt(api.view, address)
+      const member = members.get(address) ?? api.members('lan').find((each) => each.name === formerName)
       const report = reports.get(id)
       return {
         name: name || member?.name || formerName || address,
         address,
         leads: address === leader,
         votes: voter,
-        isWell: report?.healthy ?? (member === undefined ? hidesHosts(surface.view) : isLive(member)),
+        isWell: report?.healthy ?? (member === undefined ? hidesHosts(api.view) : isLive(member)),
         report,
       }
     })

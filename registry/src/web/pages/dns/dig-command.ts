@@ -4,8 +4,8 @@ import { shellWord } from '../../../lib/shell-word.ts'
 
 export function digCommand(name: string, type: string, transport: 'udp' | 'tcp', facts: DnsFacts): string {
   const port = facts.port === 53 || facts.port < 0 ? [] : ['-p', String(facts.port)]
-  const words = ['dig', `@${dnsHost(facts)}`, ...port, name, ...(type === 'A' ? [] : [type])]
-  return [...words, ...(transport === 'tcp' ? ['+tcp'] : [])].map(shellWord).join(' ')
+  const args = ['dig', `@${dnsHost(facts)}`, ...port, name, ...(type === 'A' ? [] : [type])]
+  return [...args, ...(transport === 'tcp' ? ['+tcp'] : [])].map(shellWord).join(' ')
 }
 
 /** The address that this host's containers ask; docker0's for an agent that listens everywhere. */

@@ -5,8 +5,8 @@ import { matchSnapshot } from '../../../../../test/snapshot.ts'
 import { PageReader } from '../../../../test/web/page-reader.ts'
 import { Store } from '../../../store/store.ts'
 
-function setPort({ surface }: PageReader, port: number): void {
-  Object.assign(surface, { configuration: () => ({ DNSPort: port, DNSAddrs: [`udp://172.17.0.1:${port}`] }) })
+function setPort({ api }: PageReader, port: number): void {
+  Object.assign(api, { configuration: () => ({ DNSPort: port, DNSAddrs: [`udp://172.17.0.1:${port}`] }) })
 }
 
 function cluster(): PageReader {

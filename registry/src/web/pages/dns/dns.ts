@@ -21,7 +21,7 @@ export const dnsPage: PageDefinition = { path: 'dns', section: 'DNS', render: dn
 const recordTypes = ['A', 'AAAA', 'SRV', 'TXT', 'ANY', 'PTR']
 
 async function dns(context: PageContext): Promise<Page | Redirect> {
-  const { query, services, surface, view } = context
+  const { query, services, api, view } = context
   const inquiry: DnsInquiry = {
     name: (query.get('name') ?? '').trim(),
     type: query.get('type') === 'A' ? '' : (query.get('type') ?? ''),
@@ -35,7 +35,7 @@ async function dns(context: PageContext): Promise<Page | Redirect> {
     const { name, type, transport } = inquiry
     return { location: address('dns', { name, type, over: transport === 'tcp' ? 'tcp' : '' }) }
   }
-  const facts = dnsFacts(surface.configuration())
+  const facts = dnsFacts(api.configuration())
   const answer = inquiry.name === '' ? undefined : await services.dns.answer(inquiry)
   if (typeof answer === 'object') expectReader(answer.about, context)
   const service = [...view.services().value.keys()].find((name) => name !== consulServiceId && hasDnsName(name))
@@ -46,7 +46,7 @@ async function dns(context: PageContext): Promise<Page | Redirect> {
 <p class="sub">${introduction(answer, facts)}</p>
 ${form(inquiry, example)}
 ${typeof answer === 'object' && answerSections(inquiry, answer, context, facts)}
-${answer === undefined && askedInVain(clusterState(surface))}
+${answer === undefined && askedInVain(clusterState(api))}
 ${unresolvedNames(typeof answer === 'object' ? nameToTry(answer, example, facts) : example, facts)}`,
     topics: [{ kind: 'nodes' }, { kind: 'services' }, { kind: 'checks' }, { kind: 'queries' }, { kind: 'notices' }],
   }

@@ -33,8 +33,8 @@ export function eventDays(
     endList()
     parts.push(html`<p class="moment" id="moment">${time(at, 'time')} <span>is the time you asked for</span></p>`)
   }
-  for (const [place, event] of events.entries()) {
-    if (place === moment?.place) markMoment(moment.at)
+  for (const [position, event] of events.entries()) {
+    if (position === moment?.place) markMoment(moment.at)
     beginDay(event.at)
     rows.push(event)
   }

@@ -15,8 +15,8 @@ const periods: readonly [since: string, words: string][] = [
 export function eventFilters(selection: EventSelection, log: readonly ClusterEvent[], zone: TimeZone): Html {
   const { service, host, what, since, at } = selection
   const own = periods.some(([each]) => each === since) ? [] : [[since, `Since ${since}`] as const]
-  const option = ([value, words]: readonly [string, string]) =>
-    html`<option value="${value}" ${value === since && 'selected'}>${words}</option>`
+  const option = ([value, label]: readonly [string, string]) =>
+    html`<option value="${value}" ${value === since && 'selected'}>${label}</option>`
   return html`<form class="filters" data-live method="get" action="events">${what !== '' && html`<input type="hidden" name="what" value="${what}">`}
 <input type="text" name="service" value="${service}" placeholder="Service" aria-label="Service" list="event-services" autocomplete="off" spellcheck="false">
 <input type="text" name="host" value="${host}" placeholder="Host" aria-label="Host" list="event-hosts" autocomplete="off" spellcheck="false">

@@ -7,7 +7,7 @@ import { parseDuration } from '../../../formats/duration.ts'
 import { parseRfc3339, rfc3339Time } from '../../../formats/go-time.ts'
 import { shellWord } from '../../../lib/shell-word.ts'
 import type { ClusterEvent, ClusterEventKind } from '../../../model.ts'
-import { folded } from '../../../store/table.ts'
+import { caseFolded } from '../../../store/table.ts'
 import type { TimeZone } from '../../time-zone.ts'
 
 interface EventGroup {
@@ -111,13 +111,13 @@ export function addressOf({ service, host, what, since, at, before }: EventSelec
 /** Matches events by the whole selection, except for the position in the list. */
 export function matcherOf(selection: EventSelection, now: number): (event: ClusterEvent) => boolean {
   const { what } = selection
-  const [service, host] = [folded(selection.service), folded(selection.host)]
+  const [service, host] = [caseFolded(selection.service), caseFolded(selection.host)]
   const { kinds }: EventGroup = eventGroups[what]
   const since = sinceTime(selection.since, now) ?? Number.NEGATIVE_INFINITY
   return (event) =>
     event.at >= since &&
-    (service === '' || folded(event.service) === service) &&
-    (host === '' || folded(event.node) === host) &&
+    (service === '' || caseFolded(event.service) === service) &&
+    (host === '' || caseFolded(event.node) === host) &&
     (what === 'failures' ? isFailure(event) : kinds === undefined || kinds.includes(event.kind))
 }
 
@@ -131,6 +131,6 @@ export function apiAddress({ service, host, what, since }: EventSelection): stri
 export function commandOf({ service, host, what, since }: EventSelection): string {
   const { kinds, filter = '' }: EventGroup = eventGroups[what]
   const options = Object.entries({ since, service, node: host, kind: kinds?.join() ?? '', filter })
-  const words = options.filter(([, value]) => value !== '').map(([name, value]) => shellWord(`-${name}=${value}`))
-  return ['registry events', ...words].join(' ')
+  const args = options.filter(([, value]) => value !== '').map(([name, value]) => shellWord(`-${name}=${value}`))
+  return ['registry events', ...args].join(' ')
 }

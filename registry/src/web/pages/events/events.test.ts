@@ -133,7 +133,7 @@ describe('the page Events', () => {
   it('says below the level of events what the cluster waits for', async () => {
     const reader = new PageReader()
     const view = { level: 2, clusterEvents: () => ({ index: 1, value: [] }) }
-    Object.defineProperty(reader.surface, 'view', { value: view })
+    Object.defineProperty(reader.api, 'view', { value: view })
     matchSnapshot((await reader.open('events')).heading)
   })
 })

@@ -4,7 +4,7 @@ import { eventSentence, type TokenLink } from '../../../diagnosis/event-sentence
 import { time } from '../../../diagnosis/phrase.ts'
 import { count } from '../../../lib/counts.ts'
 import type { ClusterEvent } from '../../../model.ts'
-import { eventsLevel } from '../../../store/cluster-events.ts'
+import { eventsFormat } from '../../../store/cluster-events.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { copyButton } from '../../parts/copy.ts'
@@ -28,7 +28,7 @@ const rowsMax = 200
 /** At most this many rows are shown above the moment that was asked for. */
 const laterMax = 10
 
-function events({ view, surface, access, query, timeZone, services: { clock } }: PageContext): Page {
+function events({ view, api, access, query, timeZone, services: { clock } }: PageContext): Page {
   const zone = new TimeZone(timeZone)
   const selection = selectionOf(query, zone)
   const log = [...view.clusterEvents().value]
@@ -37,7 +37,7 @@ function events({ view, surface, access, query, timeZone, services: { clock } }:
   return {
     title: 'Events',
     content: html`${selection.at === undefined ? latestHeadline(about, selection) : momentHeadline(about, selection.at)}
-${log.length === 0 ? nothingYet(view.level) : [eventFilters(selection, log, zone), list(found, selection, { zone, tokenLink: tokenLinks({ access, view }) }), footer(log, selection, surface.acl.enabled)]}`,
+${log.length === 0 ? nothingYet(view.level) : [eventFilters(selection, log, zone), list(found, selection, { zone, tokenLink: tokenLinks({ access, view }) }), footer(log, selection, api.acl.enabled)]}`,
     topics: [{ kind: 'clusterEvents' }],
   }
 }
@@ -48,11 +48,11 @@ function latestHeadline(about: readonly ClusterEvent[], { service, host }: Event
   if (oldest === undefined) return html`<h1>Nothing has happened${subject !== '' && ` to ${subject}`} yet</h1>`
   const failure = about.find(isFailure)
   if (failure === undefined) {
-    const words = subject === '' ? 'Nothing has failed' : `${subject} has not failed`
-    return html`<h1>${words} ${time(oldest.since, 'since')}</h1><p class="sub">The latest: ${eventSentence(about[0] as ClusterEvent)}</p>`
+    const text = subject === '' ? 'Nothing has failed' : `${subject} has not failed`
+    return html`<h1>${text} ${time(oldest.since, 'since')}</h1><p class="sub">The latest: ${eventSentence(about[0] as ClusterEvent)}</p>`
   }
-  const words = subject === '' ? 'The last failure was' : `${subject} last failed`
-  return html`<h1>${words} ${time(failure.at, 'ago')}</h1><p class="sub">${eventSentence(failure)}</p>`
+  const text = subject === '' ? 'The last failure was' : `${subject} last failed`
+  return html`<h1>${text} ${time(failure.at, 'ago')}</h1><p class="sub">${eventSentence(failure)}</p>`
 }
 
 const nearby = 60 * 60_000
@@ -70,9 +70,9 @@ function momentHeadline(about: readonly ClusterEvent[], at: number): Html {
 }
 
 function nothingYet(level: number): Html {
-  if (level >= eventsLevel)
+  if (level >= eventsFormat)
     return html`<p>Hosts that fail, services that come and go and checks that turn will be here, with their causes.</p>`
-  return html`<p>The cluster remembers events from level ${eventsLevel} on, and it is at level ${level}. <a href="cluster">See what it waits for</a></p>`
+  return html`<p>The cluster remembers events from level ${eventsFormat} on, and it is at level ${level}. <a href="cluster">See what it waits for</a></p>`
 }
 
 function list(

@@ -1,18 +1,18 @@
 /** Advice for a host that is silent, in maintenance, or without a working registrator. */
-import type { AgentSurface } from '../../../agent/agent-api.ts'
+import type { AgentApi } from '../../../agent/agent-api.ts'
 import type { ClusterState, HostState } from '../../../diagnosis/cluster-state.ts'
-import { registratorFault } from '../../../diagnosis/health.ts'
+import { failedRegistratorCheck } from '../../../diagnosis/health.ts'
 import { shellWord } from '../../../lib/shell-word.ts'
 import { type Html, html } from '../../html.ts'
 import { agentUrl, curl } from '../../parts/commands.ts'
 import { copyButton } from '../../parts/copy.ts'
 
 /** Undefined if the host needs no action. Failing instances have pages of their own. */
-export function advice(host: HostState, state: ClusterState, surface: AgentSurface): Html | undefined {
+export function advice(host: HostState, state: ClusterState, api: AgentApi): Html | undefined {
   if (host.isSilent && host.isOwn) return undefined
-  if (host.isSilent) return host.role === 'external' ? removal(host, surface) : silence(host, state)
+  if (host.isSilent) return host.role === 'external' ? removal(host, api) : silence(host, state)
   if (host.health.word === 'in maintenance') return maintenance(host)
-  return registratorFault(host.instances) && silentRegistrator(host)
+  return failedRegistratorCheck(host.instances) && silentRegistrator(host)
 }
 
 const steps = (items: Html) => html`<h2>What to do</h2><ol class="steps">${items}</ol>`
@@ -25,10 +25,10 @@ function silence({ node, role }: HostState, { hasLeader }: ClusterState): Html {
 }
 
 /** How to remove a host that was registered through the API: only its author knows whether it comes back. */
-function removal({ node }: HostState, surface: AgentSurface): Html {
+function removal({ node }: HostState, api: AgentApi): Html {
   const body = shellWord(JSON.stringify({ Node: node.name }))
   return steps(html`<li><b>No agent runs there.</b> The host was registered through the API, and the program that did so has to say that it is well again.</li>
-<li><b>It is gone.</b> Remove it and its instances. ${copyButton(`${curl(surface)} -X PUT ${agentUrl(surface)}/v1/catalog/deregister -d ${body}`)}</li>`)
+<li><b>It is gone.</b> Remove it and its instances. ${copyButton(`${curl(api)} -X PUT ${agentUrl(api)}/v1/catalog/deregister -d ${body}`)}</li>`)
 }
 
 function maintenance({ node }: HostState): Html {

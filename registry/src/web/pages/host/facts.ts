@@ -2,7 +2,7 @@
 
 import { roundTripsFrom } from '../../../agent/queries/sort-by-round-trip.ts'
 import type { ChangeTimes, HostState } from '../../../diagnosis/cluster-state.ts'
-import { isHeartbeat, registratorFault } from '../../../diagnosis/health.ts'
+import { failedRegistratorCheck, isHeartbeat } from '../../../diagnosis/health.ts'
 import { address, hostLink, sessionAddress } from '../../../diagnosis/links.ts'
 import { time } from '../../../diagnosis/phrase.ts'
 import { count } from '../../../lib/counts.ts'
@@ -11,7 +11,7 @@ import type { SessionReads, StoreView } from '../../../store/view.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import { roundTripText } from '../../parts/durations.ts'
 
-const roleWords = {
+const roleText = {
   leader: 'server, leads the cluster',
   server: 'server',
   agent: 'agent',
@@ -21,7 +21,7 @@ const roleWords = {
 export function facts(host: HostState, times: ChangeTimes): Html {
   const { node, role, build } = host
   const rows: [name: string, value: Content][] = [
-    ['Role', roleWords[role]],
+    ['Role', roleText[role]],
     ['Rollcall', build || 'not known'],
     ['Registrator', registrator(host, times)],
     ...(node.id === '' ? [] : [['Id', html`<code>${node.id}</code>`] as [string, Content]]),
@@ -34,7 +34,7 @@ export function facts(host: HostState, times: ChangeTimes): Html {
 const ownerKey = 'registrator-id'
 
 function registrator({ instances }: HostState, times: ChangeTimes): Content {
-  const silent = registratorFault(instances)
+  const silent = failedRegistratorCheck(instances)
   if (silent !== undefined) {
     const at = times.checkTurned(silent)
     return html`has not reported${at !== undefined && html` ${time(at, 'since')}`}`

@@ -15,7 +15,7 @@ import { consequences } from '../../../diagnosis/problems/host-problems.ts'
 import { count } from '../../../lib/counts.ts'
 import { shellWord } from '../../../lib/shell-word.ts'
 import type { ClusterEvent } from '../../../model.ts'
-import { folded } from '../../../store/table.ts'
+import { caseFolded } from '../../../store/table.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
 import { expectPermission } from '../../page-access.ts'
@@ -36,10 +36,10 @@ const crumb = (name: string) => html`<p class="crumb"><a href="hosts">Hosts</a> 
 const rowsMax = 200
 const eventsMax = 12
 
-function host({ view, surface, name, access }: PageContext): Page {
+function host({ view, api, name, access }: PageContext): Page {
   expectPermission(access, { resource: 'node', access: 'read', name })
-  const state = clusterState(surface)
-  const host = state.hosts.find(({ node }) => folded(node.name) === folded(name))
+  const state = clusterState(api)
+  const host = state.hosts.find(({ node }) => caseFolded(node.name) === caseFolded(name))
   if (host === undefined) return missingHost(name, state.hosts, view.clusterEvents().value)
   const times = new ChangeTimes(view)
   const { node } = host
@@ -49,8 +49,8 @@ function host({ view, surface, name, access }: PageContext): Page {
     title: node.name,
     content: html`${crumb(node.name)}<h1>${headline(host, times)}</h1>
 <p class="sub">${host.isSilent ? consequences([host], state) : summary(host, state)}</p>
-<ul class="names" aria-label="Address and name in DNS, click to copy">${names(host, surface.identity.domain).map((each) => html`<li>${copyButton(each)}</li>`)}</ul>
-${advice(host, state, surface)}
+<ul class="names" aria-label="Address and name in DNS, click to copy">${names(host, api.identity.domain).map((each) => html`<li>${copyButton(each)}</li>`)}</ul>
+${advice(host, state, api)}
 <h2>Instances</h2>${instanceTable(host)}
 <div class="two"><section><h2>Checks</h2>${checkList(checks, {
       placeOf: ({ serviceName }) => (serviceName === '' ? 'of the host' : serviceName),
@@ -62,7 +62,7 @@ ${advice(host, state, surface)}
 <h2>What happened</h2>${eventList(eventsOf(view.clusterEvents().value, node.name), { limit: eventsMax, about: 'host', tokenLink: tokenLinks({ access, view }) })}
 <p><a href="${address('events', { host: node.name })}">All events of ${node.name}</a></p></section>
 <section><h2>Data</h2>${facts(host, times)}${distances(view, host)}${sessions(view, host)}
-<p>${copyButton(`${curl(surface)} ${shellWord(`${agentUrl(surface)}${path}`)}`)}</p>${!surface.acl.enabled && html`<p><a href="${path}">Show the JSON</a></p>`}</section></div>`,
+<p>${copyButton(`${curl(api)} ${shellWord(`${agentUrl(api)}${path}`)}`)}</p>${!api.acl.enabled && html`<p><a href="${path}">Show the JSON</a></p>`}</section></div>`,
     topics: [
       { kind: 'node', node: node.name },
       { kind: 'sessions' },
@@ -130,7 +130,7 @@ ${instances.length > rowsMax && html`<p class="soft">${rowsMax} of ${count(insta
 }
 
 function* eventsOf(events: Iterable<ClusterEvent>, host: string): Generator<ClusterEvent> {
-  for (const event of events) if (folded(event.node) === folded(host)) yield event
+  for (const event of events) if (caseFolded(event.node) === caseFolded(host)) yield event
 }
 
 function missingHost(name: string, hosts: readonly HostState[], events: Iterable<ClusterEvent>): Page {

@@ -73,10 +73,10 @@ interface Selection {
   sort: ColumnName
 }
 
-function hosts({ view, surface, query }: PageContext): Page {
-  const state = clusterState(surface)
+function hosts({ view, api, query }: PageContext): Page {
+  const state = clusterState(api)
   const times = new ChangeTimes(view)
-  const roundTripTo = roundTripsFrom(view, surface.identity.name)
+  const roundTripTo = roundTripsFrom(view, api.identity.name)
   const rows = state.hosts.map((host): HostRow => {
     const out = host.instances.filter(({ isLeftOut }) => isLeftOut).length
     return { host, state: stateOf(host), out, roundTrip: roundTripTo?.(host.node.name) }
@@ -84,7 +84,7 @@ function hosts({ view, surface, query }: PageContext): Page {
   return {
     title: 'Hosts',
     content: html`<h1>${headline(rows)}</h1><p class="sub">${summary(state)}</p>
-${list(rows, selectionOf(query), times, surface.identity.name)}
+${list(rows, selectionOf(query), times, api.identity.name)}
 ${networkWays(state.hosts)}`,
     topics: [{ kind: 'nodes' }, { kind: 'services' }, { kind: 'checks' }, { kind: 'coordinates' }],
     polled: true,
@@ -169,13 +169,13 @@ function tableRow(row: HostRow, times: ChangeTimes, agent: string): Html {
   const { host, state, out, roundTrip } = row
   const { node, role, instances, build } = host
   const distance = node.name === agent ? 'this agent' : roundTrip === undefined ? '' : roundTripText(roundTrip)
-  return html`<tr id="host-${node.name}"><td class="health">${mark(states[state].tone)} ${healthWords(row, times)}</td>
+  return html`<tr id="host-${node.name}"><td class="health">${mark(states[state].tone)} ${healthText(row, times)}</td>
 <td>${hostLink(node.name)}<small class="mono">${node.address}</small></td><td class="wide">${role === 'external' ? 'no agent' : role}</td>
 <td class="short">${instances.length}${out > 0 && html`<small>${state === 'well' && [mark('warn'), ' ']}${out === instances.length ? 'all' : out} out of DNS</small>`}</td>
 <td class="wide">${build}</td><td class="wide">${distance}</td></tr>`
 }
 
-function healthWords({ host, state }: HostRow, times: ChangeTimes): Content {
+function healthText({ host, state }: HostRow, times: ChangeTimes): Content {
   const { node, health, role, checks } = host
   if (state === 'silent') {
     const at = times.hostLost(node)

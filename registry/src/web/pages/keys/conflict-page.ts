@@ -67,14 +67,14 @@ ${text}</pre><div class="tools">${button('mine', present === undefined ? 'Create
 function placeChoices({ key, folder }: Draft, parts: readonly MergePart[]): Html {
   let collisions = 0
   let line = 1
-  const places = parts.map((part) => {
+  const sections = parts.map((part) => {
     const shown = part.kind === 'collision' ? collision(part, line, collisions++) : settled(part, line)
     line += theirLines(part)
     return shown
   })
   // These buttons take one version as a whole, whatever is chosen above.
   const whole = html`formnovalidate`
-  return html`${places}
+  return html`${sections}
 <div class="tools"><button class="main" name="do" value="merge">${collisions === 0 ? 'Save both changes' : 'Save what is chosen'}</button>${button('edit', 'Edit it first')}</div>
 <div class="tools"><span class="soft">Or take one version as a whole:</span> <a class="button" href="${valueAddress(key)}">Keep theirs</a>${button('mine', 'Replace theirs with yours', whole)}${
     folder !== undefined && button('rename', 'Choose another name', whole)

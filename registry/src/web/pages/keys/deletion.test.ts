@@ -40,11 +40,11 @@ describe('keys that somebody deletes', () => {
   it('stay and are named when they change while others are deleted', async () => {
     for (let at = 0; at < 700; at++) set(`a/${String(at).padStart(3, '0')}`)
     const page = await client.open(actionAddress('delete', 'a/'))
-    const { write } = client.node.surface
+    const { write } = client.node.api
     let writes = 0
-    client.node.surface.write = (command) => {
+    client.node.api.write = (command) => {
       if (++writes === 2) set('a/600', 'changed')
-      return write.call(client.node.surface, command)
+      return write.call(client.node.api, command)
     }
     matchSnapshot((await client.submit(page)).lead)
     assert.deepEqual(keys(), ['a/600'])

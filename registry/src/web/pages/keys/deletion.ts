@@ -108,14 +108,14 @@ interface Outcome {
   failure?: string
 }
 
-async function deleteKeys({ surface }: FormRequest, keys: readonly ListedKey[]): Promise<Outcome> {
+async function deleteKeys({ api }: FormRequest, keys: readonly ListedKey[]): Promise<Outcome> {
   const outcome: Outcome = { deleted: 0, changed: [] }
   const rest = [...keys]
   while (rest.length > 0) {
     const batch = rest.splice(0, deletedAtOnce)
     const operations = batch.map(({ key, modifyIndex }) => ({ type: 'kv.delete' as const, key, cas: modifyIndex }))
     try {
-      const { value, errors = [] } = await surface.write({ type: 'txn', operations })
+      const { value, errors = [] } = await api.write({ type: 'txn', operations })
       if (value) {
         outcome.deleted += batch.length
         continue

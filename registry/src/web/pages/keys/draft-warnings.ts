@@ -2,20 +2,20 @@
 import type { Draft } from './draft.ts'
 import { isPath } from './key-commands.ts'
 
-export function doubtsAbout({ key, before, text }: Draft): string[] {
-  return [...(before === undefined ? doubtsAboutName(key) : []), ...syntaxErrors(key, text, before)]
+export function warningsAbout({ key, before, text }: Draft): string[] {
+  return [...(before === undefined ? warningsAboutName(key) : []), ...syntaxErrors(key, text, before)]
 }
 
-function doubtsAboutName(key: string): string[] {
+function warningsAboutName(key: string): string[] {
   const parts = key.split('/')
-  const doubts: string[] = []
+  const warnings: string[] = []
   if (parts.some((part) => part !== part.trim()))
-    doubts.push('The name has a blank at the beginning or the end of a part.')
+    warnings.push('The name has a blank at the beginning or the end of a part.')
   if (!isPath(key))
-    doubts.push(
+    warnings.push(
       'Most programs cannot read a key of this name: in the path of a request, empty parts and parts of dots are dropped.',
     )
-  return doubts
+  return warnings
 }
 
 /** By the key's ending, or because the value was JSON so far. */

@@ -6,7 +6,7 @@ import { actionAddress, folderOf, nameOf } from './addresses.ts'
 import { conflictPage, partsOf, type Resolution } from './conflict-page.ts'
 import { crumbs } from './crumbs.ts'
 import { type Draft, draftOf, newDraft, sentDraft } from './draft.ts'
-import { doubtsAbout } from './draft-warnings.ts'
+import { warningsAbout } from './draft-warnings.ts'
 import { editableText, editedValue } from './editable-text.ts'
 import { editorPage } from './editor.ts'
 import { writeCommand } from './key-commands.ts'
@@ -36,8 +36,8 @@ export async function submitEdit(request: FormRequest, address: string): Promise
   const resolution = form.get('do') as Resolution | null
   if (resolution !== null) return resolve(request, draft, resolution)
   if (draft.key === draft.folder) return editorPage(draft, { problem: 'The key needs a name.' })
-  const doubts = form.has('insist') ? [] : doubtsAbout(draft)
-  if (doubts.length > 0) return editorPage(draft, { doubts })
+  const warnings = form.has('insist') ? [] : warningsAbout(draft)
+  if (warnings.length > 0) return editorPage(draft, { warnings })
   return save(request, draft, editedValue(draft.text, draft.before))
 }
 
@@ -49,8 +49,8 @@ async function resolve(request: FormRequest, draft: Draft, resolution: Resolutio
   if (resolution === 'mine' || present === undefined)
     return save(request, draft, editedValue(draft.text, present?.value ?? draft.before))
   const parts = partsOf(draft, present) ?? []
-  const places = parts.filter(({ kind }) => kind === 'collision').map((_, at) => request.form.get(`place-${at}`))
-  const text = chosenText(parts, places)
+  const sections = parts.filter(({ kind }) => kind === 'collision').map((_, at) => request.form.get(`place-${at}`))
+  const text = chosenText(parts, sections)
   if (text === undefined) return conflictPage(draft, present, 'One choice is missing.')
   const merged = draftOf(present, text)
   return resolution === 'edit' ? editorPage(merged) : save(request, merged, editedValue(text, present.value))

@@ -13,7 +13,7 @@ interface EditorNotes {
   /** Why the value was not saved. */
   problem?: Content
   /** Probable mistakes, which do not prevent saving. */
-  doubts?: readonly string[]
+  warnings?: readonly string[]
 }
 
 const rows = { min: 6, max: 30 }
@@ -30,19 +30,19 @@ ${notesBlock(notes)}
 <label for="text">Value</label><textarea id="text" name="value" rows="${Math.min(rows.max, Math.max(rows.min, linesIn(text) + 2))}" spellcheck="false" autocapitalize="off" aria-keyshortcuts="Control+Enter" ${!isNew && html`autofocus`}>
 ${text}</textarea>
 <div class="tools"><button class="main">Save</button>${
-      notes.doubts && notes.doubts.length > 0 && html`<button name="insist" value="1">Save it as it is</button>`
+      notes.warnings && notes.warnings.length > 0 && html`<button name="insist" value="1">Save it as it is</button>`
     }<a class="button" href="${isNew ? keyAddress(folder) : valueAddress(key)}">Cancel</a><span class="soft scripted wide"><kbd>Ctrl</kbd> <kbd>Enter</kbd> saves</span></div></form>`,
     // The form follows the key until the user begins to type.
     topics: isNew ? [] : [{ kind: 'key', key }],
   }
 }
 
-function notesBlock({ problem, doubts = [] }: EditorNotes): Html | undefined {
-  if (problem === undefined && doubts.length === 0) return undefined
+function notesBlock({ problem, warnings = [] }: EditorNotes): Html | undefined {
+  if (problem === undefined && warnings.length === 0) return undefined
   return html`<div role="alert"><ul class="problems">${
     problem !== undefined &&
     html`<li class="bad">${mark('bad')}<div><strong>Not saved</strong><p>${problem}</p></div></li>`
-  }${doubts.map((doubt) => html`<li class="warn">${mark('warn')}<div><strong>Not saved yet</strong><p>${doubt}</p></div></li>`)}</ul></div>`
+  }${warnings.map((warning) => html`<li class="warn">${mark('warn')}<div><strong>Not saved yet</strong><p>${warning}</p></div></li>`)}</ul></div>`
 }
 
 function nameField(folder: string, name: string): Html {

@@ -17,8 +17,8 @@ const rowsMax = 200
 const countedMax = 100_000
 
 export function folderPage(context: PageContext, folder: string): Page {
-  const words = (context.query.get('q') ?? '').trim()
-  const part = words === '' ? level(context, folder) : matches(context, folder, words)
+  const searchText = (context.query.get('q') ?? '').trim()
+  const part = searchText === '' ? level(context, folder) : matches(context, folder, searchText)
   const deleted = Number(/^\d+$/.exec(context.query.get('deleted') ?? ''))
   const done =
     deleted > 0 &&
@@ -81,11 +81,11 @@ function entriesText(entries: readonly string[], folder: string): string {
   return listed([...(folders > 0 ? [count(folders, 'folder')] : []), ...(keys > 0 ? [count(keys, 'key')] : [])])
 }
 
-function tools(folder: string, mayWrite: boolean, words = ''): Html {
+function tools(folder: string, mayWrite: boolean, searchText = ''): Html {
   const where = folder === '' ? 'all keys' : folder
   return html`<div class="tools"><form data-live method="get" action="keys">${
     folder !== '' && html`<input type="hidden" name="key" value="${folder}">`
-  }<input type="search" name="q" value="${words}" placeholder="Find in ${where}" aria-label="Find in ${where}" autocomplete="off" spellcheck="false"></form>${
+  }<input type="search" name="q" value="${searchText}" placeholder="Find in ${where}" aria-label="Find in ${where}" autocomplete="off" spellcheck="false"></form>${
     mayWrite
       ? html`<a class="button" href="${actionAddress('new', folder)}">New key</a>${
           folder !== '' && html`<a class="button" href="${actionAddress('delete', folder)}">Delete…</a>`
@@ -94,15 +94,15 @@ function tools(folder: string, mayWrite: boolean, words = ''): Html {
   }</div>`
 }
 
-function matches({ view, query, mayWrite }: PageContext, folder: string, words: string): Part {
+function matches({ view, query, mayWrite }: PageContext, folder: string, searchText: string): Part {
   const from = query.get('from') ?? folder
-  const { keys, next } = findKeys(view, words, { folder, from, limit: rowsMax })
+  const { keys, next } = findKeys(view, searchText, { folder, from, limit: rowsMax })
   const found = `${keys.length === 0 ? 'No key' : count(keys.length, 'key')}${next === undefined ? '' : ' so far'}`
   const where = folder === '' ? '' : html` in ${folder}`
   return {
-    content: html`<h1>${found}${where} ${keys.length < 2 ? 'has' : 'have'} “${words}” in the name</h1>
+    content: html`<h1>${found}${where} ${keys.length < 2 ? 'has' : 'have'} “${searchText}” in the name</h1>
 <p class="sub">Folders below are searched, too.</p>
-${tools(folder, mayWrite, words)}${
+${tools(folder, mayWrite, searchText)}${
   keys.length > 0 &&
   keyTable(
     view,
@@ -111,7 +111,7 @@ ${tools(folder, mayWrite, words)}${
   )
 }${
   next !== undefined &&
-  html`<p>There are more keys than one search looks at. <a href="${address('keys', { key: folder, q: words, from: next })}">Search on from ${next}</a></p>`
+  html`<p>There are more keys than one search looks at. <a href="${address('keys', { key: folder, q: searchText, from: next })}">Search on from ${next}</a></p>`
 }`,
   }
 }

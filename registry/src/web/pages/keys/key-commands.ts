@@ -1,5 +1,5 @@
 /** Commands that read or write a key, to paste into a shell. */
-import type { AgentSurface } from '../../../agent/agent-api.ts'
+import type { AgentApi } from '../../../agent/agent-api.ts'
 import { shellWord } from '../../../lib/shell-word.ts'
 import { agentUrl, curl } from '../../parts/commands.ts'
 
@@ -12,10 +12,10 @@ export const readCommand = (key: string) => `registry kv get ${argumentOf(key)}`
 export const writeCommand = (key: string, file: string) => `registry kv put ${argumentOf(key)} - <${shellWord(file)}`
 
 /** The API call that reads the key; undefined if no path can name it, as with `a//b` and `a/../b`. */
-export function readCall(surface: Pick<AgentSurface, 'configuration' | 'acl'>, key: string): string | undefined {
+export function readCall(api: Pick<AgentApi, 'configuration' | 'acl'>, key: string): string | undefined {
   if (!isPath(key)) return undefined
   const path = key.split('/').map(encodeURIComponent).join('/')
-  return `${curl(surface)} ${shellWord(`${agentUrl(surface)}/v1/kv/${path}?raw`)}`
+  return `${curl(api)} ${shellWord(`${agentUrl(api)}/v1/kv/${path}?raw`)}`
 }
 
 /** Whether the key stays as it is in the path of a request. */

@@ -1,5 +1,5 @@
 /** Facts about a key besides its value: its lock, when it changed, and how programs read it. */
-import type { AgentSurface } from '../../../agent/agent-api.ts'
+import type { AgentApi } from '../../../agent/agent-api.ts'
 import { hostLink, keyAddress, sessionAddress } from '../../../diagnosis/links.ts'
 import { count } from '../../../lib/counts.ts'
 import type { KvPair, Session } from '../../../model.ts'
@@ -13,12 +13,12 @@ import { readCall, readCommand } from './key-commands.ts'
 import { formatOf } from './value-description.ts'
 import type { ValueText } from './value-text.ts'
 
-type Surface = Pick<AgentSurface, 'acl' | 'configuration' | 'view'>
+type KeyFactsApi = Pick<AgentApi, 'acl' | 'configuration' | 'view'>
 
-export function keyFacts(surface: Surface, pair: KvPair, text: ValueText | undefined): Html {
+export function keyFacts(api: KeyFactsApi, pair: KvPair, text: ValueText | undefined): Html {
   const { key, value, flags, createIndex, modifyIndex } = pair
-  const { view } = surface
-  const call = readCall(surface, key)
+  const { view } = api
+  const call = readCall(api, key)
   const changedAt = timeAt(view, modifyIndex)
   const indexes = createIndex === modifyIndex ? '' : `, created at ${createIndex}`
   const hasFolder = !key.endsWith('/') && countKeys(view, `${key}/`, 0).isMore
@@ -36,14 +36,14 @@ const small = (text: string) => html`<br><span class="soft">${text}</span>`
 /** The key's lock; undefined if no session holds it and any may. */
 export function lockFacts(view: StoreView, { key, session }: KvPair): Content {
   const holder = session && view.session(session).value
-  if (holder) return html`<h2>Its lock</h2><p>${lockWords(view, holder)}</p>`
+  if (holder) return html`<h2>Its lock</h2><p>${lockText(view, holder)}</p>`
   const delay = view.lockDelays().find((each) => each.key === key)
   if (delay === undefined) return undefined
   const seconds = count(Math.ceil(delay.lasts / 1e9), 'second')
   return html`<h2>Its lock</h2><p>Its last holder was lost, so nobody gets the lock for up to ${seconds}.</p>`
 }
 
-function lockWords(view: StoreView, { id, node, name, createIndex, ...session }: Session): Html {
+function lockText(view: StoreView, { id, node, name, createIndex, ...session }: Session): Html {
   const since = timeAt(view, createIndex)
   return html`Held by ${hostLink(node)}${name !== '' && ` for “${name}”`}. Its session began ${since ?? `at index ${createIndex}`}, and ends ${endings({ id, node, name, createIndex, ...session }).join(', or ')}. Until then no other program gets the lock; a plain change of the value still works. <a href="${sessionAddress(id)}">Take the lock away</a>`
 }

@@ -22,7 +22,7 @@ const dumpedBytesMax = 4096
 /** The length up to which a value is shown in the headline. */
 const headlineMax = 40
 
-export function keyPage({ surface, view, query, mayWrite, access }: PageContext, key: string): Page {
+export function keyPage({ api, view, query, mayWrite, access }: PageContext, key: string): Page {
   const readOnlyReason = mayWrite
     ? hindrance({ resource: 'key', access: 'write', name: key }, access)
     : 'From your address, keys can only be read.'
@@ -39,7 +39,7 @@ export function keyPage({ surface, view, query, mayWrite, access }: PageContext,
 <p class="sub">${summary(view, pair, text)}</p>
 ${tools(key, readOnlyReason)}
 <div class="two"><section><h2>Value</h2>${valueBlock(pair, text, pretty)}</section>
-<section>${lockFacts(view, pair)}${keyFacts(surface, pair, text)}</section></div>`,
+<section>${lockFacts(view, pair)}${keyFacts(api, pair, text)}</section></div>`,
     topics,
     // The end of a lock-delay has no topic.
     polled,

@@ -22,10 +22,10 @@ interface SearchRange {
 /** Keys below `folder` whose names have all these words, in any order and case. */
 export function findKeys(
   view: Pick<StoreView, 'keysFrom'>,
-  words: string,
+  searchText: string,
   { folder = '', from, limit = foundMax }: SearchRange = {},
 ): FoundKeys {
-  const parts = words.toLowerCase().split(/\s+/)
+  const parts = searchText.toLowerCase().split(/\s+/)
   const keys: string[] = []
   let examined = 0
   for (const key of view.keysFrom(from ?? folder)) {

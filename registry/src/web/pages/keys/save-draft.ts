@@ -12,7 +12,7 @@ import { editorPage } from './editor.ts'
 
 /** @param value the draft's value as it is stored. If it is not saved, the page that comes back has the typed text. */
 export async function save(
-  { surface, services, access }: FormRequest,
+  { api, services, access }: FormRequest,
   draft: Draft,
   value: Uint8Array,
 ): Promise<FormResult> {
@@ -23,8 +23,8 @@ export async function save(
     return editorPage(draft, { problem: `${size} (kv_max_value_size).` })
   }
   try {
-    const { value: isSaved } = await surface.write({ type: 'kv.set', key, value, flags, cas: index })
-    const present = surface.view.kv(key).value
+    const { value: isSaved } = await api.write({ type: 'kv.set', key, value, flags, cas: index })
+    const present = api.view.kv(key).value
     const isThere = present !== undefined && present.flags === flags && Buffer.compare(present.value, value) === 0
     if (!isSaved && !isThere) return conflictPage(draft, present)
     // A new key that ends in `/` is a folder.

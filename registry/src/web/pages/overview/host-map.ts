@@ -44,11 +44,11 @@ function tile(host: HostState, times: ChangeTimes): Html {
   const out = instances.filter(({ isLeftOut }) => isLeftOut).length
   const all = count(instances.length, 'instance')
   return html`<li class="chip ${toneOfHost(host)}" id="${hostAddress(node.name)}">${mark(toneOfHost(host))}${hostLink(node.name)}<span>${
-    isSilent ? silentWords(host, times) : out === 0 ? all : `${out} of ${all} out`
+    isSilent ? silentText(host, times) : out === 0 ? all : `${out} of ${all} out`
   }</span></li>`
 }
 
-function silentWords({ node }: HostState, times: ChangeTimes): Content {
+function silentText({ node }: HostState, times: ChangeTimes): Content {
   const at = times.hostLost(node)
   return at === undefined ? 'silent' : html`silent ${time(at, 'since')}`
 }
@@ -56,8 +56,8 @@ function silentWords({ node }: HostState, times: ChangeTimes): Content {
 function card(host: HostState, times: ChangeTimes): Html {
   const { node, isSilent, role, health } = host
   const isPlain = role === 'agent' || role === 'external'
-  const words = isSilent ? silentWords(host, times) : health.tone !== 'good' ? health.word : isPlain ? '' : role
-  return html`<li class="host ${isSilent && 'gone'}" id="${hostAddress(node.name)}"><h3>${hostLink(node.name)} <small>${words}</small></h3><p>${node.address}</p>${chips(host)}</li>`
+  const text = isSilent ? silentText(host, times) : health.tone !== 'good' ? health.word : isPlain ? '' : role
+  return html`<li class="host ${isSilent && 'gone'}" id="${hostAddress(node.name)}"><h3>${hostLink(node.name)} <small>${text}</small></h3><p>${node.address}</p>${chips(host)}</li>`
 }
 
 /** Instances of one service on one host that share a chip. */
@@ -69,10 +69,10 @@ function chips(host: HostState): Html {
   const groups: ChipGroup[] = instances.length <= chipsMax ? instances.map((each) => [each]) : groupsOf(instances)
   const shown = chosen(groups, chipsMax, toneOfGroup)
   const hidden = groups.filter((group) => !shown.includes(group))
-  const words = hidden.every((group) => toneOfGroup(group) === 'good') ? 'in DNS' : ''
+  const text = hidden.every((group) => toneOfGroup(group) === 'good') ? 'in DNS' : ''
   return html`<ul class="chips">${shown.map((group) => chip(host, group))}${
     hidden.length > 0 &&
-    html`<li class="chip" id="${hostAddress(host.node.name)}/more"><span></span><a href="${hostAddress(host.node.name)}">${count(hidden.length, 'more service')} ${words}</a><span>${hidden.flat().length}</span></li>`
+    html`<li class="chip" id="${hostAddress(host.node.name)}/more"><span></span><a href="${hostAddress(host.node.name)}">${count(hidden.length, 'more service')} ${text}</a><span>${hidden.flat().length}</span></li>`
   }</ul>`
 }
 

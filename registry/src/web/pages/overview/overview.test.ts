@@ -22,7 +22,7 @@ describe('page Overview', () => {
   it('says once that there is no leader, as other pages do', async () => {
     const reader = new PageReader()
     reader.setServers({ golden: 'alive', host2: 'failed', host3: 'failed' })
-    Object.assign(reader.surface, { leader: () => '' })
+    Object.assign(reader.api, { leader: () => '' })
     for (const address of ['', 'cluster', 'keys']) {
       const body = String((await reader.render(address)).body)
       const inFrame = body.match(/class="notice warn" role="status"/g)?.length ?? 0

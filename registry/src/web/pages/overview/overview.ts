@@ -20,12 +20,11 @@ export const overviewPage: PageDefinition = { path: '', section: 'Overview', ren
 
 const eventsMax = 8
 
-function overview({ view, surface, access, services, timeZone }: PageContext): Page {
-  const state = clusterState(surface)
-  if (!state.hasLeader && state.servers.voters === 0 && !isKeptOut(surface))
-    return unfoundedCluster('Overview', state, surface)
+function overview({ view, api, access, services, timeZone }: PageContext): Page {
+  const state = clusterState(api)
+  if (!state.hasLeader && state.servers.voters === 0 && !isKeptOut(api)) return unfoundedCluster('Overview', state, api)
   const times = new ChangeTimes(view)
-  const problems = withPoolProblems(surface, allProblems(surface.identity.name, state, times, services))
+  const problems = withPoolProblems(api, allProblems(api.identity.name, state, times, services))
   const isEmpty = state.services.size === 0
   if (isEmpty && problems.length === 0 && access.extent !== 'everything') return nothingToSee('Overview')
   const latest: ClusterEvent[] = []
@@ -34,7 +33,7 @@ function overview({ view, surface, access, services, timeZone }: PageContext): P
     title: 'Overview',
     content: html`<h1>${headline(state, problems)}</h1><p class="sub">${summary(state)}</p>
 ${problemList(problems)}
-${isEmpty && access.extent === 'everything' && firstSteps(state, surface)}
+${isEmpty && access.extent === 'everything' && firstSteps(state, api)}
 <h2>Where everything runs</h2>${hostMap(state.hosts, times)}
 <h2>What happened</h2><div class="log">${eventDays(latest, { zone: new TimeZone(timeZone), tokenLink: tokenLinks({ access, view }), heading: 'h3' })}</div>
 <p><a href="events">All events</a></p>`,

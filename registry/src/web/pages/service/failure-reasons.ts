@@ -8,14 +8,14 @@ import { endOf } from '../../../diagnosis/problems/container-problems.ts'
 import { count, shortened } from '../../../lib/counts.ts'
 import type { Check, ClusterEvent, Instance } from '../../../model.ts'
 import type { NoticeList } from '../../../store/notices.ts'
-import { folded } from '../../../store/table.ts'
+import { caseFolded } from '../../../store/table.ts'
 import { type Content, type Html, html } from '../../html.ts'
 import { mark } from '../../parts/marks.ts'
 import { containerCommands, containerOf } from './container-commands.ts'
 
 /** At most this many reasons are listed; the table has all instances. */
 const reasonsMax = 5
-const placesMax = 3
+const hostsMax = 3
 
 /** Undefined if all are healthy. @param notices the notices of all hosts; they report crashed containers */
 export function reasons(
@@ -36,18 +36,22 @@ export function reasons(
     .map((group) => {
       const { health, reason, source } = group[0] as (typeof unwell)[number]
       const hosts = [...new Set(group.map(({ instance }) => instance.node.name))]
-      const places = [
-        hosts.slice(0, placesMax).map((host, at) => [at > 0 && ', ', hostLink(host)]),
-        hosts.length > placesMax && ` and ${hosts.length - placesMax} more`,
+      const locations = [
+        hosts.slice(0, hostsMax).map((host, at) => [at > 0 && ', ', hostLink(host)]),
+        hosts.length > hostsMax && ` and ${hosts.length - hostsMax} more`,
       ]
       // A container's log does not tell what is wrong with its host, or why somebody took it out.
       const own = health.cause?.serviceId === '' || health.word === 'in maintenance' ? [] : group
       const commands = [...Map.groupBy(own, ({ instance }) => containerOf(instance.service))]
-        .slice(0, placesMax)
+        .slice(0, hostsMax)
         .map(([container, same]) =>
           containerCommands(container, shortened([...new Set(same.map(({ instance }) => instance.node.name))])),
         )
-      return item(health, `${count(group.length, 'instance')}: ${reason}`, html`<p>${source} ${places}.</p>${commands}`)
+      return item(
+        health,
+        `${count(group.length, 'instance')}: ${reason}`,
+        html`<p>${source} ${locations}.</p>${commands}`,
+      )
     })
   const all = [...crashes(name, notices, instances.length === 0), ...items]
   if (all.length === 0) return undefined
@@ -76,7 +80,7 @@ function wordsOf({ word }: Health, check: Check): { reason: string; source: stri
 function crashes(name: string, lists: readonly NoticeList[], isGone: boolean): Html[] {
   return lists.flatMap(({ node, notices }) =>
     notices
-      .filter((notice) => isCrashNotice(notice) && folded(notice.service) === folded(name))
+      .filter((notice) => isCrashNotice(notice) && caseFolded(notice.service) === caseFolded(name))
       .filter(({ kind }) => isGone || kind === containerNotices.crashLoop)
       .map((notice) => {
         const again = notice.kind === containerNotices.crashLoop ? ', again and again' : ''

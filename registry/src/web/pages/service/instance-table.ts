@@ -27,11 +27,11 @@ function row({ node, service, checks }: Instance, since: number | undefined): Ht
   const { word, cause } = health
   const { title, details } = descriptionOf(service)
   return html`<tr id="instance-${node.name}-${service.id}"><td class="health">${healthMark(health)} ${word}${cause && cause.id !== serfHealthId && html`<small>${cause.name || cause.id}</small>`}</td>
-<td class="address"><code>${placeOf({ node, service })}</code>${service.ports && html`<small>${portsText(service.ports)}</small>`}</td><td>${hostLink(node.name)}</td>
+<td class="address"><code>${addressOf({ node, service })}</code>${service.ports && html`<small>${portsText(service.ports)}</small>`}</td><td>${hostLink(node.name)}</td>
 <td class="wide instance">${instanceTitle(title, service, node.name)}${details !== '' && html`<small>${details}</small>`}</td><td class="wide short">${since !== undefined && time(since)}</td></tr>`
 }
 
-const placeOf = ({ node, service }: Pick<Instance, 'node' | 'service'>) =>
+const addressOf = ({ node, service }: Pick<Instance, 'node' | 'service'>) =>
   service.port === 0 && service.socketPath ? service.socketPath : endpointOf({ node, service })
 
 export function endpointOf({ node, service }: Pick<Instance, 'node' | 'service'>): string {

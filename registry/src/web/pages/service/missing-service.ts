@@ -13,7 +13,7 @@ import { reasons } from './failure-reasons.ts'
 
 /** @param events the events of the service, the newest first */
 export function missingService(
-  { name, view, surface }: PageContext,
+  { name, view, api }: PageContext,
   events: readonly ClusterEvent[],
   history: Html | undefined,
 ): Html {
@@ -27,7 +27,7 @@ export function missingService(
 ${reasons(name, [], view.notices)}${history}
 ${events.length > 0 && html`<h2>What happened</h2>${eventList(events, { limit: events.length, about: 'service' })}`}
 <h2>Register it</h2>
-${firstService(surface, name)}`
+${firstService(api, name)}`
 }
 
 /** How the last instance ended: by itself, or with its host. */

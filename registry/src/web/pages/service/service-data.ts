@@ -1,6 +1,6 @@
 /** The Meta of a service's instances, and their whole data for programs. */
 
-import type { AgentSurface } from '../../../agent/agent-api.ts'
+import type { AgentApi } from '../../../agent/agent-api.ts'
 import { markOf } from '../../../api/container-meta.ts'
 import { shellWord } from '../../../lib/shell-word.ts'
 import type { Instance } from '../../../model.ts'
@@ -11,7 +11,7 @@ import { copyButton } from '../../parts/copy.ts'
 const keysMax = 50
 const valuesMax = 5
 
-export function serviceData(name: string, instances: readonly Instance[], surface: AgentSurface): Html {
+export function serviceData(name: string, instances: readonly Instance[], api: AgentApi): Html {
   const values = new Map<string, Set<string>>()
   const variables = new Set(instances.flatMap(({ service }) => markOf(service, 'variables')?.split(',') ?? []))
   for (const { service } of instances) {
@@ -25,6 +25,6 @@ export function serviceData(name: string, instances: readonly Instance[], surfac
   })
   const path = `/v1/health/service/${encodeURIComponent(name)}?pretty`
   return html`<h2>Meta</h2>${rows.length > 0 ? html`<dl>${rows}</dl>` : html`<p class="soft">The instances have none.</p>`}
-<h2>For programs</h2><p>${surface.acl.enabled ? 'All of this as JSON, in a shell:' : html`<a href="${path}">All of this as JSON</a>, or in a shell:`}</p>
-<p>${copyButton(`${curl(surface)} ${shellWord(`${agentUrl(surface)}${path}`)}`)}</p>`
+<h2>For programs</h2><p>${api.acl.enabled ? 'All of this as JSON, in a shell:' : html`<a href="${path}">All of this as JSON</a>, or in a shell:`}</p>
+<p>${copyButton(`${curl(api)} ${shellWord(`${agentUrl(api)}${path}`)}`)}</p>`
 }

@@ -221,7 +221,7 @@ describe('the page of a service', () => {
   it('does not count instances on a host that gossip has lost, while no leader writes it into the catalog', async () => {
     const reader = new PageReader()
     reader.setServers({ host1: 'failed', host2: 'alive', host3: 'failed' })
-    Object.assign(reader.surface, { leader: () => '' })
+    Object.assign(reader.api, { leader: () => '' })
     reader.register({ name: 'host1', services: [web(1)] })
     reader.register({ name: 'host2', services: [web(2)] })
     const { lines } = await reader.open('services/web')

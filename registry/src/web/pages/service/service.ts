@@ -16,7 +16,7 @@ import { ServiceHistories } from '../../../diagnosis/service-history.ts'
 import { isHealthy } from '../../../health/worst-status.ts'
 import { count, spelled } from '../../../lib/counts.ts'
 import { type ClusterEvent, consulServiceId, type Instance, type ServiceName } from '../../../model.ts'
-import { folded } from '../../../store/table.ts'
+import { caseFolded } from '../../../store/table.ts'
 import type { EventReads } from '../../../store/view.ts'
 import { type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
@@ -39,14 +39,14 @@ export const servicePage: PageDefinition = { path: 'services/:name', section: 'S
 const eventsMax = 10
 
 async function service(context: PageContext): Promise<Page> {
-  const { view, name, surface, services, access } = context
+  const { view, name, api, services, access } = context
   if (view.index === 0) return unknownServices
   expectPermission(access, { resource: 'service', access: 'read', name })
   const { value: stored, leftOut: hasHidden } = view.instances(name)
   const instances = stored.map((instance) => ({ ...instance, service: withoutSecrets(instance.service) }))
   const events = withShortCauses([...eventsOf(view, name, eventsMax)])
   const crumb = html`<p class="crumb"><a href="services">Services</a> / ${name}</p>`
-  const facts = dnsFacts(surface.configuration())
+  const facts = dnsFacts(api.configuration())
   const histories = new ServiceHistories(view, facts.onlyPassing)
   const scale = timeScale(histories.since, services.clock.wall(), historyCellsMax)
   // The servers' own service makes no events.
@@ -59,7 +59,7 @@ async function service(context: PageContext): Promise<Page> {
   }
   const leftOut = instances.filter((instance) => !isHealthy(instance, facts.onlyPassing))
   const resolved = instances.filter((instance) => isHealthy(instance, facts.onlyPassing))
-  const heard = heardInstances([...leftOut, ...resolved], surface)
+  const heard = heardInstances([...leftOut, ...resolved], api)
   const lost = heard.slice(leftOut.length).filter((instance) => !isHealthy(instance, facts.onlyPassing))
   const changes = new LastChanges(view)
   const spelling = (instances[0] as Instance).service.name
@@ -70,25 +70,25 @@ async function service(context: PageContext): Promise<Page> {
 <p class="sub">${leftOut.length > 0 && [leftOutSentence(leftOut, instances.length, changes), ' ']}${lost.length > 0 ? lostSentence(lost) : leftOut.length === 0 && everywhere(instances)}</p>
 ${reasons(spelling, heard, view.notices)}
 ${names(spelling, instances, facts.domain)}
-${services.dashboard !== undefined && dashboardLink(services.dashboard, spelling, surface.identity.datacenter)}
+${services.dashboard !== undefined && dashboardLink(services.dashboard, spelling, api.identity.datacenter)}
 <h2>Instances</h2>
 ${instanceTable(heard, changes)}
 ${past}
 <div class="two"><div>${hasDnsName(spelling) && !hasHidden && (await presentAnswer(spelling, instances, services.dns, facts))}
-<h2>Checks</h2>${checks([...leftOut, ...resolved], new ChangeTimes(view))}${serviceData(spelling, instances, surface)}</div>
+<h2>Checks</h2>${checks([...leftOut, ...resolved], new ChangeTimes(view))}${serviceData(spelling, instances, api)}</div>
 <div>${events.length > 0 && happened(spelling, events, tokenLinks(context))}</div></div>`,
     topics: [{ kind: 'service', service: name }, ...live],
     outdatedAt: scale.to,
-    polled: surface.leader() === '',
+    polled: api.leader() === '',
   }
 }
 
 /** The service's events, the newest first. */
 function* eventsOf(view: EventReads, name: ServiceName, max: number): Generator<ClusterEvent> {
-  const wanted = folded(name)
+  const wanted = caseFolded(name)
   let found = 0
   for (const event of view.clusterEvents().value) {
-    if (event.service === '' || folded(event.service) !== wanted) continue
+    if (event.service === '' || caseFolded(event.service) !== wanted) continue
     yield event
     if (++found === max) return
   }
@@ -109,9 +109,9 @@ function leftOutSentence(leftOut: readonly Instance[], all: number, changes: Las
 /** The sentence for instances that are all in DNS; some may have a warning. */
 function everywhere(instances: readonly Instance[]): string {
   const hosts = new Set(instances.map(({ node }) => node.name)).size
-  const places = `${count(instances.length, 'instance')} on ${count(hosts, 'host')}.`
+  const locations = `${count(instances.length, 'instance')} on ${count(hosts, 'host')}.`
   const isWarned = instances.some(({ checks }) => checks.some(({ status }) => status !== 'passing'))
-  return isWarned ? `${places} A warning does not take an instance out of DNS.` : places
+  return isWarned ? `${locations} A warning does not take an instance out of DNS.` : locations
 }
 
 function checks(instances: readonly Instance[], times: ChangeTimes): Html {

@@ -1,15 +1,15 @@
 /** The commands that register a service, for pages that would show one. */
-import type { AgentSurface } from '../../../agent/agent-api.ts'
+import type { AgentApi } from '../../../agent/agent-api.ts'
 import { shellWord } from '../../../lib/shell-word.ts'
 import { type Html, html } from '../../html.ts'
 import { agentUrl, curl } from '../../parts/commands.ts'
 import { copyButton } from '../../parts/copy.ts'
 
 /** @param name the name of the service to register */
-export function firstService(surface: Pick<AgentSurface, 'acl' | 'configuration'>, name = 'web'): Html {
+export function firstService(api: Pick<AgentApi, 'acl' | 'configuration'>, name = 'web'): Html {
   const body = JSON.stringify({ Name: name, Port: 8080 })
   const container = `docker run -d -p 8080:80 -e ${shellWord(`SERVICE_NAME=${name}`)} nginx`
-  const call = `${curl(surface)} -X PUT ${agentUrl(surface)}/v1/agent/service/register -d ${shellWord(body)}`
+  const call = `${curl(api)} -X PUT ${agentUrl(api)}/v1/agent/service/register -d ${shellWord(body)}`
   return html`<dl class="commands"><dt>A container, where a registrator runs</dt><dd>${copyButton(container)}</dd>
 <dt>Anything else on this host</dt><dd>${copyButton(call)}</dd></dl>`
 }

@@ -8,7 +8,7 @@ import { time } from '../../../diagnosis/phrase.ts'
 import { ServiceHistories } from '../../../diagnosis/service-history.ts'
 import { count, listed, spelled } from '../../../lib/counts.ts'
 import { consulServiceId } from '../../../model.ts'
-import { folded } from '../../../store/table.ts'
+import { caseFolded } from '../../../store/table.ts'
 import type { CatalogReads, StoreView } from '../../../store/view.ts'
 import { type Html, html } from '../../html.ts'
 import type { Page, PageContext, PageDefinition } from '../../page.ts'
@@ -84,10 +84,10 @@ interface Past {
   scale: TimeScale
 }
 
-function services({ view, query, surface, access, services: { clock } }: PageContext): Page {
+function services({ view, query, api, access, services: { clock } }: PageContext): Page {
   if (view.index === 0) return unknownServices
   const selection = selectionOf(query)
-  const { onlyPassing } = dnsFacts(surface.configuration())
+  const { onlyPassing } = dnsFacts(api.configuration())
   const catalog = readCatalog(view, selection.search, onlyPassing)
   const histories = new ServiceHistories(view, onlyPassing)
   const scale = timeScale(histories.since, clock.wall(), historyCellsMax)
@@ -96,7 +96,7 @@ function services({ view, query, surface, access, services: { clock } }: PageCon
   return {
     title: 'Services',
     content: html`<h1>${headline(catalog.services)}</h1>
-${isEmpty ? firstService(surface) : [html`<p class="sub">${totals(catalog.services, view)}</p>`, list(catalog, selection, { histories, scale })]}
+${isEmpty ? firstService(api) : [html`<p class="sub">${totals(catalog.services, view)}</p>`, list(catalog, selection, { histories, scale })]}
 ${catalog.servers && serversLine(catalog.servers)}`,
     topics: [
       { kind: 'nodes' },
@@ -142,7 +142,7 @@ function readCatalog(view: StoreView, search: string, onlyPassing: boolean): Cat
 function crashedServices(view: StoreView): ServiceSummary[] {
   const crashes = view.notices.flatMap(({ notices }) => notices.filter(isCrashNotice))
   const last = new Map(
-    crashes.sort((one, other) => one.since - other.since).map((each) => [folded(each.service), each]),
+    crashes.sort((one, other) => one.since - other.since).map((each) => [caseFolded(each.service), each]),
   )
   return [...last.values()]
     .filter(({ service }) => view.instances(service).value.length === 0)

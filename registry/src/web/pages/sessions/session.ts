@@ -14,7 +14,7 @@ export const sessionPage: PageDefinition = { path: 'sessions/:name', section: 'C
 
 const crumb = html`<p class="crumb"><a href="cluster">Cluster</a> / <a href="sessions">Sessions</a></p>`
 
-function session({ view, name, mayWrite, access, surface }: PageContext, warning?: Html): Page {
+function session({ view, name, mayWrite, access, api }: PageContext, warning?: Html): Page {
   const { value: session } = view.session(name.toLowerCase())
   if (session === undefined) return ended(name)
   const keys = view.lockedKeys(session.id)
@@ -28,7 +28,7 @@ function session({ view, name, mayWrite, access, surface }: PageContext, warning
 <p class="sub">On ${hostLink(node)}. It ends ${endings(session).join(', or ')}.</p>
 <ul class="names"><li>${copyButton(id)}</li></ul>
 ${keys.length > 0 && html`<section><h2>Locks</h2>${lockList(keys)}</section>`}
-<h2>End it</h2>${warning}<p class="text">${consequence(session, keys.length)}</p>${reason === undefined ? endForm(session, keys) : html`<p>${reason} On the host: ${copyButton(`${curl(surface)} -X PUT ${agentUrl(surface)}/v1/session/destroy/${id}`)}</p>`}`,
+<h2>End it</h2>${warning}<p class="text">${consequence(session, keys.length)}</p>${reason === undefined ? endForm(session, keys) : html`<p>${reason} On the host: ${copyButton(`${curl(api)} -X PUT ${agentUrl(api)}/v1/session/destroy/${id}`)}</p>`}`,
     topics: [{ kind: 'sessions' }, { kind: 'prefix', prefix: '' }],
   }
 }
@@ -72,7 +72,7 @@ function consequence({ node, behavior, lockDelay }: Session, locks: number): str
 const fingerprint = (keys: readonly string[]) => `${keys.length}-${crc32(keys.join('\0')).toString(36)}`
 
 async function end(request: FormRequest): Promise<FormResult> {
-  const { surface, view, name, form } = request
+  const { api, view, name, form } = request
   const { value: found } = view.session(name.toLowerCase())
   if (found === undefined) return { location: 'sessions' }
   if (form.get('locks') !== fingerprint(view.lockedKeys(found.id)))
@@ -80,6 +80,6 @@ async function end(request: FormRequest): Promise<FormResult> {
       request,
       html`<p role="alert">Its locks have changed since you saw them, so it goes on. These are the present ones.</p>`,
     )
-  await surface.write({ type: 'session.destroy', id: found.id })
+  await api.write({ type: 'session.destroy', id: found.id })
   return { location: 'sessions' }
 }

@@ -8,9 +8,9 @@ import { copyButton } from '../../parts/copy.ts'
 import { tokenName } from '../../parts/refusal.ts'
 import { ruleTable } from '../../parts/rule-table.ts'
 
-export function ownToken(token: TokenAccess, { view, surface }: PageContext): Page {
+export function ownToken(token: TokenAccess, { view, api }: PageContext): Page {
   const row = view.acl.token(token.accessor)
-  const rules = row === undefined ? [] : tokenRules(row, view.acl, surface.identity.datacenter)
+  const rules = row === undefined ? [] : tokenRules(row, view.acl, api.identity.datacenter)
   const isUseless = row !== undefined && rules.length === 0
   return {
     title: 'Your sign-in',

@@ -32,8 +32,8 @@ export function signInPrompt(context: PageContext): Page {
 }
 
 /** @param to where the browser goes afterwards, below the root */
-function form({ access, surface, isConfidential }: PageContext, to: string, problem?: Content): Page {
-  const { datacenter } = surface.identity
+function form({ access, api, isConfidential }: PageContext, to: string, problem?: Content): Page {
+  const { datacenter } = api.identity
   const isLost = access.signIn === 'lost'
   return {
     title: 'Sign in',
@@ -53,7 +53,7 @@ ${isLost && html`<form method="post" action="sign-in" id="sign-out"><button name
 const exposed: Html = html`<ul class="problems"><li class="warn">${mark('warn')}<div><strong>The secret can be read on its way</strong><p>This page came over plain HTTP from another host. Open it over HTTPS, or on the host itself, unless you trust the network between.</p></div></li></ul>`
 
 async function submit(request: FormRequest): Promise<FormResult> {
-  const { form: sent, surface, services, clientAddress, signInAttempts } = request
+  const { form: sent, api, services, clientAddress, signInAttempts } = request
   if (sent.has('sign-out')) return { location: '', signInKey: '' }
   const to = sent.get('to') ?? ''
   const pause = Math.ceil(signInAttempts.pause(clientAddress) / 1000)
@@ -72,11 +72,11 @@ async function submit(request: FormRequest): Promise<FormResult> {
     accessorID: accessor,
     token: description,
   })
-  return { location: isAddress(to) ? to : '', signInKey: surface.acl.signInKey(secret) }
+  return { location: isAddress(to) ? to : '', signInKey: api.acl.signInKey(secret) }
 }
 
 /** The token with this secret, if there is one. */
-function tokenWith(secret: string, { surface: { acl } }: PageContext): TokenAccess | undefined {
+function tokenWith(secret: string, { api: { acl } }: PageContext): TokenAccess | undefined {
   if (secret === '') return undefined
   try {
     const token = acl.access(secret)
