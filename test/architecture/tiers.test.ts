@@ -12,7 +12,9 @@ describe('the tables in test/tiers.ts', () => {
   it('assign every test file to a tier and a suite', () => {
     const assigned = new Set(files.filter(({ suite }) => suite !== undefined).map(({ path }) => path))
     assert.deepEqual(
-      paths.filter((path) => path.endsWith('.test.ts') && !assigned.has(path)),
+      paths
+        .filter((path) => path.endsWith('.test.ts') && !assigned.has(path))
+        .map((path) => `add ${path} to testRows in test/tiers.ts`),
       [],
     )
   })

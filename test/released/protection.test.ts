@@ -67,7 +67,8 @@ for (const { commit } of releases.filter(({ level }) => level >= aclFormat)) {
     })
 
     it('keeps its authority, tokens and writes while its hosts get the present build', async () => {
-      const address = { CONSUL_HTTP_ADDR: `${cluster.hosts[0]?.address}:8500` }
+      // A follower gives up on a forwarded request if a busy leader needs long to create the authority.
+      const address = { CONSUL_HTTP_ADDR: `${(await cluster.leader()).address}:8500` }
       const { code, output } = await run([former, 'secure'], process.execPath, address)
       assert.equal(code, 0, output)
       const token = managementTokenIn(output)

@@ -107,8 +107,8 @@ export const bugs: readonly SeededBug[] = [
     edits: [
       {
         file: 'replica/snapshot-store.ts',
-        find: 'await asNoRoom(this.#disk.rename(temporary, file))\n    await this.#disk.syncFolder(this.#folder)',
-        replace: 'await asNoRoom(this.#disk.rename(temporary, file))',
+        find: 'await asNoSpace(this.#disk.rename(temporary, file))\n    await this.#disk.syncFolder(this.#folder)',
+        replace: 'await asNoSpace(this.#disk.rename(temporary, file))',
       },
     ],
   },
@@ -364,7 +364,7 @@ export const bugs: readonly SeededBug[] = [
     edits: [
       {
         file: 'agent/servers/server-changes.ts',
-        find: 'if (knownLevel(member.tags) < view.level) continue',
+        find: 'if (knownFormat(member.tags) < view.level) continue',
         replace: '',
       },
     ],
