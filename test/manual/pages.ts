@@ -26,8 +26,12 @@ const markers: [string, Beginning][] = [
   ['<!-- typed beside', 'own'],
 ]
 
-export const pages: Page[] = readdirSync(join(root, 'docs'))
-  .filter((name) => name.endsWith('.md'))
+/** A page's path below `docs/`. `docs/development` and `docs/compatibility` have no commands for tests to type. */
+const manualPage = /^(?:(?:tutorials|guides|concepts|reference)\/)?[^/]+\.md$/
+
+export const pages: Page[] = readdirSync(join(root, 'docs'), { recursive: true, encoding: 'utf8' })
+  .filter((name) => manualPage.test(name))
+  .sort()
   .map((name) => `docs/${name}`)
   .concat('README.md')
   .map((path) => {
