@@ -393,7 +393,8 @@ await_membership() {
       fail "the registry of $name ends as soon as it is started; its last lines are above"
     fi
     if [[ -n $join_ip ]]; then reason=$(refusal); fi
-    if [[ $reason == *' is taken'* ]]; then
+    # Agents up to 0.5.0 send no code.
+    if [[ $reason == *'[name-taken '* || $reason == *' is taken'* ]]; then
       ((waited < refused_seconds)) || fail "the cluster does not take this host in: $reason. Run scripts/join.sh --name ANOTHER"
     elif [[ $reason == *'encryption is not configured'* ]]; then
       ((waited < refused_seconds)) ||

@@ -178,7 +178,9 @@ leave_cluster() {
   fi
   patiently 'waiting for the registry to leave' ends_within "$end_seconds" ||
     fail "the registry is still running after $end_seconds s; see docker logs $registry. Run this again to go on"
-  docker logs --since "$since" "$registry" 2>&1 | grep -oE 'the leader did not confirm .*|the tokens of this host stay.*' | sed 's/^/leave: /' || true
+  # Images up to 0.5.0 log no code.
+  docker logs --since "$since" "$registry" 2>&1 | grep -E '\[leave-incomplete\]|the leader did not confirm |the tokens of this host stay' |
+    sed -E 's/^.*\[WARN\] +[a-z.]+: //; s/^/leave: /' || true
 }
 
 remove_containers() {

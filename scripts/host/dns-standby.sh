@@ -63,7 +63,8 @@ standby_start() { # ADDRESS-OF-REGISTRY DNS_BIND IMAGE...
       continue
     fi
     while standby_running && ((SECONDS < deadline)); do
-      if docker logs "$standby_name" 2>/dev/null | grep -q '^answers DNS'; then return 0; fi
+      # Images up to 0.5.0 print no code.
+      if docker logs "$standby_name" 2>/dev/null | grep -qE '\[dns-ready\]|^answers DNS'; then return 0; fi
       sleep 0.3
     done
     standby_failure=$(docker logs "$standby_name" 2>&1 | head -n 1)

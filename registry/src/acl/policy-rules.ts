@@ -3,7 +3,7 @@
  * read, with the same effect. Rules that Consul stores silently and ignores, such as a misspelled kind, get a warning here.
  */
 import { BadRequest } from '../errors.ts'
-import { type HclObject, type HclValue, parseHcl } from '../formats/hcl.ts'
+import { type HclObject, type HclValue, parseHcl, unclosedBlock } from '../formats/hcl.ts'
 import { lineAt } from '../lib/text-file.ts'
 import { type Access, type Resource, resources } from './access.ts'
 import { parsePolicyJson } from './policy-json.ts'
@@ -53,8 +53,10 @@ export function parsePolicy(text: string, failure = 'Failed to parse ACL rules')
 
 /** The commonest mistake: a bracket is missing. Consul counts columns from the character after the last one. */
 function asConsulMessage(message: string): string {
-  const found = /^At (\d+):(\d+): expected "}", received the end of the file$/.exec(message)
-  return found === null ? message : `At ${found[1]}:${Number(found[2]) + 1}: object expected closing RBRACE got: EOF`
+  const [, line, column, reason] = /^At (\d+):(\d+): (.*)$/.exec(message) ?? []
+  return reason === unclosedBlock
+    ? `At ${line}:${Number(column) + 1}: object expected closing RBRACE got: EOF`
+    : message
 }
 
 /** How Consul's messages show a rule of each resource: its type, the field with the name, and what follows. */

@@ -2,6 +2,7 @@
  * Advice after a refusal by access control: where the token came from, and the rule that it needs. The message names
  * the token and what it lacks; agents of former builds have the latter only in a header, so for them it is said here.
  */
+
 import { type Access, type RequiredPermission, type Resource, resources } from '../acl/access.ts'
 import { anonymousAccessor } from '../acl/model.ts'
 import { permissionText, secretName } from '../acl/refusal-message.ts'
@@ -9,6 +10,7 @@ import { allowingRule } from '../acl/rules.ts'
 import type { Client, UnexpectedAnswer } from '../client/client.ts'
 import { tokenOrigin } from '../client/node/agent-credentials.ts'
 import type { ConnectOptions, Environment } from '../client/node/connect-options.ts'
+import { findCode } from '../lib/message-codes.ts'
 import type { AccessNotes } from './access-notes.ts'
 
 interface Asked {
@@ -34,7 +36,8 @@ export async function refusalAdvice(
   const reset = /no longer allowed \(reset index: (\d+)\)/.exec(text)
   if (reset !== null) return [resetAdvice(reset[1]!, await leaderOf(client()))]
   // The message says all there is: the agent cannot know whether the token exists.
-  if (text.includes('has not reached a server')) return text.endsWith('knows no tokens') ? [noServer] : []
+  const unreached = findCode(text, 'no-server')
+  if (unreached !== undefined) return unreached.rest === '' ? [noServer] : []
   const need = missing === undefined ? permissionInText(text) : permissionInHeader(missing)
   if (need === undefined && (status !== 403 || !/ACL not found|Permission denied/.test(text))) return undefined
   const origin = tokenOrigin(connection, environment)

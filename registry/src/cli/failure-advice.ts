@@ -27,7 +27,7 @@ export async function* explained(
 ): AsyncGenerator<string> {
   const failure = failedRequest(error)
   // With more text behind these words, the agent itself says why it reaches no leader.
-  const isWithoutLeader = failure instanceof UnexpectedAnswer && /No cluster leader(?!: this agent)/.test(failure.text)
+  const isWithoutLeader = failure instanceof UnexpectedAnswer && /No cluster leader(?!: )/.test(failure.text)
   if (isWithoutLeader) {
     const { reason, remedy, hasData } = await aboutServers(client(), connection.datacenter)
     const stale = canBeStale && hasData ? '; -stale still reads' : ''
@@ -38,7 +38,7 @@ export async function* explained(
   } else yield message
   if (failure === undefined || failure instanceof InvalidName) return
   // A server that speaks TLS or HTTP was reached; the message says what it lacks.
-  if (failure instanceof Unreachable && !/: (x509|http|remote error|the agent closed)\b/.test(failure.message)) {
+  if (failure instanceof Unreachable && !/: (x509|http|remote error|EOF)\b/.test(failure.message)) {
     yield 'Is an agent running there? -http-addr or CONSUL_HTTP_ADDR names another one.'
   }
   if (failure instanceof UnexpectedAnswer) {

@@ -1,11 +1,14 @@
 /** An agent with access control that has reached no server: it runs, and can check no token, so it refuses `status` and `doctor`, too. */
+
 import { UnexpectedAnswer } from '../client/client.ts'
+import { findCode } from '../lib/message-codes.ts'
 
 export const unservedTitle = 'The agent runs, but has reached no server with a leader yet'
 
 /** The reason in sentences; undefined for any other error. */
 export function unservedReason(error: unknown): string | undefined {
   if (!(error instanceof UnexpectedAnswer) || !error.text.startsWith('No cluster leader')) return undefined
-  const [, reason = 'Its log says why.'] = /knows no tokens\. (.+)/s.exec(error.text.trim()) ?? []
+  const reason =
+    findCode(error.text.trim(), 'no-server')?.rest.slice('. '.length) || 'See the agent log for the reason.'
   return `Until then it cannot check tokens, and tells nothing else. ${reason}`
 }

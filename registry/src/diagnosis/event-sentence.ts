@@ -1,7 +1,7 @@
 /** An event of the cluster as a sentence with its cause. */
 
 import { containerPhase, drainingOutput, startedCause, startingOutput } from '../api/container-meta.ts'
-import { describeCause } from '../api/event-causes.ts'
+import { describeCause, isCrash } from '../api/event-causes.ts'
 import { shownCause } from '../api/secrets.ts'
 import { type ClusterEvent, privateNetworkService } from '../model.ts'
 import { maintenanceReason, quotedCheck, type Tone } from './health.ts'
@@ -106,9 +106,6 @@ function aclPhrase({ kind, acl, aclName }: ClusterEvent): Story['words'] {
   if (kind.startsWith('policy-')) return ['policy ', policyLink(name)]
   return kind.startsWith('role-') ? ['role ', roleLink(name)] : ['token ', link(tokenAddress(acl), name)]
 }
-
-/** The registrator says how a container ended. Those that were told to stop end with 130 or 143, or with 0. */
-export const isCrash = ({ cause }: ClusterEvent) => /exited with code (?!(?:0|130|143)\b)\d/.test(cause)
 
 /** An agent of a newer build may have written `disk-full`. */
 const unknownText = (kind: string) => `reported "${kind.replaceAll('-', ' ')}"`

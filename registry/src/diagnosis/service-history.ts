@@ -5,12 +5,14 @@
  * The log has gaps (`store/cluster-events.ts`), and some changes make no event: a restore, a new check without a result. So each event is compared
  * with the one before it, and the last one with the catalog. Where they do not fit, the time between them is unknown.
  */
+
 import { containerPhase, isStarting } from '../api/container-meta.ts'
+import { isCrash, isRename, removedInstances } from '../api/event-causes.ts'
 import { isMaintenance } from '../health/worst-status.ts'
 import { type Check, type ClusterEvent, type Index, type Instance, type Millis, serfHealthId } from '../model.ts'
 import { caseFolded } from '../store/table.ts'
 import type { EventReads } from '../store/view.ts'
-import { isCrash, isStart } from './event-sentence.ts'
+import { isStart } from './event-sentence.ts'
 
 /** `partly`: some instances failed, or one did on and off. `absent`: none ran, or they were starting, stopping or in maintenance. */
 export type Condition = 'answered' | 'partly' | 'failed' | 'absent' | 'unknown'
@@ -67,7 +69,7 @@ export class ServiceHistories {
     this.#skipped = events.filter(({ kind }) => kind === 'events-skipped')
     const departures = [...this.#byHost.values()].flatMap((own) => {
       const first = own.find(({ kind }) => kind === 'member-joined' || kind === 'member-left')
-      return first?.cause.endsWith('deregistered with it') ? first.at : []
+      return first !== undefined && removedInstances(first) ? first.at : []
     })
     this.#unnamed = [period(-Infinity, 'unknown'), period(Math.max(-Infinity, ...departures), 'absent')]
   }
@@ -190,13 +192,13 @@ const keyOf = (node: string, instance: string) => `${caseFolded(node)}\0${instan
 const byId = (one: ClusterEvent, other: ClusterEvent) => one.id - other.id
 
 function presenceChange(event: ClusterEvent): Change | undefined {
-  const { kind, at, count, since, cause } = event
+  const { kind, at, count, since } = event
   const isEnd = kind === 'service-deregistered' || kind === 'member-left'
   if (!isEnd && !kind.startsWith('service-')) return undefined
   const status = isEnd ? 'absent' : 'passing'
   if (kind === 'member-left') return { at, status }
   if (count > 1) return { at, status, repetitions: period(since, isCrash(event) ? 'partly' : 'unknown') }
-  const isNew = kind === 'service-registered' || /(?:^|; )it was /.test(cause)
+  const isNew = kind === 'service-registered' || isRename(event)
   return { at, status, notAfter: isNew ? 'passing' : 'absent' }
 }
 

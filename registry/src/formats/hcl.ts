@@ -29,6 +29,8 @@ const word = /[^\s,{}[\]=]+/y
 const escapes: Record<string, string> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' }
 const numericEscape = /x([\da-f]{2})|u([\da-f]{4})|U([\da-f]{8})|([0-7]{3})/iy
 
+export const unclosedBlock = 'expected "}", received the end of the file'
+
 /** The deepest nesting of blocks and lists; configurations and policies need five levels. */
 export const hclDepthMax = 64
 
@@ -48,7 +50,7 @@ class Reader {
       this.#skip()
       if (this.#at === this.#text.length) {
         if (end === 'the end') return Object.fromEntries(found)
-        throw this.#error('expected "}", received the end of the file')
+        throw this.#error(unclosedBlock)
       }
       if (end === '}' && this.#take('}')) return Object.fromEntries(found)
       this.#member(found)

@@ -6,8 +6,10 @@
  *
  * `now` is the internal time of `Gossip`, which stands still during stalls.
  */
+
 import { addressText } from '../io/address.ts'
 import type { Random } from '../io/random.ts'
+import { codeText, truncateKeepingCode } from '../lib/message-codes.ts'
 import type { Address, Millis } from '../model.ts'
 import { type GossipConfig, pushPullScaled } from './config.ts'
 import { type Digest, xorDigests } from './digest.ts'
@@ -259,8 +261,8 @@ export class StateExchange {
     this.#membership.applyUpdate({ type: 'alive', name, incarnation, address, tags }, now)
     const here = addressText(this.#own.address)
     return tags.id === this.#own.tags.id
-      ? `the agent "${name}" at ${here} lives and has the same node id; was its data directory copied?`
-      : `the name "${name}" is taken: ${here} has it and ${addressText(address)} asks for it; give one another with -node`
+      ? `the running agent "${name}" at ${here} has the same node ID; check for a copied data directory ${codeText('same-node-id')}`
+      : `${addressText(address)} cannot use the node name "${name}", which is in use; set a unique name with -node ${codeText('name-taken', here)}`
   }
 
   /**
@@ -275,7 +277,7 @@ export class StateExchange {
       const { member } = entry
       if (!isLive(entry) || member.tags.id !== id || member.name === name || sameAddress(member.address, address))
         continue
-      return `"${name}" has the node id of "${member.name}" at ${addressText(member.address)}, which lives; was its data directory copied?`
+      return `"${name}" has the same node ID as the running agent "${member.name}"; check for a copied data directory ${codeText('duplicate-node-id', addressText(member.address))}`
     }
     return undefined
   }
@@ -293,7 +295,7 @@ export class StateExchange {
       return
     }
     this.#events.warn(`refused ${state.from}: ${reason}`, now)
-    const refusal: Message = { type: 'refusal', sequence: state.sequence, reason: reason.slice(0, 160) }
+    const refusal: Message = { type: 'refusal', sequence: state.sequence, reason: truncateKeepingCode(reason, 160) }
     this.#outbox.answer(replyTo, packet([encodeMessage(refusal)]))
   }
 

@@ -397,7 +397,9 @@ export class NodeNetwork implements Network {
     const timer = setTimeout(
       () =>
         socket.destroy(
-          notConnectedError(`no connection to ${addressText(to)} within ${this.#limits.connectTimeout} ms`),
+          notConnectedError(
+            `i/o timeout: cannot connect to ${addressText(to)} within ${this.#limits.connectTimeout} ms`,
+          ),
         ),
       this.#limits.connectTimeout,
     )

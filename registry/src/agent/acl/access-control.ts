@@ -2,6 +2,7 @@
  * Determines the permissions of a request's sender. Every agent has the tokens (by the hash of their secrets), policies
  * and roles in its own store, so this never waits and goes on while no server is reached; `down_policy` can say otherwise.
  */
+
 import type { Authorizer } from '../../acl/access.ts'
 import { type AclToken, type AclView, anonymousAccessor } from '../../acl/model.ts'
 import { RuleAuthorizer } from '../../acl/rule-authorizer.ts'
@@ -11,6 +12,7 @@ import { tokenRules } from '../../acl/token-authorizer.ts'
 import { AclNotFound, NoTokensYet } from '../../errors.ts'
 import type { Cipher, Clock } from '../../io/io.ts'
 import { BoundedCache } from '../../lib/bounded-cache.ts'
+import { codeText } from '../../lib/message-codes.ts'
 import type { Index, Millis, NodeName, PreparedQueryDefinition } from '../../model.ts'
 import { type SecurityStage, securityStages } from '../../store/cluster-security.ts'
 import type { AclApi, TokenAccess, TokenOrigin } from '../agent-api.ts'
@@ -292,7 +294,7 @@ export class AccessControl implements AclApi {
     const { isCurrent, lastContact = () => 0 } = this.#options
     const isUnreached = lastContact() === Number.POSITIVE_INFINITY
     const refusal = (isUnreached || isCurrent?.() === false) && this.#options.refusal?.()
-    const unreached = 'No cluster leader: this agent has not reached a server yet, and knows no tokens'
+    const unreached = `No cluster leader: this agent has not reached a server yet, so it cannot verify tokens ${codeText('no-server')}`
     if (refusal) return new NoTokensYet(`${unreached}. The reason: ${refusal}`)
     if (isCurrent?.() === false) return new NoTokensYet('No cluster leader')
     if (isUnreached) return new NoTokensYet(unreached)

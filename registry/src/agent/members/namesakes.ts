@@ -2,6 +2,7 @@
  * Two clusters with one datacenter name, often the default. In one WAN pool, requests for that name would go to either. Servers have the
  * beginning of their cluster's id in the tag `cluster` there; those of older builds, and those without a cluster yet, have none.
  */
+import { codeText } from '../../lib/message-codes.ts'
 import type { Member } from '../../model.ts'
 
 type Server = Pick<Member, 'name' | 'tags'> & { status: string }
@@ -22,7 +23,7 @@ export function namesakeRefusal(ours: readonly Server[], theirs: readonly Server
     if (known.some(({ tags }) => tags.cluster === cluster || ids.has(tags.id))) continue
     const rival = known.find(isTagged)
     if (rival === undefined) continue
-    return `two clusters are called "${dc}": start the servers of one with another -datacenter (${rival.name}, ${other.name})`
+    return `two clusters use the datacenter name "${dc}" (${rival.name}, ${other.name}); give one cluster a different -datacenter ${codeText('duplicate-datacenter')}`
   }
   return undefined
 }

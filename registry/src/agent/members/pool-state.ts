@@ -1,5 +1,7 @@
 /** Network problems between this agent and others, for the web page and for commands. */
+
 import { addressText } from '../../io/address.ts'
+import { findCode } from '../../lib/message-codes.ts'
 import { isLive, type Member } from '../../model.ts'
 import type { PoolState } from '../agent-api.ts'
 import type { Pools } from './pools.ts'
@@ -33,7 +35,7 @@ export function poolState(pools: Pools): PoolState {
     nameConflicts: gossip.nameConflicts().flatMap(({ member, other }) => {
       const [address, own] = [addressText(other), addressOf(member)]
       if (present.has(address) || !isLive(member)) return []
-      const isRefused = reasons.some((reason) => reason.includes(`: ${address} has it`))
+      const isRefused = reasons.some((reason) => findCode(reason, 'name-taken')?.value === address)
       return [{ name: member.name, owner: isRefused ? address : own, other: isRefused ? own : address }]
     }),
     refusals: [

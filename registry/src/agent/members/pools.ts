@@ -10,6 +10,7 @@ import { Gossip, type GossipEvent, lanConfig, wanConfig } from '../../gossip/gos
 import type { StateRecord } from '../../gossip/message.ts'
 import { addressText } from '../../io/address.ts'
 import type { Io, Network } from '../../io/io.ts'
+import { codeText } from '../../lib/message-codes.ts'
 import { isLive, type Member, type Millis, type NodeName } from '../../model.ts'
 import { majority } from '../../raft/quorum.ts'
 import type { Pool, PoolState } from '../agent-api.ts'
@@ -417,5 +418,5 @@ function joinRefusal(pool: Pool, datacenter: string, name: string, tags: Record<
   }
   if (!ofLan) return `"${name}" is of the WAN pool and this is a LAN port: join the WAN port of a server (8302)`
   if (tags.dc === datacenter) return undefined
-  return `it is of datacenter "${tags.dc}" and this pool of "${datacenter}": start it with -datacenter=${datacenter}, or join servers with -join-wan`
+  return `the agent is in datacenter "${tags.dc}", not "${datacenter}"; start it with -datacenter=${datacenter}, or connect the servers with -join-wan ${codeText('other-datacenter')}`
 }

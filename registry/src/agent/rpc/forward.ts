@@ -18,6 +18,7 @@
  * Promises: a write is applied at most once. NoLeader means that it was certainly not applied; LeadershipLost that it may have
  * been.
  */
+
 import {
   BadRequest,
   Busy,
@@ -32,6 +33,8 @@ import {
 } from '../../errors.ts'
 import { addressText } from '../../io/address.ts'
 import type { Io } from '../../io/io.ts'
+import { formatLevelError } from '../../lib/format-level-error.ts'
+import { hasCode } from '../../lib/message-codes.ts'
 import type { Address, Index, Millis } from '../../model.ts'
 import type { Replica } from '../../replica/replica.ts'
 import {
@@ -196,7 +199,7 @@ export class Forward {
       if (replication.isLeader) return lead()
       const waited = io.clock.now() - began
       const timeout = waited < attemptTimeout ? attemptTimeout : Math.max(attemptTimeout, holdTimeout - waited)
-      return this.#request(method, request, timeout).catch((error) => this.#throwExplained(method, error))
+      return this.#request(method, request, timeout).catch((error) => this.#throwExplained(error))
     })
   }
 
@@ -322,8 +325,7 @@ export class Forward {
   #expectFormat(command: Command): void {
     const [needed, { level }] = [requiredFormat(command), this.#options.store]
     if (level >= needed) return
-    const reason = `"${command.type}" needs level ${needed} of the cluster, which has level ${level}`
-    throw new Refused(`${reason}: "registry operator levels" says what it waits for`)
+    throw formatLevelError(`"${command.type}"`, needed, level)
   }
 
   #writeId(sequence: number): WriteId {
@@ -355,12 +357,12 @@ export class Forward {
     } catch (error) {
       if (error instanceof Unanswered || error instanceof LeadershipLost || error instanceof Stopped)
         throw new NotLeader()
-      this.#throwExplained(method, error)
+      this.#throwExplained(error)
     }
   }
 
-  #throwExplained(method: string, error: unknown): never {
-    if (!(error instanceof BadRequest && error.message.startsWith(`unknown request "${method}"`))) throw error
+  #throwExplained(error: unknown): never {
+    if (!(error instanceof BadRequest && hasCode(error.message, 'unknown-request'))) throw error
     const { leaderAddress } = this.#options.replication
     const where = leaderAddress === undefined ? '' : ` at ${addressText(leaderAddress)}`
     throw new Refused(`the leader${where} runs an older release, which cannot do this: upgrade it first`)

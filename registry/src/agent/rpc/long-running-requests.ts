@@ -4,9 +4,11 @@
  * from being closed as idle. The server cancels requests that are not listed any more. A long `body` is sent in chunks
  * (`chunked-replies.ts`), so that it does not block the keep-alives on a slow connection.
  */
+
 import { BadRequest, Busy, Stopped, Unanswered, Unreachable } from '../../errors.ts'
 import { addressText } from '../../io/address.ts'
 import type { Io } from '../../io/io.ts'
+import { codeText } from '../../lib/message-codes.ts'
 import type { Address, Millis } from '../../model.ts'
 import type { Deadlines } from '../deadlines.ts'
 import { ChunkedReplies } from './chunked-replies.ts'
@@ -168,7 +170,10 @@ export class LongRunningRequests {
     const start = parseFields<StartRequest>(body, { asker: 'string', id: 'number', method: 'string', body: 'object' })
     if (this.#options.deadlines.stopped) throw new Unreachable('this agent is stopping')
     const method = this.#methods.get(start.method)
-    if (method === undefined) throw new BadRequest(`unknown request "${start.method}"; is this agent older?`)
+    if (method === undefined)
+      throw new BadRequest(
+        `unknown request "${start.method}"; the agent may run an older release ${codeText('unknown-request')}`,
+      )
     if (this.#running.size >= runningMax)
       throw new Busy(`this agent works on ${runningMax} requests from elsewhere already`)
     const key = keyOf(start.asker, start.id)
@@ -227,7 +232,7 @@ function parseRequestList(body: unknown): RequestList {
 /** Always Unanswered: the pending requests may have been executed, even when the keep-alive was certainly not received. */
 function connectionLost(where: string, cause: Error): Unanswered {
   const { message } = cause
-  if (message.includes(`within ${keepaliveTimeout} ms`)) {
+  if (message.includes(` ${keepaliveTimeout} ms`)) {
     return new Unanswered(`${where}: no sign of life for ${keepaliveTimeout} ms`, { cause })
   }
   return new Unanswered(message.includes(where) ? message : `${where}: ${message}`, { cause })

@@ -4,11 +4,13 @@
  * connection of the request, so an agent that cannot be connected to can still send requests. Ids begin at a random number:
  * a reply meant for the process before a restart must not settle a request of this one.
  */
+
 import { Packr } from 'msgpackr/pack'
 import * as errors from '../../errors.ts'
 import { addressText } from '../../io/address.ts'
 import type { Channel, Io, Network, PeerProof, Reply } from '../../io/io.ts'
 import { LogThrottle } from '../../io/log-throttle.ts'
+import { codeText } from '../../lib/message-codes.ts'
 import type { Address, Millis } from '../../model.ts'
 import type { Deadlines } from '../deadlines.ts'
 
@@ -247,7 +249,10 @@ export class RpcChannel {
         throw new errors.Refused('the certificate of this agent has expired')
       }
       const serve = this.#methods.get(String(method))
-      if (serve === undefined) throw new errors.BadRequest(`unknown request "${String(method)}"; is this agent older?`)
+      if (serve === undefined)
+        throw new errors.BadRequest(
+          `unknown request "${String(method)}"; the agent may run an older release ${codeText('unknown-request')}`,
+        )
       const value = await serve(argument, proof)
       result = value instanceof PackedReply ? value : [null, value]
     } catch (error) {

@@ -2,10 +2,13 @@
  * Follows the cluster from open to protected, and renews this host's certificate (`store/cluster-security.ts` has the stages).
  * Looks at the whole state each time, so it can be interrupted anywhere. Each stage is on the disk before it takes effect.
  */
+
 import { secretHash, signInKeyHash } from '../../acl/secret-hash.ts'
 import { BadRequest, PermissionDenied, Refused } from '../../errors.ts'
 import type { Io, PeerProof } from '../../io/io.ts'
+import { formatLevelError } from '../../lib/format-level-error.ts'
 import { canonicalIp } from '../../lib/ip.ts'
+import { codeText } from '../../lib/message-codes.ts'
 import { Reconciler } from '../../lib/reconciler.ts'
 import type { Member, Millis, NodeName } from '../../model.ts'
 import { aclFormat } from '../../store/acl/acl-commands.ts'
@@ -257,7 +260,11 @@ export class ClusterSecuritySetup implements SecurityApi {
       for (const accessor of accessors) await forward.write({ type: 'acl.token.delete', accessor }, key)
     } catch (error) {
       const reason = (error as Error).message
-      io.log('warn', 'security', `the tokens of this host stay, until "registry force-leave -prune ${node}": ${reason}`)
+      io.log(
+        'warn',
+        'security',
+        `cannot revoke the tokens of this host: ${reason}; run "registry force-leave -prune ${node}" on another host ${codeText('leave-incomplete')}`,
+      )
       return
     }
     // If the host comes back, it asks for new tokens.
@@ -289,10 +296,7 @@ export class ClusterSecuritySetup implements SecurityApi {
   }
 
   #formatRefusal(): Refused {
-    const { level } = this.#options.store
-    return new Refused(
-      `the cluster is at level ${level}, and protection takes level ${aclFormat}: see "registry operator levels"`,
-    )
+    return formatLevelError('securing the cluster', aclFormat, this.#options.store.level)
   }
 
   #members(): Member[] {

@@ -43,6 +43,9 @@ interface ForeignServer extends ServerMember {
 /** How long the leader of another cluster may take to show that it has a majority. */
 const confirmationTimeout: Millis = 3_000
 
+/** A blocker that passes within moments, and is therefore not logged. */
+const writesInProgress = 'has writes in progress'
+
 export class ClusterMerge {
   readonly #options: ClusterMergeOptions
   #loggedReason = ''
@@ -93,7 +96,7 @@ export class ClusterMerge {
     if (nodeFile.isIdGiven) return 'runs with -node-id'
     if (agent.canRestart !== true) return 'cannot start again by itself'
     const { applied, lastIndex, proposalsWaiting } = replica.status
-    if (applied !== lastIndex || proposalsWaiting > 0) return 'is being written to'
+    if (applied !== lastIndex || proposalsWaiting > 0) return writesInProgress
     const contents = clientContents(view, agent.name, agent.autopilot ?? autopilotDefault)
     return contents && `holds ${contents}`
   }
@@ -131,7 +134,7 @@ export class ClusterMerge {
 
   #logOnce({ name, rpcAddress, status }: ForeignServer, blocker: string): void {
     const reason = `${status.cluster} ${blocker}`
-    if (reason === this.#loggedReason || blocker === 'is being written to') return
+    if (reason === this.#loggedReason || blocker === writesInProgress) return
     this.#loggedReason = reason
     this.#options.io.log(
       'warn',

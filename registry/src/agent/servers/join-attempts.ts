@@ -3,7 +3,9 @@
  * with a refusal, may belong to a cluster that this server was part of before it lost its disk. A silent one gets a minute:
  * after a power failure hosts come back at different times.
  */
+
 import { addressText } from '../../io/address.ts'
+import { hasCode } from '../../lib/message-codes.ts'
 import type { Address, Millis } from '../../model.ts'
 import type { Pool } from '../agent-api.ts'
 import { JoinRefused } from '../members/gossip-pool.ts'
@@ -23,8 +25,8 @@ type Outcome =
   | { type: 'refused'; reason: string }
   | { type: 'joined' }
 
-/** A refusal by another datacenter proves nothing about a cluster of ours. The message is made in `pools.ts`. */
-const isElsewhere = (reason: string) => reason.startsWith('it is of datacenter ')
+/** A refusal by another datacenter proves nothing about a cluster of ours. */
+const isElsewhere = (reason: string) => hasCode(reason, 'other-datacenter')
 
 export class JoinAttempts {
   readonly #now: () => Millis

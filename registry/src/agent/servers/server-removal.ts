@@ -5,8 +5,10 @@
  *  - An operator removes it by `DELETE /v1/operator/raft/peer` (`operator.ts`).
  *  - The leader finds that it left or is dead, or that another server has taken its place (`server-changes.ts`).
  */
+
 import { Busy, MajorityUnheard } from '../../errors.ts'
 import type { Io } from '../../io/io.ts'
+import { codeText } from '../../lib/message-codes.ts'
 import type { Millis, NodeId } from '../../model.ts'
 import type { Replica } from '../../replica/replica.ts'
 import type { Deadlines } from '../deadlines.ts'
@@ -50,7 +52,11 @@ export async function requestRemoval({ io, self, deadlines, rpc, replication }: 
     }
     await deadlines.until(io.clock.now() + requestPause)
   }
-  io.log('warn', 'consul', `the leader did not confirm that this server may go: ${reason}`)
+  io.log(
+    'warn',
+    'consul',
+    `the leader did not confirm the removal of this server: ${reason} ${codeText('leave-incomplete')}`,
+  )
 }
 
 interface RemovalOptions {

@@ -1,6 +1,7 @@
 /** `acl bootstrap`: makes the first management token of a cluster. */
 
 import { timing } from '../../client/node/command-timing.ts'
+import { hasCode } from '../../lib/message-codes.ts'
 import { decodeTextFile } from '../../lib/text-file.ts'
 import type { Millis } from '../../model.ts'
 import { defineCommand, type Invocation, tooManyArguments } from '../command.ts'
@@ -36,7 +37,8 @@ async function whenReady<T>(ask: () => Promise<T>, { err }: Invocation): Promise
       return await ask()
     } catch (error) {
       const { message } = error as Error
-      if (!/legacy mode|needs level|No cluster leader/.test(message) || timing.now() > end) throw error
+      const isStarting = /legacy mode|No cluster leader/.test(message) || hasCode(message, 'format-level')
+      if (!isStarting || timing.now() > end) throw error
       if (isFirst) err(`Not ready yet: ${message}; waiting up to ${timeout / 1000} s`)
       await timing.pause(retryPause)
     }

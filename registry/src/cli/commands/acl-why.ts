@@ -1,10 +1,12 @@
 /** `acl why`: why a request, or a question to DNS, is allowed or refused to a token. */
+
 import type { Access, Resource } from '../../acl/access.ts'
 import { permissionText } from '../../acl/refusal-message.ts'
 import { allowingRule } from '../../acl/rules.ts'
 import type { AclReasonShape } from '../../api/acl-shapes.ts'
 import { datacenterFlag } from '../../client/node/connection-flags.ts'
 import { stringFlag } from '../../formats/typed-flags.ts'
+import { hasCode } from '../../lib/message-codes.ts'
 import { CommandFailed, defineCommand, during, WrongUsage } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 import { textOrFile } from './shared/acl-flags.ts'
@@ -48,7 +50,7 @@ token is the one that this command uses, or that of -id; DNS uses the agent's ow
     const reason = await client.acl
       .why({ ...question, ...(accessor === undefined ? {} : { accessor }) })
       .catch((error: Error) => {
-        if (!error.message.includes('depends on its body')) throw error
+        if (!hasCode(error.message, 'body-required')) throw error
         throw new CommandFailed('What this needs depends on the body of the request: give it with -data', {
           cause: error,
         })

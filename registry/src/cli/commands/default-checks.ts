@@ -1,5 +1,7 @@
 /** `default-checks`: whether registrators check the TCP ports of containers that have no check. */
+
 import { UnexpectedAnswer } from '../../client/client.ts'
+import { hasCode } from '../../lib/message-codes.ts'
 import { defineCommand, WrongUsage } from '../command.ts'
 
 export const defaultChecks = defineCommand({
@@ -24,7 +26,7 @@ Without an argument it shows the setting. All registrators follow a change withi
       return 0
     } catch (error) {
       if (!(error instanceof UnexpectedAnswer)) throw error
-      if (error.text.includes('need level')) throw new Error(error.text, { cause: error })
+      if (hasCode(error.text, 'format-level')) throw new Error(error.text, { cause: error })
       if (error.status !== 404) throw error
       throw new Error('the agent that answered is of a former release, without default checks: upgrade it', {
         cause: error,

@@ -1,4 +1,5 @@
 /** `dns-standby`: answers DNS in place of an agent that is being replaced (scripts/upgrade.sh). */
+
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DnsStandby } from '../../agent/dns-standby.ts'
@@ -15,6 +16,7 @@ import { openIo } from '../../io/node.ts'
 import type { PeerTls } from '../../io/node-peer-tls.ts'
 import { credentialsOf, readIdentity } from '../../io/node-tls-credentials.ts'
 import type { RpcTlsSettings, TlsIdentity } from '../../io/tls-settings.ts'
+import { codeText } from '../../lib/message-codes.ts'
 import type { Index } from '../../model.ts'
 import { defineCommand, type Invocation } from '../command.ts'
 
@@ -71,7 +73,7 @@ Where agents speak TLS to servers, it does so with -ca-file, -client-cert and -c
         servers.push(await dnsServer(standby, { hosts: [host], port }, { ...dns, privateNetwork }, io))
       }
       const addresses = servers.flatMap((server) => server.addresses()).map(addressText)
-      out(`answers DNS at ${addresses.join(', ')}, with the state of index ${index}`)
+      out(`Serving DNS on ${addresses.join(', ')} with the catalog at index ${index} ${codeText('dns-ready')}`)
       await timing.pause(duration, end).catch(() => {})
     } finally {
       await Promise.all(servers.map((server) => server.close()))

@@ -94,12 +94,13 @@ async function askAgent(client: Client): Promise<AgentAnswer> {
     }
     const unserved = unservedReason(error)
     if (unserved !== undefined) return { kind: 'unserved', reason: unserved }
-    const isGuarded = error.status === 403 && /Permission denied|ACL/.test(error.text)
-    return isGuarded
-      ? { kind: 'guarded', reason: error.text.trim() }
-      : {
-          kind: 'stranger',
-          reason: `it says ${error.status}${error.text.includes('HTTPS server') ? ', and speaks TLS' : ''}`,
-        }
+    if (error.status === 403 && /Permission denied|ACL/.test(error.text))
+      return { kind: 'guarded', reason: error.text.trim() }
+    const requiresTls = error.text.includes('HTTPS server')
+    return {
+      kind: 'stranger',
+      reason: `HTTP status ${error.status}${requiresTls ? ' (the port requires TLS)' : ''}`,
+      requiresTls,
+    }
   }
 }

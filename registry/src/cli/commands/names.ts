@@ -3,6 +3,7 @@
 import { isNamingScheme, type NamingScheme } from '../../api/container-meta.ts'
 import type { NamesShape } from '../../api/shapes.ts'
 import { UnexpectedAnswer } from '../../client/client.ts'
+import { hasCode } from '../../lib/message-codes.ts'
 import { columns, defineCommand, WrongUsage } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'
 
@@ -32,7 +33,7 @@ Without an argument it shows the way, the names that would change, and with "bot
       if (!printedAsJson(call, shown)) for (const line of lines(shown, scheme !== undefined)) out(line)
       return 0
     } catch (error) {
-      if (error instanceof UnexpectedAnswer && error.text.includes('need level'))
+      if (error instanceof UnexpectedAnswer && hasCode(error.text, 'format-level'))
         throw new Error(error.text, { cause: error })
       if (!(error instanceof UnexpectedAnswer && error.status === 404)) throw error
       const message =

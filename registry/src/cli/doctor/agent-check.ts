@@ -87,7 +87,7 @@ export function judgeAgent(facts: AgentFacts): Finding[] {
       return [{ status: 'error', text: unservedTitle, advice: `${answer.reason}${targets}` }]
     }
     case 'stranger':
-      if (facts.local.includes(address) || answer.reason.endsWith('speaks TLS')) {
+      if (facts.local.includes(address) || answer.requiresTls) {
         const text = `the agent at ${address} does not tell about itself: ${answer.reason}`
         return [{ status: 'error', text, advice: 'Any command shows the whole answer.', command: 'registry info' }]
       }

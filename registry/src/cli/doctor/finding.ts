@@ -26,7 +26,7 @@ export type AgentAnswer =
   /** An agent that can check no token, since it has reached no server. */
   | { kind: 'unserved'; reason: string }
   /** Something answers, but not as an agent. */
-  | { kind: 'stranger'; reason: string }
+  | { kind: 'stranger'; reason: string; requiresTls?: boolean }
   | { kind: 'silent'; reason: string }
 
 export interface DoctorContext {

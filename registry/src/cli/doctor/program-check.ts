@@ -94,16 +94,16 @@ export async function identify(
 ): Promise<InstalledProgram | undefined> {
   if (own !== undefined && realpathSync(path) === realpathSync(own)) return { path, version: rollcallVersion, program }
   const ask = promisify(execFile)
-  const answer = await ask(path, ['version'], { timeout }).catch((error: { killed?: boolean }) =>
+  const answer = await ask(path, ['version', '-format=json'], { timeout }).catch((error: { killed?: boolean }) =>
     error.killed ? undefined : { stdout: '' },
   )
   if (answer === undefined) return undefined
-  const { stdout } = answer
-  const facts = {
-    version: /^Rollcall v(\S+)/m.exec(stdout)?.[1],
-    program: /^Runs from (.+) with Node/m.exec(stdout)?.[1] ?? '',
+  try {
+    const { Rollcall: version, Program = '' } = JSON.parse(answer.stdout) as { Rollcall?: string; Program?: string }
+    return { path, version, program: Program }
+  } catch {
+    return { path, version: undefined, program: '' }
   }
-  return { path, ...facts }
 }
 
 /** In a checkout, the file that is meant for PATH. */

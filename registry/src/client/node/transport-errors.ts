@@ -47,7 +47,7 @@ function secureConnectionFailure(error: Error): string | undefined {
     return 'http: server gave HTTP response to HTTPS client; that port speaks plain HTTP, and is asked with http://'
   }
   // An agent that refuses the certificate may close the connection without a word.
-  if (code === 'ECONNRESET' || code === 'EPIPE') return `the agent closed the connection; ${clientCertificate}`
+  if (code === 'ECONNRESET' || code === 'EPIPE') return `EOF: the agent closed the connection; ${clientCertificate}`
   const message = tlsFailure(error)
   if (untrustedCodes.has(code)) return `${message}; -ca-file or CONSUL_CACERT names the CA to trust`
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') return `${message}; ${nameRemedies(error as WrongName)}`

@@ -38,8 +38,8 @@ export function leaderProblems(state: ClusterState): Problem[] {
 const blockedNetwork =
   "A reload of the firewall takes Docker's rules away: systemctl restart docker brings them back. Containers also need net.ipv4.ip_forward = 1."
 
-/** A host that refuses a connection has been reached. */
-const isSilence = (reason: string) => /no connection to|no route|unreachable/.test(reason)
+/** A host that refuses a connection has been reached. The texts are those of Go's dial errors. */
+const isSilence = (reason: string) => /i\/o timeout|no route to host|network is unreachable/.test(reason)
 
 /** The parts of the problem that differ if this agent knows why it has no leader. @param detail the general one */
 function ownCause(own: HostState, state: ClusterState, detail: string): Partial<Problem> {

@@ -1,7 +1,9 @@
 /** Agents that do not reach each other, or do not let each other in, as this agent finds it. */
+
 import type { PoolState } from '../../agent/agent-api.ts'
 import { addressText, parseAddress } from '../../io/address.ts'
 import { shortened } from '../../lib/counts.ts'
+import { hasCode, type MessageCode } from '../../lib/message-codes.ts'
 import { shellWord } from '../../lib/shell-word.ts'
 import type { ClusterApi } from '../cluster-state.ts'
 import type { Problem } from './problem.ts'
@@ -39,8 +41,8 @@ export function isKeptOut(api: ClusterApi, problems: PoolState = api.poolState()
 }
 
 interface Remedy {
-  /** Matches the reason of a refusal. */
-  reason: RegExp
+  /** The code of the refusal, or a pattern for the wording of Go or Consul. */
+  reason: MessageCode | RegExp
   advice: string
   command: string
   /** The command must run on the host that refuses. */
@@ -49,6 +51,9 @@ interface Remedy {
 
 const rejoinProtected =
   'In a cluster that protects itself, "registry secure join-token" on a server lets a host join again.'
+
+/** Consul's messages for a missing or wrong gossip encryption key. */
+const gossipKeyMismatch = /remote state is (not )?encrypted|No installed keys/i
 
 /** Remedies for refusals; the first match counts. Reasons arrive as text, also from older builds. */
 const remedies: readonly Remedy[] = [
@@ -60,14 +65,14 @@ const remedies: readonly Remedy[] = [
     command: 'registry reload',
   },
   {
-    reason: /tls: |TLS only/,
+    reason: /tls: |\(verify_incoming\)/,
     advice:
       'Both need TLS, and this agent a valid certificate for clientAuth that an authority of ca_file there has signed. Correct ca_file, ' +
       `cert_file, key_file or verify_outgoing, and reload that agent. ${rejoinProtected}`,
     command: 'registry reload',
   },
   {
-    reason: /encrypt/i,
+    reason: gossipKeyMismatch,
     advice:
       'On the host that lacks the gossip key of the cluster: stop the agent, delete serf/*.keyring in its data directory, and start it ' +
       `with -encrypt and the key that the others list. ${rejoinProtected}`,
@@ -75,26 +80,29 @@ const remedies: readonly Remedy[] = [
     isThere: true,
   },
   {
-    reason: /the same node id/,
+    reason: 'same-node-id',
     advice:
       'If this host only got another address, that ends by itself. A copy needs a name of its own: start it with -node.',
     command: 'registry members',
     isThere: true,
   },
   {
-    reason: /has the node id of/,
+    reason: 'duplicate-node-id',
     advice:
       'A copy without a log takes a new id by itself within three minutes, unless -node-id gives it. A copy of a server that had a ' +
       'cluster does not: stop it, delete node.json and raft/ in its data directory, and start it with -retry-join.',
     command: 'registry members -detailed',
     isThere: true,
   },
-  { reason: /^two clusters/, advice: '', command: 'registry members -wan', isThere: true },
+  { reason: 'duplicate-datacenter', advice: '', command: 'registry members -wan', isThere: true },
 ]
 /** The fallback for reasons that contain their own advice. */
 const plainRemedy: Remedy = { reason: /(?:)/, advice: '', command: 'registry members', isThere: true }
 
-const remedyFor = (reason: string): Remedy => remedies.find((each) => each.reason.test(reason)) ?? plainRemedy
+const remedyFor = (reason: string): Remedy =>
+  remedies.find((each) =>
+    typeof each.reason === 'string' ? hasCode(reason, each.reason) : each.reason.test(reason),
+  ) ?? plainRemedy
 const sentence = (reason: string): string => (/[.?]$/.test(reason) ? reason : `${reason}.`)
 
 /** One problem for all agents that refuse for the same kind of reason. */
@@ -130,7 +138,7 @@ export function withRefusalReason(problem: Problem, { refusedMembers }: PoolStat
     ...problem,
     title: `${refused.name} runs, but is not let in`,
     detail: [
-      /encrypt/i.test(refused.reason)
+      gossipKeyMismatch.test(refused.reason)
         ? 'It has other gossip keys than this host. '
         : `The reason: ${sentence(refused.reason)} `,
       problem.detail,

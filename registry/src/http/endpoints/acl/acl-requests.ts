@@ -4,6 +4,7 @@ import type { Access } from '../../../acl/access.ts'
 import type { AclView } from '../../../acl/model.ts'
 import type { StateApi } from '../../../agent/agent-api.ts'
 import { BadRequest, PermissionDenied, Refused } from '../../../errors.ts'
+import { formatLevelError } from '../../../lib/format-level-error.ts'
 import { type AclCommand, aclFormat } from '../../../store/acl/acl-commands.ts'
 import { parseUuid } from '../../../store/uuid.ts'
 import type { StoreView } from '../../../store/view.ts'
@@ -122,8 +123,5 @@ export async function writeAcl({ api }: EndpointCall, command: AclCommand): Prom
 
 /** @throws Refused while agents of an older build are in the cluster */
 export function expectAclFormat({ view: { level } }: StateApi): void {
-  if (level < aclFormat) {
-    const remedy = '"registry operator levels" says what that waits for'
-    throw new Refused(`access control needs level ${aclFormat} of the cluster, which has level ${level}; ${remedy}`)
-  }
+  if (level < aclFormat) throw formatLevelError('access control', aclFormat, level)
 }

@@ -13,6 +13,7 @@ import { DryRun, dryRunApi } from '../../../agent/acl/dry-run.ts'
 import type { AgentApi, TokenAccess } from '../../../agent/agent-api.ts'
 import type { AclReasonShape } from '../../../api/acl-shapes.ts'
 import { AclNotFound, BadRequest, PermissionDenied } from '../../../errors.ts'
+import { codeText } from '../../../lib/message-codes.ts'
 import { readBody } from '../../body.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
 import { bufferedRequest } from '../../request.ts'
@@ -141,8 +142,10 @@ async function outcome(call: EndpointCall, authorizer: AskedAuthorizer): Promise
     if (error instanceof DryRun) return { refused: undefined, notes: [] }
     const { message } = error as Error
     if (error instanceof BadRequest && authorizer.asked.length === 0) {
-      const remedy = 'send its body to this address with POST'
-      throw new BadRequest(`what the request needs depends on its body: ${remedy} (${message})`, { cause: error })
+      throw new BadRequest(
+        `the permissions that this request needs depend on its body (${message}); send the body to this URL with POST ${codeText('body-required')}`,
+        { cause: error },
+      )
     }
     return { refused: undefined, notes: [`The request itself fails: ${message}`] }
   }

@@ -2,8 +2,9 @@
 
 import { isNamingScheme, markOf, namingSchemes } from '../../../api/container-meta.ts'
 import type { NameClaimsShape, NamesShape } from '../../../api/shapes.ts'
-import { BadRequest, Refused } from '../../../errors.ts'
+import { BadRequest } from '../../../errors.ts'
 import { rfc3339Time } from '../../../formats/go-time.ts'
+import { formatLevelError } from '../../../lib/format-level-error.ts'
 import { namingFormat } from '../../../store/naming.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
 import { empty, type HttpResponse, json } from '../../response.ts'
@@ -65,9 +66,7 @@ async function setScheme({ api, query }: EndpointCall): Promise<HttpResponse> {
   const { level } = (await api.read('default')).view
   if (level >= namingFormat) await api.write({ type: 'naming.set', scheme })
   else if (scheme !== 'image') {
-    throw new Refused(
-      `other names need level ${namingFormat} of the cluster, which has level ${level}; once all hosts are upgraded: registry operator levels -raise`,
-    )
+    throw formatLevelError('changing the naming scheme', namingFormat, level)
   }
   return empty()
 }

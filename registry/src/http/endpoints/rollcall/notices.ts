@@ -3,9 +3,10 @@
 import { noticeShape } from '../../../api/notice-shape.ts'
 import type { Notice } from '../../../api/notices.ts'
 import type { DefaultChecksShape, NoticeShape } from '../../../api/shapes.ts'
-import { BadRequest, Refused } from '../../../errors.ts'
+import { BadRequest } from '../../../errors.ts'
 import { parseRfc3339 } from '../../../formats/go-time.ts'
 import { typedTruth } from '../../../formats/typed-values.ts'
+import { formatLevelError } from '../../../lib/format-level-error.ts'
 import { noticesFormat } from '../../../store/notices.ts'
 import { readBody } from '../../body.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
@@ -77,9 +78,7 @@ async function setDefaultChecks({ api, query }: EndpointCall): Promise<HttpRespo
   const { level } = (await api.read('default')).view
   if (level >= noticesFormat) await api.write({ type: 'defaultChecks.set', isOn })
   else if (isOn) {
-    throw new Refused(
-      `default checks need level ${noticesFormat} of the cluster, which has level ${level}; once all hosts are upgraded: registry operator levels -raise`,
-    )
+    throw formatLevelError('enabling default checks', noticesFormat, level)
   }
   return empty()
 }

@@ -1,7 +1,8 @@
 /** The events that the page's address selects, and the same selection for the API and the command line. */
 
 import { startedCause, startingOutput } from '../../../api/container-meta.ts'
-import { isCrash, isStart } from '../../../diagnosis/event-sentence.ts'
+import { isCrash } from '../../../api/event-causes.ts'
+import { isStart } from '../../../diagnosis/event-sentence.ts'
 import { address } from '../../../diagnosis/links.ts'
 import { parseDuration } from '../../../formats/duration.ts'
 import { parseRfc3339, rfc3339Time } from '../../../formats/go-time.ts'

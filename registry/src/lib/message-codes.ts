@@ -1,0 +1,39 @@
+/**
+ * Codes for messages that programs act on. Refused joins, RPC errors, HTTP errors and log lines travel as plain text, so the code is
+ * part of the text: `[name-taken 10.0.0.1:8301]`. The sentence around a code can be reworded freely. A code never changes.
+ * The host scripts look for `dns-ready`, `leave-incomplete` and `name-taken`.
+ */
+
+/** For each code, the wording of releases up to 0.5.0, which send no codes. The first group is the value of the code. */
+const releasedWording = {
+  'body-required': /depends on its body/,
+  'dns-ready': /^answers DNS/,
+  'duplicate-datacenter': /^two clusters/,
+  'duplicate-node-id': /has the node id of ".*" at (\S+), which lives/,
+  'format-level': /needs? level/,
+  'leave-incomplete': /the leader did not confirm |the tokens of this host stay/,
+  'name-taken': /is taken: (\S+) has it/,
+  'no-server': /has not reached a server yet, and knows no tokens/,
+  'other-datacenter': /^it is of datacenter /,
+  'same-node-id': /the same node id/,
+  'unknown-request': /^unknown request "/,
+} satisfies Record<string, RegExp>
+
+export type MessageCode = keyof typeof releasedWording
+
+/** The text to append to a message. @param value must not contain spaces */
+export const codeText = (code: MessageCode, value?: string): string => `[${code}${value ? ` ${value}` : ''}]`
+
+/** The value of the code ('' if it has none) and the text that follows. Undefined if the message does not have the code. */
+export function findCode(message: string, code: MessageCode): { value: string; rest: string } | undefined {
+  const found = new RegExp(`\\[${code}(?: (\\S+))?\\]`).exec(message) ?? releasedWording[code].exec(message)
+  return found ? { value: found[1] ?? '', rest: message.slice(found.index + found[0].length) } : undefined
+}
+
+export const hasCode = (message: string, code: MessageCode): boolean => findCode(message, code) !== undefined
+
+/** Cuts a message to `length` characters, and keeps a code at its end. */
+export function truncateKeepingCode(message: string, length: number): string {
+  const [code = ''] = / \[[a-z-]+(?: \S+)?\]$/.exec(message) ?? []
+  return message.length <= length ? message : message.slice(0, length - code.length) + code
+}
