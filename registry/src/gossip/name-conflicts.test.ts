@@ -96,7 +96,7 @@ describe('names and tags', () => {
     pool.run(1_000)
     const [reason] = reasons()
     assert.deepEqual(reasons(), [reason, reason])
-    assertMentions(reason, `has the node id of "m3" at ${addressText(c!.address)}, which lives`)
+    assertMentions(reason, '"m3"', `[duplicate-node-id ${addressText(c!.address)}]`)
     matchSnapshot(reason)
     assert.equal(a!.gossip.get('copy'), undefined)
     pool.stop(c!)

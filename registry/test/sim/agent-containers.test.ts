@@ -176,7 +176,8 @@ describe('the naming of containers', () => {
     }
     assertMentions(
       (await ask('s1', 'PUT', '/v1/rollcall/names?scheme=both')).text,
-      'need level 5',
+      'level 5',
+      '[format-level]',
       'registry operator levels -raise',
     )
     await ask('s1', 'PUT', '/v1/rollcall/levels/raise')

@@ -310,7 +310,7 @@ describe('two datacenters, whole agents', () => {
         reason = error.message
       })
     await until('the refusal', () => reason !== '', 15_000)
-    const facts = ['it is of datacenter "dc2"', '-datacenter=dc1'] as const
+    const facts = ['"dc2"', '[other-datacenter]', '-datacenter=dc1'] as const
     assertMentions(reason, ...facts)
     assert.ok(world.lines.some((line) => mentions(line, 'a1', ...facts)))
     assert.equal(one.station('a1').life!.agent.members('lan').length, 4)

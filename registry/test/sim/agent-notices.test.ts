@@ -81,7 +81,7 @@ describe('a notice', () => {
     await report('a')
     await during(() => true, 10_000)
     assert.deepEqual([seenAt('s1'), seenAt('s2')], ['', 's2:a'])
-    assert.match((await ask('s1', 'PUT', '/v1/rollcall/default-checks?enable=true')).text, /need level 6/)
+    assert.match((await ask('s1', 'PUT', '/v1/rollcall/default-checks?enable=true')).text, /level 6.*\[format-level\]/)
     await ask('s1', 'PUT', '/v1/rollcall/levels/raise')
     await untilSeen('s2:a')
     assert.equal((await get<DefaultChecksShape>('s1', '/v1/rollcall/default-checks')).Enabled, false)

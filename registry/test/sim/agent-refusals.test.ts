@@ -143,13 +143,13 @@ describe('a host with another datacenter', () => {
     // The first join may miss s1; the next one follows after five seconds.
     await scene.until(
       'a refusal by s1',
-      () => scene.said(/ s1 \[warn\] serf: .*it is of datacenter "home"/).length > 0,
+      () => scene.said(/ s1 \[warn\] serf: .*"home".*\[other-datacenter\]/).length > 0,
       5_000,
     )
     assert.match(steps(other, 's4').join('\n'), /^refused-\S+ \S+> registry members$/)
     assert.deepEqual(steps(scene.agents, 's1'), [`silent/${hostAddress('s4')} s4> registry status`])
     const texts = [problems(other, 's4').replaceAll(/10\.0\.0\.\d/g, 'SERVER'), problems(scene.agents, 's1')]
-    for (const text of texts) assertMentions(text, 'it is of datacenter "home"', '-datacenter=dc1')
+    for (const text of texts) assertMentions(text, '"home"', '[other-datacenter]', '-datacenter=dc1')
     matchSnapshot(texts)
     await restart('dc1')
     await untilSilent(scene, scene.agents, other)
@@ -162,7 +162,7 @@ describe('a host with another datacenter', () => {
     await join(scene, agentOf(other, 'x1'), '10.0.0.1', 'lan')
     assert.deepEqual(steps(other, 'x1'), ['refused-10.0.0.1:8301 10.0.0.1> registry members'])
     matchSnapshot(status(other, 'x1').Headline)
-    assertMentions(problems(other, 'x1'), 'it is of datacenter "cd1"')
+    assertMentions(problems(other, 'x1'), '"cd1"', '[other-datacenter]')
     assert.match(await join(scene, agentOf(scene.agents, 's1'), '10.1.0.1', 'lan'), /it is of datacenter/)
     assert.equal(problems(scene.agents, 's1'), '')
   })
@@ -196,7 +196,7 @@ describe('machines made from one image', () => {
     await world.runFor(150_000)
     assert.equal(agents.station('s4').id, agents.station('s3').id)
     assert.match(steps(agents, 's4').join('\n'), /^refused-\S+ \S+> registry members -detailed$/)
-    assertMentions(problems(agents, 's4'), 'has the node id of "s3"', 'node.json', 'raft/')
+    assertMentions(problems(agents, 's4'), '"s3"', '[duplicate-node-id ', 'node.json', 'raft/')
     agents.down('s4', true)
     const { disk } = world.nodes.get('s4')!
     for (const file of disk.files().filter((each) => /^(node\.json|raft\/)/.test(each))) await disk.open().remove(file)

@@ -205,7 +205,7 @@ export class SimulatedNetwork {
       return
     }
     if (this.isCut(from.node, owner) || this.isCut(owner, from.node) || this.isBlocked(from.node, channel)) {
-      fail(`no connection to ${addressText(to)}: timed out`, 'ETIMEDOUT')
+      fail(`i/o timeout: cannot connect to ${addressText(to)}`, 'ETIMEDOUT')
       return
     }
     let connection = this.#connections.get(key)

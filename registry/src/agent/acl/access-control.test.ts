@@ -118,7 +118,7 @@ describe('access control', () => {
     )
     assert.throws(() => control.access('x'), mentioning('has not reached a server'))
     refusal = 'other keys'
-    assert.throws(() => control.access('x'), mentioning('knows no tokens', refusal))
+    assert.throws(() => control.access('x'), mentioning('[no-server]', refusal))
     refusal = undefined
   })
 

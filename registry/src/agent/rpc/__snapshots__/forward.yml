@@ -1,6 +1,6 @@
 forwarding keeps commands out of the log that agents of older builds would stop at:
-  - 'Refused: "acl.token.set" needs level 4 of the cluster, which has level 1: "registry operator levels" says what it waits for'
-  - 'Refused: "replacement.add" needs level 4 of the cluster, which has level 1: "registry operator levels" says what it waits for'
+  - 'Refused: "acl.token.set" needs level 4 of the data format, but the cluster is at level 1; upgrade all hosts, then run "registry operator levels -raise" [format-level]'
+  - 'Refused: "replacement.add" needs level 4 of the data format, but the cluster is at level 1; upgrade all hosts, then run "registry operator levels -raise" [format-level]'
 forwarding takes the longest value that can be configured from level 2 on, and says so before:
   - 'TooLarge: expected a command of at most 4194304 bytes, received 4194375; values are a quarter shorter at level 2 of the cluster, see "registry operator levels"'
 forwarding its error messages say what to do:
