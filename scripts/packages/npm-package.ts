@@ -57,8 +57,9 @@ async function build(folder: string): Promise<void> {
   const copies = {
     LICENSE: 'LICENSE',
     'README.md': 'scripts/packages/npm-readme.md',
-    'docs/library.md': 'docs/library.md',
-    'docs/locks.md': 'docs/locks.md',
+    // These two pages keep their paths, so that their links to each other work. They must not link to other pages.
+    'docs/reference/library.md': 'docs/reference/library.md',
+    'docs/guides/locks.md': 'docs/guides/locks.md',
     'launcher.cjs': 'scripts/packages/launcher.cjs',
     bin: 'scripts/packages/bin',
   }

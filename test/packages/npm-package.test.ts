@@ -129,8 +129,23 @@ describe('the npm package', () => {
     assertMentions(output, run(root, 'scripts/source-hash.sh').trim())
   })
 
-  it('each program of docs/library.md compiles, runs and prints what it says', async () => {
-    const page = readFileSync(join(root, 'docs/library.md'), 'utf8')
+  it('contains every file that its pages link to', () => {
+    const top = join(installed, 'node_modules/rollcall')
+    const pages = readdirSync(top, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.md'))
+    const targets = pages.flatMap((page) =>
+      [...readFileSync(join(top, page), 'utf8').matchAll(/\]\((?!\w+:)([^)#\s]+)/g)].map(([, link = '']) =>
+        join(dirname(page), link),
+      ),
+    )
+    assert.ok(targets.includes('docs/guides/locks.md'), targets.join())
+    assert.deepEqual(
+      targets.filter((path) => !existsSync(join(top, path))),
+      [],
+    )
+  })
+
+  it('each program of docs/reference/library.md compiles, runs and prints what it says', async () => {
+    const page = readFileSync(join(root, 'docs/reference/library.md'), 'utf8')
     const programs = [...page.matchAll(/^```ts\n(.*?)^```/gms)].map(([, text]) => text as string)
     const files = programs.map((_, at) => `example${at}.ts`)
     for (const [at, file] of files.entries()) writeFileSync(join(installed, file), programs[at] as string)
