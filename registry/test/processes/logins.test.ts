@@ -1,4 +1,4 @@
-/** Logins at an agent that is no server, in a protected cluster of real processes; and the commands of docs/logins.md. */
+/** Logins at an agent that is no server, in a protected cluster of real processes; and the commands of docs/guides/logins.md. */
 
 import assert from 'node:assert/strict'
 import { spawnSync } from 'node:child_process'
@@ -41,7 +41,7 @@ describe('logins in a protected cluster', () => {
     await issuer.open()
     // All tests use the method that the manual's commands make.
     if (spawnSync('curl', ['--version']).error !== undefined) {
-      console.log('      skipped: the commands of docs/logins.md need curl')
+      console.log('      skipped: the commands of docs/guides/logins.md need curl')
       return this.skip()
     }
     const { output } = await run(['secure', 'init', `-data-dir=${first.dataDir}`, `-node=${first.name}`])
@@ -68,7 +68,7 @@ describe('logins in a protected cluster', () => {
       request.url === '/job?v=2&audience=rollcall' && request.headers.authorization === 'Bearer of-the-job'
         ? response.end(JSON.stringify({ value: jwt() }))
         : issuer.answerAsUsual(request, response)
-    const page = readFileSync(join(import.meta.dirname, '../../../docs/logins.md'), 'utf8')
+    const page = readFileSync(join(import.meta.dirname, '../../../docs/guides/logins.md'), 'utf8')
     for (const step of stepsOf(page.replaceAll('https://token.actions.githubusercontent.com', issuer.url))) {
       assert.doesNotMatch(step.command, /https:/)
       const environment = {
@@ -80,7 +80,7 @@ describe('logins in a protected cluster', () => {
         const shell = new Process(['-c', command], 'bash', environment, cluster.folder)
         return { code: (await shell.ended).code ?? 1, output: shell.output }
       }
-      await typeStep(step, { type }, 'docs/logins.md')
+      await typeStep(step, { type }, 'docs/guides/logins.md')
     }
     assert.equal(await manage('kv get shop/version'), '42\n')
     assert.equal(await loginTokens(), 0)
