@@ -1,6 +1,7 @@
 /** The command line of the client. Reports all mistakes at once. */
 import { parseArgs } from 'node:util'
 import type { Millis } from 'registry/model'
+import { dnsServer, isHttpUrl } from 'registry/typed-values'
 
 export interface ReportOptions {
   registry: string
@@ -87,21 +88,6 @@ export function parseOptions(
       help: switches.has('help'),
     },
   }
-}
-
-function isHttpUrl(text: string): boolean {
-  const url = URL.parse(text)
-  return url !== null && (url.protocol === 'http:' || url.protocol === 'https:') && url.hostname !== ''
-}
-
-/** Formats the server as `host:port`; undefined if the text is no IP address. */
-function dnsServer(text: string): string | undefined {
-  const bare = text.includes(':') && !text.includes('.') && !text.startsWith('[') ? `[${text}]` : text
-  const url = URL.parse(`dns://${bare}`)
-  const host = url?.hostname ?? ''
-  const isAddress = /^\d{1,3}(\.\d{1,3}){3}$/.test(host) || /^\[[0-9a-f:.]+\]$/i.test(host)
-  if (url === null || !isAddress || url.pathname !== '') return undefined
-  return `${host}:${url.port === '' ? 53 : url.port}`
 }
 
 /** Without a unit, the number means seconds. */

@@ -14,6 +14,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { Agent } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { Swarm } from '../../registry/test/gossip/swarm.ts'
 import { questions, questionsOnce } from './dns-load.ts'
@@ -88,7 +89,6 @@ interface Kind {
 }
 
 const range = (from: number, to: number) => Array.from({ length: to - from }, (_, at) => from + at)
-const pause = (wait: number) => new Promise((resolve) => setTimeout(resolve, wait))
 
 async function put(host: string, path: string, body: string): Promise<void> {
   const { status, text } = await send(agent, host, 'PUT', path, body)

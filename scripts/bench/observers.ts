@@ -16,6 +16,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { Agent, request } from 'node:http'
 import { loadavg, tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 
 const { values: asked } = parseArgs({
@@ -91,8 +92,6 @@ function send(host: string, method: string, path: string, body?: string): Promis
     sent.end(body)
   })
 }
-
-const pause = (millis: number) => new Promise((resolve) => setTimeout(resolve, millis))
 
 /** Seconds until the condition holds for each item, sorted. Polls the remaining items twice a second. */
 async function untilAll(what: string, those: readonly Started[], so: (one: Started) => Promise<boolean>) {

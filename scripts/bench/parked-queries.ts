@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs'
 import { Agent } from 'node:http'
 import { connect, type Socket } from 'node:net'
+import { setTimeout as pause } from 'node:timers/promises'
 import { Worker } from 'node:worker_threads'
 import { send } from './load.ts'
 
@@ -77,8 +78,6 @@ function connected(socket: Socket): Promise<void> {
     else resolve()
   })
 }
-
-const pause = (wait: number) => new Promise((resolve) => setTimeout(resolve, wait))
 
 /** `count` queries for one service, and a change of it. @param pid the server's */
 export async function parkedOnOne(host: string, pid: number, count: number, round: number): Promise<Parked> {

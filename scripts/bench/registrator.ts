@@ -14,6 +14,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type DockerHost, startDockerHosts } from '../../test/docker/docker-host.ts'
 import { until } from '../../test/until.ts'
+import { median } from './median.ts'
 import type { BurstTimes } from './registrator-burst.ts'
 import { registratorOfImage } from './registrator-image.ts'
 
@@ -29,10 +30,6 @@ async function probe({ engine }: DockerHost, server: string, ...words: string[])
   const running = engine.run(process.execPath, ['scripts/bench/registrator-probe.ts', server, ...words])
   if ((await running.ended) !== 0) throw new Error(running.output)
   return JSON.parse(running.output) as Times
-}
-
-function median(values: readonly number[]): number {
-  return values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN
 }
 
 class Table {

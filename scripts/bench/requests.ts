@@ -24,6 +24,7 @@ import {
 import { type DnsType, dnsGenerator, manyName, questions, registerMany, startEcho } from './dns-load.ts'
 import { largeCatalog } from './large-catalog.ts'
 import { gets, httpGenerator, isInstalled, type Measured, puts, secureGets, securePuts, send } from './load.ts'
+import { median } from './median.ts'
 import { parkedOnMany, parkedOnOne } from './parked-queries.ts'
 import type { Stall } from './stalls.ts'
 
@@ -275,10 +276,6 @@ async function compareCatalogs(clusters: readonly Cluster[], services: number): 
   })
   console.log(`\nLongest turn of our loop from there on: ${Math.max(0, ...used).toFixed(0)} ms of processor time`)
   console.log(`The longest was ${measured.map(({ which }) => which).join('; Consul: ')}`)
-}
-
-function median(values: number[]): number {
-  return values.toSorted((a, b) => a - b)[Math.floor(values.length / 2)] ?? Number.NaN
 }
 
 /** Processor time of all threads of all servers, in seconds. */

@@ -16,6 +16,7 @@ import type { Host } from '../../registry/test/processes/cluster.ts'
 import { presentAgent } from '../../registry/test/processes/program.ts'
 import { releasedAgent } from '../../test/released/program.ts'
 import { UpgradedCluster, type UpgradeReport } from '../../test/released/rolling-upgrade.ts'
+import { median } from './median.ts'
 
 const { values: asked } = parseArgs({
   options: { from: { type: 'string', default: '4f57c02' }, rounds: { type: 'string', default: '10' } },
@@ -59,10 +60,6 @@ function line(report: UpgradeReport): string {
     `longest stop ${report.longestStop} ms`,
     `took ${(report.took / 1000).toFixed(1)} s`,
   ].join('; ')
-}
-
-function median(numbers: number[]): number {
-  return numbers.toSorted((a, b) => a - b)[Math.floor(numbers.length / 2)] ?? Number.NaN
 }
 
 const from = asked.from === 'today' ? presentAgent : releasedAgent(asked.from)

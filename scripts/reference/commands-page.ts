@@ -1,5 +1,4 @@
 /** The page docs/reference/commands.md: all commands, by the topics of `registry -help`. */
-
 import { type CommandEntry, commandTable } from '../../registry/src/cli/command-table.ts'
 import { commandsIn } from '../../registry/src/cli/help.ts'
 import { connectionFlags } from '../../registry/src/client/node/agent-connection.ts'

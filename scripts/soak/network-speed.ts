@@ -5,6 +5,7 @@
 import { loadavg } from 'node:os'
 import { addresses } from '../../test/docker/hosts.ts'
 import type { PrivateHosts } from '../../test/docker/private-hosts.ts'
+import { median } from '../bench/median.ts'
 
 const turns = 5
 const port = 7000
@@ -42,8 +43,6 @@ const client = `
       process.exit()
     })
   })`
-
-const median = (numbers: number[]) => numbers.toSorted((a, b) => a - b)[Math.floor(numbers.length / 2)] as number
 
 /** @returns lines to print: the medians */
 export async function compareSpeed(network: PrivateHosts): Promise<string[]> {

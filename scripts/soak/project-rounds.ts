@@ -11,6 +11,7 @@ import { type HostName, names, until } from '../../test/docker/hosts.ts'
 import { PrivateHosts } from '../../test/docker/private-hosts.ts'
 import { startPublicResolver } from '../../test/docker/public-resolver.ts'
 import { SplitProjects } from '../../test/docker/split-projects.ts'
+import { median } from '../bench/median.ts'
 
 const { values } = parseArgs({
   options: {
@@ -28,7 +29,6 @@ function anyOf<Item>(items: readonly Item[]): Item {
   random = (random * 48_271) % 2_147_483_647
   return items[random % items.length] as Item
 }
-const median = (numbers: number[]): number => numbers.sort((one, other) => one - other)[numbers.length >> 1] ?? 0
 
 /** Each returns when the engine answers again. */
 const faults: Record<string, (host: HostName) => Promise<unknown>> = {

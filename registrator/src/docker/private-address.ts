@@ -1,5 +1,4 @@
 /** Which network of a container is the private one of all hosts. */
-
 import { overlaps, parseSubnet, pool } from '../subnet.ts'
 import type { Network } from './container.ts'
 

@@ -4,7 +4,6 @@
  * The kernel takes the narrower of two routes. So a broad one, such as 10.0.0.0/8 into a company's VPN, does no
  * harm: only the subnets of the private network's hosts are taken from it.
  */
-
 import { overlaps, pool, type Subnet, subnetText } from '../subnet.ts'
 import { bridge, type KernelState, type Route, tunnel } from './kernel-state.ts'
 

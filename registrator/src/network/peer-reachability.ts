@@ -1,5 +1,4 @@
 /** Which other hosts this one reaches, and why not the others, as the output of its health check. Pure. */
-
 import { subnetText } from '../subnet.ts'
 import { conflictingRoute } from './foreign-routes.ts'
 import type { HostEntry } from './host-entries.ts'

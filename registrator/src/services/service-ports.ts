@@ -4,6 +4,7 @@
  * results lists these cases.
  */
 
+import { isLoopback } from 'registry/ip'
 import { hostIn, typedHost } from 'registry/typed-values'
 import { type Binding, byPortAndProtocol, type Container, type ExposedPort, type Network } from '../docker/container.ts'
 import { isPrivateNetwork } from '../docker/private-address.ts'
@@ -175,10 +176,6 @@ function bridgeEndpoints(
   const addressRule = `${whose} in the network ${name}`
   const isPublished = bindings.length > 0
   return { endpoints: [{ address, reachablePort, dualStack, addressRule, isPublished, unreachable }] }
-}
-
-function isLoopback(address: string): boolean {
-  return address.startsWith('127.') || address === '::1'
 }
 
 function addressOfHost({ ip, hostAddress }: AddressRules): Pick<ServicePort, 'address' | 'addressRule'> {

@@ -3,8 +3,9 @@
  * not verify the signature; `agent/acl/issuer-keys.ts` does. Errors begin as Consul's, and never have the token.
  */
 import { Refused } from '../errors.ts'
+import { isRecord } from '../lib/values.ts'
 import type { Millis } from '../model.ts'
-import { isObject, type JwtConfig } from './jwt-config.ts'
+import type { JwtConfig } from './jwt-config.ts'
 
 type Claims = Record<string, unknown>
 
@@ -27,7 +28,7 @@ export function decodeJwt(jwt: string): { header: Claims; claims: Claims } {
 function decodedPart(part: string): Claims {
   try {
     const value: unknown = JSON.parse(Buffer.from(part, 'base64url').toString())
-    if (isObject(value)) return value
+    if (isRecord(value)) return value
   } catch {
     // The parser's message would quote the token.
   }

@@ -1,5 +1,6 @@
 /** `Config` of an auth method of type `jwt`. As in Consul, names of fields match in any case, and a single text counts as a list. */
 import { Refused } from '../errors.ts'
+import { isRecord } from '../lib/values.ts'
 
 export interface JwtConfig {
   /** Public keys in PEM. A method has either keys or one of the URLs. */
@@ -61,9 +62,6 @@ export function jwtConfig(json: string): JwtConfig {
   return config
 }
 
-export const isObject = (value: unknown): value is Record<string, unknown> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
-
 const isText = (value: unknown): value is string => typeof value === 'string'
 
 const undecodable = (reason: string) => invalidMethod(`error decoding config: 1 error(s) decoding:\n\n* ${reason}`)
@@ -100,7 +98,7 @@ class ConfigFields {
 
   mappings(name: string): Mapping[] {
     const value = this.#take(name) ?? {}
-    if (!isObject(value) || !Object.values(value).every(isText)) throw undecodable(`'${name}' expected a map of texts`)
+    if (!isRecord(value) || !Object.values(value).every(isText)) throw undecodable(`'${name}' expected a map of texts`)
     const twice = Object.values(value).find((each, at, all) => all.indexOf(each) < at)
     if (twice !== undefined) throw invalidMethod(`${name} contains multiple mappings for key ${JSON.stringify(twice)}`)
     return Object.entries(value) as Mapping[]

@@ -1,5 +1,4 @@
 /** Slows down clients that guess secrets: after a few wrong ones, each client has one attempt per interval. */
-
 import type { Clock } from '../io/io.ts'
 import { BoundedCache } from '../lib/bounded-cache.ts'
 import type { Millis } from '../model.ts'

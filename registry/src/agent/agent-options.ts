@@ -1,5 +1,4 @@
 /** The options of an agent, from its command line and configuration. */
-
 import type { FormatVersion } from '../format-versions.ts'
 import type { GossipConfig } from '../gossip/gossip.ts'
 import type { OutputLimits } from '../health/checks.ts'

@@ -2,7 +2,6 @@
  * The work of a server: it votes and keeps the log, bootstraps the cluster, answers other agents, holds sessions, and
  * as the leader looks after members and the catalog. Relies on `Agent` for everything that all agents have.
  */
-
 import { firstFormat } from '../format-versions.ts'
 import type { GossipEvent } from '../gossip/gossip.ts'
 import { addressText } from '../io/address.ts'

@@ -2,7 +2,6 @@
  * The types of health checks: what each one needs, the fields that ask for it in a registration or a configuration file, and how
  * it is recognized on disk. `io/node-probe.ts` runs those that have an interval.
  */
-
 import type { Millis, NodeName, ServiceId } from '../model.ts'
 import type { CheckRegistration } from './shapes.ts'
 
@@ -192,3 +191,16 @@ export function isCheckKind(how: Fields): boolean {
   const { type } = how
   return typeof type === 'string' && Object.hasOwn(hasFieldsOf, type) && hasFieldsOf[type as CheckKind['type']](how)
 }
+
+/** The `Definition` that Consul shows for a check whose definition it does not have. */
+export const emptyCheckDefinition = {
+  Interval: '0s',
+  Timeout: '0s',
+  DeregisterCriticalServiceAfter: '0s',
+  HTTP: '',
+  Header: null,
+  Method: '',
+  Body: '',
+  TLSSkipVerify: false,
+  TCP: '',
+} as const

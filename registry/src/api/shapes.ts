@@ -2,7 +2,6 @@
  * The JSON of requests and answers of the HTTP API, in Consul's spelling. The functions of the endpoints name these types, as the client
  * does, so the compiler sees when the two differ. An answer may have more fields than clients read.
  */
-
 import type { CheckStatus } from '../model.ts'
 import type { NamingScheme } from './container-meta.ts'
 

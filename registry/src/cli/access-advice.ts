@@ -2,7 +2,6 @@
  * Advice after a refusal by access control: where the token came from, and the rule that it needs. The message names
  * the token and what it lacks; agents of former builds have the latter only in a header, so for them it is said here.
  */
-
 import { type Access, type RequiredPermission, type Resource, resources } from '../acl/access.ts'
 import { anonymousAccessor } from '../acl/model.ts'
 import { permissionText, secretName } from '../acl/refusal-message.ts'

@@ -2,7 +2,6 @@
  * How output looks at a terminal. Health is a mark, a word and a colour, never a colour alone. A program that reads the output gets the
  * word by itself.
  */
-
 import type { Environment } from '../client/node/connect-options.ts'
 import type { Tone } from '../diagnosis/health.ts'
 

@@ -2,7 +2,6 @@
  * Shows the progress of long work in one line of standard error, which is overwritten and finally removed. Only at a
  * terminal, and only when the work takes more than a second.
  */
-
 import { oneLine } from '../lib/one-line.ts'
 import { sizeText } from '../lib/size-text.ts'
 import type { Millis } from '../model.ts'

@@ -1,5 +1,4 @@
 /** An agent with access control that has reached no server: it runs, and can check no token, so it refuses `status` and `doctor`, too. */
-
 import { UnexpectedAnswer } from '../client/client.ts'
 import { findCode } from '../lib/message-codes.ts'
 

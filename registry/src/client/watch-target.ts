@@ -2,6 +2,7 @@
  * Translates the parameters of a watch, as in Consul's command line and configuration files, to the request that reads
  * its target and to the value that Consul passes to handlers.
  */
+import { emptyCheckDefinition } from '../api/check-types.ts'
 import { BadRequest } from '../errors.ts'
 import { agentPath } from './path.ts'
 
@@ -153,16 +154,5 @@ const pair = (given: object) => ({ Session: '', ...given })
 /** Consul's watches also include the whole definition of a check, of which the catalog has little. */
 const check = (given: { Definition?: object } & object) => ({
   ...given,
-  Definition: {
-    Interval: '0s',
-    Timeout: '0s',
-    DeregisterCriticalServiceAfter: '0s',
-    HTTP: '',
-    Header: null,
-    Method: '',
-    Body: '',
-    TLSSkipVerify: false,
-    TCP: '',
-    ...given.Definition,
-  },
+  Definition: { ...emptyCheckDefinition, ...given.Definition },
 })

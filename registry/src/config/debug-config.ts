@@ -2,7 +2,6 @@
  * The configuration as `DebugConfig` in Consul's `GET /v1/agent/self`, which tools such as Nomad read. Features that are
  * missing here have the values of a Consul where they are off.
  */
-
 import { formatDuration } from '../formats/duration.ts'
 import { sorted } from '../formats/encode-json.ts'
 import type { GossipConfig } from '../gossip/gossip.ts'

@@ -15,6 +15,7 @@ import {
   serviceRegistration,
 } from '../http/json/registration.ts'
 import { isProxyKind } from '../http/json/service-fields.ts'
+import { isRecord } from '../lib/values.ts'
 import { type CheckId, consulServiceId, type ServiceId } from '../model.ts'
 
 /** The value of `service`, `services`, `check` or `checks` in a file, not validated. */
@@ -266,8 +267,4 @@ function isDuration(value: unknown): boolean {
 
 function isTexts(value: unknown): boolean {
   return Array.isArray(value) && value.every((item) => typeof item === 'string')
-}
-
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return value !== null && typeof value === 'object' && !Array.isArray(value)
 }

@@ -2,7 +2,6 @@
  * Options that need nothing but their row in `option-table.ts`: those with a `setting`. Their values are validated here, are
  * properties of the configuration, and reach the options of the agent, of HTTP and of DNS under that name.
  */
-
 import { formatDuration } from '../formats/duration.ts'
 import type { Millis } from '../model.ts'
 import type { OptionReader } from './option-reader.ts'

@@ -7,6 +7,7 @@ import { join } from 'node:path'
 import { getSystemErrorMessage } from 'node:util'
 import type { UndeletedFile } from '../diagnosis/own-facts.ts'
 import { parseRfc3339, rfc3339Time } from '../formats/go-time.ts'
+import { syncFolder } from '../io/node-disk.ts'
 import type { Millis } from '../model.ts'
 
 interface BackupOwner {
@@ -126,14 +127,5 @@ async function* piecesOf(path: string): AsyncGenerator<Uint8Array> {
     yield* file.createReadStream({ autoClose: false })
   } finally {
     await file.close()
-  }
-}
-
-async function syncFolder(path: string): Promise<void> {
-  const folder = await open(path, 'r')
-  try {
-    await folder.sync()
-  } finally {
-    await folder.close()
   }
 }

@@ -3,7 +3,6 @@
  * checks, watches and the agent's own tokens of files, certificates, messages and backups; logs the names of other changed options, which take
  * effect at the next start.
  */
-
 import type { AgentConfig } from '../config/agent-config.ts'
 import type { ConfigureResult } from '../config/configure.ts'
 import { BadRequest, Refused } from '../errors.ts'

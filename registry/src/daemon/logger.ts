@@ -4,7 +4,7 @@
  */
 import type { LogEntry, LogFeed, LogSubscriber } from '../http/http-options.ts'
 import type { Log, LogLevel } from '../io/io.ts'
-import { oneLine } from '../lib/one-line.ts'
+import { fieldText, oneLine } from '../lib/one-line.ts'
 
 const ranks: Record<LogLevel, number> = { trace: 0, debug: 1, info: 2, warn: 3, error: 4 }
 /** How many recent entries are kept for later readers. */
@@ -104,9 +104,4 @@ function jsonLine(level: LogLevel, area: string, message: string, fields: Record
       Object.entries(fields).map(([key, value]) => [key, value instanceof Error ? value.message : value]),
     ),
   })
-}
-
-function fieldText(value: unknown): string {
-  const text = typeof value === 'string' ? value : value instanceof Error ? value.message : JSON.stringify(value)
-  return text === undefined ? '' : /[\s"=]/.test(text) || text === '' ? JSON.stringify(text) : text
 }

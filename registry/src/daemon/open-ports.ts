@@ -1,6 +1,7 @@
 /** Logs at the start which ports are open, and to whom; warns of HTTP that is open to all. */
 import type { DefaultPolicy } from '../agent/acl/access-control.ts'
 import type { AgentConfig } from '../config/agent-config.ts'
+import { isWildcard } from '../lib/ip.ts'
 import type { ListeningPorts } from './listeners.ts'
 
 /** The agent's current security requirements, apart from its configuration. */
@@ -42,7 +43,6 @@ function openHttp(hosts: readonly string[], port: number, { policy }: Pick<Deman
   return `everybody who reaches this host may read and change everything, over HTTP at port ${port}: "registry secure" protects the cluster while it works, -client=127.0.0.1 leaves HTTP to this host alone`
 }
 
-const isWildcard = (host: string) => host === '0.0.0.0' || host === '::'
 const isLoopback = (host: string) => host.startsWith('127.') || host === '::1' || host.startsWith('unix://')
 
 function accessOf(hosts: readonly string[], port: number): string {

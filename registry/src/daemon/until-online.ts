@@ -1,5 +1,4 @@
 /** Restarts an agent that started without a network: it advertises loopback, and cannot change that while it runs. */
-
 import { reachableAddresses } from '../config/addresses/agent-addresses.ts'
 import type { AgentConfig } from '../config/agent-config.ts'
 import type { ConfigureResult } from '../config/configure.ts'

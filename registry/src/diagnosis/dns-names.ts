@@ -1,5 +1,4 @@
 /** The names under which DNS finds a service. */
-
 import { containerPortService, portLabels } from '../api/port-names.ts'
 import type { Instance, ServiceName } from '../model.ts'
 

@@ -2,7 +2,6 @@
  * Names that programs ask DNS for and nobody has, from the notices of all hosts (`dns/missing-names.ts`): how often, from where, and
  * why. The reason is found in the reader's own state of the cluster, so it is current and names nothing that the reader may not see.
  */
-
 import type { Notice } from '../api/notices.ts'
 import { isAskedFor, portNameIn } from '../api/port-names.ts'
 import { shownTag } from '../api/secrets.ts'

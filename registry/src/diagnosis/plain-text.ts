@@ -1,5 +1,4 @@
 /** Renders a phrase for commands and messages. */
-
 import { ageText } from '../lib/age.ts'
 import { withVisibleControls } from '../lib/control-characters.ts'
 import type { Millis } from '../model.ts'

@@ -5,7 +5,6 @@
  * The log has gaps (`store/cluster-events.ts`), and some changes make no event: a restore, a new check without a result. So each event is compared
  * with the one before it, and the last one with the catalog. Where they do not fit, the time between them is unknown.
  */
-
 import { containerPhase, isStarting } from '../api/container-meta.ts'
 import { isCrash, isRename, removedInstances } from '../api/event-causes.ts'
 import { isMaintenance } from '../health/worst-status.ts'

@@ -2,7 +2,6 @@
  * Domain names: texts to labels and back, and what a name in our domain is about (`subjectOf`). Knows the forms of Consul 1.8,
  * and nothing of the catalog.
  */
-
 import type { Name } from '../formats/dns/message.ts'
 import { parseHexLabel, parseReverse } from './address-names.ts'
 

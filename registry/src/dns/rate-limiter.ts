@@ -3,7 +3,6 @@
  * over TCP, where addresses cannot be forged. It is no longer than the query: Response Rate Limiting with `slip 1`. Dropping
  * queries would cost honest clients seconds, and save victims of forged addresses little.
  */
-
 import { decodeQuestions } from '../formats/dns/codec.ts'
 import type { Transport } from '../formats/dns/message.ts'
 import { headerLength } from '../formats/dns/message.ts'

@@ -9,7 +9,6 @@
  *
  * How long clients may cache the answer is decided in `ttl.ts`.
  */
-
 import type { Transport } from '../formats/dns/message.ts'
 import type { Clock } from '../io/io.ts'
 import type { Query } from './query.ts'

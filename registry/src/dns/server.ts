@@ -13,7 +13,9 @@ import { networkInterfaces } from 'node:os'
 import type { Notice } from '../api/notices.ts'
 import { Connection } from '../formats/dns/connection.ts'
 import type { Transport } from '../formats/dns/message.ts'
+import { addressText } from '../io/address.ts'
 import type { Io } from '../io/io.ts'
+import { isWildcard } from '../lib/ip.ts'
 import type { Address, Millis } from '../model.ts'
 import { type AnsweringAgent, agentSources } from './agent-sources.ts'
 import { type DnsOptions, dnsSettings } from './dns-options.ts'
@@ -147,7 +149,7 @@ class Listeners {
     this.#open.set(host, listener)
     this.#warned.delete(host)
     for (const network of ['udp', 'tcp']) {
-      this.#log('info', 'agent', 'Started DNS server', { address: hostAndPort(host, this.#port), network })
+      this.#log('info', 'agent', 'Started DNS server', { address: addressText({ host, port: this.#port }), network })
     }
   }
 
@@ -206,14 +208,6 @@ class Listeners {
 /** Whether it is a wildcard or the name of an interface, whose addresses may change. */
 function isDynamic(host: string): boolean {
   return isIP(host) === 0 || isWildcard(host)
-}
-
-function isWildcard(host: string): boolean {
-  return host === '0.0.0.0' || host === '::'
-}
-
-function hostAndPort(host: string, port: number): string {
-  return isIPv6(host) ? `[${host}]:${port}` : `${host}:${port}`
 }
 
 /** UDP and TCP on one address. */
@@ -357,7 +351,7 @@ async function listening(
     })
   } catch (cause) {
     if (network === 'udp') (socket as UdpSocket).close()
-    throw new Error(`cannot listen for DNS on ${hostAndPort(host, port)} (${network}): ${advice(cause, port)}`, {
+    throw new Error(`cannot listen for DNS on ${addressText({ host, port })} (${network}): ${advice(cause, port)}`, {
       cause,
     })
   }

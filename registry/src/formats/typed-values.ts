@@ -78,3 +78,18 @@ export function isHost(text: string): boolean {
   // No top-level domain is a number: this is a mistyped IP address.
   return /^[\w-]+(\.[\w-]+)*\.?$/.test(text) && !/(^|\.)\d+\.?$/.test(text)
 }
+
+export function isHttpUrl(text: string): boolean {
+  const url = URL.parse(text)
+  return url !== null && (url.protocol === 'http:' || url.protocol === 'https:') && url.hostname !== ''
+}
+
+/** Formats the server for `Resolver.setServers`; undefined if the text is no IP address. */
+export function dnsServer(text: string): string | undefined {
+  const bare = text.includes(':') && !text.includes('.') && !text.startsWith('[') ? `[${text}]` : text
+  const url = URL.parse(`dns://${bare}`)
+  const host = url?.hostname ?? ''
+  const isAddress = /^\d{1,3}(\.\d{1,3}){3}$/.test(host) || /^\[[0-9a-f:.]+\]$/i.test(host)
+  if (url === null || !isAddress || url.pathname !== '') return undefined
+  return `${host}:${url.port === '' ? 53 : url.port}`
+}

@@ -29,7 +29,6 @@
  * (arXiv:1707.00788) on false alarms caused by slow members; docs/development/membership.md for our tests of each claim. Next:
  * `members.ts`, `prober.ts`, and `gossip.ts`, which puts the parts together.
  */
-
 import { parseDuration } from '../formats/duration.ts'
 import { addressText } from '../io/address.ts'
 import type { Random } from '../io/random.ts'

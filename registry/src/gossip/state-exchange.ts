@@ -6,7 +6,6 @@
  *
  * `now` is the internal time of `Gossip`, which stands still during stalls.
  */
-
 import { addressText } from '../io/address.ts'
 import type { Random } from '../io/random.ts'
 import { codeText, truncateKeepingCode } from '../lib/message-codes.ts'

@@ -1,5 +1,4 @@
 /** Replaces the addresses in answers from other datacenters with their WAN addresses (`translate_wan_addrs`). */
-
 import type { ForwardedResponse } from '../agent/agent-api.ts'
 import { wanAddresses } from '../agent/datacenters/wan-addresses.ts'
 import { encode, indented } from '../formats/encode-json.ts'

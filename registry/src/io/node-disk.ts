@@ -296,7 +296,7 @@ async function isFolder(path: string): Promise<boolean> {
   throw new Error(`ENOTDIR: ${path} is no directory`)
 }
 
-async function syncFolder(path: string): Promise<void> {
+export async function syncFolder(path: string): Promise<void> {
   const handle = await open(path, 'r')
   try {
     await handle.sync()

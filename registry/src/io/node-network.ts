@@ -143,11 +143,6 @@ export class NodeNetwork implements Network {
     this.#watchdog.unref()
   }
 
-  /** The number of frames that wait for a receiver. */
-  get earlyFrames(): number {
-    return [...this.#earlyFrames.values()].reduce((sum, frames) => sum + frames.length, 0)
-  }
-
   /** @throws BadRequest naming channel, address and option when it cannot listen on an address */
   static async open(
     listen: ListenAddresses,

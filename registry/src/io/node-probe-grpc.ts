@@ -3,6 +3,7 @@
  * HTTP/2, with its two small messages encoded by hand. Errors are worded like those of grpc-go, which Consul shows.
  */
 import { connect, constants, type IncomingHttpHeaders } from 'node:http2'
+import { urlDecoded } from '../lib/values.ts'
 import { parseAddress } from './address.ts'
 import type { ProbeOutcome, ProbeRequest } from './io.ts'
 import { type Dialer, dialError } from './node-dialer.ts'
@@ -88,7 +89,7 @@ export function probeGrpc(request: GrpcRequest, dialer: Dialer): Promise<ProbeOu
       if (code === undefined) {
         failed('Unknown', http === 200 ? 'the answer has no grpc-status' : `unexpected HTTP status code ${http}`)
       } else if (code !== '0') {
-        failed(codes[Number(code)] ?? `Code(${code})`, unescaped(String(status['grpc-message'] ?? '')))
+        failed(codes[Number(code)] ?? `Code(${code})`, urlDecoded(String(status['grpc-message'] ?? '')))
       } else if (servingStatus(body) === serving) done('passing', `gRPC check ${target}: success`)
       else done('critical', "gRPC application didn't report service healthy")
     })
@@ -120,13 +121,4 @@ function servingStatus(body: Buffer): number | undefined {
   if (body.length < 5 || body[0] !== 0 || body.readUInt32BE(1) !== body.length - 5) return undefined
   if (body.length === 5) return 0
   return body.length === 7 && body[5] === 0x08 ? body[6] : undefined
-}
-
-/** grpc-message is percent-encoded; invalid encodings are shown as received. */
-function unescaped(message: string): string {
-  try {
-    return decodeURIComponent(message)
-  } catch {
-    return message
-  }
 }

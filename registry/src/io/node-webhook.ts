@@ -5,6 +5,7 @@
 import { type ClientRequest, request as plainRequest, type RequestOptions } from 'node:http'
 import type { SecureContext } from 'node:tls'
 import { oneLine } from '../lib/one-line.ts'
+import { urlDecoded } from '../lib/values.ts'
 import type { Millis } from '../model.ts'
 import { certificateAuthorities, secureContextOf } from './node-certificate-authorities.ts'
 
@@ -134,7 +135,7 @@ const secretLengthMin = 4
 
 /** Removes secrets from a response: servers often echo the path of an unknown request. */
 function withoutSecrets(text: string, { url, headers }: WebhookTarget): string {
-  const user = `${decoded(url.username)}:${decoded(url.password)}`
+  const user = `${urlDecoded(url.username)}:${urlDecoded(url.password)}`
   const parts = [
     ...[
       user,
@@ -151,15 +152,7 @@ function withoutSecrets(text: string, { url, headers }: WebhookTarget): string {
     ...[...url.searchParams].flat(),
     ...Object.values(headers).flatMap((value) => [value, ...value.split(/\s+/)]),
   ]
-  const forms = parts.flatMap((part) => [part, decoded(part)]).filter((part) => part.length >= secretLengthMin)
+  const forms = parts.flatMap((part) => [part, urlDecoded(part)]).filter((part) => part.length >= secretLengthMin)
   forms.sort((one, other) => other.length - one.length)
   return forms.reduce((rest, part) => rest.replaceAll(part, '…'), text).replaceAll(/…+/g, '…')
-}
-
-function decoded(part: string): string {
-  try {
-    return decodeURIComponent(part)
-  } catch {
-    return part
-  }
 }

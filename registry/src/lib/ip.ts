@@ -87,3 +87,6 @@ export function canonicalIp(text: string): string | undefined {
   const octets = parseIp(text)
   return octets && formatIp(octets)
 }
+
+export const isLoopback = (address: string): boolean => address.startsWith('127.') || address === '::1'
+export const isWildcard = (address: string): boolean => address === '0.0.0.0' || address === '::'

@@ -1,5 +1,4 @@
 /** The notices of all hosts, and whether ports of containers get a check by default. From `noticesFormat` on. */
-
 import { type Notice, noticeFactsMax, noticesMax, noticeTextMax } from '../api/notices.ts'
 import type { FormatVersion } from '../format-versions.ts'
 import type { NodeName } from '../model.ts'

@@ -5,6 +5,7 @@
 import sorted from 'sorted-btree'
 import { bulkLoad } from 'sorted-btree/extended/bulkLoad.js'
 import union from 'sorted-btree/extended/union.js'
+import { compareText } from '../lib/values.ts'
 
 /** Separates the parts of a compound key, so that keys with the same first parts are neighbours. Never part of a name. */
 export const separator = '\0'
@@ -66,15 +67,11 @@ function afterPrefix(prefix: string): string | undefined {
 /** Rows per tree node: the library's default. */
 const nodeSize = 32
 
-function compare(left: string, right: string): number {
-  return left < right ? -1 : left > right ? 1 : 0
-}
-
 /** Keys must have passed through `sortKey`, unless they are known not to need it. */
 export class Table<Row> {
   #tree: sorted.default<string, Row>
 
-  constructor(tree: sorted.default<string, Row> = new sorted.default<string, Row>(undefined, compare, nodeSize)) {
+  constructor(tree: sorted.default<string, Row> = new sorted.default<string, Row>(undefined, compareText, nodeSize)) {
     this.#tree = tree
   }
 
@@ -87,7 +84,7 @@ export class Table<Row> {
     const first = keys[0]
     if (first === undefined) return
     const last = this.#tree.maxKey()
-    const added = bulkLoad(keys, rows, nodeSize, compare)
+    const added = bulkLoad(keys, rows, nodeSize, compareText)
     if (last === undefined) {
       this.#tree = added
       return

@@ -1,8 +1,8 @@
 /** Finds the page of an address and renders it with its frame, for the first request and for live updates alike. */
-
 import { SecretAttempts } from '../acl/secret-attempts.ts'
 import type { AgentApi } from '../agent/agent-api.ts'
 import { AclNotFound, NoLeader, PermissionDenied, Stopped } from '../errors.ts'
+import { urlDecoded } from '../lib/values.ts'
 import { body, type FrameState, frameState } from './frame.ts'
 import { type Html, html } from './html.ts'
 import type { FormResult, Page, PageContext, PageDefinition, PageFile, Redirect, RenderResult } from './page.ts'
@@ -139,16 +139,7 @@ function findPage(address: string): { definition: PageDefinition | undefined; na
   const [section = '', segment, ...rest] = path.split('/')
   const pattern = segment === undefined || segment === '' ? section : `${section}/:name`
   const definition = rest.length > 0 ? undefined : pages.find((page) => page.path === pattern)
-  return { definition, name: query.get('name') ?? decoded(segment ?? ''), query }
-}
-
-/** Decodes a path segment. An invalid one stays as it is: no page has that name. */
-function decoded(segment: string): string {
-  try {
-    return decodeURIComponent(segment)
-  } catch {
-    return segment
-  }
+  return { definition, name: query.get('name') ?? urlDecoded(segment ?? ''), query }
 }
 
 const missingPage: Page = {

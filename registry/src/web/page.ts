@@ -3,7 +3,6 @@
  * browser without JavaScript, and every live update, so it must give the same text for the same state: times are written with
  * `diagnosis/phrase.ts`, which the browser turns into "4 minutes ago".
  */
-
 import type { SecretAttempts } from '../acl/secret-attempts.ts'
 import type { AgentApi } from '../agent/agent-api.ts'
 import type { StoreView, Topic } from '../store/view.ts'

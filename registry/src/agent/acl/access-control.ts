@@ -2,7 +2,6 @@
  * Determines the permissions of a request's sender. Every agent has the tokens (by the hash of their secrets), policies
  * and roles in its own store, so this never waits and goes on while no server is reached; `down_policy` can say otherwise.
  */
-
 import type { Authorizer } from '../../acl/access.ts'
 import { type AclToken, type AclView, anonymousAccessor } from '../../acl/model.ts'
 import { RuleAuthorizer } from '../../acl/rule-authorizer.ts'

@@ -3,10 +3,11 @@
  * fits, and when they are old. Logins need no token, so they share one fetch, and fetches have the rate limit of wrong
  * secrets. While the URL does not answer, known keys go on working.
  */
-import { invalidMethod, isObject, type JwtConfig } from '../../acl/jwt-config.ts'
+import { invalidMethod, type JwtConfig } from '../../acl/jwt-config.ts'
 import { SecretAttempts } from '../../acl/secret-attempts.ts'
 import { Refused } from '../../errors.ts'
 import type { Io, Issuers, PublicJwk } from '../../io/io.ts'
+import { isRecord } from '../../lib/values.ts'
 import type { Millis } from '../../model.ts'
 
 /** A key that its issuer has withdrawn works for at most this long. */
@@ -80,7 +81,7 @@ export class IssuerKeys {
       const url = this.config.keysUrl || (await this.#discoveredUrl())
       const { keys } = await this.#document(url)
       if (!Array.isArray(keys)) throw new Error(`expected a list "keys" at ${url}`)
-      this.#keys = keys.filter(isObject)
+      this.#keys = keys.filter(isRecord)
       this.#failure = undefined
     } catch (error) {
       const failure = `fetching keys failed: ${(error as Error).message}`

@@ -1,5 +1,4 @@
 /** Answers the catalog lookups of other datacenters' DNS servers. */
-
 import { askedInstances } from '../../api/port-names.ts'
 import { BadRequest } from '../../errors.ts'
 import { isHealthy } from '../../health/worst-status.ts'

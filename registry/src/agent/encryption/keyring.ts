@@ -57,7 +57,7 @@ export class Keyring {
    */
   withChange(change: KeyChange, text: string): string[] {
     const texts = this.texts
-    const canonical = canonicalOf(text)
+    const canonical = canonicalKey(text)
     const known = canonical !== undefined && texts.includes(canonical)
     switch (change) {
       case 'install':
@@ -98,7 +98,7 @@ export function parseKey(text: string): Key {
   return { text: bytes.toString('base64'), bytes }
 }
 
-function canonicalOf(text: string): string | undefined {
+export function canonicalKey(text: string): string | undefined {
   try {
     return parseKey(text).text
   } catch {

@@ -15,7 +15,7 @@ import type { KeyChange, KeyOperation, KeyReport, Pool } from '../agent-api.ts'
 import type { Deadlines } from '../deadlines.ts'
 import { RpcChannel } from '../rpc/rpc-channel.ts'
 import type { EncryptedChannel } from './encrypted-channel.ts'
-import { parseKey } from './keyring.ts'
+import { canonicalKey } from './keyring.ts'
 import type { StoredKeyring } from './keyring-file.ts'
 import { SingleUseToken } from './single-use-token.ts'
 
@@ -207,22 +207,13 @@ export class PoolKeys {
 function checked(outcome: Outcome, change: KeyChange, text: string): Outcome {
   if ('error' in outcome) return outcome
   const { member, reply } = outcome
-  const key = sizedKey(text)
+  const key = canonicalKey(text)
   const refused = (reason: string) => ({ member, error: new Refused(reason) })
   if (key === undefined && change === 'install') return refused('key size must be 16, 24 or 32 bytes')
   if (change === 'use' && (key === undefined || !reply.keys.includes(key))) {
     return refused('Requested key is not in the keyring')
   }
   return change === 'remove' && reply.keys[0] === key ? refused('Removing the primary key is not allowed') : outcome
-}
-
-/** Undefined for a key of an invalid size. */
-function sizedKey(text: string): string | undefined {
-  try {
-    return parseKey(text).text
-  } catch {
-    return undefined
-  }
 }
 
 /** Any member with a key can send requests, so their fields are checked. @throws BadRequest */

@@ -10,6 +10,7 @@ import type { CheckDefinition } from '../../health/check-definition.ts'
 import { type CheckState, Checks, type OutputLimits } from '../../health/checks.ts'
 import type { Io, ProbeOutcome, ProbeRequest } from '../../io/io.ts'
 import { LogThrottle } from '../../io/log-throttle.ts'
+import { isRecord } from '../../lib/values.ts'
 import type { CheckId, CheckResult, CheckStatus, Millis, NodeName, ServiceDefinition, ServiceId } from '../../model.ts'
 import { serfHealthId } from '../../model.ts'
 import type { LocalApi, LocalCheck, LocalService } from '../agent-api.ts'
@@ -540,10 +541,6 @@ function takenCheck(id: CheckId, serviceId: ServiceId): BadRequest {
   const owner = serviceId === '' ? 'the node' : `service "${serviceId}"`
   return new BadRequest(`check id "${id}" is already used by ${owner}; choose another CheckID`)
 }
-
-type Fields = Record<string, unknown>
-const isRecord = (value: unknown): value is Fields =>
-  value !== null && typeof value === 'object' && !Array.isArray(value)
 
 /** Checks the fields that this agent uses; the others are only passed on to the catalog. */
 function isServiceDefinition(value: unknown): value is ServiceDefinition {

@@ -2,7 +2,6 @@
  * Machines made from one image have one node id, and do not let each other in. Where nothing belongs to that id yet, the agent takes a new
  * one and starts again. A server with a log keeps its id: it has voted under it.
  */
-
 import type { Log } from '../../io/io.ts'
 import { findCode } from '../../lib/message-codes.ts'
 import type { Millis } from '../../model.ts'

@@ -1,5 +1,4 @@
 /** Network problems between this agent and others, for the web page and for commands. */
-
 import { addressText } from '../../io/address.ts'
 import { findCode } from '../../lib/message-codes.ts'
 import { isLive, type Member } from '../../model.ts'

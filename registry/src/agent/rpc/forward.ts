@@ -18,7 +18,6 @@
  * Promises: a write is applied at most once. NoLeader means that it was certainly not applied; LeadershipLost that it may have
  * been.
  */
-
 import {
   BadRequest,
   Busy,

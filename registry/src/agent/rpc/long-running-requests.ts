@@ -4,7 +4,6 @@
  * from being closed as idle. The server cancels requests that are not listed any more. A long `body` is sent in chunks
  * (`chunked-replies.ts`), so that it does not block the keep-alives on a slow connection.
  */
-
 import { BadRequest, Busy, Stopped, Unanswered, Unreachable } from '../../errors.ts'
 import { addressText } from '../../io/address.ts'
 import type { Io } from '../../io/io.ts'

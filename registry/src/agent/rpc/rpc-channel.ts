@@ -4,7 +4,6 @@
  * connection of the request, so an agent that cannot be connected to can still send requests. Ids begin at a random number:
  * a reply meant for the process before a restart must not settle a request of this one.
  */
-
 import { Packr } from 'msgpackr/pack'
 import * as errors from '../../errors.ts'
 import { addressText } from '../../io/address.ts'

@@ -2,7 +2,6 @@
  * Follows the cluster from open to protected, and renews this host's certificate (`store/cluster-security.ts` has the stages).
  * Looks at the whole state each time, so it can be interrupted anywhere. Each stage is on the disk before it takes effect.
  */
-
 import { secretHash, signInKeyHash } from '../../acl/secret-hash.ts'
 import { BadRequest, PermissionDenied, Refused } from '../../errors.ts'
 import type { Io, PeerProof } from '../../io/io.ts'

@@ -3,7 +3,6 @@
  * with a refusal, may belong to a cluster that this server was part of before it lost its disk. A silent one gets a minute:
  * after a power failure hosts come back at different times.
  */
-
 import { addressText } from '../../io/address.ts'
 import { hasCode } from '../../lib/message-codes.ts'
 import type { Address, Millis } from '../../model.ts'

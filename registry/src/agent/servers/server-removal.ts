@@ -5,7 +5,6 @@
  *  - An operator removes it by `DELETE /v1/operator/raft/peer` (`operator.ts`).
  *  - The leader finds that it left or is dead, or that another server has taken its place (`server-changes.ts`).
  */
-
 import { Busy, MajorityUnheard } from '../../errors.ts'
 import type { Io } from '../../io/io.ts'
 import { codeText } from '../../lib/message-codes.ts'

@@ -1,5 +1,4 @@
 /** `acl bootstrap`: makes the first management token of a cluster. */
-
 import { timing } from '../../client/node/command-timing.ts'
 import { hasCode } from '../../lib/message-codes.ts'
 import { decodeTextFile } from '../../lib/text-file.ts'

@@ -1,5 +1,4 @@
 /** `acl templated-policy list`, `read` and `preview`: the templates that tokens and roles may name in place of rules. */
-
 import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { defineCommand, type InvocationWith } from '../command.ts'
 import { formatFlag, printedAsJson } from '../format-flag.ts'

@@ -1,5 +1,4 @@
 /** `acl why`: why a request, or a question to DNS, is allowed or refused to a token. */
-
 import type { Access, Resource } from '../../acl/access.ts'
 import { permissionText } from '../../acl/refusal-message.ts'
 import { allowingRule } from '../../acl/rules.ts'

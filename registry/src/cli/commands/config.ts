@@ -1,5 +1,4 @@
 /** `config write`, `read`, `list` and `delete`: configuration entries, which are stored and have no effect. */
-
 import { datacenterFlag, idleStaleFlag, staleFlag } from '../../client/node/connection-flags.ts'
 import { parseHcl } from '../../formats/hcl.ts'
 import { duplicateNames, parseJsonText } from '../../formats/json-text.ts'

@@ -1,5 +1,4 @@
 /** `default-checks`: whether registrators check the TCP ports of containers that have no check. */
-
 import { UnexpectedAnswer } from '../../client/client.ts'
 import { hasCode } from '../../lib/message-codes.ts'
 import { defineCommand, WrongUsage } from '../command.ts'

@@ -1,5 +1,4 @@
 /** `dns-standby`: answers DNS in place of an agent that is being replaced (scripts/upgrade.sh). */
-
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { DnsStandby } from '../../agent/dns-standby.ts'

@@ -1,5 +1,4 @@
 /** `events`: what happened in the cluster. With -f it goes on, even if the agent restarts. */
-
 import { containerPhase } from '../../api/container-meta.ts'
 import { describeCause } from '../../api/event-causes.ts'
 import type { ClusterEventShape } from '../../api/shapes.ts'

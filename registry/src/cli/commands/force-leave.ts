@@ -1,5 +1,4 @@
 /** `force-leave`: marks a failed member as left. */
-
 import { booleanFlag } from '../../formats/typed-flags.ts'
 import { defineCommand, RemediableError, WrongUsage } from '../command.ts'
 

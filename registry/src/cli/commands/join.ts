@@ -1,5 +1,4 @@
 /** `join`: makes the agent join a cluster. */
-
 import { booleanFlag } from '../../formats/typed-flags.ts'
 import { CommandFailed, defineCommand, WrongUsage } from '../command.ts'
 

@@ -1,5 +1,4 @@
 /** `kv export`: keys, flags and values as Consul's JSON, byte for byte, so that Consul can import them, or as plain text. */
-
 import { datacenterFlag, staleFlag } from '../../client/node/connection-flags.ts'
 import { escaped, exact } from '../../formats/encode-json.ts'
 import { stringFlag } from '../../formats/typed-flags.ts'

@@ -1,5 +1,4 @@
 /** `kv put`: writes a value, with a lock or check-and-set if asked. */
-
 import { datacenterFlag, idleStaleFlag } from '../../client/node/connection-flags.ts'
 import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { decodeTextFile } from '../../lib/text-file.ts'

@@ -1,5 +1,4 @@
 /** `leader`: which server leads, and since when; or why none does. */
-
 import { datacenterFlag } from '../../client/node/connection-flags.ts'
 import { consulServiceId } from '../../model.ts'
 import { columns, defineCommand } from '../command.ts'

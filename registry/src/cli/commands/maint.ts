@@ -1,5 +1,4 @@
 /** `maint`: maintenance mode, which takes the node or one of its services out of DNS and `?passing`. */
-
 import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { isMaintenance } from '../../health/worst-status.ts'
 import { addressText } from '../../io/address.ts'

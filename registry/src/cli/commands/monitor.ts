@@ -1,5 +1,4 @@
 /** `monitor`: shows the last lines of the agent's log, and follows it until a signal or the end of the agent. */
-
 import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { defineCommand, WrongUsage } from '../command.ts'
 

@@ -1,5 +1,4 @@
 /** `names`: how the cluster names the services of containers, and the steps from names of images to names of projects. */
-
 import { isNamingScheme, type NamingScheme } from '../../api/container-meta.ts'
 import type { NamesShape } from '../../api/shapes.ts'
 import { UnexpectedAnswer } from '../../client/client.ts'

@@ -1,5 +1,4 @@
 /** `secure join-token`: what another host needs to join a protected cluster. */
-
 import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { defineCommand } from '../command.ts'
 

@@ -1,8 +1,8 @@
 /** `secure join`: gets a certificate, the gossip keys and tokens for a host before its agent starts. */
 import { parseJoinToken } from '../../agent/security/join-token.ts'
 import { certificateMaker } from '../../daemon/certificate-maker.ts'
-import { decodeTextFile } from '../../lib/text-file.ts'
-import { defineCommand, type Invocation, WrongUsage } from '../command.ts'
+import { defineCommand, WrongUsage } from '../command.ts'
+import { textOrFile } from './shared/acl-flags.ts'
 import { requestAdmission } from './shared/admission-request.ts'
 import { hostFlags, hostOf, saveHostSecurity, withDataDirectory } from './shared/host-security.ts'
 
@@ -24,7 +24,7 @@ Also for a host that was off for so long that its certificate has expired.`,
       throw new WrongUsage(errors.join('\n'))
     }
     const { dataDir, node } = hostOf(flags)
-    const { role, secret, fingerprint } = parseJoinToken(await tokenText(given, readBytes))
+    const { role, secret, fingerprint } = parseJoinToken(await textOrFile({ readBytes }, given))
     return withDataDirectory(dataDir, async (io) => {
       const key = certificateMaker.newKey()
       const publicKey = certificateMaker.publicKey(key)
@@ -42,9 +42,3 @@ Also for a host that was off for so long that its certificate has expired.`,
     })
   },
 })
-
-async function tokenText(given: string, readBytes: Invocation['readBytes']): Promise<string> {
-  if (given !== '-' && !given.startsWith('@')) return given
-  const path = given === '-' ? given : given.slice(1)
-  return decodeTextFile(await readBytes(path), path)
-}

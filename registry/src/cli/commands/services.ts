@@ -1,5 +1,4 @@
 /** `services`: all services with the health of their instances, or the instances of one. As `consul`, this is only a group of commands. */
-
 import { namedPort, portsText } from '../../api/port-names.ts'
 import type { InstanceStatusShape, ServiceInstancesShape } from '../../api/shapes.ts'
 import type { Client } from '../../client/client.ts'

@@ -1,5 +1,4 @@
 /** `snapshot inspect`: verifies a snapshot, and shows its metadata and what takes its space. */
-
 import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { oneLine } from '../../lib/one-line.ts'
 import { columns, defineCommand, WrongUsage } from '../command.ts'

@@ -1,5 +1,4 @@
 /** `version`: our version, that of the Consul whose API we speak, and which program this is. */
-
 import { consulVersion, rollcallVersion } from '../../api/versions.ts'
 import { noBuildDate } from '../../model.ts'
 import { defineCommand } from '../command.ts'

@@ -2,7 +2,6 @@
  * `wait`: ends once services answer on any host. It reads what the leader knows, through blocking queries: after a
  * restart, the catalog of an agent without a leader may still list instances that are gone.
  */
-
 import { containerPhase, markOf } from '../../api/container-meta.ts'
 import type { ServiceEntryShape } from '../../api/shapes.ts'
 import { type Client, nextIndex, type QueryOptions, UnexpectedAnswer } from '../../client/client.ts'

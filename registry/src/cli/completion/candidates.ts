@@ -1,5 +1,4 @@
 /** Completions for the word at the cursor: a command, a flag, or a value. */
-
 import { connect } from '../../client/node/connect.ts'
 import type { ConnectOptions, Environment } from '../../client/node/connect-options.ts'
 import { readConnectOptions } from '../../client/node/connection-flags.ts'

@@ -1,5 +1,4 @@
 /** Do the files of the agent have mistakes, and does the running agent have what they say? */
-
 import { consulVersion } from '../../api/versions.ts'
 import { configure } from '../../config/configure.ts'
 import { debugConfig } from '../../config/debug-config.ts'

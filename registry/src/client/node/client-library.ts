@@ -2,7 +2,6 @@
  * The library `rollcall/client` of the npm package: the client of this repository with a clock, a transport and the environment of its
  * process. `docs/library.md` shows its use.
  */
-
 import type { Index, Millis } from '../../model.ts'
 import { type Client, nextIndex, type QueryOptions, type ReadResult } from '../client.ts'
 import { follow, pollWait } from '../follow.ts'

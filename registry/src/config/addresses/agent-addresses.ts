@@ -3,6 +3,7 @@
 import { isIP } from 'node:net'
 import { BadRequest } from '../../errors.ts'
 import { typedText } from '../../formats/typed-values.ts'
+import { isLoopback } from '../../lib/ip.ts'
 import type { HostSystem } from '../host-system.ts'
 import { isSpecial, networksByRfc, within } from './address-filters.ts'
 import { expandTemplates } from './address-templates.ts'
@@ -10,7 +11,6 @@ import type { HostAddress } from './host-addresses.ts'
 
 const wildcards = ['0.0.0.0', '::']
 
-const isLoopback = (address: string) => address.startsWith('127.') || address === '::1'
 const isWide = (address: string) => address.includes(':')
 const isPrivate = within([...networksByRfc['1918']!, ...networksByRfc['6598']!])
 const isLinkLocal4 = within(networksByRfc['3927']!)

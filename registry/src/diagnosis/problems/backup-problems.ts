@@ -1,5 +1,4 @@
 /** Backups of this agent that fail, did not come when they should have, or pile up. */
-
 import { shellWord } from '../../lib/shell-word.ts'
 import type { Millis } from '../../model.ts'
 import { outputEnd } from '../output-line.ts'

@@ -1,5 +1,4 @@
 /** Agents that do not reach each other, or do not let each other in, as this agent finds it. */
-
 import type { PoolState } from '../../agent/agent-api.ts'
 import { addressText, parseAddress } from '../../io/address.ts'
 import { shortened } from '../../lib/counts.ts'

@@ -3,7 +3,6 @@
  * (`diagnosis/missing-names.ts` reads those). `record` is on the path of every reply and only counts; `tick` looks at the catalog.
  * Memory, time and the rate at which the reported list changes are bounded whatever clients ask, so counts are lower bounds.
  */
-
 import type { Notice } from '../../api/notices.ts'
 import { decodeQuestions } from '../../formats/dns/codec.ts'
 import { headerLength, type Name, ownQueryId, rcodes, types } from '../../formats/dns/message.ts'

@@ -2,7 +2,6 @@
  * Makes a notice when no recursor answers any more. A query that fails proves nothing, as the servers of its domain may be down. So the watch then
  * asks for the root, and for the name that was answered last, until any query succeeds. It asks nothing while all is well.
  */
-
 import type { Notice } from '../../api/notices.ts'
 import { classes, type Question, types } from '../../formats/dns/message.ts'
 import type { Millis } from '../../model.ts'

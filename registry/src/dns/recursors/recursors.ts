@@ -6,7 +6,6 @@
  * a loop (a recursor that forwards to us) it sends one packet per recursor and ends with SERVFAIL at the timeout, instead of
  * multiplying. A query that comes back with our own id is refused at once: in a container, /etc/resolv.conf may name this agent.
  */
-
 import { clientSubnetCode, decode, decodeQuestions, encode } from '../../formats/dns/codec.ts'
 import {
   classes,

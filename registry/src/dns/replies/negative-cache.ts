@@ -3,7 +3,6 @@
  * differ in the first label alone, so one of them serves as a template for all names with a first label of the same length and the
  * same rest. Relies on service names being that label; promises the reply that the catalog would have given.
  */
-
 import type { Question } from '../../formats/dns/message.ts'
 import { headerLength } from '../../formats/dns/message.ts'
 import type { StoreView } from '../../store/view.ts'

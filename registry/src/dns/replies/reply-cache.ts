@@ -2,7 +2,6 @@
  * Caches encoded replies. The key is the whole query but for its id, so RD, EDNS and the case of letters count. An entry is evicted
  * as soon as the store changes in a topic that the reply was made from, so there is no time to live here.
  */
-
 import type { ResourceRecord } from '../../formats/dns/message.ts'
 import type { Random } from '../../io/random.ts'
 import { BoundedCache } from '../../lib/bounded-cache.ts'

@@ -1,5 +1,4 @@
 /** Encodes an answer within its limits of octets and records. `truncation.ts` leaves out the excess. */
-
 import { type Message, type ResourceRecord, types } from '../../formats/dns/message.ts'
 import type { Random } from '../../io/random.ts'
 import type { Resolution } from '../answer.ts'

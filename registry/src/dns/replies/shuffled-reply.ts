@@ -14,7 +14,6 @@
  *
  * `codec.ts` encodes answers about instances so; `of` checks it, and refuses others, such as those with aliases.
  */
-
 import { headerLength, type Message, types } from '../../formats/dns/message.ts'
 import { offsetsEnd } from '../../formats/dns/message-writer.ts'
 import type { Random } from '../../io/random.ts'

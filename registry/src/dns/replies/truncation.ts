@@ -1,5 +1,4 @@
 /** Fits an answer into its packet: which records are left out first, and when TC tells the client that some are missing. */
-
 import { encode, encodeWithin } from '../../formats/dns/codec.ts'
 import type { Message, Name, RecordData, ResourceRecord } from '../../formats/dns/message.ts'
 import { MessageWriter } from '../../formats/dns/message-writer.ts'

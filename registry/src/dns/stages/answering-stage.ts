@@ -1,5 +1,4 @@
 /** Answers from the cache, else from the catalog (`resolver.ts`). The last stage: only queries for recursors are returned. */
-
 import { rcodes, type Transport } from '../../formats/dns/message.ts'
 import type { Random } from '../../io/random.ts'
 import type { StoreView } from '../../store/view.ts'

@@ -1,5 +1,4 @@
 /** Counts the replies of the later stages and how long they took (`DnsMetrics`), and names that are missing. Queries for recursors are not counted. */
-
 import type { Transport } from '../../formats/dns/message.ts'
 import type { Clock } from '../../io/io.ts'
 import type { Millis } from '../../model.ts'

@@ -251,12 +251,11 @@ export function sameFieldName(given: string, name: string): boolean {
     const first = given.charCodeAt(0)
     if (first < 0x80 && (first | 0x20) !== (name.charCodeAt(0) | 0x20)) return false
   }
-  return plain(given) === plain(name)
+  return normalizedName(given) === normalizedName(name)
 }
 
-function plain(name: string): string {
-  return name.toLowerCase().replaceAll('_', '')
-}
+/** The name of a field as it is compared: without case and underscores. */
+export const normalizedName = (name: string): string => name.toLowerCase().replaceAll('_', '')
 
 function kindOf(value: unknown): string {
   if (Array.isArray(value)) return 'array'

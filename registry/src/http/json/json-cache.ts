@@ -1,5 +1,4 @@
 /** Caches JSON that many clients read at once: all blocking queries for a service get the same after a change. */
-
 import { encode } from '../../formats/encode-json.ts'
 import { BoundedCache } from '../../lib/bounded-cache.ts'
 

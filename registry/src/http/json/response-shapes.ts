@@ -131,24 +131,8 @@ export function agentService(service: ServiceDefinition, datacenter: string) {
 
 /** A check as its agent lists it. `service` is the one that it belongs to, if any. */
 export function agentCheck(node: string, { result }: LocalCheck, service: ServiceDefinition | undefined) {
-  return {
-    Node: node,
-    CheckID: result.id,
-    Name: result.name,
-    Status: result.status,
-    Notes: result.notes,
-    Output: result.output,
-    ServiceID: result.serviceId,
-    ServiceName: service?.name ?? '',
-    ServiceTags: service?.tags ?? [],
-    Type: result.type,
-    Interval: result.interval ?? '',
-    Timeout: result.timeout ?? '',
-    ExposedPort: 0,
-    Definition: {},
-    CreateIndex: 0,
-    ModifyIndex: 0,
-  }
+  const [serviceName, serviceTags] = [service?.name ?? '', service?.tags ?? []]
+  return consulCheck({ ...result, node, serviceName, serviceTags, definition: {}, createIndex: 0, modifyIndex: 0 })
 }
 
 /** Serf's status codes. Serf does not show suspicion, so a suspect member is alive. */

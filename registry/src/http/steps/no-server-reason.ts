@@ -2,7 +2,6 @@
  * Why an agent has reached no server, for callers whose tokens it cannot check for that reason. It names only the
  * addresses of servers, which `/v1/status/peers` tells everybody.
  */
-
 import type { AgentApi } from '../../agent/agent-api.ts'
 import { syncProblemOf } from '../../agent/members/sync-problems.ts'
 import { triedReasons } from '../../gossip/isolation.ts'

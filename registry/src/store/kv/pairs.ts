@@ -8,6 +8,7 @@
  */
 import sorted from 'sorted-btree'
 import { Corrupt } from '../../errors.ts'
+import { compareText } from '../../lib/values.ts'
 import type { Index, KvPair } from '../../model.ts'
 import { fromSortKey, sortKey } from '../table.ts'
 import { eachRow, PairReader, PairWriter } from './pair-bytes.ts'
@@ -41,7 +42,7 @@ export class Pairs {
   /** The last row written or read, which is often read next. */
   #recent: { tableKey: string; pair: KvPair } | undefined
 
-  constructor(stampMin: Index = 0, leaves: Leaves = new sorted.default(undefined, compare), size = 0) {
+  constructor(stampMin: Index = 0, leaves: Leaves = new sorted.default(undefined, compareText), size = 0) {
     this.stampMin = stampMin
     this.#row = new PairReader(stampMin)
     this.#leaves = leaves
@@ -382,10 +383,6 @@ export class Pairs {
 }
 
 const nothing = new Uint8Array(0)
-
-function compare(left: string, right: string): number {
-  return left < right ? -1 : left > right ? 1 : 0
-}
 
 /** A copy in a buffer of this length. */
 function withRoom(bytes: Uint8Array, length: number): Buffer {

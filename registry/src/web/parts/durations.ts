@@ -1,5 +1,4 @@
 /** Lengths of time in words. */
-
 import { count } from '../../lib/counts.ts'
 import type { Millis } from '../../model.ts'
 

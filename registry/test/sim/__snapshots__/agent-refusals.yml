@@ -3,8 +3,8 @@ a host that missed a change of the gossip key says so alone, as do its requests 
   - - s3 runs, but is not let in
     - "It has other gossip keys than this host. The cluster still agrees: 2 of 3 servers, and can lose none."
 a host with another datacenter has the words of the log, as have the others, until it is started with theirs:
-  - - 's4 is not let in by the agent at SERVER:8301 | It says: it is of datacenter "home" and this pool of "dc1": start it with -datacenter=dc1, or join servers with -join-wan. Also at SERVER:8301 and SERVER:8301. | SERVER> registry members'
-    - 's4 runs, but is not let in | The reason: it is of datacenter "home" and this pool of "dc1": start it with -datacenter=dc1, or join servers with -join-wan. The cluster still agrees: 3 of 4 servers, and can lose none. | s4> registry status'
+  - - 's4 is not let in by the agent at SERVER:8301 | It says: the agent is in datacenter "home", not "dc1"; start it with -datacenter=dc1, or connect the servers with -join-wan [other-datacenter]. Also at SERVER:8301 and SERVER:8301. | SERVER> registry members'
+    - 's4 runs, but is not let in | The reason: the agent is in datacenter "home", not "dc1"; start it with -datacenter=dc1, or connect the servers with -join-wan [other-datacenter]. The cluster still agrees: 3 of 4 servers, and can lose none. | s4> registry status'
 a host with another datacenter is not told to wait for more servers when it is new, and a join typed by mistake leaves no problem in a cluster:
   - One thing needs attention
 datacenters two that came into the pool before one had a cluster are named everywhere, until one is renamed:

@@ -1,5 +1,4 @@
 /** Flags that the `acl` commands have in common, and values that may come from a file. */
-
 import { datacenterFlag, staleFlag } from '../../../client/node/connection-flags.ts'
 import { booleanFlag, type FlagValues } from '../../../formats/typed-flags.ts'
 import { decodeTextFile } from '../../../lib/text-file.ts'

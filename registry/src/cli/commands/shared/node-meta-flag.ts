@@ -1,5 +1,4 @@
 /** `-node-meta`, which limits commands of the catalog to some nodes. */
-
 import { keyValueFlag } from '../../../formats/key-value-flags.ts'
 import { listFlag } from '../../../formats/typed-flags.ts'
 import type { InvocationWith } from '../../command.ts'

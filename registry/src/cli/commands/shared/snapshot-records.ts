@@ -1,5 +1,4 @@
 /** The records of a snapshot as they are, also those that a restore skips. */
-
 import { MessagePackDecoder } from '../../../formats/message-pack-decoder.ts'
 import { type ArchiveMeta, readArchive } from '../../../http/endpoints/snapshot/archive.ts'
 import { compression } from '../../../io/node-compression.ts'

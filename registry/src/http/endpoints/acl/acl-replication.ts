@@ -1,5 +1,4 @@
 /** `GET /v1/acl/replication`: how far this datacenter has copied access control from the primary one. */
-
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
 import { json } from '../../response.ts'
 import { timeShape } from './acl-shapes.ts'

@@ -1,6 +1,7 @@
 /** `/v1/agent/health/service/`: the health of a local service as one word and a status code, for load balancers. */
 
 import type { AgentApi, LocalCheck, SelfApi } from '../../../agent/agent-api.ts'
+import { emptyCheckDefinition } from '../../../api/check-types.ts'
 import { Refused } from '../../../errors.ts'
 import { isMaintenance } from '../../../health/worst-status.ts'
 import type { ServiceDefinition } from '../../../model.ts'
@@ -72,17 +73,7 @@ function shapedCheck(api: SelfApi, check: LocalCheck, service: ServiceDefinition
     ...shaped,
     ServiceTags: shaped.ServiceTags.length === 0 ? null : shaped.ServiceTags,
     Type: '',
-    Definition: {
-      Interval: '0s',
-      Timeout: '0s',
-      DeregisterCriticalServiceAfter: '0s',
-      HTTP: '',
-      Header: null,
-      Method: '',
-      Body: '',
-      TLSSkipVerify: false,
-      TCP: '',
-    },
+    Definition: emptyCheckDefinition,
   }
 }
 

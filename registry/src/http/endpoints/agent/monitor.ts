@@ -7,7 +7,7 @@
 import { BadRequest } from '../../../errors.ts'
 import { typedTruth } from '../../../formats/typed-values.ts'
 import type { LogLevel } from '../../../io/io.ts'
-import { oneLine } from '../../../lib/one-line.ts'
+import { fieldText, oneLine } from '../../../lib/one-line.ts'
 import type { EndpointCall, Endpoints } from '../../endpoint.ts'
 import type { LogEntry } from '../../http-options.ts'
 import { permissionsOnAgent } from '../../permissions.ts'
@@ -197,10 +197,4 @@ function jsonLine({ level, area, message, fields, at }: LogEntry): string {
     '@timestamp': at.replace('Z', '000Z'),
     ...Object.fromEntries(plain.sort(([one], [other]) => (one < other ? -1 : 1))),
   })
-}
-
-function fieldText(value: unknown): string {
-  const text = typeof value === 'string' ? value : value instanceof Error ? value.message : JSON.stringify(value)
-  if (text === undefined) return ''
-  return /[\s"=]/.test(text) || text === '' ? JSON.stringify(text) : text
 }

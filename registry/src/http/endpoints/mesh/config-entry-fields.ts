@@ -4,6 +4,8 @@
  */
 import { BadRequest } from '../../../errors.ts'
 import { formatDuration, parseDuration } from '../../../formats/duration.ts'
+import { isRecord } from '../../../lib/values.ts'
+import { normalizedName } from '../../json/decode-json.ts'
 
 export type EntryFields = Record<string, unknown>
 
@@ -36,10 +38,9 @@ const names = {
 } as const
 type FieldType = keyof typeof names
 
-const plain = (name: string) => name.toLowerCase().replaceAll('_', '')
 const known = new Map(
   Object.entries(names).flatMap(([type, all]) =>
-    all.split(/\s+/).map((name) => [plain(name), { name, type: type as FieldType }] as const),
+    all.split(/\s+/).map((name) => [normalizedName(name), { name, type: type as FieldType }] as const),
   ),
 )
 
@@ -51,11 +52,7 @@ const depthMax = 32
 
 /** @param path the names from the entry on, with dots and without positions in lists */
 export function fieldType(path: string): FieldType | undefined {
-  return exceptions.test(path) ? undefined : known.get(plain(path.slice(path.lastIndexOf('.') + 1)))?.type
-}
-
-export function isObject(value: unknown): value is EntryFields {
-  return typeof value === 'object' && value !== null && !Array.isArray(value)
+  return exceptions.test(path) ? undefined : known.get(normalizedName(path.slice(path.lastIndexOf('.') + 1)))?.type
 }
 
 export function mapValues(object: EntryFields, change: (value: unknown, name: string) => unknown): EntryFields {
@@ -68,14 +65,15 @@ export function mapValues(object: EntryFields, change: (value: unknown, name: st
  * @throws BadRequest that names the field
  */
 export function entryFields(given: unknown, isHcl = false): EntryFields {
-  if (!isObject(given)) throw new BadRequest('expected one object with Kind and Name')
+  if (!isRecord(given)) throw new BadRequest('expected one object with Kind and Name')
   expectShallow(given, 0)
   return fields(given, '')
 
   function fields(object: EntryFields, parent: string): EntryFields {
     const found = new Map<string, unknown>()
     for (const [key, value] of Object.entries(object)) {
-      const name = known.get(plain(key))?.name ?? key.replace(/(?:^|_)([a-z\d])/g, (_, first) => first.toUpperCase())
+      const name =
+        known.get(normalizedName(key))?.name ?? key.replace(/(?:^|_)([a-z\d])/g, (_, first) => first.toUpperCase())
       const path = parent === '' ? name : `${parent}.${name}`
       if (found.has(name)) throw new BadRequest(`'${path}' is there in two spellings; give it once`)
       found.set(name, value === null ? null : typed(value, fieldType(path), path))
@@ -85,9 +83,9 @@ export function entryFields(given: unknown, isHcl = false): EntryFields {
 
   /** Converts fields with an unknown name, or without a path: those that the user has named. */
   function untyped(value: unknown, path?: string): unknown {
-    if (isHcl && Array.isArray(value) && value.length === 1 && isObject(value[0])) return untyped(value[0], path)
+    if (isHcl && Array.isArray(value) && value.length === 1 && isRecord(value[0])) return untyped(value[0], path)
     if (Array.isArray(value)) return value.map((each) => untyped(each, path))
-    if (!isObject(value)) return value
+    if (!isRecord(value)) return value
     return path === undefined ? mapValues(value, (each) => untyped(each)) : fields(value, path)
   }
 
@@ -98,7 +96,7 @@ export function entryFields(given: unknown, isHcl = false): EntryFields {
       throw new BadRequest(`'${path}' expected ${expected}${received}`)
     }
     const all = [value].flat()
-    const blocks = () => (all.every(isObject) ? Object.fromEntries(all.flatMap(Object.entries)) : wrong('an object'))
+    const blocks = () => (all.every(isRecord) ? Object.fromEntries(all.flatMap(Object.entries)) : wrong('an object'))
     const number = typeof value === 'string' && /^\d+(?:\.\d+)?$/.test(value) ? Number(value) : value
     const upTo = (most: number) => typeof number === 'number' && number >= 0 && number <= most
     switch (type) {

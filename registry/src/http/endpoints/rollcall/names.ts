@@ -1,5 +1,4 @@
 /** `/v1/rollcall/names`: how the cluster names the services of containers, and which application has a name. */
-
 import { isNamingScheme, markOf, namingSchemes } from '../../../api/container-meta.ts'
 import type { NameClaimsShape, NamesShape } from '../../../api/shapes.ts'
 import { BadRequest } from '../../../errors.ts'

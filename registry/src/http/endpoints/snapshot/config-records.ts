@@ -7,18 +7,12 @@ import { pack } from 'msgpackr/pack'
 import { BadRequest, Refused } from '../../../errors.ts'
 import { parseRfc3339 } from '../../../formats/go-time.ts'
 import { MessagePackDecoder } from '../../../formats/message-pack-decoder.ts'
+import { isRecord } from '../../../lib/values.ts'
 import type { ConfigEntry, ConfigEntryDefinition, RaftIndexes } from '../../../model.ts'
 import { type IntentionSource, intentionsIn, intentionsKind } from '../../../store/intentions.ts'
 import { JsonFields } from '../../json/decode-json.ts'
 import { timeShape } from '../acl/acl-shapes.ts'
-import {
-  type EntryFields,
-  entryFields,
-  fieldType,
-  isObject,
-  mapValues,
-  nanosecondsOf,
-} from '../mesh/config-entry-fields.ts'
+import { type EntryFields, entryFields, fieldType, mapValues, nanosecondsOf } from '../mesh/config-entry-fields.ts'
 import { entryDefinition } from '../mesh/config-entry-rules.ts'
 import { goTime, millisOf } from './acl-records.ts'
 
@@ -88,7 +82,7 @@ function consulFields(fields: EntryFields, parent: string): EntryFields {
 /** Consul crashes on a null in `Config`. */
 function withoutNulls(value: unknown): unknown {
   if (Array.isArray(value)) return value.filter((each) => each !== null).map(withoutNulls)
-  return isObject(value) ? mapValues(value, withoutNulls) : (value ?? undefined)
+  return isRecord(value) ? mapValues(value, withoutNulls) : (value ?? undefined)
 }
 
 /** An entry, or a description of what was left out. */
@@ -165,13 +159,13 @@ function withoutZeros(fields: EntryFields, parent: string): EntryFields {
   return mapValues(fields, (value, name) => {
     const path = `${parent}.${name}`
     const type = fieldType(path)
-    const inner = (each: unknown) => (isObject(each) ? withoutZeros(each, path) : each)
+    const inner = (each: unknown) => (isRecord(each) ? withoutZeros(each, path) : each)
     if (!value) return value === 0 && givenZeros.test(path) ? 0 : undefined
     // Consul stores such numbers with 32 bits.
     if (type === 'number') return Number(Number(value).toPrecision(7))
     if (value instanceof Uint8Array) return timeShape(millisOf(new JsonFields(fields, 'Entry'), name))
     if (Array.isArray(value)) return value.map(inner)
-    if (!isObject(value)) return value
+    if (!isRecord(value)) return value
     const isUsers = type === 'namedTexts' || type === 'anything'
     const kept = isUsers ? value : type === 'namedObjects' ? mapValues(value, inner) : withoutZeros(value, path)
     return Object.keys(kept).length > 0 ? kept : undefined

@@ -7,6 +7,7 @@ import { address, serviceAddress, serviceLink } from '../../../diagnosis/links.t
 import { time } from '../../../diagnosis/phrase.ts'
 import { ServiceHistories } from '../../../diagnosis/service-history.ts'
 import { count, listed, spelled } from '../../../lib/counts.ts'
+import { compareText } from '../../../lib/values.ts'
 import { consulServiceId } from '../../../model.ts'
 import { caseFolded } from '../../../store/table.ts'
 import type { CatalogReads, StoreView } from '../../../store/view.ts'
@@ -47,7 +48,7 @@ const columns = {
     isWide: true,
     order: (one, other) => (other.since ?? 0) - (one.since ?? 0),
   },
-  tags: { title: 'Tags', isWide: true, order: (one, other) => compareTexts(one.tags.join(), other.tags.join()) },
+  tags: { title: 'Tags', isWide: true, order: (one, other) => compareText(one.tags.join(), other.tags.join()) },
 } satisfies Record<string, Column>
 type ColumnName = keyof typeof columns
 
@@ -237,8 +238,4 @@ function row(summary: ServiceSummary, { histories, scale }: Past): Html {
 function serversLine({ instances: { length }, answering }: ServiceSummary): Html {
   const health = answering === length ? 'all answer' : `${answering} answer`
   return html`<p class="soft">The servers of this cluster are a service, too: ${serviceLink(consulServiceId)}, ${count(length, 'instance')}, ${health}.</p>`
-}
-
-function compareTexts(one: string, other: string): number {
-  return one < other ? -1 : one > other ? 1 : 0
 }
