@@ -8,16 +8,16 @@ const domain = /(^|\.)(consul|corp\.example|alt)$/i
 
 /** Forms of names without their domain; the first match counts. */
 const forms: readonly [form: string, name: RegExp][] = [
-  ['PTR of an address', /(in-addr|ip6)\.arpa$/],
+  ['Reverse lookups', /(in-addr|ip6)\.arpa$/],
   ['`<query>.query`', /\.query(\.dc\d)?$/i],
   ['`<hex>.addr`', /\.addr(\.dc\d)?$/i],
   ['`_<service>._<tag>`', /^_/],
   ['`<node>.node`', /[^.]\.node(\.dc\d)?$/i],
   ['`<tag>.<service>.service`', /\..+\.service(\.dc\d)?$/i],
   ['`<service>.service`', /[^.]\.service(\.dc\d)?$/i],
-  ['the domain itself, and other names in it', /^/],
+  ['The domain itself, and other names in the domain', /^/],
 ]
-const outside = 'a name outside the domain'
+const outside = 'Names outside the domain'
 
 export function dnsTable(): string {
   const rows = [...forms.map(([form]) => form), outside].map((form) => ({
@@ -43,14 +43,14 @@ export function dnsTable(): string {
     }
   }
   const lines = rows.map(({ form, types, answers, reasons }) => {
-    const here = reasons.size === 0 ? 'same' : `same; differs: ${[...reasons].join('; ')}`
+    const here = reasons.size === 0 ? 'Same.' : `Same, except: ${[...reasons].join('; ')}.`
     return `| ${form} | ${[...types].sort().join(' ')} | ${answers} | ${here} |`
   })
   return [
-    `Of ${all} recorded answers ${all - dnsDifferences.length} are the same here, over UDP and TCP: rcode, flags, records, times to`,
-    `live and size. ${dnsDifferences.length} differ on purpose.`,
+    `Of ${all} recorded responses, ${all - dnsDifferences.length} are the same in Rollcall, and ${dnsDifferences.length} differ intentionally.`,
+    'The comparison covers the response code, flags, records, TTLs and size, over both UDP and TCP.',
     '',
-    '| question | types | answers | here |',
+    '| Query | Types | Responses | Rollcall |',
     '|---|---|---|---|',
     ...lines,
   ].join('\n')

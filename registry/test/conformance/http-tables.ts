@@ -51,7 +51,7 @@ const endpoints: readonly string[] = [
 ]
 
 const areas: readonly [title: string, path: RegExp][] = [
-  ['Keys and values', /^\/v1\/kv/],
+  ['Key/value store', /^\/v1\/kv/],
   ['Catalog', /^\/v1\/catalog/],
   ['Health', /^\/v1\/health/],
   ['Agent', /^\/v1\/agent/],
@@ -62,7 +62,7 @@ const areas: readonly [title: string, path: RegExp][] = [
 ]
 
 /** The row of requests that are for no endpoint. */
-const none = 'a wrong verb, `OPTIONS`, an unknown path'
+const none = 'An unsupported method, `OPTIONS` or an unknown path'
 
 interface Row {
   endpoint: string
@@ -94,15 +94,15 @@ export function httpTables(): string {
       '',
       `**${title}**`,
       '',
-      '| endpoint | parameters | answers | here |',
+      '| Endpoint | Parameters | Responses | Rollcall |',
       '|---|---|---|---|',
       ...here.map(line),
     ]
   })
   const absent = differences.filter(isAbsence).length
   const counted =
-    `Of ${all.length} recorded answers ${all.length - differences.length} are the same here, ` +
-    `${differences.length - absent} differ on purpose, ${absent} are of endpoints that are absent.`
+    `Of ${all.length} recorded responses, ${all.length - differences.length} are the same in Rollcall. ` +
+    `Intentional differences account for ${differences.length - absent}, and unsupported endpoints for ${absent}.`
   return [counted, ...lines].join('\n')
 }
 
@@ -133,10 +133,8 @@ const isAbsence = ({ answer, later }: Difference) => answer === '404 ' && !later
 function line({ endpoint, parameters, answers, differing }: Row): string {
   const reasons = [...new Set(differing.map(({ reason }) => reason))].join('; ')
   const absent = differing.length > 0 && differing.every(isAbsence)
-  const here = [
-    ...(differing.length < answers ? ['same'] : []),
-    ...(differing.length === 0 ? [] : [`${absent ? 'absent' : 'differs'}: ${reasons}`]),
-  ].join('; ')
+  const verdict = absent ? 'Not supported' : differing.length < answers ? 'Same, except' : 'Differs'
+  const here = differing.length === 0 ? 'Same.' : `${verdict}: ${reasons}.`
   const named = [...parameters].sort().map((name) => `\`${name}\` `)
   return `| ${endpoint} | ${named.join('')}| ${answers} | ${here} |`
 }
