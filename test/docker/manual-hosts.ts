@@ -10,6 +10,7 @@ import { OpenShell } from '../manual/open-shell.ts'
 import { pages } from '../manual/pages.ts'
 import { typeStep } from '../manual/type-step.ts'
 import { addresses, copyHostFiles, type HostName, Hosts, names, root, until } from './hosts.ts'
+import { startSshServers } from './ssh-servers.ts'
 
 /** Tests of all pages with this beginning. */
 export function typePages(beginning: 'joined' | 'consul' | 'docker'): void {
@@ -53,6 +54,11 @@ export function typePages(beginning: 'joined' | 'consul' | 'docker'): void {
       return true
     })
   }
+  /** Returns the command that lets host1 log in to the other hosts. The installer writes to their /opt, which must not be the machine's. */
+  const enableSsh = () => {
+    for (const host of ['host2', 'host3'] as const) hosts.type(host, 'mount -t tmpfs none /opt')
+    return `PATH=${startSshServers(hosts, join(folder, 'ssh'))}:$PATH`
+  }
   const openShell = (host: HostName) =>
     new OpenShell(join(folder, host), hosts.environment, [join(root, 'scripts/hosts.sh'), 'run', host, '--'])
 
@@ -67,6 +73,7 @@ export function typePages(beginning: 'joined' | 'consul' | 'docker'): void {
       else beginAnew()
       const shells = new Map(names.map((host) => [host as string, openShell(host)]))
       try {
+        if (steps.some(({ command }) => command.includes(' root@host'))) await shells.get('host1')?.type(enableSsh())
         if (beginning === 'consul') {
           const program = hosts.must(['scripts/peer-consul.sh']).trim()
           for (const [host, shell] of shells) await shell.type(consulService(program, host as HostName))
