@@ -93,7 +93,7 @@ export class Busy extends Error {
 export class Stopped extends Error {
   override name = 'Stopped'
   constructor(
-    message = 'this agent is stopping; ask another one, or this one when it is back',
+    message = 'this agent is shutting down; use another agent, or try again after it has restarted',
     options?: ErrorOptions,
   ) {
     super(message, options)
@@ -116,10 +116,10 @@ export class TooNew extends Error {
    * @param build the version of Rollcall that used the data directory last, if known
    */
   constructor(file: string, found: number, understood: number, build?: string) {
-    const remedy = build === undefined ? 'that version again' : `Rollcall ${build} again, or a later version`
+    const remedy = build === undefined ? 'the newer version again' : `Rollcall ${build} or later`
     super(
-      `${file} has format ${found}, and this version of the program understands format ${understood}: a newer version ` +
-        `wrote it. Start ${remedy}; to go back, use a data directory from before it, or an empty one`,
+      `${file} has format ${found} because a newer version wrote it, but this version only supports format ${understood}. ` +
+        `Start ${remedy}. To roll back, use a copy of the data directory from before the upgrade, or an empty directory`,
     )
     this.file = file
     this.found = found

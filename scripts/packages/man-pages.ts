@@ -46,15 +46,18 @@ export async function manPages(facts: PageFacts): Promise<Map<string, string>> {
     ...chapter('Commands'),
     ...words.flatMap(({ word, summary }) => ['.TP', `.BR registry\\-${literal(word)} (1)`, literal(`${summary}.`)]),
     ...chapter('Files'),
-    ...tagged('/etc/rollcall', 'Options of the agent that the Debian package starts: see rollcall.hcl(5).'),
-    ...tagged('/var/lib/rollcall', 'Its data directory.'),
+    ...tagged(
+      '/etc/rollcall',
+      'Configuration directory of the agent that the Debian package installs. See rollcall.hcl(5).',
+    ),
+    ...tagged('/var/lib/rollcall', 'Data directory of the agent.'),
     ...seeAlso('registry-agent(1)', 'rollcall.hcl(5)', 'registrator(1)'),
   ])
   for (const { word, summary } of words) {
     add(`registry-${word}`, 1, summary, word === 'agent' ? agentParts() : await commandParts(word))
   }
-  add('rollcall.hcl', 5, 'Options of the agent in configuration files', fileParts())
-  add('registrator', 1, 'Registers the containers of a Docker engine', registratorParts())
+  add('rollcall.hcl', 5, 'Agent configuration file format', fileParts())
+  add('registrator', 1, 'Registers Docker containers as services', registratorParts())
   return pages
 }
 
@@ -62,7 +65,7 @@ function agentParts(): string[] {
   return [
     ...usageLines(['registry agent [options]']),
     ...chapter('Description'),
-    'Runs the agent until it is stopped by a signal or told to leave.',
+    'Runs the agent until it is stopped by a signal or leaves the cluster.',
     ...chapter('Options'),
     ...flagParagraphs(agentFlags),
     ...seeAlso('registry(1)', 'rollcall.hcl(5)'),
@@ -82,7 +85,7 @@ async function commandParts(word: string): Promise<string[]> {
     parts.push(...flagParagraphs(command.flags))
   }
   if (loaded.some(({ command }) => !command.offline)) {
-    parts.push(...chapter('Where the agent is'), ...flagParagraphs(connectionFlags))
+    parts.push(...chapter('Connection options'), ...flagParagraphs(connectionFlags))
   }
   return [...parts, ...seeAlso('registry(1)')]
 }
@@ -92,8 +95,9 @@ function fileParts(): string[] {
     tagged(key, `${help} (${kind}${value === undefined || value === '' ? '' : `, default ${value}`})`)
   return [
     ...chapter('Description'),
-    ...prose(`The agent reads files in HCL, or in JSON where their names end in .json, in the order of their names; later ones win, and lists
-add up. A dot in the name of an option stands for a block. "registry validate" finds mistakes.
+    ...prose(`The agent loads configuration files in alphabetical order. Files that end in .json are parsed as JSON, and other files as HCL.
+Later files override earlier files, but lists are combined. A dot in an option name indicates a nested block.
+Run "registry validate" to check the files for errors.
 
     server = true
     ports {
@@ -166,7 +170,7 @@ function literal(text: string): string {
 if (import.meta.main) {
   const [folder] = process.argv.slice(2)
   if (folder === undefined) {
-    console.error('scripts/packages/man-pages.ts: expected a folder to write the pages to')
+    console.error('scripts/packages/man-pages.ts: expected an output directory')
     process.exit(2)
   }
   const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))

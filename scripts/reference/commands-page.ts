@@ -8,11 +8,14 @@ import { anchor, plain, table } from './markdown.ts'
 
 const introduction = `# Commands
 
-\`registry COMMAND\` asks the agent of this host, or another one. Flags take one dash or two, and their value after \`=\` or a space. The exit code is 0
-when all is done, 1 after a failure and 2 when nothing matched, unless the command says otherwise. \`registry COMMAND -help\` shows the same as this page. The
-flags of \`registry agent\` are among its [options](options.md).
+This page describes every \`registry\` command. Run \`registry COMMAND -help\` to see the same information in a terminal. For the flags of
+\`registry agent\`, see [Agent options](options.md).
 
-Made by \`npm run reference\` from the help of the commands.`
+- Commands connect to the agent on the local host by default. Use the [connection options](#connection-options) to choose another agent.
+- Flags start with one or two dashes. Separate a flag from its value with \`=\` or a space.
+- Unless noted otherwise, a command exits with status 0 on success, 1 on failure, and 2 if nothing matched. See [Exit statuses](exit-statuses.md).
+
+This page is generated from the command help by \`npm run reference\`.`
 
 const others = 'Other commands'
 
@@ -32,9 +35,9 @@ export async function commandsPage(): Promise<string> {
     '',
     ...contents,
     '',
-    '## Flags that say where the agent is',
+    '## Connection options',
     '',
-    'All commands take these, too, except those that need no agent.',
+    'Every command that connects to an agent also accepts these flags.',
     '',
     ...flagRows(connectionFlags),
     ...sections,
@@ -66,7 +69,7 @@ async function commandSection({ name, summary }: CommandEntry): Promise<string[]
   const found = (await documentedCommands(name)).find(({ entry }) => entry.name === name)
   if (found === undefined) return []
   const { usage, help, flags, offline } = found.command
-  const does = offline ? `${plain(summary)}. Needs no agent.` : `${plain(summary)}.`
+  const does = offline ? `${plain(summary)}. Does not require a running agent.` : `${plain(summary)}.`
   const parts = ['', `### ${name}`, '', does, '', '```', `registry ${usage}`, '```']
   for (const { isExample, lines } of help === undefined ? [] : paragraphs(help)) {
     parts.push('', ...(isExample ? ['```', ...lines, '```'] : lines.map(plain)))
@@ -76,6 +79,6 @@ async function commandSection({ name, summary }: CommandEntry): Promise<string[]
 
 const flagRows = (flags: readonly Flag[]) =>
   table(
-    ['flag', 'does'],
+    ['Flag', 'Description'],
     sortedFlags(flags).map((flag) => [`\`${typedFlag(flag)}\``, plain(flag.help)]),
   )

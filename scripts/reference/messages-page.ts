@@ -4,14 +4,14 @@ import { answersWithAdvice, hostScripts, type Message, programMessages, scriptMe
 
 const introduction = `# Messages
 
-Errors and warnings that say what to do, by the place where they are seen. \`…\` is a name, a number or a reason. [Troubleshooting](../troubleshooting.md)
-explains the frequent ones, and has problems without a message.
+This page lists the errors and warnings that suggest a fix, grouped by where they appear. \`…\` stands for a value that varies, such as a name, a number or
+a reason. [Troubleshooting](../guides/troubleshooting.md) explains the most common errors, and also covers problems that produce no message.
 
-Made by \`npm run reference\` from the sources.`
+This page is generated from the source code by \`npm run reference\`.`
 
 const commands = 'Commands'
-const agent = 'The log of the agent'
-const requests = 'Answers to requests'
+const agent = 'Agent log'
+const requests = 'HTTP API responses'
 
 export function messagesPage(): string {
   const programs = Map.groupBy(programMessages('registry/src').filter(isUseful), placeOf)
@@ -23,7 +23,7 @@ export function messagesPage(): string {
     [agent, programs.get(agent) ?? []],
     [commands, [...(programs.get(commands) ?? []), ...answersWithAdvice()]],
     [requests, programs.get(requests) ?? []],
-    ['The registrator', programMessages('registrator/src').filter(isUseful)],
+    ['Registrator', programMessages('registrator/src').filter(isUseful)],
   ]
   return [
     introduction,
@@ -31,7 +31,7 @@ export function messagesPage(): string {
       '',
       `## ${title}`,
       '',
-      ...table(['message', 'what to do'], rows(messages)),
+      ...table(['Message', 'What to do'], rows(messages)),
     ]),
     '',
   ].join('\n')

@@ -24,8 +24,8 @@ export const hostScripts: Readonly<Record<string, readonly string[]>> = {
     'host/join-files',
     'host/traefik',
   ],
-  'scripts/join.sh with further hosts': ['host/join-ssh', 'host/further-host'],
-  'The line for further hosts': ['host/join-host'],
+  'scripts/join.sh with additional hosts': ['host/join-ssh', 'host/further-host'],
+  'The join command': ['host/join-host'],
   'scripts/upgrade.sh': ['upgrade'],
   'scripts/leave.sh': ['leave'],
 }
@@ -60,7 +60,7 @@ export function programMessages(folder: string): Message[] {
 export function answersWithAdvice(): Message[] {
   const file = 'registry/src/cli/failure-advice.ts'
   const source = readFileSync(join(root, file), 'utf8')
-  const rows = source.matchAll(/^ {2}\['([^']+)', (['`])(.+)\2\],$/gm)
+  const rows = source.matchAll(/^ {2}\[\s*'([^']+)',\s+(['"`])(.+)\2,?\s*\],$/gm)
   return [...rows].map(([, text = '', , remedy = '']) => ({ file, text, remedy }))
 }
 

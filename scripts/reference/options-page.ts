@@ -54,27 +54,27 @@ service {
   }
 }`
 
-const introduction = `# Options of the agent
+const introduction = `# Agent options
 
-Options are flags of \`registry agent\`, or keys in files that \`-config-dir\` and \`-config-file\` name. \`registry validate FILE\` finds mistakes in
-files. Names are Consul's.
+Configure the agent with \`registry agent\` flags, or with keys in configuration files that you load with \`-config-dir\` or \`-config-file\`. Options that Consul
+also has use the same names. To check a file for errors, run \`registry validate FILE\`.
 
-Made by \`npm run reference\` from \`registry/src/config/option-table.ts\`.
+This page is generated from \`registry/src/config/option-table.ts\` by \`npm run reference\`.
 
-- Flags take one dash or two, and their value after \`=\` or a space.
-- A dot in a key stands for a block: \`ports.dns\` is \`dns\` in the block \`ports\`.
-- Later ones win: defaults, then files in the order given, then flags. Lists add up.
-- Durations have a unit: \`500ms\`, \`10s\`, \`5m\`, \`24h\`.
+- Flags start with one or two dashes. Separate a flag from its value with \`=\` or a space.
+- A dot in a key indicates a nested block. For example, \`ports.dns\` is the key \`dns\` in the \`ports\` block.
+- Files override the defaults, later files override earlier files, and flags override files. Lists are combined instead of replaced.
+- Durations require a unit, for example \`500ms\`, \`10s\`, \`5m\` or \`24h\`.
 
-## A complete file
+## Example configuration
 
-The first of three servers, which also registers a service. In JSON:
+This file configures the first of three servers and registers a service. In JSON:
 
 \`\`\`json
 ${exampleJson}
 \`\`\`
 
-The same in HCL:
+The same configuration in HCL:
 
 \`\`\`hcl
 ${exampleHcl}
@@ -82,10 +82,13 @@ ${exampleHcl}
 
 const watches = `## Watches
 
-Each of the list \`watches\` runs a program, or asks an address, with a state as JSON: at the start, and whenever the state changes.
-The types of watches are those of [\`registry watch\`](commands.md#watch). A program reads the state from its standard
-input, and finds the index in \`CONSUL_INDEX\`; an address gets the state as the body, with the header \`X-Consul-Index\`. A reload
-begins new watches, ends those that are gone, and lets the others go on.
+Each entry in the \`watches\` list runs a command or sends an HTTP request when the agent starts, and again whenever the watched data changes.
+The watch types are the same as for [\`registry watch\`](commands.md#watch).
+
+- A command receives the data as JSON on standard input, and the index in the \`CONSUL_INDEX\` environment variable.
+- An HTTP handler receives the data as JSON in the request body, and the index in the \`X-Consul-Index\` header.
+
+When you reload the configuration, the agent starts new watches and stops removed watches. Unchanged watches keep running.
 
 \`\`\`json
 {
@@ -98,45 +101,45 @@ begins new watches, ends those that are gone, and lets the others go on.
 }
 \`\`\`
 
-Each watch also takes \`datacenter\`, \`token\`, \`stale\`, and \`handler\`, a line for a shell, instead of \`args\`. The type \`agent_service\` takes
-\`service_id\`.`
+Every watch also accepts \`datacenter\`, \`token\` and \`stale\`. To run a shell command line, set \`handler\` instead of \`args\`. The \`agent_service\` type takes a
+\`service_id\` parameter.`
 
 export function optionsPage(): string {
   const [last, ...others] = optionGroups.toReversed()
   const groups = others.reverse()
   const titles = [
-    'A complete file',
-    'Flags without a key',
+    'Example configuration',
+    'Command-line-only flags',
     ...groups.map(({ title }) => title),
     'Watches',
-    'Former names',
-    'Options of Consul without effect',
+    'Legacy names',
+    'Unsupported Consul options',
   ]
   return [
     introduction.replace(
       '\n## ',
-      `\nBy topic:\n\n${titles.map((title) => `- [${title}](${anchor(title)})`).join('\n')}\n\n## `,
+      `\nContents:\n\n${titles.map((title) => `- [${title}](${anchor(title)})`).join('\n')}\n\n## `,
     ),
     '',
-    '## Flags without a key',
+    '## Command-line-only flags',
     '',
     ...table(
-      ['flag', 'does'],
+      ['Flag', 'Description'],
       specialFlags.map((flag) => [`\`${typedFlag(flag)}\``, plain(flag.help)]),
     ),
     ...groups.flatMap(({ title, options }) => ['', `## ${title}`, '', ...optionRows(options)]),
     '',
     watches,
     '',
-    '## Former names',
+    '## Legacy names',
     '',
-    'Names from older versions of Consul, which still count.',
+    'The agent still accepts these names from older Consul versions.',
     '',
     ...table(
-      ['key', 'does'],
+      ['Key', 'Description'],
       [
         ...(last?.options ?? []).map(({ key, help }) => [`\`${key}\``, plain(help)]),
-        ...Object.entries(formerKeys).map(([former, key]) => [`\`${former}\``, `Former name of \`${key}\`.`]),
+        ...Object.entries(formerKeys).map(([former, key]) => [`\`${former}\``, `Legacy name for \`${key}\`.`]),
       ],
     ),
     '',
@@ -147,7 +150,7 @@ export function optionsPage(): string {
 
 const optionRows = (options: readonly AgentOption[]) =>
   table(
-    ['key', 'flag', 'kind', 'default', 'does'],
+    ['Key', 'Flag', 'Type', 'Default', 'Description'],
     options.map(({ key, flag, kind, default: value, help }) => [
       `\`${key}\``,
       flag === undefined ? '' : `\`-${flag}\``,
@@ -164,7 +167,7 @@ function withoutEffect(): string[] {
       ({ why }) => why,
     )
     return table(
-      ['keys', 'flags', 'reason'],
+      ['Keys', 'Flags', 'Reason'],
       [...byReason].map(([why, options]) => [
         options.map(({ key }) => `\`${key}\``).join(', '),
         options.flatMap(({ flag }) => (flag === undefined ? [] : [`\`-${flag.name}\``])).join(', '),
@@ -174,20 +177,20 @@ function withoutEffect(): string[] {
   }
   const silent = unsupportedOptions.filter(({ handling }) => handling === 'silent').map(({ key }) => `\`${key}\``)
   return [
-    '## Options of Consul without effect',
+    '## Unsupported Consul options',
     '',
-    'Files and scripts written for Consul work as they are. Values that turn a thing off are always accepted.',
+    'The agent recognizes the following options, so that most files and scripts written for Consul work unchanged. A value that disables a feature is always accepted.',
     '',
-    'The agent warns of these:',
+    'The agent ignores these options and logs a warning:',
     '',
     ...rows('warned'),
     '',
-    'The agent does not start with these, because somebody may rely on them:',
+    'The agent does not start if any of these options is set, because ignoring it could disable something that you rely on:',
     '',
     ...rows('refused'),
     '',
-    `Nothing is lost without these, and the agent says nothing: ${silent.join(', ')}.`,
+    `These options are not needed, and the agent ignores them without a warning: ${silent.join(', ')}.`,
     '',
-    `Flags of older Consuls are accepted with a warning: ${retiredFlags.map(({ name }) => `\`-${name}\``).join(', ')}.`,
+    `These flags from older Consul versions are accepted with a warning: ${retiredFlags.map(({ name }) => `\`-${name}\``).join(', ')}.`,
   ]
 }

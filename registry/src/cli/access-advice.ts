@@ -22,7 +22,7 @@ interface Asked {
 export function filteredAdvice(request: string, { connection, environment }: Omit<Asked, 'client'>): string {
   const origin = tokenOrigin(connection, environment)
   const token = origin === undefined ? 'requests without a token' : `the token from ${origin}`
-  return `There are rows that ${token} may not read; see: acl why ${JSON.stringify(request)}`
+  return `Some results are hidden because ${token} may not read them. For details, run: registry acl why ${JSON.stringify(request)}`
 }
 
 /** Undefined for an error that is no refusal. */
@@ -47,31 +47,38 @@ export async function refusalAdvice(
   const isAnonymous = self === undefined || self.AccessorID === anonymousAccessor
   const description = self?.Description ? `"${self.Description}"` : ''
   const first =
-    origin === undefined && need?.resource === 'acl' ? ' "acl bootstrap" makes the first one of a cluster.' : ''
+    origin === undefined && need?.resource === 'acl'
+      ? ' If the cluster has no tokens yet, run "registry acl bootstrap" to create the first token.'
+      : ''
   const rule =
     need === undefined
       ? []
-      : [text.includes(secretName) ? nameInLog : `A policy with this rule allows it: ${allowingRule(need)}`]
+      : [
+          text.includes(secretName)
+            ? nameInLog
+            : `To allow the request, add this rule to a policy of the token: ${allowingRule(need)}`,
+        ]
   if (text.includes('lacks permission')) {
-    if (origin === undefined && isAnonymous) return [`Give a token with ${tokenSources}.${first}`, ...rule]
+    if (origin === undefined && isAnonymous) return [`Provide a token with ${tokenSources}.${first}`, ...rule]
     const token = origin === undefined ? "the agent's default token" : `the token from ${origin}`
-    const without = origin === undefined ? ` Give another with ${tokenSources}.` : ''
-    return [`That is ${token}${description && ` (${description})`}.${without}`, ...rule]
+    const without = origin === undefined ? ` Provide a different token with ${tokenSources}.` : ''
+    return [`The request used ${token}${description && ` (${description})`}.${without}`, ...rule]
   }
   const lacks = need === undefined ? 'lacks a permission' : `lacks ${permissionText(need)}`
   const name = self === undefined ? '' : ` (${self.AccessorID}${description && `, ${description}`})`
   if (origin !== undefined) return [`The token from ${origin}${name} ${lacks}.`, ...rule]
-  const counted = isAnonymous ? 'the anonymous one' : `the agent's default token${name}`
+  const counted = isAnonymous ? 'the anonymous token' : `the agent's default token${name}`
   return [`${noToken}, and ${counted} ${lacks}.${first}`, ...rule]
 }
 
-const nameInLog = 'The log of the agent has that name, in the line "Request refused".'
+const nameInLog = 'To find the name, look for "Request refused" in the agent log.'
 
-const isOff = 'Access control is off. "registry secure" switches it on; on Docker hosts, scripts/join.sh --secure does.'
+const isOff =
+  'Access control is disabled. To enable it, run "registry secure", or "scripts/join.sh --secure" on a Docker host.'
 
 /** Once there is a management token, getting another one takes access to the leader's disk. */
 const resetAdvice = (index: string, leader: string) =>
-  `There is a management token already. If it is lost: write ${index} into the file acl-bootstrap-reset in the data directory of the leader${leader && ` (${leader})`}, and do this again.`
+  `The cluster already has a management token. If you have lost it, write ${index} to the file acl-bootstrap-reset in the data directory of the leader${leader && ` (${leader})`}, then run this command again.`
 
 /** The leader's address, which needs no token; '' if unknown. */
 const leaderOf = (client: Client) =>
@@ -81,24 +88,24 @@ const leaderOf = (client: Client) =>
   )
 
 /** Advice for agents of former builds, whose message ends without the reason. */
-const noServer = 'The log of the agent says why it reaches no server.'
+const noServer = 'Check the agent log to see why the agent cannot reach a server.'
 
 const tokenSources = '-token-file, -token or CONSUL_HTTP_TOKEN'
-const noToken = `No token was given (${tokenSources})`
+const noToken = `No token was provided (${tokenSources})`
 
 function unknownToken(origin: string | undefined, path: string): string {
   if (origin !== undefined) {
-    return `There is no token with the secret from ${origin}: it was deleted, has expired, or is of another cluster.`
+    return `The secret from ${origin} does not match any token. The token was deleted, has expired, or belongs to another cluster.`
   }
   // The anonymous token does not count as the caller's own.
   if (path === '/v1/acl/token/self') return `${noToken}.`
-  return `${noToken}, and the agent's own for such requests (acl.tokens.default) does not exist.`
+  return `${noToken}, and the agent's default token (acl.tokens.default) does not exist.`
 }
 
 /** The same message stands for a token, policy or role that the request names. */
 function unknownRow(path: string): string {
   const [, kind = 'token'] = /^\/v1\/acl\/(policy|role)\//.exec(path) ?? []
-  return `There is no such ${kind}; "acl ${kind} list" shows those there are.`
+  return `The ${kind} does not exist. Run "registry acl ${kind} list" to see what is available.`
 }
 
 /** Parses `key:write:app%2Fa`. */

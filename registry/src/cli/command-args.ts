@@ -26,7 +26,7 @@ export function parseArgs(
   for (const { name, value } of parsed.values) {
     if (enterpriseFlags.some((flag) => flag.name === name) && value !== '' && value !== 'default') {
       parsed.errors.push(
-        `-${name}: expected "default" or nothing, received "${value}"; ${name}s are of Consul Enterprise`,
+        `-${name}: expected "default" or an empty value, received "${value}"; ${name}s are a Consul Enterprise feature`,
       )
     }
   }
@@ -35,7 +35,7 @@ export function parseArgs(
 
 const enterpriseFlags = [stringFlag('namespace', 'value', ''), stringFlag('partition', 'value', '')]
 
-const helpFlags = [booleanFlag('help', 'Show this.'), booleanFlag('h', 'Show this.')]
+const helpFlags = [booleanFlag('help', 'Show this help.'), booleanFlag('h', 'Show this help.')]
 
 export const asksForHelp = ({ values }: ParsedFlags): boolean =>
   values.some(({ name }) => helpFlags.some((flag) => flag.name === name))

@@ -175,7 +175,7 @@ async function call(
 }
 
 const usageLine = ({ name }: CommandEntry, { usage }: Command, calledAs: string) =>
-  `Usage: ${calledAs} ${usage}; "${calledAs} ${name} -help" says more.`
+  `Usage: ${calledAs} ${usage}; see "${calledAs} ${name} -help".`
 
 /** The remedy of the error, or of its cause. */
 function remedyOf(error: unknown): string | undefined {
@@ -194,7 +194,7 @@ function* unexpectedArgs(
   if (calledAs === 'consul') {
     const late = args.find((arg) => /^-/.test(arg) && flags.some(({ name }) => arg.replace(/^--?|=.*$/gs, '') === name))
     if (code !== 0 && late !== undefined && !runsProgram(command)) {
-      yield `${late} stands behind an argument: options come first.`
+      yield `${late} was given after an argument. Put options before arguments.`
     }
     return
   }
@@ -203,7 +203,7 @@ function* unexpectedArgs(
   if (code !== 0 && unknown !== undefined) yield unknownFlag(unknown.replace(/^--?|=.*$/gs, ''), flags)
   const value = args.find((arg, at) => at > 0 && isText(at) && flags.some(({ name }) => arg === `-${name}`))
   if (code === 0 && value !== undefined && !runsProgram(command)) {
-    yield `Warning: "${value}" was taken as the value; options stand before the key`
+    yield `Warning: "${value}" was used as the value; to use it as an option, put it before the key`
   }
 }
 
@@ -259,7 +259,7 @@ function acceptsArguments(
   if (arg === undefined) return true
   // `-enable false` means `-enable` to Go's flags: the opposite of what the user wants.
   const opposite = !readOnly && typedTruth(arg).value === false
-  const remedy = opposite ? `write -option=${arg}` : `usage: ${calledAs} ${usage}`
-  err(`${opposite ? 'Error' : 'Warning'}: "${arg}" is not expected; ${remedy}`)
+  const remedy = opposite ? `to turn an option off, write -option=${arg}` : `usage: ${calledAs} ${usage}`
+  err(`${opposite ? 'Error' : 'Warning'}: unexpected argument "${arg}"; ${remedy}`)
   return !opposite
 }

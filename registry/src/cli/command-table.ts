@@ -38,53 +38,53 @@ export interface CommandTable {
 /** The topics of the help. A command that is in none of them is listed by its name alone. */
 const commandTopics: readonly CommandTopic[] = [
   {
-    title: 'See what is there, and why',
+    title: 'Inspect the cluster',
     rows: [
-      ['status', 'Whether all is well, and what needs attention'],
-      ['services', 'What runs where, and whether it is healthy'],
-      ['dns NAME', 'What a name leads to, and why an instance is left out'],
-      ['wait NAME', 'End once a service answers, on any host'],
-      ['kv get KEY', 'A value; with -keys the names of keys'],
-      ['kv get -watch KEY', 'The same, and each new value as it comes'],
-      ['monitor', 'Follow the log of the agent, from its last lines on'],
-      ['events', 'What happened in the cluster, and why; -f follows'],
-      ['members -health', 'The hosts, and which ones are slow or behind'],
-      ['leader', 'Which server leads, and since when'],
-      ['what-if HOST', 'Which services and writes would be lost without a host'],
-      ['doctor', 'What is wrong on this host, and what to type'],
+      ['status', 'Show cluster health and any problems'],
+      ['services', 'List services, their hosts and their health'],
+      ['dns NAME', 'Resolve a name and explain why any instances are excluded'],
+      ['wait NAME', 'Wait until a service is healthy on any host'],
+      ['kv get KEY', 'Print the value of a key, or list keys with -keys'],
+      ['kv get -watch KEY', 'Print the value of a key each time it changes'],
+      ['monitor', 'Show recent lines of the agent log, then follow it'],
+      ['events', 'Show cluster events and their causes; use -f to follow'],
+      ['members -health', 'List the hosts and show which are slow or lagging'],
+      ['leader', 'Show the leader and when it was elected'],
+      ['what-if HOST', 'Show how losing a host would affect services and writes'],
+      ['doctor', 'Check this host for problems and suggest fixes'],
     ],
   },
   {
-    title: 'Change something',
+    title: 'Manage services and keys',
     rows: [
-      ['kv put KEY VALUE', 'Write a key; @FILE reads a file, and - standard input'],
-      ['kv edit PREFIX/', 'Edit one key or many in an editor; "kv export" has them in a file'],
-      ['maint on', 'Take this host or a service out of service; "maint off" ends it'],
-      ['services register', 'Register what runs in no container'],
-      ['names', 'Name containers after their projects, or after their images'],
-      ['default-checks', 'Check the ports of containers that have no check, or end that'],
-      ['lock PREFIX COMMAND', 'Run a program on one host at a time'],
-      ['exec COMMAND', 'Run a command on many hosts'],
+      ['kv put KEY VALUE', 'Set a key; use @FILE to read a file, or - for standard input'],
+      ['kv edit PREFIX/', 'Edit keys in an editor; "kv export" saves them to a file'],
+      ['maint on', 'Start maintenance for a host or service; "maint off" ends it'],
+      ['services register', 'Register a service that does not run in a container'],
+      ['names', 'Choose whether services are named by project or by image'],
+      ['default-checks', 'Turn default port checks for containers on or off'],
+      ['lock PREFIX COMMAND', 'Run a command on only one host at a time'],
+      ['exec COMMAND', 'Run a command on multiple hosts'],
     ],
   },
   {
-    title: 'Run the servers',
+    title: 'Operate the cluster',
     rows: [
-      ['snapshot save FILE', 'Back up the cluster; "snapshot restore" brings it back'],
-      ['notify test', 'See whether messages about problems arrive'],
-      ['agent', 'Run the agent of this host; "join" makes it join others'],
-      ['validate FILE', 'Find mistakes in configuration; "reload" applies it'],
-      ['operator', 'See and change which servers vote'],
-      ['leave', 'Take this host out of the cluster; "force-leave" one that is lost'],
-      ['recover', 'Go on with one server when the others are lost for good'],
+      ['snapshot save FILE', 'Back up the cluster; restore it with "snapshot restore"'],
+      ['notify test', 'Send a test notification'],
+      ['agent', 'Run the agent; use "join" to add it to a cluster'],
+      ['validate FILE', 'Check configuration files; apply them with "reload"'],
+      ['operator', 'Inspect and manage the voting servers'],
+      ['leave', 'Leave the cluster; remove a failed host with "force-leave"'],
+      ['recover', 'Recover from permanent loss of quorum, using one server'],
     ],
   },
   {
-    title: 'Protect the cluster',
+    title: 'Secure the cluster',
     rows: [
-      ['secure', 'Switch on certificates, encryption and tokens, step by step'],
-      ['acl', 'Who may do what: tokens, policies and roles'],
-      ['tls', 'Make certificates by hand; "keyring" changes the keys of gossip'],
+      ['secure', 'Enable TLS, gossip encryption and ACL tokens, step by step'],
+      ['acl', 'Manage ACL tokens, policies and roles'],
+      ['tls', 'Create certificates manually; rotate gossip keys with "keyring"'],
     ],
   },
 ]
@@ -92,60 +92,60 @@ const commandTopics: readonly CommandTopic[] = [
 export const commandGroups: readonly CommandGroup[] = [
   {
     name: 'acl',
-    summary: 'Says who may do what: tokens, policies and roles',
-    help: `A request carries the secret of a token; the token's policies say what it may do.
+    summary: 'Manages access control: tokens, policies and roles',
+    help: `Each request includes the secret of an ACL token. The token's policies determine what the request is allowed to do.
 
     $ registry acl bootstrap
     $ registry acl policy create -name=kv-app -rules='key_prefix "app/" { policy = "write" }'
     $ registry acl token create -policy-name=kv-app
     $ registry acl why "PUT /v1/kv/app/a"`,
   },
-  { name: 'acl auth-method', summary: 'Which tokens of other systems are believed at a login' },
-  { name: 'acl binding-rule', summary: 'What the token of a login may do' },
-  { name: 'acl policy', summary: 'Rules under a name, for tokens and roles' },
-  { name: 'acl role', summary: 'Policies and identities under a name, for tokens' },
-  { name: 'acl templated-policy', summary: 'Rules for common jobs, which tokens and roles can name' },
-  { name: 'acl token', summary: 'What requests identify themselves with' },
+  { name: 'acl auth-method', summary: 'Manages auth methods, which define the external tokens accepted at login' },
+  { name: 'acl binding-rule', summary: 'Manages binding rules, which grant permissions at login' },
+  { name: 'acl policy', summary: 'Manages policies, which are named sets of rules for tokens and roles' },
+  { name: 'acl role', summary: 'Manages roles, which are named sets of policies and identities' },
+  { name: 'acl templated-policy', summary: 'Shows the built-in policy templates for common tasks' },
+  { name: 'acl token', summary: 'Manages ACL tokens, which authenticate requests' },
   { name: 'agent', summary: 'Runs an agent' },
   {
     name: 'catalog',
-    summary: 'What the cluster knows: nodes, services, datacenters',
-    help: `The agent one asks knows more of its own services: "services" is about those.
+    summary: 'Lists the nodes, services and datacenters in the catalog',
+    help: `The catalog covers the whole cluster. To manage the services of one agent, use "services" instead.
 
     $ registry catalog nodes
     $ registry catalog services -tags`,
   },
   {
     name: 'config',
-    summary: 'Stores entries for a service mesh, without effect',
-    help: 'For scripts that were written for Consul. The configuration of an agent is checked by "validate".',
+    summary: 'Stores service mesh configuration entries, which have no effect',
+    help: `These commands exist for compatibility with scripts written for Consul. To check an agent's configuration, use "validate".`,
   },
-  { name: 'intention', summary: 'Stores who may talk to whom in a service mesh, without effect' },
+  { name: 'intention', summary: 'Stores service mesh intentions, which are not enforced' },
   {
     name: 'kv',
-    summary: 'Reads and writes keys',
-    help: `Write a value, read it, and remove it:
+    summary: 'Reads and writes the key/value store',
+    help: `For example, to write, read and delete a key:
 
     $ registry kv put redis/config/connections 5
     $ registry kv get redis/config/connections
     $ registry kv delete redis/config/connections`,
   },
-  { name: 'notify', summary: 'Messages about problems' },
-  { name: 'operator', summary: 'Tools for those who run the servers' },
-  { name: 'operator autopilot', summary: 'How servers are taken in and let go without being asked' },
-  { name: 'operator raft', summary: 'The servers that keep the log' },
-  { name: 'operator usage', summary: 'How much there is in the catalog' },
+  { name: 'notify', summary: 'Tests notifications' },
+  { name: 'operator', summary: 'Provides tools for cluster operators' },
+  { name: 'operator autopilot', summary: 'Manages autopilot, which adds and removes voters automatically' },
+  { name: 'operator raft', summary: 'Manages the servers in the Raft configuration' },
+  { name: 'operator usage', summary: 'Shows catalog usage statistics' },
   {
     name: 'services',
-    summary: 'Registers services with the agent, and takes them away',
+    summary: 'Registers and deregisters services on the agent',
     help: `    $ registry services register -name=web -port=8080
     $ registry services deregister -id=web`,
   },
   {
     name: 'snapshot',
-    summary: 'Keeps the state of the cluster in a file, and restores it',
-    help: `Keys, the catalog, sessions and prepared queries, as they were at one moment. Files of Consul 1.8 can be restored
-here, and these there.
+    summary: 'Saves, inspects and restores snapshots of the cluster state',
+    help: `A snapshot is a point-in-time copy of the key/value store, the catalog, sessions and prepared queries. Rollcall can
+restore snapshots from Consul 1.8, and Consul 1.8 can restore snapshots from Rollcall.
 
     $ registry snapshot save backup.snap
     $ registry snapshot inspect backup.snap
@@ -153,26 +153,26 @@ here, and these there.
   },
   {
     name: 'tls',
-    summary: 'Makes certificates for the agents of a cluster and their clients',
-    help: `One authority for the cluster, one certificate for each server, and one for each client:
+    summary: 'Creates TLS certificates for agents and their clients',
+    help: `Create one certificate authority (CA) for the cluster, then one certificate for each server and each client:
 
     $ registry tls ca create
     $ registry tls cert create -server
     $ registry tls cert create -client`,
   },
-  { name: 'tls ca', summary: 'The authority, which signs the certificates' },
-  { name: 'tls cert', summary: 'Certificates of agents and clients' },
+  { name: 'tls ca', summary: 'Creates the certificate authority (CA) that signs certificates' },
+  { name: 'tls cert', summary: 'Creates certificates for agents and clients' },
 ]
 
 const commandRows = [
   {
     name: 'acl auth-method create',
-    summary: 'Makes an auth method',
+    summary: 'Creates an auth method',
     load: async () => (await import('./commands/acl-auth-method.ts')).createMethod,
   },
   {
     name: 'acl auth-method delete',
-    summary: 'Removes an auth method',
+    summary: 'Deletes an auth method',
     load: async () => (await import('./commands/acl-auth-method.ts')).deleteMethod,
   },
   {
@@ -189,17 +189,17 @@ const commandRows = [
   },
   {
     name: 'acl auth-method update',
-    summary: 'Changes an auth method',
+    summary: 'Updates an auth method',
     load: async () => (await import('./commands/acl-auth-method.ts')).updateMethod,
   },
   {
     name: 'acl binding-rule create',
-    summary: 'Makes a binding rule',
+    summary: 'Creates a binding rule',
     load: async () => (await import('./commands/acl-binding-rule.ts')).createRule,
   },
   {
     name: 'acl binding-rule delete',
-    summary: 'Removes a binding rule',
+    summary: 'Deletes a binding rule',
     load: async () => (await import('./commands/acl-binding-rule.ts')).deleteRule,
   },
   {
@@ -216,22 +216,22 @@ const commandRows = [
   },
   {
     name: 'acl binding-rule update',
-    summary: 'Changes a binding rule',
+    summary: 'Updates a binding rule',
     load: async () => (await import('./commands/acl-binding-rule.ts')).updateRule,
   },
   {
     name: 'acl bootstrap',
-    summary: 'Makes the first management token',
+    summary: 'Creates the first management token',
     load: async () => (await import('./commands/acl-bootstrap.ts')).aclBootstrap,
   },
   {
     name: 'acl policy create',
-    summary: 'Makes a policy',
+    summary: 'Creates a policy',
     load: async () => (await import('./commands/acl-policy.ts')).aclPolicyCreate,
   },
   {
     name: 'acl policy delete',
-    summary: 'Removes a policy',
+    summary: 'Deletes a policy',
     load: async () => (await import('./commands/acl-policy.ts')).aclPolicyDelete,
   },
   {
@@ -248,17 +248,17 @@ const commandRows = [
   },
   {
     name: 'acl policy update',
-    summary: 'Changes a policy',
+    summary: 'Updates a policy',
     load: async () => (await import('./commands/acl-policy.ts')).aclPolicyUpdate,
   },
   {
     name: 'acl role create',
-    summary: 'Makes a role',
+    summary: 'Creates a role',
     load: async () => (await import('./commands/acl-role.ts')).aclRoleCreate,
   },
   {
     name: 'acl role delete',
-    summary: 'Removes a role',
+    summary: 'Deletes a role',
     load: async () => (await import('./commands/acl-role.ts')).aclRoleDelete,
   },
   {
@@ -275,42 +275,42 @@ const commandRows = [
   },
   {
     name: 'acl role update',
-    summary: 'Changes a role',
+    summary: 'Updates a role',
     load: async () => (await import('./commands/acl-role.ts')).aclRoleUpdate,
   },
   {
     name: 'acl set-agent-token',
-    summary: 'Gives the agent a token for its own work',
+    summary: 'Sets a token that the agent itself uses',
     load: async () => (await import('./commands/acl-set-agent-token.ts')).aclSetAgentToken,
   },
   {
     name: 'acl templated-policy list',
-    summary: 'Lists the templates of policies',
+    summary: 'Lists the policy templates',
     load: async () => (await import('./commands/acl-templated-policy.ts')).aclTemplatedPolicyList,
   },
   {
     name: 'acl templated-policy preview',
-    summary: 'Shows the rules that a template stands for',
+    summary: 'Shows the rules that a policy template generates',
     load: async () => (await import('./commands/acl-templated-policy.ts')).aclTemplatedPolicyPreview,
   },
   {
     name: 'acl templated-policy read',
-    summary: 'Shows a template and its variable',
+    summary: 'Shows a policy template and its variable',
     load: async () => (await import('./commands/acl-templated-policy.ts')).aclTemplatedPolicyRead,
   },
   {
     name: 'acl token clone',
-    summary: 'Makes a token that may do the same as another one',
+    summary: 'Creates a token with the same permissions as an existing token',
     load: async () => (await import('./commands/acl-token.ts')).aclTokenClone,
   },
   {
     name: 'acl token create',
-    summary: 'Makes a token',
+    summary: 'Creates a token',
     load: async () => (await import('./commands/acl-token.ts')).aclTokenCreate,
   },
   {
     name: 'acl token delete',
-    summary: 'Ends a token',
+    summary: 'Deletes a token',
     load: async () => (await import('./commands/acl-token.ts')).aclTokenDelete,
   },
   {
@@ -327,18 +327,18 @@ const commandRows = [
   },
   {
     name: 'acl token update',
-    summary: 'Changes a token',
+    summary: 'Updates a token',
     load: async () => (await import('./commands/acl-token.ts')).aclTokenUpdate,
   },
   {
     name: 'acl translate-rules',
-    summary: 'Translates rules from before Consul 1.4',
+    summary: 'Converts rules from the syntax used before Consul 1.4',
     readOnly: true,
     load: async () => (await import('./commands/acl-translate-rules.ts')).aclTranslateRules,
   },
   {
     name: 'acl why',
-    summary: 'Says why a token may do something or not',
+    summary: 'Explains why a request is allowed or denied for a token',
     readOnly: true,
     load: async () => (await import('./commands/acl-why.ts')).aclWhy,
   },
@@ -350,30 +350,30 @@ const commandRows = [
   },
   {
     name: 'catalog nodes',
-    summary: 'Lists the nodes of a datacenter',
+    summary: 'Lists the nodes in a datacenter',
     readOnly: true,
     load: async () => (await import('./commands/catalog-nodes.ts')).nodes,
   },
   {
     name: 'catalog services',
-    summary: 'Lists the services of a datacenter',
+    summary: 'Lists the services in a datacenter',
     readOnly: true,
     load: async () => (await import('./commands/catalog-services.ts')).services,
   },
   {
     name: 'completion',
-    summary: 'Shows what a shell needs to complete commands',
+    summary: 'Prints a shell completion script',
     readOnly: true,
     load: async () => (await import('./commands/completion.ts')).completion(commandTable),
   },
   {
     name: 'config delete',
-    summary: 'Removes a configuration entry',
+    summary: 'Deletes a configuration entry',
     load: async () => (await import('./commands/config.ts')).configDelete,
   },
   {
     name: 'config list',
-    summary: 'Lists the configuration entries of a kind',
+    summary: 'Lists the configuration entries of a given kind',
     readOnly: true,
     load: async () => (await import('./commands/config.ts')).configList,
   },
@@ -390,54 +390,58 @@ const commandRows = [
   },
   {
     name: 'debug',
-    summary: 'Records what an agent does, for somebody who helps from afar',
+    summary: 'Records diagnostic data from an agent for troubleshooting',
     readOnly: true,
     load: async () => (await import('./commands/debug.ts')).debug,
   },
   {
     name: 'default-checks',
-    summary: 'Shows or changes whether ports of containers get a check by default',
+    summary: 'Shows or sets whether container ports get a default health check',
     load: async () => (await import('./commands/default-checks.ts')).defaultChecks,
   },
   {
     name: 'dns',
-    summary: 'Asks the agent for a name, and says why the answer is what it is',
+    summary: 'Resolves a DNS name through the agent and explains the result',
     readOnly: true,
     load: async () => (await import('./commands/dns.ts')).dns,
   },
   {
     name: 'dns-standby',
-    summary: 'Answers DNS while the agent of this host is replaced',
+    summary: 'Serves DNS while the agent on this host is being replaced',
     load: async () => (await import('./commands/dns-standby.ts')).dnsStandby,
   },
   {
     name: 'doctor',
-    summary: 'Looks for what is wrong on this host, and says what to type',
+    summary: 'Checks this host for problems and suggests fixes',
     readOnly: true,
     load: async () => (await import('./commands/doctor.ts')).doctor,
   },
   { name: 'event', summary: 'Fires a user event', load: async () => (await import('./commands/event.ts')).event },
   {
     name: 'events',
-    summary: 'Shows what happened in the cluster, and why',
+    summary: 'Shows cluster events and their causes',
     readOnly: true,
     load: async () => (await import('./commands/events.ts')).events,
   },
-  { name: 'exec', summary: 'Has agents run a command', load: async () => (await import('./commands/exec.ts')).exec },
+  {
+    name: 'exec',
+    summary: 'Runs a command on multiple agents',
+    load: async () => (await import('./commands/exec.ts')).exec,
+  },
   {
     name: 'force-leave',
-    summary: 'Makes a failed member count as left',
+    summary: 'Marks a failed member as having left the cluster',
     load: async () => (await import('./commands/force-leave.ts')).forceLeave,
   },
   {
     name: 'info',
-    summary: 'Shows what the agent says of itself',
+    summary: "Shows the agent's status and statistics",
     readOnly: true,
     load: async () => (await import('./commands/info.ts')).info,
   },
   {
     name: 'intention check',
-    summary: 'Says whether a service mesh would allow a connection',
+    summary: 'Shows whether a service mesh would allow a connection',
     readOnly: true,
     load: async () => (await import('./commands/intention.ts')).intentionCheck,
   },
@@ -448,7 +452,7 @@ const commandRows = [
   },
   {
     name: 'intention delete',
-    summary: 'Removes an intention',
+    summary: 'Deletes an intention',
     load: async () => (await import('./commands/intention.ts')).intentionDelete,
   },
   {
@@ -465,29 +469,29 @@ const commandRows = [
   },
   {
     name: 'intention match',
-    summary: 'Lists the intentions that can count for a service',
+    summary: 'Lists the intentions that apply to a service',
     readOnly: true,
     load: async () => (await import('./commands/intention.ts')).intentionMatch,
   },
   {
     name: 'join',
-    summary: 'Makes the agent join a cluster',
+    summary: 'Joins the agent to a cluster',
     load: async () => (await import('./commands/join.ts')).join,
   },
   {
     name: 'keygen',
-    summary: 'Makes a new key for -encrypt',
+    summary: 'Generates a gossip encryption key for -encrypt',
     readOnly: true,
     load: async () => (await import('./commands/keygen.ts')).keygen,
   },
   {
     name: 'keyring',
-    summary: 'Lists and changes the keys of gossip encryption',
+    summary: 'Lists and rotates gossip encryption keys',
     load: async () => (await import('./commands/keyring.ts')).keyring,
   },
   {
     name: 'kv delete',
-    summary: 'Removes a key, or all keys under a prefix',
+    summary: 'Deletes a key, or all keys under a prefix',
     load: async () => (await import('./commands/kv-delete.ts')).kvDelete,
   },
   {
@@ -497,7 +501,7 @@ const commandRows = [
   },
   {
     name: 'kv export',
-    summary: 'Writes keys and values as JSON or as text',
+    summary: 'Exports keys and values as JSON or text',
     readOnly: true,
     load: async () => (await import('./commands/kv-export.ts')).kvExport,
   },
@@ -509,49 +513,53 @@ const commandRows = [
   },
   {
     name: 'kv import',
-    summary: 'Writes the keys and values of an export',
+    summary: 'Imports keys and values from the output of "kv export"',
     load: async () => (await import('./commands/kv-import.ts')).kvImport,
   },
-  { name: 'kv put', summary: 'Writes a value', load: async () => (await import('./commands/kv-put.ts')).kvPut },
+  {
+    name: 'kv put',
+    summary: 'Sets the value of a key',
+    load: async () => (await import('./commands/kv-put.ts')).kvPut,
+  },
   {
     name: 'leader',
-    summary: 'Shows which server leads, and since when',
+    summary: 'Shows the leader and when it was elected',
     readOnly: true,
     load: async () => (await import('./commands/leader.ts')).leader,
   },
   {
     name: 'leave',
-    summary: 'Makes the agent leave the cluster and end',
+    summary: 'Makes the agent leave the cluster and shut down',
     load: async () => (await import('./commands/leave.ts')).leave,
   },
   {
     name: 'lock',
-    summary: 'Runs a program while it holds a lock',
+    summary: 'Runs a command while holding a lock',
     load: async () => (await import('./commands/lock.ts')).lock,
   },
   {
     name: 'login',
-    summary: 'Gets a token for the JSON web token of another system',
+    summary: 'Exchanges a JSON Web Token (JWT) from another system for an ACL token',
     load: async () => (await import('./commands/login.ts')).login,
   },
   {
     name: 'logout',
-    summary: 'Ends the token of a login',
+    summary: 'Revokes a token that was created by "login"',
     load: async () => (await import('./commands/login.ts')).logout,
   },
   {
     name: 'maint on',
-    summary: 'Takes the node or a service out of service',
+    summary: 'Enables maintenance mode for the node or a service',
     load: async () => (await import('./commands/maint.ts')).maintOn,
   },
   {
     name: 'maint off',
-    summary: 'Brings the node or a service back',
+    summary: 'Disables maintenance mode for the node or a service',
     load: async () => (await import('./commands/maint.ts')).maintOff,
   },
   {
     name: 'maint',
-    summary: 'Takes the node or a service out of service, and brings it back',
+    summary: 'Manages maintenance mode for the node or a service',
     load: async () => (await import('./commands/maint.ts')).maint,
   },
   {
@@ -562,62 +570,62 @@ const commandRows = [
   },
   {
     name: 'monitor',
-    summary: 'Shows what the agent logs, as it does',
+    summary: 'Streams the agent log',
     readOnly: true,
     load: async () => (await import('./commands/monitor.ts')).monitor,
   },
   {
     name: 'names',
-    summary: 'Shows or changes how the services of containers are named',
+    summary: 'Shows or sets how container services are named',
     load: async () => (await import('./commands/names.ts')).names,
   },
   {
     name: 'network',
-    summary: 'Shows which hosts reach each other in the private network of containers',
+    summary: 'Shows which hosts can reach each other over the private network',
     readOnly: true,
     load: async () => (await import('./commands/network.ts')).network,
   },
   {
     name: 'notify test',
-    summary: 'Sends a message, to see whether it arrives',
+    summary: 'Sends a test notification',
     load: async () => (await import('./commands/notify-test.ts')).notifyTest,
   },
   {
     name: 'operator autopilot get-config',
-    summary: 'Shows how autopilot behaves',
+    summary: 'Shows the autopilot configuration',
     readOnly: true,
     load: async () => (await import('./commands/operator-autopilot-get-config.ts')).getAutopilot,
   },
   {
     name: 'operator autopilot set-config',
-    summary: 'Changes how autopilot behaves',
+    summary: 'Updates the autopilot configuration',
     load: async () => (await import('./commands/operator-autopilot-set-config.ts')).setAutopilot,
   },
   {
     name: 'operator autopilot state',
-    summary: 'Shows what the leader knows of the servers',
+    summary: 'Shows the state of each server as seen by the leader',
     readOnly: true,
     load: async () => (await import('./commands/operator-autopilot-state.ts')).autopilotState,
   },
   {
     name: 'operator levels',
-    summary: 'Shows which formats the cluster uses, and what holds newer ones back',
+    summary: 'Shows the data format level of the cluster and what prevents raising it',
     load: async () => (await import('./commands/operator-levels.ts')).levels,
   },
   {
     name: 'operator raft list-peers',
-    summary: 'Lists the servers of the Raft configuration',
+    summary: 'Lists the servers in the Raft configuration',
     readOnly: true,
     load: async () => (await import('./commands/operator-raft-list-peers.ts')).listPeers,
   },
   {
     name: 'operator raft remove-peer',
-    summary: 'Takes a server out of the Raft configuration',
+    summary: 'Removes a server from the Raft configuration',
     load: async () => (await import('./commands/operator-raft-remove-peer.ts')).removePeer,
   },
   {
     name: 'operator raft transfer-leader',
-    summary: 'Lets another server lead',
+    summary: 'Transfers leadership to another server',
     load: async () => (await import('./commands/operator-raft-transfer-leader.ts')).transferLeader,
   },
   {
@@ -628,43 +636,43 @@ const commandRows = [
   },
   {
     name: 'recover',
-    summary: 'Lets one server go on alone when the others are lost for good',
+    summary: 'Recovers the cluster from one server when the others are permanently lost',
     load: async () => (await import('./commands/recover.ts')).recoverCommand,
   },
   {
     name: 'reload',
-    summary: 'Makes the agent read its options again',
+    summary: "Reloads the agent's configuration",
     load: async () => (await import('./commands/reload.ts')).reload,
   },
   {
     name: 'rtt',
-    summary: 'Estimates the round trip between two nodes',
+    summary: 'Estimates the round-trip time between two nodes',
     readOnly: true,
     load: async () => (await import('./commands/rtt.ts')).rtt,
   },
   {
     name: 'secure init',
-    summary: 'Prepares the first host of a new cluster, which is protected from the beginning',
+    summary: 'Prepares the first host of a new secured cluster',
     load: async () => (await import('./commands/secure-init.ts')).secureInit,
   },
   {
     name: 'secure join',
-    summary: 'Lets this host into a protected cluster',
+    summary: 'Joins this host to a secured cluster',
     load: async () => (await import('./commands/secure-join.ts')).secureJoin,
   },
   {
     name: 'secure join-token',
-    summary: 'Makes a token with which another host joins',
+    summary: 'Creates a join token for adding a host',
     load: async () => (await import('./commands/secure-join-token.ts')).secureJoinToken,
   },
   {
     name: 'secure',
-    summary: 'Protects a running cluster, without a pause',
+    summary: 'Secures an existing cluster without downtime',
     load: async () => (await import('./commands/secure.ts')).secure,
   },
   {
     name: 'services deregister',
-    summary: 'Takes services from the agent',
+    summary: 'Deregisters services from the agent',
     load: async () => (await import('./commands/services-deregister.ts')).deregister,
   },
   {
@@ -675,54 +683,54 @@ const commandRows = [
   {
     // Stands after the longer names that begin with it: the first match is called.
     name: 'services',
-    summary: 'Shows all services, or one, with the health of their instances',
+    summary: 'Shows services and the health of their instances',
     readOnly: true,
     isGroupOfConsul: true,
     load: async () => (await import('./commands/services.ts')).services,
   },
   {
     name: 'validate',
-    summary: 'Says what is wrong with configuration files',
+    summary: 'Checks configuration files for errors',
     readOnly: true,
     load: async () => (await import('./commands/validate.ts')).validate,
   },
   {
     name: 'snapshot decode',
-    summary: 'Prints the records of a file with a snapshot as JSON',
+    summary: 'Prints the records in a snapshot file as JSON',
     readOnly: true,
     load: async () => (await import('./commands/snapshot-decode.ts')).decodeSnapshot,
   },
   {
     name: 'snapshot inspect',
-    summary: 'Shows what a file with a snapshot is of',
+    summary: 'Shows information about a snapshot file',
     readOnly: true,
     load: async () => (await import('./commands/snapshot-inspect.ts')).inspectSnapshot,
   },
   {
     name: 'snapshot restore',
-    summary: 'Puts a kept state in the place of what the cluster has',
+    summary: 'Replaces all cluster state with the contents of a snapshot',
     load: async () => (await import('./commands/snapshot-restore.ts')).restoreSnapshot,
   },
   {
     name: 'snapshot save',
-    summary: 'Keeps the state of the cluster in a file',
+    summary: 'Saves a snapshot of the cluster state to a file',
     readOnly: true,
     load: async () => (await import('./commands/snapshot-save.ts')).saveSnapshot,
   },
   {
     name: 'status',
-    summary: 'Shows whether all is well, and what needs attention',
+    summary: 'Shows cluster health and any problems',
     readOnly: true,
     load: async () => (await import('./commands/status.ts')).status,
   },
   {
     name: 'tls ca create',
-    summary: 'Makes a certificate authority',
+    summary: 'Creates a certificate authority',
     load: async () => (await import('./commands/tls-ca-create.ts')).createCa,
   },
   {
     name: 'tls cert create',
-    summary: 'Makes a certificate for an agent or a client',
+    summary: 'Creates a certificate for an agent or a client',
     load: async () => (await import('./commands/tls-cert-create.ts')).createCert,
   },
   {
@@ -733,19 +741,19 @@ const commandRows = [
   },
   {
     name: 'wait',
-    summary: 'Waits until services answer, on any host',
+    summary: 'Waits until services are healthy on any host',
     readOnly: true,
     load: async () => (await import('./commands/wait.ts')).wait,
   },
   {
     name: 'watch',
-    summary: 'Follows what an agent has, and runs a program when it changes',
+    summary: 'Watches for changes and runs a command on each change',
     readOnly: true,
     load: async () => (await import('./commands/watch.ts')).watch,
   },
   {
     name: 'what-if',
-    summary: 'Shows what would be lost without some hosts',
+    summary: 'Shows what would happen if the given hosts failed',
     readOnly: true,
     load: async () => (await import('./commands/what-if.ts')).whatIf,
   },

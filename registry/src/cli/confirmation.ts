@@ -21,8 +21,8 @@ export async function confirmed(
     return true
   }
   const question = warning.replace(/^[a-z]/, (letter) => letter.toUpperCase())
-  if ((await prompt(`${question}${await detail()}. Type "yes" to do it: `)).trim() === 'yes') return true
-  err('Nothing was done.')
+  if ((await prompt(`${question}${await detail()}. Type "yes" to continue: `)).trim() === 'yes') return true
+  err('Cancelled. Nothing was changed.')
   return false
 }
 
@@ -32,11 +32,11 @@ export async function confirmedOrYes(
   question: string,
 ): Promise<boolean> {
   if (flags.yes) return true
-  if (prompt !== undefined && (await prompt(`${question} Type "yes" to do it: `)).trim() === 'yes') return true
+  if (prompt !== undefined && (await prompt(`${question} Type "yes" to continue: `)).trim() === 'yes') return true
   err(
     prompt === undefined
-      ? `${question} There is no terminal to ask at: -yes does it. Nothing was done.`
-      : 'Nothing was done.',
+      ? `${question} Cannot ask for confirmation without a terminal; use -yes to confirm. Nothing was changed.`
+      : 'Cancelled. Nothing was changed.',
   )
   return false
 }

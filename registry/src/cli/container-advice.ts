@@ -24,9 +24,9 @@ const withoutFile: Readonly<Record<string, string>> = {
 
 /** @param error the line of the error; '' after a file was written */
 export function containerAdvice(program: string, command: string, error = ''): string {
-  const explanation = 'This command runs in a container, whose files are not those of the host.'
-  if (error.includes('token file')) return `${explanation} Give the token in CONSUL_HTTP_TOKEN.`
+  const explanation = 'This command is running in a container and cannot access files on the host.'
+  if (error.includes('token file')) return `${explanation} Pass the token in CONSUL_HTTP_TOKEN instead.`
   const rest = withoutFile[command] ?? withoutFile[command.replace(/ \S+$/, '')]
   if (rest === undefined || error.startsWith('Error connecting')) return explanation
-  return `${explanation} "-" stands for standard input or output: ${program} ${command} ${rest}`
+  return `${explanation} Use "-" for standard input or output: ${program} ${command} ${rest}`
 }

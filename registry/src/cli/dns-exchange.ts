@@ -18,7 +18,7 @@ const responseTimeout: Millis = 5_000
  */
 export function dnsServerOf(given: string | undefined, { hosts, port }: DnsFacts, http: string | undefined): Address {
   if (given !== undefined) return parseAddress(given, port > 0 ? port : 53)
-  if (port < 0) throw new Error('the agent serves no DNS (ports.dns is -1); name another server with -dns-addr')
+  if (port < 0) throw new Error('DNS is disabled on the agent (ports.dns is -1); use -dns-addr to query another server')
   const host = hosts.find((each) => parseIp(each) !== undefined)
   const wildcard = host === undefined || host === '0.0.0.0' || host === '::'
   // A wildcard address: use the host that HTTP was reached at.
@@ -62,7 +62,7 @@ function exchange(server: Address, packet: Uint8Array, timeout: Millis, carrier:
     const where = addressText(server)
     const fail = (reason: string) => settle(() => reject(new Error(`${where}: ${reason}`)))
     const timer = setTimeout(
-      () => fail(`no answer in ${timeout / 1000} s; is DNS served there? See -dns-addr`),
+      () => fail(`no response after ${timeout / 1000} s; check that a DNS server is listening there, or set -dns-addr`),
       timeout,
     )
     const close = carrier(
@@ -70,7 +70,7 @@ function exchange(server: Address, packet: Uint8Array, timeout: Millis, carrier:
       packet,
       (reply) => {
         const message = decode(reply)
-        if (message === undefined) fail('what answers there speaks no DNS')
+        if (message === undefined) fail('the response is not a DNS message')
         else settle(() => resolve(message))
       },
       ({ message }) => fail(message),
@@ -92,7 +92,7 @@ const overTcp: Transport = ({ host, port }, packet, take, fail) => {
   const socket = connect({ host, port }, () => socket.write(framed(packet)))
   let received: Buffer = Buffer.alloc(0)
   socket.on('error', fail)
-  socket.on('close', () => fail(new Error('closed without an answer')))
+  socket.on('close', () => fail(new Error('the connection was closed without a response')))
   socket.on('data', (bytes) => {
     received = Buffer.concat([received, bytes])
     const message = takeMessage(received)

@@ -41,8 +41,12 @@ export class EditedFile {
       return await new Promise((resolve, reject) => {
         child.once('error', reject)
         child.once('exit', (code, signal) => {
-          const absent = code === 127 ? '; VISUAL or EDITOR names another one' : ''
-          resolve(code === 0 ? undefined : `"${editor}" ended with ${signal ?? `exit code ${code}`}${absent}`)
+          const absent = code === 127 ? '; set VISUAL or EDITOR to an installed editor' : ''
+          resolve(
+            code === 0
+              ? undefined
+              : `"${editor}" ${signal === null ? `exited with status ${code}` : `was stopped by ${signal}`}${absent}`,
+          )
         })
       })
     } finally {

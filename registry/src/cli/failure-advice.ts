@@ -30,7 +30,7 @@ export async function* explained(
   const isWithoutLeader = failure instanceof UnexpectedAnswer && /No cluster leader(?!: )/.test(failure.text)
   if (isWithoutLeader) {
     const { reason, remedy, hasData } = await aboutServers(client(), connection.datacenter)
-    const stale = canBeStale && hasData ? '; -stale still reads' : ''
+    const stale = canBeStale && hasData ? '; you can still read with -stale' : ''
     // The reason stands in place of the status code.
     if (calledAs === 'registry') yield message.replace(failure.message, reason + stale)
     else yield* [message, `${reason}${stale}.`]
@@ -39,7 +39,7 @@ export async function* explained(
   if (failure === undefined || failure instanceof InvalidName) return
   // A server that speaks TLS or HTTP was reached; the message says what it lacks.
   if (failure instanceof Unreachable && !/: (x509|http|remote error|EOF)\b/.test(failure.message)) {
-    yield 'Is an agent running there? -http-addr or CONSUL_HTTP_ADDR names another one.'
+    yield 'Check that an agent is running at that address. To use another agent, set -http-addr or CONSUL_HTTP_ADDR.'
   }
   if (failure instanceof UnexpectedAnswer) {
     for (const [said, remedy] of tlsRemedies) if (failure.text.includes(said)) yield remedy
@@ -48,23 +48,27 @@ export async function* explained(
     yield* (await refusalAdvice(failure, access, { client, connection, environment })) ?? []
   }
   const host = hostWithoutPort(connection, environment)
-  if (host !== undefined) yield `No port was given, so port 80 was asked; agents listen on 8500: ${host}:8500`
+  if (host !== undefined)
+    yield `The address has no port, so port 80 was used. Agents listen on port 8500 by default: try ${host}:8500`
 }
 
 /** Remedies for TLS mismatches, by the agent's answer. */
 const tlsRemedies: readonly [said: string, remedy: string][] = [
-  ['HTTP request to an HTTPS server', 'That port speaks TLS: -http-addr=https://… or CONSUL_HTTP_SSL=true asks so.'],
-  ['verify_incoming_https', '-client-cert and -client-key name one of its authority; "tls cert create -cli" makes it.'],
+  ['HTTP request to an HTTPS server', 'That port requires TLS. Use -http-addr=https://… or set CONSUL_HTTP_SSL=true.'],
+  [
+    'verify_incoming_https',
+    'The agent requires a client certificate signed by its CA. Create a certificate with "registry tls cert create -cli", then set -client-cert and -client-key.',
+  ],
 ]
 
 /** Remedies that say where to find the names or values that an agent does not find or understand. */
 const remedies: readonly [said: string, remedy: string][] = [
-  ['No path to datacenter', '"catalog datacenters" lists those that are known.'],
-  ['not found in the Raft configuration', '"operator raft list-peers" lists its servers.'],
-  ['cannot find peer', '"operator raft list-peers" lists the servers that vote.'],
-  ['Keyring is empty', 'Gossip has a key where agents are started with -encrypt; "keygen" makes one.'],
-  ['Failed to create boolean expression evaluator', `A filter is such as: Meta.rack == r1 and Node != "host 2"`],
-  ['Unknown log level', '-log-level is one of trace, debug, info, warn and err.'],
+  ['No path to datacenter', 'Run "registry catalog datacenters" to list the known datacenters.'],
+  ['not found in the Raft configuration', 'Run "registry operator raft list-peers" to list the servers.'],
+  ['cannot find peer', 'Run "registry operator raft list-peers" to list the voters.'],
+  ['Keyring is empty', 'To encrypt gossip, create a key with "registry keygen" and start the agents with -encrypt.'],
+  ['Failed to create boolean expression evaluator', 'Example of a valid filter: Meta.rack == r1 and Node != "host 2"'],
+  ['Unknown log level', 'Set -log-level to trace, debug, info, warn or err.'],
 ]
 
 /** The failed request among the error and its causes. */
@@ -83,8 +87,8 @@ interface ServersAdvice {
 /** Why there is no leader, from the members that the agent itself knows. */
 export async function aboutServers(client: Client, datacenter = ''): Promise<ServersAdvice> {
   const hasData = true
-  const again = 'An election may be under way: try again.'
-  if (datacenter !== '') return { reason: `the servers of ${datacenter} have no leader`, remedy: again, hasData }
+  const again = 'An election may be in progress. Try again in a few seconds.'
+  if (datacenter !== '') return { reason: `datacenter ${datacenter} has no leader`, remedy: again, hasData }
   const [{ count, away, majority }, status] = await Promise.all([
     knownServers(client),
     client.operator.status().catch(() => undefined),
@@ -93,31 +97,31 @@ export async function aboutServers(client: Client, datacenter = ''): Promise<Ser
   if (refusal !== undefined) return { reason: refusal.Title, remedy: refusal.Detail, hasData: false }
   // Servers that look lost from here may be well, and must not be recovered.
   if (status?.Problems?.some(({ ID, Node }) => ID === 'leader' && Node)) {
-    const reason = `the agent reaches no other server${away.length === 0 ? '' : `: ${away.join(', ')}`}`
-    return { reason, remedy: 'The fault may be on this host: "status" says more.', hasData }
+    const reason = `the agent cannot reach any other server${away.length === 0 ? '' : `: ${away.join(', ')}`}`
+    return { reason, remedy: 'The problem may be on this host. Run "registry status" for details.', hasData }
   }
   if (count === 0) {
-    const remedy = '"join ADDRESS" makes it a member of a cluster.'
-    return { reason: 'the agent knows no server', remedy, hasData: false }
+    const remedy = 'Run "registry join ADDRESS" to join a cluster.'
+    return { reason: 'the agent does not know of any servers', remedy, hasData: false }
   }
   const peers = await client.status.peers().catch(() => undefined)
   if (peers?.value.length === 0) {
-    const remedy = '"status" says what it waits for.'
+    const remedy = 'Run "registry status" to see what the agent is waiting for.'
     return { reason: 'the agent has not found a cluster yet', remedy, hasData: false }
   }
   if (away.length === 0) {
     return {
-      reason: `no leader, though ${allOf(count, 'known server', ['is alive', 'are alive'])}`,
+      reason: `there is no leader, although ${allOf(count, 'known server', ['is alive', 'are alive'])}`,
       remedy: again,
       hasData,
     }
   }
   return {
-    reason: `${away.length} of ${count} servers ${away.length === 1 ? 'is' : 'are'} away: ${away.join(', ')}`,
+    reason: `${away.length} of ${count} servers ${away.length === 1 ? 'is' : 'are'} down: ${away.join(', ')}`,
     remedy:
       count - away.length >= majority
         ? again
-        : `A leader needs ${majority} that run; "recover -help" is for those that are lost for good.`,
+        : `Electing a leader requires ${majority} running servers. If the failed servers cannot be restarted, see "registry recover -help".`,
     hasData,
   }
 }

@@ -4,7 +4,11 @@ import { stringFlag } from '../formats/typed-flags.ts'
 import type { InvocationWith } from './command.ts'
 
 export const formatFlag = {
-  ...stringFlag('format', 'pretty|json', 'Lines for people, or what the HTTP API answers. Default: pretty.'),
+  ...stringFlag(
+    'format',
+    'pretty|json',
+    'Output format: human-readable text (pretty) or the HTTP API response (json). Default: pretty.',
+  ),
   oneOf: ['pretty', 'json'],
 }
 

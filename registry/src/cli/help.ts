@@ -12,7 +12,7 @@ export function commandHelp(
   const parts = [`Usage: ${calledAs} ${usage}`, indented(`${summary}.`)]
   if (help !== undefined) parts.push(indented(help.replaceAll('$ registry ', `$ ${calledAs} `)))
   if (flags.length > 0) parts.push(`Options:\n${flagsHelp(ownFirst(flags))}`)
-  if (!offline) parts.push(`Where the agent is:\n${flagsHelp(connectionFlags)}`)
+  if (!offline) parts.push(`Connection options:\n${flagsHelp(connectionFlags)}`)
   return parts.join('\n\n')
 }
 
@@ -32,11 +32,11 @@ function overview(table: CommandTable, calledAs: string): string {
   const named = new Set(rows.flatMap((row) => commandsIn(row).map((name) => name.split(' ')[0])))
   const others = subcommandsOf('', table).filter(({ word }) => !named.has(word))
   return [
-    `Usage: ${calledAs} <command> [options] [arguments]; "${calledAs} <command> -help" says more.`,
+    `Usage: ${calledAs} <command> [options] [arguments]; see "${calledAs} <command> -help".`,
     ...topics.map(({ title, rows }) =>
       [`${title}:`, ...rows.map(([typed, purpose]) => `  ${typed.padEnd(gap)}${purpose}`)].join('\n'),
     ),
-    wrap(`Also: ${others.map(({ word }) => word).join(', ')}`, 90, ''),
+    wrap(`Other commands: ${others.map(({ word }) => word).join(', ')}`, 90, ''),
   ].join('\n\n')
 }
 

@@ -43,27 +43,27 @@ export async function isMajorityAway(client: Client): Promise<boolean> {
   return count - away.length < majority && count > 0
 }
 
-/** `1 of 3 servers is away: host3`; undefined while all are there. */
+/** `1 of 3 servers is down: host3`; undefined while all are there. */
 export function absence({ Servers: { Voters, Away } }: KnownServersShape): string | undefined {
   if (Away.length === 0) return undefined
-  return `${Away.length} of ${Voters} servers ${Away.length === 1 ? 'is' : 'are'} away: ${Away.join(', ')}`
+  return `${Away.length} of ${Voters} servers ${Away.length === 1 ? 'is' : 'are'} down: ${Away.join(', ')}`
 }
 
 /** Why an answer may be old: a line for standard error. Undefined while there is a leader. */
 export function leaderlessNote(known: KnownServersShape): string | undefined {
   if (known.Leader !== null) return undefined
-  return `There is no leader, so this is what ${known.Agent} knows by itself. ${leaderlessCause(known)}`
+  return `The cluster has no leader, so this output is based on the local data of ${known.Agent} and may be out of date. ${leaderlessCause(known)}`
 }
 
 export function leaderlessCause(known: KnownServersShape): string {
   const { Voters, Answering, Spare } = known.Servers
-  if (Voters === 0) return 'It has not found a cluster yet.'
+  if (Voters === 0) return 'The agent has not found a cluster yet.'
   const away = absence(known)
   if (away === undefined)
-    return `${capitalized(allOf(Voters, 'known server', ['answers', 'answer']))}: an election may be under way.`
+    return `${capitalized(allOf(Voters, 'known server', ['is reachable', 'are reachable']))}. An election may be in progress.`
   return Spare >= 0
-    ? `${away}. The other ${Answering} should elect one within seconds.`
-    : `${away}. A leader needs ${Answering - Spare} that run.`
+    ? `${away}. The remaining ${Answering} should elect a leader within seconds.`
+    : `${away}. Electing a leader requires ${Answering - Spare} running servers.`
 }
 
 /** ` for 3 hours`; '' for a time that is not known. */

@@ -74,9 +74,9 @@ async function main(): Promise<void> {
 
   const changed = invalidUtf8Arg(args)
   if (changed !== undefined) {
-    const remedy = isAgent ? 'write it as UTF-8' : 'a value may come from a file: @file'
+    const remedy = isAgent ? 'encode it as UTF-8' : 'to pass a binary value, read it from a file with @file'
     console.error(
-      `${isAgent ? 'Warning' : 'Error'}: "${changed}" is not UTF-8, and would be another name or value; ${remedy}`,
+      `${isAgent ? 'Warning' : 'Error'}: "${changed}" is not valid UTF-8, so it cannot be read correctly; ${remedy}`,
     )
     // An agent with a wrong letter in an option is better than none.
     if (!isAgent) process.exit(1)

@@ -50,9 +50,11 @@ describe('what a mistyped command was meant to be', () => {
     const names = commands.map(({ name }) => name)
     for (const [command, remedy] of absentCommands) {
       assert.ok(!names.includes(command), command)
-      const named = [...remedy.matchAll(/"(.*?)"/g)].map(([, name]) => name)
+      const named = [...remedy.matchAll(/"(.*?)"/g)].map(([, line = '']) =>
+        line.replace(/^registry | (-|[A-Z]).*/g, ''),
+      )
       assert.deepEqual(
-        named.filter((name) => !names.includes(name!)),
+        named.filter((name) => !names.includes(name)),
         [],
         command,
       )

@@ -113,10 +113,11 @@ export const synonyms: Readonly<Record<string, string | readonly string[]>> = {
   'snapshot verify': 'snapshot inspect',
 }
 
-const noMesh = 'There is no service mesh here: programs reach each other by name, and "dns" shows what a name leads to.'
+const noMesh =
+  'Rollcall has no service mesh. Applications connect to each other by DNS name. Run "registry dns NAME" to see what a name resolves to.'
 
 const noPeering =
-  'Clusters do not peer here: "join" with -wan connects datacenters, which then find all services of each other.'
+  'Rollcall does not support cluster peering. Run "registry join -wan" to connect datacenters. Each datacenter can then discover all services in the others.'
 
 /** Commands of Consul that are left out on purpose, and what to do instead. */
 export const absentCommands: ReadonlyMap<string, string> = new Map([
@@ -124,9 +125,18 @@ export const absentCommands: ReadonlyMap<string, string> = new Map([
   ['services export', noPeering],
   ['services exported-services', noPeering],
   ['services imported-services', noPeering],
-  ['troubleshoot', 'There are no proxies of a mesh to examine here: "doctor" checks this host and its ports.'],
-  ['operator utilization', 'There is no licence to report to here: "operator usage instances" counts the services.'],
-  ['resource', 'There is no API of resources here: "services" and "catalog nodes" show the catalog.'],
+  [
+    'troubleshoot',
+    'Rollcall has no service mesh proxies to troubleshoot. Run "registry doctor" to check this host and its ports.',
+  ],
+  [
+    'operator utilization',
+    'Rollcall has no licence reporting. Run "registry operator usage instances" to count services.',
+  ],
+  [
+    'resource',
+    'Rollcall has no resource API. Run "registry services" or "registry catalog nodes" to view the catalog.',
+  ],
   ['connect', noMesh],
 ])
 
@@ -160,13 +170,13 @@ export function unknownCommand(group: string, [word = '', ...after]: readonly st
     .map(known)
     .map((name) => `"${[calledAs, name, ...after.map(shellWord)].join(' ')}"`)
   const suggestion = word.startsWith('-')
-    ? ' Options stand behind the command.'
+    ? ' Put options after the command.'
     : meant.length === 0
       ? ''
       : ` Did you mean ${meant.join(' or ')}?`
   const called = `${calledAs} ${group}`.trim()
   return [
-    `There is no command "${typed}".${suggestion}`,
-    `Usage: ${called} <${group === '' ? '' : 'sub'}command> [options] [arguments]; "${called} -help" lists them.`,
+    `Unknown command "${typed}".${suggestion}`,
+    `Usage: ${called} <${group === '' ? '' : 'sub'}command> [options] [arguments]; see "${called} -help".`,
   ]
 }

@@ -117,7 +117,7 @@ async function waitUntilLost(
   try {
     for (;;) {
       const standing = await withRetries(options, () => contest.read(pollOptions(index, signal)))
-      if (standing.state !== 'ours') return 'another client took it away'
+      if (standing.state !== 'ours') return 'another client released it or took it over'
       index = nextIndex(index, standing.index)
     }
   } catch (error) {

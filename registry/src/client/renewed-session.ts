@@ -79,7 +79,7 @@ export class RenewedSession {
       const asked = now()
       const answer = await this.#renewOnce(left())
       if (signal.aborted) break
-      if (answer === 'over') return 'its session is over'
+      if (answer === 'over') return 'its session expired or was destroyed'
       if (answer === 'late') return renewalTimedOut
       if (answer === 'renewed') renewed = asked
       wait = answer === 'renewed' ? ttl / 3 : retryDelay

@@ -71,7 +71,7 @@ export class UnexpectedAnswer extends Error {
 export class InvalidName extends UnexpectedAnswer {
   override name = 'InvalidName'
   constructor(name: string) {
-    const reason = `${JSON.stringify(name)} cannot be asked for over HTTP: expected a name that does not begin with "/" and has no empty, "." or ".." part`
+    const reason = `${JSON.stringify(name)} cannot be used in an HTTP request: a name must not start with "/" or contain an empty, "." or ".." path segment`
     super(400, reason)
     this.message = reason
   }
@@ -119,7 +119,7 @@ export async function send(options: ClientOptions, request: ApiRequest): Promise
     request.signal?.throwIfAborted()
     if (error instanceof UnexpectedAnswer) throw error
     if (expiry?.aborted) {
-      throw new Unreachable(`${options.base} did not answer within ${allowed} ms`, { cause: error })
+      throw new Unreachable(`${options.base} did not respond within ${allowed} ms`, { cause: error })
     }
     throw new Unreachable(`${options.base} cannot be reached: ${reasonOf(error)}`, { cause: error })
   }

@@ -131,13 +131,13 @@ function parameterReader(given: WatchParameters): ParameterReader {
     text(name, what) {
       // As in Consul, a list of one is accepted for a single value.
       const value = Array.isArray(given[name]) && given[name].length === 1 ? given[name][0] : (given[name] ?? '')
-      if (typeof value !== 'string') throw wrong(name, 'a text')
+      if (typeof value !== 'string') throw wrong(name, 'a string')
       if (value === '' && what !== undefined) throw new BadRequest(`Must specify a single ${what} to watch`)
       return value
     },
     texts(name) {
       const value = [given[name] ?? []].flat()
-      if (!value.every((each) => typeof each === 'string')) throw wrong(name, 'a text or a list of texts')
+      if (!value.every((each) => typeof each === 'string')) throw wrong(name, 'a string or a list of strings')
       return value
     },
     flag(name) {

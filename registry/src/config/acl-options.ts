@@ -2,95 +2,103 @@
 import type { AgentOption } from './option-table.ts'
 
 const former = <K extends string>(key: K, now: string) =>
-  ({ key, kind: 'text', help: `Former name of \`${now}\`.`, isSecret: /token/.test(key) }) as const
+  ({ key, kind: 'text', help: `Legacy name for \`${now}\`.`, isSecret: /token/.test(key) }) as const
 const formerFlag = <K extends string>(key: K, now: string) =>
-  ({ key, kind: 'boolean', help: `Former name of \`${now}\`.` }) as const
+  ({ key, kind: 'boolean', help: `Legacy name for \`${now}\`.` }) as const
 
 export const aclOptions = [
   {
     key: 'acl.enabled',
     kind: 'boolean',
-    help: 'Switch on access control: requests may do what the policies of their token allow. To be set on every agent. Default: false.',
+    help: 'Enable access control, which limits each request to what the policies of its token allow. Set this on every agent. Default: false.',
   },
   {
     key: 'acl.default_policy',
     kind: 'text',
-    help: 'Answer where no rule of a token counts: `allow` or `deny`. Default: `allow`, but `deny` for tokens and policies themselves.',
+    help: 'Whether to `allow` or `deny` a request that does not match any rule of its token. Default: `allow`, except for access to tokens and policies, which is denied.',
   },
   {
     key: 'acl.down_policy',
     kind: 'text',
-    help: 'Permissions on an agent that is no server and has reached none for `acl.token_ttl`: `extend-cache` or `async-cache`, those of its copy of tokens and policies; `deny`, none; `allow`, all but changes of tokens. Default: `extend-cache`.',
+    help: "How a client agent authorizes requests after it has been unable to reach a server for `acl.token_ttl`. `extend-cache` and `async-cache` use the agent's local copy of tokens and policies. `deny` denies everything. `allow` allows everything except changes to tokens. Default: `extend-cache`.",
   },
   {
     key: 'acl.token_ttl',
     kind: 'duration',
-    help: 'Time without a server after which `acl.down_policy` counts. Default: 30s. Changes of tokens count at once on every agent.',
+    help: 'How long an agent can be out of contact with the servers before `acl.down_policy` applies. This is not a cache lifetime: token changes take effect immediately on every agent. Default: 30s.',
   },
-  { key: 'acl.policy_ttl', kind: 'duration', help: "Kept for Consul's users: changes of policies count at once." },
-  { key: 'acl.role_ttl', kind: 'duration', help: "Kept for Consul's users: changes of roles count at once." },
+  {
+    key: 'acl.policy_ttl',
+    kind: 'duration',
+    help: 'Accepted for compatibility with Consul. Policy changes take effect immediately.',
+  },
+  {
+    key: 'acl.role_ttl',
+    kind: 'duration',
+    help: 'Accepted for compatibility with Consul. Role changes take effect immediately.',
+  },
   {
     key: 'acl.enable_key_list_policy',
     kind: 'boolean',
-    help: 'Lists of keys need `list` on their prefix, instead of leaving out what may not be read.',
+    help: 'Require `list` permission on a prefix to list its keys. Otherwise, listings omit the keys that the token cannot read.',
   },
   {
     key: 'acl.enable_token_persistence',
     kind: 'boolean',
     default: false,
-    help: "Keep this agent's own tokens that were set over HTTP in the data directory.",
+    help: 'Save agent tokens that were set through the HTTP API in the data directory.',
   },
   {
     key: 'acl.enable_token_replication',
     kind: 'boolean',
-    help: 'On servers outside of `primary_datacenter`: tokens are copied from there as well, and so count here.',
+    help: 'Also replicate tokens from `primary_datacenter`, so that they are valid in this datacenter. Set this on servers in the other datacenters.',
   },
   {
     key: 'acl.tokens.initial_management',
     kind: 'text',
     isSecret: true,
-    help: 'On servers: a secret, best a UUID, for which the cluster has a token that may do everything.',
+    help: 'Secret for the initial management token, which has all permissions. Use a UUID. For servers only.',
   },
   {
     key: 'acl.tokens.agent_recovery',
     kind: 'text',
     isSecret: true,
-    help: 'A secret that opens this agent alone, also while there are no servers: `agent` write and `node` read.',
+    help: 'Secret that grants `agent` write and `node` read permission on this agent only. Works even when no server is available.',
   },
   {
     key: 'acl.tokens.default',
     kind: 'text',
     isSecret: true,
-    help: 'Token of requests that bring none, and of services registered without one.',
+    help: 'Token to use for requests and service registrations that do not provide a token.',
   },
   {
     key: 'acl.tokens.agent',
     kind: 'text',
     isSecret: true,
-    help: "Token with which this agent writes its own node into the catalog. Default: `acl.tokens.default`. It needs `node` write on this node's name.",
+    help: "Token that the agent uses to register its node in the catalog. Requires `node` write permission for this node's name. Default: `acl.tokens.default`.",
   },
   {
     key: 'acl.tokens.dns',
     kind: 'text',
     isSecret: true,
-    help: 'Token with which DNS finds nodes and services: `node_prefix ""` and `service_prefix ""` read. Default: `acl.tokens.default`.',
+    help: 'Token that the agent uses to look up nodes and services for DNS queries. Requires read permission on `node_prefix ""` and `service_prefix ""`. Default: `acl.tokens.default`.',
   },
   {
     key: 'acl.tokens.config_file_service_registration',
     kind: 'text',
     isSecret: true,
-    help: 'Token of services and checks of configuration files that have none of their own. Default: `acl.tokens.default`.',
+    help: 'Token for registering services and health checks from configuration files, unless their definition includes a token. Default: `acl.tokens.default`.',
   },
   {
     key: 'acl.tokens.replication',
     kind: 'text',
     isSecret: true,
-    help: 'On servers outside of `primary_datacenter`: token with which they copy from there. It needs `acl` read, for tokens `acl` write.',
+    help: 'Token that servers in other datacenters use to replicate from `primary_datacenter`. Requires `acl` read permission, or `acl` write permission to replicate tokens.',
   },
   {
     key: 'primary_datacenter',
     kind: 'text',
-    help: 'The datacenter from which all others copy policies and roles. Unless given, each has its own.',
+    help: 'Datacenter from which all other datacenters replicate policies and roles. If not set, each datacenter manages its own.',
   },
 ] as const satisfies readonly AgentOption[]
 
@@ -100,7 +108,7 @@ export const formerAclOptions = [
   {
     key: 'acl_datacenter',
     kind: 'text',
-    help: 'Former name of `primary_datacenter`, which switches `acl.enabled` on, too.',
+    help: 'Legacy name for `primary_datacenter`. Also turns on `acl.enabled`.',
   },
   former('acl_default_policy', 'acl.default_policy'),
   former('acl_down_policy', 'acl.down_policy'),

@@ -54,17 +54,20 @@ function readFolderInto(files: ParsedFiles, path: string, reading: FileReadOptio
     const inside = `${path.replace(/\/+$/, '')}/${name}`
     const named = formatOf(name)
     // Lock files of Emacs, and what macOS puts beside each file of an archive.
-    if (/^\.[#_]/.test(name)) warnings.push(`skipping file ${inside}, which an editor or macOS has left there`)
+    if (/^\.[#_]/.test(name))
+      warnings.push(`skipping file ${inside}, which is a temporary file from an editor or macOS`)
     else if (host.isFolder(inside)) {
       if (named === undefined) continue
-      warnings.push(`skipping ${inside}, a folder; Docker makes one where the file that it shall mount is missing`)
+      warnings.push(
+        `skipping ${inside} because it is a directory; Docker creates a directory when the source file of a bind mount does not exist`,
+      )
     } else if (format !== undefined || named !== undefined) {
       const original = name.replace(copyMark, '')
       if (original !== name && names.includes(original)) {
-        warnings.push(`${inside} looks like a copy of ${original}, and is read too; move it out of ${path}`)
+        warnings.push(`${inside} looks like a copy of ${original}, but is also loaded; move it out of ${path}`)
       }
       readFileInto(files, inside, reading)
-    } else warnings.push(`skipping file ${inside}, extension must be .hcl or .json, or -config-format must be given`)
+    } else warnings.push(`skipping file ${inside}, extension must be .hcl or .json, or -config-format must be set`)
   }
 }
 
@@ -124,7 +127,7 @@ export function readTextInto(
     parsed = isJson ? parseJsonText(text) : parseHcl(text)
     const repeated = isJson ? duplicateNames(text) : []
     if (repeated.length > 0) {
-      warnings.push(`${path}: of a name that is there several times JSON keeps the last only: ${repeated.join(', ')}`)
+      warnings.push(`${path}: duplicate JSON keys, for which only the last value is used: ${repeated.join(', ')}`)
     }
   } catch (error) {
     errors.push(`failed to parse ${path}: ${(error as Error).message}`)
@@ -143,21 +146,23 @@ export function readTextInto(
     }
     if (isForeign(key)) {
       if (Array.isArray(value) && value.some(isMap) && !lists.test(key)) {
-        errors.push(`failed to parse ${path}: '${key}' expected a map, got 'slice'; give it once`)
+        errors.push(`failed to parse ${path}: '${key}' expected a map, got 'slice'; specify it only once`)
       } else files.unsupported.set(key, mergedUnsupported(files.unsupported.get(key), value))
       continue
     }
     const option = optionOf(key)
     if (option === undefined) {
       const isRepeated = Array.isArray(value) && table.some((each) => each.key.startsWith(`${key.toLowerCase()}.`))
-      const reason = isRepeated ? `'${key}' expected a map, got 'slice'; give it once` : `invalid config key ${key}`
-      const hint = key.toLowerCase() === 'name' ? '; a service is written as {"service": {…}}' : ''
+      const reason = isRepeated
+        ? `'${key}' expected a map, got 'slice'; specify it only once`
+        : `invalid config key ${key}`
+      const hint = key.toLowerCase() === 'name' ? '; to define a service, use {"service": {…}}' : ''
       errors.push(`failed to parse ${path}: ${reason}${hint}`)
       continue
     }
     const read = fromFile(option, value)
     if (read === undefined) {
-      const received = option.isSecret === true ? 'something else' : JSON.stringify(value)
+      const received = option.isSecret === true ? 'a different type (value hidden)' : JSON.stringify(value)
       errors.push(`failed to parse ${path}: ${key}: expected ${expected[option.kind]}, received ${received}`)
     } else values.set(option.key, mergedValue(read, values.get(option.key)))
   }
@@ -165,12 +170,12 @@ export function readTextInto(
 
 const expected: Record<AgentOption['kind'], string> = {
   boolean: 'true or false',
-  text: 'a text',
-  number: 'a whole number',
+  text: 'a string',
+  number: 'an integer',
   port: 'a port number',
   duration: 'a duration such as "30s"',
-  list: 'a list of texts',
-  map: 'an object of texts',
+  list: 'a list of strings',
+  map: 'an object with string values',
 }
 
 /** Keys whose value is a list of objects. */

@@ -30,7 +30,7 @@ const table: readonly AgentOption[] = optionTable
 
 /** Flags grouped by purpose, as in the table of options. */
 const flagGroups: readonly { title: string; flags: readonly Flag[] }[] = [
-  { title: 'Configuration files, and an agent for trials', flags: specialFlags },
+  { title: 'Configuration files and development mode', flags: specialFlags },
   ...optionGroups.map(({ title, options }) => ({ title, flags: flagsOf(options) })),
 ].filter(({ flags }) => flags.length > 0)
 
@@ -54,7 +54,7 @@ const agentExamples = `      $ registry agent -dev
 function agentHelp(): string {
   return `Usage: registry agent [options]
 
-  Runs the agent until it is stopped by a signal or told to leave.
+  Runs the agent until it is stopped by a signal or leaves the cluster.
 
 ${agentExamples}
 
@@ -64,7 +64,7 @@ ${flagGroups.map(({ title, flags }) => `${title}:\n${flagsHelp(flags)}`).join('\
 /** @param asConsul started as `consul`: the port of the command line is off unless it is given */
 export function configure(args: readonly string[], host: HostSystem, asConsul: boolean): ConfigureResult {
   const retired = new Map(retiredFlags.map((flag) => [flag.name, flag]))
-  const help: Flag = { name: 'help', takes: 'nothing', help: 'Show this.' }
+  const help: Flag = { name: 'help', takes: 'nothing', help: 'Show this help.' }
   const parsed = parseFlags(args, [...agentFlags, ...unsupportedFlags, ...retiredFlags, help, { ...help, name: 'h' }])
   const errors = [...parsed.errors]
   if (parsed.values.some(({ name }) => name === 'help' || name === 'h')) return { help: agentHelp() }
@@ -82,7 +82,7 @@ export function configure(args: readonly string[], host: HostSystem, asConsul: b
   const fromFlags: OptionValues = new Map()
   for (const { name, value } of parsed.values) {
     const flag = name === 'dc' ? 'datacenter' : name
-    if (retired.has(name)) warnings.push(`-${name} is of a former Consul: ${retired.get(name)?.help}`)
+    if (retired.has(name)) warnings.push(`-${name} is a flag from an older Consul version. ${retired.get(name)?.help}`)
     setUnsupportedFlag(files.unsupported, name, value)
     const option = table.find((candidate) => candidate.flag === flag)
     if (option !== undefined) setFromFlag(fromFlags, option, value, errors)
@@ -130,7 +130,9 @@ function expandHome(values: OptionValues, host: HostSystem, warnings: string[]):
     if (!pathKey.test(key) || typeof value !== 'string' || !value.startsWith('~/')) continue
     values.set(key, homePath(value, host))
     if (values.get(key) === value) {
-      warnings.push(`${key}: "${value}" is in the folder called "~" where the agent is started; give the whole path`)
+      warnings.push(
+        `${key}: "${value}" refers to the directory named "~" in the agent's working directory, not your home directory; use an absolute path`,
+      )
     }
   }
 }

@@ -1,4 +1,4 @@
-/** Options of messages about problems (docs/how-do-i.md), and of backups (docs/upgrade-and-recover.md). */
+/** Options of notifications (docs/guides/monitoring.md) and backups (docs/guides/backup-and-recovery.md). */
 import type { AgentOption } from './option-table.ts'
 
 export const notifyOptions = [
@@ -7,34 +7,34 @@ export const notifyOptions = [
     flag: 'notify-url-file',
     kind: 'text',
     value: 'path',
-    help: 'Send messages about problems, and their ends, to the URL in this file. To be set on every server; see docs/how-do-i.md.',
+    help: 'File that contains the URL to notify when a problem starts or is resolved. Set this on every server. See docs/guides/monitoring.md.',
   },
   {
     key: 'notify.format',
     flag: 'notify-format',
     kind: 'text',
     default: 'json',
-    help: 'Format of messages about problems: `json`, `ntfy`, or `slack` for Slack, Mattermost, Rocket.Chat, and Discord at its URL with `/slack`.',
+    help: 'Notification format: `json`, `ntfy` or `slack`. Use `slack` for Slack, Mattermost, Rocket.Chat and Discord. For Discord, append `/slack` to the URL.',
   },
   {
     key: 'notify.headers_file',
     flag: 'notify-headers-file',
     kind: 'text',
     value: 'path',
-    help: 'File with headers for the receiver of messages, one in a line, such as `Authorization: Bearer …`.',
+    help: 'File of HTTP headers to send with notifications, one per line, such as `Authorization: Bearer …`.',
   },
   {
     key: 'notify.pause',
     flag: 'notify-pause',
     kind: 'duration',
     default: '1m',
-    help: 'Time that a problem has to last, or to be gone, until a message says so.',
+    help: 'How long a problem must persist, or remain resolved, before a notification is sent.',
   },
   {
     key: 'notify.check_output',
     kind: 'boolean',
     default: false,
-    help: 'Include the output of failing checks in messages. It may have secrets in it.',
+    help: 'Include the output of failing health checks in notifications. The output may contain secrets.',
   },
 ] as const satisfies readonly AgentOption[]
 
@@ -44,20 +44,20 @@ export const backupOptions = [
     flag: 'backup-interval',
     kind: 'duration',
     default: '0s',
-    help: 'Time between two snapshots of the cluster, such as `24h`, which each server with this option saves; 0 is never. See docs/upgrade-and-recover.md.',
+    help: 'Time between automatic snapshots, such as `24h`. Each server with this option saves its own snapshots. Set to 0 to disable. See docs/guides/backup-and-recovery.md.',
   },
   {
     key: 'backup.keep',
     flag: 'backup-keep',
     kind: 'number',
     default: 7,
-    help: 'Number of snapshots of `backup.interval` that a server keeps; older ones are deleted.',
+    help: 'Number of automatic snapshots (`backup.interval`) that a server keeps. Older snapshots are deleted.',
   },
   {
     key: 'backup.folder',
     flag: 'backup-folder',
     kind: 'text',
     value: 'path',
-    help: 'Folder for the snapshots of `backup.interval`. Default: `backups` in the data directory.',
+    help: 'Directory for automatic snapshots (`backup.interval`). Default: `backups` in the data directory.',
   },
 ] as const satisfies readonly AgentOption[]

@@ -35,7 +35,7 @@ export function setFromFlag(values: OptionValues, option: AgentOption, text: str
     case 'number':
     case 'port':
       if (/^-?\d+$/.test(text)) values.set(option.key, Number(text))
-      else errors.push(`-${option.flag}: expected a whole number, received "${text}"`)
+      else errors.push(`-${option.flag}: expected an integer, received "${text}"`)
       return
     default:
       values.set(option.key, text)

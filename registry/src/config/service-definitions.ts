@@ -30,17 +30,17 @@ export type FieldShapes = { readonly [name: string]: Shape | readonly [FieldShap
 
 /** A hint for the message about an invalid duration: if it has a number, the unit is wrong or missing. */
 export const durationUnitsHint = (duration: string) =>
-  /\d/.test(duration) ? '; units are ms, s, m and h, as in "1h30m"' : ''
+  /\d/.test(duration) ? '; use the units ms, s, m and h, for example "1h30m"' : ''
 
 const expected = {
-  text: 'a text',
-  number: 'a whole number',
+  text: 'a string',
+  number: 'an integer',
   boolean: 'true or false',
   duration: 'a duration such as "10s"',
-  texts: 'a list of texts',
-  words: 'a list of texts such as ["/bin/echo", "hello"]',
-  map: 'an object of texts',
-  headers: 'an object of lists of texts',
+  texts: 'a list of strings',
+  words: 'a list of strings such as ["/bin/echo", "hello"]',
+  map: 'an object with string values',
+  headers: 'an object whose values are lists of strings',
 } as const
 
 export const normalizedName = (name: string) => name.toLowerCase().replaceAll('_', '')
@@ -101,7 +101,9 @@ export function readDefinitions(
     paths.set(what, path)
     if (before === undefined) return
     const locations = before === path ? `twice in ${path}` : `in ${before} and in ${path}`
-    warnings.push(`${what} is defined ${locations}; the last counts. Remove one, or give it another id`)
+    warnings.push(
+      `${what} is defined ${locations}; the last definition is used. Remove one definition, or change its ID`,
+    )
   }
   for (const { path, key, value } of given) {
     if (key === 'watches') continue
@@ -119,7 +121,7 @@ export function readDefinitions(
         if (isProxyKind(kind)) {
           // As an ordinary service, a proxy would get clients that cannot talk to it.
           proxies.add(fieldOf(each, 'id') || fieldOf(each, 'name'))
-          warnings.push(`${path}: ${where}${nameOf(each)} is left out: its kind is "${kind}", and ${noMesh}`)
+          warnings.push(`${path}: ${where}${nameOf(each)} is ignored: its kind is "${kind}", and ${noMesh}`)
         } else if (isService) {
           for (const name of meshKeys.filter((name) => fieldOf(written, name))) {
             warnings.push(`${path}: ${where}${nameOf(each)}: "${name}" has no effect: ${noMesh}`)
@@ -147,7 +149,7 @@ export function readDefinitions(
 }
 
 const meshKeys = ['connect', 'proxy']
-const noMesh = 'there is no service mesh here'
+const noMesh = 'Rollcall has no service mesh'
 
 /** A service of a file as an agent takes it: without the mesh, and with a list of one port, which the reader of files has unwrapped. */
 export function asRegistration(definition: unknown): unknown {
@@ -169,14 +171,15 @@ function tokenOf(definition: unknown): string {
   return String(fieldOf(definition, 'token') ?? '').trim()
 }
 
-const addressHint = '; Consul starts with it and never lists the service. Leave the address out for that of the node'
+const addressHint =
+  "; Consul accepts this address but never lists the service. Omit the address to use the node's address"
 
 /** Drops the service "consul", which files for Consul may define: every server registers it itself. */
 export function withoutConsulService({ services, ...rest }: Definitions, warnings: string[]): Definitions {
   const others = services.filter(({ service }) => service.id !== consulServiceId)
   if (others.length < services.length) {
     warnings.push(
-      `service "${consulServiceId}" is left out: every server is listed under this id already; for a service of your own choose another`,
+      `service "${consulServiceId}" is ignored: this ID is reserved for the servers; choose a different ID for your service`,
     )
   }
   return { services: others, ...rest }
@@ -211,7 +214,7 @@ export function validateFields(
       fine = false
       const units = shape === 'duration' && typeof member === 'string' ? durationUnitsHint(member) : ''
       const isSecret = isToken(name) || (shape === 'headers' && /"authorization":/i.test(JSON.stringify(member)))
-      const received = isSecret ? 'something else' : JSON.stringify(member)
+      const received = isSecret ? 'an invalid value (hidden)' : JSON.stringify(member)
       say(`${at}: expected ${expected[shape]}, received ${received}${units}`)
     } else if (!Array.isArray(shape)) fine = validateFields(member, shape as FieldShapes, at, say) && fine
     else if (!Array.isArray(member)) {

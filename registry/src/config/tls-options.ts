@@ -5,9 +5,10 @@ import type { AgentOption } from './option-table.ts'
 type TlsSection = 'defaults' | 'https' | 'internal_rpc'
 
 const sectionNames = {
-  defaults: 'Default for `tls.https` and `tls.internal_rpc`; wins over the key without `tls.defaults`.',
-  https: 'For HTTPS alone.',
-  internal_rpc: 'For connections between agents alone.',
+  defaults:
+    'Sets the default for `tls.https` and `tls.internal_rpc`, and overrides the top-level key of the same name.',
+  https: 'Applies only to HTTPS.',
+  internal_rpc: 'Applies only to connections between agents.',
 }
 
 const inSections = <const Name extends string>(
@@ -27,97 +28,98 @@ export const tlsOptions = [
   {
     key: 'ca_file',
     kind: 'text',
-    help: 'Certificates of the authorities that this agent trusts, as PEM: those of servers, and of clients that are verified.',
+    help: 'PEM file of trusted CA certificates, used to verify servers and clients.',
   },
   {
     key: 'ca_path',
     kind: 'text',
-    help: 'Folder of files with certificates of trusted authorities, read where there is no `ca_file`.',
+    help: 'Directory of trusted CA certificates, used if `ca_file` is not set.',
   },
   {
     key: 'cert_file',
     kind: 'text',
-    help: 'The certificate of this agent, as PEM: for HTTPS, for other agents that connect to a server, and as a client.',
+    help: "PEM file with this agent's certificate, used for HTTPS, for incoming connections from other agents, and as a client certificate.",
   },
-  { key: 'key_file', kind: 'text', help: 'Private key of `cert_file`, as PEM.' },
+  { key: 'key_file', kind: 'text', help: 'PEM file with the private key for `cert_file`.' },
   {
     key: 'verify_incoming',
     kind: 'boolean',
     default: false,
-    help: 'Take only clients with a certificate of `ca_file`, over HTTPS and between agents.',
+    help: 'Require a client certificate signed by a CA in `ca_file`, for both HTTPS and connections between agents.',
   },
   {
     key: 'verify_incoming_rpc',
     kind: 'boolean',
-    help: 'Take only agents with a certificate of `ca_file`, whatever counts for HTTPS.',
+    help: 'Require other agents to present a certificate signed by a CA in `ca_file`. Does not affect HTTPS.',
   },
   {
     key: 'verify_incoming_https',
     kind: 'boolean',
-    help: 'Take only clients of HTTPS with a certificate of `ca_file`, whatever counts between agents; browsers need one, too.',
+    help: 'Require HTTPS clients, including browsers, to present a certificate signed by a CA in `ca_file`. Does not affect connections between agents.',
   },
   {
     key: 'verify_outgoing',
     kind: 'boolean',
     default: false,
-    help: 'Speak TLS to servers, which have to have a certificate of `ca_file`.',
+    help: 'Use TLS for connections to servers, and require a server certificate signed by a CA in `ca_file`.',
   },
   {
     key: 'verify_server_hostname',
     kind: 'boolean',
     default: false,
-    help: 'As `verify_outgoing`, and the certificate of a server has to name `server.<datacenter>.<domain>`: no other agent can pass for a server.',
+    help: 'Like `verify_outgoing`, but also require server certificates to be valid for `server.<datacenter>.<domain>`. This prevents a client agent from impersonating a server.',
   },
   {
     key: 'server_name',
     kind: 'text',
-    help: 'With `enable_agent_tls_for_checks`: the name that certificates are checked for. Default: the name of the node.',
+    help: 'Name to verify certificates against when `enable_agent_tls_for_checks` is set. Default: the node name.',
   },
   {
     key: 'enable_agent_tls_for_checks',
     kind: 'boolean',
     default: false,
-    help: "Checks over HTTPS and gRPC present this agent's certificate, and trust `ca_file` alone.",
+    help: "Make HTTPS and gRPC health checks present this agent's certificate and trust only the CAs in `ca_file`.",
   },
   {
     key: 'tls_min_version',
     kind: 'text',
     default: 'tls12',
-    help: 'The oldest TLS: `tls10`, `tls11`, `tls12`, `tls13`.',
+    help: 'Minimum TLS version: `tls10`, `tls11`, `tls12` or `tls13`.',
   },
   {
     key: 'tls_cipher_suites',
     kind: 'text',
-    help: 'Cipher suites of TLS 1.2 and before, such as `TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256`, separated by commas.',
+    help: 'Comma-separated cipher suites for TLS 1.2 and earlier, such as `TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256`.',
   },
   {
     key: 'limits.https_handshake_timeout',
     kind: 'duration',
     default: '5s',
-    help: 'Longest time that a client of HTTPS may take for the TLS handshake.',
+    help: 'Timeout for the TLS handshake of an HTTPS client.',
   },
   {
     key: 'limits.rpc_handshake_timeout',
     kind: 'duration',
     default: '5s',
-    help: 'Longest time that an agent may take for the TLS handshake with a server.',
+    help: 'Timeout for the TLS handshake between an agent and a server.',
   },
   ...inSections(
     {
-      ca_file: 'Certificates of the authorities that this agent trusts, as PEM.',
-      ca_path: 'Folder of files with certificates of trusted authorities, read where there is no `ca_file`.',
-      cert_file: 'Certificate of this agent, as PEM.',
-      key_file: 'Private key of `cert_file`, as PEM.',
-      tls_min_version: 'Oldest TLS: `TLSv1_0`, `TLSv1_1`, `TLSv1_2`, `TLSv1_3`.',
-      tls_cipher_suites: 'Cipher suites of TLS 1.2 and before, separated by commas.',
+      ca_file: 'PEM file of trusted CA certificates.',
+      ca_path: 'Directory of trusted CA certificates, used if `ca_file` is not set.',
+      cert_file: "PEM file with this agent's certificate.",
+      key_file: 'PEM file with the private key for `cert_file`.',
+      tls_min_version: 'Minimum TLS version: `TLSv1_0`, `TLSv1_1`, `TLSv1_2` or `TLSv1_3`.',
+      tls_cipher_suites: 'Comma-separated cipher suites for TLS 1.2 and earlier.',
     },
     'text',
   ),
-  ...inSections({ verify_incoming: 'Take only clients with a certificate of `ca_file`.' }, 'boolean'),
+  ...inSections({ verify_incoming: 'Require a client certificate signed by a CA in `ca_file`.' }, 'boolean'),
   ...inSections(
     {
-      verify_outgoing: 'Speak TLS to servers, which have to have a certificate of `ca_file`.',
-      verify_server_hostname: 'The certificate of a server has to name `server.<datacenter>.<domain>`.',
+      verify_outgoing:
+        'Use TLS for connections to servers, and require a server certificate signed by a CA in `ca_file`.',
+      verify_server_hostname: 'Require server certificates to be valid for `server.<datacenter>.<domain>`.',
     },
     'boolean',
     ['defaults', 'internal_rpc'],

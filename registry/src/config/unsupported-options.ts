@@ -15,51 +15,60 @@ interface UnsupportedOption {
   why: string
 }
 
-const noAutoEncrypt = 'agents get no certificate over RPC; give cert_file and key_file'
-const noMesh = 'there is no service mesh here'
+const noAutoEncrypt = 'certificates are not distributed over RPC; set cert_file and key_file'
+const noMesh = 'Rollcall has no service mesh'
 
 export const unsupportedOptions: readonly UnsupportedOption[] = [
-  { key: 'disable_update_check', handling: 'silent', why: 'nobody is asked for updates' },
-  { key: 'disable_anonymous_signature', handling: 'silent', why: 'nobody is asked for updates' },
+  { key: 'disable_update_check', handling: 'silent', why: 'Rollcall does not check for updates' },
+  { key: 'disable_anonymous_signature', handling: 'silent', why: 'Rollcall does not check for updates' },
   {
     key: 'disable_host_node_id',
     flag: { name: 'disable-host-node-id', takes: 'nothing' },
     handling: 'silent',
-    why: 'ids are never taken from the host',
+    why: 'node IDs are never derived from the host',
   },
-  { key: 'protocol', flag: { name: 'protocol', takes: 'value' }, handling: 'silent', why: 'there is one protocol' },
+  {
+    key: 'protocol',
+    flag: { name: 'protocol', takes: 'value' },
+    handling: 'silent',
+    why: 'there is only one protocol version',
+  },
   {
     key: 'raft_protocol',
     flag: { name: 'raft-protocol', takes: 'value' },
     handling: 'silent',
-    why: 'there is one protocol',
+    why: 'there is only one protocol version',
   },
-  { key: 'disable_http_unprintable_char_filter', handling: 'silent', why: 'such paths are refused by their endpoint' },
-  { key: 'snapshot_agent', handling: 'silent', why: 'it is for another program' },
-  { key: 'use_streaming_backend', handling: 'silent', why: 'every agent answers from its own store' },
-  { key: 'rpc', handling: 'silent', why: 'every agent answers from its own store' },
-  { key: 'enable_debug', handling: 'warned', why: 'there is no /debug/pprof' },
+  { key: 'disable_http_unprintable_char_filter', handling: 'silent', why: 'each endpoint rejects such paths' },
+  { key: 'snapshot_agent', handling: 'silent', why: 'it configures a separate application' },
+  {
+    key: 'use_streaming_backend',
+    handling: 'silent',
+    why: 'every agent serves requests from its local copy of the data',
+  },
+  { key: 'rpc', handling: 'silent', why: 'every agent serves requests from its local copy of the data' },
+  { key: 'enable_debug', handling: 'warned', why: '/debug/pprof is not available' },
   {
     key: 'auto_reload_config',
     flag: { name: 'auto-reload-config', takes: 'nothing' },
     handling: 'warned',
-    why: 'certificates are read again when they change, other files with SIGHUP or "reload"',
+    why: 'certificates are reloaded automatically; to reload other files, send SIGHUP or run "registry reload"',
   },
-  { key: 'server_rejoin_age_max', handling: 'silent', why: 'a server starts however long it was off' },
+  { key: 'server_rejoin_age_max', handling: 'silent', why: 'a server can restart after any amount of downtime' },
   { key: 'disable_kv_key_validation', handling: 'silent', why: 'keys are not validated' },
   ...['read_timeout', 'read_header_timeout', 'write_timeout', 'idle_timeout'].map(
     (name) =>
       ({
         key: `http_config.${name}`,
         handling: 'warned',
-        why: 'headers may take 20s and a request 60s, idle connections stay for 2m, and no blocking query is cut short',
+        why: 'the timeouts are fixed at 20s for headers, 60s for a request and 2m for idle connections, and do not interrupt blocking queries',
       }) as const,
   ),
 
   { key: 'connect', handling: 'warned', why: noMesh },
   { key: 'enable_central_service_config', handling: 'silent', why: noMesh },
   { key: 'config_entries', handling: 'warned', why: noMesh },
-  { key: 'peering', handling: 'warned', why: 'clusters meet with -join-wan only' },
+  { key: 'peering', handling: 'warned', why: 'cluster peering is not supported; connect datacenters with -join-wan' },
   {
     key: 'primary_gateways',
     flag: { name: 'primary-gateway', takes: 'value' },
@@ -75,14 +84,14 @@ export const unsupportedOptions: readonly UnsupportedOption[] = [
     flag: { name: 'grpc-port', takes: 'value' },
     handling: 'warned',
     harmlessValues: [-1, 0],
-    why: `${noMesh}, and nothing listens there`,
+    why: `${noMesh}, so the port is not opened`,
   },
   {
     key: 'ports.grpc_tls',
     flag: { name: 'grpc-tls-port', takes: 'value' },
     handling: 'warned',
     harmlessValues: [-1, 0],
-    why: `${noMesh}, and nothing listens there`,
+    why: `${noMesh}, so the port is not opened`,
   },
   ...[
     'proxy_min_port',
@@ -95,10 +104,18 @@ export const unsupportedOptions: readonly UnsupportedOption[] = [
   { key: 'addresses.grpc', handling: 'silent', why: noMesh },
   { key: 'addresses.grpc_tls', handling: 'silent', why: noMesh },
 
-  { key: 'tls.grpc', handling: 'warned', why: `${noMesh}, and nothing listens for gRPC` },
-  { key: 'tls.https.verify_outgoing', handling: 'silent', why: 'the agent asks nobody over HTTPS' },
-  { key: 'tls.https.verify_server_hostname', handling: 'silent', why: 'the agent asks nobody over HTTPS' },
-  { key: 'tls_prefer_server_cipher_suites', handling: 'silent', why: 'the order of the server always counts' },
+  { key: 'tls.grpc', handling: 'warned', why: `${noMesh}, so the agent does not serve gRPC` },
+  {
+    key: 'tls.https.verify_outgoing',
+    handling: 'silent',
+    why: 'the agent does not connect to other agents over HTTPS',
+  },
+  {
+    key: 'tls.https.verify_server_hostname',
+    handling: 'silent',
+    why: 'the agent does not connect to other agents over HTTPS',
+  },
+  { key: 'tls_prefer_server_cipher_suites', handling: 'silent', why: "the server's cipher suite order is always used" },
   { key: 'auto_encrypt.tls', handling: 'refused', why: noAutoEncrypt },
   // Most TLS configurations of servers have this. Agents with a certificate of their own lose nothing.
   { key: 'auto_encrypt.allow_tls', handling: 'warned', why: noAutoEncrypt },
@@ -112,7 +129,7 @@ export const unsupportedOptions: readonly UnsupportedOption[] = [
         key,
         flag: { name: key.replaceAll('_', '-'), takes: 'value' },
         handling: 'refused',
-        why: 'members of other networks would be let in; have a firewall keep them out, or give the pool a key with -encrypt',
+        why: 'members from other networks would still be able to join; block them with a firewall, or set a gossip encryption key with -encrypt',
       }) as const,
   ),
   ...['non_voting_server', 'read_replica'].map(
@@ -121,7 +138,7 @@ export const unsupportedOptions: readonly UnsupportedOption[] = [
         key,
         flag: { name: key.replaceAll('_', '-'), takes: 'nothing' },
         handling: 'warned',
-        why: 'this is of Consul Enterprise; the server votes like any other',
+        why: 'it is a Consul Enterprise feature, so this server is a regular voter',
       }) as const,
   ),
   {
@@ -132,24 +149,35 @@ export const unsupportedOptions: readonly UnsupportedOption[] = [
   },
   { key: 'segments', handling: 'refused', why: 'Network segments are not supported in this version of Consul' },
   ...['audit', 'license_path', 'partition'].map(
-    (key) => ({ key, handling: 'warned', harmlessValues: ['default'], why: 'this is of Consul Enterprise' }) as const,
+    (key) =>
+      ({ key, handling: 'warned', harmlessValues: ['default'], why: 'it is a Consul Enterprise feature' }) as const,
   ),
   ...['cloud', 'experiments', 'locality'].map(
-    (key) => ({ key, handling: 'warned', why: 'only newer Consuls have it' }) as const,
+    (key) => ({ key, handling: 'warned', why: 'it is a feature of newer Consul versions' }) as const,
   ),
-  { key: 'reporting', handling: 'silent', why: 'nothing is reported to anybody' },
+  { key: 'reporting', handling: 'silent', why: 'Rollcall does not send usage reports' },
 
   ...['metrics_provider', 'metrics_provider_files', 'metrics_provider_options_json', 'metrics_proxy'].map(
-    (name) => ({ key: `ui_config.${name}`, handling: 'warned', why: 'the page shows no metrics of a mesh' }) as const,
+    (name) =>
+      ({ key: `ui_config.${name}`, handling: 'warned', why: 'the web UI does not show service mesh metrics' }) as const,
   ),
 
-  { key: 'disable_coordinates', handling: 'warned', why: 'round trips are always measured' },
+  { key: 'disable_coordinates', handling: 'warned', why: 'round-trip times are always measured' },
   ...['advertise_addr_ipv4', 'advertise_addr_ipv6', 'advertise_addr_wan_ipv4', 'advertise_addr_wan_ipv6'].map(
-    (key) => ({ key, handling: 'warned', why: 'a node has one address in each pool; give advertise_addr' }) as const,
+    (key) =>
+      ({
+        key,
+        handling: 'warned',
+        why: 'a node has only one address in each gossip pool; set advertise_addr',
+      }) as const,
   ),
-  { key: 'tagged_addresses', handling: 'warned', why: 'a node has one address in each pool; give advertise_addr' },
-  { key: 'discovery_max_stale', handling: 'warned', why: 'requests choose with ?max_stale' },
-  { key: 'cache', handling: 'silent', why: 'every agent answers from its own store' },
+  {
+    key: 'tagged_addresses',
+    handling: 'warned',
+    why: 'a node has only one address in each gossip pool; set advertise_addr',
+  },
+  { key: 'discovery_max_stale', handling: 'warned', why: 'use ?max_stale in each request instead' },
+  { key: 'cache', handling: 'silent', why: 'every agent serves requests from its local copy of the data' },
   // Keys that Consul has for its own tests.
   ...[
     'ae_interval',
@@ -166,13 +194,13 @@ export const unsupportedOptions: readonly UnsupportedOption[] = [
     'version',
     'version_metadata',
     'version_prerelease',
-  ].map((key) => ({ key, handling: 'silent', why: 'it is set by the program' }) as const),
+  ].map((key) => ({ key, handling: 'silent', why: 'it is set internally' }) as const),
   ...['check_deregister_interval_min', 'check_reap_interval'].map(
     (key) =>
       ({
         key,
         handling: 'warned',
-        why: 'services are deregistered after a minute in critical state at least',
+        why: 'a service must be critical for at least one minute before it is deregistered',
       }) as const,
   ),
   ...[
@@ -182,36 +210,44 @@ export const unsupportedOptions: readonly UnsupportedOption[] = [
     'raft_boltdb',
     'raft_logstore',
     'raft_prevote_disabled',
-  ].map((key) => ({ key, handling: 'silent', why: 'the log is cut when that is worth it' }) as const),
+  ].map((key) => ({ key, handling: 'silent', why: 'the Raft log is compacted automatically' }) as const),
   {
     key: 'performance.grpc_keepalive_interval',
     handling: 'silent',
     why: noMesh,
   },
   { key: 'performance.grpc_keepalive_timeout', handling: 'silent', why: noMesh },
-  { key: 'limits.rpc_client_timeout', handling: 'silent', why: 'connections that say nothing are closed' },
+  { key: 'limits.rpc_client_timeout', handling: 'silent', why: 'idle connections are closed automatically' },
   {
     key: 'limits.rpc_rate',
     handling: 'warned',
     harmlessValues: [-1],
-    why: 'agents may ask servers as often as they like',
+    why: 'requests from agents to servers are not rate limited',
   },
-  { key: 'limits.rpc_max_burst', handling: 'silent', why: 'it belongs to limits.rpc_rate' },
-  { key: 'limits.rpc_max_conns_per_client', handling: 'silent', why: 'an agent has one connection to a server' },
+  { key: 'limits.rpc_max_burst', handling: 'silent', why: 'it only applies to limits.rpc_rate' },
+  { key: 'limits.rpc_max_conns_per_client', handling: 'silent', why: 'an agent opens only one connection to a server' },
 
-  { key: 'dns_config.use_cache', handling: 'silent', why: 'DNS always answers from what this agent has' },
-  { key: 'dns_config.cache_max_age', handling: 'silent', why: 'DNS always answers from what this agent has' },
-  { key: 'dns_config.prefer_namespace', handling: 'silent', why: 'there are no namespaces' },
+  {
+    key: 'dns_config.use_cache',
+    handling: 'silent',
+    why: "DNS is always served from the agent's local copy of the data",
+  },
+  {
+    key: 'dns_config.cache_max_age',
+    handling: 'silent',
+    why: "DNS is always served from the agent's local copy of the data",
+  },
+  { key: 'dns_config.prefer_namespace', handling: 'silent', why: 'namespaces are not supported' },
 
   {
     key: 'telemetry.dogstatsd_addr',
     handling: 'warned',
-    why: "metrics go out as plain statsd, which Datadog's agent takes, too: give telemetry.statsd_address",
+    why: 'metrics are sent in plain statsd format, which the Datadog agent also accepts; set telemetry.statsd_address',
   },
   {
     key: 'telemetry.dogstatsd_tags',
     handling: 'warned',
-    why: "metrics have no such tags; Datadog's agent can add them",
+    why: 'Rollcall does not add these tags; configure them in the Datadog agent',
   },
   ...[
     'api_app',
@@ -232,24 +268,25 @@ export const unsupportedOptions: readonly UnsupportedOption[] = [
       ({
         key: `telemetry.circonus_${name}`,
         handling: 'warned',
-        why: 'nothing is sent to Circonus; give telemetry.statsd_address, or have Prometheus ask',
+        why: 'Circonus is not supported; set telemetry.statsd_address, or scrape the agent with Prometheus',
       }) as const,
   ),
-  { key: 'telemetry.enable_host_metrics', handling: 'warned', why: 'metrics are of the agent, not of its host' },
+  { key: 'telemetry.enable_host_metrics', handling: 'warned', why: 'the agent does not collect host metrics' },
   ...['disable_compat_1.9', 'disable_per_tenancy_usage_metrics', 'retry_failed_connection'].map(
-    (name) => ({ key: `telemetry.${name}`, handling: 'silent', why: 'only newer Consuls have it' }) as const,
+    (name) =>
+      ({ key: `telemetry.${name}`, handling: 'silent', why: 'it is a feature of newer Consul versions' }) as const,
   ),
 
   ...['acl.disabled_ttl', 'acl_disabled_ttl', 'acl.msp_disable_bootstrap'].map(
-    (key) => ({ key, handling: 'silent', why: 'every agent has the tokens and policies in its own store' }) as const,
+    (key) => ({ key, handling: 'silent', why: 'every agent has a local copy of the tokens and policies' }) as const,
   ),
-  { key: 'acl.tokens.managed_service_provider', handling: 'warned', why: 'this is of Consul Enterprise' },
-  { key: 'acl_enforce_version_8', handling: 'warned', why: 'rules count for services, nodes and agents in any case' },
+  { key: 'acl.tokens.managed_service_provider', handling: 'warned', why: 'it is a Consul Enterprise feature' },
+  { key: 'acl_enforce_version_8', handling: 'warned', why: 'ACL rules always apply to services, nodes and agents' },
 ]
 
 /** Unsupported flags, for parsing; the help does not list them. */
 export const unsupportedFlags: readonly Flag[] = unsupportedOptions.flatMap(({ flag, why }) =>
-  flag === undefined ? [] : [{ ...flag, help: `Consul's; not here: ${why}.` }],
+  flag === undefined ? [] : [{ ...flag, help: `Unsupported Consul flag: ${why}.` }],
 )
 
 /** Ignores flags that are not in the table. */

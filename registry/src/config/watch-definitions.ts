@@ -110,9 +110,7 @@ function handlerOf(given: NormalizedWatch): WatchHandler {
       tlsskipverify?: boolean
     }
     if (!/^https?:/.test(path) || !URL.canParse(path)) {
-      throw new Error(
-        `http_handler_config.path: expected an address such as "http://127.0.0.1/hook", received "${path}"`,
-      )
+      throw new Error(`http_handler_config.path: expected a URL such as "http://127.0.0.1/hook", received "${path}"`)
     }
     return {
       kind: 'http',
@@ -126,9 +124,9 @@ function handlerOf(given: NormalizedWatch): WatchHandler {
   if (handlertype !== 'script') {
     throw new Error(`handler_type: expected "script" or "http", received "${handlertype}"`)
   }
-  if (handler !== '' && args.length > 0) throw new Error('has both a handler and args; leave the handler out')
+  if (handler !== '' && args.length > 0) throw new Error('both handler and args are set; remove handler')
   if (handler === '' && args.length === 0) {
-    throw new Error('has nobody to tell; give args, the words of a program, or handler_type "http"')
+    throw new Error('no handler is defined; set args to a command and its arguments, or set handler_type to "http"')
   }
   return { kind: 'script', args: handler === '' ? args : [process.env.SHELL || '/bin/sh', '-c', handler] }
 }

@@ -49,7 +49,7 @@ export function parseFlags(
     // Web pages and word processors replace hyphens.
     const [, dashed = ''] = /^[\u2010-\u2015\u2212]+-?([^=]+)/.exec(arg) ?? []
     if (!isArgument && known.has(dashed))
-      parsed.errors.push(`${arg[0]}${dashed} begins with a typographic dash; write -${dashed}`)
+      parsed.errors.push(`${arg[0]}${dashed} starts with a typographic dash; use a hyphen: -${dashed}`)
     // Behind an argument an unknown flag may be another argument, such as a name that begins with a dash.
     else if (match === null || isArgument || (position > 0 && flag === undefined)) parsed.args.push(arg)
     else if (flag === undefined) parsed.errors.push(unknownFlag(name, flags))

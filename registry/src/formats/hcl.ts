@@ -85,7 +85,9 @@ class Reader {
     if (found !== undefined) return found
     // Callers take a text that begins with a bracket for JSON; this one has a comment before it.
     const isJson = this.#at > 0 && this.#text.slice(0, this.#at + 1).replace(new RegExp(blank), '') === '{'
-    const remedy = isJson ? 'JSON has no comments; remove those above it' : quoteError(this.#text[this.#at] ?? '')
+    const remedy = isJson
+      ? 'JSON does not allow comments; remove the comments above this line'
+      : quoteError(this.#text[this.#at] ?? '')
     throw this.#error(`expected a key, "=" or "{", received ${this.#received()}${remedy ? `; ${remedy}` : ''}`)
   }
 
@@ -108,7 +110,7 @@ class Reader {
     const bare = this.#match(identifier)?.[0]
     if (bare === 'true' || bare === 'false') return bare === 'true'
     this.#at = start
-    const remedy = quoteError(this.#text[start] ?? '') ?? 'texts stand in quotes'
+    const remedy = quoteError(this.#text[start] ?? '') ?? 'put strings in double quotes'
     throw this.#error(`expected a value, received ${this.#received()}; ${remedy}`)
   }
 
@@ -136,7 +138,7 @@ class Reader {
       const char = this.#text[this.#at]
       if (char === undefined || (char === '\n' && depth === 0)) {
         this.#at = start
-        throw this.#error('this text has no end: expected another quotation mark on its line')
+        throw this.#error('unterminated string: expected a closing quotation mark on the same line')
       }
       this.#at++
       if (depth === 0 && char === '"') return value
@@ -168,7 +170,7 @@ class Reader {
     const known = escapes[char]
     if (known !== undefined) return known
     this.#at -= 2
-    throw this.#error(`"\\${char}" stands for nothing; a backslash is written "\\\\"`)
+    throw this.#error(`invalid escape sequence "\\${char}"; write "\\\\" for a backslash`)
   }
 
   /** Reads up to the line with the marker alone. `<<-` removes the indentation of that line if all lines have it. */
@@ -176,7 +178,7 @@ class Reader {
     const ends = new RegExp(`^([ \\t]*)${marker}[ \\t]*\\r?$`, 'mgu')
     ends.lastIndex = this.#at
     const end = ends.exec(this.#text)
-    if (end === null) throw this.#error(`expected a line with ${marker} alone somewhere below`)
+    if (end === null) throw this.#error(`unterminated heredoc: expected a line that contains only ${marker}`)
     const body = this.#text.slice(this.#at, end.index)
     this.#at = ends.lastIndex
     const indent = end[1] ?? ''
@@ -188,7 +190,7 @@ class Reader {
 
   #skip(): void {
     this.#match(blank)
-    if (this.#text.startsWith('/*', this.#at)) throw this.#error('this comment has no end: expected "*/"')
+    if (this.#text.startsWith('/*', this.#at)) throw this.#error('unterminated comment: expected "*/"')
   }
 
   #take(char: string): boolean {

@@ -55,7 +55,7 @@ function isSound(token: JsonToken, following: string): boolean {
 /**
  * Names that occur several times in one object; `JSON.parse` keeps the last of them.
  * @param text valid JSON
- * @returns `"service" in line 7`, in order of appearance
+ * @returns `"service" on line 7`, in order of appearance
  */
 export function duplicateNames(text: string): string[] {
   const repeated: string[] = []
@@ -66,7 +66,7 @@ export function duplicateNames(text: string): string[] {
     else if (found === '}') open.pop()
     else if (found === ':') {
       const names = open.at(-1)
-      if (names?.has(before)) repeated.push(`${before} in line ${lineAt(text, at)}`)
+      if (names?.has(before)) repeated.push(`${before} on line ${lineAt(text, at)}`)
       names?.add(before)
     }
     before = found
@@ -79,16 +79,16 @@ function describeError(text: string): string {
   const [first = ''] = text
   const quote = quoteError(first)
   if (quote !== undefined) return quote
-  if (/^(\/[/*]|#)/.test(text)) return 'JSON has no comments; remove this one'
+  if (/^(\/[/*]|#)/.test(text)) return 'JSON does not allow comments; remove this comment'
   if (first === '"')
-    return `expected a text with its end on the same line and "\\\\" for a backslash, received ${shown(text)}`
+    return `expected a string that ends on the same line and uses "\\\\" for a backslash, received ${shown(text)}`
   return `expected JSON, received ${shown(/^[\w.+-]+/.exec(text)?.[0] ?? first)}`
 }
 
 /** Undefined unless the character is a quotation mark that neither JSON nor HCL has. */
 export function quoteError(character: string): string | undefined {
   if (/[“”„‟«»‘’‚‛]/u.test(character)) return `${character} is a typographic quotation mark; write " instead`
-  return character === "'" ? `texts stand in double quotes; write " instead of '` : undefined
+  return character === "'" ? `strings must be in double quotes; write " instead of '` : undefined
 }
 
 const shown = (text: string) => JSON.stringify(/^[^\r\n]{0,40}/.exec(text)?.[0])

@@ -18,5 +18,5 @@ export function keyValueFlag<Name extends string>(
 export function listWarnings(flag: string, values: readonly string[], several: RegExp): string[] {
   return values
     .filter((value) => several.test(value))
-    .map((value) => `-${flag}: "${value}" is one value; for several, repeat the flag`)
+    .map((value) => `-${flag}: "${value}" is treated as a single value; repeat the flag to pass multiple values`)
 }

@@ -17,7 +17,7 @@ const depthMax = 64
 const valuesMax = 100_000
 
 /** Thrown when the value continues in the next piece. */
-const missing = new Error('the value goes on')
+const missing = new Error('the value is incomplete')
 
 export class MessagePackDecoder {
   #bytes: Buffer = Buffer.alloc(0)
@@ -48,7 +48,7 @@ export class MessagePackDecoder {
       if (error !== missing) throw error
       this.#at = start
       if (this.#bytes.length - start > recordBytesMax)
-        throw new Refused(`a record of more than ${recordBytesMax} bytes`)
+        throw new Refused(`a record is larger than ${recordBytesMax} bytes`)
       return undefined
     }
   }
@@ -63,7 +63,7 @@ export class MessagePackDecoder {
   }
 
   #value(asBytes: boolean, depth: number): unknown {
-    if (++this.#values > valuesMax) throw new Refused(`a record of more than ${valuesMax} values`)
+    if (++this.#values > valuesMax) throw new Refused(`a record has more than ${valuesMax} values`)
     const type = this.#byte()
     if (type < 0x80) return type
     if (type < 0x90) return this.#map(type & 0x0f, depth)

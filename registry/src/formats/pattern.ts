@@ -92,7 +92,7 @@ function spend(effort: Effort, size: number, { length }: string): void {
   const cost = size * (length + 1)
   if (cost > effort.left) {
     throw new PatternTooCostly(
-      `the expression takes too many steps with a text of ${length} characters: up to ${size} for each, and ${effort.left} are left`,
+      `the regular expression is too expensive for a string of ${length} characters: it takes up to ${size} steps per character, and only ${effort.left} steps remain`,
     )
   }
   effort.left -= cost

@@ -4,12 +4,12 @@
  */
 import { BadRequest } from '../errors.ts'
 
-const remedy = 'save it as UTF-8'
+const remedy = 'save the file as UTF-8'
 
 /**
  * The text without its byte-order mark; line ends are unchanged.
  * @param file prefix of the error message; undefined when the caller names the file itself
- * @throws BadRequest `web.json: not UTF-8, line 6: …; save it as UTF-8`
+ * @throws BadRequest `web.json: invalid UTF-8 on line 6: …; save the file as UTF-8`
  */
 export function decodeTextFile(bytes: Uint8Array, file?: string): string {
   const where = file === undefined ? '' : `${file}: `
@@ -19,11 +19,13 @@ export function decodeTextFile(bytes: Uint8Array, file?: string): string {
   try {
     text = decoder.decode(bytes)
   } catch {
-    throw new BadRequest(`${where}not ${encoding.toUpperCase()}, ${describeFirstError(bytes, encoding)}; ${remedy}`)
+    throw new BadRequest(
+      `${where}invalid ${encoding.toUpperCase()} on ${describeFirstError(bytes, encoding)}; ${remedy}`,
+    )
   }
   const zero = text.indexOf('\0')
   if (zero >= 0) {
-    throw new BadRequest(`${where}not a text, line ${lineAt(text, zero)}: a zero byte; ${remedy}`)
+    throw new BadRequest(`${where}not a text file: line ${lineAt(text, zero)} contains a null byte; ${remedy}`)
   }
   // A file concatenated from several can have several marks.
   return text.replace(/^\ufeff+/, '')

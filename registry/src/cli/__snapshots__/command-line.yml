@@ -1,16 +1,16 @@
 a line of the command line that begins with options gets a message that they follow the command:
   - |
-    There is no command "-http-addr=localhost". Options stand behind the command.
-    Usage: registry <command> [options] [arguments]; "registry -help" lists them.
+    Unknown command "-http-addr=localhost". Put options after the command.
+    Usage: registry <command> [options] [arguments]; see "registry -help".
 a line of the command line services is a command, and as consul a group of commands:
   - code: 1
     output: |
-      There is no command "services web".
-      Usage: consul services <subcommand> [options] [arguments]; "consul services -help" lists them.
+      Unknown command "services web".
+      Usage: consul services <subcommand> [options] [arguments]; see "consul services -help".
 a line of the command line that lacks something is told how to call the command:
   - |
     Must specify at least one config file or directory
-    Usage: registry validate [options] FILE_OR_FOLDER...; "registry validate -help" says more.
+    Usage: registry validate [options] FILE_OR_FOLDER...; see "registry validate -help".
   - |
     -additional-name-constraint needs -name-constraint
-    Usage: registry tls ca create [options]; "registry tls ca create -help" says more.
+    Usage: registry tls ca create [options]; see "registry tls ca create -help".

@@ -36,18 +36,18 @@ const timeout: Millis = 3_000
 export const doctor = defineCommand({
   usage: 'doctor [options]',
   takesNoArguments: true,
-  help: `Checks this host and its agent, with and without one that runs, and changes nothing. Prints one line if all is well.
+  help: `Checks this host and its agent, whether or not the agent is running. Does not change anything. If every check passes, prints a single line.
 
     $ registry doctor
     $ docker exec rollcall-registry-1 registry doctor
 
-Ends with 0 when all is well, 1 with warnings and 2 with errors.`,
+Exits with status 0 if every check passes, 1 if there are warnings, and 2 if there are errors.`,
   flags: [
-    booleanFlag('verbose', 'Also what is well, and what could not be looked at.'),
+    booleanFlag('verbose', 'Also show the checks that passed or were skipped.'),
     stringFlag(
       'config-dir',
       'path',
-      'Folder or file with the options of the agent. Default: those of the agent that runs here, or /etc/rollcall.',
+      "The agent's configuration directory or file. Default: the configuration of the agent that is running on this host, or /etc/rollcall.",
     ),
     formatFlag,
   ],
@@ -82,7 +82,7 @@ async function askAgent(client: Client): Promise<AgentAnswer> {
     if (typeof self?.Config?.NodeName === 'string') {
       return { kind: 'agent', self, status: await client.operator.status().catch(() => undefined) }
     }
-    return { kind: 'stranger', reason: 'its answer is not that of an agent' }
+    return { kind: 'stranger', reason: 'the response did not come from an agent' }
   } catch (error) {
     // The finding names the address already.
     const reason = (error as Error).message.replace(

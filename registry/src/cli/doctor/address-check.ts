@@ -41,17 +41,17 @@ export const addressCheck: DoctorCheck = {
 
 export function judgeAddress({ advertised, own, isContained, candidates, heard, name }: AddressFacts): Finding[] {
   const [better] = candidates.filter((each) => each !== advertised)
-  const remedy = `Start it with -advertise=${better ?? 'ADDRESS'}, or advertise_addr in its files.`
+  const remedy = `Start the agent with -advertise=${better ?? 'ADDRESS'}, or set advertise_addr in its configuration.`
   const isOwn = own.includes(advertised)
   if (isContained && !isOwn && heard === undefined) {
-    return [skipped(`a container does not see whether ${advertised} is an address of its host`)]
+    return [skipped(`cannot check from inside a container whether ${advertised} belongs to the host`)]
   }
   if (!isOwn && heard !== true) {
     return [
       {
         status: 'error',
-        text: `${name} tells others to reach it at ${advertised}, which is no address of this host`,
-        advice: `${remedy} Behind address translation it is right as soon as others get through.`,
+        text: `${name} advertises ${advertised}, which is not an address of this host`,
+        advice: `${remedy} If the host is behind NAT, the address may be correct, and this error clears once other agents can connect.`,
       },
     ]
   }
@@ -59,10 +59,10 @@ export function judgeAddress({ advertised, own, isContained, candidates, heard, 
     return [
       {
         status: 'error',
-        text: `other agents do not reach ${name} at ${advertised}`,
-        advice: 'Firewalls have to let ports 8300 to 8302 through, TCP and UDP.',
+        text: `other agents cannot reach ${name} at ${advertised}`,
+        advice: 'Allow TCP and UDP ports 8300 to 8302 in your firewalls.',
       },
     ]
   }
-  return [ok(`${advertised}${heard === undefined ? '' : ', where other agents reach it'}`)]
+  return [ok(`the agent advertises ${advertised}${heard === undefined ? '' : ', and other agents can reach it there'}`)]
 }

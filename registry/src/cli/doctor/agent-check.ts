@@ -53,8 +53,9 @@ export const agentCheck: DoctorCheck = {
       version: rollcallVersion,
     })
     if (connectionError === undefined) return findings
-    const text = `the address, token or certificate for the agent cannot be used: ${connectionError}`
-    const advice = 'Correct the option or the CONSUL_ variable. The other checks go on without these.'
+    const text = `the address, token or certificate for connecting to the agent is invalid: ${connectionError}`
+    const advice =
+      'Correct the option or the CONSUL_ environment variable. The other checks ran without these connection settings.'
     return [{ status: 'error', text, advice }, ...findings]
   },
 }
@@ -77,25 +78,27 @@ export function judgeAgent(facts: AgentFacts): Finding[] {
       return [
         {
           status: 'warning',
-          text: `the agent at ${address} tells nothing without a token that may read it: ${answer.reason}`,
-          advice: 'Give one with -token-file, or in CONSUL_HTTP_TOKEN. What it needs:',
+          text: `the agent at ${address} requires a token with permission to read agent information: ${answer.reason}`,
+          advice: 'Provide a token with -token-file or CONSUL_HTTP_TOKEN. To see the required permissions, run:',
           command: 'registry acl why "GET /v1/agent/self"',
         },
       ]
     case 'unserved': {
-      const targets = facts.retryJoin.length === 0 ? '' : ` Its -retry-join is ${listed(facts.retryJoin)}.`
+      const targets =
+        facts.retryJoin.length === 0 ? '' : ` The agent's -retry-join is set to ${listed(facts.retryJoin)}.`
       return [{ status: 'error', text: unservedTitle, advice: `${answer.reason}${targets}` }]
     }
     case 'stranger':
       if (facts.local.includes(address) || answer.requiresTls) {
-        const text = `the agent at ${address} does not tell about itself: ${answer.reason}`
-        return [{ status: 'error', text, advice: 'Any command shows the whole answer.', command: 'registry info' }]
+        const text = `the agent at ${address} did not return its status: ${answer.reason}`
+        return [{ status: 'error', text, advice: 'To see the full response, run:', command: 'registry info' }]
       }
       return [
         {
           status: 'error',
-          text: `another program answers at ${address}, and no agent: ${answer.reason}`,
-          advice: 'The check of ports names it. End it, or give the agent another port with -http-port.',
+          text: `the process listening on ${address} is not an agent: ${answer.reason}`,
+          advice:
+            'The ports check identifies the process. Stop the process, or move the agent to another port with -http-port.',
           ...redirected(facts),
         },
       ]
@@ -103,7 +106,7 @@ export function judgeAgent(facts: AgentFacts): Finding[] {
       return [
         {
           status: 'error',
-          text: `no agent answers at ${address}${source === undefined ? '' : `, where ${source} leads`}: ${answer.reason}`,
+          text: `cannot reach an agent at ${address}${source === undefined ? '' : ` (set by ${source})`}: ${answer.reason}`,
           ...(facts.local.includes(address) ? hanging : redirected(facts, startAdvice(facts))),
         },
       ]
@@ -115,14 +118,14 @@ export function judgeAgent(facts: AgentFacts): Finding[] {
 /** The finding for an agent whose process runs but does not answer. */
 const hanging: Partial<Finding> = {
   advice:
-    'An agent of this host has that address and hangs, or has only just been started. Start it again if it stays so.',
+    'An agent on this host uses that address, but it is hung or still starting. If the problem persists, restart the agent.',
 }
 
 /** Where the agent of this host is instead, if one runs. */
 function redirected({ address, source, local }: AgentFacts, otherwise: Partial<Finding> = {}): Partial<Finding> {
   const [other] = local.filter((each) => each !== address)
   if (other === undefined) return otherwise
-  const advice = `The agent of this host listens at ${other}.`
+  const advice = `The agent on this host is listening on ${other}.`
   if (source === '-http-addr') return { advice }
   return { advice, command: other === defaultAddress ? 'unset CONSUL_HTTP_ADDR' : `export CONSUL_HTTP_ADDR=${other}` }
 }
@@ -130,11 +133,20 @@ function redirected({ address, source, local }: AgentFacts, otherwise: Partial<F
 function startAdvice({ hasUnit, contained, isHere }: AgentFacts): Partial<Finding> {
   if (!isHere)
     return {
-      advice: 'Is it running on that host, does it listen there (-client), and do firewalls let its port through?',
+      advice:
+        'Check that the agent is running on that host, that it listens on that address (-client), and that firewalls allow the port.',
     }
-  if (hasUnit) return { advice: 'journalctl -u rollcall says why it ended.', command: 'systemctl start rollcall' }
-  if (contained > 0) return { advice: 'One runs in a container of this host: docker exec CONTAINER registry doctor' }
-  return { advice: 'Start it; if it ends again, its log says why. In a container: docker start, docker logs.' }
+  if (hasUnit)
+    return {
+      advice: 'Run "journalctl -u rollcall" to see why the agent stopped. To start it, run:',
+      command: 'systemctl start rollcall',
+    }
+  if (contained > 0)
+    return { advice: 'An agent is running in a container on this host. Run: docker exec CONTAINER registry doctor' }
+  return {
+    advice:
+      'Start the agent. If it exits again, check its log. For an agent in a container, use "docker start" and "docker logs".',
+  }
 }
 
 function judgeAnswering(
@@ -142,12 +154,12 @@ function judgeAnswering(
   { self, status }: AnsweringAgent,
 ): Finding[] {
   const { Config } = self
-  const named = `${Config.NodeName}, a ${Config.Server ? 'server' : 'client'} of ${Config.Datacenter}`
+  const named = `${Config.NodeName} (${Config.Server ? 'server' : 'client agent'} in ${Config.Datacenter})`
   if (!isRollcall(self)) {
     return [
       {
         status: 'warning',
-        text: `the agent at ${address} is Consul ${Config.Version}, and not Rollcall: some checks need that`,
+        text: `the agent at ${address} is Consul ${Config.Version}, not Rollcall; some checks only work with Rollcall`,
       },
     ]
   }
@@ -155,7 +167,7 @@ function judgeAnswering(
     return [
       {
         status: 'warning',
-        text: `${source} leads to ${Config.NodeName} at ${address}, while this host has an agent of its own`,
+        text: `${source} points to ${Config.NodeName} at ${address}, but this host runs a different agent`,
         ...redirected({ address, source, local } as AgentFacts),
       },
     ]
@@ -165,10 +177,10 @@ function judgeAnswering(
     return [
       {
         status: 'warning',
-        text: `the agent runs Rollcall ${build}, and this program is ${version}`,
-        advice: 'After an upgrade the agent has to be started again.',
+        text: `the agent is running Rollcall ${build}, but this command is version ${version}`,
+        advice: 'Restart the agent after you upgrade Rollcall.',
       },
     ]
   }
-  return [ok(`${named}, answers at ${address}`)]
+  return [ok(`${named} is responding at ${address}`)]
 }

@@ -21,7 +21,7 @@ export async function withAgent(
   judge: (answer: AnsweringAgent) => Finding[] | Promise<Finding[]>,
 ): Promise<Finding[]> {
   const answer = await agent
-  return answer.kind === 'agent' ? judge(answer) : [skipped('no agent tells about it')]
+  return answer.kind === 'agent' ? judge(answer) : [skipped('this check requires a response from the agent')]
 }
 
 interface ProblemOptions {
@@ -37,7 +37,9 @@ export function problemsAbout(
   { remedy = () => ({}), without = '' }: ProblemOptions = {},
 ): Finding[] {
   if (status === undefined)
-    return [skipped('the agent does not describe the cluster to this token, or is of another build')]
+    return [
+      skipped('cluster status is not available: the token lacks permission, or the agent runs a different version'),
+    ]
   const problems = status.Problems.filter((each) => topicOf(each) === topic && each.ID !== without)
   return problems.map((problem): Finding => {
     const { Status, Title, Detail, Next } = problem
@@ -45,7 +47,7 @@ export function problemsAbout(
     return {
       status: Status === 'critical' ? 'error' : 'warning',
       text: Title,
-      advice: `${Detail}${isHere ? '' : ` On ${Next.Node}: ${Next.Command}`}`.trim(),
+      advice: `${Detail}${isHere ? '' : ` On ${Next.Node}, run: ${Next.Command}`}`.trim(),
       ...(isHere && Next.Command !== '' ? { command: Next.Command } : {}),
       ...remedy(problem),
     }

@@ -19,18 +19,25 @@ export const configurationCheck: DoctorCheck = {
   name: 'configuration',
   async run(context) {
     const asked = await context.agent
-    if (asked.kind === 'agent' && !isRollcall(asked.self)) return [skipped('Consul has other options: consul validate')]
+    if (asked.kind === 'agent' && !isRollcall(asked.self))
+      return [skipped('the agent is Consul; use "consul validate" to check its configuration')]
     const source = await configSource(context)
     if (source === undefined && asked.kind === 'agent') {
-      return [skipped('the files of the agent are in its container, or on its host: registry doctor sees them there')]
+      return [
+        skipped(`the configuration files are in the agent's container or on another host; run "registry doctor" there`),
+      ]
     }
     if (source === undefined) {
-      return [skipped('no agent runs here as a process, and there is no /etc/rollcall; -config-dir names its files')]
+      return [
+        skipped(
+          'no agent process is running here and /etc/rollcall does not exist; use -config-dir to specify the configuration',
+        ),
+      ]
     }
-    if (source.isHidden) return [skipped('only root and the user of the agent may read its files')]
+    if (source.isHidden) return [skipped("only root and the agent's user can read the configuration files")]
     const configured = configure(source.words, systemIn(source.folder), false)
     if ('errors' in configured) return judgeConfiguration({ source, ...configured, options: undefined })
-    if (!('config' in configured)) return [skipped('the agent only shows its help')]
+    if (!('config' in configured)) return [skipped('the agent was started with -help')]
     const { config } = configured
     const isAsked = source.isRunning && asked.kind === 'agent' && (await askedAgent(context)) !== undefined
     return judgeConfiguration({
@@ -51,12 +58,12 @@ export function judgeConfiguration({ source, errors, warnings, options }: Config
   const location = paths.join(' ')
   if (errors.length > 0) {
     const consequence = source.isRunning
-      ? 'The agent goes on as it was started, and would not start again.'
-      : 'The agent does not start.'
+      ? 'The agent is still running with its previous configuration, but would fail to restart.'
+      : 'The agent cannot start.'
     return errors.map((error) => ({
       status: 'error',
       text: error.trim(),
-      advice: `${consequence} Correct it${location === '' ? '' : `; "registry validate ${location}" says whether all is right`}.`,
+      advice: `${consequence} Fix the error${location === '' ? '' : `, then check the result with "registry validate ${location}"`}.`,
     }))
   }
   const changed = options === undefined ? [] : changedOptions(options)
@@ -67,12 +74,12 @@ export function judgeConfiguration({ source, errors, warnings, options }: Config
       : [
           {
             status: 'warning' as const,
-            text: `the files have changed since the agent was started: ${changed.join(', ')}`,
-            advice: 'These options count when the agent is started again (systemctl restart rollcall).',
+            text: `options in the configuration files have changed since the agent started: ${changed.join(', ')}`,
+            advice: 'Restart the agent to apply the changes (systemctl restart rollcall).',
           },
         ]),
     ...(warnings.length + changed.length === 0
-      ? [ok(location === '' ? 'the options have no mistakes' : `${location} has no mistakes`)]
+      ? [ok(location === '' ? 'the configuration is valid' : `the configuration in ${location} is valid`)]
       : []),
   ]
 }

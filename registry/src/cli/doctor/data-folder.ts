@@ -47,9 +47,9 @@ export async function ownerFindings(context: DoctorContext): Promise<Finding[]> 
   // A running agent may have another user than this program, and would not run if it could not write.
   const { kind } = await context.agent
   if (kind === 'guarded' || kind === 'unserved' || (await configSource(context))?.isRunning)
-    return [skipped('the agent runs, and does not tell about its host')]
+    return [skipped('the agent is running, but did not report on its host')]
   const path = await dataFolderOf(context)
-  if (path === undefined) return [skipped('no agent runs, and it has no data directory yet')]
+  if (path === undefined) return [skipped('the agent is not running and has no data directory yet')]
   const { uid, username } = userInfo()
   const service = uid === 0 ? serviceUser() : undefined
   const barred = [path, ...entriesOf(path)].find((each) =>
@@ -64,16 +64,16 @@ export async function ownerFindings(context: DoctorContext): Promise<Finding[]> 
 }
 
 export function judgeOwner({ path, user, barred, owner }: DataFolder): Finding[] {
-  if (barred === undefined) return [ok(`${user} may write the data directory ${path}`)]
+  if (barred === undefined) return [ok(`${user} can write to the data directory ${path}`)]
   // A root without capabilities, as in a container: the agent runs as the owner, and would lose its data to root.
   if (user === 'root' && owner !== 0) {
-    return [skipped(`${barred} belongs to user ${owner}, who alone can look at it: docker exec -u ${owner} …`)]
+    return [skipped(`${barred} can only be inspected by its owner, user ${owner}; use docker exec -u ${owner} …`)]
   }
   return [
     {
       status: 'error',
-      text: `${user} may not write ${barred === path ? 'the data directory' : 'all of the data directory:'} ${barred}, which belongs to user ${owner}`,
-      advice: 'An agent that this user starts ends at once. As root:',
+      text: `${user} cannot write to ${barred === path ? 'the data directory' : 'part of the data directory:'} ${barred}, which is owned by user ${owner}`,
+      advice: 'If this user starts the agent, the agent will exit immediately. Run this command as root:',
       command: `chown -R ${user}: ${path}`,
     },
   ]

@@ -1,4 +1,5 @@
 /** Makes all checks of `doctor` at once, and puts their findings into lines and JSON. */
+import { listed } from '../../lib/counts.ts'
 import type { Millis } from '../../model.ts'
 import type { DoctorCheck, DoctorContext, Finding } from './finding.ts'
 
@@ -20,7 +21,7 @@ export function diagnose(
   async function findingsOf(check: DoctorCheck): Promise<Finding[]> {
     let timer: NodeJS.Timeout | undefined
     const late = new Promise<Finding[]>((resolve) => {
-      const finding = notMade(`nothing was found out within ${timeout / 1000} s`)
+      const finding = notMade(`timed out after ${timeout / 1000} s`)
       timer = setTimeout(() => resolve([finding]), timeout)
     })
     const found = check.run(context).catch((error: Error) => [notMade(error.message)])
@@ -31,7 +32,7 @@ export function diagnose(
 }
 
 /** A check that could not be made is a warning: its obstacle may be the very fault. */
-const notMade = (reason: string): Finding => ({ status: 'warning', text: `this check could not be made: ${reason}` })
+const notMade = (reason: string): Finding => ({ status: 'warning', text: `this check could not run: ${reason}` })
 
 const ranks: Readonly<Record<Finding['status'], number>> = { ok: 0, skipped: 0, warning: 1, error: 2 }
 
@@ -95,7 +96,9 @@ function summary(reports: readonly CheckReport[]): string {
   const rest =
     incomplete.length === 0
       ? ''
-      : `; not all could be looked at for ${incomplete.length > namesMax ? `${incomplete.length} of them` : incomplete.map(({ name }) => name).join(', ')} (-verbose says why)`
+      : ` ${incomplete.length > namesMax ? `${incomplete.length} checks` : `The ${listed(incomplete.map(({ name }) => name))} ${incomplete.length === 1 ? 'check' : 'checks'}`} could not run fully; use -verbose for details.`
   const count = `${reports.length} checks`
-  return faulty.length === 0 ? `All is well: ${count}${rest}` : `${faulty.length} of ${count} found something${rest}`
+  return faulty.length === 0
+    ? `No problems found in ${count}.${rest}`
+    : `${faulty.length} of ${count} found a problem.${rest}`
 }

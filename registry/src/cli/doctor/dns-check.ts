@@ -73,7 +73,7 @@ export const dnsCheck: DoctorCheck = {
       ])
       // The check of the leader says what is wrong.
       if (agent?.outcome === 'unknown' && status?.Leader === null)
-        return [skipped('without a leader there are no names')]
+        return [skipped('DNS cannot be checked while the cluster has no leader')]
       // Its container may publish DNS for other containers alone.
       const published = kind === 'container' && agent?.outcome === 'silent' ? docker0 : agent
       if (agent !== undefined && (published === undefined || (kind !== 'process' && published.outcome === 'silent')))
@@ -131,21 +131,21 @@ export function judgeDns(servers: DnsServers): Finding[] {
   if (agent !== undefined && agent.outcome !== 'answers') {
     found.push({
       status: 'error',
-      text: `the agent ${agent.outcome === 'silent' ? 'does not answer DNS' : `does not find ${name}`} at ${agent.address}`,
+      text: `the agent ${agent.outcome === 'silent' ? 'does not respond to DNS queries' : `cannot resolve ${name}`} at ${agent.address}`,
       advice:
         agent.outcome === 'silent'
-          ? 'Is UDP let through there?'
+          ? 'Check that your firewall allows UDP traffic to that address.'
           : needsTokens
-            ? 'DNS may read what acl.tokens.default may, or else the anonymous token: docs/security.md.'
-            : 'The leader registers it within seconds of its election.',
+            ? 'DNS only returns what its token can read. DNS uses acl.tokens.dns, then acl.tokens.default, then the anonymous token. See docs/guides/security.md.'
+            : 'The leader registers this name a few seconds after it is elected.',
     })
   }
   const silent = resolvers.filter(({ outcome }) => outcome === 'silent')
   if (silent.length > 0) {
     found.push({
       status: 'warning',
-      text: `a resolver of this host does not answer: ${where(silent)}`,
-      advice: 'Every name takes seconds longer while it is the first in /etc/resolv.conf.',
+      text: `a DNS resolver configured on this host is not responding: ${where(silent)}`,
+      advice: 'If this resolver is listed first in /etc/resolv.conf, every lookup is delayed by several seconds.',
     })
   }
   const strange = resolvers.filter(
@@ -154,8 +154,8 @@ export function judgeDns(servers: DnsServers): Finding[] {
   if (strange.length > 0) {
     found.push({
       status: 'warning',
-      text: `the resolver ${where(strange)} has an answer of its own for ${name}: ${strange[0]?.found?.join(', ')}`,
-      advice: `Have it ask the agent for names under ${name.replace(/^consul\.service\./, '.')}: scripts/host-dns.sh prints how.`,
+      text: `the resolver ${where(strange)} and the agent return different addresses for ${name}; the resolver returns ${strange[0]?.found?.join(', ')}`,
+      advice: `Configure the resolver to forward queries for the ${name.replace(/^consul\.service\./, '.')} domain to the agent. Run scripts/host-dns.sh for instructions.`,
     })
   }
   const dead = (recursors ?? []).filter(({ outcome }) => outcome === 'silent')
@@ -167,24 +167,28 @@ export function judgeDns(servers: DnsServers): Finding[] {
       .map(({ address }) => address.replace(/:53$/, ''))
     found.push({
       status: dead.length === recursors?.length ? 'error' : 'warning',
-      text: `the agent passes other names on to ${where(dead)}, where nobody answers`,
-      advice: `Start it with another -recursor${others.length > 0 ? `, such as ${others[0]}, which this host asks` : ''}, or with -resolv-file=/etc/resolv.conf in its place. On a host of scripts/join.sh, remove RECURSOR from compose/.env and run that again.`,
+      text: `the agent forwards external DNS queries to ${where(dead)}, but gets no response`,
+      advice: `Restart the agent with a different -recursor${others.length > 0 ? ` (this host uses ${others[0]})` : ''}, or replace -recursor with -resolv-file=/etc/resolv.conf. If you set up this host with scripts/join.sh, remove RECURSOR from compose/.env and run the script again.`,
     })
   }
   if (servers.failsOutside === true) {
     found.push({
       status: 'warning',
-      text: 'the agent passes other names on to the name servers of its host, and gets no answer',
+      text: "the agent forwards external DNS queries to the host's DNS servers, but gets no response",
       advice:
-        'Does the host itself find names? Its log says which servers it asks; on a host of scripts/join.sh, so does that of the starter.',
+        'Check that the host itself can resolve external names. The agent log lists the DNS servers in use. If you set up this host with scripts/join.sh, the log of the starter container also lists them.',
     })
   }
   if (found.length > 0) return found
   return [
-    agent === undefined ? skipped('the agent serves no DNS') : ok(`${name} is found at ${agent.address}`),
-    ...(dead.length === 0 ? [] : [ok(`of the servers for other names, only ${where(dead)} does not answer`)]),
-    ...others(resolvers, 'programs of this host', 'scripts/host-dns.sh prints what their resolver needs'),
-    ...others(docker === undefined ? [] : [docker], 'containers', 'docs/docker-hosts.md'),
+    agent === undefined
+      ? skipped('DNS is disabled on the agent')
+      : ok(`${name} resolves through the agent at ${agent.address}`),
+    ...(dead.length === 0
+      ? []
+      : [ok(`the first recursor is responding, but there is no response from ${where(dead)}`)]),
+    ...others(resolvers, 'applications on this host', 'run scripts/host-dns.sh for setup instructions'),
+    ...others(docker === undefined ? [] : [docker], 'containers', 'see docs/guides/dns.md'),
   ]
 }
 
@@ -194,6 +198,10 @@ const agrees = ({ found: some = [] }: AskedServer, { found: others = [] }: Asked
 /** Many hosts need names of the cluster in containers only, or with a port: none of this is a fault. */
 function others(servers: readonly AskedServer[], whose: string, remedy: string): Finding[] {
   return servers.map(({ address, outcome }) =>
-    ok(outcome === 'answers' ? `${whose} find it by ${address}` : `${whose} do not find it by ${address}; ${remedy}`),
+    ok(
+      outcome === 'answers'
+        ? `${whose} can resolve service names through ${address}`
+        : `${whose} cannot resolve service names through ${address}; ${remedy}`,
+    ),
   )
 }

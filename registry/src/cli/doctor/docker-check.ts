@@ -53,10 +53,11 @@ export const dockerCheck: DoctorCheck = {
     withAgent(context, async (answer) => {
       const path = socketPath(context)
       const problems = problemsAbout('docker', answer)
-      if (path === undefined) return [...problems, skipped('the engine of DOCKER_HOST is not asked, only a socket')]
+      if (path === undefined)
+        return [...problems, skipped('DOCKER_HOST is not a Unix socket, so the Docker daemon was not checked')]
       const socket = statSync(path, { throwIfNoEntry: false })
       if (socket === undefined)
-        return [...problems, ok(`there is no Docker socket at ${path}, and so no container to look at`)]
+        return [...problems, ok(`there is no Docker socket at ${path}, so there are no containers to check`)]
       const services = Object.values((await context.client.agent.services()).value)
       return [
         ...problems,
@@ -125,7 +126,7 @@ async function ask(path: string, request: string): Promise<unknown> {
     headers: {},
     signal: AbortSignal.timeout(answerTimeout),
   })
-  if (answer.status !== 200) throw new Error(`Docker answers ${answer.status}`)
+  if (answer.status !== 200) throw new Error(`Docker responded with status ${answer.status}`)
   return JSON.parse(await answer.text())
 }
 
@@ -176,21 +177,21 @@ export function judgeDocker(facts: DockerFacts): Finding[] {
     return [
       {
         status: 'error',
-        text: `the registrator (process ${barred.pid}) may not use ${socket.path}, which belongs to the group ${socket.group}`,
-        advice: `Start it with that group: DOCKER_GID=${socket.group} in compose/.env, or docker run --group-add=${socket.group}.`,
+        text: `the registrator (process ${barred.pid}) does not have permission to use ${socket.path}, which is owned by group ${socket.group}`,
+        advice: `Start the registrator with that group: set DOCKER_GID=${socket.group} in compose/.env, or use docker run --group-add=${socket.group}.`,
       },
     ]
   }
   if (failure !== undefined) {
     return [
       skipped(
-        `Docker does not tell about its containers: ${failure}${/permission denied/.test(failure) ? '; root may ask' : ''}`,
+        `cannot list Docker containers: ${failure}${/permission denied/.test(failure) ? '; run this command as root' : ''}`,
       ),
     ]
   }
   const found: Finding[] = []
   if (registrators.length === 0) {
-    if (registered.size === 0) return [skipped('no registrator runs on this host')]
+    if (registered.size === 0) return [skipped('no registrator is running on this host')]
     found.push(deadRegistrator(containers, registered.size))
   }
   const unregistered = containers.filter(({ id, isRunning }) => isRunning && !registered.has(id))
@@ -198,13 +199,13 @@ export function judgeDocker(facts: DockerFacts): Finding[] {
   for (const { name, isPublished, settings } of isJudged ? unregistered : []) {
     if (settings.some((each) => /^SERVICE_(\d+_)?IGNORE$/.test(each))) continue
     if (isPublished) {
-      const text = `the container ${name} publishes a port and is not registered`
+      const text = `the container ${name} publishes a port but is not registered`
       found.push({ status: 'warning', text, ...explaining(containers, name) })
     } else if (settings.some((each) => /^SERVICE_(\d+_)?NAME$/.test(each))) {
       found.push({
         status: 'warning',
-        text: `the container ${name} has a SERVICE_NAME and publishes no port, so it is no service`,
-        advice: 'Start it with -p PORT, or with "ports:" in its Compose file.',
+        text: `the container ${name} has a SERVICE_NAME but does not publish a port, so it is not registered`,
+        advice: 'Publish a port with -p PORT, or with "ports:" in the Compose file.',
       })
     }
   }
@@ -215,11 +216,11 @@ function deadRegistrator(containers: readonly ContainerFacts[], count: number): 
   const stopped = containers.find(({ name, image, isRunning }) => !isRunning && /registrator/.test(`${image} ${name}`))
   return {
     status: 'error',
-    text: `the registrator of this host does not run, so ${count === 1 ? 'its service stays as it was' : `its ${count} services stay as they were`}`,
+    text: `the registrator is not running on this host, so ${count === 1 ? 'its service is' : `its ${count} services are`} no longer updated`,
     advice:
       stopped === undefined
-        ? 'Start it: registrator consul://127.0.0.1:8500'
-        : 'Its log says why it ended (docker logs).',
+        ? 'Start the registrator: registrator consul://127.0.0.1:8500'
+        : 'Use "docker logs" to see why the registrator stopped. To start it, run:',
     ...(stopped === undefined ? {} : { command: `docker start ${stopped.name}` }),
   }
 }
@@ -228,7 +229,7 @@ function explaining(containers: readonly ContainerFacts[], name: string): Partia
   const registrator = containers.find(({ image, isRunning }) => isRunning && /registrator/.test(image))
   const command = `registrator explain ${name}`
   return {
-    advice: 'The registrator says why.',
+    advice: 'To find out why, run:',
     command: registrator === undefined ? command : `docker exec ${registrator.name} ${command}`,
   }
 }

@@ -46,7 +46,9 @@ export const hostCheck: DoctorCheck = {
       ? found
       : [
           ...found,
-          ok(`disk and clock${isBackedUp ? ', and the backups' : '; it makes no backups by itself (backup.interval)'}`),
+          ok(
+            `no problems with the ${isBackedUp ? 'disk, clock or backups' : 'disk or clock; automatic backups are disabled (see backup.interval)'}`,
+          ),
         ]
   },
 }
@@ -66,9 +68,9 @@ export function judgeClocks(clocks: readonly ClockShape[]): Finding[] {
     {
       status: 'warning',
       text: isOwn
-        ? `the clock of this host differs from the others: ${list}`
-        : `clocks differ from that of this host: ${list}`,
-      advice: `Where it is wrong${isOwn ? ', most likely here' : ''}: timedatectl set-ntp true. Certificates and tokens end by the clock.`,
+        ? `this host's clock differs from the clocks of the other servers: ${list}`
+        : `some clocks differ from this host's clock: ${list}`,
+      advice: `Run "timedatectl set-ntp true" on the host whose clock is wrong${isOwn ? ' (most likely this host)' : ''}. Certificate and token expiry depend on the correct time.`,
     },
   ]
 }
@@ -94,8 +96,9 @@ export function judgeOpenFiles(limit: number | undefined): Finding[] {
   return [
     {
       status: 'warning',
-      text: `the agent may have no more than ${limit} files and connections open`,
-      advice: 'Start it with a higher limit: LimitNOFILE=65536 in its unit, or ulimit -n 65536 before it.',
+      text: `the agent is limited to ${limit} open files and connections`,
+      advice:
+        'Raise the limit: set LimitNOFILE=65536 in the systemd unit, or run "ulimit -n 65536" before you start the agent.',
     },
   ]
 }
@@ -140,14 +143,14 @@ export function judgeOpenApi(
   if (reached.length === 0) return []
   const exposed = reached.filter((address) => !isPrivate({ address, bits: 0 }))
   const where = (exposed.length > 0 ? exposed : reached).join(', ')
-  const text = `everybody who reaches ${where} may read and change everything, over HTTP at port ${port}`
+  const text = `anyone who can reach ${where} on port ${port} can read and change everything through the HTTP API`
   const elsewhere = isContained
-    ? 'HTTP_BIND in compose/.env publishes the port at another address'
-    : '-client=127.0.0.1 leaves HTTP to this host alone'
+    ? 'set HTTP_BIND in compose/.env to publish the port on a different address'
+    : 'start the agent with -client=127.0.0.1 to accept local connections only'
   const remedy =
     stage > 0
-      ? 'The cluster is protected, but for requests without a token: "registry secure -require-tokens" refuses these'
-      : `"registry secure" protects the cluster while it works, ${elsewhere}`
+      ? 'The cluster is secured, but still accepts requests without a token. Run "registry secure -require-tokens" to reject them'
+      : `Run "registry secure" to secure the cluster without downtime, or ${elsewhere}`
   return [{ status: exposed.length > 0 ? 'warning' : 'ok', text, advice: `${remedy}.` }]
 }
 

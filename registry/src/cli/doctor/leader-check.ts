@@ -1,4 +1,5 @@
 /** Is there a leader, and how many servers may still be lost? */
+import { count } from '../../lib/counts.ts'
 import { aboutServers } from '../failure-advice.ts'
 import { problemsAbout, withAgent } from './cluster-problems.ts'
 import { type DoctorCheck, ok } from './finding.ts'
@@ -18,7 +19,11 @@ export const leaderCheck: DoctorCheck = {
       })
       if (found.length > 0 || !status?.Leader) return found
       const { Leader, Servers } = status
-      return [ok(`${Leader.Node} leads; ${Servers.Spare} of ${Servers.Voters} servers may be lost`)]
+      return [
+        ok(
+          `${Leader.Node} is the leader; with ${count(Servers.Voters, 'server')}, the cluster ${Servers.Spare > 0 ? `can tolerate ${count(Servers.Spare, 'failure')}` : 'cannot tolerate a failure'}`,
+        ),
+      ]
     }),
 }
 

@@ -27,10 +27,10 @@ export const portsCheck: DoctorCheck = {
   async run(context) {
     // A running agent has all its ports: it does not start without.
     const [agent] = localAgents()
-    if (agent !== undefined) return [ok(`the agent (process ${agent.pid}) has its ports`)]
+    if (agent !== undefined) return [ok(`the agent (process ${agent.pid}) is listening on its ports`)]
     // The agent's process may be hidden, or have another name.
     if (!['silent', 'stranger'].includes((await context.agent).kind) && isOwnAddress(context)) {
-      return [ok('the agent that answers has its ports')]
+      return [ok('the agent is listening on its ports')]
     }
     const source = (await configSource(context)) ?? { words: [], folder: '/' }
     const configured = configure([...source.words, '-server', '-data-dir=/'], systemIn(source.folder), false)
@@ -82,19 +82,19 @@ const resolvers = /^(dnsmasq|named|unbound|systemd-resolve|pdns)/
 
 export function judgePorts(wanted: readonly WantedPort[], taken: readonly TakenPort[]): Finding[] {
   if (taken.length === 0) {
-    return [ok(`free: ${[...new Set(wanted.map(({ port }) => port))].join(', ')}`)]
+    return [ok(`the required ports are free: ${[...new Set(wanted.map(({ port }) => port))].join(', ')}`)]
   }
   const byOwner = Map.groupBy(taken, ({ owner }) => owner?.pid)
   return [...byOwner.values()].map((ports): Finding => {
     const [{ port, owner }] = ports as [TakenPort]
     const addresses = ports.map(({ port }) => `${addressText(port)} (${port.protocol.toUpperCase()})`).join(', ')
     const options = [...new Set(ports.map((each) => each.port.option))].join(', ')
-    const text = `the agent cannot start, for ${owner === undefined ? 'another process' : `${owner.name} (process ${owner.pid})`} has ${addresses}`
+    const text = `the agent cannot start because ${owner === undefined ? 'another process' : `${owner.name} (process ${owner.pid})`} is using ${addresses}`
     if (owner === undefined) {
       return {
         status: 'error',
         text,
-        advice: 'Only root sees which one.',
+        advice: 'To identify the process, run:',
         command: `sudo ss -lntup 'sport = :${port.port}'`,
       }
     }
@@ -103,18 +103,18 @@ export function judgePorts(wanted: readonly WantedPort[], taken: readonly TakenP
       return {
         status: 'error',
         text,
-        advice: `A container publishes the port. Stop it, or give the agent another one: ${options}.`,
+        advice: `A container publishes the port. Stop the container, or move the agent to another port with ${options}.`,
         command,
       }
     }
     if (resolvers.test(owner.name)) {
-      const advice = `It is a resolver of this host. Give the agent another port (${options}), where the resolver asks it: scripts/host-dns.sh prints how.`
+      const advice = `That process is a DNS resolver for this host. Move the agent to another port with ${options}, and configure the resolver to forward queries to that port. Run scripts/host-dns.sh for instructions.`
       return { status: 'error', text, advice }
     }
     return {
       status: 'error',
       text,
-      advice: `End it, or give the agent other ports: ${options}.`,
+      advice: `Stop the process, or move the agent to other ports with ${options}.`,
       command: `kill ${owner.pid}`,
     }
   })

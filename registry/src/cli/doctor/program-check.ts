@@ -50,12 +50,12 @@ export function judgeProgram({ version, program, node, installed, folder }: Prog
   const own = ok(`Rollcall ${version} at ${program}, with Node ${node}`)
   const [first] = installed
   if (first === undefined || first.program === program || first.version === version) return [own]
-  const what = first.version === undefined ? 'another program' : `Rollcall ${first.version}`
+  const what = first.version === undefined ? 'a different application' : `Rollcall ${first.version}`
   return [
     {
       status: 'warning',
-      text: `"registry" runs ${first.path}, which is ${what}; this is Rollcall ${version} at ${program}`,
-      advice: `Remove ${first.path}, or let PATH lead to this one first.`,
+      text: `"registry" runs ${first.path}, which is ${what}, but this command is Rollcall ${version} at ${program}`,
+      advice: `Remove ${first.path}, or put the directory of this version first in PATH.`,
       ...(folder === undefined ? {} : { command: `export PATH=${folder}:$PATH` }),
     },
   ]

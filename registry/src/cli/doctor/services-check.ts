@@ -21,7 +21,7 @@ export const servicesCheck: DoctorCheck = {
         ...judgeNames(names),
         ...judgeAddresses(local),
       ]
-      return found.length > 0 ? found : [ok(`every service answers: ${names.length}`)]
+      return found.length > 0 ? found : [ok(`all services are healthy (${names.length} in total)`)]
     }),
 }
 
@@ -41,7 +41,7 @@ export function remedyFor(
   const ttl = failing.find(({ Type }) => Type === 'ttl')
   if (ttl === undefined) return {}
   return {
-    advice: `${Detail} Nobody renews its TTL check "${ttl.CheckID}": the program that registered it has to, each time before the TTL is over.`,
+    advice: `${Detail} The TTL check "${ttl.CheckID}" is not being renewed. The application that registered the check must renew it before each TTL expires.`,
     command: `curl -X PUT ${url}/v1/agent/check/pass/${encodeURIComponent(ttl.CheckID)}`,
   }
 }
@@ -52,8 +52,8 @@ export function judgeNames(names: readonly string[]): Finding[] {
     .filter((name) => dnsWarnings({ name, tags: [], address: '' }).length > 0)
     .map((name) => ({
       status: 'warning',
-      text: `DNS cannot ask for the service ${JSON.stringify(name)}`,
-      advice: `Register it as "${name.replace(/[^A-Za-z0-9_-]+/g, '-').slice(0, 63)}".`,
+      text: `the service name ${JSON.stringify(name)} is not valid in DNS`,
+      advice: `Register the service as "${name.replace(/[^A-Za-z0-9_-]+/g, '-').slice(0, 63)}".`,
     }))
 }
 
@@ -61,5 +61,9 @@ export function judgeNames(names: readonly string[]): Finding[] {
 export function judgeAddresses(services: readonly { ID: string; Address: string }[]): Finding[] {
   return services
     .flatMap(({ ID, Address }) => addressWarnings(ID, Address))
-    .map((text) => ({ status: 'warning', text, advice: 'Register it again with the address alone.' }))
+    .map((text) => ({
+      status: 'warning',
+      text,
+      advice: 'Register the service again with only a host name or IP address as its address.',
+    }))
 }

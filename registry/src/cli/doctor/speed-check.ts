@@ -34,20 +34,20 @@ export function judgeSpeed({ health, delay }: SpeedFacts): Finding[] {
   const slow = servers.filter(({ Healthy, SerfStatus }) => !Healthy && SerfStatus === 'alive')
   const found: Finding[] = slow.map(({ Name, LastContact, LastIndex }) => ({
     status: 'warning',
-    text: `${Name} hardly follows the leader: last contact ${LastContact} ago, ${Math.max(0, (leader?.LastIndex ?? 0) - LastIndex)} entries of the log behind`,
+    text: `${Name} is lagging behind the leader: last contact ${LastContact} ago, ${Math.max(0, (leader?.LastIndex ?? 0) - LastIndex)} log entries behind`,
     advice:
-      'Its processor, its disk or the network between the two is slow. Right after a start it needs some seconds.',
+      "Check the server's CPU, its disk, and its network connection to the leader. A server that has just started needs a few seconds to catch up.",
   }))
   if (delay !== undefined && delay > delayMax) {
     found.push({
       status: 'warning',
-      text: `the agent acts ${Math.round(delay)} ms late on average`,
-      advice: 'Its host has too much to do: others may take it for dead.',
+      text: `the agent's event loop is delayed by ${Math.round(delay)} ms on average`,
+      advice: 'The host is overloaded. Other agents may mark this agent as failed.',
       command: 'uptime; top -bn1 | head -15',
     })
   }
   if (found.length > 0) return found
   return servers.length === 0
-    ? [skipped('no leader tells how the servers follow')]
-    : [ok('all servers follow the leader')]
+    ? [skipped('server health is not available from the leader')]
+    : [ok('all servers are keeping up with the leader')]
 }

@@ -7,7 +7,7 @@ what can be watched refuses {"type":"constructor"}:
 what can be watched refuses {"type":"key"}:
   - Must specify a single key to watch
 what can be watched refuses {"type":"key","key":["a","b"]}:
-  - 'key: expected a text, received ["a","b"]'
+  - 'key: expected a string, received ["a","b"]'
 what can be watched refuses {"type":"keyprefix"}:
   - Must specify a single prefix to watch
 what can be watched refuses {"type":"service","passingonly":true}:
@@ -15,7 +15,7 @@ what can be watched refuses {"type":"service","passingonly":true}:
 what can be watched refuses {"type":"service","service":"a","passingonly":"yes"}:
   - 'passingonly: expected true or false, received "yes"'
 what can be watched refuses {"type":"service","service":"a","tag":[1]}:
-  - "tag: expected a text or a list of texts, received [1]"
+  - "tag: expected a string or a list of strings, received [1]"
 what can be watched refuses {"type":"checks","service":"a","state":"passing"}:
   - Cannot specify service and state
 what can be watched refuses {"type":"nodes","service":"web","tag":"x"}:

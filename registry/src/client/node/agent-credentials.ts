@@ -44,13 +44,13 @@ function tokenIn(path: string): string {
   const printed = /^\s*"?SecretID"?:\s*"?([^\s"]+)/m.exec(text)?.[1]
   if (printed !== undefined || lines.length <= 1) return printed ?? typedText(lines[0] ?? '')
   throw new InvalidConnection(
-    `Error loading token file: expected one token in ${path}, found ${lines.length} lines; begin the others with #`,
+    `Error loading token file: expected one token in ${path}, found ${lines.length} lines; start comment lines with #`,
   )
 }
 
 function emptyNote(path: string): string {
   try {
-    return tokenIn(typedText(path)) === '' ? ', which is empty' : ''
+    return tokenIn(typedText(path)) === '' ? ' (which is empty)' : ''
   } catch {
     return ''
   }
@@ -62,7 +62,7 @@ export function tokenOrigin(options: ConnectOptions, environment: Environment): 
   const isFlag = Boolean(options.token)
   const flagFile = options.tokenFile
   if (flagFile) return `-token-file ${flagFile}${emptyNote(flagFile)}`
-  if (file) return `CONSUL_HTTP_TOKEN_FILE ${file}${emptyNote(file) || (isFlag ? ', which counts before -token' : '')}`
+  if (file) return `CONSUL_HTTP_TOKEN_FILE ${file}${emptyNote(file) || (isFlag ? ' (which overrides -token)' : '')}`
   if (isFlag) return '-token'
   return token ? 'CONSUL_HTTP_TOKEN' : undefined
 }
@@ -137,7 +137,7 @@ function pairIn(certFile: string, keyFile: string): ClientPair {
   const [cert, key] = [certificatesIn(read('', certFile)).join(''), privateKeyIn(read('', keyFile))]
   if (cert !== '' && key !== undefined) return { cert, key, paths: `${certFile}, ${keyFile}` }
   const [kind, path] = cert === '' ? ['certificate', certFile] : ['private key', keyFile]
-  throw new InvalidConnection(`expected certificates and a key in PEM format: ${path} has no ${kind}`)
+  throw new InvalidConnection(`expected certificates and a key in PEM format: ${path} does not contain a ${kind}`)
 }
 
 function filesIn(folder: string): string[] {
@@ -158,7 +158,7 @@ function secureContext(ca: string[] | undefined, pair: ClientPair | undefined): 
     const mismatch = (error as NodeJS.ErrnoException).code === 'ERR_OSSL_X509_KEY_VALUES_MISMATCH'
     const problem = isCertificate(pair.cert)
       ? `failed to parse private key: ${keyError(pair.key)}`
-      : 'the certificate is damaged'
+      : 'the certificate is corrupt'
     const reason = mismatch ? 'private key does not match public key' : problem
     throw new InvalidConnection(`tls: ${reason} (${pair.paths})`, { cause: error })
   }

@@ -1,6 +1,6 @@
 /**
  * The library `rollcall/client` of the npm package: the client of this repository with a clock, a transport and the environment of its
- * process. `docs/library.md` shows its use.
+ * process. `docs/reference/library.md` shows its use.
  */
 import type { Index, Millis } from '../../model.ts'
 import { type Client, nextIndex, type QueryOptions, type ReadResult } from '../client.ts'
@@ -70,7 +70,8 @@ export async function* watch<T>(
     { signal, pause, onError },
   )
   for await (const { index, value } of states) {
-    if (index === 0) throw new TypeError('this read cannot be watched: its answers have no index; repeat it instead')
+    if (index === 0)
+      throw new TypeError('this read cannot be watched because its responses have no index; poll it instead')
     yield value
   }
 }
@@ -107,7 +108,7 @@ export async function lock(client: Client, prefix: string, options: LockOptions 
   if (!Number.isInteger(limit) || limit < 1) throw new RangeError(`limit: expected 1 or more, received ${limit}`)
   const held = await acquire(client, { prefix, limit, name, retries, signal, timing })
   const losing = new AbortController()
-  void held.lost.then((reason) => losing.abort(new Error(`the lock at "${prefix}" is lost: ${reason}`)))
+  void held.lost.then((reason) => losing.abort(new Error(`the lock at "${prefix}" was lost: ${reason}`)))
   const release = async () => {
     await held.release()
   }

@@ -41,7 +41,7 @@ const asksForTls = ({ CONSUL_HTTP_SSL: text = '' }: Environment) => /^(1|t|true)
 function warnOfUnclearTls(environment: Environment): void {
   const { CONSUL_HTTP_SSL: text } = environment
   if (!text || asksForTls(environment) || typedTruth(text).value === false) return
-  console.error(`Warning: CONSUL_HTTP_SSL: expected true or false, received "${text}"; it counts as false`)
+  console.error(`Warning: CONSUL_HTTP_SSL: expected true or false, received "${text}"; treating it as false`)
 }
 
 /** Names the program, as `around` of `connect`: agents list tokenless clients by it. Not for users of the library. */

@@ -8,55 +8,55 @@ export const connectionFlags = [
   stringFlag(
     'http-addr',
     'address',
-    'Address and port of the agent, also https://… or unix:///path. Also CONSUL_HTTP_ADDR. Default: http://127.0.0.1:8500.',
+    'Address of the agent: host:port, https://… or unix:///path. Can also be set with CONSUL_HTTP_ADDR. Default: http://127.0.0.1:8500.',
   ),
   stringFlag(
     'rpc-addr',
     'address',
-    'Address and port of the agent, where it is the command line port, 8400, as in former Consuls. Also CONSUL_RPC_ADDR.',
+    "Address of the agent's command line port (8400), as used by older Consul versions. Can also be set with CONSUL_RPC_ADDR.",
   ),
   stringFlag(
     'token',
     'value',
-    'Token that is sent with every request. Also CONSUL_HTTP_TOKEN, which other users of this host cannot read.',
+    'ACL token to send with every request. Can also be set with CONSUL_HTTP_TOKEN, which keeps the token hidden from other users on this host.',
   ),
   stringFlag(
     'token-file',
     'path',
-    'A file with the token, or with all that "acl token create" prints; # begins a comment. It counts before -token. Also CONSUL_HTTP_TOKEN_FILE, and this before -token, too.',
+    'File that contains the ACL token, or the full output of "acl token create". Lines that start with # are comments. Can also be set with CONSUL_HTTP_TOKEN_FILE. Either overrides -token.',
   ),
   stringFlag(
     'ca-file',
     'path',
-    'For https: the authority of the cluster. Default: the authorities that this machine trusts. Also CONSUL_CACERT.',
+    'CA certificate for verifying the agent over HTTPS. Can also be set with CONSUL_CACERT. Default: the CAs that this host trusts.',
   ),
   stringFlag(
     'ca-path',
     'path',
-    'For https: a folder with the certificates of authorities, in place of -ca-file. Also CONSUL_CAPATH.',
+    'Directory of CA certificates, as an alternative to -ca-file. Can also be set with CONSUL_CAPATH.',
   ),
   stringFlag(
     'client-cert',
     'path',
-    'For https, where the agent verifies its clients: a certificate of its authority. Also CONSUL_CLIENT_CERT.',
+    "Client certificate for HTTPS, required if the agent verifies clients. It must be signed by the agent's CA. Can also be set with CONSUL_CLIENT_CERT.",
   ),
-  stringFlag('client-key', 'path', 'The private key of -client-cert. Also CONSUL_CLIENT_KEY.'),
+  stringFlag('client-key', 'path', 'Private key for -client-cert. Can also be set with CONSUL_CLIENT_KEY.'),
   stringFlag(
     'tls-server-name',
     'name',
-    'For https: the name that the certificate of the agent must have. Default: the host of the address. Also CONSUL_TLS_SERVER_NAME.',
+    "Name to expect in the agent's TLS certificate. Can also be set with CONSUL_TLS_SERVER_NAME. Default: the host in the agent's address.",
   ),
 ]
 
 /** A flag of commands that can query another datacenter, or read from any server; `connect` applies it. */
-export const datacenterFlag = stringFlag('datacenter', 'name', "Datacenter to ask. Default: the agent's.")
+export const datacenterFlag = stringFlag('datacenter', 'name', "Datacenter to query. Default: the agent's datacenter.")
 export const staleFlag = booleanFlag(
   'stale',
-  'Any server may answer, from what it knows: quicker, and perhaps not the latest.',
+  'Allow any server to respond, not only the leader. This is faster, but the data may be out of date.',
 )
 
 /** Consul accepts `-stale` for commands that read nothing, too, and scripts pass it to all commands. */
-export const idleStaleFlag = { ...staleFlag, help: 'Accepted, and without effect: this reads nothing.' }
+export const idleStaleFlag = { ...staleFlag, help: 'Accepted for compatibility. Has no effect on this command.' }
 
 type ConnectionFlags = FlagValues<typeof connectionFlags> &
   Partial<FlagValues<[typeof datacenterFlag, typeof staleFlag]>>

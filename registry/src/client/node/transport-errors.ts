@@ -34,7 +34,7 @@ function connectionFailure(error: Error, { hostname, host, port }: URL, socketPa
 }
 
 const clientCertificate =
-  'an agent that verifies its clients wants a certificate of its authority: -client-cert and -client-key, or CONSUL_CLIENT_CERT and CONSUL_CLIENT_KEY'
+  'if the agent verifies clients, provide a certificate signed by its CA with -client-cert and -client-key, or CONSUL_CLIENT_CERT and CONSUL_CLIENT_KEY'
 
 function secureConnectionFailure(error: Error): string | undefined {
   const { code = '' } = error as NodeJS.ErrnoException
@@ -44,16 +44,16 @@ function secureConnectionFailure(error: Error): string | undefined {
     return `remote error: tls: ${alert}${remedy}`
   }
   if (code === 'EPROTO') {
-    return 'http: server gave HTTP response to HTTPS client; that port speaks plain HTTP, and is asked with http://'
+    return 'http: server gave HTTP response to HTTPS client; that port does not use TLS, so use an http:// address'
   }
   // An agent that refuses the certificate may close the connection without a word.
   if (code === 'ECONNRESET' || code === 'EPIPE') return `EOF: the agent closed the connection; ${clientCertificate}`
   const message = tlsFailure(error)
-  if (untrustedCodes.has(code)) return `${message}; -ca-file or CONSUL_CACERT names the CA to trust`
+  if (untrustedCodes.has(code)) return `${message}; specify the CA to trust with -ca-file or CONSUL_CACERT`
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') return `${message}; ${nameRemedies(error as WrongName)}`
   if (code === 'CERT_HAS_EXPIRED' || code === 'CERT_NOT_YET_VALID') {
     const now = new Date().toISOString().replace(/\.\d+/, '')
-    const remedy = code === 'CERT_HAS_EXPIRED' ? 'the agent needs a new one' : 'is the clock of this host right?'
+    const remedy = code === 'CERT_HAS_EXPIRED' ? "renew the agent's certificate" : 'check the clock on this host'
     return `${message}: current time ${now}; ${remedy}`
   }
   return message
@@ -68,7 +68,7 @@ interface WrongName extends Error {
 /** The name that was asked for may be the right one or not. */
 function nameRemedies({ host, cert }: WrongName): string {
   const [name] = certificateFacts(cert.raw).dnsNames
-  const other = name === undefined ? '' : `-tls-server-name=${name} asks for that name, `
+  const other = name === undefined ? '' : `use -tls-server-name=${name} to accept that name, or `
   const option = canonicalIp(host) === undefined ? 'additional-dnsname' : 'additional-ipaddress'
-  return `${other}"tls cert create -${option}=${host}" makes a certificate for this one`
+  return `${other}run "registry tls cert create -${option}=${host}" to create a certificate for this address`
 }

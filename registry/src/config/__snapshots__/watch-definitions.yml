@@ -9,14 +9,14 @@ watches in configuration files refuse [{"type":"key","args":["x"]}]:
 watches in configuration files refuse [{"type":"nodes","bogus":1,"args":["x"]}]:
   - "failed to parse w.json: watches[0] (nodes): Invalid parameters: [bogus]"
 watches in configuration files refuse [{"type":"nodes","args":"x y"}]:
-  - 'failed to parse w.json: watches[0].args: expected a list of texts such as ["/bin/echo", "hello"], received "x y"'
+  - 'failed to parse w.json: watches[0].args: expected a list of strings such as ["/bin/echo", "hello"], received "x y"'
 watches in configuration files refuse [{"type":"nodes"}]:
-  - 'failed to parse w.json: watches[0] (nodes): has nobody to tell; give args, the words of a program, or handler_type "http"'
+  - 'failed to parse w.json: watches[0] (nodes): no handler is defined; set args to a command and its arguments, or set handler_type to "http"'
 watches in configuration files refuse [{"type":"nodes","args":["x"],"handler":"y"}]:
-  - "failed to parse w.json: watches[0] (nodes): has both a handler and args; leave the handler out"
+  - "failed to parse w.json: watches[0] (nodes): both handler and args are set; remove handler"
 watches in configuration files refuse [{"type":"nodes","handler_type":"mail"}]:
   - 'failed to parse w.json: watches[0] (nodes): handler_type: expected "script" or "http", received "mail"'
 watches in configuration files refuse [{"type":"nodes","handler_type":"http","http_handler_config":{"path":"hook"}}]:
-  - 'failed to parse w.json: watches[0] (nodes): http_handler_config.path: expected an address such as "http://127.0.0.1/hook", received "hook"'
+  - 'failed to parse w.json: watches[0] (nodes): http_handler_config.path: expected a URL such as "http://127.0.0.1/hook", received "hook"'
 watches in configuration files refuse [{"type":"nodes","handler_type":"http","http_handler_config":{"timeout":"soon"}}]:
   - 'failed to parse w.json: watches[0].http_handler_config.timeout: expected a duration such as "10s", received "soon"'

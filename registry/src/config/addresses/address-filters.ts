@@ -113,7 +113,9 @@ export function filterBy(by: string, value: string): (at: HostAddress) => boolea
         values.flatMap((number) => {
           const networks = networksByRfc[number]
           if (networks !== undefined) return networks
-          throw new BadRequest(`expected an RFC of ${Object.keys(networksByRfc).join(', ')}, received "${number}"`)
+          throw new BadRequest(
+            `expected one of the RFC numbers ${Object.keys(networksByRfc).join(', ')}, received "${number}"`,
+          )
         }),
       )
     case 'size':

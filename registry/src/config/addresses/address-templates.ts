@@ -87,7 +87,8 @@ function resultOf(action: string, all: HostAddress[]): string {
   }
   const result = pipeline()
   if (at < words.length) throw new BadRequest(`expected "|" or the end, received ${JSON.stringify(words[at])}`)
-  if (Array.isArray(result)) throw new BadRequest('finds interfaces; end it with | attr "address"')
+  if (Array.isArray(result))
+    throw new BadRequest('the template returns interfaces, not an address; append | attr "address"')
   return String(result)
 }
 

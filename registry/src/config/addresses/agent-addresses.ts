@@ -32,7 +32,7 @@ export function oneAddress(key: string, given: string, host: HostSystem, errors:
   if (others.length === 0 && isIP(bare) !== 0) return bare
   if (missed.length > 0 && words.length === 0) errors.push(`${key}: ${nothingFound(missed, host)}`)
   else if (words.length > 1 && words.every((each) => isIP(each) !== 0)) {
-    const found = words.join(' ') === given.trim() ? '' : `, which is ${words.join(' ')}`
+    const found = words.join(' ') === given.trim() ? '' : `, which expands to ${words.join(' ')}`
     errors.push(`${key} cannot contain multiple addresses, received "${given}"${found}; choose one of them`)
   } else errors.push(`${key}: expected an IP address or one of ${examples}, received "${given}"`)
   return given
@@ -54,14 +54,14 @@ function expandedWords(
   } catch (error) {
     if (!(error instanceof BadRequest)) throw error
     errors.push(
-      `${key}: expected one of ${examples}, or another template that is known, received "${given}": ${error.message}`,
+      `${key}: expected one of ${examples}, or another supported template, received "${given}": ${error.message}`,
     )
     return undefined
   }
 }
 
 function nothingFound(templates: readonly string[], host: HostSystem): string {
-  return `${templates.join(' ')} names no address of this host, which has ${listed(reachableAddresses(host))}`
+  return `${templates.join(' ')} does not match any address of this host (available: ${listed(reachableAddresses(host))})`
 }
 
 /** All addresses except loopback and link-local ones. */
@@ -79,7 +79,7 @@ export function peerAddresses(
   const withoutNetwork = (word: string) => {
     const address = word.replace(/\/\d+$/, '')
     if (address === word || isIP(address) === 0) return word
-    warnings.push(`${key}: "${word}" is read as ${address}; leave out the length of the network`)
+    warnings.push(`${key}: "${word}" is treated as ${address}; omit the prefix length`)
     return address
   }
   return given.flatMap((each) => {
@@ -87,7 +87,7 @@ export function peerAddresses(
     if (/\bprovider=/.test(each)) return [each]
     const missed: string[] = []
     const words = expandedWords(key, each, { host, errors, missed }) ?? []
-    if (missed.length > 0) warnings.push(`${key}: ${nothingFound(missed, host)}; it is left out`)
+    if (missed.length > 0) warnings.push(`${key}: ${nothingFound(missed, host)}; the template is ignored`)
     // Keep an empty string, mostly an unset variable, for validation to report.
     return words.length === 0 && missed.length === 0 ? [each] : words.map(withoutNetwork)
   })
@@ -123,15 +123,16 @@ export function severalAddresses(
   if (words === undefined) return []
   if (missed.length > 0) {
     if (words.length === 0) errors.push(`${key}: ${nothingFound(missed, host)}`)
-    else warnings.push(`${key}: ${nothingFound(missed, host)}; it is left out`)
+    else warnings.push(`${key}: ${nothingFound(missed, host)}; the template is ignored`)
   }
   return words.map((word) => {
     const path = unixSocketPath(word)
     if (interfaces && interfaceName.test(word)) return word
     if (path === undefined) return oneAddress(key, word, host, errors)
-    if (!sockets) errors.push(`${key} cannot be a unix socket, received "${word}"; addresses.http can`)
+    if (!sockets)
+      errors.push(`${key} cannot be a unix socket, received "${word}"; use addresses.http for a unix socket`)
     else if (!path.startsWith('/'))
-      errors.push(`${key}: expected a whole path such as unix:///run/consul.sock, received "${word}"`)
+      errors.push(`${key}: expected an absolute path such as unix:///run/consul.sock, received "${word}"`)
     return word
   })
 }
@@ -160,7 +161,7 @@ export function advertiseAddress(given: string, bind: string, host: HostSystem, 
   if (candidates.length === 0) {
     errors.push(
       "No private IPv4 address found. Please configure one with 'bind' and/or 'advertise'. " +
-        `${narrow.length === 0 ? 'This host has IPv6 alone: -bind=:: uses it. ' : ''}Found: ${listed(reached)}`,
+        `${narrow.length === 0 ? 'This host has only IPv6 addresses; use -bind=:: to listen on IPv6. ' : ''}Found: ${listed(reached)}`,
     )
   }
   return candidates[0]?.address ?? ''
@@ -169,8 +170,7 @@ export function advertiseAddress(given: string, bind: string, host: HostSystem, 
 function lastingAddress(wide: readonly HostAddress[], errors: string[]): string {
   const lasting = wide.filter(({ isTemporary }) => !isTemporary)
   if (lasting.length !== 1) {
-    const [what, found] =
-      lasting.length === 0 ? ['No lasting IPv6 address', wide] : ['Multiple IPv6 addresses', lasting]
+    const [what, found] = lasting.length === 0 ? ['No stable IPv6 address', wide] : ['Multiple IPv6 addresses', lasting]
     errors.push(`${what} found. Please configure one with 'bind' and/or 'advertise'. Found: ${listed(found)}`)
   }
   return lasting[0]?.address ?? ''
@@ -180,7 +180,7 @@ function lastingAddress(wide: readonly HostAddress[], errors: string[]): string 
 export function rejectUnspecified(key: string, address: string, errors: string[]): void {
   if (wildcards.includes(address)) {
     errors.push(
-      `Advertise address cannot be 0.0.0.0, :: or [::] (${key} is ${address}); give the one that others reach this host at`,
+      `Advertise address cannot be 0.0.0.0, :: or [::] (${key} is ${address}); specify the address that other agents use to reach this host`,
     )
   }
 }
@@ -200,29 +200,29 @@ export function reportAdvertiseAddress(given: {
   if (isIP(advertise) === 0 || isIP(bind) === 0) return
   if (isLoopback(advertise) && !isLoopback(bind)) {
     warnings.push(
-      `the advertised address ${advertise} is a loopback address: only agents on this host reach this one there; ` +
+      `the advertised address ${advertise} is a loopback address, so only agents on this host can reach this agent; ` +
         (reachableAddresses(host).length === 0
-          ? 'this host has no other. An agent with a data directory starts again by itself once there is one'
-          : 'choose another with -advertise'),
+          ? 'this host has no other address. An agent with a data directory restarts automatically when an address becomes available'
+          : 'set a different address with -advertise'),
     )
   }
   // :: accepts IPv4, too.
   if (bind !== '::' && isWide(bind) !== isWide(advertise)) {
     warnings.push(
-      `the advertised address ${advertise} is of another kind than ${bind}, which this agent listens on: nobody reaches it ` +
-        'there unless something between translates; give -bind and -advertise the same kind',
+      `the advertised address ${advertise} and the bind address ${bind} use different IP versions, so other agents cannot ` +
+        'reach this agent without address translation; use the same IP version for -bind and -advertise',
     )
   }
   const own = host.addresses().some(({ address }) => address === advertise)
   if (!own && !isLoopback(advertise)) {
     notes.push(
-      `no interface of this host has the advertised address ${advertise}: others must reach this agent there through ` +
-        'published ports or a NAT',
+      `the advertised address ${advertise} is not assigned to this host, so other agents must connect through ` +
+        'published ports or NAT',
     )
   }
 }
 
 function listed(addresses: readonly HostAddress[]): string {
-  if (addresses.length === 0) return 'none but loopback'
+  if (addresses.length === 0) return 'only loopback'
   return addresses.map(({ interface: name, address }) => `${address} on ${name}`).join(', ')
 }

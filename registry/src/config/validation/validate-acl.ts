@@ -19,13 +19,13 @@ export function validateAcl(
   const reports = enabled ? errors : warnings
   const initialManagement = first('acl.tokens.initial_management', 'acl.tokens.master', 'acl_master_token')
   if (enabled && initialManagement !== '' && !uuid.test(initialManagement)) {
-    warnings.push('acl.tokens.initial_management is no UUID: such secrets are easier to guess; "uuidgen" makes one')
+    warnings.push(
+      'acl.tokens.initial_management is not a UUID and may be easier to guess; generate a secret with "uuidgen"',
+    )
   }
   const defaultPolicy = first('acl.default_policy', 'acl_default_policy')
   if (!enabled && defaultPolicy === 'deny' && optionalBoolean('acl.enabled') === undefined) {
-    warnings.push(
-      'acl.default_policy = "deny" has no effect without acl.enabled = true: every request may do everything',
-    )
+    warnings.push('acl.default_policy = "deny" has no effect without acl.enabled = true: all requests are allowed')
   }
   const primaryDatacenter = first('primary_datacenter', 'acl_datacenter').toLowerCase()
   const replication = first('acl.tokens.replication', 'acl_replication_token')
@@ -33,7 +33,7 @@ export function validateAcl(
   const isSecondary = primaryDatacenter !== '' && primaryDatacenter !== text('datacenter').toLowerCase()
   if (enabled && isSecondary && !tokenReplication) {
     warnings.push(
-      `tokens of datacenter "${primaryDatacenter}" do not count here without acl.enable_token_replication = true (docs/reference/access-control.md)`,
+      `tokens from datacenter "${primaryDatacenter}" are not valid in this datacenter unless you set acl.enable_token_replication = true (see docs/reference/access-control.md)`,
     )
   }
   const ttl = first('acl.token_ttl', 'acl_ttl') || '30s'

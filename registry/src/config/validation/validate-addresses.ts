@@ -86,14 +86,14 @@ function checkPorts(ports: AgentConfig['ports'], errors: string[]): void {
     if (port > 65535) errors.push(`${key}: expected a port up to 65535, received ${port}`)
   }
   for (const [key, port] of needed) {
-    if (port < 0) errors.push(`${key} cannot be turned off, received ${port}`)
+    if (port < 0) errors.push(`${key} cannot be disabled, received ${port}`)
   }
   // No two ports may have the same number, even on different addresses.
   const taken = new Map<number, string>()
   for (const [key, port] of named) {
     if (port <= 0) continue
     const other = taken.get(port)
-    if (other !== undefined) errors.push(`${key} and ${other} are both ${port}; give each its own port`)
+    if (other !== undefined) errors.push(`${key} and ${other} are both ${port}; use a different port for each`)
     else taken.set(port, key)
   }
 }

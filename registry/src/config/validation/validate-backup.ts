@@ -20,9 +20,9 @@ export function validateBackup(
     errors.push(`backup.interval cannot be ${text('backup.interval')}. Must be at least 1m, or 0`)
   const dataDir = text('data_dir')
   const folder = text('backup.folder') || (dataDir === '' ? '' : `${dataDir.replace(/\/+$/, '')}/backups`)
-  if (folder === '') errors.push('backup.interval: there is no data directory to keep snapshots in; give backup.folder')
+  if (folder === '') errors.push('backup.interval: there is no data directory to store snapshots in; set backup.folder')
   if (!server) {
-    warnings.push('backup.interval has no effect here: only servers have all that belongs into a snapshot')
+    warnings.push('backup.interval has no effect on a client agent: only servers have all the data for a snapshot')
     return undefined
   }
   return { every, keep, folder }

@@ -33,11 +33,15 @@ export function validateConfig(values: OptionValues, context: ValidationContext)
   const { server } = role
   const notes: string[] = []
   if (values.get('encrypt') === '') {
-    warnings.push('encrypt is given and empty: gossip is not encrypted unless a keyring was kept in the data directory')
+    warnings.push(
+      'encrypt is set to an empty value: gossip is not encrypted unless the data directory already contains a keyring',
+    )
   }
   const remoteExecution = optionalBoolean('disable_remote_exec') === false
   if (remoteExecution) {
-    warnings.push('disable_remote_exec = false: whoever writes keys in this datacenter runs programs on this host')
+    warnings.push(
+      'disable_remote_exec = false: anyone who can write keys in this datacenter can run commands on this host',
+    )
   }
   const multiplier = number('performance.raft_multiplier')
   if (multiplier < 1 || multiplier > 10) {
@@ -48,7 +52,7 @@ export function validateConfig(values: OptionValues, context: ValidationContext)
   }
   const tls = validateTls(reader, context)
   if ((tls.rpc.verifyOutgoing || tls.rpc.verifyIncoming) && !has('encrypt')) {
-    notes.push('TLS is for requests to servers; gossip is readable unless the agents have a key (encrypt)')
+    notes.push('TLS encrypts requests to servers but not gossip; set encrypt on all agents to encrypt gossip')
   }
   const config: AgentConfig = {
     ...role,

@@ -25,12 +25,12 @@ function encryptKey(given: string, errors: string[]): string | undefined {
     const { message } = error as BadRequest
     const [, byte] = /input byte (\d+)$/.exec(message) ?? []
     const found = byte === undefined ? undefined : key[Number(byte)]
-    const where = found === undefined || /[A-Za-z0-9+/=]/.test(found) ? '' : `, where ${JSON.stringify(found)} stands`
+    const where = found === undefined || /[A-Za-z0-9+/=]/.test(found) ? '' : ` (found ${JSON.stringify(found)})`
     const remedy = key.startsWith('@')
-      ? `give what is in the file, as in -encrypt "$(cat ${key.slice(1)})"`
+      ? `pass the contents of the file instead: -encrypt "$(cat ${key.slice(1)})"`
       : /^([A-Za-z\d+/]{22}|[A-Za-z\d+/]{43})$/.test(key)
-        ? 'the "=" at its end is missing'
-        : '"registry keygen" makes one'
+        ? 'the trailing "=" is missing'
+        : 'generate a key with "registry keygen"'
     errors.push(`encrypt has invalid key: ${message}${where}; ${remedy}`)
     return undefined
   }

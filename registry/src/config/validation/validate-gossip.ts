@@ -32,13 +32,15 @@ export function validateGossip(
     const count = (key: OptionKey, otherwise: number) => optionalCount(key, 1) ?? otherwise
     const reconnect = optionalDuration(reconnectKey, 0)
     if (reconnect !== undefined && reconnect > 0 && reconnect < reconnectTimeoutMin) {
-      warnings.push(`${reconnectKey} is less than 8h: a node that is away for a night is forgotten with all it had`)
+      warnings.push(
+        `${reconnectKey} is less than 8h: a node that is down overnight would be removed, along with its services and health checks`,
+      )
     }
     const probeInterval = interval(`gossip_${pool}.probe_interval`, preset.probeInterval)
     const probeTimeout = interval(`gossip_${pool}.probe_timeout`, Math.min(preset.probeTimeout, probeInterval))
     if (probeTimeout > probeInterval) {
       warnings.push(
-        `gossip_${pool}.probe_timeout is longer than probe_interval: no member is asked to probe for another`,
+        `gossip_${pool}.probe_timeout is longer than probe_interval: indirect probes through other members will not be sent`,
       )
     }
     return {

@@ -15,14 +15,14 @@ export function validateHttp(
   checkHeaders(map('http_config.response_headers'), errors)
   if (scripts.remote && writers.length === 0) {
     warnings.push(
-      'enable_script_checks: whoever reaches the HTTP API runs programs on this host; enable_local_script_checks allows it to files only, http_config.allow_write_http_from says who may write',
+      'enable_script_checks: anyone who can reach the HTTP API can run commands on this host; use enable_local_script_checks to allow script checks only in configuration files, or restrict writes with http_config.allow_write_http_from',
     )
   }
   const bodyLimit = (key: 'limits.kv_max_value_size' | 'limits.txn_max_req_len') => {
     const bytes = number(key)
     if (bytes < 0) errors.push(`${key}: expected bytes from 0 to ${bodyLimitMax}, received ${bytes}`)
     if (bytes > bodyLimitMax) {
-      warnings.push(`${key} is ${bodyLimitMax} instead of ${bytes}: an entry of the log holds no more`)
+      warnings.push(`${key} was reduced from ${bytes} to ${bodyLimitMax}, the most that fits in a Raft log entry`)
     }
     return Math.min(bytes, bodyLimitMax)
   }
@@ -58,9 +58,9 @@ const isMode = (mode: string): mode is RequestRates['mode'] =>
 function checkHeaders(headers: Record<string, string>, errors: string[]): void {
   for (const [name, value] of Object.entries(headers)) {
     const sound = /^[!#$%&'*+.^_`|~0-9A-Za-z-]+$/.test(name) && /^[\t\x20-\x7e\x80-\xff]*$/.test(value)
-    if (!sound) errors.push(`http_config.response_headers: "${name}: ${value}" is no header`)
+    if (!sound) errors.push(`http_config.response_headers: "${name}: ${value}" is not a valid header`)
     else if (/^(connection|content-(length|encoding)|transfer-encoding|trailer)$/i.test(name)) {
-      errors.push(`http_config.response_headers: ${name} follows from the answer and cannot be set`)
+      errors.push(`http_config.response_headers: ${name} is set automatically and cannot be overridden`)
     }
   }
 }

@@ -9,7 +9,7 @@ export function validateIntentions(
 ): Pick<AgentConfig, 'defaultIntentionPolicy'> {
   const given = text('default_intention_policy')
   if (given === 'deny')
-    warnings.push('default_intention_policy = "deny" stops no connection: there is no service mesh here')
+    warnings.push('default_intention_policy = "deny" does not block any connections: Rollcall has no service mesh')
   if (given === 'allow' || given === 'deny') return { defaultIntentionPolicy: given }
   // Only a warning: agents have started with any word.
   if (given !== '')

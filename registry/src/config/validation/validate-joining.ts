@@ -28,15 +28,18 @@ export function validateJoining({ list }: OptionReader, checking: ValidationCont
 
 function checkAddress(key: string, address: string, { errors, warnings }: ValidationContext): void {
   if (/\bprovider=/.test(address)) {
-    const instead = 'there is no cloud auto-join; give addresses, or a name that has them all'
+    const reason = 'cloud auto-join is not supported'
     const received = JSON.stringify(address)
-    errors.push(`${key}: ${instead}; received ${received}. In Kubernetes a headless service has such a name`)
+    errors.push(
+      `${key}: ${reason}, received ${received}. List the addresses, or use a DNS name that resolves to all of them, such as a Kubernetes headless service`,
+    )
     return
   }
   try {
     const { host } = parseAddress(address, 1)
     // Only a warning: the agent may find its cluster by other addresses, or know it from before.
-    if (!isHost(host) && key !== 'recursors') warnings.push(`${key} ${hostMistake(host)}; no agent is found there`)
+    if (!isHost(host) && key !== 'recursors')
+      warnings.push(`${key} ${hostMistake(host)}; the agent cannot join through this value`)
   } catch (error) {
     errors.push(`${key}: ${(error as BadRequest).message}`)
   }

@@ -31,7 +31,7 @@ export function validateNode({ text, map }: OptionReader, { host, dev, errors, w
       .toLowerCase()
     if (/[^\w.-]/.test(name)) {
       warnings.push(
-        `${key} must be a name such as "consul", got ${JSON.stringify(text(key))}; resolvers do not ask for it`,
+        `${key} must be a name such as "consul", got ${JSON.stringify(text(key))}; resolvers will not send queries for this domain`,
       )
     }
     return name

@@ -20,15 +20,15 @@ export function validateNotify(
   if (!has('notify.url_file')) {
     if (has('notify.headers_file') || format !== 'json' || isTrue('notify.check_output'))
       warnings.push(
-        'notify.url_file is not given: no messages are sent, and the other options of notify have no effect',
+        'notify.url_file is not set: no notifications are sent, and the other notify options have no effect',
       )
     return undefined
   }
   // The agent shows paths, so a secret URL or header must not be given in place of one.
   if (/^\w+:\/\//.test(text('notify.url_file')))
-    errors.push('notify.url_file: expected the path of a file with the URL in it, received the URL itself')
+    errors.push('notify.url_file: expected the path of a file that contains the URL, received the URL itself')
   if (/^[\w-]+:\s/.test(text('notify.headers_file')))
-    errors.push('notify.headers_file: expected the path of a file with the headers in it, received a header itself')
+    errors.push('notify.headers_file: expected the path of a file that contains the headers, received a header')
   return {
     urlFile: text('notify.url_file'),
     headersFile: text('notify.headers_file') || undefined,

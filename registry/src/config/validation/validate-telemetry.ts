@@ -35,7 +35,7 @@ function sinkAddress(key: string, address: string, errors: string[]): Address | 
 function metricRules(rules: string[], errors: string[]): string[] {
   for (const rule of rules.filter((each) => !/^[+-]./.test(each))) {
     errors.push(
-      `telemetry.prefix_filter: expected + or - and the beginning of a name, received ${JSON.stringify(rule)}`,
+      `telemetry.prefix_filter: expected + or - followed by a metric name prefix, received ${JSON.stringify(rule)}`,
     )
   }
   return rules

@@ -54,7 +54,7 @@ export function validateTls(
   if (servesHttps && config.https.certFile === '') {
     // Only a warning: agents of 0.1.0 start with such files, and the certificate may come later.
     warnings.push(
-      'ports.https has no certificate, and nobody can connect there: give cert_file and key_file, or "registry secure" issues one',
+      'ports.https is set but there is no certificate, so clients cannot connect; set cert_file and key_file, or run "registry secure" to issue a certificate',
     )
   }
   return config
@@ -65,17 +65,17 @@ function* errorsOf({ https, rpc }: TlsConfig): Iterable<string> {
   for (const { caFile, caPath, certFile, keyFile, verifyIncoming } of [https, rpc]) {
     if ((certFile === '') !== (keyFile === '')) {
       const [given, missing] = certFile === '' ? ['key_file', 'cert_file'] : ['cert_file', 'key_file']
-      yield `${given} is given without ${missing}: a certificate and its key belong together`
+      yield `${given} is set without ${missing}; set both the certificate and its key`
     }
     if (!verifyIncoming) continue
     if (caFile === '' && caPath === '') {
-      yield 'VerifyIncoming set but no CA certificates were provided: give ca_file, the authority of the clients'
+      yield 'VerifyIncoming set but no CA certificates were provided: set ca_file to the CA that signs the client certificates'
     } else if (certFile === '') {
-      yield 'VerifyIncoming requires either a Cert and Key pair in the configuration file, or auto_encrypt/auto_config be enabled: give cert_file and key_file'
+      yield 'VerifyIncoming requires either a Cert and Key pair in the configuration file, or auto_encrypt/auto_config be enabled: set cert_file and key_file'
     }
   }
   if (rpc.verifyOutgoing && rpc.caFile === '' && rpc.caPath === '') {
-    yield 'VerifyOutgoing set, and no CA certificate provided! Give ca_file, the authority of the servers'
+    yield 'VerifyOutgoing set, and no CA certificate provided! Set ca_file to the CA that signs the server certificates'
   }
 }
 
@@ -97,7 +97,7 @@ function tlsVersion(given: string, errors: string[]): TlsVersion {
   const version = versions.get(given.toLowerCase())
   if (version === undefined) {
     errors.push(
-      `TLSMinVersion: value ${given} not supported, please specify one of [tls10, tls11, tls12, tls13], or TLSv1_2 in its newer spelling`,
+      `TLSMinVersion: value ${given} not supported, please specify one of [tls10, tls11, tls12, tls13], or a newer name such as TLSv1_2`,
     )
   }
   return version ?? 'TLSv1.2'
@@ -120,7 +120,9 @@ function cipherSuites(given: string, errors: string[]): string {
   const unknown = names.filter((name) => !suites.has(name))
   if (unknown.length > 0) {
     const list = unknown.map((name) => `unsupported cipher ${JSON.stringify(name)}`).join(', ')
-    errors.push(`tls_cipher_suites: invalid tls cipher suites: ${list}; expected of ${[...suites.keys()].join(', ')}`)
+    errors.push(
+      `tls_cipher_suites: invalid tls cipher suites: ${list}; the supported suites are ${[...suites.keys()].join(', ')}`,
+    )
   }
   return names.flatMap((name) => suites.get(name) ?? []).join(':')
 }

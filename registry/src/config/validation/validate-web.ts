@@ -34,7 +34,7 @@ function root(given: string, warnings: string[]): string {
   if (path === '//') return rootDefault
   if (/^(\/[\w-]+)+\/$/.test(path) && !path.startsWith('/v1/')) return path
   warnings.push(
-    `ui_content_path: expected letters, digits, "-", "_" and "/", and not /v1/, received "${given}"; the page is at ${rootDefault}`,
+    `ui_content_path: expected a path outside /v1/ that contains only letters, digits, "-", "_" and "/", received "${given}"; serving the web UI at ${rootDefault} instead`,
   )
   return rootDefault
 }
@@ -44,7 +44,7 @@ function dashboard(template: string, warnings: string[]): string | undefined {
   if (template === '') return undefined
   if (/^https?:\/\//i.test(template)) return template
   warnings.push(
-    `ui_config.dashboard_url_templates: expected a URL that begins with http:// or https://, received "${template}"; there are no links to dashboards`,
+    `ui_config.dashboard_url_templates: expected a URL that starts with http:// or https://, received "${template}"; dashboard links are disabled`,
   )
   return undefined
 }

@@ -1,13 +1,13 @@
 HCL a mistake is named with its line and column, and what was expected:
-  - 'At 2:5: expected a value, received "yes"; texts stand in quotes'
-  - 'At 1:8: expected a value, received "127.0.0.1"; texts stand in quotes'
-  - 'At 1:7: expected a value, received "5m"; texts stand in quotes'
-  - "At 1:4: expected a value, received the end of the file; texts stand in quotes"
+  - 'At 2:5: expected a value, received "yes"; put strings in double quotes'
+  - 'At 1:8: expected a value, received "127.0.0.1"; put strings in double quotes'
+  - 'At 1:7: expected a value, received "5m"; put strings in double quotes'
+  - "At 1:4: expected a value, received the end of the file; put strings in double quotes"
   - 'At 1:10: expected "," or "]", received "\"y\""'
   - 'At 1:10: expected "}", received the end of the file'
   - 'At 1:7: expected a key, "=" or "{", received "}"'
   - 'At 1:5: expected "{" after a b, received "="'
-  - "At 1:5: this text has no end: expected another quotation mark on its line"
-  - 'At 1:6: "\d" stands for nothing; a backslash is written "\\"'
-  - 'At 1:7: this comment has no end: expected "*/"'
-  - "At 2:1: expected a line with EOF alone somewhere below"
+  - "At 1:5: unterminated string: expected a closing quotation mark on the same line"
+  - 'At 1:6: invalid escape sequence "\d"; write "\\" for a backslash'
+  - 'At 1:7: unterminated comment: expected "*/"'
+  - "At 2:1: unterminated heredoc: expected a line that contains only EOF"

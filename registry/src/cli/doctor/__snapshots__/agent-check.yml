@@ -1,8 +1,8 @@
 the check of the agent says how to start one that does not run, as this host starts it:
-  - "no agent answers at 127.0.0.1:8500: connection refused"
+  - "cannot reach an agent at 127.0.0.1:8500: connection refused"
 the check of the agent names the agent of this host where the environment leads elsewhere:
-  - Is it running on that host, does it listen there (-client), and do firewalls let its port through?
-  - An agent of this host has that address and hangs, or has only just been started. Start it again if it stays so.
+  - Check that the agent is running on that host, that it listens on that address (-client), and that firewalls allow the port.
+  - An agent on this host uses that address, but it is hung or still starting. If the problem persists, restart the agent.
 the check of the agent does not call the agent of this host another program, whatever it answers:
-  - - "another program answers at 127.0.0.1:8500, and no agent: it says 429"
-    - "the agent at 127.0.0.1:8500 does not tell about itself: it says 429"
+  - - "the process listening on 127.0.0.1:8500 is not an agent: it says 429"
+    - "the agent at 127.0.0.1:8500 did not return its status: it says 429"

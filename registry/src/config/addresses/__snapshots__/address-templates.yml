@@ -1,7 +1,7 @@
 templates of addresses {{ GetPrivateAddress }} is refused with what was expected:
   - expected one of GetPrivateIP, GetPrivateIPs, GetPublicIP, GetPublicIPs, GetInterfaceIP, GetInterfaceIPs, GetAllInterfaces, GetDefaultInterfaces, GetPrivateInterfaces, GetPublicInterfaces, include, exclude, sort, unique, limit, offset, attr, join, math, received "GetPrivateAddress"
 templates of addresses {{ GetAllInterfaces }} is refused with what was expected:
-  - finds interfaces; end it with | attr "address"
+  - the template returns interfaces, not an address; append | attr "address"
 templates of addresses {{ GetInterfaceIP }} is refused with what was expected:
   - GetInterfaceIP takes text, received nothing
 templates of addresses {{ GetPrivateIP | attr "address" }} is refused with what was expected:
