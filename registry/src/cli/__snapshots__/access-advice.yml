@@ -11,7 +11,7 @@ advice on refusals name the token and what it lacks where an agent of a former b
     - 'To allow the request, add this rule to a policy of the token: key "app/a:b" { policy = "write" }'
 advice on refusals name the source of the token that counted:
   - - The secret from -token does not match any token. The token was deleted, has expired, or belongs to another cluster.
-  - - The secret from CONSUL_HTTP_TOKEN_FILE /run/token, which overrides -token does not match any token. The token was deleted, has expired, or belongs to another cluster.
+  - - The secret from CONSUL_HTTP_TOKEN_FILE /run/token (which overrides -token) does not match any token. The token was deleted, has expired, or belongs to another cluster.
   - - The secret from -token-file /a does not match any token. The token was deleted, has expired, or belongs to another cluster.
   - - The secret from CONSUL_HTTP_TOKEN does not match any token. The token was deleted, has expired, or belongs to another cluster.
 advice on refusals say whose token counted when none was given:

@@ -1,30 +1,30 @@
 commands that are probably not meant deleting under an empty prefix asks with the number of keys:
-  - - 'The prefix is empty, so this deletes all keys: 3. Type "yes" to do it: '
+  - - 'The prefix is empty, so this deletes all keys: 3. Type "yes" to continue: '
   - |
-    Nothing was done.
-  - - 'The prefix is empty, so this deletes all keys: 3. Type "yes" to do it: '
+    Cancelled. Nothing was changed.
+  - - 'The prefix is empty, so this deletes all keys: 3. Type "yes" to continue: '
   - |
-    Nothing was done.
+    Cancelled. Nothing was changed.
   - |
     Warning: the prefix is empty, so this deletes all keys
     Success! Deleted keys with prefix: 
 commands that are probably not meant restoring a snapshot asks, and says what is replaced; as consul it does not, like Consul:
-  - "The cluster's keys (1), services (3) and nodes (1) are replaced by those of <time> UTC. Type \"yes\" to do it: "
+  - "The cluster's keys (1), services (3) and nodes (1) are replaced by those of <time> UTC. Type \"yes\" to continue: "
 commands that are probably not meant a value that stands in standard input and is not asked for is missed:
   - |
     Warning: no DATA was given, so the value is empty; "-" as DATA reads it from standard input
     Success! Data written to: k
 commands that are probably not meant words that mean nothing to a command are named:
   - |
-    Warning: "status" is not expected; usage: consul maint [-enable | -disable] [options]
+    Warning: unexpected argument "status"; usage: consul maint [-enable | -disable] [options]
 commands that are probably not meant "maint enable" and flags with a detached false change nothing:
   - '"enable" does nothing: expected -enable or -disable, or "maint on"'
-  - 'Error: "false" is not expected; write -option=false'
-  - 'Error: "false" is not expected; write -option=false'
+  - 'Error: unexpected argument "false"; to turn an option off, write -option=false'
+  - 'Error: unexpected argument "false"; to turn an option off, write -option=false'
 commands that are probably not meant an empty variable does not widen what a flag narrows without a word:
-  - '-service is empty, so this is for the whole node. Type "yes" to do it: '
-  - '-node is empty, so it chooses all. Type "yes" to do it: '
-  - '-service is empty, so it chooses all. Type "yes" to do it: '
+  - '-service is empty, so this is for the whole node. Type "yes" to continue: '
+  - '-node is empty, so it chooses all. Type "yes" to continue: '
+  - '-service is empty, so it chooses all. Type "yes" to continue: '
 commands that are probably not meant a service that is not registered is not deregistered, and one that is can be named:
   - |
     Warning: no service with the id "web" was registered with this agent; "web" is the name of web1
@@ -37,7 +37,7 @@ commands that are probably not meant a service that is registered by its name al
 commands that are probably not meant as consul, options behind an argument do nothing that they do not do with Consul:
   - |
     Error! Too many arguments (expected 1, got 2)
-    -recurse stands behind an argument: options come first.
+    -recurse was given after an argument. Put options before arguments.
 commands that are probably not meant maintenance is begun and ended with a word, for this node or one of its services:
   - "Warning: it was in maintenance already, and the reason stays: new disk"
   - |

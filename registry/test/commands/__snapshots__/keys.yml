@@ -12,5 +12,5 @@ trees of keys lose what a file does not have only in the folder of the file, and
     1 new, 1 changed, 1 deleted; nothing was written
   - |
     - app/old, was red
-    DATA does not have these keys under app/: 1 would be deleted. There is no terminal to ask at: -yes does it. Nothing was done.
-  - 'DATA does not have these keys under app/: 1 would be deleted. Type "yes" to do it: '
+    DATA does not have these keys under app/: 1 would be deleted. Cannot ask for confirmation without a terminal; use -yes to confirm. Nothing was changed.
+  - 'DATA does not have these keys under app/: 1 would be deleted. Type "yes" to continue: '

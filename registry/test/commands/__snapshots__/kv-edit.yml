@@ -33,7 +33,7 @@ kv edit does not write over what somebody else has written meanwhile, and keeps 
     "consul kv import -dry-run @<file>" shows how it differs from what there is.
 kv edit runs nothing that stands in a key, and says when the editor fails:
   - |
-    Error! Nothing was written: the editor "'<folder>/my editor' --wait" ended with exit code 3
+    Error! Nothing was written: the editor "'<folder>/my editor' --wait" exited with status 3
 kv edit needs a terminal:
   - |
     Error! An editor needs a terminal. "kv put -cas" writes a value without one, "kv import" a tree.

@@ -1,16 +1,16 @@
 options of newer Consuls those without effect are accepted, and a namespace or partition that does not exist is refused:
-  - '-namespace: expected "default" or nothing, received "team"; namespaces are of Consul Enterprise'
+  - '-namespace: expected "default" or an empty value, received "team"; namespaces are a Consul Enterprise feature'
 options of newer Consuls commands that are absent say why:
   - |
-    Clusters do not peer here: "join" with -wan connects datacenters, which then find all services of each other.
+    Rollcall does not support cluster peering. Run "registry join -wan" to connect datacenters. Each datacenter can then discover all services in the others.
   - |
-    Clusters do not peer here: "join" with -wan connects datacenters, which then find all services of each other.
+    Rollcall does not support cluster peering. Run "registry join -wan" to connect datacenters. Each datacenter can then discover all services in the others.
   - |
-    There are no proxies of a mesh to examine here: "doctor" checks this host and its ports.
+    Rollcall has no service mesh proxies to troubleshoot. Run "registry doctor" to check this host and its ports.
   - |
-    There is no licence to report to here: "operator usage instances" counts the services.
+    Rollcall has no licence reporting. Run "registry operator usage instances" to count services.
   - |
-    There is no API of resources here: "services" and "catalog nodes" show the catalog.
+    Rollcall has no resource API. Run "registry services" or "registry catalog nodes" to view the catalog.
 options of newer Consuls snapshot save -append-filename:
   - 'Warning: -append-filename: expected version, dc, node, status, received "colour"; it is left out'
 options of newer Consuls snapshot inspect shows what takes the space:

@@ -2,11 +2,11 @@ commands that lead on services searches as the page does:
   - |
     No service matches tag:v3.
 commands that lead on an error about a file says so when the command runs in a container, and how to do without the file:
-  - 'This command runs in a container, whose files are not those of the host. "-" stands for standard input or output: registry snapshot save - >FILE'
-  - 'This command runs in a container, whose files are not those of the host. "-" stands for standard input or output: registry snapshot restore - <FILE'
-  - 'This command runs in a container, whose files are not those of the host. "-" stands for standard input or output: registry services register - <FILE'
-  - 'This command runs in a container, whose files are not those of the host. "-" stands for standard input or output: registry kv put KEY - <FILE'
-  - This command runs in a container, whose files are not those of the host. Give the token in CONSUL_HTTP_TOKEN.
+  - 'This command is running in a container and cannot access files on the host. Use "-" for standard input or output: registry snapshot save - >FILE'
+  - 'This command is running in a container and cannot access files on the host. Use "-" for standard input or output: registry snapshot restore - <FILE'
+  - 'This command is running in a container and cannot access files on the host. Use "-" for standard input or output: registry services register - <FILE'
+  - 'This command is running in a container and cannot access files on the host. Use "-" for standard input or output: registry kv put KEY - <FILE'
+  - This command is running in a container and cannot access files on the host. Pass the token in CONSUL_HTTP_TOKEN instead.
 commands that lead on kv delete -recurse counts the keys, and names those beside the folder:
   - "That was 3 keys, 1 of them outside site/: sites/b."
   - No key began so.

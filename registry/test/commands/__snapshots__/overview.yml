@@ -31,10 +31,10 @@ status names the next step below each problem, and ends with 2:
 status speaks of one server and of two as people do:
   - - host1 leads for 2 hours. It is the only server; none may be lost.
     - host1 leads for 2 hours. Both servers answer; none may be lost.
-  - "There is no leader, so this is what host1 knows by itself. The only known server answers: an election may be under way."
+  - The cluster has no leader, so this output is based on the local data of host1 and may be out of date. The only known server is reachable. An election may be in progress.
 status says what one agent knows while there is no leader:
-  - - "No server leads. 2 of 3 servers are away: host2, host3."
-    - "There is no leader, so this is what host1 knows by itself. 2 of 3 servers are away: host2, host3. A leader needs 2 that run."
+  - - "No server leads. 2 of 3 servers are down: host2, host3."
+    - "The cluster has no leader, so this output is based on the local data of host1 and may be out of date. 2 of 3 servers are down: host2, host3. Electing a leader requires 2 running servers."
 status is the answer of the agent with -format=json, and names the upgrade that an older agent needs:
   - "Error: the agent runs an older release of Rollcall, or Consul, which does not tell this: upgrade it first"
 services lists all with the health of their instances:
@@ -50,7 +50,7 @@ services names others for an unknown one, and ends with 2:
   - - No service is called wbe. There is web.
     - "If its container runs, this says on that host why it is no service: registrator explain CONTAINER"
 leader is missing for a reason, and the command ends with 1:
-  - "There is no leader, as far as host1 knows. 2 of 3 servers are away: host2, host3. A leader needs 2 that run."
+  - "There is no leader, as far as host1 knows. 2 of 3 servers are down: host2, host3. Electing a leader requires 2 running servers."
 members -health has the slow one first:
   - - Node   Type    Health  Last contact  Entries behind  Round trip
     - host3  server  slow    13 ms         0               81 ms

@@ -52,10 +52,10 @@ a join of something that is no agent the WAN pool joined at a LAN port:
     	* Failed to join <host2>:8301: "host1.dc1" is of the WAN pool and this is a LAN port: join the WAN port of a server (8302))
     Failed to join any nodes.
 an address that is advertised or bound cannot be everybody:
-  - - "==> Advertise address cannot be 0.0.0.0, :: or [::] (advertise_addr is 0.0.0.0); give the one that others reach this host at"
-  - - "==> Advertise address cannot be 0.0.0.0, :: or [::] (advertise_addr is ::); give the one that others reach this host at"
-  - - "==> Advertise address cannot be 0.0.0.0, :: or [::] (advertise_addr is ::); give the one that others reach this host at"
+  - - "==> Advertise address cannot be 0.0.0.0, :: or [::] (advertise_addr is 0.0.0.0); specify the address that other agents use to reach this host"
+  - - "==> Advertise address cannot be 0.0.0.0, :: or [::] (advertise_addr is ::); specify the address that other agents use to reach this host"
+  - - "==> Advertise address cannot be 0.0.0.0, :: or [::] (advertise_addr is ::); specify the address that other agents use to reach this host"
 an address that is advertised or bound that nobody has is said at the start, and on both sides when nobody gets through to it:
   - "[WARN] serf: Refuting a suspicion: others got no answer from this agent at <host3>:8301; if this goes on, see that UDP and TCP get through to it, or choose another -advertise"
 an address that is advertised or bound of another kind than the one bound, or of the loopback, is a warning:
-  - "[WARN] agent: the advertised address <host1> is of another kind than ::1, which this agent listens on: nobody reaches it there unless something between translates; give -bind and -advertise the same kind"
+  - "[WARN] agent: the advertised address <host1> and the bind address ::1 use different IP versions, so other agents cannot reach this agent without address translation; use the same IP version for -bind and -advertise"

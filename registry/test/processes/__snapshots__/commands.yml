@@ -3,7 +3,7 @@ commands the catalog is listed by service, metadata, filter and nearness:
     Error listing nodes: -node-meta: expected key=value, received "rack"
 commands a service may have a socket; a file is registered without its mesh, and not at all with a proxy:
   - |
-    <folder>/proxy.hcl: service ("p") is left out: its kind is "connect-proxy", and there is no service mesh here
+    <folder>/proxy.hcl: service ("p") is ignored: its kind is "connect-proxy", and Rollcall has no service mesh
     Error: nothing was done. Take the proxies and gateways out of the files.
 commands debug leaves one archive with what the agent says and logs:
   - |

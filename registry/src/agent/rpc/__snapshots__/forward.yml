@@ -6,6 +6,6 @@ forwarding takes the longest value that can be configured from level 2 on, and s
 forwarding its error messages say what to do:
   - "the write may or may not have happened: no answer; look before you send it again"
   - this node is at index 0 and could not reach 12 within 7000 ms; try again, ask another agent, or take what is here with ?stale
-  - this agent is stopping; ask another one, or this one when it is back
+  - this agent is shutting down; use another agent, or try again after it has restarted
 forwarding says that the leader is to be upgraded when its build does not know a request:
   - "Refused: the leader at 10.0.0.2:8300 runs an older release, which cannot do this: upgrade it first"

@@ -1,2 +1,2 @@
 request bodies in another encoding are refused where a name would be another one, and taken where they describe:
-  - 'BadRequest: Request decode failed: not UTF-8, line 2: byte 0xf6 after "K"; save it as UTF-8'
+  - 'BadRequest: Request decode failed: invalid UTF-8 on line 2: byte 0xf6 after "K"; save the file as UTF-8'
