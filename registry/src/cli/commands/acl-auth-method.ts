@@ -13,21 +13,33 @@ const nameFlag = stringFlag('name', 'name', 'Name of the auth method.')
 const contentFlags = [
   ...aclFlags,
   nameFlag,
-  stringFlag('config', 'json', 'Keys, issuer, audiences and claims; @FILE, or - for standard input.'),
-  stringFlag('description', 'text', 'What the method is for.'),
-  stringFlag('display-name', 'text', 'A name for people.'),
-  stringFlag('max-token-ttl', 'duration', 'Its tokens end after this time, 1m to 24h. Default: never.'),
-  stringFlag('token-locality', 'local|global', 'Its tokens count in this datacenter (default), or in all.'),
+  stringFlag(
+    'config',
+    'json',
+    'JSON with the keys, issuer, audiences and claims. Use @FILE to read a file, or - for standard input.',
+  ),
+  stringFlag('description', 'text', 'Description of the auth method.'),
+  stringFlag('display-name', 'text', 'Human-readable name of the auth method.'),
+  stringFlag(
+    'max-token-ttl',
+    'duration',
+    'Lifetime of the tokens that this method issues, from 1m to 24h. By default, they never expire.',
+  ),
+  stringFlag(
+    'token-locality',
+    'local|global',
+    'Where the tokens are valid: in this datacenter (local, the default) or in all datacenters (global).',
+  ),
 ]
 const nameMissing = 'Must specify the -name parameter'
 
 export const createMethod = defineCommand({
   usage: 'acl auth-method create -type jwt -name NAME -config JSON [options]',
-  help: `Replaces a method of the same name.
+  help: `If an auth method with this name already exists, it is replaced.
 
     $ registry acl auth-method create -type=jwt -name=ci -max-token-ttl=10m -config=@ci.json`,
   takesNoArguments: true,
-  flags: [...contentFlags, stringFlag('type', 'jwt', 'The only type is jwt.')],
+  flags: [...contentFlags, stringFlag('type', 'jwt', 'Type of the auth method. Only jwt is supported.')],
   async run(call) {
     const method = await withFlags(call, { Type: requiredFlag(call, 'type'), Name: requiredFlag(call, 'name') })
     return print(call, await during('Failed to create new auth method', call.client.acl.authMethod.set(method)))
@@ -44,11 +56,12 @@ export const readMethod = defineCommand({
 
 export const updateMethod = defineCommand({
   usage: 'acl auth-method update -name NAME [options]',
-  help: `Fields that are not given stay; -config replaces the whole configuration. Tokens of earlier logins stay as they are.
+  help: `Fields that you omit keep their values. -config replaces the whole configuration. Tokens from earlier logins
+are not affected.
 
     $ registry acl auth-method update -name=ci -max-token-ttl=1h`,
   takesNoArguments: true,
-  flags: [...contentFlags, booleanFlag('no-merge', 'Fields that are not given become empty.')],
+  flags: [...contentFlags, booleanFlag('no-merge', 'Clear the fields that you omit.')],
   async run(call) {
     const Name = requiredFlag(call, 'name', 'Cannot update an auth method without specifying the -name parameter')
     const known = await knownMethod(call, Name)
@@ -74,7 +87,7 @@ export const listMethods = defineCommand({
 
 export const deleteMethod = defineCommand({
   usage: 'acl auth-method delete -name NAME [options]',
-  help: `Its binding rules and its tokens are deleted, too.
+  help: `Also deletes the binding rules of the auth method and the tokens that it issued.
 
     $ registry acl auth-method delete -name=ci`,
   takesNoArguments: true,
@@ -92,7 +105,7 @@ async function knownMethod({ client }: Invocation, name: string): Promise<AuthMe
   if (method !== undefined) return method
   throw new RemediableError(
     `Auth method not found with name "${name}"`,
-    '"acl auth-method list" shows those there are.',
+    'Run "acl auth-method list" to list the auth methods.',
   )
 }
 

@@ -10,15 +10,19 @@ import { type AclInvocation, aclFlags } from './shared/acl-flags.ts'
 import { idWith } from './shared/acl-names.ts'
 import { fields, indented, indexRows } from './shared/acl-text.ts'
 
-const idFlag = stringFlag('id', 'id', 'ID of the rule; a unique beginning is enough.')
+const idFlag = stringFlag('id', 'id', 'ID of the binding rule, or a unique prefix of the ID.')
 const methodFlag = stringFlag('method', 'name', 'Name of the auth method.')
 const contentFlags = [
   ...aclFlags,
-  stringFlag('bind-type', 'type', 'service (default), node, role, policy or templated-policy.'),
-  stringFlag('bind-name', 'name', `Name of what the token gets; may have \${value.NAME}.`),
-  listFlag('bind-vars', 'name=value', 'The variable of a templated policy.'),
-  stringFlag('selector', 'filter', 'The claims for which the rule counts. Default: all.'),
-  stringFlag('description', 'text', 'What the rule is for.'),
+  stringFlag('bind-type', 'type', 'What the rule grants: service (default), node, role, policy or templated-policy.'),
+  stringFlag('bind-name', 'name', `Name of the service, node, role or policy to grant. Can contain \${value.NAME}.`),
+  listFlag('bind-vars', 'name=value', 'Variable for a templated policy.'),
+  stringFlag(
+    'selector',
+    'filter',
+    'Apply the rule only to logins whose claims match this filter. Default: all logins.',
+  ),
+  stringFlag('description', 'text', 'Description of the binding rule.'),
 ]
 const emptyRule = { Description: '', Selector: '', BindType: 'service' }
 
@@ -29,7 +33,9 @@ export const createRule = defineCommand({
   flags: [...contentFlags, methodFlag],
   async run(call) {
     if (call.flags.selector === '') {
-      throw new WrongUsage('-selector is empty, which would let every JWT of the method in; leave it out to mean that')
+      throw new WrongUsage(
+        '-selector is empty, so the rule would match every JWT that the auth method accepts; if you intend that, omit -selector',
+      )
     }
     const rule = { ...emptyRule, AuthMethod: requiredFlag(call, 'method'), BindName: requiredFlag(call, 'bind-name') }
     const made = call.client.acl.bindingRule.create(withFlags(call, rule))
@@ -47,11 +53,11 @@ export const readRule = defineCommand({
 
 export const updateRule = defineCommand({
   usage: 'acl binding-rule update -id ID [options]',
-  help: `Fields that are not given stay. Tokens of earlier logins stay as they are.
+  help: `Fields that you omit keep their values. Tokens from earlier logins are not affected.
 
     $ registry acl binding-rule update -id=4be56c77 -bind-name=release`,
   takesNoArguments: true,
-  flags: [...contentFlags, idFlag, booleanFlag('no-merge', 'Fields that are not given get their defaults.')],
+  flags: [...contentFlags, idFlag, booleanFlag('no-merge', 'Reset the fields that you omit to their defaults.')],
   async run(call) {
     const known = await knownRule(call, 'Cannot update a binding rule without specifying the -id parameter')
     const rule = call.flags['no-merge']
@@ -102,7 +108,10 @@ async function knownRule(call: InvocationWith<[typeof idFlag]>, missing: string)
   const id = await ruleId(call, missing)
   const rule = await during(`Error reading binding rule "${id}"`, call.client.acl.bindingRule.read(id))
   if (rule !== undefined) return rule
-  throw new RemediableError(`Binding rule not found with ID "${id}"`, '"acl binding-rule list" shows those there are.')
+  throw new RemediableError(
+    `Binding rule not found with ID "${id}"`,
+    'Run "acl binding-rule list" to list the binding rules.',
+  )
 }
 
 function withFlags(
@@ -111,7 +120,7 @@ function withFlags(
 ): BindingRuleRequest {
   const BindType = flags['bind-type'] ?? rule.BindType
   const { name = BindType === rule.BindType ? BindVars?.name : undefined, ...others } = keyValueFlag(flags, 'bind-vars')
-  if (Object.keys(others).length > 0) throw new WrongUsage('-bind-vars: the only variable is "name"')
+  if (Object.keys(others).length > 0) throw new WrongUsage('-bind-vars: the only supported variable is "name"')
   return {
     AuthMethod: rule.AuthMethod,
     Description: flags.description ?? rule.Description,

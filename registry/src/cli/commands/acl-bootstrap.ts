@@ -9,8 +9,11 @@ import { printToken } from './shared/acl-text.ts'
 
 export const aclBootstrap = defineCommand({
   usage: 'acl bootstrap [options] [SECRET_FILE]',
-  help: `The token may do everything. It is made once: keep its SecretID, for it is not shown again.
-SECRET_FILE, or "-" for standard input, has the secret that the token gets, a UUID; by default it is random.
+  help: `The management token has unrestricted access. You can bootstrap a cluster only once. Save the SecretID, because
+it is not shown again.
+
+By default, the secret is random. To choose it yourself, put a UUID in SECRET_FILE, or use "-" to read it from standard
+input.
 
     $ registry acl bootstrap`,
   errorPrefix: 'Failed ACL bootstrapping',
@@ -38,7 +41,7 @@ async function whenReady<T>(ask: () => Promise<T>, { err }: Invocation): Promise
       const { message } = error as Error
       const isStarting = /legacy mode|No cluster leader/.test(message) || hasCode(message, 'format-level')
       if (!isStarting || timing.now() > end) throw error
-      if (isFirst) err(`Not ready yet: ${message}; waiting up to ${timeout / 1000} s`)
+      if (isFirst) err(`The cluster is not ready yet: ${message}; waiting up to ${timeout / 1000} s`)
       await timing.pause(retryPause)
     }
   }

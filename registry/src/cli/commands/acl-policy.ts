@@ -17,7 +17,7 @@ export const aclPolicyCreate = defineCommand({
   flags: [
     ...aclFlags,
     ...policyFlags,
-    stringFlag('name', 'name', 'Letters, digits, "-", "_" and one "/".'),
+    stringFlag('name', 'name', 'Name of the policy. Can contain letters, digits, "-", "_" and one "/".'),
     ...fromTokenFlags,
   ],
   async run(call) {
@@ -51,7 +51,7 @@ export const aclPolicyRead = defineCommand({
 
 export const aclPolicyUpdate = defineCommand({
   usage: 'acl policy update (-id ID | -name NAME) [options]',
-  help: `What is not given stays. With -id, -name is the new name.
+  help: `Fields that you omit keep their values. To rename a policy, select it with -id and set -name to the new name.
 
     $ registry acl policy update -name=ops -rules=@ops.hcl
     $ registry acl policy update -id=4be56c77 -name=operators`,
@@ -60,7 +60,7 @@ export const aclPolicyUpdate = defineCommand({
     ...aclFlags,
     ...rowFlags('policy'),
     ...policyFlags,
-    booleanFlag('no-merge', 'What is not given becomes empty.'),
+    booleanFlag('no-merge', 'Clear the fields that you omit.'),
   ],
   async run(call) {
     const { client, flags } = call

@@ -23,8 +23,8 @@ export const aclRoleCreate = defineCommand({
   flags: [
     ...aclFlags,
     ...grantFlags,
-    stringFlag('name', 'name', 'Letters, digits, "-" and "_".'),
-    stringFlag('description', 'text', 'What the role is for.'),
+    stringFlag('name', 'name', 'Name of the role. Can contain letters, digits, "-" and "_".'),
+    stringFlag('description', 'text', 'Description of the role.'),
   ],
   async run(call) {
     const { client, flags } = call
@@ -62,7 +62,8 @@ export const aclRoleRead = defineCommand({
 
 export const aclRoleUpdate = defineCommand({
   usage: 'acl role update -id ID [options]',
-  help: `What is given is added, and what is not given stays. -name is the new name.
+  help: `Adds the policies and identities that you specify to the role. Fields that you omit keep their values. Use
+-name to rename the role.
 
     $ registry acl role update -id=4be56c77 -policy-name=kv-web`,
   takesNoArguments: true,
@@ -72,8 +73,8 @@ export const aclRoleUpdate = defineCommand({
     ...grantFlags,
     appendTemplateFlag,
     replaceTemplateFlag,
-    stringFlag('description', 'text', 'What the role is for.'),
-    booleanFlag('no-merge', 'What is not given becomes empty, except the name.'),
+    stringFlag('description', 'text', 'Description of the role.'),
+    booleanFlag('no-merge', 'Clear the fields that you omit, except the name.'),
   ],
   async run(call) {
     const { client, flags, isGiven } = call

@@ -18,15 +18,15 @@ export const aclSetAgentToken = defineCommand({
   usage: 'acl set-agent-token [options] KIND SECRET',
   help: `KIND is one of:
 
-    agent                             for the agent's own entries in the catalog
-    default                           for requests without a token, and services registered without one
-    dns                               for DNS, instead of "default"
-    config_file_service_registration  for services of configuration files, instead of "default"
-    recovery, master                  opens this agent also while no server answers
-    replication                       for copying policies and tokens from the primary datacenter
+    agent                             updates the agent's own catalog entries
+    default                           used for requests and services that have no token
+    dns                               used for DNS queries, instead of "default"
+    config_file_service_registration  registers services from files, instead of "default"
+    recovery, master                  grants access to this agent even without a server
+    replication                       replicates ACLs from the primary datacenter
 
-SECRET may be in a file, @FILE, or "-" for standard input. It counts until the agent restarts, or for good with
-acl.enable_token_persistence.
+SECRET is the token itself, @FILE to read it from a file, or "-" to read it from standard input. The agent forgets the
+token when it restarts, unless acl.enable_token_persistence is set.
 
     $ registry acl set-agent-token agent @/run/secrets/agent-token`,
   flags: [datacenterFlag, idleStaleFlag],

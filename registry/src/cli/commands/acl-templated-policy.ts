@@ -6,7 +6,7 @@ import { requiredFlag } from '../required-flag.ts'
 import { givenVariable, variableFlag } from './shared/acl-grants.ts'
 import { printPolicy } from './shared/acl-text.ts'
 
-const nameFlag = stringFlag('name', 'name', 'Of the template, such as builtin/dns.')
+const nameFlag = stringFlag('name', 'name', 'Name of the templated policy, such as builtin/dns.')
 
 export const aclTemplatedPolicyList = defineCommand({
   usage: 'acl templated-policy list [options]',
@@ -26,7 +26,7 @@ export const aclTemplatedPolicyRead = defineCommand({
   help: '    $ registry acl templated-policy read -name=builtin/service',
   takesNoArguments: true,
   errorPrefix: 'Error reading templated policy',
-  flags: [formatFlag, nameFlag, booleanFlag('meta', 'The schema and the rules as well.')],
+  flags: [formatFlag, nameFlag, booleanFlag('meta', 'Also show the schema and the rules.')],
   async run(call) {
     const template = await call.client.acl.template.read(givenName(call))
     if (printedAsJson(call, template)) return 0

@@ -22,7 +22,7 @@ import { printToken, printTokens } from './shared/acl-text.ts'
 
 export const aclTokenCreate = defineCommand({
   usage: 'acl token create [options]',
-  help: `Clients send the SecretID; the AccessorID is the token's public name.
+  help: `Clients authenticate with the token's SecretID. The AccessorID identifies the token and is not secret.
 
     $ registry acl token create -description="web on host1" -service-identity=web
     $ registry acl token create -description="agent of host1" -node-identity=host1:dc1
@@ -33,12 +33,12 @@ export const aclTokenCreate = defineCommand({
     ...aclFlags,
     ...grantFlags,
     ...roleFlags,
-    stringFlag('accessor', 'uuid', 'Default: random.'),
-    stringFlag('secret', 'uuid', 'Default: random.'),
-    stringFlag('name', 'text', 'A short name beside the description.'),
-    stringFlag('description', 'text', 'What the token is for.'),
-    stringFlag('expires-ttl', '8h', 'Ends after this time, 1m to 24h. Default: never.'),
-    booleanFlag('local', 'Counts in this datacenter only.'),
+    stringFlag('accessor', 'uuid', 'AccessorID of the new token. Default: a random UUID.'),
+    stringFlag('secret', 'uuid', 'SecretID of the new token. Default: a random UUID.'),
+    stringFlag('name', 'text', 'Short name of the token.'),
+    stringFlag('description', 'text', 'Description of the token.'),
+    stringFlag('expires-ttl', '8h', 'Lifetime of the token, from 1m to 24h. By default, the token never expires.'),
+    booleanFlag('local', 'Make the token valid only in this datacenter.'),
   ],
   async run(call) {
     const { client, flags } = call
@@ -65,11 +65,15 @@ export const aclTokenCreate = defineCommand({
 
 export const aclTokenClone = defineCommand({
   usage: 'acl token clone -id ACCESSOR [options]',
-  help: `The new token has a secret of its own, and ends when the old one does.
+  help: `The clone has a new secret. It expires at the same time as the original token.
 
     $ registry acl token clone -id=4be56c77 -description="web on host2"`,
   takesNoArguments: true,
-  flags: [...aclFlags, ...accessorFlags, stringFlag('description', 'text', 'Default: that of the old token.')],
+  flags: [
+    ...aclFlags,
+    ...accessorFlags,
+    stringFlag('description', 'text', 'Description of the clone. Default: the description of the original token.'),
+  ],
   async run(call) {
     const { client, flags } = call
     const given = accessorGiven(flags)
@@ -90,8 +94,8 @@ export const aclTokenRead = defineCommand({
   flags: [
     ...aclFlags,
     ...accessorFlags,
-    booleanFlag('expanded', 'With the rules of all its policies, roles and identities. Needs acl:read.'),
-    booleanFlag('self', 'The token that this command uses.'),
+    booleanFlag('expanded', "Also show the rules of the token's policies, roles and identities. Requires acl:read."),
+    booleanFlag('self', 'Show the token that this command authenticates with.'),
   ],
   async run(call) {
     const { client, flags } = call
@@ -113,7 +117,7 @@ export const aclTokenRead = defineCommand({
 export const aclTokenList = defineCommand({
   usage: 'acl token list [options]',
   takesNoArguments: true,
-  help: `Secrets are shown to a token that may write ACLs; others read <hidden>.
+  help: `Secrets are shown only if your token has acl:write. Otherwise they appear as <hidden>.
 
     $ registry acl token list
     $ registry acl token list -format=json`,
@@ -128,7 +132,7 @@ export const aclTokenList = defineCommand({
 export const aclTokenDelete = defineCommand({
   usage: 'acl token delete -id ACCESSOR [options]',
   takesNoArguments: true,
-  help: `Requests with its secret are refused from then on. The beginning of its AccessorID is enough:
+  help: `Requests that use a deleted token are rejected. You can shorten the AccessorID to a unique prefix:
 
     $ registry acl token delete -id=4be56c77`,
   flags: [datacenterFlag, idleStaleFlag, ...accessorFlags],
@@ -161,20 +165,20 @@ const updateFlags = [
   ...appendFlags,
   replaceTemplateFlag,
   ...Object.values(kinds).map((name) =>
-    booleanFlag(`merge-${name}`, `Keep the ${name.replace('-', ' ')} that the token has.`),
+    booleanFlag(`merge-${name}`, `Keep the token's existing ${name.replace('-', ' ')}.`),
   ),
-  stringFlag('name', 'text', 'A short name beside the description.'),
-  stringFlag('description', 'text', 'What the token is for.'),
+  stringFlag('name', 'text', 'Short name of the token.'),
+  stringFlag('description', 'text', 'Description of the token.'),
   booleanFlag(
     'upgrade-legacy',
-    'Replace the rules of a token from before Consul 1.4 by what is given. The secret stays.',
+    'Replace the rules of a legacy token (from before Consul 1.4) with the policies, roles and identities that you specify. The secret does not change.',
   ),
 ]
 
 export const aclTokenUpdate = defineCommand({
   usage: 'acl token update -id ACCESSOR [options]',
-  help: `As in Consul, the token has afterwards what is given here and nothing else. To add to what it has, use the options that begin
-with "append"; to change the description alone, those that begin with "merge".
+  help: `As in Consul, the policies, roles and identities that you specify replace all existing ones. To add to them
+instead, use the -append-* options. To change only the description, use the -merge-* options.
 
     $ registry acl token update -id=4be56c77 -append-policy-name=kv-web
     $ registry acl token update -id=4be56c77 -policy-name=kv-web -role-name=web`,
@@ -209,7 +213,9 @@ async function updatedGrants(call: InvocationWith<typeof updateFlags>, token: Ac
   }
   const both = allKinds.find((kind) => appended[kind].length > 0 && grants[kind].length > 0)
   if (both !== undefined) {
-    throw new CommandFailed(`Expected ${kinds[both].replace('-', ' ')} either with "append" or without, received both`)
+    throw new CommandFailed(
+      `Cannot both replace and append ${kinds[both].replace('-', ' ')}; use only the -append-* options, or only the options without "append"`,
+    )
   }
   // Options that append imply that the token keeps what it has.
   return {
@@ -224,7 +230,7 @@ async function losesAsMeant(call: Invocation, token: AclTokenShape, grants: Gran
   if (lost.length === 0) return true
   const names = lost.flatMap((kind) => (token[kind] ?? []).map(nameOf))
   const remedy = lost.map((kind) => `-merge-${kinds[kind]}`).join(' ')
-  return confirmed(call, { warning: `this takes ${names.join(', ')} away from the token; ${remedy} keeps it` })
+  return confirmed(call, { warning: `this removes ${names.join(', ')} from the token; use ${remedy} to prevent that` })
 }
 
 function nameOf(grant: object): string {

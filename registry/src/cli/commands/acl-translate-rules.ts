@@ -8,15 +8,16 @@ import { legacyRules } from './shared/acl-rules-flags.ts'
 
 export const aclTranslateRules = defineCommand({
   usage: 'acl translate-rules [options] RULES',
-  help: `RULES are text, @FILE, or "-" for standard input. Before Consul 1.4, key "app/" covered all keys that begin so.
+  help: `RULES is the rule text, @FILE to read a file, or "-" for standard input. Before Consul 1.4, key "app/" matched
+every key with that prefix.
 
     $ registry acl translate-rules @old.hcl
     $ registry acl translate-rules 'key "app/" { policy = "write" }'`,
   flags: [
     datacenterFlag,
     staleFlag,
-    booleanFlag('token-accessor', 'RULES is the accessor of a token that has such rules.'),
-    booleanFlag('token-secret', 'RULES is the secret of such a token.'),
+    booleanFlag('token-accessor', "Treat RULES as the AccessorID of a legacy token, and translate that token's rules."),
+    booleanFlag('token-secret', "Treat RULES as the SecretID of a legacy token, and translate that token's rules."),
   ],
   async run(call) {
     const { client, flags, args, out } = call

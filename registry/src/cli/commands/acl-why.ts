@@ -13,8 +13,10 @@ import { accessorFlags, accessorGiven, tokenAccessor } from './shared/acl-names.
 
 export const aclWhy = defineCommand({
   usage: 'acl why [options] REQUEST',
-  help: `REQUEST is the verb and path of an HTTP request, or a name as DNS is asked for it. Nothing is sent but this question. The
-token is the one that this command uses, or that of -id; DNS uses the agent's own. The exit code is 2 if it is refused.
+  help: `REQUEST is an HTTP method and path, or a DNS name. The request is only evaluated, not executed.
+
+HTTP requests are evaluated with your token, or with the token that you select with -id. DNS queries use the agent's
+token. Exits with status 2 if the request would be denied.
 
     $ registry acl why "PUT /v1/kv/app/a"
     $ registry acl why -id=4be56c77 "GET /v1/catalog/nodes"
@@ -27,7 +29,7 @@ token is the one that this command uses, or that of -id; DNS uses the agent's ow
     stringFlag(
       'data',
       'text',
-      'The body of the request, where it says what is changed. Also @file, or "-" for standard input.',
+      'Request body, if the required permissions depend on it. Use @FILE to read a file, or "-" for standard input.',
     ),
   ],
   async run(call) {
@@ -50,7 +52,7 @@ token is the one that this command uses, or that of -id; DNS uses the agent's ow
       .why({ ...question, ...(accessor === undefined ? {} : { accessor }) })
       .catch((error: Error) => {
         if (!hasCode(error.message, 'body-required')) throw error
-        throw new CommandFailed('What this needs depends on the body of the request: give it with -data', {
+        throw new CommandFailed('The required permissions depend on the request body; specify the body with -data', {
           cause: error,
         })
       })
@@ -61,22 +63,22 @@ token is the one that this command uses, or that of -id; DNS uses the agent's ow
 
 const origins = {
   request: '',
-  default: ", the agent's own for requests without one",
-  dns: ", the agent's own for DNS",
-  anonymous: ', for requests without one',
+  default: " (the agent's default token, used for requests without a token)",
+  dns: " (the agent's DNS token)",
+  anonymous: ' (used for requests without a token)',
 } as const
 
 function explanation(asked: string, { Token, DefaultPolicy, Allowed, Needs, Notes }: AclReasonShape): string[] {
   const { AccessorID, Description, Origin } = Token
   return [
-    `${asked}: ${Allowed ? 'allowed' : 'refused'}`,
+    `${asked}: ${Allowed ? 'allowed' : 'denied'}`,
     `Token: ${AccessorID}${Description && `, "${Description}"`}${origins[Origin]}`,
     ...Needs.flatMap(({ Resource: resource, Access: access, Name: name, Allowed, Rule, Source }) => {
       const need = { resource: resource as Resource, access: access as Access, name }
       const decided =
-        Rule === null ? `no rule is about it, and the default policy is ${DefaultPolicy}` : `${Rule} in ${Source}`
-      const line = `Needs ${permissionText(need)}: ${Allowed ? 'allowed' : 'refused'}, ${decided}`
-      return Allowed ? [line] : [line, `  A policy with this rule allows it: ${allowingRule(need)}`]
+        Rule === null ? `because no rule matches and the default policy is ${DefaultPolicy}` : `by ${Rule} in ${Source}`
+      const line = `Requires ${permissionText(need)}: ${Allowed ? 'allowed' : 'denied'} ${decided}`
+      return Allowed ? [line] : [line, `  To allow it, add this rule to a policy: ${allowingRule(need)}`]
     }),
     ...Notes,
   ]

@@ -5,7 +5,7 @@ import { formatFlag, printedAsJson } from '../format-flag.ts'
 
 export const datacenters = defineCommand({
   usage: 'catalog datacenters [options]',
-  help: `The nearest first, after the own one.
+  help: `Lists the local datacenter first, then the others in order of round-trip time.
 
     $ registry catalog datacenters`,
   errorPrefix: 'Error listing datacenters',

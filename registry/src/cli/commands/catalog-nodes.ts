@@ -16,11 +16,15 @@ export const nodes = defineCommand({
     datacenterFlag,
     staleFlag,
     formatFlag,
-    booleanFlag('detailed', 'Whole ids, tagged addresses and metadata as well.'),
-    stringFlag('filter', 'expression', 'Only nodes for which this is true.'),
-    stringFlag('near', 'node', 'Nearest to this node first; _agent is the one asked.'),
+    booleanFlag('detailed', 'Also show full node IDs, tagged addresses and metadata.'),
+    stringFlag('filter', 'expression', 'List only nodes that match this filter expression.'),
+    stringFlag(
+      'near',
+      'node',
+      'Sort by round-trip time from this node. Use _agent for the agent that receives the request.',
+    ),
     nodeMetaFlag,
-    stringFlag('service', 'name', 'Only nodes that have this service.'),
+    stringFlag('service', 'name', 'List only nodes that provide this service.'),
   ],
   async run(call) {
     const { client, flags, out, err } = call

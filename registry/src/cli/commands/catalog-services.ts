@@ -14,9 +14,9 @@ export const services = defineCommand({
     datacenterFlag,
     staleFlag,
     formatFlag,
-    stringFlag('node', 'name', 'Only services of this node, named or by its id.'),
+    stringFlag('node', 'name', 'List only the services on the node with this name or ID.'),
     nodeMetaFlag,
-    booleanFlag('tags', 'Tags as well.'),
+    booleanFlag('tags', 'Also show the tags of each service.'),
   ],
   async run(call) {
     const { client, flags, out, err } = call

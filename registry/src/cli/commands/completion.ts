@@ -48,7 +48,7 @@ complete -c ${name} -f -a '(__complete_${name})'`,
 /** @param timeout how long to wait for names from the cluster; users do not wait long for a completion */
 export const completion = (table: CommandTable, timeout: Millis = 250): Command<never> => ({
   usage: 'completion bash|zsh|fish',
-  help: `Write what it says into the start-up file of the shell:
+  help: `To enable tab completion, add the output to your shell's startup file:
 
     $ registry completion bash >> ~/.bashrc
     $ registry completion zsh >> ~/.zshrc

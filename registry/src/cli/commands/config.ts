@@ -9,18 +9,24 @@ import { decodeTextFile } from '../../lib/text-file.ts'
 import { CommandFailed, defineCommand, during, type Invocation, type InvocationWith, WrongUsage } from '../command.ts'
 import { requiredFlag } from '../required-flag.ts'
 
-const kindFlag = stringFlag('kind', 'kind', 'Such as service-defaults.')
-const nameFlag = stringFlag('name', 'name', 'Of the entry.')
+const kindFlag = stringFlag('kind', 'kind', 'Kind of the configuration entry, such as service-defaults.')
+const nameFlag = stringFlag('name', 'name', 'Name of the configuration entry.')
 const writeFlags = [
   datacenterFlag,
   idleStaleFlag,
-  booleanFlag('cas', 'Only if the entry has not changed since -modify-index.'),
-  stringFlag('modify-index', 'index', 'For -cas. With 0, only a new entry is written.', { default: '0' }),
+  booleanFlag('cas', 'Check-and-set: proceed only if the entry has not changed since -modify-index.'),
+  stringFlag(
+    'modify-index',
+    'index',
+    'The ModifyIndex that -cas expects. With 0, the entry is written only if it does not exist yet.',
+    { default: '0' },
+  ),
 ]
 
 export const configWrite = defineCommand({
   usage: 'config write [options] FILE',
-  help: `FILE is HCL or JSON; - is standard input. The entry is stored and given back. It has no effect: there is no service mesh here.
+  help: `FILE contains HCL or JSON. Use - to read standard input. The entry is stored and you can read it back, but it
+has no effect because Rollcall has no service mesh.
 
     $ registry config write web-defaults.hcl`,
   flags: writeFlags,
@@ -40,14 +46,14 @@ export const configWrite = defineCommand({
     call.err(
       kind === 'service-intentions'
         ? intentionsWarning
-        : 'Warning: the entry has no effect: there is no service mesh here.',
+        : 'Warning: the entry has no effect because Rollcall has no service mesh.',
     )
     return 0
   },
 })
 
 export const intentionsWarning =
-  'Warning: intentions have no effect: there is no service mesh here, and "deny" stops no connection.'
+  'Warning: intentions have no effect because Rollcall has no service mesh. "deny" does not block connections.'
 
 export const configRead = defineCommand({
   usage: 'config read [options]',
@@ -83,7 +89,7 @@ export const configDelete = defineCommand({
     ...writeFlags,
     kindFlag,
     nameFlag,
-    stringFlag('filename', 'file', 'Has the entry, in place of -kind and -name.'),
+    stringFlag('filename', 'file', 'Read the kind and name from this file instead of -kind and -name.'),
   ],
   async run(call) {
     const { flags, isGiven, client, out } = call
@@ -131,7 +137,7 @@ async function entryInFile(
     const fields = entryFields(isJson ? parseJsonText(text) : parseHcl(text), !isJson)
     const repeated = isJson ? duplicateNames(text) : []
     if (repeated.length > 0)
-      err(`Warning: of a name that is there several times JSON keeps the last only: ${repeated.join(', ')}`)
+      err(`Warning: only the last value of each duplicate JSON key is used: ${repeated.join(', ')}`)
     return { ...entryName(fields), fields }
   })
 }

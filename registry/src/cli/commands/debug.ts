@@ -19,22 +19,29 @@ import { defineCommand, type Invocation, type InvocationWith, WrongUsage } from 
 const targets = ['metrics', 'logs', 'host', 'agent', 'cluster'] as const
 
 const debugFlags = [
-  booleanFlag('archive', 'One .tar.gz; false leaves a folder. Default: true.', { default: true }),
+  booleanFlag('archive', 'Create a .tar.gz archive. If false, write a directory instead. Default: true.', {
+    default: true,
+  }),
   {
-    ...listFlag('capture', targets.join('|'), 'Only this; may be given several times. Default: everything.'),
+    ...listFlag('capture', targets.join('|'), 'Capture only this kind of data. Can be repeated. Default: everything.'),
     oneOf: [...targets, 'pprof'],
   },
   stringFlag('duration', '2m', 'How long to record. Default: 2m.', { default: '2m' }),
-  stringFlag('interval', '30s', 'How often to read the metrics. Default: 30s.', { default: '30s' }),
-  stringFlag('output', 'path', 'Without .tar.gz; - is standard output. Default: consul-debug-TIME, here.'),
-  stringFlag('since', '1h', 'Accepted with a warning: the recording begins now.'),
+  stringFlag('interval', '30s', 'How often to collect metrics. Default: 30s.', { default: '30s' }),
+  stringFlag(
+    'output',
+    'path',
+    'Output path, without .tar.gz. Use - for standard output. Default: consul-debug-TIME in the current directory.',
+  ),
+  stringFlag('since', '1h', 'Ignored with a warning. Recording always starts when you run the command.'),
 ]
 
 export const debug = defineCommand({
   usage: 'debug [options]',
-  help: `The archive has what the agent says of itself and its machine (agent.json, host.json), of its company (cluster.json,
-members.json, raft.json), and for each interval its metrics and its log, from DEBUG on. No keys and values are in it, but names and
-addresses are: look at it before you hand it on.
+  help: `The archive contains information about the agent (agent.json), its host (host.json) and the cluster
+(cluster.json, members.json, raft.json). For each interval, it also contains the metrics and the log at DEBUG level.
+
+The archive contains no key/value data, but it does contain names and addresses. Review it before you share it.
 
     $ registry debug -duration=1m -interval=20s
     $ registry debug -capture=agent -capture=cluster -duration=1s -output=/tmp/now`,
@@ -45,7 +52,9 @@ addresses are: look at it before you hand it on.
     const output = call.flags.output ?? name
     if (output !== '-') return record(call, output)
     if (process.stdout.isTTY || !call.flags.archive) {
-      throw new WrongUsage('-output=- writes an archive: expected a file or a program behind it, and no -archive=false')
+      throw new WrongUsage(
+        '-output=- writes an archive to standard output; redirect it to a file or a pipe, and do not use -archive=false',
+      )
     }
     const scratch = await mkdtemp(join(tmpdir(), 'rollcall-'))
     try {
@@ -71,13 +80,13 @@ async function record(
   const captured = targets.filter((name) => flags.capture.length === 0 || flags.capture.includes(name))
   if (args.length > 0) throw new Error(`expected no arguments, received ${args.length}`)
   if (duration <= 0 || interval <= 0) throw new Error('-duration and -interval must be longer than 0s')
-  if (flags.capture.includes('pprof')) err('[WARN] There are no profiles of this agent to capture.')
+  if (flags.capture.includes('pprof')) err('[WARN] This agent does not support pprof, so no profiles are captured.')
   if (flags.since !== undefined) {
-    err('[WARN] -since has no effect: the recording begins now. "events" and "monitor" show what has happened before.')
+    err('[WARN] -since has no effect: recording starts now. Use "events" and "monitor" to see earlier activity.')
   }
   const { value: self } = await client.agent.self()
   for (const path of [folder, target]) {
-    if (existsSync(path)) throw new Error(`${path} is there already; -output names another place`)
+    if (existsSync(path)) throw new Error(`${path} already exists; choose another path with -output`)
   }
   await mkdir(folder, { recursive: true, mode: 0o700 })
 
@@ -140,7 +149,7 @@ class Recording {
     try {
       await writeFile(join(this.#folder, file), jsonText(await read(), '\t'), { mode: 0o600 })
     } catch (error) {
-      this.#err(`[WARN] ${file} is missing: ${(error as Error).message}`)
+      this.#err(`[WARN] Could not capture ${file}: ${(error as Error).message}`)
     }
   }
 
@@ -183,7 +192,7 @@ class Recording {
         await this.#append(output.folder, bytes)
       }
     } catch (error) {
-      if (!signal.aborted) this.#err(`[WARN] The log ends early: ${(error as Error).message}`)
+      if (!signal.aborted) this.#err(`[WARN] Log capture stopped early: ${(error as Error).message}`)
     }
   }
 }

@@ -5,8 +5,12 @@ import { defineCommand, WrongUsage } from '../command.ts'
 
 export const defaultChecks = defineCommand({
   usage: 'default-checks [options] [on|off]',
-  help: `With default checks, a TCP port of a container that has no check gets one: a connection every 30 s. It counts only once the
-port has answered. New clusters have them, upgraded ones do not. SERVICE_CHECK_TCP=false spares one container.
+  help: `When default checks are on, each TCP port of a container without a health check is tested with a connection
+every 30 seconds. The check takes effect only after the port has accepted its first connection. To exempt a container,
+set SERVICE_CHECK_TCP=false on it.
+
+Default checks are on in new clusters and off in upgraded clusters. Run the command without an argument to show the
+current setting. All registrators apply a change within seconds.
 
 Without an argument it shows the setting. All registrators follow a change within seconds.
 
@@ -19,15 +23,15 @@ Without an argument it shows the setting. All registrators follow a change withi
       if (word !== '') await client.operator.setDefaultChecks(word === 'on')
       out(
         (await client.operator.hasDefaultChecks())
-          ? 'Default checks are on: a TCP port of a container that stops answering leaves DNS.'
-          : 'Default checks are off: a container without a check is in DNS for as long as it runs.',
+          ? "Default checks are on: if a container's TCP port stops accepting connections, it is removed from DNS."
+          : 'Default checks are off: a container without a health check remains in DNS while it is running.',
       )
       return 0
     } catch (error) {
       if (!(error instanceof UnexpectedAnswer)) throw error
       if (hasCode(error.text, 'format-level')) throw new Error(error.text, { cause: error })
       if (error.status !== 404) throw error
-      throw new Error('the agent that answered is of a former release, without default checks: upgrade it', {
+      throw new Error('the agent runs an older release that does not support default checks; upgrade the agent', {
         cause: error,
       })
     }

@@ -21,33 +21,38 @@ import { defineCommand, type Invocation } from '../command.ts'
 
 export const dnsStandby = defineCommand({
   usage: 'dns-standby -listen=<address> [options]',
-  help: `Copies the state of the cluster and the DNS options of the agent, and goes on to answer when the agent is gone.
-scripts/upgrade.sh runs it while a host gets another build:
+  help: `Copies the cluster state and the agent's DNS settings, and keeps serving DNS while the agent is down.
+scripts/upgrade.sh runs this command while it upgrades a host:
 
     $ registry dns-standby -listen=172.17.0.1:8653
 
-Where agents speak TLS to servers, it does so with -ca-file, -client-cert and -client-key, or their variables.`,
+If agents connect to servers over TLS, specify -ca-file, -client-cert and -client-key, or set the corresponding
+environment variables.`,
   takesNoArguments: true,
   flags: [
-    stringFlag('listen', 'address', 'Address and port to answer at, UDP and TCP. Required.'),
+    stringFlag('listen', 'address', 'Address and port to listen on, for both UDP and TCP. Required.'),
     stringFlag(
       'listen-network',
       'address',
-      'Address and port to answer at for containers of the private network, in place of -dns-network-port of the agent.',
+      "Address and port to listen on for queries from containers on the private network. Stands in for the agent's -dns-network-port.",
     ),
     stringFlag(
       'data-dir',
       'path',
-      'The data directory of the agent, whose certificate the servers of a protected cluster want to see.',
+      "The agent's data directory. In a secured cluster, the agent's certificate is used to connect to the servers.",
     ),
-    stringFlag('for', 'duration', 'End after this time. Default: 15m.', { default: '15m' }),
+    stringFlag('for', 'duration', 'Exit after this duration. Default: 15m.', { default: '15m' }),
   ],
   async run(call) {
     const { flags, out, err } = call
     const duration = durationFlag(flags, 'for')
     const listen = flags.listen
     if (typeof duration === 'string' || listen === undefined) {
-      err(typeof duration === 'string' ? duration : '-listen is required: where to answer, such as 172.17.0.1:8653')
+      err(
+        typeof duration === 'string'
+          ? duration
+          : '-listen is required; specify an address and port, such as 172.17.0.1:8653',
+      )
       return 1
     }
     const listenNetwork = flags['listen-network']
@@ -91,7 +96,7 @@ async function factsOf({
 }: Invocation<FlagValues<typeof connectionFlags> & { 'data-dir': string | undefined }>) {
   const { Config, DebugConfig, Stats } = (await client.agent.self()).value
   const servers = (await client.status.peers()).value.map((each) => parseAddress(each))
-  if (servers.length === 0) throw new Error('the agent has no cluster yet, so there is nothing to copy')
+  if (servers.length === 0) throw new Error('the agent has not joined a cluster yet, so there is no state to copy')
   // Only servers say how much of the log they have applied.
   const applied: Index = Number(Stats.raft?.applied_index ?? (await client.catalog.nodes({ stale: true })).index)
   const { Datacenter: datacenter, NodeName: node } = Config

@@ -24,17 +24,22 @@ import { upgradeAdvice } from './shared/upgrade-advice.ts'
 
 export const dns = defineCommand({
   usage: 'dns [options] [NAME [TYPE]]',
-  errorPrefix: 'Error asking',
-  help: `Asks the agent's DNS as a resolver would, and says of each instance of the service why it is in the answer or not:
+  errorPrefix: 'Error querying DNS',
+  help: `Sends a DNS query to the agent, and explains why each instance of the service is included in the response or
+excluded from it:
 
     $ registry dns web.service.consul
     $ registry dns web SRV
     $ registry dns 10.0.0.1
 
-Without a name, it lists the names that programs on all hosts asked for in the last hour and that nobody has.`,
+Without a name, lists the names that failed to resolve on any host in the last hour.`,
   flags: [
-    stringFlag('dns-addr', 'address', 'Address and port to ask. Default: where the agent says that it answers DNS.'),
-    booleanFlag('tcp', 'Ask over TCP, where the answer is always whole.'),
+    stringFlag(
+      'dns-addr',
+      'address',
+      'Address and port of the DNS server. Default: the DNS address that the agent reports.',
+    ),
+    booleanFlag('tcp', 'Query over TCP, so that the response is never truncated.'),
     formatFlag,
   ],
   async run(call) {
@@ -45,7 +50,7 @@ Without a name, it lists the names that programs on all hosts asked for in the l
     const facts = dnsFacts(DebugConfig)
     let question =
       args.length > 2
-        ? `Expected a name and perhaps a type, received ${args.length} words`
+        ? `Expected a name and an optional record type, received ${args.length} arguments`
         : questionFrom(name, type, facts.domain)
     if (typeof question === 'string') {
       err(question)
@@ -73,7 +78,7 @@ Without a name, it lists the names that programs on all hosts asked for in the l
     }
     if (printedAsJson(call, { ...answer, Notes: notes, Instances: instances }))
       return message.answers.length === 0 ? 2 : 0
-    out(`;; ${textOf(question.name)} ${typeText(question.type)}, asked of ${addressText(server)} over ${over}`)
+    out(`;; ${textOf(question.name)} ${typeText(question.type)}, sent to ${addressText(server)} over ${over}`)
     for (const line of messageLines(message)) out(line)
     out('\n;; WHY:')
     for (const note of notes) out(note)
@@ -85,11 +90,15 @@ Without a name, it lists the names that programs on all hosts asked for in the l
 async function listMissingNames(call: FormatInvocation): Promise<number> {
   const { client, out, err, calledAs } = call
   const { MissingNames: names, ResultsFilteredByACLs } = await upgradeAdvice(client.operator.status())
-  if (names === undefined) throw new Error('the agent runs an older release, which counts no names: upgrade it first')
+  if (names === undefined)
+    throw new Error('the agent runs an older release that does not track failed lookups; upgrade the agent')
   if (printedAsJson(call, names)) return 0
   for (const { Name, Text } of names) out(`${Name}: ${Text}`)
-  const readable = ResultsFilteredByACLs ? ' that you may read' : ''
-  if (names.length === 0) err(`No name${readable} was asked for in vain. "${calledAs} dns NAME" asks for one.`)
+  const readable = ResultsFilteredByACLs ? ' visible to your token' : ''
+  if (names.length === 0)
+    err(
+      `No failed DNS lookups${readable} were recorded in the last hour. Run "${calledAs} dns NAME" to look up a name.`,
+    )
   return 0
 }
 
@@ -117,10 +126,12 @@ async function explanation(
       if (entries.length === 0) return { notes: await missingNotes(client, subject, domain), instances: [] }
       const instances = instanceReasons(entries.map(reasonedInstance), { type, tag, onlyPassing }, message)
       const answered = instances.filter(({ answered }) => answered).length
-      const notes = [`Service "${service}": ${answered} of ${entries.length} instances in the answer`]
+      const notes = [`Service "${service}": ${answered} of ${entries.length} instances are in the response`]
       const other = answered === 0 ? containerPortService(service, tag) : undefined
       if (other !== undefined && (await client.health.service(other, options)).value.length > 0) {
-        notes.push(`A further port of a container is a service of its own: ${other}.service.${domain}`)
+        notes.push(
+          `Each additional port of a container is registered as a separate service: ${other}.service.${domain}`,
+        )
       }
       for (const host of (await doubtfulHosts(client, entries)).abandoned) notes.push(abandonedText(host))
       return { notes, instances }
@@ -129,33 +140,36 @@ async function explanation(
       const there = message.answers.length > 0 || message.rcode === rcodes.NOERROR
       return only(
         there
-          ? `Node "${subject.node}" of the catalog`
-          : `No node is called "${subject.node}"; registry members lists those there are`,
+          ? `The name refers to node "${subject.node}" in the catalog`
+          : `Node "${subject.node}" was not found. Run "registry members" to list the nodes.`,
       )
     }
     case 'query':
       return only(
-        `The prepared query "${subject.query}", executed; /v1/query/${subject.query}/explain says what it became`,
+        `The name executes the prepared query "${subject.query}". For details, see /v1/query/${subject.query}/explain`,
       )
     case 'address':
       return only(
         subject.octets === undefined
-          ? 'No address has so many digits'
-          : `The name itself says the address, ${formatIp(subject.octets)}`,
+          ? 'The name does not encode a valid IP address: it has the wrong number of digits'
+          : `The name encodes the address ${formatIp(subject.octets)}`,
       )
     case 'reverse':
-      return only(`Nodes with the address ${formatIp(subject.octets)} first, then services`)
+      return only(`A reverse lookup of ${formatIp(subject.octets)} searches nodes first, then services`)
     case 'emptyNonTerminal':
     case 'unknown':
       return only(
-        `Below "${domain}" there are NAME.service, TAG.NAME.service, PORT.port.NAME.service, _NAME._TAG.service, NAME.node, NAME.query and HEX.addr`,
+        `Names in the domain "${domain}" must have one of these forms: NAME.service, TAG.NAME.service, PORT.port.NAME.service, _NAME._TAG.service, NAME.node, NAME.query or HEX.addr`,
       )
     case 'outside':
-      if (followsHost) return only(`Not below "${domain}": what the name servers of the agent's host say`)
+      if (followsHost)
+        return only(
+          `The name is outside the domain "${domain}", so the agent forwards the query to its host's DNS servers`,
+        )
       return only(
         recursors.length === 0
-          ? `Not below "${domain}", and the agent has no recursors (-recursor): refused`
-          : `Not below "${domain}": what the recursors ${recursors.join(', ')} say`,
+          ? `The name is outside the domain "${domain}" and the agent has no recursors (-recursor), so the query is refused`
+          : `The name is outside the domain "${domain}", so the agent forwards the query to its recursors: ${recursors.join(', ')}`,
       )
     default:
       return subject satisfies never
@@ -172,7 +186,7 @@ async function missingNotes(
   if (found?.ResultsFilteredByACLs) return [found.Headline]
   const near = thereAre((found?.NearNames ?? []).map((each) => `${oneLine(each)}.service.${domain}`))
   return [
-    `No service is called "${service}"${near === '' ? '; registry catalog services lists those there are' : `.${near}`}`,
+    `Service "${service}" was not found.${near === '' ? ' Run "registry catalog services" to list the services.' : near}`,
     ...(found === undefined ? [] : missingServiceLines(found)),
   ]
 }

@@ -11,16 +11,24 @@ const usage = 'event [options] [payload]'
 
 export const event = defineCommand({
   usage,
-  help: `Agents that watch for events run their program: see "registry watch -help".
+  help: `The event runs the handler of every watch that matches it. See "registry watch -help".
 
     $ registry event -name=deploy
     $ registry event -name=deploy -service=web v1.4`,
   errorPrefix: 'Error firing event',
   flags: [
     stringFlag('name', 'string', 'Name of the event.'),
-    stringFlag('node', 'pattern', 'Only for nodes whose name matches.'),
-    stringFlag('service', 'pattern', 'Only for agents where a service is registered whose id or name matches.'),
-    stringFlag('tag', 'pattern', 'Only for those where such a service has a tag that matches; with -service.'),
+    stringFlag('node', 'pattern', 'Deliver the event only to nodes whose name matches this regular expression.'),
+    stringFlag(
+      'service',
+      'pattern',
+      'Deliver the event only to nodes with a service whose ID or name matches this regular expression.',
+    ),
+    stringFlag(
+      'tag',
+      'pattern',
+      'Also require a tag of that service to match this regular expression. Requires -service.',
+    ),
     datacenterFlag,
     formatFlag,
   ],
@@ -34,7 +42,7 @@ export const event = defineCommand({
       err(error)
       return 1
     }
-    if (!(await confirmedForAll(call, ['node', 'service', 'tag'], 'it chooses all'))) return 1
+    if (!(await confirmedForAll(call, ['node', 'service', 'tag'], 'it matches everything'))) return 1
     const [payload = ''] = args
     const fired = await client.event.fire(name, payload, filters)
     if (!printedAsJson(call, fired)) out(`Event ID: ${fired.ID}`)

@@ -13,30 +13,37 @@ import { eventFilters, filterError } from './shared/event-filters.ts'
 
 export const exec = defineCommand({
   usage: 'exec [options] COMMAND… | -',
-  help: `Agents take part that run with disable_remote_exec = false. With "-" the standard input is a script. Interrupted, or when
-this program is gone, the agents end what still runs.
+  help: `Only agents with disable_remote_exec = false run the command. Use "-" to read a script from standard input. If
+"exec" is interrupted or killed, the agents stop any commands that are still running.
 
     $ registry exec uptime
     $ registry exec -service=web -wait=10s 'systemctl reload nginx'
 
-Exit codes: 0 all that began ended with 0, 1 it could not be asked for, 2 it failed somewhere or did not end in time.`,
+Exits with status 0 if the command succeeded on every node that started it, 1 if the job could not be submitted, and 2
+if the command failed or timed out on any node.`,
   errorPrefix: 'Error',
   idleFlags: [staleFlag],
   flags: [
-    stringFlag('node', 'pattern', 'Only nodes whose name matches.'),
-    stringFlag('service', 'pattern', 'Only nodes with a service that matches.'),
-    stringFlag('tag', 'pattern', 'Only where such a service has such a tag; with -service.'),
-    booleanFlag('shell', 'Run it through a shell there. Default: true.', { default: true }),
-    stringFlag('wait', 'duration', 'End when no node says anything for so long. Default: 2s.', { default: '2s' }),
+    stringFlag('node', 'pattern', 'Run only on nodes whose name matches this regular expression.'),
+    stringFlag('service', 'pattern', 'Run only on nodes with a service that matches this regular expression.'),
+    stringFlag(
+      'tag',
+      'pattern',
+      'Also require a tag of that service to match this regular expression. Requires -service.',
+    ),
+    booleanFlag('shell', 'Run the command in a shell on each node. Default: true.', { default: true }),
+    stringFlag('wait', 'duration', 'Stop waiting when no node has responded for this long. Default: 2s.', {
+      default: '2s',
+    }),
     stringFlag(
       'wait-repl',
       'duration',
-      'Time for the job to reach all servers before nodes look for it. Default: 200ms.',
+      'How long to wait for the job to replicate to all servers before notifying the nodes. Default: 200ms.',
       { default: '200ms' },
     ),
-    stringFlag('prefix', 'value', 'Where in the key-value store it is done. Default: _rexec.'),
+    stringFlag('prefix', 'value', 'Key/value prefix under which the job and its output are stored. Default: _rexec.'),
     datacenterFlag,
-    booleanFlag('verbose', 'Say what happens.'),
+    booleanFlag('verbose', 'Print progress messages.'),
   ],
   async run(call) {
     const { client, flags, args, out, err } = call
@@ -50,7 +57,7 @@ Exit codes: 0 all that began ended with 0, 1 it could not be asked for, 2 it fai
       err(String(error))
       return 1
     }
-    if (!(await confirmedForAll(call, ['node', 'service', 'tag'], 'it chooses all'))) return 1
+    if (!(await confirmedForAll(call, ['node', 'service', 'tag'], 'it matches everything'))) return 1
     const prefix = flags.prefix || '_rexec'
     if (isUnsafeInPath(`${prefix}/job`)) throw new InvalidName(prefix)
     const say = flags.verbose ? out : () => {}
@@ -68,7 +75,8 @@ Exit codes: 0 all that began ended with 0, 1 it could not be asked for, 2 it fai
     const base = `${prefix}/${session.id}/`
     try {
       const job = JSON.stringify({ ...what, Wait: (wait as Millis) * 1e6 })
-      if (!(await client.kv.put(`${base}job`, job, { acquire: session.id }))) throw new Error(`${base}job is taken`)
+      if (!(await client.kv.put(`${base}job`, job, { acquire: session.id })))
+        throw new Error(`${base}job is locked by another session`)
       say('Uploaded remote execution spec')
       await timing.pause(replication as Millis, signal).catch(() => {})
       const payload = JSON.stringify({ Prefix: prefix, Session: session.id })
@@ -79,7 +87,8 @@ Exit codes: 0 all that began ended with 0, 1 it could not be asked for, 2 it fai
       const codes = [...nodes.values()].map(({ code }) => code)
       const ended = codes.filter((code) => code !== undefined)
       out(`${ended.length} / ${nodes.size} node(s) completed / acknowledged`)
-      if (nodes.size === 0) err('Nobody took part; agents do that run with disable_remote_exec = false.')
+      if (nodes.size === 0)
+        err('No agent ran the command. Only agents with disable_remote_exec = false accept remote commands.')
       say(`Completed in ${((timing.now() - began) / 1000).toFixed(2)} seconds`)
       return codes.some((code) => code !== '0') ? 2 : 0
     } finally {

@@ -4,13 +4,17 @@ import { defineCommand, RemediableError, WrongUsage } from '../command.ts'
 
 export const forceLeave = defineCommand({
   usage: 'force-leave [options] name',
-  help: `For a host that is lost for good, and otherwise waited for. On a host that runs, "leave" does it.
+  help: `Use this command for a host that has failed permanently, so that the cluster stops waiting for it to return. To
+remove a host that is still running, run "leave" on that host.
 
     $ registry force-leave host3`,
   errorPrefix: 'Error force leaving',
   flags: [
-    booleanFlag('prune', 'Forget the member altogether.'),
-    booleanFlag('wan', 'Only from the pool of servers of all datacenters, where names are like host3.dc2.'),
+    booleanFlag('prune', 'Also remove the node from the member list.'),
+    booleanFlag(
+      'wan',
+      'Remove the node only from the WAN pool, which contains the servers of all datacenters. WAN names have the form host3.dc2.',
+    ),
   ],
   async run({ client, flags, args, err }) {
     const [name] = args
@@ -20,7 +24,7 @@ export const forceLeave = defineCommand({
       if (!error.message.includes('No node found')) throw error
       throw new RemediableError(
         `Error force leaving: ${error.message}`,
-        `"members${flags.wan ? ' -wan' : ''}" has the names.`,
+        `Run "members${flags.wan ? ' -wan' : ''}" to list the node names.`,
       )
     })
     if (said !== '') err(said)

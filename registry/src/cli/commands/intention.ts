@@ -24,16 +24,16 @@ const readFlags = [datacenterFlag, staleFlag]
 const createFlags = [
   datacenterFlag,
   idleStaleFlag,
-  booleanFlag('allow', 'The action is allow, as by default.'),
-  booleanFlag('deny', 'The action is deny.'),
-  booleanFlag('file', 'The arguments are files, each with an intention in JSON.'),
-  listFlag('meta', 'key=value', 'May be given several times.'),
-  booleanFlag('replace', 'Replaces an intention of the same source and destination.'),
+  booleanFlag('allow', 'Create an "allow" intention. This is the default.'),
+  booleanFlag('deny', 'Create a "deny" intention.'),
+  booleanFlag('file', 'Treat the arguments as files that each contain one intention in JSON.'),
+  listFlag('meta', 'key=value', 'Metadata to store with the intention. Can be repeated.'),
+  booleanFlag('replace', 'Replace an existing intention with the same source and destination.'),
 ]
 
 export const intentionCreate = defineCommand({
   usage: 'intention create [options] SOURCE DESTINATION',
-  help: `A name may be * for all services. There is no service mesh here: -deny stops no connection.
+  help: `Use * as a name to match all services. Rollcall has no service mesh, so -deny does not block connections.
 
     $ registry intention create web db`,
   flags: createFlags,
@@ -80,7 +80,8 @@ async function inFile({ readBytes }: Invocation, file: string): Promise<Intentio
 
 export const intentionCheck = defineCommand({
   usage: 'intention check [options] SOURCE DESTINATION',
-  help: `Ends with 0 for Allowed, 1 for Denied, 2 for an error. There is no service mesh here: the connection is not stopped.
+  help: `Exits with status 0 for Allowed, 1 for Denied and 2 for an error. Rollcall has no service mesh, so a denied
+connection is not actually blocked.
 
     $ registry intention check web db`,
   flags: readFlags,
@@ -101,14 +102,14 @@ export const intentionCheck = defineCommand({
 
 export const intentionMatch = defineCommand({
   usage: 'intention match [options] NAME',
-  help: `The first one that fits a connection counts.
+  help: `Intentions are listed in order of precedence. The first intention that matches a connection applies.
 
     $ registry intention match db`,
   errorPrefix: 'Error matching the connection',
   flags: [
     ...readFlags,
-    booleanFlag('destination', 'NAME is the destination, as by default.'),
-    booleanFlag('source', 'NAME is the source.'),
+    booleanFlag('destination', 'Match NAME as the destination. This is the default.'),
+    booleanFlag('source', 'Match NAME as the source.'),
   ],
   async run(call) {
     const [name, ...more] = call.args

@@ -4,11 +4,12 @@ import { CommandFailed, defineCommand, WrongUsage } from '../command.ts'
 
 export const join = defineCommand({
   usage: 'join [options] address ...',
-  help: `One address of a member is enough, and both clusters become one. "agent -retry-join" does it at every start.
+  help: `You only need the address of one member. If this agent is already in a cluster, the two clusters merge. To join
+at every start, use "agent -retry-join".
 
     $ registry join 10.0.0.1
     $ registry join -wan 10.1.0.1`,
-  flags: [booleanFlag('wan', 'Join servers of another datacenter.')],
+  flags: [booleanFlag('wan', 'Join servers in another datacenter.')],
   async run({ client, flags, args, out, err }) {
     if (args.length === 0) throw new WrongUsage('At least one address to join must be specified.')
     let joined = 0

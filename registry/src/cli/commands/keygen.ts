@@ -7,7 +7,7 @@ const keyBytes = 32
 export const keygen = defineCommand({
   usage: 'keygen',
   takesNoArguments: true,
-  help: `Every agent of the cluster gets the same key:
+  help: `Configure the same gossip encryption key on every agent in the cluster.
 
     $ registry keygen`,
   offline: true,

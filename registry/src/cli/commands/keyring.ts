@@ -11,7 +11,7 @@ const actions = ['list', 'list-primary', 'install', 'use', 'remove'] as const
 export const keyring = defineCommand({
   usage,
   takesNoArguments: true,
-  help: `To change the key of a running cluster, one step after the other:
+  help: `To rotate the gossip encryption key of a running cluster, run these commands in order:
 
     $ registry keyring -install "$NEW_KEY"
     $ registry keyring -use "$NEW_KEY"
@@ -19,20 +19,33 @@ export const keyring = defineCommand({
     $ registry keyring -list`,
   errorPrefix: 'error',
   flags: [
-    booleanFlag('list', 'Keys, and how many members have each.'),
-    booleanFlag('list-primary', 'Keys that members encrypt with, and how many do.'),
-    stringFlag('install', 'key', 'Give every member this key; nobody encrypts with it yet.'),
-    stringFlag('use', 'key', 'Encrypt with this key from now on. Changes nobody unless all members have it.'),
+    booleanFlag('list', 'List the installed keys and how many members have each key.'),
+    booleanFlag('list-primary', 'List the primary keys and how many members encrypt with each key.'),
+    stringFlag(
+      'install',
+      'key',
+      'Install this key on every member. The key is not used for encryption until you run -use.',
+    ),
+    stringFlag(
+      'use',
+      'key',
+      'Make this the primary key, which encrypts messages. Changes nothing unless every member has the key.',
+    ),
     stringFlag(
       'remove',
       'key',
-      'Take this key away from every member. Changes nobody while one of them encrypts with it.',
+      'Remove this key from every member. Changes nothing if any member still uses it as the primary key.',
     ),
     formatFlag,
-    booleanFlag('local-only', 'With -list: only the members of this datacenter.'),
-    stringFlag('relay-factor', 'number', "0 to 5; accepted for Consul's users: answers need no relays here.", {
-      default: '0',
-    }),
+    booleanFlag('local-only', 'With -list, query only the members of this datacenter.'),
+    stringFlag(
+      'relay-factor',
+      'number',
+      'A number from 0 to 5. Accepted for compatibility with Consul; Rollcall does not need to relay responses.',
+      {
+        default: '0',
+      },
+    ),
   ],
   async run(call) {
     const { client, flags, out, err } = call

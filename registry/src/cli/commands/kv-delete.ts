@@ -16,12 +16,12 @@ export const kvDelete = defineCommand({
     $ registry kv delete -recurse app/`,
   errorPrefix: 'Error! Failed deleting',
   flags: [
-    booleanFlag('cas', 'Only if the key is still at -modify-index.'),
+    booleanFlag('cas', 'Check-and-set: delete the key only if it has not changed since -modify-index.'),
     datacenterFlag,
     idleStaleFlag,
-    stringFlag('modify-index', 'value', 'For -cas.'),
-    booleanFlag('recurse', 'Every key that begins with the given text.'),
-    booleanFlag('yes', 'Delete all keys there are without asking.'),
+    stringFlag('modify-index', 'value', 'The ModifyIndex that -cas expects.'),
+    booleanFlag('recurse', 'Delete every key that starts with the prefix.'),
+    booleanFlag('yes', 'Do not ask for confirmation before deleting all keys.'),
   ],
   async run(call) {
     const { client, calledAs, flags, args, out, err } = call
@@ -35,12 +35,12 @@ export const kvDelete = defineCommand({
     if (cas && (modifyIndex === undefined || !/^\d+$/.test(modifyIndex)))
       throw new WrongUsage('Must specify -modify-index with -cas!')
     if (recurse && key === '' && !flags.yes) {
-      const detail = async () => `: ${(await client.kv.keys('')).value.length}`
+      const detail = async () => ` (${(await client.kv.keys('')).value.length} in total)`
       if (!(await confirmed(call, { warning: 'the prefix is empty, so this deletes all keys', detail }))) return 1
     }
     if (recurse && key.endsWith('*') && calledAs !== 'consul' && (await client.kv.keys(key)).value.length === 0) {
       const meant = shellWord(key.replace(/\*+$/, ''))
-      err(`Error! No key begins with ${key}, and "*" is no wildcard; write kv delete -recurse ${meant}`)
+      err(`Error! No key starts with ${key} because "*" is not a wildcard; use: kv delete -recurse ${meant}`)
       return 1
     }
     // The API does not say what it has deleted, and a token may delete keys that it may not list.
@@ -63,9 +63,11 @@ export const kvDelete = defineCommand({
 
 /** As in Consul, the prefix `site` takes `sites/b`, too. */
 function deletedText(prefix: string, keys: readonly string[]): string {
-  if (keys.length === 0) return 'No key began so.'
-  const beside = /(^|\/)$/.test(prefix) ? [] : keys.filter((key) => key !== prefix && !key.startsWith(`${prefix}/`))
+  if (keys.length === 0) return 'No keys matched the prefix.'
+  const siblings = /(^|\/)$/.test(prefix) ? [] : keys.filter((key) => key !== prefix && !key.startsWith(`${prefix}/`))
   const others =
-    beside.length === 0 ? '' : `, ${beside.length} of them outside ${prefix}/: ${shortened(beside.map(oneLine))}`
-  return `That was ${count(keys.length, 'key')}${others}.`
+    siblings.length === 0
+      ? ''
+      : `, including ${siblings.length} outside ${prefix}/: ${shortened(siblings.map(oneLine))}`
+  return `Deleted ${count(keys.length, 'key')}${others}.`
 }

@@ -16,8 +16,10 @@ import { transactOnKey } from './shared/unaddressable-keys.ts'
 
 export const kvEdit = defineCommand({
   usage: 'kv edit [options] KEY | PREFIX/',
-  help: `Opens the editor that VISUAL or EDITOR names. With a slash at the end, all keys below are lines of one text: change,
-add or remove some. A key that somebody else has changed meanwhile is not written over, and the text is kept.
+  help: `Uses the editor that is set in VISUAL or EDITOR. If the argument ends with a slash, all keys under that prefix
+open in one file, where you can change, add or remove keys.
+
+If someone else changes a key while you are editing, their change is not overwritten, and your edits are kept in a file.
 
     $ registry kv edit site/motd
     $ registry kv edit site/
@@ -30,7 +32,9 @@ add or remove some. A key that somebody else has changed meanwhile is not writte
     if (name === undefined) throw new WrongUsage('Error! Missing KEY argument')
     if (args.length > 1) tooManyArguments(call, '1', 'Error! ')
     if (prompt === undefined) {
-      err('Error! An editor needs a terminal. "kv put -cas" writes a value without one, "kv import" a tree.')
+      err(
+        'Error! Editing requires a terminal. In a script, use "kv put -cas" to write one key or "kv import" to write several.',
+      )
       return 1
     }
     const key = name.replace(/^\//, '')
@@ -44,11 +48,9 @@ add or remove some. A key that somebody else has changed meanwhile is not writte
     } finally {
       if (isDone || (await file.read().catch(() => document.content)).equals(document.content)) await file.remove()
       else {
-        err(`Your text is kept in ${file.path}`)
+        err(`Your edits are saved in ${file.path}`)
         const again = isTree ? `kv import -dry-run @${file.path}` : `kv put ${shellWord(key)} @${file.path}`
-        err(
-          `"${call.calledAs} ${again}" ${isTree ? 'shows how it differs from what there is' : 'writes it all the same'}.`,
-        )
+        err(`Run "${call.calledAs} ${again}" to ${isTree ? 'compare them with the stored keys' : 'write them anyway'}.`)
       }
     }
   },
@@ -60,7 +62,7 @@ async function valueAt(client: Client, key: string): Promise<KeyDocument> {
   if (pair === undefined && (await client.kv.keys(`${key}/`, '/')).value.length > 0) {
     throw new RemediableError(
       `Error! No key exists at: ${key}`,
-      `It is a folder, which is edited with a slash: kv edit ${shellWord(`${key}/`)}`,
+      `To edit the keys under this prefix, add a slash: kv edit ${shellWord(`${key}/`)}`,
     )
   }
   return valueDocument(key, pair)
@@ -91,7 +93,7 @@ function valueDocument(key: string, before: KvPairShape | undefined): KeyDocumen
 const lineEnd = 10
 
 function treeDocument(prefix: string, present: readonly KvPairShape[]): KeyDocument {
-  const title = `# ${prefix === '' ? 'All keys' : `Keys under ${JSON.stringify(prefix)}`}. A line that is removed deletes its key.\n`
+  const title = `# ${prefix === '' ? 'All keys' : `Keys under ${JSON.stringify(prefix)}`}. Remove a line to delete its key.\n`
   return {
     fileName: `${prefix.split('/').at(-2) ?? 'keys'}.txt`,
     content: Buffer.from(title + keyTextRules + keyText(present)),
@@ -106,7 +108,8 @@ function treeDocument(prefix: string, present: readonly KvPairShape[]): KeyDocum
 /** @returns whether the user's text is no longer needed */
 async function edit(call: Invocation, document: KeyDocument, file: EditedFile): Promise<boolean> {
   const { out, err } = call
-  const asks = async (question: string) => (await call.prompt?.(`${question} Type "yes" to do it: `))?.trim() === 'yes'
+  const asks = async (question: string) =>
+    (await call.prompt?.(`${question} Type "yes" to continue: `))?.trim() === 'yes'
   for (;;) {
     const failure = await file.edit()
     if (failure !== undefined) {
@@ -126,7 +129,7 @@ async function edit(call: Invocation, document: KeyDocument, file: EditedFile): 
       return changes.length === 0 || write(call, changes)
     }
     for (const error of changes.errors) err(error)
-    if (!(await asks('Nothing was written yet. Edit it again?'))) return false
+    if (!(await asks('Nothing has been written yet. Reopen the editor?'))) return false
   }
 }
 
@@ -144,12 +147,11 @@ async function write({ client, out, err, progress }: Invocation, changes: readon
   )
   for (const failure of failures) {
     const { key, reason } = failure
-    err(`Error! Failed writing ${key}: ${isConflict(failure) ? 'somebody else has changed it meanwhile' : reason}`)
+    err(
+      `Error! Failed writing ${key}: ${isConflict(failure) ? 'someone else changed the key while you were editing' : reason}`,
+    )
   }
   if (failures.length === 0) out(`Success! Keys written: ${written}`)
-  else
-    err(
-      written === 0 ? 'Nothing was written.' : `${written} of ${changes.length} changes were written, the others not.`,
-    )
+  else err(written === 0 ? 'Nothing was written.' : `Only ${written} of ${changes.length} changes were written.`)
   return failures.length === 0
 }

@@ -7,7 +7,8 @@ import { keyText, keyTextRules } from './shared/key-text.ts'
 
 export const kvExport = defineCommand({
   usage: 'kv export [options] [KEY_OR_PREFIX]',
-  help: `Consul's JSON, which the import of either takes, or plain text, which people can read and edit:
+  help: `By default, the output is JSON that both Rollcall and Consul can import. Use -format=text for output that is
+easier to read and edit:
 
     $ registry kv export config/ > config.json
     $ registry kv import @config.json
@@ -19,7 +20,7 @@ export const kvExport = defineCommand({
       ...stringFlag(
         'format',
         'json|text',
-        'With text, a line for each key, which "kv import" takes, too. Default: json.',
+        'Output format. The text format has one line per key. "kv import" accepts both formats. Default: json.',
       ),
       oneOf: ['json', 'text'],
     },

@@ -12,28 +12,28 @@ import { transactOnKey } from './shared/unaddressable-keys.ts'
 
 export const kvGet = defineCommand({
   usage: 'kv get [options] [KEY_OR_PREFIX]',
-  help: `With -watch, goes on until a signal: shows each new value as it comes, also across a restart of the agent.
+  help: `With -watch, the command prints each new value until you interrupt it. It reconnects if the agent restarts.
 
     $ registry kv get site/motd
     $ registry kv get -recurse site/
     $ registry kv get -watch site/motd`,
   errorPrefix: 'Error querying Consul agent',
   flags: [
-    booleanFlag('base64', 'Values as base64.'),
+    booleanFlag('base64', 'Print values in base64.'),
     datacenterFlag,
-    booleanFlag('detailed', 'Indexes and flags as well.'),
+    booleanFlag('detailed', 'Also show the indexes and flags of each key.'),
     formatFlag,
-    booleanFlag('keys', 'Names only, folded at the separator.'),
+    booleanFlag('keys', 'List only key names, up to the next separator after the prefix.'),
     booleanFlag(
       'raw',
-      'The value alone, without a line end after it. With -format=json: values as text, not as base64.',
+      'Print the value without a trailing newline. With -format=json, print values as text instead of base64.',
     ),
-    booleanFlag('recurse', 'Every key that begins with the given text.'),
-    stringFlag('separator', 'value', 'Where -keys folds names. Default: /', { default: '/' }),
+    booleanFlag('recurse', 'Show every key that starts with the prefix.'),
+    stringFlag('separator', 'value', 'Separator at which -keys groups key names. Default: /', { default: '/' }),
     staleFlag,
     booleanFlag(
       'watch',
-      'Show each new value, too. With -format=json: a line each, {"Key": …, "Deleted": true} for a key that is gone.',
+      'Keep running and print each new value. With -format=json, print one line per change; a deleted key appears as {"Key": …, "Deleted": true}.',
     ),
   ],
   async run(call) {
@@ -42,7 +42,7 @@ export const kvGet = defineCommand({
     if (args.length > 1) return tooManyArguments(call, '1', 'Error! ')
     const key = (args[0] ?? '').replace(/^\//, '')
     if (flags.keys && flags.watch)
-      throw new WrongUsage('Cannot specify both -keys and -watch: expected -recurse for the keys under a prefix')
+      throw new WrongUsage('Cannot specify both -keys and -watch; to watch the keys under a prefix, use -recurse')
     if (flags.keys) {
       const { value } = await client.kv.keys(key, flags.separator)
       if (printedAsJson(call, value)) return 0
@@ -75,7 +75,7 @@ export const kvGet = defineCommand({
       const folder = key.slice(0, key.lastIndexOf('/') + 1)
       throw new RemediableError(
         `Error! No key exists at: ${key}`,
-        `"kv get -keys${folder && ` ${shellWord(folder)}`}" lists those there are.`,
+        `Run "kv get -keys${folder && ` ${shellWord(folder)}`}" to list the existing keys.`,
       )
     }
     if (printedAsJson(call, [isTextInJson ? withText(pair) : pair])) return 0
@@ -90,9 +90,12 @@ function withText(pair: KvPairShape): KvPairShape {
   try {
     return { ...pair, Value: new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytesOf(pair)) }
   } catch (cause) {
-    throw new Error(`the value of ${pair.Key} is not UTF-8: -raw has no JSON for it; without -raw it is base64`, {
-      cause,
-    })
+    throw new Error(
+      `the value of ${pair.Key} is not valid UTF-8, so it cannot be printed as JSON text; omit -raw to print it in base64`,
+      {
+        cause,
+      },
+    )
   }
 }
 

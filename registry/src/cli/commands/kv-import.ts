@@ -27,8 +27,11 @@ import { writeKeys } from './shared/key-writes.ts'
 
 export const kvImport = defineCommand({
   usage: 'kv import [options] DATA',
-  help: `DATA is what "kv export", with -format=text or without, or GET /v1/kv/?recurse say: the JSON itself, @file, or - for
-standard input. Keys that are there are overwritten, others stay. When something in DATA is wrong nothing is written.
+  help: `DATA is the output of "kv export" (JSON or text) or of GET /v1/kv/?recurse. Pass JSON directly, use @FILE to
+read a file, or use - to read standard input.
+
+Existing keys with the same names are overwritten, and other keys are kept. If DATA contains an error, nothing is
+written.
 
     $ registry kv import @config.json
     $ registry kv import -dry-run -delete-missing @config.txt
@@ -39,12 +42,12 @@ standard input. Keys that are there are overwritten, others stay. When something
     datacenterFlag,
     booleanFlag(
       'delete-missing',
-      'Also delete keys that DATA does not have, in the folder that all keys of DATA are in.',
+      'Also delete keys that are not in DATA. Applies only under the longest prefix ending in "/" that all keys in DATA share, or to the whole store if they share none.',
     ),
-    booleanFlag('dry-run', 'Show what would change, and write nothing.'),
-    stringFlag('prefix', 'text', 'Put before every key.'),
+    booleanFlag('dry-run', 'Show what would change without writing anything.'),
+    stringFlag('prefix', 'text', 'Prefix to add to every imported key.'),
     idleStaleFlag,
-    booleanFlag('yes', 'Delete what is missing without asking.'),
+    booleanFlag('yes', 'With -delete-missing, do not ask for confirmation.'),
   ],
   async run(call) {
     const { client, flags, out, err, progress } = call
@@ -85,7 +88,7 @@ async function operationsIn({
   if (args.length > 1) tooManyArguments({ args }, '1', 'Error! ')
   const named = data === '-' || data.startsWith('@')
   if (!named && !/^\s*[[{]/.test(data)) {
-    err(`Error! Expected JSON, received "${data}"; a file is named with "@": kv import @${data}`)
+    err(`Error! Expected JSON, received "${data}"; to read a file, put "@" before its name: kv import @${data}`)
     return undefined
   }
   const path = data === '-' ? '-' : data.slice(1)
@@ -98,7 +101,7 @@ async function operationsIn({
   }
   for (const { Key } of operations) {
     if (!isAddressable(Key))
-      err(`Warning: no path of a request can name ${JSON.stringify(Key)}: most clients cannot read it`)
+      err(`Warning: the key ${JSON.stringify(Key)} cannot be used in a URL path, so most clients cannot read it`)
   }
   // The last value of a key that is there twice.
   return [...new Map(operations.map((operation) => [operation.Key, operation])).values()]
@@ -119,8 +122,8 @@ async function mayRemove(
 ) {
   if (!call.flags.yes) for (const removal of removals) call.err(changeText(removal))
   const folder = commonFolder(operations.map(({ Key }) => Key))
-  const location = folder === '' ? 'of all keys there are' : `under ${folder}`
-  return confirmedOrYes(call, `DATA does not have these keys ${location}: ${removals.length} would be deleted.`)
+  const location = folder === '' ? 'in the whole key/value store' : `under ${folder}`
+  return confirmedOrYes(call, `These keys ${location} are not in DATA: ${removals.length} would be deleted.`)
 }
 
 /** JSON, or plain text. JSON below a comment or in a fence of Markdown is JSON with a mistake: as plain text it would be one odd key. */
@@ -140,7 +143,7 @@ export function parseExport(text: string, prefix = ''): KeyOperations {
     return { operations: [], errors: [`Cannot unmarshal data: ${jsonError(text)}`] }
   }
   if (!Array.isArray(entries)) {
-    return { operations: [], errors: ['Cannot unmarshal data: expected a list of keys, as "kv export" writes it'] }
+    return { operations: [], errors: ['Cannot unmarshal data: expected a list of keys in the format of "kv export"'] }
   }
   const operations: KvOperation[] = []
   const errors: string[] = []
@@ -184,7 +187,7 @@ function flagsOf(value: unknown): string {
 
 function base64Of(value: unknown): string | { mistake: string } {
   if (value === undefined || value === null) return ''
-  if (typeof value !== 'string') return { mistake: 'expected a text' }
+  if (typeof value !== 'string') return { mistake: 'expected a string' }
   const read = readBase64(value)
   if ('illegal' in read) return { mistake: `illegal base64 data at input byte ${read.illegal}` }
   return Buffer.from(read.value).toString('base64')

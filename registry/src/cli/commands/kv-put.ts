@@ -6,22 +6,26 @@ import { defineCommand, tooManyArguments, WrongUsage } from '../command.ts'
 
 export const kvPut = defineCommand({
   usage: 'kv put [options] KEY [DATA]',
-  help: `DATA is the value itself, @FILE, or - for standard input.
+  help: `DATA is the value itself, @FILE to read a file, or - to read standard input.
 
     $ registry kv put app/color red
     $ registry kv put app/config @config.json
     $ registry kv put -cas -modify-index=0 app/color red`,
   errorPrefix: 'Error! Failed writing data',
   flags: [
-    booleanFlag('acquire', 'Take the lock on the key for -session.'),
-    booleanFlag('base64', 'DATA is base64.'),
-    booleanFlag('cas', 'Only if the key is still at -modify-index.'),
+    booleanFlag('acquire', 'Acquire the lock on the key. Requires -session.'),
+    booleanFlag('base64', 'Decode DATA from base64.'),
+    booleanFlag('cas', 'Check-and-set: write the key only if it has not changed since -modify-index.'),
     datacenterFlag,
     idleStaleFlag,
-    stringFlag('flags', 'value', 'An unsigned number to keep with the value.'),
-    stringFlag('modify-index', 'value', 'For -cas; 0 is "only if there is no such key".'),
-    booleanFlag('release', 'Let go of the lock that -session holds.'),
-    stringFlag('session', 'value', 'For -acquire and -release: the id of a session.'),
+    stringFlag('flags', 'value', 'Unsigned integer to store with the value.'),
+    stringFlag(
+      'modify-index',
+      'value',
+      'The ModifyIndex that -cas expects. With 0, the key is written only if it does not exist yet.',
+    ),
+    booleanFlag('release', 'Release the lock on the key. Requires -session.'),
+    stringFlag('session', 'value', 'ID of the session for -acquire or -release.'),
   ],
   async run(call) {
     const { client, flags, args, out, err, readBytes, hasInput } = call
@@ -39,7 +43,7 @@ export const kvPut = defineCommand({
     let value: Uint8Array = Buffer.from(data)
     if (data === '-' || data.startsWith('@')) value = await readBytes(data === '-' ? '-' : data.slice(1))
     if (args.length === 1 && hasInput?.()) {
-      err('Warning: no DATA was given, so the value is empty; "-" as DATA reads it from standard input')
+      err('Warning: no DATA was given, so the value is empty; to read the value from standard input, pass "-" as DATA')
     }
     if (flags.base64) {
       const text = decodeTextFile(value, 'DATA').trim()

@@ -9,7 +9,7 @@ import { upgradeAdvice } from './shared/upgrade-advice.ts'
 export const leader = defineCommand({
   usage: 'leader [options]',
   takesNoArguments: true,
-  help: `Ends with 1 when there is none, and says why.
+  help: `If there is no leader, prints the reason and exits with status 1.
 
     $ registry leader`,
   errorPrefix: 'Error reading the leader',
@@ -21,7 +21,7 @@ export const leader = defineCommand({
     const exitCode = found.Leader === null ? 1 : 0
     if (printedAsJson(call, found.Leader)) return exitCode
     if (found.Leader === null) {
-      err(`There is no leader, as far as ${found.Agent} knows. ${leaderlessCause(found)}`)
+      err(`The agent on ${found.Agent} reports no leader. ${leaderlessCause(found)}`)
       return exitCode
     }
     const { Node, Address, Since, Term } = found.Leader

@@ -3,7 +3,8 @@ import { defineCommand, WrongUsage } from '../command.ts'
 
 export const leave = defineCommand({
   usage: 'leave [options]',
-  help: `The host is no member any more, and its services are gone from the catalog. To stop an agent for a while, stop its process.
+  help: `The host is removed from the cluster, and its services are removed from the catalog. To stop an agent
+temporarily, stop its process instead.
 
     $ registry leave`,
   errorPrefix: 'Error leaving',

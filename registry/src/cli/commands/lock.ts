@@ -11,37 +11,44 @@ import { defineCommand, type InvocationWith, WrongUsage } from '../command.ts'
 const releaseWithin: Millis = 10_000
 
 const lockFlags = [
-  stringFlag('n', 'int', 'How many may hold it at once. Default: 1.', { default: '1' }),
-  stringFlag('name', 'value', 'Name of the session. Default: made of the child and the prefix.'),
-  stringFlag('timeout', 'duration', 'How long to wait for it, such as 30s. Default: for ever.', { default: '0' }),
-  stringFlag('try', 'duration', 'Former name of -timeout.', { default: '0' }),
+  stringFlag('n', 'int', 'Maximum number of concurrent lock holders. Default: 1.', { default: '1' }),
+  stringFlag('name', 'value', 'Name of the session. Default: generated from the command and the prefix.'),
+  stringFlag('timeout', 'duration', 'How long to wait for the lock, such as 30s. Default: no timeout.', {
+    default: '0',
+  }),
+  stringFlag('try', 'duration', 'Old name of -timeout.', { default: '0' }),
   stringFlag(
     'monitor-retry',
     'int',
-    'How many failures of the agent in a row are ridden out, a second apart, before the lock counts as lost. Default: 3.',
+    'How many consecutive failed requests to the agent to retry, one second apart, before the lock is considered lost. Default: 3.',
     { default: '3' },
   ),
-  booleanFlag('child-exit-code', 'Exit with 2 when the child fails.'),
-  booleanFlag('pass-stdin', 'The child reads the standard input.'),
-  booleanFlag('shell', 'Run the child through a shell, $SHELL or /bin/sh. Default: true.', { default: true }),
+  booleanFlag('child-exit-code', 'Exit with status 2 if the child process fails.'),
+  booleanFlag('pass-stdin', 'Pass standard input to the child process.'),
+  booleanFlag('shell', 'Run the command in a shell ($SHELL or /bin/sh). Default: true.', { default: true }),
   datacenterFlag,
-  booleanFlag('verbose', 'Say what happens.'),
+  booleanFlag('verbose', 'Print progress messages.'),
 ]
 
 export const lock = defineCommand({
   usage: 'lock [options] PREFIX CHILD…',
-  help: `The child runs once PREFIX/.lock is held, and the lock is let go when it ends. When the lock is lost before, the child
-and all it started get SIGTERM, and SIGKILL 5 seconds later. The wait for the lock goes on while the agent is away.
+  help: `Acquires the lock PREFIX/.lock, runs CHILD, and releases the lock when the child process exits. If the lock is
+lost first, the child and all its descendants receive SIGTERM, followed by SIGKILL after 5 seconds. If the agent is
+down, the command keeps waiting for the lock.
 
     $ registry lock backup ./backup.sh
     $ registry lock -n=3 -timeout=1m workers ./work.sh
 
-A lock does not promise that nobody else works when the child does. A child that stands still (a suspended machine, a slow
-disk), or that cannot be ended, may go on when the lock is somebody else's already; so does one whose "registry lock" was
-killed with SIGKILL. Where that would do harm, have the child send CONSUL_LOCK_INDEX along with each write: it is higher for
-each later holder, and what is written to can refuse numbers below the highest it has seen. docs/locks.md says more.
+A lock does not guarantee that only one child runs at a time. A child can still be running after another process has
+acquired the lock: for example, if the child was paused (a suspended machine, a slow disk), if it cannot be stopped, or
+if "registry lock" was killed with SIGKILL.
 
-Exit codes: 0 the child ran, 1 it did not, or the lock was lost; with -child-exit-code 2 when it failed.`,
+If that could cause damage, use CONSUL_LOCK_INDEX as a fencing token. The number increases with each new holder. Send it
+with every write, and make the receiving system reject numbers lower than the highest it has seen. See
+docs/guides/locks.md.
+
+Exits with status 0 if the child ran, and 1 if it did not run or the lock was lost. With -child-exit-code, exits with
+status 2 if the child failed.`,
   errorPrefix: 'Lock acquisition failed',
   idleFlags: [staleFlag],
   flags: lockFlags,
@@ -86,7 +93,7 @@ Exit codes: 0 the child ran, 1 it did not, or the lock was lost; with -child-exi
         (await Promise.race([held.release(), releaseTimeout()])) ? 'Cleanup succeeded' : 'Cleanup aborted, lock in use',
       )
     } catch (error) {
-      err(`Lock release failed: ${(error as Error).message}; it is free when its session is over`)
+      err(`Lock release failed: ${(error as Error).message}; the lock will be released when its session expires`)
       return 1
     }
     return code
@@ -96,7 +103,7 @@ Exit codes: 0 the child ran, 1 it did not, or the lock was lost; with -child-exi
 /** Timeout for releasing the lock at an agent that does not respond. */
 async function releaseTimeout(): Promise<never> {
   await timing.pause(releaseWithin)
-  throw new Error(`the agent did not answer within ${releaseWithin / 1000}s`)
+  throw new Error(`the agent did not respond within ${releaseWithin / 1000}s`)
 }
 
 interface LockOutput {
@@ -129,7 +136,7 @@ async function whileHeld(
       if (interrupted.aborted) say(first)
       else err(first)
       say(`Terminating child pid ${child.pid}`)
-      await child.end(() => err('Child did not exit after grace period of 5s, killing it and all it started'))
+      await child.end(() => err('Child did not exit after grace period of 5s, killing it and its descendants'))
       say('Child terminated')
       return interrupted.aborted ? 0 : 1
     }

@@ -11,7 +11,7 @@ import { requiredFlag } from '../required-flag.ts'
 
 export const login = defineCommand({
   usage: 'login -method NAME -bearer-token-file FILE -token-sink-file FILE [options]',
-  help: `Other commands use the token with -token-file.
+  help: `To use the new ACL token in other commands, pass the sink file with -token-file.
 
     $ registry login -method=ci -bearer-token-file=jwt -token-sink-file=token`,
   takesNoArguments: true,
@@ -19,10 +19,14 @@ export const login = defineCommand({
     datacenterFlag,
     idleStaleFlag,
     stringFlag('method', 'name', 'Name of the auth method.'),
-    { ...stringFlag('type', 'jwt', 'Has no effect: the method has the type.'), oneOf: ['jwt', 'kubernetes'] },
-    stringFlag('bearer-token-file', 'file', 'Has the JSON web token; - is standard input.'),
-    stringFlag('token-sink-file', 'file', 'Gets the secret; its owner alone can read it. - is standard output.'),
-    listFlag('meta', 'key=value', 'For the description of the token. May be given several times.'),
+    { ...stringFlag('type', 'jwt', 'Ignored. The auth method determines the type.'), oneOf: ['jwt', 'kubernetes'] },
+    stringFlag('bearer-token-file', 'file', 'File that contains the JSON web token. Use - for standard input.'),
+    stringFlag(
+      'token-sink-file',
+      'file',
+      'File to write the ACL token to. Only its owner can read the file. Use - for standard output.',
+    ),
+    listFlag('meta', 'key=value', "Metadata to add to the token's description. Can be repeated."),
   ],
   async run(call) {
     const AuthMethod = requiredFlag(call, 'method')

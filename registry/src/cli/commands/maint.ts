@@ -19,11 +19,11 @@ import { whatIfLines } from './what-if.ts'
 
 const errorPrefix = 'Error querying the agent'
 
-const reasonFlag = stringFlag('reason', 'text', 'For those who wonder.')
+const reasonFlag = stringFlag('reason', 'text', 'Reason for the maintenance, shown to other operators.')
 const nodeFlag = stringFlag(
   'node',
   'name',
-  'The node that is meant. An agent only does this for its own; for another one the command is shown.',
+  "Name of the node. An agent can only change its own node; for any other node, the command explains how to reach that node's agent.",
 )
 
 /** Arguments that the user expects to change something. Any other, such as `status`, shows what is in maintenance. */
@@ -32,8 +32,9 @@ const stateText: readonly string[] = ['enable', 'disable']
 export const maint = defineCommand({
   usage: 'maint [-enable | -disable] [options]',
   takesNoArguments: true,
-  help: `Nobody is sent to what is in maintenance; it stays registered. Without -enable or -disable, shows what is. "maint on" and
-"maint off" do the same.
+  help: `A node or service in maintenance mode remains registered, but is excluded from DNS and from queries for healthy
+instances. Without -enable or -disable, the command lists what is in maintenance mode on this host. "maint on" and
+"maint off" are equivalent to -enable and -disable.
 
     $ registry maint on -reason="new disk"
     $ registry maint on web
@@ -41,11 +42,11 @@ export const maint = defineCommand({
   errorPrefix,
   flags: [
     formatFlag,
-    booleanFlag('disable', 'End it.'),
-    booleanFlag('enable', 'Begin it.'),
+    booleanFlag('disable', 'Disable maintenance mode.'),
+    booleanFlag('enable', 'Enable maintenance mode.'),
     nodeFlag,
-    { ...reasonFlag, help: 'For those who wonder; with -enable.' },
-    stringFlag('service', 'id', 'Only this service of the agent, by id.'),
+    { ...reasonFlag, help: 'Reason for the maintenance, shown to other operators. Requires -enable.' },
+    stringFlag('service', 'id', 'Change only the service with this ID instead of the whole node.'),
   ],
   async run(call) {
     const { enable, disable, reason = '', service = '' } = call.flags
@@ -55,10 +56,10 @@ export const maint = defineCommand({
     if (!enable && reason !== '') throw new WrongUsage('Reason may only be provided with -enable')
     if (!isChange && service !== '') throw new WrongUsage('Service requires either -enable or -disable')
     if (!isChange && stateText.includes(word)) {
-      throw new WrongUsage(`"${word}" does nothing: expected -enable or -disable, or "maint on"`)
+      throw new WrongUsage(`"${word}" is not a valid argument; use -enable or -disable, or "maint on" or "maint off"`)
     }
     if (!(await isOwnNode(call))) return 1
-    if (!(await confirmedForAll(call, ['service'], 'this is for the whole node'))) return 1
+    if (!(await confirmedForAll(call, ['service'], 'this applies to the whole node'))) return 1
     return isChange ? maintain(call, enable, service) : show(call)
   },
 })
@@ -70,8 +71,8 @@ function stateCommand(enable: boolean): Command<'node' | 'reason'> {
   const name = enable ? 'maint on' : 'maint off'
   return defineCommand({
     usage: `${name} [options] [SERVICE]`,
-    help: `For the node of the agent, or only for one of its services, which is named by its id. The name will do when it has one instance
-there.
+    help: `Without SERVICE, the command applies to the agent's whole node. SERVICE is the ID of a service on that node.
+You can use the service name instead if the node has only one instance of the service.
 
     $ registry ${name}${enable ? ' -reason="new disk"' : ''}
     $ registry ${name} web`,
@@ -81,7 +82,9 @@ there.
       const [service] = call.args
       if (call.args.length > 1) return tooManyArguments(call, '0 or 1')
       if (service === '') {
-        throw new WrongUsage('SERVICE is empty: expected an id or a name, or no argument for the whole node')
+        throw new WrongUsage(
+          'SERVICE is empty; specify a service ID or name, or omit the argument to select the whole node',
+        )
       }
       if (!(await isOwnNode(call))) return 1
       if (service === undefined) return maintain(call, enable, '')
@@ -110,8 +113,8 @@ async function maintain(call: InvocationWith<[typeof reasonFlag]>, enable: boole
     const checks = Object.values((await agent.checks().catch(() => undefined))?.value ?? {})
     const found = checks.find(({ CheckID, ServiceID }) => isMaintenance(CheckID) && ServiceID === service)
     if (found !== undefined && found.Notes !== reason) {
-      err(`Warning: it was in maintenance already, and the reason stays: ${found.Notes}`)
-      err('"maint off" and "maint on" give it another one.')
+      err(`Warning: maintenance mode was already enabled, so the existing reason is kept: ${found.Notes}`)
+      err('To change the reason, run "maint off" and then "maint on".')
     }
   }
   return 0
@@ -134,11 +137,13 @@ async function isOwnNode({ client, calledAs, flags, err }: InvocationWith<[typeo
   const { NodeName } = self.value.Config
   if (isWanted(NodeName)) return true
   const there = members.value.find(({ Name }) => isWanted(Name))
-  if (there === undefined) err(`Error: there is no node "${wanted}"; "${calledAs} members" lists them`)
+  if (there === undefined) err(`Error: node "${wanted}" was not found; run "${calledAs} members" to list the nodes`)
   else {
     const address = addressText({ host: there.Addr, port: 8500 })
-    err(`Error: this is the agent of ${NodeName}, and ${there.Name} has its own: run the command there, or with`)
-    err(`-http-addr=${address} if its HTTP API listens there`)
+    err(
+      `Error: the agent on ${NodeName} cannot change maintenance mode for ${there.Name}. Run the command on ${there.Name}, or add`,
+    )
+    err(`-http-addr=${address} if that agent's HTTP API listens on this address.`)
   }
   return false
 }
@@ -149,7 +154,7 @@ async function show(call: FormatInvocation): Promise<number> {
   const found = Object.values(value).filter(({ CheckID }) => isMaintenance(CheckID))
   if (printedAsJson(call, found)) return 0
   if (found.length === 0 && calledAs === 'registry') {
-    err('Nothing is in maintenance on this host. "registry status" shows that of all hosts.')
+    err('Nothing is in maintenance mode on this host. Run "registry status" to check all hosts.')
   }
   for (const { CheckID, Node, ServiceID, Notes } of found) {
     out(CheckID === nodeMaintenanceId ? `Node:\n  Name:   ${Node}` : `Service:\n  ID:     ${ServiceID}`)

@@ -20,13 +20,23 @@ export const members = defineCommand({
   flags: [
     booleanFlag(
       'health',
-      'Last contact, entries of the log that are missing, and round trip to the others. The slowest comes first.',
+      "Show each member's last contact with the leader, how many log entries it is behind, and its round-trip time to other members. The slowest member is listed first.",
     ),
-    booleanFlag('detailed', 'Everything a member says of itself.'),
-    stringFlag('status', 'pattern', 'Only members whose status matches this regular expression.', { default: '.*' }),
-    stringFlag('filter', 'expression', 'Only members that match it: Tags.role == node.'),
-    booleanFlag('wan', 'The pool of servers of all datacenters.'),
-    stringFlag('segment', 'value', 'There are no segments: any but the default is an error.'),
+    booleanFlag('detailed', 'Show all tags of each member.'),
+    stringFlag('status', 'pattern', 'List only members whose status matches this regular expression.', {
+      default: '.*',
+    }),
+    stringFlag(
+      'filter',
+      'expression',
+      'List only members that match this filter expression, such as: Tags.role == node.',
+    ),
+    booleanFlag('wan', 'List the WAN pool, which contains the servers of all datacenters.'),
+    stringFlag(
+      'segment',
+      'value',
+      'Network segments are not supported. Any segment other than the default is an error.',
+    ),
     formatFlag,
   ],
   async run(call) {
@@ -41,7 +51,7 @@ export const members = defineCommand({
     }
     const pool = flags.wan ? 'wan' : 'lan'
     if (flags.health && pool === 'wan') {
-      err('-health is about the hosts of one datacenter: expected it without -wan')
+      err('-health covers only one datacenter and cannot be combined with -wan')
       return 1
     }
     const answer = await client.agent.members(pool, flags.segment || '_all', flags.filter)

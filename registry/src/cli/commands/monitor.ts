@@ -5,19 +5,21 @@ import { defineCommand, WrongUsage } from '../command.ts'
 export const monitor = defineCommand({
   usage: 'monitor [options]',
   takesNoArguments: true,
-  help: `The last lines, and then each new one until a signal.
+  help: `Prints the most recent log lines, then follows the log until you interrupt the command.
 
     $ registry monitor
     $ registry monitor -tail=200 -log-level=warn -f=false`,
   errorPrefix: 'Error starting monitor',
   flags: [
     booleanFlag('f', 'Follow the log. Default: true.', { default: true }),
-    stringFlag('log-level', 'level', 'trace, debug, info, warn or err. Default: info.', { default: 'INFO' }),
-    booleanFlag('log-json', 'Lines of JSON.'),
+    stringFlag('log-level', 'level', 'Minimum log level: trace, debug, info, warn or err. Default: info.', {
+      default: 'INFO',
+    }),
+    booleanFlag('log-json', 'Print each log line as JSON.'),
     stringFlag(
       'tail',
       'number',
-      'How many lines from before come first; the agent has up to 500. Default: 20, and as "consul" none.',
+      'Number of recent lines to print first. The agent keeps up to 500. Default: 20, or 0 when run as "consul".',
     ),
   ],
   async run({ client, calledAs, flags, out, writeBytes }) {

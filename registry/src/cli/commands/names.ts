@@ -8,13 +8,15 @@ import { formatFlag, printedAsJson } from '../format-flag.ts'
 
 export const names = defineCommand({
   usage: 'names [options] [image|both|project]',
-  help: `A cluster has one way to name the services of containers, which all its registrators follow within seconds:
+  help: `The naming scheme determines the service names of containers. It applies to the whole cluster, and all
+registrators apply a change within seconds:
 
-    project   after project and service of Compose: blog-db. New clusters begin with it
-    image     after the image, as gliderlabs/registrator does: postgres. Upgraded clusters keep it
-    both      the way from image to project: both names answer
+    project   Compose project and service, such as blog-db. Default in new clusters
+    image     image name, such as postgres, as in gliderlabs/registrator. Kept on upgrade
+    both      both names resolve. Use this to migrate from image to project
 
-Without an argument it shows the way, the names that would change, and with "both" the programs that still ask for them.
+Without an argument, the command shows the current scheme and the names that would change. With the "both" scheme, it
+also lists the applications that still look up the old names.
 
     $ registry names both
     $ registry names
@@ -35,22 +37,21 @@ Without an argument it shows the way, the names that would change, and with "bot
       if (error instanceof UnexpectedAnswer && hasCode(error.text, 'format-level'))
         throw new Error(error.text, { cause: error })
       if (!(error instanceof UnexpectedAnswer && error.status === 404)) throw error
-      const message =
-        'the agent that answered is of a former release, and names containers after their images: upgrade it'
+      const message = 'the agent runs an older release that only names containers after their images; upgrade the agent'
       throw new Error(message, { cause: error })
     }
   },
 })
 
 const descriptions: Readonly<Record<NamingScheme, string[]>> = {
-  project: ['Containers are named after project and service of Compose, such as blog-db.'],
+  project: ['Containers are named after their Compose project and service, such as blog-db.'],
   image: [
-    'Containers are named after their images, so projects with one image share a name, such as postgres.',
-    '"registry names both" adds names such as blog-db, and takes none away.',
+    'Containers are named after their images, so projects that use the same image share a name, such as postgres.',
+    'Run "registry names both" to add names such as blog-db. The existing names keep working.',
   ],
   both: [
-    'Containers answer to the names of their images, and to those of their projects.',
-    '"registry names project" ends the former ones; Meta then no longer comes from variables other than SERVICE_META_….',
+    'Containers are registered under both their image names and their project names.',
+    'Run "registry names project" to remove the image names. After that, only SERVICE_META_… variables set service metadata.',
   ],
 }
 
@@ -58,22 +59,25 @@ const descriptions: Readonly<Record<NamingScheme, string[]>> = {
 function lines({ Scheme, FormerNames, Uses }: NamesShape, isChanged: boolean): string[] {
   if (Scheme === 'project') return descriptions.project
   if (isChanged)
-    return [...descriptions[Scheme], '"registry names" lists the names that change, and programs that ask for them.']
+    return [
+      ...descriptions[Scheme],
+      'Run "registry names" to list the names that will change and the applications that still use them.',
+    ]
   const reused = new Set(FormerNames.flatMap(({ NewNames }) => NewNames))
   const renamed = FormerNames.map(({ Name, NewNames }) => [
     Name,
-    `${NewNames.join(', ') || '(none)'}${reused.has(Name) ? `; ${Name} then leads to another application` : ''}`,
+    `${NewNames.join(', ') || '(none)'}${reused.has(Name) ? `; ${Name} will then resolve to a different application` : ''}`,
   ])
   const changes =
-    renamed.length === 0 ? ['No name changes.'] : columns([['Name by image', 'Names by project'], ...renamed])
+    renamed.length === 0 ? ['No names will change.'] : columns([['Name by image', 'Names by project'], ...renamed])
   if (Scheme === 'image') return [...descriptions.image, '', ...changes]
   const uses = Uses.map(({ Name, Node, Client, Time }) => [Name, Node, Client, Time])
   const asked =
     uses.length === 0
-      ? ['No program has asked for a former name.']
+      ? ['No application has looked up an old name.']
       : [
-          ...columns([['Asked for', 'Host', 'Program', 'Noted at'], ...uses]),
-          'A program is noted once an hour. "registry names both" empties this list.',
+          ...columns([['Old name', 'Host', 'Client', 'Recorded at'], ...uses]),
+          'Each client is recorded at most once an hour. Run "registry names both" to clear this list.',
         ]
   return [...descriptions.both, '', ...changes, '', ...asked]
 }

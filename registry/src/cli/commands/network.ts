@@ -10,8 +10,9 @@ import { formatFlag, printedAsJson } from '../format-flag.ts'
 export const network = defineCommand({
   usage: 'network [options]',
   takesNoArguments: true,
-  help: `Shows the private network in which containers of all hosts reach each other at their own addresses: which host has which
-addresses, and what it says of the ways to the others; and the containers of projects that span hosts. Ends with 2 when a way is interrupted.
+  help: `The private network lets containers on different hosts reach each other directly. This command shows each
+host's subnet, the state of its WireGuard tunnels, and the containers of multi-host Compose projects. Exits with status
+2 if a tunnel is down.
 
     $ registry network`,
   errorPrefix: 'Error',
@@ -22,7 +23,7 @@ addresses, and what it says of the ways to the others; and the containers of pro
     if (printedAsJson(call, entries)) return 0
     if (entries.length === 0) {
       // Not as a result: there may be hosts that the token may not see, which is then said as well.
-      err('No host is in a private network. "scripts/join.sh --secure --network", on each host, makes one.')
+      err('No host is on a private network. To create one, run "scripts/join.sh --secure --network" on each host.')
       return 0
     }
     const hosts = entries.toSorted((one, other) => (one.Node.Node < other.Node.Node ? -1 : 1))
@@ -30,9 +31,9 @@ addresses, and what it says of the ways to the others; and the containers of pro
       entry.Node.Node,
       `${entry.Service.ID.slice(privateNetworkService.length + 1)}/24`,
       `${entry.Service.Address}:${entry.Service.Port}`,
-      isWell(entry) ? 'all others' : 'not all',
+      isWell(entry) ? 'all hosts' : 'not all hosts',
     ])
-    for (const line of columns([['Host', 'Containers', 'Tunnel', 'Reaches'], ...rows])) out(line)
+    for (const line of columns([['Host', 'Subnet', 'Tunnel', 'Reaches'], ...rows])) out(line)
     for (const { Node, Checks } of hosts) {
       out('')
       out(`${Node.Node}:`)
@@ -46,7 +47,7 @@ addresses, and what it says of the ways to the others; and the containers of pro
       out(`Project ${project}:`)
       const addresses = members.flatMap(({ host, containers }) =>
         containers.length === 0
-          ? [[host, '(no container)']]
+          ? [[host, '(no containers)']]
           : containers.map((each) => [host, each.name, placeText(each)]),
       )
       for (const line of [...columns(addresses), ...notes]) out(`  ${line}`)

@@ -6,26 +6,36 @@ import { booleanFlag, stringFlag, type TypedFlag } from '../../formats/typed-fla
 import { defineCommand } from '../command.ts'
 
 const settingFlags = {
-  CleanupDeadServers: booleanFlag('cleanup-dead-servers', 'Let dead servers go. True or false.'),
-  DisableUpgradeMigration: booleanFlag('disable-upgrade-migration', 'Kept, and without effect here.'),
+  CleanupDeadServers: booleanFlag(
+    'cleanup-dead-servers',
+    'Whether to remove failed servers automatically: true or false.',
+  ),
+  DisableUpgradeMigration: booleanFlag(
+    'disable-upgrade-migration',
+    'Stored for compatibility with Consul. Has no effect.',
+  ),
   LastContactThreshold: stringFlag(
     'last-contact-threshold',
     '200ms',
-    'Who has not answered the leader for longer is not healthy.',
+    'A server is unhealthy if it has had no contact with the leader for longer than this.',
   ),
   MaxTrailingLogs: stringFlag(
     'max-trailing-logs',
     'number',
-    "Who lacks more of the leader's last entries is not healthy.",
+    'A server is unhealthy if it is more than this many log entries behind the leader.',
   ),
-  MinQuorum: stringFlag('min-quorum', 'number', 'Let nobody go when fewer voters than this would be left.'),
-  RedundancyZoneTag: stringFlag('redundancy-zone-tag', 'tag', 'Kept, and without effect here.'),
+  MinQuorum: stringFlag(
+    'min-quorum',
+    'number',
+    'Do not remove a server automatically if fewer voters than this would remain.',
+  ),
+  RedundancyZoneTag: stringFlag('redundancy-zone-tag', 'tag', 'Stored for compatibility with Consul. Has no effect.'),
   ServerStabilizationTime: stringFlag(
     'server-stabilization-time',
     '10s',
-    'For so long a new server must have been healthy before it votes.',
+    'How long a new server must be healthy before it becomes a voter.',
   ),
-  UpgradeVersionTag: stringFlag('upgrade-version-tag', 'tag', 'Kept, and without effect here.'),
+  UpgradeVersionTag: stringFlag('upgrade-version-tag', 'tag', 'Stored for compatibility with Consul. Has no effect.'),
 } satisfies Partial<Record<keyof AutopilotShape, TypedFlag>>
 
 /** Parsers of the settings that are neither booleans nor free text. */
@@ -49,7 +59,7 @@ function whole(text: string): number {
 export const setAutopilot = defineCommand({
   usage: 'operator autopilot set-config [options]',
   takesNoArguments: true,
-  help: `What is not given stays.
+  help: `Settings that you omit keep their values.
 
     $ registry operator autopilot set-config -cleanup-dead-servers=false
     $ registry operator autopilot set-config -min-quorum=3`,

@@ -9,11 +9,7 @@ export const autopilotState = defineCommand({
   takesNoArguments: true,
   help: '    $ registry operator autopilot state',
   errorPrefix: 'Error querying Autopilot state',
-  flags: [
-    datacenterFlag,
-    { ...staleFlag, help: 'Accepted, and without effect: only the leader knows this.' },
-    formatFlag,
-  ],
+  flags: [datacenterFlag, { ...staleFlag, help: 'Ignored, because only the leader has this information.' }, formatFlag],
   async run(call) {
     const { value } = await call.client.operator.autopilotState()
     if (printedAsJson(call, value)) return 0

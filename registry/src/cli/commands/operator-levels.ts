@@ -9,17 +9,18 @@ import { formatFlag, printedAsJson } from '../format-flag.ts'
 export const levels = defineCommand({
   usage: 'operator levels [options]',
   takesNoArguments: true,
-  help: `While hosts are upgraded one after the other, agents of two builds work together. So everything is stored and sent in the
-formats of the older one: the cluster has their level. Until it rises, each host can go back to the former build.
+  help: `During a rolling upgrade, old and new agents run in the same cluster. The cluster therefore keeps storing and
+sending data at the data format level of the old release. You can roll back any host until the level is raised.
 
-The cluster rises by itself after a day in which all agents know the next level and are well. To end that time:
+The level is raised automatically after all agents have supported the next level and been healthy for a day. To raise it
+immediately, which makes a rollback impossible:
 
     $ registry operator levels -raise`,
   errorPrefix: 'Error',
   flags: [
     datacenterFlag,
     formatFlag,
-    booleanFlag('raise', 'Raise the cluster now to the highest level that all agents know.'),
+    booleanFlag('raise', 'Raise the data format level now, to the highest level that all agents support.'),
   ],
   async run(call) {
     const { client, flags, out } = call
@@ -36,8 +37,8 @@ async function levelsOf(client: Client, raise: boolean): Promise<LevelsShape> {
     return await client.operator.levels()
   } catch (error) {
     if (!(error instanceof UnexpectedAnswer && error.status === 404)) throw error
-    const advice = 'ask an upgraded one, which -http-addr or CONSUL_HTTP_ADDR names'
-    throw new Error(`the agent that answered is of release 0.1.0, which does not tell levels: ${advice}`, {
+    const advice = 'use -http-addr or CONSUL_HTTP_ADDR to query an upgraded agent'
+    throw new Error(`the agent runs release 0.1.0, which does not report data format levels; ${advice}`, {
       cause: error,
     })
   }
@@ -46,19 +47,20 @@ async function levelsOf(client: Client, raise: boolean): Promise<LevelsShape> {
 function lines({ Level: FormatVersion, NewestLevel, Obstacles, Agents }: LevelsShape): string[] {
   const rows = Agents.map((agent) => [agent.Name, agent.Status, agent.Build || 'unknown', String(agent.Level)])
   const table = columns([['Node', 'Status', 'Rollcall', 'Level'], ...rows])
-  const first = `The cluster is at level ${FormatVersion}`
+  const first = `The cluster is at data format level ${FormatVersion}`
   // These agents joined while the level rose.
   const outdated = Agents.filter((agent) => agent.Level < FormatVersion && agent.Status === 'alive').map(
     ({ Name, Build, Level: known }) =>
-      `  ${Name} runs Rollcall ${Build}, which knows level ${known}, and gets no data: upgrade it`,
+      `  ${Name} runs Rollcall ${Build}, which supports only level ${known}. It receives no data until you upgrade it.`,
   )
-  if (FormatVersion === NewestLevel) return [`${first}, the highest that its agents know.`, ...outdated, '', ...table]
+  if (FormatVersion === NewestLevel)
+    return [`${first}, the highest that its agents support.`, ...outdated, '', ...table]
   const next =
     Obstacles.length === 0
       ? [
-          `All agents know level ${NewestLevel}. The cluster rises after a day in which all are well,`,
-          'or now with "registry operator levels -raise"; no agent can go back to an older build then.',
+          `All agents support level ${NewestLevel}. The level is raised automatically after all agents have been healthy for a day.`,
+          'To raise it now, run "registry operator levels -raise". After the level is raised, you cannot roll back.',
         ]
-      : [`Level ${NewestLevel} has to wait:`, ...Obstacles.map((blocker) => `  ${blocker}`)]
+      : [`The cluster cannot move to level ${NewestLevel} yet:`, ...Obstacles.map((blocker) => `  ${blocker}`)]
   return [`${first}.`, ...next, '', ...table]
 }

@@ -7,7 +7,7 @@ import { rollcallAgents } from './shared/rollcall-agents.ts'
 export const listPeers = defineCommand({
   usage: 'operator raft list-peers [options]',
   takesNoArguments: true,
-  help: `Without a leader, -stale shows what the agent knows.
+  help: `If the cluster has no leader, use -stale to show the agent's local copy of the Raft configuration.
 
     $ registry operator raft list-peers
     $ registry operator raft list-peers -stale`,
@@ -17,7 +17,8 @@ export const listPeers = defineCommand({
     const { client, calledAs, out, err, style } = call
     const isLeaderless = calledAs === 'registry' && (await client.status.leader()).value === ''
     const { value } = await client.operator.raftConfiguration(isLeaderless ? { stale: true } : {})
-    if (isLeaderless) err('There is no leader, so this is what the agent knows by itself. "registry status" says why.')
+    if (isLeaderless)
+      err(`The cluster has no leader, so this list is the agent's local copy. Run "registry status" to find the cause.`)
     if (printedAsJson(call, value)) return 0
     const titles = ['Node', 'ID', 'Address', 'State', 'Voter', 'RaftProtocol']
     const rows = value.Servers.map(({ ID, Node, Address, Leader, Voter, ProtocolVersion }) => [

@@ -6,15 +6,16 @@ import { defineCommand, WrongUsage } from '../command.ts'
 export const removePeer = defineCommand({
   usage: 'operator raft remove-peer (-address ADDRESS | -id ID) [options]',
   takesNoArguments: true,
-  help: `For a server that is lost for good, while the others still have a leader. Without one, see "registry recover -help".
+  help: `Use this command to remove a server that has failed permanently. The cluster must have a leader. If it has lost
+quorum, see "registry recover -help".
 
     $ registry operator raft remove-peer -address=10.0.0.3:8300`,
   errorPrefix: 'Error removing peer',
   flags: [
     datacenterFlag,
     idleStaleFlag,
-    stringFlag('address', 'host:port', 'Address of the server, as list-peers shows it.'),
-    stringFlag('id', 'id', 'Node id of the server.'),
+    stringFlag('address', 'host:port', 'Address of the server, as shown by list-peers.'),
+    stringFlag('id', 'id', 'Node ID of the server.'),
   ],
   async run({ client, flags, out }) {
     const { address = '', id = '' } = flags

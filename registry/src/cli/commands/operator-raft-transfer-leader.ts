@@ -6,7 +6,7 @@ import { defineCommand } from '../command.ts'
 export const transferLeader = defineCommand({
   usage: 'operator raft transfer-leader [options]',
   takesNoArguments: true,
-  help: `For the time before a leader is stopped: nobody waits for an election then.
+  help: `Run this command before you stop the leader, so that clients do not have to wait for an election.
 
     $ registry operator raft transfer-leader
     $ registry operator raft list-peers`,
@@ -14,7 +14,7 @@ export const transferLeader = defineCommand({
   flags: [
     datacenterFlag,
     idleStaleFlag,
-    stringFlag('id', 'id', 'Node id of the server that shall lead. Default: any other.'),
+    stringFlag('id', 'id', 'Node ID of the server that should become the leader. Default: any other server.'),
   ],
   async run({ client, flags, out }) {
     await client.operator.transferLeader(flags.id || undefined)

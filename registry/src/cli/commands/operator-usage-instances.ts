@@ -9,9 +9,9 @@ export const usageInstances = defineCommand({
   help: '    $ registry operator usage instances',
   errorPrefix: 'Error fetching usage information',
   flags: [
-    booleanFlag('all-datacenters', 'Of all datacenters, each with its own counts.'),
-    booleanFlag('billable', 'Only services, without those of the servers themselves.'),
-    booleanFlag('connect', 'Only the service mesh, of which there is none here.'),
+    booleanFlag('all-datacenters', 'Report every datacenter separately.'),
+    booleanFlag('billable', "Show only the service counts, which exclude the servers' built-in service."),
+    booleanFlag('connect', 'Show only the service mesh counts. Rollcall has no service mesh.'),
     datacenterFlag,
     staleFlag,
   ],

@@ -15,23 +15,24 @@ import { defineCommand, WrongUsage } from '../command.ts'
 
 export const recoverCommand = defineCommand({
   usage: 'recover -data-dir=<path> [options]',
-  help: `For when a majority of the servers is lost for good. Stop the agent of this server first. Nothing is changed before you say yes.
+  help: `Use this command only if a majority of the servers has failed permanently. Stop the agent on this server first.
+The command shows its plan and asks for confirmation before it changes anything.
 
     $ registry recover -data-dir=/var/lib/rollcall`,
   offline: true,
   flags: [
-    stringFlag('data-dir', 'path', 'The data directory of the server that goes on. Required.'),
+    stringFlag('data-dir', 'path', 'Data directory of the surviving server. Required.'),
     stringFlag(
       'advertise',
       'address',
-      'Where others will reach this server, host:port of its server port. Default: as the cluster knew it.',
+      "Address (host:port) at which other agents will reach this server's server port. Default: the server's previous address.",
     ),
-    booleanFlag('yes', 'Do it without asking.'),
+    booleanFlag('yes', 'Do not ask for confirmation.'),
   ],
   async run({ flags, args }) {
     const dataDir = flags['data-dir']
     const errors = args.map((word) => `unexpected argument: ${word}`)
-    if (dataDir === undefined) errors.push('-data-dir is required: the folder the agent keeps its state in')
+    if (dataDir === undefined) errors.push("-data-dir is required; specify the agent's data directory")
     if (dataDir === undefined || errors.length > 0) throw new WrongUsage(errors.join('\n'))
     return recoverIn(dataDir, flags.advertise, flags.yes)
   },
@@ -45,19 +46,21 @@ async function recoverIn(dataDir: string, advertise: string | undefined, agreed:
   try {
     await io.disk.lock()
     const nodeFile = await openNodeFile(io, undefined)
-    if (nodeFile.isNew) throw new BadRequest(`${dataDir} is not the data directory of any agent`)
+    if (nodeFile.isNew) throw new BadRequest(`${dataDir} is not an agent's data directory`)
     const address = advertise === undefined ? '' : addressText(parseAddress(advertise, 8300))
     const plan = await planAlone(io, nodeFile.id, address)
-    console.log('This is what will be done:')
+    console.log('Recovery plan:')
     for (const line of describeRecovery(plan)) console.log(`  - ${line}`)
     if (!agreed && !(await confirmedOnTerminal())) {
-      console.log('Nothing was done.')
+      console.log('Nothing was changed.')
       return 1
     }
     await recover(io, new Store(), plan)
     await nodeFile.saveCluster(plan.next.cluster, 1)
     await nodeFile.flush()
-    console.log('Done. Start the agent as before; then start the others, with their data directories emptied.')
+    console.log(
+      'Recovery is complete. Start this agent as usual. Then empty the data directories of the other servers and start them.',
+    )
     return 0
   } finally {
     await io.close()
@@ -67,7 +70,7 @@ async function recoverIn(dataDir: string, advertise: string | undefined, agreed:
 async function confirmedOnTerminal(): Promise<boolean> {
   const terminal = createInterface({ input: process.stdin, output: process.stdout })
   const gone = new Promise<string>((resolve) => terminal.once('close', () => resolve('')))
-  const answer = await Promise.race([terminal.question('Type "yes" to do it: '), gone])
+  const answer = await Promise.race([terminal.question('Type "yes" to continue: '), gone])
   terminal.close()
   return answer.trim() === 'yes'
 }

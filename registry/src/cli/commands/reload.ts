@@ -4,7 +4,7 @@ import { defineCommand } from '../command.ts'
 export const reload = defineCommand({
   usage: 'reload [options]',
   takesNoArguments: true,
-  help: `Some options count at the next start only: the log of the agent names them.
+  help: `Some settings take effect only after a restart. If you change such a setting, the agent reports it in its log.
 
     $ registry reload`,
   errorPrefix: 'Error reloading',

@@ -9,7 +9,8 @@ import { coordinatesBySegment } from './shared/coordinates.ts'
 
 export const rtt = defineCommand({
   usage: 'rtt [options] node1 [node2]',
-  help: `An estimate: nothing is sent between the nodes. With one name, the other one is the node of this agent.
+  help: `The result is estimated from network coordinates; no packets are sent between the nodes. If you omit node2, the
+agent's own node is used.
 
     $ registry rtt host2
     $ registry rtt host1 host2
@@ -17,7 +18,10 @@ export const rtt = defineCommand({
   errorPrefix: 'Error getting coordinates',
   flags: [
     formatFlag,
-    booleanFlag('wan', 'Between servers of any datacenters, named node.datacenter, by WAN coordinates.'),
+    booleanFlag(
+      'wan',
+      'Use WAN coordinates to compare servers in any datacenter. Specify the names as node.datacenter.',
+    ),
   ],
   async run(call) {
     const { client, flags, args, out, err } = call
@@ -32,7 +36,7 @@ export const rtt = defineCommand({
       if (coordinates[at]?.size) continue
       throw new RemediableError(
         `Could not find a coordinate for node "${name}"`,
-        '"members" has the names; a node that has just joined has a coordinate some seconds later.',
+        'Run "members" to list the node names. A node that has just joined needs a few seconds to get a coordinate.',
       )
     }
     const [a, b] = coordinates as [Map<string, Coordinate>, Map<string, Coordinate>]

@@ -16,20 +16,21 @@ const firstCertificateDays = 30
 
 export const secureInit = defineCommand({
   usage: 'secure init -data-dir=<path> [options]',
-  help: `Before the first start of the first host: makes the authority of the cluster, the key for gossip, and the management token, which is
-printed and not shown again. The cluster begins with this host alone; others join it.
+  help: `Run this command on the first host, before you start its agent for the first time. It creates the cluster's CA,
+the gossip encryption key and the management token. Save the token, because it is printed only once. The new cluster
+consists of this host; other hosts join it with a join token.
 
     $ registry secure init -data-dir=/var/lib/rollcall
     $ registry agent -server -data-dir=/var/lib/rollcall -client=0.0.0.0
     $ registry secure join-token
 
-A cluster that runs already is protected by "registry secure".`,
+To secure an existing cluster, run "registry secure" instead.`,
   offline: true,
   takesNoArguments: true,
   flags: [
     ...hostFlags,
-    stringFlag('datacenter', 'name', 'As the agent will have it. Default: dc1.'),
-    stringFlag('domain', 'name', 'As the agent will have it. Default: consul.'),
+    stringFlag('datacenter', 'name', "Datacenter name. Must match the agent's setting. Default: dc1."),
+    stringFlag('domain', 'name', "DNS domain. Must match the agent's setting. Default: consul."),
   ],
   async run({ flags, out, err }) {
     const { dataDir, node } = hostOf(flags)
@@ -37,12 +38,14 @@ A cluster that runs already is protected by "registry secure".`,
     const domain = (flags.domain || 'consul').replace(/\.$/, '')
     return withDataDirectory(dataDir, async (io) => {
       if ((await loadIdentity(io.disk)) !== undefined) {
-        err(`${dataDir} belongs to a protected cluster already. Nothing was done.`)
+        err(`${dataDir} already belongs to a secured cluster. Nothing was changed.`)
         return 1
       }
       const former = (await loadJson(io.disk, 'node.json')) as { cluster?: string } | undefined
       if (former?.cluster) {
-        err(`${dataDir} belongs to a cluster: "registry secure" protects that while it runs. Nothing was done.`)
+        err(
+          `${dataDir} already belongs to a cluster. To secure that cluster, run "registry secure" while it is running. Nothing was changed.`,
+        )
         return 1
       }
       const authority = await certificateMaker.newAuthority()

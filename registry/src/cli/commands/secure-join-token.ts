@@ -4,21 +4,22 @@ import { defineCommand } from '../command.ts'
 
 export const secureJoinToken = defineCommand({
   usage: 'secure join-token [options]',
-  help: `Prints the command for the other host. The token counts for one host and one hour, unless said otherwise, and for servers.
+  help: `Prints the command to run on the new host. By default, the join token admits one server and expires after one
+hour.
 
     $ registry secure join-token
     $ registry secure join-token -client -uses=20 -ttl=24h`,
   takesNoArguments: true,
   flags: [
-    booleanFlag('client', 'For agents that are no servers.'),
-    stringFlag('uses', 'number', 'How many hosts may use it. Default: 1.', { default: '1' }),
-    stringFlag('ttl', 'duration', 'How long it counts, at most 720h. Default: 1h.', { default: '1h' }),
-    booleanFlag('token-only', 'Print the token alone, for scripts.'),
+    booleanFlag('client', 'Create a token for client agents instead of servers.'),
+    stringFlag('uses', 'number', 'Number of hosts that can use the token. Default: 1.', { default: '1' }),
+    stringFlag('ttl', 'duration', 'Lifetime of the token, at most 720h. Default: 1h.', { default: '1h' }),
+    booleanFlag('token-only', 'Print only the token, for use in scripts.'),
   ],
   async run({ client, flags, out, err }) {
     const { uses, ttl, client: isClient } = flags
     if (!/^[1-9]\d{0,5}$/.test(uses)) {
-      err(`-uses: expected a number from 1, received "${uses}"`)
+      err(`-uses: expected a positive whole number, received "${uses}"`)
       return 1
     }
     const token = await client.security.joinToken({
@@ -33,7 +34,9 @@ export const secureJoinToken = defineCommand({
     const { Member } = (await client.agent.self()).value
     out(`registry secure join -data-dir=DATA_DIR ${Member.Addr} ${token}`)
     const hosts = uses === '1' ? 'one host' : `${uses} hosts`
-    err(`For ${hosts}, for ${ttl}, before the ${isClient ? 'agent' : 'server'} is started there for the first time.`)
+    err(
+      `Run this command on the new host before you start its ${isClient ? 'agent' : 'server'} for the first time. The token is valid for ${hosts} and expires in ${ttl}.`,
+    )
     return 0
   },
 })

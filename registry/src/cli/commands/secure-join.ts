@@ -8,17 +8,18 @@ import { hostFlags, hostOf, saveHostSecurity, withDataDirectory } from './shared
 
 export const secureJoin = defineCommand({
   usage: 'secure join -data-dir=<path> [options] ADDRESS TOKEN',
-  help: `ADDRESS is a server of the cluster, and TOKEN what "registry secure join-token" printed there; "-" reads it from standard input and
-@FILE from a file, where other users of this host do not see it. Before the token is sent, the server has to prove that it belongs to that cluster.
+  help: `ADDRESS is the address of a server in the cluster. TOKEN is the join token from "registry secure join-token".
+To hide the token from other users of this host, use @FILE to read it from a file, or "-" to read it from standard
+input. The token is sent only after the server has proved that it belongs to the cluster.
 
     $ registry secure join -data-dir=/var/lib/rollcall 10.0.0.1 @token
 
-Also for a host that was off for so long that its certificate has expired.`,
+You can also use this command to rejoin a host whose certificate expired while the host was down.`,
   offline: true,
   flags: hostFlags,
   async run({ args, flags, readBytes, out }) {
     const [address, given, ...rest] = args
-    const errors = rest.map((word) => `"${word}" is not expected`)
+    const errors = rest.map((word) => `unexpected argument "${word}"`)
     if (address === undefined || given === undefined) errors.push('expected the address of a server and a join token')
     if (address === undefined || given === undefined || errors.length > 0) {
       throw new WrongUsage(errors.join('\n'))
@@ -36,7 +37,7 @@ Also for a host that was off for so long that its certificate has expired.`,
         tokens,
       })
       const server = role === 'server' ? ' -server' : ''
-      out(`${node} may join the cluster, as a ${role}. Start it with:`)
+      out(`${node} can now join the cluster as a ${role}. Start the agent with:`)
       out(`  registry agent${server} -node=${node} -data-dir=${dataDir} -retry-join=${address.replace(/:\d+$/, '')}`)
       return 0
     })

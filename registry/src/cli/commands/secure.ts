@@ -17,8 +17,9 @@ const timeout: Millis = 20_000
 
 export const secure = defineCommand({
   usage: 'secure [options]',
-  help: `Every agent gets a certificate, connections between hosts are encrypted, and requests can be told apart by their tokens. Clients go on as
-before: what no token forbids stays allowed, until you say that tokens are required. It may be interrupted and run again.
+  help: `Issues a TLS certificate to every agent, encrypts traffic between hosts, and enables ACL tokens. Existing
+clients keep working: requests without a token are allowed until you run this command with -require-tokens. You can
+safely interrupt the command and run it again.
 
     $ registry secure                   # once, on any host
     $ registry secure join-token        # for each new host
@@ -27,7 +28,7 @@ before: what no token forbids stays allowed, until you say that tokens are requi
   flags: [
     booleanFlag(
       'require-tokens',
-      'Refuse requests without a token, and what its policies do not allow. The cluster does not go back.',
+      "Deny requests that have no token, and requests that the token's policies do not allow. This cannot be undone.",
     ),
   ],
   async run(call) {
@@ -35,11 +36,13 @@ before: what no token forbids stays allowed, until you say that tokens are requi
     const target = flags['require-tokens'] ? securityStages.deny : securityStages.tokens
     const before = await patiently(() => client.security.status()).catch((error: Error) => {
       if (!(error instanceof UnexpectedAnswer) || error.status !== 404) throw error
-      throw new Error('this agent, or the server that answers for it, runs an older release: upgrade all agents first')
+      throw new Error(
+        'this agent, or the server that it forwards requests to, runs an older release; upgrade all agents first',
+      )
     })
     if (target === securityStages.deny && before.Stage < securityStages.tokens) {
       throw new Error(
-        '-require-tokens: nobody has a token yet, so all would be locked out. Run "registry secure" first; on Docker hosts, scripts/join.sh --secure',
+        '-require-tokens would lock out every client, because no tokens exist yet. Run "registry secure" first, or scripts/join.sh --secure on Docker hosts',
       )
     }
     if (before.Target < target) {
@@ -48,18 +51,18 @@ before: what no token forbids stays allowed, until you say that tokens are requi
     }
     const status = await followStages(call, before, target)
     const isNew = await makeManagementToken(call)
-    if (before.Stage >= securityStages.deny && !isNew) out('All is done already.')
+    if (before.Stage >= securityStages.deny && !isNew) out('The cluster is already secured and requires tokens.')
     for (const line of [...clientsWithoutToken(status), ...nextSteps(status.Stage)]) out(line)
     return 0
   },
 })
 
 const stageTexts: Readonly<Record<number, string>> = {
-  1: 'agents get certificates and the key for gossip',
-  2: 'agents encrypt what they send to each other',
-  3: 'agents refuse others that do not belong to the cluster',
-  4: 'requests may show tokens; those without one go on as before',
-  5: 'requests need a token',
+  1: 'agents receive certificates and the gossip encryption key',
+  2: 'agents encrypt the traffic between them',
+  3: 'agents reject peers that do not belong to the cluster',
+  4: 'ACL tokens are enabled; requests without a token are still allowed',
+  5: 'requests require a token',
 }
 
 /** Prints each stage once it is reached, and what keeps the next one waiting. */
@@ -83,7 +86,7 @@ async function followStages(
     const obstacles = status.Obstacles.join('; ')
     if (timing.now() - changed > slowAfter && obstacles !== complaint && obstacles !== '') {
       complaint = obstacles
-      err(`Waiting: ${obstacles}. This goes on by itself, also without this command.`)
+      err(`Waiting: ${obstacles}. The cluster continues automatically, even if you interrupt this command.`)
     }
     await timing.pause(pollInterval)
   }
@@ -100,10 +103,14 @@ async function reachLevel({ client: { operator }, out }: Invocation): Promise<vo
     if (level >= aclFormat) return
     if (obstacles.length === 0) {
       const raised = await patiently(() => operator.raiseLevel())
-      out(`The cluster uses the formats of level ${raised} now: its agents cannot go back to an older release.`)
+      out(
+        `The cluster is now at data format level ${raised}. You can no longer roll back its agents to an older release.`,
+      )
     } else if (timing.now() > end) {
       const reasons = obstacles.join('; ')
-      throw new Error(`protection needs level ${aclFormat}, and the cluster stays at level ${level}: ${reasons}`)
+      throw new Error(
+        `securing the cluster requires data format level ${aclFormat}, but the cluster cannot move beyond level ${level}: ${reasons}`,
+      )
     }
     await timing.pause(pollInterval)
   }
@@ -141,22 +148,22 @@ function clientsWithoutToken({ Stage: stage, ClientsWithoutToken: clients }: Sec
   if (clients.length === 0) {
     return [
       '',
-      'No client has come without a token in the last ten minutes. Agents count them since the cluster has tokens: if it has just got them, run this again later.',
+      'No client has sent a request without a token in the last ten minutes. Agents only track these requests once tokens are enabled, so if you have just enabled tokens, run this command again later.',
     ]
   }
   const named = clients.map(withOwnName)
   const rows = named.map((each) => [
     `  ${each.Address}`,
-    `at ${each.Node}`,
+    `via ${each.Node}`,
     count(each.Requests, 'request'),
-    each.Program || 'unknown program',
+    each.Program || 'unknown application',
   ])
   const own = clients.some(({ Program }) => ownContainer.test(Program))
     ? [
-        "scripts/join.sh --secure gives Rollcall's own programs their tokens. They stay in this list for ten minutes more.",
+        "Run scripts/join.sh --secure to give Rollcall's own containers their tokens. They remain in this list for another ten minutes.",
       ]
     : []
-  return ['', 'These clients came without a token in the last ten minutes:', ...columns(rows), ...own]
+  return ['', 'These clients sent requests without a token in the last ten minutes:', ...columns(rows), ...own]
 }
 
 const ownContainer = /^rollcall-(registrator|starter|distributed_app|distributed_client)$/
@@ -164,18 +171,18 @@ const ownContainer = /^rollcall-(registrator|starter|distributed_app|distributed
 /** `Program` is the client's `User-Agent`. */
 function withOwnName(client: SecurityShape['ClientsWithoutToken'][number]) {
   const named = client.Program.replace(ownContainer, "Rollcall's own $1")
-  return { ...client, Program: named === 'rollcall-command' ? 'the command "registry"' : named }
+  return { ...client, Program: named === 'rollcall-command' ? 'the "registry" command' : named }
 }
 
 function nextSteps(stage: number): string[] {
   const tokens = [
-    'Each host has tokens for its programs in its data directory: security/tokens/registrator, distributed_app and',
-    'distributed_client. A program takes one from the file that CONSUL_HTTP_TOKEN_FILE names; "registry acl token create"',
-    'makes others.',
+    "Each host's data directory contains tokens for Rollcall's own containers: registrator, distributed_app and distributed_client",
+    'in security/tokens/. To create tokens for other applications, run "registry acl token create". To give an application',
+    'its token, set CONSUL_HTTP_TOKEN_FILE to the path of a file that contains the token.',
   ]
-  const join = '"registry secure join-token" prints the command with which another host joins.'
+  const join = 'To add a host, run "registry secure join-token". It prints the command to run on the new host.'
   if (stage >= securityStages.deny) return ['', ...tokens, join]
   const last =
-    'The cluster is still open: requests without a token succeed. When all clients have their tokens, "registry secure -require-tokens" closes it, with the management token in CONSUL_HTTP_TOKEN.'
-  return ['', 'Next:', ...tokens, join, '', last]
+    'The cluster still allows requests without a token. When every client has a token, set CONSUL_HTTP_TOKEN to the management token and run "registry secure -require-tokens".'
+  return ['', 'Next steps:', ...tokens, join, '', last]
 }

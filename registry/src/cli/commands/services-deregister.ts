@@ -9,12 +9,13 @@ import { ignoredFlags, serviceField, serviceName, servicesInFiles } from './shar
 
 export const deregister = defineCommand({
   usage: 'services deregister [options] [NAME | FILE...]',
-  help: `Ask the agent that the service was registered with. A name will do when there is one instance of it there.
+  help: `Run this command against the agent that the service was registered with. You can use the service name instead
+of the ID if that agent has only one instance of the service.
 
     $ registry services deregister web
     $ registry services deregister -id=web
     $ registry services deregister web.json`,
-  flags: [...ignoredFlags, stringFlag('id', 'id', 'Required without a FILE.')],
+  flags: [...ignoredFlags, stringFlag('id', 'id', 'ID of the service. Required unless you specify NAME or FILE.')],
   async run(call) {
     const { client, calledAs, flags, args, out, err, readBytes } = call
     const id = flags.id ?? ''
@@ -27,7 +28,7 @@ export const deregister = defineCommand({
     if (calledAs === 'consul' && names[0] !== undefined) {
       // A script whose file is missing must not take the service of that name away.
       err(`Error: config: Open failed on ${names[0]}. open ${names[0]}: no such file or directory`)
-      err(`A service is named by its id: services deregister -id=${names[0]}`)
+      err(`To deregister a service by its ID, run: services deregister -id=${names[0]}`)
       return 1
     }
     const defined = files.length === 0 ? [] : await servicesInFiles({ args: files, err, readBytes })
@@ -39,7 +40,9 @@ export const deregister = defineCommand({
       const file = files.find((path) => localServiceIds(registered ?? {}, path).length > 0)
       const idFlags = localServiceIds(registered ?? {}, file ?? '').map((each) => `-id=${shellWord(each)}`)
       if (file !== undefined)
-        err(`Error: "${file}" is a file or folder here; the service is named by ${idFlags.join(' or ')}`)
+        err(
+          `Error: "${file}" is also the name of a local file or directory; to deregister the service, use ${idFlags.join(' or ')}`,
+        )
       if (file !== undefined || defined === undefined) return 1
     }
     const definedIds = (defined ?? []).map((service) => serviceField(service, 'id') || serviceName(service))
@@ -68,6 +71,6 @@ export const deregister = defineCommand({
 
 function notRegistered(id: string, registered: Readonly<Record<string, AgentServiceShape>>): string {
   const named = localServiceIds(registered, id)
-  const others = named.length === 0 ? '' : `; "${id}" is the name of ${named.join(', ')}`
-  return `no service with the id "${id}" was registered with this agent${others}`
+  const others = named.length === 0 ? '' : `; the service named "${id}" has these IDs: ${named.join(', ')}`
+  return `no service with the ID "${id}" is registered with this agent${others}`
 }

@@ -12,25 +12,25 @@ import { ignoredFlags, serviceName, servicesInFiles } from './shared/service-fil
 
 const registerFlags = [
   ...ignoredFlags,
-  stringFlag('address', 'address', "Where the service is. Default: the node's address."),
-  stringFlag('id', 'id', 'Default: the name.'),
-  stringFlag('kind', 'kind', 'Of a proxy or gateway; there is no service mesh here.'),
-  listFlag('meta', 'key=value', 'May be given several times.'),
-  stringFlag('name', 'name', 'Required without a FILE.'),
-  stringFlag('port', 'number', 'Default: none.'),
-  stringFlag('socket', 'path', 'A Unix socket, in place of -address and -port.'),
-  listFlag('tag', 'tag', 'May be given several times.'),
+  stringFlag('address', 'address', "Address of the service. Default: the node's address."),
+  stringFlag('id', 'id', 'ID of the service instance. Default: the service name.'),
+  stringFlag('kind', 'kind', 'Kind of proxy or gateway. Rollcall has no service mesh.'),
+  listFlag('meta', 'key=value', 'Metadata to store with the service. Can be repeated.'),
+  stringFlag('name', 'name', 'Name of the service. Required unless you specify FILE.'),
+  stringFlag('port', 'number', 'Port of the service. Default: none.'),
+  stringFlag('socket', 'path', "Path of the service's Unix socket, instead of -address and -port."),
+  listFlag('tag', 'tag', 'Tag to add to the service. Can be repeated.'),
   listFlag(
     'tagged-address',
     'tag=address:port',
-    'Where it is for those who ask for this kind of address, such as wan. May be given several times.',
+    'Additional address for clients that request this kind of address, such as wan. Can be repeated.',
   ),
 ]
 
 export const register = defineCommand({
   usage: 'services register [options] [FILE...]',
-  help: `A FILE has definitions as a configuration file has them; a folder stands for all files in it, and "-" for standard input. The service
-stays until "services deregister" is told of it.
+  help: `FILE contains service definitions in the same format as an agent configuration file. Specify a directory to
+read all files in it, or "-" to read standard input. The service remains registered until you run "services deregister".
 
     $ registry services register - <web.json
     $ registry services register -name=web -port=8080 -tag=v1 -meta=team=a`,
@@ -46,7 +46,7 @@ stays until "services deregister" is told of it.
     const [word = '', port = ''] = args
     if (services === undefined && calledAs !== 'consul' && !existsSync(word) && !/[./]|^-$/.test(word)) {
       const portFlag = /^\d+$/.test(port) ? ` -port=${port}` : ''
-      err(`Without a file it is "registry services register -name=${shellWord(word)}${portFlag}".`)
+      err(`To register a service without a file, run "registry services register -name=${shellWord(word)}${portFlag}".`)
     }
     for (const service of services ?? []) {
       try {

@@ -16,20 +16,21 @@ import { upgradeAdvice } from './shared/upgrade-advice.ts'
 
 export const services = defineCommand({
   usage: 'services [options] [NAME | SEARCH...]',
-  help: `All services with the health of their instances, or the instances of one, with the reason why some do not answer. A name that is that
-of a subcommand stands behind two dashes.
+  help: `Without arguments, lists all services and the health of their instances. With NAME, lists the instances of that
+service and explains why any are unhealthy. If a service has the same name as a subcommand, put -- before the name.
 
     $ registry services
     $ registry services web
     $ registry services -- register
 
-Words with ":" or "|" search, as on the page Services: tag:v1, host:host3, meta.team:a, tag:v* for a beginning, a|b for either. Further words
-are parts of a name or a tag. It lists the services with an instance that fits all words.
+An argument that contains ":" or "|" starts a search, with the same syntax as the Services page of the web UI: tag:v1,
+host:host3 or meta.team:a. Use tag:v* to match a prefix, and a|b to match either value. Other search terms match part of
+a name or tag. A service is listed if one of its instances matches all terms.
 
     $ registry services host:host3
     $ registry services 'tag:v1|v2' blog
 
-Two subcommands change what the agent has:
+Use the subcommands to register and deregister services with the agent:
 
     $ registry services register -name=web -port=8080
     $ registry services deregister -id=web`,
@@ -55,7 +56,7 @@ async function all(call: FormatInvocation, search: readonly string[] = []): Prom
   if (printedAsJson(call, shown)) return exitCode
   if (shown.length > 0) for (const line of namedColumns(serviceTable(shown, style.out))) out(line)
   else if (names !== undefined) err(`No service matches ${oneLine(search.join(' '))}.`)
-  else if (!found.ResultsFilteredByACLs) err('No service is registered.')
+  else if (!found.ResultsFilteredByACLs) err('No services are registered.')
   for (const line of uncheckedLines(shown)) err(line)
   const note = leaderlessNote(found)
   if (note !== undefined) err(note)
@@ -91,7 +92,7 @@ async function one(call: FormatInvocation, name: string): Promise<number> {
 }
 
 function description({ Headline, DNSNames, Instances, Time }: ServiceInstancesShape, style: TextStyle): string[] {
-  const [dnsName = 'DNS cannot ask for this name'] = DNSNames
+  const [dnsName = 'This service name is not a valid DNS name'] = DNSNames
   const rows = Instances.map((instance) => [
     ...[instance.Node, addressOf(instance), instance.ID].map(oneLine),
     healthText(instance, Time, style),
@@ -137,9 +138,12 @@ function missing(found: ServiceInstancesShape, { args: [name = ''], calledAs }: 
   const command = otherWords.get(name)
   const others = NearNames.map(oneLine).join(', ')
   const hints = [
-    ...(others === '' ? [] : [`There ${NearNames.length === 1 ? 'is' : 'are'} ${others}.`]),
+    ...(others === '' ? [] : [`Did you mean ${others}?`]),
     ...(command === undefined ? [] : [`Did you mean "${calledAs} services ${command}"?`]),
   ]
-  const text = [`${oneLine(Headline)}.`, ...(hints.length > 0 ? hints : [`"${calledAs} services" lists them all.`])]
+  const text = [
+    `${oneLine(Headline)}.`,
+    ...(hints.length > 0 ? hints : [`Run "${calledAs} services" to list all services.`]),
+  ]
   return [text.join(' '), ...(command === undefined ? missingServiceLines(found) : [])]
 }

@@ -6,8 +6,8 @@ import { readRecords } from './shared/snapshot-records.ts'
 
 export const decodeSnapshot = defineCommand({
   usage: 'snapshot decode [options] FILE',
-  help: `One line of JSON for each record, with values of keys in base64. Secrets of tokens are shown, too. The file is verified at its
-end: the lines count when the exit code is 0.
+  help: `Prints one line of JSON per record, with key/value data in base64. The output includes token secrets. The file
+is verified only after it has been read completely, so trust the output only if the command exits with status 0.
 
     $ registry snapshot decode backup.snap`,
   offline: true,

@@ -8,22 +8,24 @@ import { readRecords } from './shared/snapshot-records.ts'
 
 export const inspectSnapshot = defineCommand({
   usage: 'snapshot inspect [options] FILE',
-  help: `Verifies the file, too.
+  help: `Also verifies the integrity of the file.
 
     $ registry snapshot inspect backup.snap
     $ registry snapshot inspect -kvdetails -kvdepth=1 backup.snap`,
   offline: true,
   errorPrefix: 'Error verifying snapshot',
   flags: [
-    booleanFlag('kvdetails', 'Also the space that keys take, by their first parts.'),
-    stringFlag('kvdepth', 'number', 'Parts of a key for -kvdetails. Default: 2.', { default: '2' }),
-    stringFlag('kvfilter', 'prefix', 'For -kvdetails: only keys that begin with it.'),
-    { ...formatFlag, help: 'Lines for people, or JSON. Default: pretty.' },
+    booleanFlag('kvdetails', 'Also show how much space the keys use, grouped by prefix.'),
+    stringFlag('kvdepth', 'number', 'Number of path segments that -kvdetails groups keys by. Default: 2.', {
+      default: '2',
+    }),
+    stringFlag('kvfilter', 'prefix', 'Limit -kvdetails to keys with this prefix.'),
+    { ...formatFlag, help: 'Output format: human-readable text (pretty) or JSON. Default: pretty.' },
   ],
   async run({ flags, isGiven, args, out, err }) {
     const file = fileArgument(args)
     const { kvdepth: depth, kvfilter: prefix = '' } = flags
-    if (!/^\d+$/.test(depth)) throw new WrongUsage(`-kvdepth: expected a number of parts, received "${depth}"`)
+    if (!/^\d+$/.test(depth)) throw new WrongUsage(`-kvdepth: expected a number of path segments, received "${depth}"`)
     const hasKeys = isGiven('kvdetails') ? flags.kvdetails : isGiven('kvdepth') || prefix !== ''
     const archive = await openSnapshot(file, err)
     if (archive === undefined) return 1
@@ -37,7 +39,8 @@ export const inspectSnapshot = defineCommand({
       const key = String((data as { Key?: unknown } | null)?.Key)
       if (key.startsWith(prefix)) keys.add(key.split('/').slice(0, Number(depth)).join('/'), bytes)
     })
-    if (problem !== undefined) err(`Warning: the file is whole, but not all of its records are counted: ${problem}`)
+    if (problem !== undefined)
+      err(`Warning: the file is intact, but some of its records could not be counted: ${problem}`)
     const { ID, Size, Index, Term, Version } = meta
     const Meta = { ID, Size, Index, Term, Version }
     const StatsKV = hasKeys ? keys.rows() : null

@@ -58,12 +58,17 @@ async function hostsWithoutAgent({ operator }: Client): Promise<string[]> {
 
 export const restoreSnapshot = defineCommand({
   usage: 'snapshot restore [options] FILE',
-  help: `What the cluster has now is replaced on all servers, at once or not at all. What is registered with agents that run
-is back in the catalog a moment later. A terminal is asked first. With "-" the snapshot is read from standard input.
+  help: `The restore is atomic: it replaces the state on all servers, or changes nothing. Running agents add their
+services back to the catalog shortly afterwards. In a terminal, the command asks for confirmation first. Use "-" to read
+the snapshot from standard input.
 
     $ registry snapshot restore backup.snap`,
   errorPrefix: 'Error restoring snapshot',
-  flags: [datacenterFlag, idleStaleFlag, booleanFlag('yes', 'Restore without asking. Only a terminal is asked.')],
+  flags: [
+    datacenterFlag,
+    idleStaleFlag,
+    booleanFlag('yes', 'Do not ask for confirmation. The command only asks when it runs in a terminal.'),
+  ],
   async run(call) {
     const { client, calledAs, args, out, err, prompt, progress } = call
     const file = fileArgument(args)
@@ -74,8 +79,8 @@ is back in the catalog a moment later. A terminal is asked first. With "-" the s
     const total = found?.isFile() ? found.size : undefined
     // Consul never asks.
     if (prompt !== undefined && calledAs === 'registry' && !call.flags.yes) {
-      const origin = total === undefined ? 'the snapshot' : await originOf(file)
-      const question = `${await presentState(client)} are replaced by those of ${origin}.`
+      const origin = total === undefined ? '' : ` from ${await originOf(file)}`
+      const question = `${await presentState(client)} will be replaced with the contents of the snapshot${origin}.`
       if (!(await confirmedOrYes(call, question))) {
         bytes.destroy()
         return 1
@@ -89,20 +94,20 @@ is back in the catalog a moment later. A terminal is asked first. With "-" the s
     const naming = former && (await namingOf(client))
     if (naming && naming !== former) {
       err(
-        `Containers are named as in the snapshot now: "${naming}" in place of "${former}". "registry names ${former}" changes that back.`,
+        `The snapshot changed the container naming scheme from "${former}" to "${naming}". To change it back, run "registry names ${former}".`,
       )
     }
     const agentless = calledAs === 'registry' ? await hostsWithoutAgent(client) : []
     if (agentless.length > 0) {
       err(
-        `No agent of this cluster runs on ${shortened(agentless)}: DNS hands out the instances there, and nobody checks them. ` +
-          'A host that had an agent is removed within minutes, unless that joins; others stay.',
+        `No agent of this cluster is running on ${shortened(agentless)}. DNS still returns the instances registered there, but their health is not checked. ` +
+          'A host that used to have an agent is removed within minutes, unless its agent joins. Other hosts remain in the catalog.',
       )
     }
     if (await isUnknownNow(client)) {
       err(
-        'Its tokens have replaced those of the cluster, and the one of this command is not among them. Go on with a management token ' +
-          'of the time of the snapshot; without one, "acl bootstrap" says how to make another.',
+        "The snapshot replaced the cluster's ACL tokens, and the token that you used no longer exists. Use a management token that was valid " +
+          'when the snapshot was taken. If you do not have one, run "acl bootstrap" for instructions on creating a new one.',
       )
     }
     return 0

@@ -13,7 +13,8 @@ import { fileArgument } from './shared/snapshot-file.ts'
 
 export const saveSnapshot = defineCommand({
   usage: 'snapshot save [options] FILE',
-  help: `The file has its name only when it is whole and verified. With "-" the snapshot goes to standard output.
+  help: `The snapshot is written to a temporary file, which is renamed to FILE only after it has been verified. Use "-"
+to write the snapshot to standard output.
 
     $ registry snapshot save backup.snap
     $ registry snapshot save - | ssh backups 'cat > backup.snap'`,
@@ -22,7 +23,7 @@ export const saveSnapshot = defineCommand({
     stringFlag(
       'append-filename',
       'version,dc,node,status',
-      'Adds these facts of the agent to the name of the file: backup-1.14.11-dc1-host1-leader.snap.',
+      'Add these details about the agent to the file name, as in backup-1.14.11-dc1-host1-leader.snap.',
     ),
     datacenterFlag,
     staleFlag,
@@ -30,7 +31,7 @@ export const saveSnapshot = defineCommand({
   async run({ client, calledAs, flags, args, out, err, writeBytes, progress, isInContainer }) {
     const file = await withFacts(fileArgument(args), flags, { client, err })
     if (file === '-' && process.stdout.isTTY) {
-      throw new Error('a terminal cannot take a snapshot; send it to a file or a program')
+      throw new Error('cannot write a snapshot to a terminal; redirect the output to a file or a pipe')
     }
     const begun = performance.now()
     let size = 0
@@ -61,7 +62,7 @@ async function withFacts(
     .map((word) => word.trim())
     .filter((word) => word !== '')
   if (wanted.length === 0) return file
-  if (file === '-') throw new WrongUsage('-append-filename: expected the name of a file, received "-"')
+  if (file === '-') throw new WrongUsage('-append-filename: expected a file name, received "-"')
   const { Config, Stats } = (await client.agent.self()).value
   const facts = {
     version: Config.Version,
@@ -70,7 +71,7 @@ async function withFacts(
     status: Stats.consul?.leader === 'true' ? 'leader' : 'follower',
   }
   for (const word of wanted.filter((each) => !Object.hasOwn(facts, each))) {
-    err(`Warning: -append-filename: expected ${Object.keys(facts).join(', ')}, received "${word}"; it is left out`)
+    err(`Warning: -append-filename: expected ${Object.keys(facts).join(', ')}, received "${word}"; ignoring it`)
   }
   // The name of a node must not lead to another folder.
   const added = Object.entries(facts).map(([name, fact]) =>
@@ -84,7 +85,7 @@ async function withFacts(
 async function savedAs(file: string, pieces: AsyncIterable<Uint8Array>): Promise<ArchiveMeta> {
   // The new file would take the place of /dev/null or of a pipe.
   if ((await stat(file).catch(() => undefined))?.isFile() === false) {
-    throw new Error(`${file} is a folder, a device or a pipe: expected the name of a file, or "-" for standard output`)
+    throw new Error(`${file} is a directory, a device or a pipe; specify a file name, or "-" for standard output`)
   }
   const unverified = `${file}.unverified`
   try {
@@ -128,6 +129,6 @@ async function verified(file: string): Promise<ArchiveMeta> {
   try {
     return await readArchive(createReadStream(file), compression)
   } catch (cause) {
-    throw new Error(`what came does not verify: ${(cause as Error).message}`, { cause })
+    throw new Error(`the downloaded snapshot failed verification: ${(cause as Error).message}`, { cause })
   }
 }

@@ -7,8 +7,9 @@ import { daysOf, nameFlag, writeCertificate } from './shared/certificate-files.t
 
 export const createCa = defineCommand({
   usage: 'tls ca create [options]',
-  help: `Writes two files into the current folder. Every agent and every client gets the first. The second is the private key: whoever has it can
-make certificates that the cluster trusts, so keep it away from the hosts.
+  help: `Writes the CA certificate and its private key to the current directory. Distribute the certificate to every
+agent and client. Do not copy the private key to the hosts: anyone who has it can issue certificates that the cluster
+trusts.
 
     $ registry tls ca create
     ==> Saved consul-agent-ca.pem
@@ -16,27 +17,33 @@ make certificates that the cluster trusts, so keep it away from the hosts.
   offline: true,
   takesNoArguments: true,
   flags: [
-    stringFlag('days', 'number', 'Valid for so many days from now on. Default: 1825, five years.', { default: '1825' }),
+    stringFlag('days', 'number', 'Number of days for which the CA is valid. Default: 1825 (five years).', {
+      default: '1825',
+    }),
     stringFlag(
       'domain',
       'name',
-      'The domain of the cluster, with which the names of the files begin. Default: consul.',
+      'DNS domain of the cluster, also used as the prefix of the file names. Default: consul.',
       { default: 'consul' },
     ),
     booleanFlag(
       'name-constraint',
-      'The authority can sign only for localhost, the domain, and names below it. This cannot be changed later.',
+      'Restrict the CA to localhost, the domain and its subdomains. You cannot change this later.',
     ),
     listFlag(
       'additional-name-constraint',
       'domain',
-      'Another domain for -name-constraint, such as that of the web page. May be repeated.',
+      'Additional domain to allow with -name-constraint, such as the domain of the web UI. Can be repeated.',
     ),
-    stringFlag('common-name', 'text', 'Default: Consul Agent CA and the serial number.'),
+    stringFlag(
+      'common-name',
+      'text',
+      'Common name of the CA. Default: "Consul Agent CA" followed by the serial number.',
+    ),
     stringFlag(
       'cluster-id',
       'id',
-      'Adds the address spiffe://<id>.<domain> to the certificate, for a service mesh of Consul.',
+      "Add the URI spiffe://<id>.<domain> to the certificate, for use with Consul's service mesh.",
     ),
   ],
   async run({ flags, out }) {
@@ -47,13 +54,13 @@ make certificates that the cluster trusts, so keep it away from the hosts.
     if (existing !== undefined) {
       throw new RemediableError(
         `${existing} already exists.`,
-        '"tls cert create" signs with it. Another authority is made in another folder.',
+        'Run "tls cert create" to issue certificates from the existing CA. To create another CA, use a different directory.',
       )
     }
     const constrained = flags['name-constraint']
     const additional = flags['additional-name-constraint']
     if (!constrained && additional.length > 0)
-      throw new WrongUsage('-additional-name-constraint needs -name-constraint')
+      throw new WrongUsage('-additional-name-constraint requires -name-constraint')
     const { 'cluster-id': clusterId, 'common-name': commonName } = flags
     const authority = await createCertificateAuthority({
       days,

@@ -15,31 +15,32 @@ const serverWarning = `==> WARNING: Server Certificates grants authority to beco
     that are not server nodes. Store them as securely as CA keys.`
 
 const certificateFlags = [
-  booleanFlag('server', 'For a server: it has the name server.<dc>.<domain>.'),
-  booleanFlag('client', 'For an agent that is no server: client.<dc>.<domain>.'),
-  booleanFlag('cli', 'For people and programs that send requests to agents.'),
-  stringFlag('dc', 'name', 'The datacenter. Default: dc1.', { default: 'dc1' }),
-  stringFlag('domain', 'name', 'The domain of the cluster. Default: consul.', { default: 'consul' }),
-  stringFlag('node', 'name', 'With -server: adds <node>.server.<dc>.<domain>.'),
-  stringFlag('days', 'number', 'Valid for so many days from now on. Default: 365.', { default: '365' }),
+  booleanFlag('server', 'Create a server certificate, named server.<dc>.<domain>.'),
+  booleanFlag('client', 'Create a client agent certificate, named client.<dc>.<domain>.'),
+  booleanFlag('cli', 'Create a certificate for the command line and other API clients.'),
+  stringFlag('dc', 'name', 'Name of the datacenter. Default: dc1.', { default: 'dc1' }),
+  stringFlag('domain', 'name', 'DNS domain of the cluster. Default: consul.', { default: 'consul' }),
+  stringFlag('node', 'name', 'Add the name <node>.server.<dc>.<domain> to the certificate. Requires -server.'),
+  stringFlag('days', 'number', 'Number of days for which the certificate is valid. Default: 365.', { default: '365' }),
   listFlag(
     'additional-dnsname',
     'name',
-    'Another name under which clients ask for the agent, beside localhost. May be repeated.',
+    'Additional DNS name that clients use to reach the agent. localhost is always included. Can be repeated.',
   ),
   listFlag(
     'additional-ipaddress',
     'address',
-    'Another address under which clients ask for the agent, beside 127.0.0.1. May be repeated.',
+    'Additional IP address that clients use to reach the agent. Agent certificates always include 127.0.0.1. Can be repeated.',
   ),
-  stringFlag('ca', 'path', 'Certificate of the authority. Default: <domain>-agent-ca.pem.'),
-  stringFlag('key', 'path', 'Private key of the authority. Default: <domain>-agent-ca-key.pem.'),
+  stringFlag('ca', 'path', 'Path of the CA certificate. Default: <domain>-agent-ca.pem.'),
+  stringFlag('key', 'path', 'Path of the CA private key. Default: <domain>-agent-ca-key.pem.'),
 ]
 
 export const createCert = defineCommand({
   usage: 'tls cert create -server|-client|-cli [options]',
-  help: `Writes a certificate and its private key into the current folder, signed by the authority of "tls ca create". An agent reads them with
-cert_file and key_file, a command with -client-cert and -client-key.
+  help: `Writes a certificate and its private key to the current directory. The certificate is signed by the CA from
+"tls ca create". For an agent, set cert_file and key_file to these files. For a command, use -client-cert and
+-client-key.
 
     $ registry tls cert create -server -dc dc1
     $ registry tls cert create -client -additional-ipaddress 10.0.0.7
@@ -63,7 +64,7 @@ cert_file and key_file, a command with -client-cert and -client-key.
       authority = { certificate: readPem('CA', caFile), privateKey: readPem('CA key', caKeyFile) }
     } catch (error) {
       err((error as Error).message)
-      err('"tls ca create" makes an authority; -ca and -key name the files of another one.')
+      err('Run "tls ca create" to create a CA, or specify an existing CA with -ca and -key.')
       return 1
     }
     if (kind === 'server') out(serverWarning)
@@ -71,7 +72,9 @@ cert_file and key_file, a command with -client-cert and -client-key.
     const certificate = await issueCertificate(authority, request)
     const { notAfter } = certificateFacts(authority.certificate)
     if (certificateFacts(certificate).notAfter > notAfter) {
-      err(`Warning: ${caFile} ends before, at ${new Date(notAfter).toISOString()}, and this certificate with it`)
+      err(
+        `Warning: ${caFile} expires at ${new Date(notAfter).toISOString()}, before the new certificate does. The certificate will stop working then.`,
+      )
     }
     const files = freeFiles(`${datacenter}-${kind}-${domain}`)
     writeCertificate(files, { certificate, privateKey: request.key })

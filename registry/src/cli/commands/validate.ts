@@ -9,19 +9,20 @@ import { booleanFlag, stringFlag } from '../../formats/typed-flags.ts'
 import { defineCommand, WrongUsage } from '../command.ts'
 
 export const validate = defineCommand({
-  usage: 'validate [options] FILE_OR_FOLDER...',
-  help: `Every mistake is named with its file and key. What the agent would be given as flags is missing here: all that must be known,
-such as data_dir, has to stand in the files. Certificates and keys are read too; one that cannot be opened here gets a warning.
+  usage: 'validate [options] FILE_OR_DIRECTORY...',
+  help: `Reports each error with its file and key. The agent's command-line flags are not taken into account, so the
+files must contain all required settings, such as data_dir. Certificates and keys are also checked. If one of them
+cannot be opened on this host, the command prints a warning.
 
     $ registry validate /etc/rollcall
     $ registry validate - <agent.hcl`,
   offline: true,
   flags: [
     {
-      ...stringFlag('config-format', 'json|hcl', 'Format of all files. Default: as the name of a file ends.'),
+      ...stringFlag('config-format', 'json|hcl', "Format of all files. Default: determined by each file's extension."),
       oneOf: ['json', 'hcl'],
     },
-    booleanFlag('quiet', 'Say nothing when all is well.'),
+    booleanFlag('quiet', 'Print nothing if the configuration is valid.'),
   ],
   async run({ flags, args, out, err, readBytes }) {
     if (args.length === 0) throw new WrongUsage('Must specify at least one config file or directory')
@@ -50,7 +51,7 @@ function findingsOf(config: AgentConfig): { errors: string[]; warnings: string[]
     const { message, cause } = error as Error
     if ((cause as NodeJS.ErrnoException | undefined)?.syscall === undefined) return { errors: [message], warnings }
     // A file that cannot be opened is no mistake: configurations are validated on other machines, and by other users.
-    warnings.push(`an agent of this user does not start on this host: ${message}`)
+    warnings.push(`the agent would fail to start as this user on this host: ${message}`)
   }
   return { errors: [], warnings }
 }
@@ -62,6 +63,6 @@ export function checksWithoutService({ services, checks }: Definitions): string[
     .filter(({ serviceId }) => serviceId !== '' && !known.has(serviceId))
     .map(
       ({ id, serviceId }) =>
-        `check "${id}" is of the service "${serviceId}", which no file defines: the agent starts only where it was registered over HTTP`,
+        `check "${id}" refers to the service "${serviceId}", which is not defined in any file; the agent will start only if that service was already registered through the HTTP API`,
     )
 }

@@ -32,8 +32,8 @@ export const version = defineCommand({
         'Protocol 2 spoken by default, understands 2 to 3 (agent will automatically use protocol >2 when speaking to compatible agents)',
       )
     } else out(`Rollcall v${rollcallVersion}`)
-    out(`Rollcall v${rollcallVersion} speaks the HTTP API and DNS of Consul v${consulVersion}`)
-    out(`Runs from ${program} with Node ${process.version}; hash of the sources: ${sources ?? 'unknown'}`)
+    out(`Rollcall v${rollcallVersion} is compatible with the HTTP API and DNS of Consul v${consulVersion}`)
+    out(`Running from ${program} with Node ${process.version}; source hash: ${sources ?? 'unknown'}`)
     return 0
   },
 })

@@ -23,15 +23,18 @@ const retryMax: Millis = 2_000
 
 export const wait = defineCommand({
   usage: 'wait [options] NAME...',
-  help: `Ends with 0 once each of these services has had an instance that answers, on any host, and with 2 after -timeout. An instance answers
-when no check of it fails; with the default check, its port must have taken a connection. One without a check counts once it is registered.
-The wait goes on while the agent is away or has no leader.
+  help: `Exits with status 0 once each service has had a healthy instance on any host, or with status 2 if -timeout
+expires first.
+
+An instance is healthy if none of its health checks is critical. With the default check, its port must also have
+accepted a connection. An instance without a health check is considered healthy as soon as it is registered. The command
+keeps waiting while the agent is down or the cluster has no leader.
 
     $ registry wait blog-db
     $ registry wait -timeout=5m blog-db.service.consul primary.redis.service.consul`,
   errorPrefix: 'Error waiting',
   flags: [
-    stringFlag('timeout', 'duration', 'How long to wait, such as 5m. Default: without end.', { default: '0s' }),
+    stringFlag('timeout', 'duration', 'How long to wait, such as 5m. Default: no timeout.', { default: '0s' }),
     datacenterFlag,
   ],
   async run(call) {
@@ -45,7 +48,7 @@ The wait goes on while the agent is away or has no leader.
     try {
       const missing = await Promise.all(targets.map((target) => awaitAnswer(call, target, end.signal)))
       const lines = missing.filter((line) => line !== undefined)
-      for (const line of lines) err(`Gave up after ${flags.timeout} on ${line}`)
+      for (const line of lines) err(`Timed out after ${flags.timeout} waiting for ${line}`)
       return lines.length === 0 ? 0 : 2
     } finally {
       clearTimeout(timer)
@@ -67,7 +70,7 @@ function targetOf(typed: string): Target {
   if (domain === undefined && /^[^-\s/:][^/:]*$/.test(typed)) return { typed, service: typed, tag: undefined }
   const subject = subjectOf(nameFrom(typed) ?? [], { domains: [nameFrom(domain ?? 'consul') ?? []], datacenter: '' })
   if (subject.kind === 'service') return { typed, ...subject }
-  throw new WrongUsage(`Expected the name of a service, such as web or web.service.consul, received "${typed}"`)
+  throw new WrongUsage(`Expected a service name, such as web or web.service.consul, received "${typed}"`)
 }
 
 /** Says each kind of obstacle once. @returns the name with its last obstacle, if the signal came first */
@@ -79,7 +82,7 @@ async function awaitAnswer(
   const { typed, service, datacenter } = target
   const options = { signal, ...(datacenter === undefined ? {} : { datacenter }) }
   const said = new Set<string>()
-  let last = 'the agent has not answered'
+  let last = 'the agent has not responded'
   const report = ({ kind, text }: Blocker) => {
     last = oneLine(text)
     if (!said.has(kind)) err(`Waiting for ${typed}: ${last}`)
@@ -112,7 +115,7 @@ async function awaitAnswer(
     if ('kind' in value) report(value)
     else {
       const isChecked = value.Checks.some(({ ServiceID }) => ServiceID !== '')
-      out(`${typed} ${isChecked ? 'answers' : 'runs, not checked,'} on ${oneLine(value.Node.Node)}`)
+      out(`${typed} ${isChecked ? 'is healthy' : 'is running (no health check)'} on ${oneLine(value.Node.Node)}`)
       return undefined
     }
   }
@@ -144,10 +147,10 @@ function blockerOf(entry: ServiceEntryShape, { tag }: Target, hosts: DoubtfulHos
   if (check !== undefined) return { kind: `check ${check.id}`, text: `on ${host}, ${checkText(check)}` }
   if (hosts.abandoned.has(host)) return { kind: 'host', text: abandonedText(host) }
   if (hosts.unconfirmed.has(host) && markOf({ meta: entry.Service.Meta }, 'container') !== undefined) {
-    return { kind: 'restart', text: `the agent on ${host} has restarted, and has not confirmed its containers yet` }
+    return { kind: 'restart', text: `the agent on ${host} has restarted and has not confirmed its containers yet` }
   }
   if (!instance.checks.some((check) => containerPhase(check) === 'unanswered')) return undefined
-  const text = `on ${host}, its port has not answered yet: it is starting, or a firewall keeps the agent from it`
+  const text = `on ${host}, the port has not accepted a connection yet: the service is still starting, or a firewall is blocking the agent`
   return { kind: 'port', text }
 }
 
@@ -155,9 +158,9 @@ async function absence(client: Client, service: string, options: QueryOptions): 
   // Consul and older agents do not have the endpoint.
   const found = await client.operator.instances(service, options).catch(() => options.signal?.throwIfAborted())
   if (found?.ResultsFilteredByACLs) {
-    const text = `the token may not see it: that takes service:read on "${service}", and node:read on its host`
+    const text = `your token cannot see the service: it needs service:read on "${service}" and node:read on the service's host`
     return { kind: 'hidden', text }
   }
-  const event = found?.LastEvent ? ` Its last event, ${found.LastEvent}` : ''
-  return { kind: 'absent', text: `no service is called so.${thereAre(found?.NearNames ?? [])}${event}` }
+  const event = found?.LastEvent ? ` Last event, ${found.LastEvent}` : ''
+  return { kind: 'absent', text: `the service is not registered.${thereAre(found?.NearNames ?? [])}${event}` }
 }

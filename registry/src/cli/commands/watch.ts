@@ -11,25 +11,39 @@ import { Child } from '../child-process.ts'
 import { defineCommand, type Invocation, type InvocationWith, WrongUsage } from '../command.ts'
 
 const watchFlags = [
-  stringFlag('type', 'value', 'key, keyprefix, services, nodes, service, checks, event or agent_service.'),
-  stringFlag('key', 'value', 'The key; for key.'),
-  stringFlag('prefix', 'value', 'What the keys begin with; for keyprefix.'),
-  stringFlag('service', 'name', 'The service; for service and checks, and its id for agent_service.'),
-  listFlag('tag', 'value', 'Only instances with it; for service. May be repeated.'),
-  stringFlag('passingonly', 'true|false', 'Only healthy instances; for service.'),
-  stringFlag('state', 'value', 'passing, warning, critical or any; for checks.'),
-  stringFlag('name', 'value', 'Only events of that name; for event.'),
-  stringFlag('filter', 'expression', 'Only rows that match it; for services, nodes, service and checks.'),
-  booleanFlag('shell', 'Run the child through a shell, $SHELL or /bin/sh. Default: true.', { default: true }),
+  stringFlag(
+    'type',
+    'value',
+    'What to watch: key, keyprefix, services, nodes, service, checks, event or agent_service.',
+  ),
+  stringFlag('key', 'value', 'Key to watch. For -type=key.'),
+  stringFlag('prefix', 'value', 'Key prefix to watch. For -type=keyprefix.'),
+  stringFlag(
+    'service',
+    'name',
+    'Service name for -type=service and -type=checks, or service ID for -type=agent_service.',
+  ),
+  listFlag('tag', 'value', 'Include only instances with this tag. For -type=service. Can be repeated.'),
+  stringFlag('passingonly', 'true|false', 'Include only healthy instances. For -type=service.'),
+  stringFlag('state', 'value', 'Check state to watch: passing, warning, critical or any. For -type=checks.'),
+  stringFlag('name', 'value', 'Include only events with this name. For -type=event.'),
+  stringFlag(
+    'filter',
+    'expression',
+    'Include only results that match this filter expression. For the types services, nodes, service and checks.',
+  ),
+  booleanFlag('shell', 'Run the command in a shell ($SHELL or /bin/sh). Default: true.', { default: true }),
   datacenterFlag,
   staleFlag,
 ]
 
 export const watch = defineCommand({
   usage: 'watch [options] [CHILD…]',
-  help: `Without a child the present state is shown as JSON. With one, it is run at once and after each change: it reads the
-state from its standard input, and finds its index in CONSUL_INDEX. While it runs nothing else is started; then it gets
-the newest state. An agent that goes away is waited for. A child that fails ends the watch.
+  help: `Without CHILD, prints the current state as JSON and exits. With CHILD, runs that command immediately and again
+after each change. The child receives the state on standard input and its index in CONSUL_INDEX.
+
+Only one child runs at a time. If the state changes while a child is running, the next child receives the latest state.
+If the agent goes down, the watch waits for it to return. If the child fails, the watch exits.
 
     $ registry watch -type=key -key=site/config ./render.sh
     $ registry watch -type=service -service=web -passingonly=true
@@ -72,8 +86,8 @@ function targetOf({ calledAs, flags, args, err }: WatchInvocation): Target | und
 }
 
 function missingTypeAdvice([word, key = 'KEY']: readonly string[], calledAs: string): string {
-  if (word !== 'key') return `"${word}" is the program to run here; a type is -type=${word}`
-  return `"${calledAs} kv get -watch ${shellWord(key)}" shows the value and each new one; here it is -type=key -key=${shellWord(key)}`
+  if (word !== 'key') return `"${word}" was interpreted as the command to run; to set the watch type, use -type=${word}`
+  return `To watch a key, use -type=key -key=${shellWord(key)}. To print each new value, run "${calledAs} kv get -watch ${shellWord(key)}".`
 }
 
 /** Retries failed requests only after the first response: the agent's address may be mistyped. */
@@ -85,7 +99,7 @@ async function* statesOf(
   let reached = false
   const onError = (error: Error, wait: number) => {
     if (!reached) throw error
-    err(`Watch errored: ${error.message}; again in ${wait / 1000}s`)
+    err(`Watch errored: ${error.message}; retrying in ${wait / 1000}s`)
   }
   for await (const state of follow(client, target, { signal, pause: (wait) => timing.pause(wait, signal), onError })) {
     reached = true

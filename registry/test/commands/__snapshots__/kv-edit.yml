@@ -10,30 +10,30 @@ kv edit writes what changed in a tree, and asks before it deletes:
     - app/motd, was "Hello\n"
     + app/new = "a\nb"
     Nothing was written.
-    Your text is kept in <file>
-    "consul kv import -dry-run @<file>" shows how it differs from what there is.
-  - - 'This deletes a key. Type "yes" to do it: '
+    Your edits are saved in <file>
+    Run "consul kv import -dry-run @<file>" to compare them with the stored keys.
+  - - 'This deletes a key. Type "yes" to continue: '
 kv edit opens the text again after a mistake, and keeps it when that is not wanted:
   - |
     elsewhere is not under app/
-    Your text is kept in <file>
-    "consul kv import -dry-run @<file>" shows how it differs from what there is.
+    Your edits are saved in <file>
+    Run "consul kv import -dry-run @<file>" to compare them with the stored keys.
 kv edit does not write over what somebody else has written meanwhile, and keeps the text:
   - |
     ~ app/color = blue, was red
-    Error! Failed writing app/color: somebody else has changed it meanwhile
+    Error! Failed writing app/color: someone else changed the key while you were editing
     Nothing was written.
-    Your text is kept in <file>
-    "consul kv put app/color @<file>" writes it all the same.
+    Your edits are saved in <file>
+    Run "consul kv put app/color @<file>" to write them anyway.
   - |
     ~ app/color = blue, was red
-    Error! Failed writing app/color: somebody else has changed it meanwhile
+    Error! Failed writing app/color: someone else changed the key while you were editing
     Nothing was written.
-    Your text is kept in <file>
-    "consul kv import -dry-run @<file>" shows how it differs from what there is.
+    Your edits are saved in <file>
+    Run "consul kv import -dry-run @<file>" to compare them with the stored keys.
 kv edit runs nothing that stands in a key, and says when the editor fails:
   - |
     Error! Nothing was written: the editor "'<folder>/my editor' --wait" exited with status 3
 kv edit needs a terminal:
   - |
-    Error! An editor needs a terminal. "kv put -cas" writes a value without one, "kv import" a tree.
+    Error! Editing requires a terminal. In a script, use "kv put -cas" to write one key or "kv import" to write several.

@@ -12,9 +12,9 @@ options of newer Consuls commands that are absent say why:
   - |
     Rollcall has no resource API. Run "registry services" or "registry catalog nodes" to view the catalog.
 options of newer Consuls snapshot save -append-filename:
-  - 'Warning: -append-filename: expected version, dc, node, status, received "colour"; it is left out'
+  - 'Warning: -append-filename: expected version, dc, node, status, received "colour"; ignoring it'
 options of newer Consuls snapshot inspect shows what takes the space:
-  - '-kvdepth: expected a number of parts, received "-1"'
+  - '-kvdepth: expected a number of path segments, received "-1"'
 options of newer Consuls a whole archive with records that cannot be decoded is still verified:
   - |
-    Warning: the file is whole, but not all of its records are counted: expected a MessagePack value, received the byte 0xc1
+    Warning: the file is intact, but some of its records could not be counted: expected a MessagePack value, received the byte 0xc1

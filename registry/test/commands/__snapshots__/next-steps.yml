@@ -8,12 +8,12 @@ commands that lead on an error about a file says so when the command runs in a c
   - 'This command is running in a container and cannot access files on the host. Use "-" for standard input or output: registry kv put KEY - <FILE'
   - This command is running in a container and cannot access files on the host. Pass the token in CONSUL_HTTP_TOKEN instead.
 commands that lead on kv delete -recurse counts the keys, and names those beside the folder:
-  - "That was 3 keys, 1 of them outside site/: sites/b."
-  - No key began so.
+  - "Deleted 3 keys, including 1 outside site/: sites/b."
+  - No keys matched the prefix.
 commands that lead on events corrects a name, maint says that there is nothing, and acl names the way to tokens:
   - |
     Nothing happened that these options ask for.
   - |
-    Nothing is in maintenance on this host. "registry status" shows that of all hosts.
+    Nothing is in maintenance mode on this host. Run "registry status" to check all hosts.
 commands that lead on a restore and dns name hosts whose instances nobody checks:
-  - "No agent of this cluster runs on former, host2 and host3: DNS hands out the instances there, and nobody checks them. A host that had an agent is removed within minutes, unless that joins; others stay."
+  - No agent of this cluster is running on former, host2 and host3. DNS still returns the instances registered there, but their health is not checked. A host that used to have an agent is removed within minutes, unless its agent joins. Other hosts remain in the catalog.

@@ -17,12 +17,12 @@ values as people type them kv import refuses JSON below a comment, and writes no
     Cannot unmarshal data: line 1: expected JSON, received "`"
     Nothing was imported.
 values as people type them kv delete says that * is no wildcard, unless keys have it:
-  - Error! No key begins with site/*, and "*" is no wildcard; write kv delete -recurse site/
+  - 'Error! No key starts with site/* because "*" is not a wildcard; use: kv delete -recurse site/'
 values as people type them a flag with a typographic dash is no argument, except behind --:
   - "—recurse starts with a typographic dash; use a hyphen: -recurse"
 values as people type them a token is found among quotes, line ends, comments, and the output of acl token create:
   - -token-file <folder>/file (which is empty)
 values as people type them a file that is no snapshot is called what it is:
-  - 'Error opening snapshot file: <folder>/file is JSON; keys of "kv export" are read by "kv import"'
-  - "Error opening snapshot file: <folder>/file is a zip archive; unpack it, and give the snapshot in it"
-  - "Error opening snapshot file: <folder>/file was unpacked; pack it again with gzip"
+  - 'Error opening snapshot file: <folder>/file is JSON, not a snapshot; to load the output of "kv export", use "kv import"'
+  - "Error opening snapshot file: <folder>/file is a zip archive; extract it and specify the snapshot file inside"
+  - "Error opening snapshot file: <folder>/file has been decompressed; compress it again with gzip"

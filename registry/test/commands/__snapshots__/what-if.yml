@@ -11,4 +11,4 @@ what-if ends with 0 for a host that can be spared, and with 1 for one that nobod
   - |
     No host is called "10.0.0.9". Did you mean nas?
 what-if leaves standard output of maintenance as it is, and does without the list of an older agent:
-  - "Error: the agent runs an older release of Rollcall, or Consul, which does not tell this: upgrade it first"
+  - "Error: the agent runs Consul or an older Rollcall release, which does not support this command; upgrade the agent"

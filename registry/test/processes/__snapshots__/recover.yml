@@ -1,8 +1,8 @@
 when a majority is lost for good one server goes on alone after a yes, with everything it has, and the others are taken in again:
-  - 'Type "yes" to do it: Nothing was done.'
+  - 'Type "yes" to continue: Nothing was changed.'
 when a majority is lost for good a folder that holds no log is refused:
-  - "-data-dir is required: the folder the agent keeps its state in"
-  - "Error: <folder>/empty is not the data directory of any agent"
+  - -data-dir is required; specify the agent's data directory
+  - "Error: <folder>/empty is not an agent's data directory"
 raft/peers.json lets the servers in it go on with what they have, when two of three disks are lost:
   - '==> raft/peers.json in the data directory: server 1 of 1: expected an address as host:port, received "nonsense"; correct the file, or remove it'
   - "==> raft/peers.json in the data directory: this server, <id>, is not among those that go on: somebody; correct the file, or remove it"

@@ -1,6 +1,6 @@
 operator levels says which agent to ask when the one asked is of the first release:
-  - "Error: the agent that answered is of release 0.1.0, which does not tell levels: ask an upgraded one, which -http-addr or CONSUL_HTTP_ADDR names"
-  - "Error: the agent that answered is of release 0.1.0, which does not tell levels: ask an upgraded one, which -http-addr or CONSUL_HTTP_ADDR names"
+  - "Error: the agent runs release 0.1.0, which does not report data format levels; use -http-addr or CONSUL_HTTP_ADDR to query an upgraded agent"
+  - "Error: the agent runs release 0.1.0, which does not report data format levels; use -http-addr or CONSUL_HTTP_ADDR to query an upgraded agent"
 operator levels names an agent that joined while the level rose, and knows less:
-  - - The cluster is at level 2, the highest that its agents know.
-    - "  host2 runs Rollcall 0.1.0, which knows level 1, and gets no data: upgrade it"
+  - - The cluster is at data format level 2, the highest that its agents support.
+    - "  host2 runs Rollcall 0.1.0, which supports only level 1. It receives no data until you upgrade it."

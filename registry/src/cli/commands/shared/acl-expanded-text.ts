@@ -9,7 +9,9 @@ import { datacentersText, nodeText, serviceText, tokenHead } from './acl-text.ts
 /** @throws CommandFailed for the answer of an agent that cannot expand: the token would seem to have no rights */
 export function printExpandedToken(call: AclInvocation, token: AclTokenShape | ExpandedTokenShape): void {
   if (!('ExpandedPolicies' in token)) {
-    throw new CommandFailed('The servers are too old for -expanded: upgrade them, or use "acl policy read"')
+    throw new CommandFailed(
+      'The servers run an older release that does not support -expanded; upgrade them, or use "acl policy read"',
+    )
   }
   if (printedAsJson(call, token)) return
   const roles = (token.ExpandedRoles ?? []).map((role) => [
@@ -23,14 +25,14 @@ export function printExpandedToken(call: AclInvocation, token: AclTokenShape | E
     ...(token.Rules ? ['Rules:', token.Rules] : []),
     '=== End of Authorizer Layer 0: Token ===',
     '=== Start of Authorizer Layer 2: Agent Configuration Defaults (Inherited) ===',
-    'Description: Settings of the agent that answered; other agents may have other ones',
+    'Description: Settings of the agent that resolved the token; other agents may be configured differently',
     `Resolved By Agent: ${JSON.stringify(token.ResolvedByAgent)}`,
     '',
     `Default Policy: ${token.AgentACLDefaultPolicy}`,
-    '\tDescription: Counts where no rule does (acl.default_policy)',
+    '\tDescription: Applies when no rule matches (acl.default_policy)',
     '',
     `Down Policy: ${token.AgentACLDownPolicy}`,
-    '\tDescription: Counts while an agent reaches no server (acl.down_policy)',
+    '\tDescription: Applies while the agent cannot reach a server (acl.down_policy)',
     '',
   ]
   call.out(lines.join('\n'))

@@ -11,27 +11,27 @@ import { type FlagValues, listFlag, type TypedFlag } from '../../../formats/type
 import { CommandFailed, during, type Invocation } from '../../command.ts'
 import { policyId, roleId } from './acl-names.ts'
 
-const more = 'May be given several times.'
+const more = 'Can be repeated.'
 
 const templateFlag = listFlag(
   'templated-policy',
   'name',
-  `The rules of a template, such as builtin/dns; see "acl templated-policy list". ${more}`,
+  `Name of a templated policy to attach, such as builtin/dns. See "acl templated-policy list". ${more}`,
 )
 
 const kindFlags = [
-  listFlag('policy-id', 'id', `A policy; a unique beginning is enough. ${more}`),
-  listFlag('policy-name', 'name', `A policy. ${more}`),
+  listFlag('policy-id', 'id', `ID of a policy to attach, or a unique prefix of the ID. ${more}`),
+  listFlag('policy-name', 'name', `Name of a policy to attach. ${more}`),
   listFlag(
     'service-identity',
     'service[:dc1,dc2]',
-    `What an instance of this service needs: to register it, and to find others. ${more}`,
+    `Grant the permissions to register this service and to discover other services. ${more}`,
   ),
-  listFlag('node-identity', 'node:datacenter', `What the agent of this node needs. ${more}`),
+  listFlag('node-identity', 'node:datacenter', `Grant the permissions that the agent on this node needs. ${more}`),
   templateFlag,
 ]
 
-export const variableFlag = listFlag('var', 'name:value', 'The variable of the templated policy, as in name:web.')
+export const variableFlag = listFlag('var', 'name:value', 'Variable for the templated policy, such as name:web.')
 
 export const grantFlags = [...kindFlags, variableFlag]
 
@@ -39,12 +39,12 @@ export const grantFlags = [...kindFlags, variableFlag]
 export const replaceTemplateFlag = listFlag(
   'replace-templated-policy',
   'name',
-  `As -templated-policy, in place of the templated policies that it has. ${more}`,
+  `Like -templated-policy, but replaces the existing templated policies. ${more}`,
 )
 
 export const roleFlags = [
-  listFlag('role-id', 'id', `A role; a unique beginning is enough. ${more}`),
-  listFlag('role-name', 'name', `A role. ${more}`),
+  listFlag('role-id', 'id', `ID of a role to attach, or a unique prefix of the ID. ${more}`),
+  listFlag('role-name', 'name', `Name of a role to attach. ${more}`),
 ]
 
 /** Derives the flag that adds to existing grants, as in newer Consuls. */
@@ -52,7 +52,7 @@ const appendFlag = <Name extends string>({
   name,
   value = '',
 }: TypedFlag<Name>): TypedFlag<`append-${Name}`, string[]> =>
-  listFlag(`append-${name}`, value, `As -${name}, and it keeps what it has of the kind.`)
+  listFlag(`append-${name}`, value, `Like -${name}, but adds to the existing entries instead of replacing them.`)
 
 export const appendTemplateFlag = appendFlag(templateFlag)
 export const appendFlags = [...kindFlags, ...roleFlags].map((flag) => appendFlag(flag))
@@ -107,7 +107,7 @@ function templateVariables(flags: GrantFlags): Pick<TemplatedPolicyShape, 'Templ
   const { length } = (['', 'append-', 'replace-'] as const).flatMap(
     (variant) => flags[`${variant}templated-policy`] ?? [],
   )
-  if (length !== 1) throw new CommandFailed(`Expected -var with one templated policy, received ${length}`)
+  if (length !== 1) throw new CommandFailed(`-var requires exactly one templated policy, received ${length}`)
   return { TemplateVariables: { name } }
 }
 

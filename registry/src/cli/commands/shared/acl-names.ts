@@ -31,7 +31,7 @@ export async function idWith(
   const [found, second] = (await all()).filter((id) => id.startsWith(prefix))
   if (found === undefined) throw new RemediableError(`No such ${kind} ID with prefix: ${prefix}`, seeList(group))
   if (second !== undefined)
-    throw new RemediableError(`Partial ${kind} ID is not unique`, `${found} and ${second} begin so.`)
+    throw new RemediableError(`Partial ${kind} ID is not unique`, `Both ${found} and ${second} start with this prefix.`)
   return found
 }
 
@@ -50,14 +50,14 @@ function idNamed(name: string, kind: string, rows: readonly { ID: string; Name: 
   return found.ID
 }
 
-const seeList = (kind: string) => `"acl ${kind} list" shows those there are.`
+const seeList = (kind: string) => `Run "acl ${kind} list" to see the existing entries.`
 
 export const roleNotFound = (by: 'ID' | 'name', value: string) =>
   new RemediableError(`Role not found with ${by} "${value}"`, seeList('role'))
 
 /** -id and -name, by which policies and roles are found. */
 export const rowFlags = (kind: 'policy' | 'role') => [
-  stringFlag('id', 'id', `ID of the ${kind}; a unique beginning is enough.`),
+  stringFlag('id', 'id', `ID of the ${kind}, or a unique prefix of the ID.`),
   stringFlag('name', 'name', `Name of the ${kind}.`),
 ]
 
@@ -72,8 +72,8 @@ export function namedBy(
 
 /** The flags for a token's accessor, in the spelling of Consul 1.8 and that of later ones. */
 export const accessorFlags = [
-  stringFlag('id', 'accessor', 'Accessor ID of the token; a unique beginning is enough.'),
-  stringFlag('accessor-id', 'accessor', 'Accessor ID of the token, as newer Consuls call -id.'),
+  stringFlag('id', 'accessor', 'Accessor ID of the token, or a unique prefix of the ID.'),
+  stringFlag('accessor-id', 'accessor', 'Same as -id. Newer Consul releases use this name.'),
 ]
 
 export const accessorGiven = (flags: FlagValues<typeof accessorFlags>): string => flags.id || flags['accessor-id'] || ''

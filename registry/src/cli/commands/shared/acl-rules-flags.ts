@@ -7,18 +7,22 @@ import { textOrFile } from './acl-flags.ts'
 import { tokenAccessor } from './acl-names.ts'
 
 export const policyFlags = [
-  stringFlag('description', 'text', 'What the policy is for.'),
-  stringFlag('rules', 'text', 'HCL or JSON. Also @file, or "-" for standard input.'),
-  listFlag('valid-datacenter', 'name', 'Counts there only. May be given several times. Default: everywhere.'),
+  stringFlag('description', 'text', 'Description of the policy.'),
+  stringFlag('rules', 'text', 'Rules in HCL or JSON. Use @FILE to read a file, or "-" for standard input.'),
+  listFlag(
+    'valid-datacenter',
+    'name',
+    'Make the policy valid only in this datacenter. Can be repeated. Default: all datacenters.',
+  ),
 ]
 
 export const fromTokenFlags = [
   stringFlag(
     'from-token',
     'accessor',
-    'Instead of -rules: those of a token from before Consul 1.4, translated. Also @file, or "-".',
+    'Use the translated rules of this legacy token (from before Consul 1.4) instead of -rules. Use @FILE to read the ID from a file, or "-" for standard input.',
   ),
-  booleanFlag('token-secret', '-from-token is the secret of the token.'),
+  booleanFlag('token-secret', 'Treat -from-token as a SecretID instead of an AccessorID.'),
 ]
 
 type RulesFlags = FlagValues<typeof policyFlags> & Partial<FlagValues<typeof fromTokenFlags>>
@@ -31,7 +35,7 @@ export async function rulesGiven(
   const { rules = '', 'from-token': token = '' } = flags
   if (rules !== '' && token !== '') throw new Error('Cannot specify both -rules and -from-token')
   if (/^[\w./~-]+\.(hcl|json)$/i.test(rules)) {
-    throw new Error(`expected rules, received "${rules}"; a file is named with "@": -rules=@${rules}`)
+    throw new Error(`expected rules, received "${rules}"; to read a file, put "@" before its name: -rules=@${rules}`)
   }
   if (token === '') return textOrFile(call, rules)
   const named = (await textOrFile(call, token)).trim()

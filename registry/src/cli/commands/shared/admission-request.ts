@@ -39,7 +39,7 @@ export async function requestAdmission(request: AdmissionRequest): Promise<Admis
     signal: AbortSignal.timeout(answerTimeout),
   })
   const text = await response.text()
-  if (response.status !== 200) throw new Error(`${where} does not let this host in: ${text.trim()}`)
+  if (response.status !== 200) throw new Error(`${where} rejected the join request: ${text.trim()}`)
   const answer = JSON.parse(text)
   return {
     role: answer.Role,
@@ -59,22 +59,23 @@ async function shownAuthority(host: string, port: number, where: string, fingerp
     const socket = connect({ host, port, rejectUnauthorized: false, timeout: connectTimeout })
     const fail = (reason: string) => {
       socket.destroy()
-      const hint = 'a protected cluster serves HTTPS there, on addresses that other hosts reach (-client)'
-      reject(new Error(`cannot ask ${where}: ${reason}; ${hint}`))
+      const hint =
+        'check that the cluster is secured, and that the server listens for HTTPS on an address that other hosts can reach (-client)'
+      reject(new Error(`cannot connect to ${where}: ${reason}; ${hint}`))
     }
     socket.once('secureConnect', () => {
       const certificates = certificatesOf(socket.getPeerCertificate(true))
       socket.destroy()
       resolve(certificates)
     })
-    socket.once('timeout', () => fail('no answer'))
+    socket.once('timeout', () => fail('the connection timed out'))
     socket.on('error', (error) => fail(error.message))
   })
   const authority = chain.find((certificate) => certificateFacts(certificate).fingerprint === fingerprint)
   if (authority !== undefined) return authority
   const shown = certificateFacts(chain.at(-1) ?? '').fingerprint
   throw new Error(
-    `${where} does not belong to the cluster that made this join token: its authority has the fingerprint ${shown}, and the token names ${fingerprint}. The token was not sent`,
+    `${where} does not belong to the cluster that issued this join token: its CA has the fingerprint ${shown}, but the token expects ${fingerprint}. The token was not sent`,
   )
 }
 
@@ -96,5 +97,5 @@ function certificatesOf(first: DetailedPeerCertificate): string[] {
  */
 function expectServer(_: string, { subject }: PeerCertificate): Error | undefined {
   if (String(subject.CN).toLowerCase().startsWith('server.')) return undefined
-  return new Error('that host is no server of the cluster: ask one that "registry members" shows as a server')
+  return new Error('that host is not a server of the cluster; use a host that "registry members" lists as a server')
 }

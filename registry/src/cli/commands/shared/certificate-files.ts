@@ -26,7 +26,7 @@ function write(path: string, text: string, mode: number): void {
   try {
     writeFileSync(path, text, { mode, flag: 'wx' })
   } catch (error) {
-    throw new Error(`${path} cannot be written: ${(error as Error).message}`, { cause: error })
+    throw new Error(`cannot write ${path}: ${(error as Error).message}`, { cause: error })
   }
 }
 
@@ -43,12 +43,14 @@ export function readPem(what: string, path: string): string {
 
 /** @throws Error unless the text is a whole number from 1 on */
 export function daysOf(text: string): number {
-  if (!/^[1-9][0-9]{0,8}$/.test(text)) throw new Error(`-days: expected a number of days from 1 on, received "${text}"`)
+  if (!/^[1-9][0-9]{0,8}$/.test(text)) throw new Error(`-days: expected a positive number of days, received "${text}"`)
   return Number(text)
 }
 
 /** Datacenter, domain and node are parts of DNS names and of the names of files. */
 export function nameFlag(flag: string, value: string): string {
   if (/^[a-z0-9_-]+(\.[a-z0-9_-]+)*$/i.test(value)) return value
-  throw new Error(`-${flag}: expected letters, digits, "-", "_" and dots between them, received "${value}"`)
+  throw new Error(
+    `-${flag}: expected a name of letters, digits, "-" and "_", optionally separated by dots, received "${value}"`,
+  )
 }

@@ -7,8 +7,8 @@ import { type FlagValues, stringFlag } from '../../../formats/typed-flags.ts'
 import { type NodeIo, openIo } from '../../../io/node.ts'
 
 export const hostFlags = [
-  stringFlag('data-dir', 'path', 'The data directory of the agent that will be started here. Required.'),
-  stringFlag('node', 'name', "The name of this host in the cluster. Default: the host's name."),
+  stringFlag('data-dir', 'path', 'Data directory of the agent that will run on this host. Required.'),
+  stringFlag('node', 'name', 'Node name of this host in the cluster. Default: the hostname.'),
 ]
 
 interface HostFlags {
@@ -18,7 +18,7 @@ interface HostFlags {
 
 /** @throws Error that names what is missing */
 export function hostOf({ 'data-dir': dataDir, node }: FlagValues<typeof hostFlags>): HostFlags {
-  if (!dataDir) throw new Error('-data-dir is required: the folder in which the agent will keep its state')
+  if (!dataDir) throw new Error('-data-dir is required; specify the directory in which the agent will store its state')
   return { dataDir, node: node || hostSystem.hostname() }
 }
 

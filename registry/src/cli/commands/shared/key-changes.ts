@@ -46,7 +46,7 @@ export function changeCounts(changes: readonly KeyChange[]): string {
   const added = changes.filter(({ before }) => before === undefined).length
   const counts = { new: added, changed: changes.length - added - removed, deleted: removed }
   const reported = Object.entries(counts).filter(([, count]) => count > 0)
-  return reported.length === 0 ? 'no difference' : reported.map(([what, count]) => `${count} ${what}`).join(', ')
+  return reported.length === 0 ? 'no changes' : reported.map(([what, count]) => `${count} ${what}`).join(', ')
 }
 
 export function commonPrefix(keys: readonly string[]): string {

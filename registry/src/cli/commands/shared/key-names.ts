@@ -5,7 +5,7 @@ import { parsePath } from '../../../http/request-target.ts'
 export function keyError(key: string): string | undefined {
   if (key.startsWith('/')) return `Invalid key. Key must not begin with a '/': ${key}`
   if (key === '') return 'Invalid key. Expected a name, received ""'
-  return key.isWellFormed() ? undefined : `Invalid key. Expected Unicode: ${JSON.stringify(key)}`
+  return key.isWellFormed() ? undefined : `Invalid key. Expected valid Unicode: ${JSON.stringify(key)}`
 }
 
 /** Whether the path of a request can name the key. Transactions accept others, too, so exports may contain them. */

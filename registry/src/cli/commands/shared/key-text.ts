@@ -6,9 +6,9 @@ import type { KvOperation, KvPairShape } from '../../../api/shapes.ts'
 import { readBase64 } from '../../../formats/base64.ts'
 import { keyError } from './key-names.ts'
 
-export const keyTextRules = `# One key a line: KEY = VALUE. What follows the "=" is the value as it stands; in double quotes it is read as JSON.
-# Several lines stand between KEY = <<END and END. Bytes that are no text: KEY = base64:…
-# Lines like this one are comments.
+export const keyTextRules = `# Write one key per line: KEY = VALUE. The value is taken literally, unless it is in double quotes (a JSON string).
+# Put a multi-line value between KEY = <<END and END. Write binary data as KEY = base64:…
+# Lines that start with "#" are comments.
 `
 
 /** The pairs as text, with a line end after each line. */
@@ -101,7 +101,7 @@ export function parseKeyText(text: string, prefix = ''): KeyOperations {
       let end = number
       while (end < lines.length && lines[end]?.trimEnd() !== block) end++
       if (end === lines.length) {
-        wrong(`"<<${block}" has no line "${block}" that ends its value`)
+        wrong(`"<<${block}" has no closing "${block}" line`)
         break
       }
       value = Buffer.from(lines.slice(at + 1, end).join('\n')).toString('base64')
@@ -109,10 +109,10 @@ export function parseKeyText(text: string, prefix = ''): KeyOperations {
     }
     const key = name.startsWith('"') ? unquoted(name) : name
     if (head === null) wrong(`expected KEY = VALUE, received ${JSON.stringify(line.slice(0, 60))}`)
-    else if (key === undefined) wrong(`expected a key in double quotes as in JSON, received ${name}`)
+    else if (key === undefined) wrong(`expected the quoted key to be a valid JSON string, received ${name}`)
     else if (BigInt(flags) >= longestFlags) wrong(`expected flags from 0 to 2^64-1, received ${flags}`)
     else if (typeof value === 'object') wrong(value.mistake)
-    else if (seen.has(key)) wrong(`${key} is in line ${seen.get(key)} already`)
+    else if (seen.has(key)) wrong(`${key} is already defined on line ${seen.get(key)}`)
     else if (keyError(prefix + key) !== undefined) wrong(keyError(prefix + key) as string)
     else operations.push({ Verb: 'set', Key: prefix + key, Value: value, Flags: BigInt(flags).toString() })
     if (key !== undefined && !seen.has(key)) seen.set(key, number)
@@ -127,9 +127,10 @@ function valueIn(text: string): string | { mistake: string } {
     if ('illegal' in read) return { mistake: `illegal base64 data at input byte ${read.illegal}` }
     return Buffer.from(read.value).toString('base64')
   }
-  if (text.startsWith('<<')) return { mistake: `expected <<END, received ${text}; a value that begins so is quoted` }
+  if (text.startsWith('<<'))
+    return { mistake: `expected <<END, received ${text}; if the value itself starts with <<, put it in double quotes` }
   const value = text.startsWith('"') ? unquoted(text) : text
-  if (value === undefined) return { mistake: `expected a value in double quotes as in JSON, received ${text}` }
+  if (value === undefined) return { mistake: `expected the quoted value to be a valid JSON string, received ${text}` }
   return Buffer.from(value).toString('base64')
 }
 

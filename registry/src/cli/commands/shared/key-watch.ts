@@ -39,7 +39,7 @@ export async function watchKeys(
     const pairs = [state ?? []].flat()
     // Another key was probably meant.
     if (shown === undefined && pairs.length === 0 && isUnaddressable) throw new InvalidName(key)
-    if (shown === undefined && pairs.length === 0) err(`No key exists at: ${key}; waiting for it`)
+    if (shown === undefined && pairs.length === 0) err(`No key exists at: ${key}; waiting for it to be created`)
     const present = new Map(pairs.map((pair) => [pair.Key, printed(pair)]))
     for (const [name, bytes] of present) {
       if (Buffer.compare(bytes, shown?.get(name) ?? nothing) !== 0 || !shown?.has(name)) await writeBytes(bytes)

@@ -10,6 +10,6 @@ export function localServiceIds(services: Readonly<Record<string, AgentServiceSh
 
 /** An error message where one id was expected. */
 export function serviceError(idOrName: string, ids: readonly string[]): string {
-  if (ids.length === 0) return `no service of this agent has the id or the name "${idOrName}"`
-  return `${ids.length} services are called "${idOrName}"; choose one by its id: ${ids.join(', ')}`
+  if (ids.length === 0) return `this agent has no service with the ID or name "${idOrName}"`
+  return `${ids.length} services are named "${idOrName}"; specify one of these IDs: ${ids.join(', ')}`
 }

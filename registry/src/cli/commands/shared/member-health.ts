@@ -45,7 +45,7 @@ export async function showMemberHealth(call: FormatInvocation, members: readonly
 /** Undefined, with a line that says why, when nobody can tell. */
 async function serverState(client: Client, err: Invocation['err']): Promise<AutopilotStateShape | undefined> {
   if ((await client.status.leader()).value === '') {
-    err('There is no leader, so nobody knows how far the logs of the servers are. "registry status" says why.')
+    err('The cluster has no leader, so replication progress is unknown. Run "registry status" to find the cause.')
     return undefined
   }
   try {
@@ -53,7 +53,7 @@ async function serverState(client: Client, err: Invocation['err']): Promise<Auto
   } catch (error) {
     if (!(error instanceof UnexpectedAnswer)) throw error
     const reason = error.status === 403 ? 'the token lacks operator:read' : error.message
-    err(`What the leader knows of the servers is left out: ${reason}`)
+    err(`Cannot show the servers' replication progress: ${reason}`)
     return undefined
   }
 }
@@ -122,7 +122,7 @@ function table(rows: readonly MemberHealth[], { health }: TextStyle): string[][]
   return [
     ['Node', 'Type', 'Health', 'Last contact', 'Entries behind', 'Round trip'],
     ...rows.map(({ Name, Type, Health, LastContact, EntriesBehind, RoundTrip }) => [
-      ...[oneLine(Name), Type, health(tones[Health] ?? 'good', Health)],
+      ...[oneLine(Name), Type, health(tones[Health] ?? 'good', Health === 'well' ? 'healthy' : Health)],
       ...[
         LastContact === null || Type === 'leader' ? '-' : millisText(parseDuration(LastContact)),
         EntriesBehind === null ? '-' : String(EntriesBehind),

@@ -1,10 +1,10 @@
-/** Lines that follow "No service is called …": what became of it, and the command that says why a container is no service. */
+/** Details for a service that was not found: its last event, and the command that explains why a container is not registered. */
 import type { ServiceInstancesShape } from '../../../api/shapes.ts'
 import { explainCommand } from '../../../diagnosis/dns-names.ts'
 
 export function missingServiceLines({ LastEvent }: Pick<ServiceInstancesShape, 'LastEvent'>): string[] {
   return [
-    ...(LastEvent ? [`Its last event, ${LastEvent}`] : []),
-    `If its container runs, this says on that host why it is no service: ${explainCommand}`,
+    ...(LastEvent ? [`Last event, ${LastEvent}`] : []),
+    `If the container is running, run this on its host to see why it is not registered: ${explainCommand}`,
   ]
 }

@@ -6,7 +6,7 @@ import type { InvocationWith } from '../../command.ts'
 export const nodeMetaFlag = listFlag(
   'node-meta',
   'key=value',
-  'Only nodes that have this in their metadata. May be given several times: all of it must be there.',
+  'Include only nodes with this metadata. Can be repeated; a node must match every pair.',
 )
 
 /** The flag as parameters of the HTTP API. */

@@ -57,4 +57,4 @@ export async function doubtfulHosts(client: Client, entries: readonly ServiceEnt
 }
 
 export const abandonedText = (host: string): string =>
-  `${oneLine(host)} has no agent in this cluster now, so nobody checks its instances. They leave DNS within minutes.`
+  `${oneLine(host)} has no running agent in this cluster, so its instances are not health-checked. They will be removed from DNS within minutes.`

@@ -9,7 +9,7 @@ import type { Invocation } from '../../command.ts'
 /** Flags accepted without effect, as in Consul: the request is about the agent itself. */
 export const ignoredFlags = [datacenterFlag, staleFlag].map((flag) => ({
   ...flag,
-  help: 'Without effect here.',
+  help: 'Ignored by this command.',
 }))
 
 /** The services in the spelling of files, which agents accept, too. Undefined after mistakes, which are printed. */
@@ -31,11 +31,12 @@ export async function servicesInFiles({
   if (errors.length > 0) return undefined
   const written = files.definitions.filter(({ key }) => key.startsWith('service')).flatMap(({ value }) => value)
   if (services.length < written.length) {
-    err('Error: nothing was done. Take the proxies and gateways out of the files.')
+    err('Error: nothing was changed. Remove the proxy and gateway definitions from the files.')
     return undefined
   }
-  if (checks.length > 0) err('Checks that stand beside services are left out; write them into a service.')
-  if (services.length === 0) err('No service is defined there: expected {"service": {"name": …}} or {"services": […]}.')
+  if (checks.length > 0) err('Top-level checks are ignored; define each check inside its service.')
+  if (services.length === 0)
+    err('No service definition was found: expected {"service": {"name": …}} or {"services": […]}.')
   // A file without services is no mistake, as in Consul. Nothing on standard input is: the program before the pipe has failed.
   if (services.length === 0 && args.includes('-')) return undefined
   return written.map(asRegistration) as ServiceRegistration[]

@@ -30,7 +30,7 @@ export function serviceTable(services: readonly ServiceStatusShape[], { health }
 /** Notes on unchecked instances, for below the table, in which they count as passing. */
 export function uncheckedLines(services: readonly ServiceStatusShape[]): string[] {
   const names = services.filter(({ Unchecked = 0 }) => Unchecked > 0).map(({ Name }) => oneLine(Name))
-  return names.length === 0 ? [] : [`Running, but not checked: ${shortened(names)}.`]
+  return names.length === 0 ? [] : [`Running, but not verified by a health check: ${shortened(names)}.`]
 }
 
 /** Width of the hosts column: the rest of 80 columns. */

@@ -13,7 +13,7 @@ export function fileArgument(args: readonly string[]): string {
 export async function openSnapshot(file: string, err: (line: string) => void): Promise<Readable | undefined> {
   if (file === '-') {
     if (!process.stdin.isTTY) return process.stdin
-    err('Error opening snapshot file: standard input is a terminal; a file of that name is ./-')
+    err('Error opening snapshot file: standard input is a terminal; to read a file named "-", use ./-')
     return undefined
   }
   try {
@@ -33,11 +33,15 @@ export async function openSnapshot(file: string, err: (line: string) => void): P
 /** An error for kinds of files that are mistaken for snapshots, recognized by their first bytes. */
 function otherKind(file: string, start: string): Error | undefined {
   if (start.startsWith('\xff\xfe')) {
-    return new Error(`${file} is UTF-16, as PowerShell's ">" writes it: its bytes are lost; have "save" write the file`)
+    return new Error(
+      `${file} was corrupted by conversion to UTF-16, as happens with PowerShell's ">"; take a new snapshot with "snapshot save FILE" instead of redirecting the output`,
+    )
   }
-  if (start.startsWith('PK')) return new Error(`${file} is a zip archive; unpack it, and give the snapshot in it`)
-  if (start.startsWith('meta.json\0')) return new Error(`${file} was unpacked; pack it again with gzip`)
-  if (/^\s*[[{]\s*["{]/.test(start)) return new Error(`${file} is JSON; keys of "kv export" are read by "kv import"`)
+  if (start.startsWith('PK'))
+    return new Error(`${file} is a zip archive; extract it and specify the snapshot file inside`)
+  if (start.startsWith('meta.json\0')) return new Error(`${file} has been decompressed; compress it again with gzip`)
+  if (/^\s*[[{]\s*["{]/.test(start))
+    return new Error(`${file} is JSON, not a snapshot; to load the output of "kv export", use "kv import"`)
   return undefined
 }
 

@@ -54,5 +54,5 @@ export async function readRecords(
       }
     }
   })
-  return { meta, fault: problem ?? (bytes > 0 ? 'the state ends in the middle of a record' : undefined) }
+  return { meta, fault: problem ?? (bytes > 0 ? 'the snapshot data ends in the middle of a record' : undefined) }
 }

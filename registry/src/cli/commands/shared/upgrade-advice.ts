@@ -8,7 +8,7 @@ export async function upgradeAdvice<T>(answer: Promise<T>): Promise<T> {
   } catch (error) {
     if (!(error instanceof UnexpectedAnswer) || error.status !== 404) throw error
     throw new Error(
-      'the agent runs an older release of Rollcall, or Consul, which does not tell this: upgrade it first',
+      'the agent runs Consul or an older Rollcall release, which does not support this command; upgrade the agent',
     )
   }
 }
