@@ -19,7 +19,7 @@ describe('dns-standby answers for an agent that is being replaced', () => {
   /** @returns a function that asks it for the addresses of a name */
   async function stand(host: Host): Promise<(name: string) => Promise<string[]>> {
     standby = new Process(['dns-standby', `-http-addr=${host.address}:8500`, `-listen=${host.address}:0`])
-    const [, port] = await standby.shows(/^answers DNS.*?:(\d+)/m)
+    const [, port] = await standby.shows(/:(\d+)\D.*\[dns-ready\]/)
     return resolverAt(host, Number(port))
   }
   function resolverAt(host: Host, port: number): (name: string) => Promise<string[]> {
@@ -79,7 +79,7 @@ describe('dns-standby answers for an agent that is being replaced', () => {
     )
     const places = [`-listen=${only.address}:0`, `-listen-network=${only.address}:0`]
     standby = new Process(['dns-standby', `-http-addr=${only.address}:8500`, ...places])
-    const [, outside, network] = await standby.shows(/^answers DNS.*?:(\d+)\D.*?:(\d+)/m)
+    const [, outside, network] = await standby.shows(/:(\d+)\D.*?:(\d+) .*\[dns-ready\]/)
     await only.process?.signal('SIGKILL')
     const resolve = resolverAt(only, Number(network))
     assert.deepEqual(await resolve('web.service.consul'), ['10.210.1.2'])

@@ -122,7 +122,7 @@ describe('a cluster that begins protected', () => {
       `-listen=${address}:8653`,
     ])
     try {
-      await standby.shows(/^answers DNS/m, 45_000)
+      await standby.shows(/\[dns-ready\]/, 45_000)
     } finally {
       await standby.signal('SIGTERM')
     }

@@ -89,7 +89,7 @@ describe('TLS between processes', () => {
     const words = ['dns-standby', `-http-addr=${observer.address}:8500`, `-listen=${observer.address}:0`]
     const standby = new Process([...words, ...credentials])
     try {
-      await standby.shows(/^answers DNS/m)
+      await standby.shows(/\[dns-ready\]/)
     } finally {
       await standby.signal('SIGTERM')
     }
