@@ -10,7 +10,7 @@ a line of the command line services is a command, and as consul a group of comma
 a line of the command line that lacks something is told how to call the command:
   - |
     Must specify at least one config file or directory
-    Usage: registry validate [options] FILE_OR_FOLDER...; see "registry validate -help".
+    Usage: registry validate [options] FILE_OR_DIRECTORY...; see "registry validate -help".
   - |
-    -additional-name-constraint needs -name-constraint
+    -additional-name-constraint requires -name-constraint
     Usage: registry tls ca create [options]; see "registry tls ca create -help".

@@ -1,6 +1,6 @@
 trees of keys are exported as text that is imported again:
   - |
-    no difference; nothing was written
+    no changes; nothing was written
   - |
     line 2: expected KEY = VALUE, received "b"
     Nothing was imported.
@@ -12,5 +12,5 @@ trees of keys lose what a file does not have only in the folder of the file, and
     1 new, 1 changed, 1 deleted; nothing was written
   - |
     - app/old, was red
-    DATA does not have these keys under app/: 1 would be deleted. Cannot ask for confirmation without a terminal; use -yes to confirm. Nothing was changed.
-  - 'DATA does not have these keys under app/: 1 would be deleted. Type "yes" to continue: '
+    These keys under app/ are not in DATA: 1 would be deleted. Cannot ask for confirmation without a terminal; use -yes to confirm. Nothing was changed.
+  - 'These keys under app/ are not in DATA: 1 would be deleted. Type "yes" to continue: '

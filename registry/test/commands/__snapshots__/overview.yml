@@ -36,7 +36,7 @@ status says what one agent knows while there is no leader:
   - - "No server leads. 2 of 3 servers are down: host2, host3."
     - "The cluster has no leader, so this output is based on the local data of host1 and may be out of date. 2 of 3 servers are down: host2, host3. Electing a leader requires 2 running servers."
 status is the answer of the agent with -format=json, and names the upgrade that an older agent needs:
-  - "Error: the agent runs an older release of Rollcall, or Consul, which does not tell this: upgrade it first"
+  - "Error: the agent runs Consul or an older Rollcall release, which does not support this command; upgrade the agent"
 services lists all with the health of their instances:
   - - Service   Instances  Passing  Warning  Critical  Hosts
     - service1  3          3        0        0         1, 2, 3, 4, 5, 6 and 24 more
@@ -47,19 +47,19 @@ services shows the instances of one, with the reason why some do not answer:
     - Host   Address       Instance  Health
     - "host1  [fd00::1]:80  web-1     in maintenance for 1 hour: new disk"
 services names others for an unknown one, and ends with 2:
-  - - No service is called wbe. There is web.
-    - "If its container runs, this says on that host why it is no service: registrator explain CONTAINER"
+  - - No service is called wbe. Did you mean web?
+    - "If the container is running, run this on its host to see why it is not registered: registrator explain CONTAINER"
 leader is missing for a reason, and the command ends with 1:
-  - "There is no leader, as far as host1 knows. 2 of 3 servers are down: host2, host3. Electing a leader requires 2 running servers."
+  - "The agent on host1 reports no leader. 2 of 3 servers are down: host2, host3. Electing a leader requires 2 running servers."
 members -health has the slow one first:
-  - - Node   Type    Health  Last contact  Entries behind  Round trip
-    - host3  server  slow    13 ms         0               81 ms
-    - host1  leader  well    -             0               1.0 ms
-    - host2  server  well    13 ms         2               1.0 ms
+  - - Node   Type    Health   Last contact  Entries behind  Round trip
+    - host3  server  slow     13 ms         0               81 ms
+    - host1  leader  healthy  -             0               1.0 ms
+    - host2  server  healthy  13 ms         2               1.0 ms
 members -health names the right that a token lacks for the logs of the servers:
-  - - "What the leader knows of the servers is left out: the token lacks operator:read"
+  - - "Cannot show the servers' replication progress: the token lacks operator:read"
 members -health does without distances on an agent that has found no cluster:
-  - host1  server  well    -             -               -
+  - host1  server  healthy  -             -               -
 members -health does without what only a leader knows:
-  - - host3  server  slow    -             -               81 ms
-    - There is no leader, so nobody knows how far the logs of the servers are. "registry status" says why.
+  - - host3  server  slow     -             -               81 ms
+    - The cluster has no leader, so replication progress is unknown. Run "registry status" to find the cause.
