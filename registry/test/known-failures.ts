@@ -2,7 +2,7 @@
 
 /** Whether the message says that a write may or may not have been applied. */
 export function isUnknownOutcome(message: string): boolean {
-  return /may or may not have happened|outcome (of this write )?is unknown/.test(message)
+  return /write may or may not have (happened|been applied)|outcome (of this write )?is unknown/.test(message)
 }
 
 /** Whether the message says that the agent did not catch up with the leader in time. */

@@ -265,7 +265,9 @@ async function loss(): Promise<void> {
   const observers = Array.from({ length: count }, (_, at) => start(`observer${at + 1}`, `127.41.0.${at + 1}`, words))
   await untilAll('the observers follow', observers, async ({ log }) => /following \S+:8300/.test(log))
   const those = (server: Started) =>
-    observers.filter(({ log }) => [...log.matchAll(/following (\S+):8300/g)].at(-1)?.[1] === server.host)
+    observers.filter(
+      ({ log }) => [...log.matchAll(/(?:following|replicating from) (\S+):8300/g)].at(-1)?.[1] === server.host,
+    )
   const measured = async (what: string, lost: Started, signal: NodeJS.Signals) => {
     const followers = those(lost)
     const writer = servers.find((server) => server !== lost && server.child.signalCode === null) as Started

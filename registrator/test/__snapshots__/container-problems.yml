@@ -14,9 +14,9 @@ a registration that the agent refuses is a problem with the reason until the con
     - "The agent refuses its container c1: Scripts are disabled on this agent from remote calls; to enable, configure 'enable_script_checks' to true. The registrator goes on trying."
 a registration that the agent refuses is a problem of the token until the registrator has the right one, and none in the first seconds:
   - - The agent on golden refuses the token of a registrator
-    - "The reason: the cluster does not know it. Containers that start are not registered. scripts/join.sh gives the registrator of a host its token; another one needs CONSUL_HTTP_TOKEN, with write on all services."
+    - "The reason: the cluster does not recognize the token. Containers that start are not registered. scripts/join.sh gives the registrator of a host its token; another one needs CONSUL_HTTP_TOKEN, with write on all services."
   - - The agent on golden refuses the token of a registrator
-    - "The reason: it may not register services. Containers that start are not registered. scripts/join.sh gives the registrator of a host its token; another one needs CONSUL_HTTP_TOKEN, with write on all services."
+    - "The reason: the token does not have permission to register services. Containers that start are not registered. scripts/join.sh gives the registrator of a host its token; another one needs CONSUL_HTTP_TOKEN, with write on all services."
 the default check follows the cluster's setting, leaves maintenance alone, and is shown by `explain`:
   - "info: begin the default check of host1:c1:6379"
   - "    check: by default, a connection to 10.0.0.5:10000 every 30s; SERVICE_CHECK_TCP=false ends it"

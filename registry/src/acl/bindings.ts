@@ -44,7 +44,8 @@ export function expectValidRule(rule: BindingRuleDefinition, config: JwtConfig):
   if (!Object.hasOwn(validNames, bindType)) {
     throw invalid(`unknown BindType ${JSON.stringify(bindType)}; expected one of ${Object.keys(validNames).join(', ')}`)
   }
-  if (bindType !== templateType && bindVariable !== '') throw invalid(`BindVars are for the BindType ${templateType}`)
+  if (bindType !== templateType && bindVariable !== '')
+    throw invalid(`BindVars can be used only with BindType ${templateType}`)
   const name = filledName(rule, config, () => 'claim')
   if (validNames[bindType]!(name, rule)) return
   throw invalid(bindType === templateType ? templateError({ template: bindName, name })! : 'invalid BindName')

@@ -32,7 +32,7 @@ function decodedPart(part: string): Claims {
   } catch {
     // The parser's message would quote the token.
   }
-  throw new Refused('error parsing token: expected JSON objects as its header and its claims')
+  throw new Refused('error parsing token: the header and the claims must be JSON objects')
 }
 
 const invalid = (reason: string) => new Refused(`error validating claims: ${reason}`)
@@ -56,7 +56,7 @@ export function expectValidClaims(claims: Claims, config: JwtConfig, now: Millis
 function expectCurrent(claims: Claims, { expiration, notBefore, clockSkew }: JwtConfig['leeways'], now: number): void {
   const time = (name: string) => {
     const value = claims[name] ?? 0
-    if (!Number.isFinite(value)) throw invalid(`expected seconds since 1970 as ${name}`)
+    if (!Number.isFinite(value)) throw invalid(`${name} must be a Unix time (seconds since 1970)`)
     return value as number
   }
   const [issued, begins, ends] = [time('iat'), time('nbf'), time('exp')]
@@ -98,5 +98,5 @@ function claimAt(claims: Claims, claim: string): unknown {
 function claimText(found: unknown, claim: string): string {
   if (typeof found === 'string' || typeof found === 'boolean') return String(found)
   if (typeof found === 'number' && Number.isSafeInteger(Math.trunc(found))) return String(Math.trunc(found))
-  throw new Refused(`error converting claim '${claim}' to string: expected a text, true, false or a number below 2^53`)
+  throw new Refused(`error converting claim '${claim}' to string: expected a string, a boolean or a number below 2^53`)
 }

@@ -75,7 +75,7 @@ class ConfigFields {
 
   text(name: string): string {
     const value = this.#take(name) ?? ''
-    if (!isText(value)) throw undecodable(`'${name}' expected a text`)
+    if (!isText(value)) throw undecodable(`'${name}' expected a string`)
     return value
   }
 
@@ -85,20 +85,19 @@ class ConfigFields {
     const url = URL.parse(text)
     if (text === '' || (/^https?:$/.test(url?.protocol ?? '') && url?.username === '' && url.password === ''))
       return text
-    throw invalidMethod(
-      `error checking ${name}: expected a URL with http:// or https://, and without user and password`,
-    )
+    throw invalidMethod(`error checking ${name}: expected an http:// or https:// URL without a user name or password`)
   }
 
   texts(name: string): string[] {
     const values = [this.#take(name) ?? []].flat()
-    if (!values.every(isText)) throw undecodable(`'${name}' expected a list of texts`)
+    if (!values.every(isText)) throw undecodable(`'${name}' expected a list of strings`)
     return values.filter((each) => each !== '')
   }
 
   mappings(name: string): Mapping[] {
     const value = this.#take(name) ?? {}
-    if (!isRecord(value) || !Object.values(value).every(isText)) throw undecodable(`'${name}' expected a map of texts`)
+    if (!isRecord(value) || !Object.values(value).every(isText))
+      throw undecodable(`'${name}' expected a map of strings`)
     const twice = Object.values(value).find((each, at, all) => all.indexOf(each) < at)
     if (twice !== undefined) throw invalidMethod(`${name} contains multiple mappings for key ${JSON.stringify(twice)}`)
     return Object.entries(value) as Mapping[]

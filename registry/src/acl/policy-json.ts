@@ -33,7 +33,7 @@ class Reader {
   document(): PolicyJson {
     this.#advance()
     const value = this.#object()
-    if (!this.#is('')) this.#report('the end')
+    if (!this.#is('')) this.#report('the end of the input')
     return { value, fault: this.#problem }
   }
 
@@ -64,7 +64,7 @@ class Reader {
   #hasKey(): boolean {
     if (isString(this.#token)) return true
     if (this.#is('}') || this.#is('')) return false
-    throw this.#error('a key in quotes')
+    throw this.#error('a quoted key')
   }
 
   /** Undefined: there is none. */
@@ -72,7 +72,7 @@ class Reader {
     const { text } = this.#token
     if (isString(this.#token)) return this.#string()
     if (text === '{' || text === '[') {
-      if (this.#depth === hclDepthMax) throw this.#error(`at most ${hclDepthMax} levels of brackets`)
+      if (this.#depth === hclDepthMax) throw this.#error(`at most ${hclDepthMax} levels of nesting`)
       this.#depth++
       const inside = text === '{' ? this.#object() : this.#list()
       this.#depth--
@@ -100,7 +100,7 @@ class Reader {
   #word(): boolean | number | null {
     const { text } = this.#token
     const value: unknown = /^(?:true|false|null|-?\d[\d.eE+-]*)$/.test(text) ? Number(text) : undefined
-    if (value === undefined) throw this.#error('a value; texts stand in quotes')
+    if (value === undefined) throw this.#error('a value (strings must be quoted)')
     this.#advance()
     if (text === 'null') return null
     return text === 'true' || text === 'false' ? text === 'true' : (value as number)
@@ -112,7 +112,7 @@ class Reader {
     try {
       value = JSON.parse(text)
     } catch {
-      throw this.#error('a text as in JSON')
+      throw this.#error('a valid JSON string')
     }
     this.#advance()
     return value
@@ -135,7 +135,7 @@ class Reader {
 
   #error(expected: string): Error {
     const { text, at } = this.#token
-    const received = text === '' ? 'the end' : JSON.stringify(text)
+    const received = text === '' ? 'the end of the input' : JSON.stringify(text)
     return new Error(`line ${lineAt(this.#text, at)}: expected ${expected}, received ${received}`)
   }
 }

@@ -43,7 +43,7 @@ export function parsePolicy(text: string, failure = 'Failed to parse ACL rules')
     // Blanks, and so a byte-order mark, may precede the bracket.
     if (!/^\s*\{/.test(text)) return { members: parseHcl(text.replace(/^\ufeff+/, '')), isJson: false, warnings: [] }
     const { value, fault: problem } = parsePolicyJson(text)
-    const warning = `${problem}. This is no JSON: nothing after it counts`
+    const warning = `${problem}. The JSON is invalid, so everything after this point is ignored`
     return { members: value, isJson: true, warnings: problem === undefined ? [] : [warning] }
   } catch (error) {
     const { message } = error as Error
@@ -103,7 +103,7 @@ class PolicyReader {
   add(given: string, value: HclValue): void {
     const kind = kindOf(given.toLowerCase(), this.#language)
     if (given.toLowerCase() === 'peering') {
-      this.#warn(given, `"${given}" is stored and has no effect: there is no service mesh`)
+      this.#warn(given, `"${given}" is stored but has no effect, because Rollcall has no service mesh`)
     } else if (kind === undefined) {
       this.#warn(given, `"${given}" has no effect: expected ${kindsText(this.#language)}`)
     } else if (kind.resource === 'mesh' && !(typeof value === 'string' && /^(read|write|deny|)$/i.test(value))) {
@@ -180,8 +180,8 @@ function kindOf(word: string, language: PolicyLanguage): Kind | undefined {
 }
 
 function kindsText(language: PolicyLanguage): string {
-  const also = language === 'legacy' ? '' : ', each also with _prefix'
-  return `${namedKinds.join(', ')}${also}; acl, keyring, mesh or operator`
+  const also = language === 'legacy' ? '' : ' (each with an optional _prefix)'
+  return `${namedKinds.join(', ')}${also}, acl, keyring, mesh or operator`
 }
 
 const levels = ['read', 'list', 'write', 'deny'] as const
@@ -195,11 +195,11 @@ function formatOf(text: string, { resource, word }: Kind, shown: () => string): 
 
 /** A warning if the rule covers less than it seems to. */
 function warningAbout({ resource, word, isPrefix }: Kind, name: string): string | undefined {
-  if (name.includes('*')) return 'covers names with the letter *, which is no wildcard'
+  if (name.includes('*')) return 'matches a literal *, because * is not a wildcard'
   if (isPrefix) return undefined
-  if (name === '') return `covers the empty name alone; ${word}_prefix "" covers all`
+  if (name === '') return `matches only the empty name; use ${word}_prefix "" to match all names`
   if (resource !== 'key' || !name.endsWith('/')) return undefined
-  return `covers this key alone; key_prefix ${JSON.stringify(name)} covers everything below it`
+  return `matches only this exact key; use key_prefix ${JSON.stringify(name)} to match all keys under it`
 }
 
 export function isBlocks(value: HclValue): value is HclObject[] {
@@ -215,7 +215,7 @@ function blocksOf(value: HclValue, word: string): HclObject[] {
 function textOf(value: HclValue, what: string): string {
   if (typeof value === 'string' || typeof value === 'number') return String(value)
   const example = what.includes(' ') ? '' : `, as in ${what} = "read"`
-  throw new BadRequest(`Failed to parse ACL rules: ${what}: expected a text${example}`)
+  throw new BadRequest(`Failed to parse ACL rules: ${what}: expected a string${example}`)
 }
 
 const escaped = (word: string) => word.replace(/[^\w]/g, '\\$&')

@@ -36,13 +36,13 @@ export const policyTemplates: readonly PolicyTemplate[] = [
     all('service'),
     rule('service', variable, 'write'),
   ),
-  template('builtin/dns', 'answering DNS questions', all('node'), all('service'), all('query')),
-  template(nodeTemplate, 'the agent of a node', rule('node', variable, 'write'), all('service')),
-  template('builtin/nomad-client', 'a client of Nomad', ...ofNomad, all('key')),
-  template('builtin/nomad-server', 'a server of Nomad', '\nacl = "write"', ...ofNomad),
+  template('builtin/dns', 'answering DNS queries', all('node'), all('service'), all('query')),
+  template(nodeTemplate, "a node's agent", rule('node', variable, 'write'), all('service')),
+  template('builtin/nomad-client', 'a Nomad client', ...ofNomad, all('key')),
+  template('builtin/nomad-server', 'a Nomad server', '\nacl = "write"', ...ofNomad),
   template(
     serviceTemplate,
-    'an instance of a service',
+    'a service instance',
     rule('service', variable, 'write'),
     rule('service', `${variable}-sidecar-proxy`, 'write'),
     all('service'),
@@ -71,7 +71,7 @@ export function templateError({ template, name }: TemplateUse): string | undefin
   if (!found.hasVariable) return name === '' ? undefined : `templated policy "${template}" has no variables`
   if (name === '') return `templated policy "${template}" needs the variable "name"`
   if (isIdentityName(name)) return undefined
-  const expected = "up to 256 lowercase letters, digits, '-' and '_', with a letter or digit at both ends"
+  const expected = "up to 256 lowercase letters, digits, '-' and '_', starting and ending with a letter or digit"
   return `templated policy "${template}" has the invalid name ${JSON.stringify(name)}: expected ${expected}`
 }
 

@@ -27,7 +27,7 @@ function storedRules(text: string, source: string, language?: 'legacy'): Rule[] 
     return policyRules(text, source, language)
   } catch (error) {
     const reason = (error as Error).message
-    throw new Refused(`the rules of ${source} cannot be read, so they have to be changed: ${reason}`, { cause: error })
+    throw new Refused(`the rules of ${source} cannot be parsed and must be corrected: ${reason}`, { cause: error })
   }
 }
 

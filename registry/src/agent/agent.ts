@@ -401,7 +401,7 @@ export class Agent implements AgentApi {
   async bootstrapAcl(token: AclTokenDefinition): Promise<void> {
     this.#expectRunning()
     if (this.#protection?.isFounding)
-      throw new Refused('the first management token is the one of "registry secure init"')
+      throw new Refused('the first management token of this cluster is the token that "registry secure init" printed')
     const request: AclBootstrapRequest = { cluster: this.#replication.cluster, token }
     await this.#forward.requestChange('acl.bootstrap', request, async () => this.#server?.aclBootstrap.make(token))
     await this.read('default')

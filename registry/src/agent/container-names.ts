@@ -82,7 +82,7 @@ export class ContainerNames implements NamesApi {
     if (known !== undefined && Math.abs(askedAt - known.askedAt) < reportInterval) return
     if (!this.#mayAttempt(`${use.name} ${use.client}`)) return
     write({ type: 'naming.use', ...use, askedAt }, acl.ownKey('work')).catch((error: Error) =>
-      io.log('debug', 'agent', `reporting a query for the former name ${use.name}: ${error.message}`),
+      io.log('debug', 'agent', `could not report a query for the old service name ${use.name}: ${error.message}`),
     )
   }
 

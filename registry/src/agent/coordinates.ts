@@ -108,7 +108,7 @@ export class Coordinates implements CoordinatesApi {
   async datacenters(): Promise<DatacenterCoordinates[]> {
     const { io, rpc, servers, wan, datacenter } = this.#options
     if (wan !== undefined) return this.#datacenterCoordinates()
-    let reason = 'no server of it is known'
+    let reason = 'no known servers'
     for (const server of io.random.shuffle(servers())) {
       try {
         return (await rpc.request(server, 'coordinates', {}, serverTimeout)) as DatacenterCoordinates[]
@@ -153,7 +153,7 @@ export class Coordinates implements CoordinatesApi {
           const accessorID = acl.accessorOf(tokenKey)
           io.log('warn', 'agent', 'Coordinate update blocked by ACLs', { accessorID, remedy: nodeRemedy })
           // A leader of an older release does not know this method.
-        } else io.log('debug', 'consul', `telling our coordinate: ${error.message}`)
+        } else io.log('debug', 'consul', `could not send the network coordinate: ${error.message}`)
       })
       .finally(() => {
         this.#isSending = false
@@ -204,7 +204,7 @@ export class Coordinates implements CoordinatesApi {
     const { node, segment, coordinate } = update
     const key = JSON.stringify([node.toLowerCase(), segment])
     if (this.#pending.size >= pendingMax && !this.#pending.has(key)) {
-      throw new Busy(`${pendingMax} coordinates wait to be written; try again in ${writeInterval / 1000} s`)
+      throw new Busy(`${pendingMax} coordinate updates are already queued; try again in ${writeInterval / 1000} s`)
     }
     if (this.#pending.size === 0) {
       // At multiples of the interval, as in Consul, so that a client waits for half of it on average.

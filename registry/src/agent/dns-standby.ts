@@ -49,7 +49,9 @@ export class DnsStandby {
       io: {
         ...io,
         halt: (reason) => {
-          io.log('warn', 'dns', 'the copy stays as it is from now on', { reason: reason.message })
+          io.log('warn', 'dns', 'the DNS standby has stopped updating its copy of the catalog', {
+            reason: reason.message,
+          })
           this.#observer.stop()
         },
       },
@@ -85,7 +87,7 @@ export class DnsStandby {
   /** Resolves when the copy has this entry of the log. Rejects when it stopped before. */
   async caughtUp(index: Index): Promise<void> {
     await this.#observer.waitApplied(index)
-    if (this.#observer.applied < index) throw new Error('this build cannot read the state of the cluster')
+    if (this.#observer.applied < index) throw new Error('this version of Rollcall cannot read the cluster state')
   }
 
   /** Called about every 100 ms. */

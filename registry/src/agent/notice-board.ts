@@ -47,7 +47,9 @@ export class NoticeBoard implements NoticesApi {
     const source = `${programPrefix}${program}`
     const programs = [...this.#reported.keys()].filter((each) => each.startsWith(programPrefix))
     if (!this.#reported.has(source) && programs.length >= sourcesMax / 2)
-      throw new BadRequest(`expected at most ${sourcesMax / 2} sources of notices, and "${program}" is one more`)
+      throw new BadRequest(
+        `cannot accept notices from "${program}": the limit of ${sourcesMax / 2} sources has been reached`,
+      )
     this.#reported.set(source, { notices: boundedNotices(notices), endsAt: this.#options.io.clock.now() + noticeLease })
   }
 
@@ -80,7 +82,7 @@ export class NoticeBoard implements NoticesApi {
       },
       (error: Error) => {
         this.#dueAt = io.clock.now() + retryInterval
-        io.log('debug', 'agent', `writing the notices of this host: ${error.message}`)
+        io.log('debug', 'agent', `could not write this host's notices: ${error.message}`)
       },
     )
   }

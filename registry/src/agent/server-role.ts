@@ -112,7 +112,7 @@ export class ServerRole {
       backOffMin: bootstrapInterval,
       backOffMax: mergeInterval,
       random: io.random,
-      onFailure: (error) => io.log('warn', 'consul', `joining another cluster: ${(error as Error).message}`),
+      onFailure: (error) => io.log('warn', 'consul', `could not join the other cluster: ${(error as Error).message}`),
     })
     this.#bootstrap = agent.bootstrapExpect > 0 || agent.bootstrap ? this.#bootstrapReconciler(promise) : undefined
   }
@@ -197,7 +197,8 @@ export class ServerRole {
     const transfer = async () => {
       // The first successor may have ended a moment ago.
       const done = (await this.replica.transferLeadership()) || (await this.replica.transferLeadership())
-      if (!done) io.log('warn', 'consul', 'no other server took over the leadership; the others will elect one')
+      if (!done)
+        io.log('warn', 'consul', 'could not transfer leadership; the remaining servers will elect a new leader')
       return done
     }
     const isDone = await Promise.race([transfer().catch(() => false), deadlines.until(until)])

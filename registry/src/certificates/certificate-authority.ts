@@ -134,7 +134,7 @@ function ownerKey(key: string): KeyObject {
   try {
     return createPublicKey(key)
   } catch (error) {
-    throw new BadRequest('expected the key of the new certificate in PEM format, without a passphrase', {
+    throw new BadRequest("the new certificate's key must be in PEM format, without a passphrase", {
       cause: error,
     })
   }
@@ -147,14 +147,15 @@ function authorityKey({ certificate: text, privateKey }: CertificateAuthority, n
   try {
     key = createPrivateKey(privateKey)
   } catch (error) {
-    throw new BadRequest('expected a private key in PEM format, without a passphrase', { cause: error })
+    throw new BadRequest('the private key must be in PEM format, without a passphrase', { cause: error })
   }
   if (!certificate.checkPrivateKey(key)) {
-    throw new BadRequest("the private key does not belong to the authority's certificate")
+    throw new BadRequest('the private key does not match the CA certificate')
   }
-  if (!certificate.ca) throw new BadRequest('the certificate is not one of an authority, and cannot sign others')
+  if (!certificate.ca)
+    throw new BadRequest('the certificate is not a CA certificate, so it cannot sign other certificates')
   if (certificate.validToDate.getTime() <= now) {
-    throw new BadRequest(`the authority's certificate expired at ${certificate.validToDate.toISOString()}`)
+    throw new BadRequest(`the CA certificate expired at ${certificate.validToDate.toISOString()}`)
   }
   return key
 }
@@ -188,9 +189,7 @@ function signingKey(key: KeyObject): webcrypto.CryptoKey {
   if (type === 'ec' && curve !== undefined) {
     return key.toCryptoKey({ name: 'ECDSA', namedCurve: curve }, false, ['sign'])
   }
-  throw new BadRequest(
-    `expected an authority with an RSA or an elliptic curve key, received ${type} ${namedCurve}`.trim(),
-  )
+  throw new BadRequest(`the CA must have an RSA or elliptic curve key, got ${type} ${namedCurve}`.trim())
 }
 
 /** In this form the library does not interpret escapes in the text. */

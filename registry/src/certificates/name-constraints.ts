@@ -23,8 +23,8 @@ export function assertPermitted(x509: X509Library, authority: X509Certificate, n
   for (const name of names) {
     const isPermitted = permitted.length === 0 || permitted.some((domain) => isWithin(name, domain))
     if (isPermitted && !excluded.some((domain) => isWithin(name, domain))) continue
-    const expected = permitted.length === 0 ? `none of ${excluded.join(', ')}` : `only ${permitted.join(', ')}`
-    throw new BadRequest(`the authority may not sign for "${name}": its name constraints permit ${expected}`)
+    const expected = permitted.length === 0 ? `exclude ${excluded.join(', ')}` : `permit only ${permitted.join(', ')}`
+    throw new BadRequest(`the CA cannot sign a certificate for "${name}": its name constraints ${expected}`)
   }
 }
 

@@ -31,8 +31,8 @@ export const privateKeyIn = (source: PemSource): string | undefined => pemBlocks
 /** Why OpenSSL does not take this key. */
 export const keyError = (key: string): string =>
   /BEGIN ENCRYPTED|Proc-Type:/.test(key)
-    ? 'it is encrypted with a password; "openssl pkey -in FILE -out NEW" writes it without one'
-    : 'it is damaged'
+    ? 'the key is encrypted with a passphrase; remove the passphrase with "openssl pkey -in FILE -out NEW"'
+    : 'the key is damaged'
 
 function textOf(source: PemSource): string {
   if (typeof source === 'string') return source

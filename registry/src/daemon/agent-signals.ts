@@ -36,7 +36,7 @@ export class AgentSignals {
     process.on('SIGINT', () => this.#stop('SIGINT'))
     process.on('SIGTERM', () => this.#stop('SIGTERM'))
     // By default SIGUSR2 would end the process.
-    process.on('SIGUSR2', () => log('info', 'agent', 'Caught signal: SIGUSR2; it means nothing here'))
+    process.on('SIGUSR2', () => log('info', 'agent', 'Caught signal: SIGUSR2; ignoring it'))
     // A SIGUSR1 that came before `main.ts` listened has opened the debugger, or is about to.
     setImmediate(() => {
       const isWanted = /--inspect/.test([...process.execArgv, process.env.NODE_OPTIONS].join(' '))
@@ -97,7 +97,12 @@ export class AgentSignals {
     this.#stoppingSince = performance.now()
     if (shouldLeave) {
       this.#log('info', 'agent', 'Gracefully shutting down agent...')
-      const onTimeout = () => this.#log('warn', 'agent', 'leaving takes too long; the others will find out')
+      const onTimeout = () =>
+        this.#log(
+          'warn',
+          'agent',
+          'timed out leaving the cluster; the other agents will detect that this agent has stopped',
+        )
       const left = agent.leave().catch(() => undefined)
       await withTimeout(leaveTimeout + this.#config.leaveDrain, left, onTimeout)
     }

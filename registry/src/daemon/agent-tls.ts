@@ -167,7 +167,8 @@ export class AgentTls {
       }
     }
     const loaded = { https: read(https, this.#loaded?.https.identity), rpc: read(rpc, this.#loaded?.rpc.identity) }
-    for (const problem of problems) this.#warn(`no TLS with the configured files until they can be used: ${problem}`)
+    for (const problem of problems)
+      this.#warn(`TLS with the configured certificate files is unavailable until this is fixed: ${problem}`)
     return loaded
   }
 

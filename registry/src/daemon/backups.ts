@@ -102,7 +102,7 @@ export class Backups {
         const hosts = [...agent.view.nodes().value, ...agent.members('lan')].map(({ name }) => name)
         state.undeleted = await files.prune(config.keep, at, hosts)
         if (isDue && state.undeleted !== undefined) {
-          io.log('warn', 'agent', 'older backups cannot be deleted', { ...state.undeleted })
+          io.log('warn', 'agent', 'could not delete old backups', { ...state.undeleted })
         }
       }
       state.error = undefined
@@ -114,7 +114,8 @@ export class Backups {
       this.#notBefore = io.clock.now() + wait
       // The page tells of a missing leader, and of a backup that is late because of it.
       if (!(error instanceof NoLeader)) state.error = reason
-      if (!this.#isClosed) io.log('warn', 'agent', `no backup: ${reason}; tried again in ${Math.round(wait / 1000)} s`)
+      if (!this.#isClosed)
+        io.log('warn', 'agent', `backup failed: ${reason}; next attempt in ${Math.round(wait / 1000)} s`)
     }
     if (this.#config === config) this.#state = state
   }

@@ -54,10 +54,14 @@ export class CertificateWatch {
       this.#tls.prepareReload()()
       // A reload may have read the files already.
       if (this.#tls.https === https && this.#tls.rpc === rpc) return
-      this.#log('info', 'agent', 'certificate files have changed; new connections use them')
+      this.#log('info', 'agent', 'reloaded the changed certificate files; new connections use the new certificates')
     } catch (error) {
       const reason = (error as Error).message
-      this.#log('error', 'agent', `certificate files have changed and cannot be used; the former ones stay: ${reason}`)
+      this.#log(
+        'error',
+        'agent',
+        `could not load the changed certificate files, so the previous certificates remain in use: ${reason}`,
+      )
     }
   }
 
@@ -73,15 +77,15 @@ export class CertificateWatch {
         days < 0
           ? 'has expired'
           : days === 0
-            ? 'ends within a day'
+            ? 'expires within a day'
             : days === 1
-              ? 'ends in a day'
-              : `ends in ${days} days`
+              ? 'expires in 1 day'
+              : `expires in ${days} days`
       const remedy =
         file === undefined
-          ? 'the cluster should have renewed it'
-          : 'replace its files, which are read again by themselves'
-      this.#log('warn', 'agent', `the certificate of this agent ${when}; ${remedy}`, {
+          ? 'the cluster should have renewed it automatically'
+          : 'replace the certificate files, and the agent reloads them automatically'
+      this.#log('warn', 'agent', `this agent's certificate ${when}; ${remedy}`, {
         subject,
         end: new Date(notAfter).toISOString(),
         ...(file === undefined ? {} : { file }),

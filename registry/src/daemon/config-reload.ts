@@ -67,7 +67,7 @@ export class ConfigReload {
     })
     if (changed.length > 0) {
       const list = [...new Set(changed.map(optionName))].join(', ')
-      logs.log('warn', 'agent', `these options have changed and count at the next start only: ${list}`)
+      logs.log('warn', 'agent', `these changed options take effect only after a restart: ${list}`)
     }
     logs.setLevel(config.logLevel)
     this.#current = { ...this.#current, logLevel: config.logLevel }

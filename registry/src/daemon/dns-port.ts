@@ -14,7 +14,7 @@ const unprivilegedPort = 8600
 export async function withUsableDnsPort(config: AgentConfig, log: Log): Promise<AgentConfig> {
   const { explicitPorts, ports } = config
   if (explicitPorts.dns || ports.dns < 1 || (await isAllowed(ports.dns))) return config
-  const message = `DNS is served on port ${unprivilegedPort}, for port ${ports.dns} is for root alone on this host; -dns-port chooses another`
+  const message = `serving DNS on port ${unprivilegedPort}, because port ${ports.dns} requires root on this host; use -dns-port to choose a different port`
   log('warn', 'agent', message)
   return { ...config, ports: { ...ports, dns: unprivilegedPort } }
 }

@@ -23,11 +23,11 @@ export async function joinAtStart(
       if (known === 0) {
         console.error(`==> ${reason}`)
         console.error(
-          '==> no agent of -join took this one in, and it knows no other: it ends; -retry-join goes on trying',
+          '==> Exiting: could not join any -join address, and no other members are known. Use -retry-join to keep trying',
         )
         return 1
       }
-      log('warn', 'agent', `join failed, going on with the ${known} members known from before: ${reason}`)
+      log('warn', 'agent', `join failed, continuing with ${known} previously known members: ${reason}`)
     }
   }
   if (config.joinWan.length > 0) {
@@ -39,10 +39,12 @@ export async function joinAtStart(
       const reason = (error as Error).message.trimEnd()
       if (known === 0) {
         console.error(`==> ${reason}`)
-        console.error('==> no server of -join-wan answered; is one running there, and reachable at its WAN port?')
+        console.error(
+          '==> No -join-wan address responded. Check that a server is running there and that its WAN port is reachable',
+        )
         return 1
       }
-      log('warn', 'agent', `join -wan failed; this server knows others from before and goes on: ${reason}`)
+      log('warn', 'agent', `join -wan failed, continuing with previously known servers: ${reason}`)
     }
   }
   if (config.retryJoin.length === 0) agent.allowBootstrap()
@@ -97,7 +99,11 @@ async function joinWithRetries(
       // The same list is often given to every host, and then this agent always answers itself.
       const hasOthers = agent.members(pool).filter(isLive).length > 1
       if (hasOthers || !onlySelf)
-        log('info', 'agent', hasOthers ? message : `${message}, only this one; asking on until another is there`)
+        log(
+          'info',
+          'agent',
+          hasOthers ? message : `${message}, but found only this agent; still looking for other agents`,
+        )
       if (hasOthers || (attemptsMax > 0 && attempt >= attemptsMax)) break
       onlySelf = true
       await pause(interval)

@@ -98,11 +98,11 @@ async function openHttpsOfCluster(
         listen: { ...listen, https },
         ports: { ...ports, https: clusterHttpsPort },
       })
-      log('info', 'agent', 'HTTPS is served with the certificate of the cluster', { port })
+      log('info', 'agent', "serving HTTPS with a certificate from the cluster's CA", { port })
       return port
     } catch (error) {
-      const remedy = 'ports.https chooses another port, and -1 none'
-      log('warn', 'agent', `HTTPS is not served: ${(error as Error).message}; ${remedy}`)
+      const remedy = 'set ports.https to a different port, or to -1 to disable HTTPS'
+      log('warn', 'agent', `cannot serve HTTPS: ${(error as Error).message}; ${remedy}`)
       return -1
     }
   }
@@ -199,7 +199,7 @@ async function openCommandLinePort(
       port = server.port
     } catch (error) {
       if (explicitPorts.rpc) throw error
-      logger.log('warn', 'agent', `the command line is served on the HTTP port only: ${(error as Error).message}`)
+      logger.log('warn', 'agent', `CLI requests are served only on the HTTP port: ${(error as Error).message}`)
     }
   }
   return port

@@ -107,7 +107,7 @@ async function runUntilEnd(args: readonly string[], asConsul: boolean): Promise<
   }
   if (outcome !== 'restart') serviceManager.stopping()
   await withTimeout(signals.remainingTime, closeAll(closers, log), () =>
-    log('warn', 'agent', 'not everything could be closed in time'),
+    log('warn', 'agent', 'shutdown timed out before all resources were closed'),
   )
   for (const output of outputs) output.close()
   // The next process would not know of a signal that came while this one closed.
@@ -337,7 +337,7 @@ function writePidFile(path: string, closers: ProcessContext['closers']): void {
   try {
     writeFileSync(path, `${process.pid}\n`)
   } catch (error) {
-    throw new Error(`could not write the pid file: ${(error as Error).message}; choose another with -pid-file`)
+    throw new Error(`could not write the PID file: ${(error as Error).message}; choose a different path with -pid-file`)
   }
   closers.push(async () => rmSync(path, { force: true }))
 }
@@ -392,9 +392,9 @@ function refuseConsulDataDirectory(dataDir: string): void {
   const found = consulFiles.find((name) => existsSync(join(dataDir, name)))
   if (found === undefined || existsSync(join(dataDir, 'node.json'))) return
   throw new BadRequest(
-    `${dataDir} has the state of a Consul agent (${found}), which this one cannot read: give it a folder of its own with ` +
-      '-data-dir. Keys and the catalog come along with "consul snapshot save FILE" while Consul still runs, and ' +
-      '"registry snapshot restore FILE" here',
+    `${dataDir} contains Consul data (${found}), which Rollcall cannot read; choose a separate ` +
+      'directory with -data-dir. To migrate the keys and the catalog, run "consul snapshot save FILE" ' +
+      'while Consul is still running, then "registry snapshot restore FILE"',
   )
 }
 
@@ -405,7 +405,7 @@ function openLogOutputs({ logFile, syslog }: AgentConfig): LogOutput[] {
   const outputs: LogOutput[] = []
   if (logFile !== undefined) outputs.push(new LogFile({ ...logFile, wall: () => Date.now() }))
   if (syslog !== undefined) {
-    outputs.push(openSyslog(syslog, 'consul', (reason) => console.error(`==> syslog gets no more lines: ${reason}`)))
+    outputs.push(openSyslog(syslog, 'consul', (reason) => console.error(`==> Stopped logging to syslog: ${reason}`)))
   }
   return outputs
 }

@@ -72,12 +72,16 @@ export class Notifications {
     this.#config = config
     if (config === undefined) return
     for (const file of filesReadableByAll(config)) {
-      log('warn', 'agent', `${file} has secrets, and every user of this host can read it: chmod o-r`)
+      log(
+        'warn',
+        'agent',
+        `${file} contains secrets, but every user on this host can read it; restrict it with chmod o-r`,
+      )
     }
     try {
       readWebhookTarget(config)
     } catch (error) {
-      log('error', 'agent', `no messages can be sent: ${(error as Error).message}`)
+      log('error', 'agent', `cannot send notifications: ${(error as Error).message}`)
     }
   }
 
@@ -104,11 +108,12 @@ export class Notifications {
   /** Sends a message at once, and returns what the receiver answers. @throws Refused if there is no receiver, or no answer */
   async test(): Promise<WebhookAnswer> {
     const config = this.#config
-    if (config === undefined) throw new Refused('notify.url_file is not set: this agent sends no messages')
+    if (config === undefined)
+      throw new Refused('notifications are disabled on this agent, because notify.url_file is not set')
     const { clock, random } = this.#options.io
     const at = clock.wall()
     const title = 'This is a test'
-    const detail = `Messages about problems come here from ${this.#self.node}.`
+    const detail = `Notifications from ${this.#self.node} will be delivered here.`
     const news = [{ id: 'test', state: 'new' as const, status: 'warning' as const, title, detail, since: at, times: 1 }]
     try {
       return await this.#post(config, { id: random.uuid(), at, by: this.#self.node, news }, true)
@@ -167,7 +172,7 @@ export class Notifications {
       )
     } catch (error) {
       // A failure here must not end the agent.
-      this.#options.io.log('error', 'agent', `cannot look for problems: ${(error as Error).message}`)
+      this.#options.io.log('error', 'agent', `cannot check for problems to notify about: ${(error as Error).message}`)
     } finally {
       this.#lookFrom = this.#moment.now + Math.min(lookPauseMax, lookShare * (this.#moment.now - began))
       this.#isLooking = false
@@ -200,10 +205,12 @@ export class Notifications {
       await act()
     } catch (error) {
       const isFirst = error instanceof PermissionDenied && !this.#wasRefused
-      const remedy = isFirst ? '; docs/reference/notifications.md says what the token of this agent needs' : ''
+      const remedy = isFirst
+        ? '; see docs/reference/notifications.md for the permissions that the agent token needs'
+        : ''
       this.#wasRefused ||= isFirst
       const reason = (error as Error).message
-      this.#options.io.log(isFirst ? 'warn' : 'debug', 'agent', `messages about problems wait: ${reason}${remedy}`)
+      this.#options.io.log(isFirst ? 'warn' : 'debug', 'agent', `notifications are delayed: ${reason}${remedy}`)
     } finally {
       this.#isBusy[which] = false
     }
@@ -246,18 +253,19 @@ export class Notifications {
     const failed = (reason: string, retryAfter?: Millis) => {
       this.#undelivered = { since: this.#undelivered?.since ?? this.#moment.wall, reason }
       const wait = notifier.sent(this.#moment, message, false, retryAfter)
-      log('warn', 'agent', `a message could not be delivered: ${reason}; tried again in ${wait / 1000} s`, { title })
+      log('warn', 'agent', `could not deliver a notification: ${reason}; next attempt in ${wait / 1000} s`, { title })
       return false
     }
     try {
       const { status, text, retryAfter } = await this.#post(config, message)
-      if (status < 200 || status > 299) return failed(`the receiver answered ${status} ${text}`.trimEnd(), retryAfter)
+      if (status < 200 || status > 299)
+        return failed(`the receiver responded with ${status} ${text}`.trimEnd(), retryAfter)
     } catch (error) {
       return failed((error as Error).message)
     }
     notifier.sent(this.#moment, message, true)
     this.#undelivered = undefined
-    log('info', 'agent', 'message delivered', { title })
+    log('info', 'agent', 'notification delivered', { title })
     return true
   }
 
@@ -285,7 +293,11 @@ export class Notifications {
       else if (agent.view.kv(key).value !== undefined)
         await agent.write({ type: 'kv.delete', key }, agent.acl.ownKey('work'))
     } catch (error) {
-      this.#options.io.log('debug', 'agent', `what was told is not kept: ${(error as Error).message}`)
+      this.#options.io.log(
+        'debug',
+        'agent',
+        `could not record which notifications were sent: ${(error as Error).message}`,
+      )
     } finally {
       this.#savedState = state
       this.#isSaving = false

@@ -27,12 +27,12 @@ export function openPorts(
   const { listen, tls } = config
   const web = (name: string, hosts: readonly string[], port: number, condition = '') =>
     port < 0 ? [] : [`${name} ${accessOf(hosts, port)}${condition}: ${permissions(config, demands)}`]
-  const certificate = tls.https.verifyIncoming ? ' with a certificate' : ''
+  const certificate = tls.https.verifyIncoming ? ', client certificate required' : ''
   const lines = [
     ...web('HTTP', listen.http, ports.http),
     ...web('HTTPS', listen.https, ports.https, certificate),
     ...(ports.dns < 0 ? [] : [`DNS ${accessOf(listen.dns, ports.dns)}`]),
-    `other agents ${agentAccessText(config, demands)}`,
+    `Cluster ports ${agentAccessText(config, demands)}`,
   ]
   return { lines, warning: openHttp(listen.http, ports.http, demands) }
 }
@@ -40,33 +40,36 @@ export function openPorts(
 /** Undefined if HTTP is off, for some clients only, or needs a token. */
 function openHttp(hosts: readonly string[], port: number, { policy }: Pick<Demands, 'policy'>): string | undefined {
   if (policy !== undefined || port < 0 || !hosts.some(isWildcard)) return undefined
-  return `everybody who reaches this host may read and change everything, over HTTP at port ${port}: "registry secure" protects the cluster while it works, -client=127.0.0.1 leaves HTTP to this host alone`
+  return (
+    `anyone who can reach this host can read and change all cluster data over HTTP on port ${port}; run ` +
+    '"registry secure" to secure the running cluster, or use -client=127.0.0.1 to accept only local connections'
+  )
 }
 
 const isLoopback = (host: string) => host.startsWith('127.') || host === '::1' || host.startsWith('unix://')
 
 function accessOf(hosts: readonly string[], port: number): string {
   const where = hosts.map((host) => (host.startsWith('unix://') ? host : at(host, port))).join(', ')
-  if (hosts.every(isLoopback)) return `at ${where} is for programs on this host`
-  return `at ${where} is for ${hosts.some(isWildcard) ? 'everybody who reaches this host' : 'everybody who reaches that address'}`
+  if (hosts.every(isLoopback)) return `listening on ${where} (local connections only)`
+  return `listening on ${where} (open to ${hosts.some(isWildcard) ? 'anyone who can reach this host' : 'anyone who can reach that address'})`
 }
 
 function permissions({ http: { writers } }: ListeningConfig, { policy, hasDefaultToken }: Demands): string {
-  const without = hasDefaultToken ? '; without one they have that of acl.tokens.default' : ''
-  if (policy === 'deny') return `they need a token${without}`
-  if (policy === 'allow') return `they may do what the rules of their token do not forbid${without}`
-  if (writers.length === 0) return 'they may read and change everything'
-  return `they may read everything, and change it from ${writers.join(', ')}`
+  const without = hasDefaultToken ? '; requests without a token use acl.tokens.default' : ''
+  if (policy === 'deny') return `requests need an ACL token${without}`
+  if (policy === 'allow') return `requests are allowed unless their token's rules deny them${without}`
+  if (writers.length === 0) return 'clients can read and change all data'
+  return `clients can read all data, and can change it only from ${writers.join(', ')}`
 }
 
 function agentAccessText({ server, bind, ports, tls }: ListeningConfig, { encrypted }: Demands): string {
   const numbers = server ? [ports.server, ports.serfLan, ports.serfWan] : [ports.serfLan]
   const asked = [
-    encrypted ? 'the gossip key' : '',
-    server && tls.rpc.verifyIncoming ? "a certificate of the cluster's authority" : '',
+    encrypted ? 'the gossip encryption key' : '',
+    server && tls.rpc.verifyIncoming ? "a certificate from the cluster's CA" : '',
   ].filter((each) => each !== '')
-  const need = asked.length === 0 ? 'nothing is asked of them' : `they need ${asked.join(' and ')}`
-  return `come in at ${at(bind, numbers.join(', '))}: ${need}`
+  const need = asked.length === 0 ? 'authentication is disabled' : `other agents need ${asked.join(' and ')}`
+  return `listening on ${at(bind, numbers.join(', '))}: ${need}`
 }
 
 const at = (host: string, port: number | string) => `${host.includes(':') ? `[${host}]` : host}:${port}`

@@ -44,10 +44,11 @@ export async function executeRemotely({ payload }: UserEvent, options: RemoteExe
   const { client, node, log } = options
   try {
     const { Prefix: prefix, Session: session } = JSON.parse(Buffer.from(payload).toString())
-    if (typeof prefix !== 'string' || typeof session !== 'string') throw new Error('its event names no session')
+    if (typeof prefix !== 'string' || typeof session !== 'string')
+      throw new Error('the event does not specify a session')
     const base = `${prefix}/${session}`
     const { value: pair } = await client.kv.get(`${base}/job`)
-    if (pair === undefined) throw new Error(`there is no job at ${base}/job`)
+    if (pair === undefined) throw new Error(`no job found at ${base}/job`)
     const writer = new ResultWriter(client, `${base}/${node}`, session)
     await writer.write('ack', '')
     const job = jobOf(textOf(pair))
@@ -86,7 +87,7 @@ class ResultWriter {
     for (let attempt = 1; ; attempt++) {
       try {
         if (await this.#client.kv.put(`${this.#path}/${name}`, value, { acquire: this.#session })) return
-        throw new Error('somebody else holds its keys')
+        throw new Error("another session has locked the job's keys")
       } catch (error) {
         if (attempt >= attempts || /invalid session/.test((error as Error).message)) throw error
         await pause(1_000)
@@ -152,7 +153,7 @@ class OutputBuffer {
   }
 
   end(): void {
-    if (this.#left > 0) this.#push(Buffer.from(`\n(${this.#left} bytes more were left out)\n`))
+    if (this.#left > 0) this.#push(Buffer.from(`\n(${this.#left} more bytes were omitted)\n`))
     this.#ended = true
     this.#wake()
   }

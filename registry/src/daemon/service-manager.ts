@@ -83,7 +83,7 @@ export class ServiceManager {
     const { NOTIFY_SOCKET, ROLLCALL_NOTIFY = '' } = process.env
     if (!NOTIFY_SOCKET) return
     const failed = (error: Error) =>
-      this.#log('warn', 'agent', `could not tell the service manager ${message.split('\n')[0]}: ${error.message}`)
+      this.#log('warn', 'agent', `could not send ${message.split('\n')[0]} to the service manager: ${error.message}`)
     const [pid, descriptor] = ROLLCALL_NOTIFY.split(':')
     if (Number(pid) === process.pid && descriptor) {
       try {

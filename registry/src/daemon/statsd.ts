@@ -55,7 +55,8 @@ export function statsd(to: Address, log: Log, lookup: LookupFunction): MetricsSi
   const type = isIPv6(to.host) ? 'udp6' : 'udp4'
   const socket = createSocket({ type, lookup: lookup as SocketOptions['lookup'] })
   // Logged at DEBUG: an absent statsd would log six times a minute.
-  const failed = (error: Error) => log('debug', 'agent', `metrics for ${addressText(to)} lost: ${error.message}`)
+  const failed = (error: Error) =>
+    log('debug', 'agent', `could not send metrics to ${addressText(to)}: ${error.message}`)
   socket.on('error', failed)
   socket.unref()
   return {
@@ -73,7 +74,9 @@ export function statsite(to: Address, log: Log, lookup: LookupFunction): Metrics
     send: (interval) => {
       const socket = connect({ ...to, lookup }, () => socket.end(`${statsdLines(interval).join('\n')}\n`))
       socket.unref()
-      socket.on('error', (error) => log('debug', 'agent', `metrics for ${addressText(to)} lost: ${error.message}`))
+      socket.on('error', (error) =>
+        log('debug', 'agent', `could not send metrics to ${addressText(to)}: ${error.message}`),
+      )
     },
     close: () => {},
   }

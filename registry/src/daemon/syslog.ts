@@ -23,8 +23,8 @@ export function openSyslog(facility: string, tag: string, ended: (reason: string
     said = bytes.toString().trim()
   })
   child.stdin.on('error', () => {})
-  child.once('error', (error) => over(`"logger" of util-linux cannot be started: ${error.message}`))
-  child.once('close', (code) => over(`"logger" has ended with ${code}: ${said}`))
+  child.once('error', (error) => over(`cannot start "logger" (from util-linux): ${error.message}`))
+  child.once('close', (code) => over(`"logger" exited with status ${code}: ${said}`))
   const number = facilities.get(facility)!
   return {
     write: (line, level) => {

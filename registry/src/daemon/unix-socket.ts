@@ -11,7 +11,7 @@ export async function removeStaleSocket(path: string): Promise<void> {
   const there = lstatSync(path, { throwIfNoEntry: false })
   if (there === undefined) return
   if (!there.isSocket()) {
-    throw new Error(`${path} is there and no socket; take it away or choose another path with addresses.http`)
+    throw new Error(`${path} exists and is not a socket; remove it, or choose a different path with addresses.http`)
   }
   const answered = await new Promise<boolean>((resolve) => {
     const socket = connect(path, () => {
@@ -21,7 +21,9 @@ export async function removeStaleSocket(path: string): Promise<void> {
     socket.once('error', () => resolve(false))
   })
   if (answered)
-    throw new Error(`somebody listens on ${path}; stop who it is or choose another path with addresses.http`)
+    throw new Error(
+      `another process is listening on ${path}; stop that process, or choose a different path with addresses.http`,
+    )
   rmSync(path, { force: true })
 }
 
@@ -40,5 +42,5 @@ function idOf(what: 'user' | 'group', given: string, table: string): number {
     const [name, , id] = line.split(':')
     if (name === given) return Number(id)
   }
-  throw new Error(`unix_sockets.${what}: expected a number or a name of ${table}, received "${given}"`)
+  throw new Error(`unix_sockets.${what}: expected a numeric ID or a name from ${table}, received "${given}"`)
 }

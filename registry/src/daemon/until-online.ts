@@ -35,11 +35,11 @@ export function untilOnline(
       if ('errors' in configured) {
         // The agent still serves this host; after a restart it would not run at all.
         const reasons = configured.errors.join('; ')
-        log('warn', 'agent', `this agent still advertises ${advertise}, for a start would fail now: ${reasons}`)
+        log('warn', 'agent', `this agent continues to advertise ${advertise}, because a restart would fail: ${reasons}`)
       } else if ('config' in configured && !configured.config.offline) {
         clearInterval(looking)
         const next = configured.config.advertise
-        log('warn', 'agent', `this host has a network now: starting again to advertise ${next} instead of ${advertise}`)
+        log('warn', 'agent', `the network is now available; restarting to advertise ${next} instead of ${advertise}`)
         resolve('restart')
       }
     }, every).unref()

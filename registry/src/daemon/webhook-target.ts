@@ -15,11 +15,9 @@ export function readWebhookTarget({
   const url = URL.canParse(line) ? new URL(line) : undefined
   const hasSpaces = /\s/.test(line)
   if (lines.length !== 1 || url === undefined || hasSpaces || !/^https?:$/.test(url.protocol)) {
-    const one = hasSpaces && url !== undefined ? 'one with spaces in it' : 'something else'
+    const one = hasSpaces && url !== undefined ? 'a URL that contains spaces' : 'other text'
     const received = lines.length === 1 ? one : `${lines.length} lines`
-    throw new BadRequest(
-      `notify.url_file: expected one URL with http:// or https:// in ${urlFile}, received ${received}`,
-    )
+    throw new BadRequest(`notify.url_file: expected one http:// or https:// URL in ${urlFile}, received ${received}`)
   }
   return { url, headers: headersFile === undefined ? {} : headersIn(headersFile) }
 }
@@ -29,9 +27,9 @@ function headersIn(file: string): Record<string, string> {
   for (const [at, line] of linesOf('notify.headers_file', file).entries()) {
     const [, name = '', value = ''] = /^([!#$%&'*+.^_`|~0-9A-Za-z-]+):\s*([\x20-\x7e]+)$/.exec(line) ?? []
     if (name === '') {
-      const remedy = /[^\t -~]/.test(line) ? '; a header has only ASCII characters' : ''
+      const remedy = /[^\t -~]/.test(line) ? '; headers must contain only ASCII characters' : ''
       throw new BadRequest(
-        `notify.headers_file: expected lines such as "Authorization: Bearer …" in ${file}, and line ${at + 1} is none${remedy}`,
+        `notify.headers_file: line ${at + 1} of ${file} is not a header such as "Authorization: Bearer …"${remedy}`,
       )
     }
     headers[name] = value
@@ -45,7 +43,7 @@ function linesOf(option: string, file: string): string[] {
   try {
     bytes = readFileSync(file)
   } catch (error) {
-    throw new BadRequest(`${option}: cannot be read: ${(error as Error).message}`)
+    throw new BadRequest(`${option}: cannot read the file: ${(error as Error).message}`)
   }
   return textOf(bytes, `${option}: ${file}`)
     .split(/\r\n|\r|\n/)
@@ -58,7 +56,7 @@ function textOf(bytes: Uint8Array, file: string): string {
     return decodeTextFile(bytes)
   } catch {
     // The original error's message would reveal a part of the text.
-    throw new BadRequest(`${file} is no text in UTF-8 or UTF-16`)
+    throw new BadRequest(`${file} is not UTF-8 or UTF-16 text`)
   }
 }
 

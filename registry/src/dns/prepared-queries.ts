@@ -52,7 +52,7 @@ export class PreparedQueries {
           (found) => found && { ...found, ttl: here.ttl },
         )
     } catch (error) {
-      this.#log('debug', 'dns', 'a prepared query cannot be executed', { name, error: (error as Error).message })
+      this.#log('debug', 'dns', 'could not execute a prepared query', { name, error: (error as Error).message })
       return undefined
     }
   }

@@ -68,7 +68,7 @@ export class RemoteDatacenters {
       return await ask()
     } catch (error) {
       if (error instanceof NoPath) return 'unknown'
-      this.#log('debug', 'dns', 'another datacenter gave no answer', { datacenter, error: (error as Error).message })
+      this.#log('debug', 'dns', 'another datacenter did not respond', { datacenter, error: (error as Error).message })
       return undefined
     }
   }

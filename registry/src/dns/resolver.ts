@@ -101,7 +101,7 @@ export class Resolver {
   #noteFormerNames(topics: readonly Topic[], { client }: Query): boolean {
     const { names } = this.#options
     const former = topics.find((topic) => topic.kind === 'service' && names?.isFormer(topic.service))
-    if (former?.kind === 'service') names?.noteQuery(former.service, `${client || 'a program'} by DNS`)
+    if (former?.kind === 'service') names?.noteQuery(former.service, `${client || 'a client'} via DNS`)
     return former !== undefined
   }
 

@@ -117,7 +117,7 @@ class Listeners {
       this.#timer = setInterval(() => {
         this.#rescan = this.#rescan
           .then(() => this.#updateDynamic())
-          .catch((error) => this.#log('warn', 'dns', 'interfaces could not be read', { error: String(error) }))
+          .catch((error) => this.#log('warn', 'dns', 'could not list the network interfaces', { error: String(error) }))
       }, rescanEvery)
       this.#timer.unref()
     }
@@ -159,7 +159,7 @@ class Listeners {
     for (const [host, listener] of this.#open) {
       if (present.has(host) || this.#hosts.includes(host)) continue
       this.#open.delete(host)
-      this.#log('info', 'dns', 'address is gone', { address: host })
+      this.#log('info', 'dns', 'stopped listening on an address that no longer exists', { address: host })
       await listener.close()
     }
     for (const host of present) {
@@ -193,7 +193,12 @@ class Listeners {
         continue
       }
       const known = [...new Set(own.map((at) => at.interface))].filter((each) => each !== '').join(', ')
-      this.#warnOnce(name, new Error(`no interface ${name} has an address to listen on for DNS; there are ${known}`))
+      this.#warnOnce(
+        name,
+        new Error(
+          `cannot listen for DNS: no interface that matches ${name} has an address; the available interfaces are ${known}`,
+        ),
+      )
     }
     return new Set(own.filter((at) => followed.some((name) => covers(name, at))).map(({ address }) => address))
   }
@@ -257,12 +262,12 @@ class Listener {
     try {
       udp.setRecvBufferSize(receiveBuffer)
     } catch (error) {
-      log('debug', 'dns', 'receive buffer stays as it is', { error: String(error) })
+      log('debug', 'dns', 'could not resize the receive buffer', { error: String(error) })
     }
     udp.on('message', (packet, from) => this.#datagram(packet, from))
-    udp.on('error', (error) => log('warn', 'dns', 'udp socket failed', { error: error.message }))
+    udp.on('error', (error) => log('warn', 'dns', 'UDP socket failed', { error: error.message }))
     tcp.on('connection', (socket) => this.#connection(socket, tcpIdle))
-    tcp.on('error', (error) => log('warn', 'dns', 'tcp socket failed', { error: error.message }))
+    tcp.on('error', (error) => log('warn', 'dns', 'TCP socket failed', { error: error.message }))
   }
 
   #datagram(packet: Uint8Array, from: { address: string; port: number }): void {
@@ -305,7 +310,7 @@ class Listener {
   ): void {
     const failed = (error: unknown) => {
       const bytes = Buffer.from(packet).toString('hex', 0, 512)
-      this.#log('error', 'dns', 'question could not be answered', { error: String(error), packet: bytes })
+      this.#log('error', 'dns', 'could not answer a DNS query', { error: String(error), packet: bytes })
       return undefined
     }
     let reply: ReturnType<Responder['respond']>
@@ -360,14 +365,15 @@ async function listening(
 function advice(cause: unknown, port: number): string {
   switch ((cause as NodeJS.ErrnoException).code) {
     case 'EADDRINUSE':
-      return 'something else listens there; stop it, or choose another port with -dns-port or another address with -client'
+      return 'the port is already in use; stop the process that uses it, or choose a different port with -dns-port or a different address with -client'
     case 'EACCES':
       return (
-        `ports below 1024 are for root; run as root, allow it to this user (sysctl net.ipv4.ip_unprivileged_port_start=${port}, ` +
-        'or setcap cap_net_bind_service=+ep on the node program), or choose a port above with -dns-port, such as 8600'
+        'ports below 1024 require root privileges; run as root, allow this user to bind the port ' +
+        `(sysctl net.ipv4.ip_unprivileged_port_start=${port}, or setcap cap_net_bind_service=+ep on ` +
+        'the node binary), or choose a higher port such as 8600 with -dns-port'
       )
     case 'EADDRNOTAVAIL':
-      return 'no interface of this machine has that address; choose one of its own with -client'
+      return 'this host does not have that address; choose a local address with -client'
     default:
       return cause instanceof Error ? cause.message : String(cause)
   }

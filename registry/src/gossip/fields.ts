@@ -119,7 +119,8 @@ export class Writer {
 
   #anyText(value: string): this {
     const bytes = encoder.encode(value)
-    if (bytes.length > textLengthMax) throw new RangeError(`text of ${bytes.length} bytes, at most ${textLengthMax}`)
+    if (bytes.length > textLengthMax)
+      throw new RangeError(`string of ${bytes.length} bytes exceeds the limit of ${textLengthMax}`)
     this.number(bytes.length)
     this.#reserve(bytes.length)
     this.#bytes.set(bytes, this.#length)
@@ -162,13 +163,13 @@ export class Reader {
     const length = this.number()
     const begin = this.#at
     const end = begin + length
-    if (end > this.#end) throw new Malformed(`message or record of ${length} bytes at byte ${begin} is cut off`)
+    if (end > this.#end) throw new Malformed(`message or record of ${length} bytes at byte ${begin} is truncated`)
     this.#at = end
     return new Reader(this.#bytes, this.#strings, begin, end)
   }
 
   byte(): number {
-    if (this.#at === this.#end) throw new Malformed(`message or packet ends at byte ${this.#at}, before its fields do`)
+    if (this.#at === this.#end) throw new Malformed(`message or packet is truncated at byte ${this.#at}`)
     return this.#bytes[this.#at++] as number
   }
 
@@ -181,7 +182,7 @@ export class Reader {
       if (value > max) throw new Malformed(`number before byte ${this.#at} is above ${max}`)
       if (byte < 128) return value
       factor *= 128
-      if (factor > Number.MAX_SAFE_INTEGER) throw new Malformed(`number before byte ${this.#at} does not end`)
+      if (factor > Number.MAX_SAFE_INTEGER) throw new Malformed(`number before byte ${this.#at} is unterminated`)
     }
   }
 
@@ -189,14 +190,14 @@ export class Reader {
     const length = this.number(max)
     const begin = this.#at
     const end = begin + length
-    if (end > this.#end) throw new Malformed(`text of ${length} bytes at byte ${begin} is cut off`)
+    if (end > this.#end) throw new Malformed(`string of ${length} bytes at byte ${begin} is truncated`)
     this.#at = end
     const known = this.#strings?.intern(this.#bytes, begin, end)
     if (known !== undefined) return known
     try {
       return decoder.decode(this.#bytes.subarray(begin, end))
     } catch (cause) {
-      throw new Malformed(`text at byte ${begin} is not UTF-8`, { cause })
+      throw new Malformed(`string at byte ${begin} is not UTF-8`, { cause })
     }
   }
 
@@ -204,7 +205,7 @@ export class Reader {
   blob(max: number): Uint8Array {
     const length = this.number(max)
     const begin = this.#at
-    if (begin + length > this.#end) throw new Malformed(`${length} bytes at byte ${begin} are cut off`)
+    if (begin + length > this.#end) throw new Malformed(`field of ${length} bytes at byte ${begin} is truncated`)
     this.#at = begin + length
     return this.#bytes.slice(begin, this.#at)
   }
@@ -228,7 +229,7 @@ export class Reader {
     const count = this.number(dimensionsMax)
     if (count === 0) return undefined
     const end = this.#at + 8 * (count + 3)
-    if (end > this.#end) throw new Malformed(`coordinate at byte ${this.#at} is cut off`)
+    if (end > this.#end) throw new Malformed(`coordinate at byte ${this.#at} is truncated`)
     const bytes = new DataView(this.#bytes.buffer, this.#bytes.byteOffset)
     const numbers: number[] = []
     for (; this.#at < end; this.#at += 8) numbers.push(bytes.getFloat64(this.#at))

@@ -113,7 +113,7 @@ export class Gossip {
   constructor(options: GossipOptions, now: Millis) {
     const { name, address, tags, config, random, incarnation = 1, initialMembers = [] } = options
     const unfit = unfitReason(name, address, tags)
-    if (unfit !== undefined) throw new BadRequest(`cannot take part in gossip: ${unfit}`)
+    if (unfit !== undefined) throw new BadRequest(`cannot start gossip: ${unfit}`)
     this.#config = config
     this.#caches = {
       strings: options.strings ?? new StringPool(),
@@ -416,7 +416,7 @@ export class Gossip {
         break
       case 'userEvent':
         if (this.#userEvents.isTooOld(message.event)) {
-          this.#events.warn('dropped a user event that was fired too many events ago', this.#now)
+          this.#events.warn('dropped a user event that is too old', this.#now)
         } else if (this.#userEvents.hear(message.event)) this.#events.push(message)
         break
       default:
@@ -462,11 +462,11 @@ export class Gossip {
         this.#events.push({ type: 'reachable', name: result.name })
       } else {
         const { name, port, through, again } = result
-        const reached = through === 'others' ? 'through others, but not straight' : 'over TCP but not'
+        const reached = through === 'others' ? 'through other agents, but not directly' : 'over TCP, but not'
         const remedy = again
-          ? `another port did not help: see that firewalls and published ports let UDP port ${port} through, both ways`
-          : 'this agent sends from another port now, as a restart may have left a stale entry in connection tracking there'
-        this.#events.warn(`${name} is reached ${reached} over UDP; ${remedy}`, this.#now)
+          ? `changing the source port did not help, so check that firewalls and published ports allow UDP port ${port} in both directions`
+          : 'switching to a new source port, because a restart may have left a stale connection tracking entry on that host'
+        this.#events.warn(`${name} is reachable ${reached} over UDP; ${remedy}`, this.#now)
       }
     }
     for (const outgoing of send) {

@@ -20,7 +20,7 @@ const livenessTimeout: Millis = 30_000
 
 /** The reasons without their addresses, each once: `connection refused`. */
 export function triedReasons({ tried }: Isolation): string[] {
-  return [...new Set(tried.map(({ reason }) => /connect: (.+)/.exec(reason)?.[1] ?? 'no answer'))]
+  return [...new Set(tried.map(({ reason }) => /connect: (.+)/.exec(reason)?.[1] ?? 'no response'))]
 }
 
 export class IsolationDetector {

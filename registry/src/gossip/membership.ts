@@ -277,7 +277,7 @@ export class Membership {
     const { membersMax } = this.#config
     if (this.members.size < membersMax) return false
     this.#duplicates.clear()
-    this.#events.warn(`there are ${membersMax} members already; further ones are ignored`, now)
+    this.#events.warn(`reached the limit of ${membersMax} members; ignoring new members`, now)
     return true
   }
 

@@ -312,7 +312,7 @@ function readMessage(type: Message['type'], reader: Reader): Message {
 
 function readRecord(reader: Reader): StateRecord {
   const standing = standings[reader.byte()]
-  if (standing === undefined) throw new Malformed(`unknown standing before byte ${reader.position}`)
+  if (standing === undefined) throw new Malformed(`unknown member status before byte ${reader.position}`)
   const age = reader.number(ageSecondsMax) * 1000
   const from = reader.text(nameLengthMax)
   const begin = reader.position
@@ -333,7 +333,8 @@ function readRecord(reader: Reader): StateRecord {
 /** Rejects a member that would be too long to be passed on. */
 function boundRecord(begin: number, reader: Reader): void {
   const length = reader.position - begin
-  if (length > recordLengthMax) throw new Malformed(`member of ${length} bytes, at most ${recordLengthMax}`)
+  if (length > recordLengthMax)
+    throw new Malformed(`member record of ${length} bytes exceeds the limit of ${recordLengthMax}`)
 }
 
 /** The reason why other members would reject this name, address or these tags; undefined: they are valid. */
@@ -341,13 +342,13 @@ export function unfitReason(name: string, address: Address, tags: Record<string,
   if (!isName(name)) return 'the name is empty or has control characters'
   if (byteLength(name) > nameLengthMax) return `the name is longer than ${nameLengthMax} bytes`
   if (!isName(address.host) || byteLength(address.host) > nameLengthMax) {
-    return `expected a host to advertise, received ${JSON.stringify(address.host)}`
+    return `invalid advertise host ${JSON.stringify(address.host)}`
   }
   if (!Number.isInteger(address.port) || address.port < 1 || address.port > 65_535) {
-    return `expected a port to advertise, received ${address.port}`
+    return `invalid advertise port ${address.port}`
   }
   const entries = Object.entries(tags)
-  if (entries.length > tagsMax) return `${entries.length} tags, at most ${tagsMax}`
+  if (entries.length > tagsMax) return `${entries.length} tags exceed the limit of ${tagsMax}`
   for (const [key, value] of entries) {
     if (byteLength(key) > textLengthMax || byteLength(value) > textLengthMax) {
       return `the tag "${key.slice(0, 40)}" is longer than ${textLengthMax} bytes`
@@ -355,6 +356,6 @@ export function unfitReason(name: string, address: Address, tags: Record<string,
   }
   const length = encodeMessage({ type: 'alive', name, address, tags, incarnation: incarnationMax }).length
   return length > recordLengthMax
-    ? `name, address and tags take ${length} bytes, at most ${recordLengthMax}`
+    ? `the name, address and tags take ${length} bytes, but the limit is ${recordLengthMax}`
     : undefined
 }

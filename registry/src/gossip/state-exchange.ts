@@ -106,7 +106,7 @@ export class StateExchange {
   /** Ends exchanges that timed out. */
   expire(now: Millis): void {
     for (const exchange of this.#exchanges.expire(now)) {
-      this.#reportFailure(exchange, `no answer within ${this.#config.exchangeTimeout / 1000} s`, now)
+      this.#reportFailure(exchange, `no response within ${this.#config.exchangeTimeout / 1000} s`, now)
     }
   }
 
@@ -293,7 +293,7 @@ export class StateExchange {
       if (exchange !== undefined) this.#reportFailure(exchange, reason, now, true)
       return
     }
-    this.#events.warn(`refused ${state.from}: ${reason}`, now)
+    this.#events.warn(`rejected ${state.from}: ${reason}`, now)
     const refusal: Message = { type: 'refusal', sequence: state.sequence, reason: truncateKeepingCode(reason, 160) }
     this.#outbox.answer(replyTo, packet([encodeMessage(refusal)]))
   }

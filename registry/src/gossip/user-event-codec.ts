@@ -34,7 +34,8 @@ export function readUserEvent(reader: Reader): UserEvent {
   if (!isName(event.name))
     throw new Malformed(`name of the user event at byte ${begin} is empty or has control characters`)
   const length = reader.position - begin
-  if (length > userEventLengthMax) throw new Malformed(`user event of ${length} bytes, at most ${userEventLengthMax}`)
+  if (length > userEventLengthMax)
+    throw new Malformed(`user event of ${length} bytes exceeds the limit of ${userEventLengthMax}`)
   return event
 }
 
@@ -70,5 +71,5 @@ export function unfitEventReason(event: UserEvent): string | undefined {
   const out = new Writer()
   writeUserEvent({ ...event, ltime: lamportMax }, out)
   const { length } = out.bytes()
-  return length > userEventLengthMax ? `it takes ${length} bytes, at most ${userEventLengthMax}` : undefined
+  return length > userEventLengthMax ? `it takes ${length} bytes, but the limit is ${userEventLengthMax}` : undefined
 }

@@ -59,7 +59,8 @@ export class UserEvents {
     const event = { ...fired, ltime: this.#clock }
     const unfit = unfitEventReason(event)
     if (unfit !== undefined) throw new BadRequest(`cannot fire the event: ${unfit}`)
-    if (event.ltime > lamportMax) throw new Refused('the clock of user events is at its end; restart all agents')
+    if (event.ltime > lamportMax)
+      throw new Refused('the user event counter has reached its maximum; restart all agents')
     this.hear(event)
     return event
   }

@@ -67,7 +67,8 @@ export const forwardToPrimary: Step = (call, next) => {
     if (request.headers[primaryHeader] === undefined)
       return forwarded(whole, { datacenter: primary.datacenter, toPrimary: true })
     throw new Refused(
-      `datacenter "${api.identity.datacenter}" was asked as the primary one, but has "${primary.datacenter}" for that: primary_datacenter has to be the same everywhere`,
+      `the request treats "${api.identity.datacenter}" as the primary datacenter, but that datacenter is ` +
+        `configured to use "${primary.datacenter}"; set the same primary_datacenter everywhere`,
     )
   })
 }

@@ -51,27 +51,27 @@ export interface EndpointSection {
 }
 
 export const endpointSections: readonly EndpointSection[] = [
-  { title: 'Keys and values', endpoints: [kvEndpoints, txnEndpoints] },
-  { title: 'Services and their health', endpoints: [healthEndpoints] },
+  { title: 'Key/value store', endpoints: [kvEndpoints, txnEndpoints] },
+  { title: 'Catalog and health', endpoints: [healthEndpoints] },
   { title: 'Catalog', endpoints: [catalogEndpoints] },
   {
-    title: 'The agent that is asked',
+    title: 'Local agent',
     endpoints: [agentEndpoints, hostEndpoints, metricsEndpoints, monitorEndpoints, agentTokenEndpoints],
   },
   {
-    title: 'Services and checks of the agent that is asked',
+    title: 'Local services and checks',
     endpoints: [localEndpoints, agentHealthEndpoints, maintenanceEndpoints],
   },
-  { title: 'Sessions, which hold locks', endpoints: [sessionEndpoints] },
+  { title: 'Sessions and locks', endpoints: [sessionEndpoints] },
   { title: 'Prepared queries', endpoints: [preparedQueryEndpoints] },
   { title: 'User events and coordinates', endpoints: [eventEndpoints, coordinateEndpoints] },
   {
-    title: 'Servers of the cluster',
+    title: 'Cluster operations',
     endpoints: [statusEndpoints, operatorEndpoints, keyringEndpoints, snapshotEndpoints],
   },
   {
     title: 'Access control',
-    text: 'While access control is off, these are answered with 401.',
+    text: 'These endpoints return 401 if access control is disabled.',
     endpoints: [
       aclBootstrapEndpoints,
       aclTokenEndpoints,
@@ -84,24 +84,24 @@ export const endpointSections: readonly EndpointSection[] = [
     ],
   },
   {
-    title: 'Tokens from before Consul 1.4',
-    text: 'They have rules of their own instead of policies, and are named by their secrets.',
+    title: 'Legacy tokens (before Consul 1.4)',
+    text: 'A legacy token contains its rules directly instead of linking to policies, and is identified by its secret.',
     endpoints: [aclLegacyEndpoints],
   },
   {
     title: 'Configuration entries and intentions',
-    text: 'They are stored and given back, and have no effect: there is no service mesh, and `deny` stops no connection.',
+    text: 'Rollcall stores and returns these objects, but they have no effect. There is no service mesh, and `deny` does not block connections.',
     endpoints: [configEntryEndpoints, intentionEndpoints],
   },
-  { title: "For dashboards written for Consul's web page", endpoints: [uiEndpoints] },
+  { title: 'Consul UI endpoints', endpoints: [uiEndpoints] },
   {
     title: 'Not supported',
-    text: 'There is no service mesh and no profiling. Clients that ask for them get these answers.',
+    text: 'Rollcall has no service mesh and no profiling. These endpoints return an empty result or an error.',
     endpoints: [meshEndpoints, profilingEndpoints],
   },
   {
     title: "Rollcall's own",
-    text: 'Consul does not have these. The commands and the web page use them, and other programs may.',
+    text: "Consul does not have these endpoints. Rollcall's commands and web UI use them, and your applications can also use them.",
     endpoints: [
       clusterStatusEndpoints,
       clusterEventEndpoints,

@@ -23,7 +23,10 @@ function refusedDelete({ path, from }: { path: string; from: string }, method: s
   // Extra slashes only before the path do not change the key.
   if (from.replace(/^\/+/, '/') === path) return undefined
   const [named, other] = [from, path].map((each) => JSON.stringify(each.slice(keys.length)))
-  return text(400, `nothing was deleted: in a path the key ${named} is ${other}; give the key that is meant`)
+  return text(
+    400,
+    `nothing was deleted, because the key ${named} would be normalized to ${other} in a URL path; specify the exact key to delete`,
+  )
 }
 
 export function redirect(path: string, method: string, query: string): HttpResponse {

@@ -49,7 +49,7 @@ export class RequestLimit {
     // One line a second for each client.
     if (count === Math.floor(rate) + 1) {
       const limit = isRead ? 'limits.request_limits.read_rate' : 'limits.request_limits.write_rate'
-      this.#log('warn', 'http', 'a client sends more requests than it may', { client, [limit]: rate, mode })
+      this.#log('warn', 'http', 'a client exceeded the request rate limit', { client, [limit]: rate, mode })
     }
     if (mode === 'enforcing') throw new TooManyRequests()
   }

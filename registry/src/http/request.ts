@@ -44,7 +44,7 @@ export class ClientDisconnected extends Error {
 
 /** Ends long work for a client that has gone. @throws ClientDisconnected */
 export function expectConnected({ closed }: HttpClient): void {
-  if (closed) throw new ClientDisconnected('the client disconnected before its response was made')
+  if (closed) throw new ClientDisconnected('the client disconnected before the response was ready')
 }
 
 export const emptyBody: Uint8Array = new Uint8Array(0)

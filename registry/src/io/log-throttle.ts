@@ -9,7 +9,7 @@ import type { Log } from './io.ts'
 const quietFor: Millis = 60_000
 /** The number of different warnings remembered; all others share one entry. */
 const keysMax = 100
-const beyond = '(more kinds)'
+const beyond = '(other messages)'
 
 interface RecentWarning {
   area: string

@@ -83,7 +83,7 @@ export function dialError(error: unknown, url: string): string {
   }
   const at = address === undefined ? hostOf(url) : address.includes(':') ? `[${address}]:${port}` : `${address}:${port}`
   if (code !== undefined && untrustedCodes.has(code)) {
-    return 'x509: certificate signed by unknown authority; CAs are those of this machine and of SSL_CERT_FILE'
+    return "x509: certificate signed by unknown authority; the agent trusts this host's CAs and the CAs in SSL_CERT_FILE"
   }
   if (code?.startsWith('ERR_SSL_') && reason !== undefined) {
     return `tls: ${reason === 'wrong version number' ? 'first record does not look like a TLS handshake' : reason}`

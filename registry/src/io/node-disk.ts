@@ -54,7 +54,7 @@ export class NodeDisk implements Disk {
       await readdir(root)
     } catch (error) {
       throw new BadRequest(
-        `expected the data directory ${root} to be readable and writable by this user: ${reasonOf(error)}`,
+        `the data directory ${root} must be readable and writable by this user: ${reasonOf(error)}`,
         { cause: error },
       )
     }
@@ -293,7 +293,7 @@ async function isFolder(path: string): Promise<boolean> {
     if (isMissing(error)) return false
     throw error
   }
-  throw new Error(`ENOTDIR: ${path} is no directory`)
+  throw new Error(`ENOTDIR: ${path} is not a directory`)
 }
 
 export async function syncFolder(path: string): Promise<void> {
@@ -343,7 +343,7 @@ async function lockFolder(root: string): Promise<{ release(): Promise<void> }> {
       if (holder !== undefined) throw heldBy(root, holder.replace(/^held /, ''))
       await new Promise((resolve) => setTimeout(resolve, Math.random() * 20 * (attempt + 1)))
     }
-    throw heldBy(root, 'processes that start at the same time')
+    throw heldBy(root, 'another process that is also starting')
   } catch (error) {
     await directory.close().catch(() => {})
     throw error
@@ -369,7 +369,7 @@ function closed(server: Server): Promise<unknown> {
 
 function heldBy(root: string, holder: string): BadRequest {
   return new BadRequest(
-    `the data directory ${root} is in use by ${holder}; stop it first, or use another with -data-dir`,
+    `the data directory ${root} is in use by ${holder}; stop that process first, or choose a different directory with -data-dir`,
   )
 }
 
@@ -430,7 +430,7 @@ async function lockByProcess(root: string): Promise<() => Promise<void>> {
     }
     await unlink(file)
   }
-  throw heldBy(root, 'processes that start at the same time')
+  throw heldBy(root, 'another process that is also starting')
 }
 
 /** The start time in clock ticks since boot (proc(5), stat, field 22); '' when the process does not exist. */

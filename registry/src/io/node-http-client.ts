@@ -115,7 +115,7 @@ class ResponseReader {
         return line.endsWith('\r') ? line.slice(0, -1) : line
       }
       from = this.#rest.length
-      if (from > headMax) throw brokenConnection('a line of the answer does not end')
+      if (from > headMax) throw brokenConnection('unterminated line in the response')
       if (!(await this.#more())) return undefined
     }
   }

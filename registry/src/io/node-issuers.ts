@@ -20,7 +20,7 @@ export function nodeIssuers(lookup?: LookupFunction, timeout: Millis = timeoutDe
       try {
         return await fetched(new URL(url), authorities, { agent: false, signal, ...(lookup && { lookup }) })
       } catch (cause) {
-        const reason = signal.aborted ? `no complete answer within ${timeout} ms` : dialError(cause, url)
+        const reason = signal.aborted ? `no complete response within ${timeout} ms` : dialError(cause, url)
         throw new Error(`Get ${JSON.stringify(url)}: ${reason}`, { cause })
       }
     },
@@ -56,12 +56,12 @@ async function fetched(url: URL, authorities: string, options: RequestOptions): 
   request.on('error', () => {})
   try {
     const [response] = (await once(request, 'response', { signal: options.signal })) as [IncomingMessage]
-    if (response.statusCode !== 200) throw new Error(`expected the status 200, received ${response.statusCode}`)
+    if (response.statusCode !== 200) throw new Error(`expected status 200, received ${response.statusCode}`)
     const pieces: Buffer[] = []
     let length = 0
     for await (const piece of response) {
       length += piece.length
-      if (length > documentBytesMax) throw new Error(`expected at most ${documentBytesMax} bytes`)
+      if (length > documentBytesMax) throw new Error(`the response is larger than ${documentBytesMax} bytes`)
       pieces.push(piece)
     }
     return Buffer.concat(pieces).toString()

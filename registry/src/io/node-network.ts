@@ -190,7 +190,7 @@ export class NodeNetwork implements Network {
     const connection = usable && !outdated ? known : this.#connect(channel, to, key)
     const { socket } = connection
     if (socket.writableLength + bytes.length > this.#limits.queueBytesMax) {
-      this.#fail(onFailed, new Error(`too many bytes wait for ${addressText(to)}`))
+      this.#fail(onFailed, new Error(`the send queue for ${addressText(to)} is full`))
       return
     }
     connection.usedAt = performance.now()
@@ -287,7 +287,7 @@ export class NodeNetwork implements Network {
       socket.bind(address.port, address.host, () => {
         socket.removeAllListeners('error')
         socket.on('error', (error) =>
-          this.#log('warn', 'network', 'datagram socket', { channel, error: error.message }),
+          this.#log('warn', 'network', 'UDP socket error', { channel, error: error.message }),
         )
         resolve(socket)
       })
@@ -301,7 +301,7 @@ export class NodeNetwork implements Network {
     const socket = createSocket(this.#ipv6Channels.has(channel) ? 'udp6' : 'udp4')
     // The next datagram tries again.
     socket.on('error', (error) => {
-      this.#log('trace', 'network', 'spare datagram socket', { channel, error: error.message })
+      this.#log('trace', 'network', 'spare UDP socket error', { channel, error: error.message })
       if (this.#spareSockets.delete(channel)) socket.close()
     })
     this.#spareSockets.set(channel, socket)
@@ -323,7 +323,7 @@ export class NodeNetwork implements Network {
         const proof = isRefused ? endedProofOf(socket, tls) : proofOf(socket, tls)
         if (isRefused && proof === undefined) {
           const reason = refusedCertificate(socket)
-          warn(remoteText(socket) ?? '', `refused a TLS connection, verify_incoming is set: ${reason}`)
+          warn(remoteText(socket) ?? '', `rejected a TLS connection because verify_incoming is set: ${reason}`)
           refuseConnection(socket, `${refusalPrefix}${reason}`)
         } else this.#accept('rpc', socket, undefined, proof)
       },
@@ -417,7 +417,7 @@ export class NodeNetwork implements Network {
       clearTimeout(timer)
       const reason = socket.errored as NodeJS.ErrnoException | null
       if (channel === 'rpc' && reason !== null) this.#noteTlsRefusal(addressText(to), connection, reason)
-      const message = reason?.code === notAnAgentCode ? reason.message : 'the connection was closed without an answer'
+      const message = reason?.code === notAnAgentCode ? reason.message : 'the connection was closed without a response'
       for (const failed of connection.onNotAnAgent ?? []) this.#fail(failed, notAnAgentError(message))
       connection.onNotAnAgent = undefined
       this.#retired.delete(connection)
@@ -478,7 +478,7 @@ export class NodeNetwork implements Network {
       `tls ${fields.to} ${message}`,
       performance.now(),
       'rpc',
-      `no TLS connection: ${message}`,
+      `TLS connection failed: ${message}`,
       fields,
     )
   }
@@ -489,8 +489,8 @@ export class NodeNetwork implements Network {
     const refusal = channel === 'rpc' ? refusalReason(bytes) : undefined
     const message =
       refusal === undefined
-        ? `connection with ${remoteAddress} closed: not an agent, or damaged bytes`
-        : `${remoteAddress} refuses this agent: ${refusal}`
+        ? `closed the connection with ${remoteAddress}: the peer is not an agent, or the data is corrupt`
+        : `${remoteAddress} rejected this agent: ${refusal}`
     const fields = { channel, port: remotePort, ...(refusal === undefined ? { error: error.message } : {}) }
     this.#logThrottle.warn(`${channel} ${remoteAddress}`, performance.now(), 'network', message, fields)
     socket.destroy(Object.assign(notAnAgentError(refusal ?? describeAnswer(bytes)), { refusal }))
@@ -508,12 +508,12 @@ export class NodeNetwork implements Network {
         // A normal close would let the kernel retransmit, and deliver a request long after its sender was told that the outcome
         // is unknown. A reset discards unsent data.
         for (const failed of connection.onNotAnAgent ?? []) {
-          this.#fail(failed, notAnAgentError(`nothing was answered within ${this.#limits.silenceMax / 1000} s`))
+          this.#fail(failed, notAnAgentError(`no response within ${this.#limits.silenceMax / 1000} s`))
         }
         connection.onNotAnAgent = undefined
         connection.raw.resetAndDestroy()
-        this.#log('debug', 'network', 'connection given up', {
-          reason: `no sign of life for ${this.#limits.silenceMax} ms`,
+        this.#log('debug', 'network', 'connection timed out', {
+          reason: `no response for ${this.#limits.silenceMax} ms`,
         })
       } else if (connection.pingSentAt === undefined && connection.unanswered) {
         connection.unanswered = false
@@ -616,17 +616,19 @@ function refusalReason(bytes: Uint8Array): string | undefined {
   const text = Buffer.from(bytes.subarray(0, 300)).toString('latin1')
   if (text.startsWith(refusalPrefix)) return text.slice(refusalPrefix.length).replace(/[^ -~]/g, '.')
   const isAlert = bytes[0] === 0x15 && bytes[1] === 3
-  return isAlert ? 'it takes TLS only (verify_incoming); set verify_outgoing and ca_file here' : undefined
+  return isAlert
+    ? 'the server accepts only TLS (verify_incoming); set verify_outgoing and ca_file on this agent'
+    : undefined
 }
 
 /** Describes the first bytes of a peer that is not an agent. */
 function describeAnswer(bytes: Uint8Array): string {
   const text = Buffer.from(bytes.subarray(0, 24)).toString('latin1')
-  if (text.startsWith('HTTP/')) return 'an HTTP server answered'
-  if (text.startsWith('SSH-')) return 'an SSH server answered'
+  if (text.startsWith('HTTP/')) return 'an HTTP server responded'
+  if (text.startsWith('SSH-')) return 'an SSH server responded'
   // A TLS record: alert or handshake, version 3.x.
-  if ((bytes[0] === 0x15 || bytes[0] === 0x16) && bytes[1] === 3) return 'a TLS server answered'
-  return `the answer began with ${JSON.stringify(text.replace(/[^ -~]/g, '.'))}`
+  if ((bytes[0] === 0x15 || bytes[0] === 0x16) && bytes[1] === 3) return 'a TLS server responded'
+  return `the response started with ${JSON.stringify(text.replace(/[^ -~]/g, '.'))}`
 }
 
 /** The code that Node uses for a socket closed before it was connected: nothing was sent. */
@@ -684,13 +686,13 @@ function listenError(channel: Channel, protocol: string, address: Address, error
   switch (error.code) {
     case 'EADDRINUSE':
       return new BadRequest(
-        `${what}: the port is taken; stop what has it, or choose another with ${portFlags[channel]}`,
+        `${what}: the port is already in use; stop the process that uses it, or choose a different port with ${portFlags[channel]}`,
         options,
       )
     case 'EADDRNOTAVAIL':
-      return new BadRequest(`${what}: no interface of this machine has that address; choose one with -bind`, options)
+      return new BadRequest(`${what}: this host does not have that address; choose a local address with -bind`, options)
     case 'EACCES':
-      return new BadRequest(`${what}: this user may not; choose a port above 1023 with ${portFlags[channel]}`, options)
+      return new BadRequest(`${what}: permission denied; choose a port above 1023 with ${portFlags[channel]}`, options)
     default:
       return new BadRequest(`${what}: ${error.message}`, options)
   }

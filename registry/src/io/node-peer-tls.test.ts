@@ -128,7 +128,7 @@ describe('TLS between agents', () => {
       assert.match(client.log.join('\n'), theirs)
       assert.match(server.log.join('\n'), here)
     }
-    await refused(undefined, /TLS only/, /^Non-TLS connection attempted with VerifyIncoming set$/m)
+    await refused(undefined, /accepts only TLS/, /^Non-TLS connection attempted with VerifyIncoming set$/m)
     const bare = await ours.settings(undefined, verified)
     await refused(bare, /client didn't provide a certificate/, /client didn't provide a certificate/)
     const foreign = { ...(await others.settings('client.dc1.consul', verified)), caFile: ours.caFile }
@@ -252,7 +252,7 @@ describe('TLS between agents', () => {
     const bare = await open(await ours.settings(undefined, verified))
     for (const client of [plain, bare]) assert.equal(await exchange(client, server), 'nothing proved')
     server.use({ ...certificates, verifyIncoming: true })
-    assert.match(String(await exchange(plain, server)), /TLS only/)
+    assert.match(String(await exchange(plain, server)), /accepts only TLS/)
     assert.match(String(await exchange(bare, server)), /client didn't provide a certificate/)
   })
 

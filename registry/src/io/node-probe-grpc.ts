@@ -81,13 +81,13 @@ export function probeGrpc(request: GrpcRequest, dialer: Dialer): Promise<ProbeOu
     })
     call.on('data', (bytes: Buffer) => {
       body = Buffer.concat([body, bytes])
-      if (body.length > answerMax) failed('ResourceExhausted', 'the answer is longer than a health service gives')
+      if (body.length > answerMax) failed('ResourceExhausted', 'the response is too long for a gRPC health check')
     })
     call.on('end', () => {
       const http = status[constants.HTTP2_HEADER_STATUS] as unknown as number
       const code = status['grpc-status']
       if (code === undefined) {
-        failed('Unknown', http === 200 ? 'the answer has no grpc-status' : `unexpected HTTP status code ${http}`)
+        failed('Unknown', http === 200 ? 'the response has no grpc-status' : `unexpected HTTP status code ${http}`)
       } else if (code !== '0') {
         failed(codes[Number(code)] ?? `Code(${code})`, urlDecoded(String(status['grpc-message'] ?? '')))
       } else if (servingStatus(body) === serving) done('passing', `gRPC check ${target}: success`)

@@ -131,7 +131,7 @@ function parseUrl(text: string, base?: URL): URL {
     /^(\w+:\/\/(?:[^/?#@]*@)?)([\d.]+)(?=[:/?#]|$)/,
     (_, before, host) => before + withoutPadding(host),
   )
-  const remedy = text.includes('://') ? '' : '; begin it with http:// or https://'
+  const remedy = text.includes('://') ? '' : '; the URL must start with http:// or https://'
   if (!URL.canParse(plain, base?.href)) throw new Error(`invalid URL ${JSON.stringify(text)}${remedy}`)
   return new URL(plain, base)
 }

@@ -55,7 +55,7 @@ async function osService(
   const ended = await programs.exec({ args: ['systemctl', 'is-active', '--', service], timeout, outputMax: 1024 })
   if ('reason' in ended) {
     const absent = ended.reason.includes('not found in $PATH')
-    const output = absent ? 'os_service checks ask systemd, and this agent has no systemctl at hand' : ended.reason
+    const output = absent ? 'os_service checks require systemd, but this agent cannot find systemctl' : ended.reason
     return { status: 'critical', output }
   }
   const output = `systemd unit ${service} is ${ended.output.trim() || 'unknown'}`
@@ -74,7 +74,7 @@ async function tcp(request: Extract<ProbeRequest, { kind: 'tcp' }>, dialer: Dial
     if (isClosed)
       return {
         status: 'critical',
-        output: `TCP connect ${target}: closed at once, as when nothing listens in the container`,
+        output: `TCP connect ${target}: closed immediately, which usually means that nothing is listening in the container`,
       }
     return { status: 'passing', output: `TCP connect ${target}: Success` }
   } catch (error) {

@@ -51,7 +51,7 @@ export class TlsAcceptor<Settings extends TlsSettings = TlsSettings> {
     socket.once('close', () => {
       // Closing silently is the usual answer of a client that rejects our certificate. One that sent nothing was a probe.
       if (this.#pending.delete(client) && socket.bytesRead > 0) {
-        onFailed(client, new Error('the client has ended it; it may not trust the certificate of this agent'))
+        onFailed(client, new Error("the client closed the connection; it may not trust this agent's certificate"))
       }
     })
     socket.on('error', ignore)

@@ -32,9 +32,9 @@ export function tlsFailure(error: unknown): string | undefined {
     return `x509: certificate ${validFor(host ?? '', cert.raw)} ${host}`
   }
   if (code === 'INVALID_PURPOSE') {
-    return 'x509: certificate specifies an incompatible key usage; a client needs clientAuth, a server serverAuth, an agent both'
+    return 'x509: certificate specifies an incompatible key usage; a client needs clientAuth, a server needs serverAuth, and an agent needs both'
   }
-  if (code === 'ERR_TLS_HANDSHAKE_TIMEOUT') return 'tls: the handshake took too long'
+  if (code === 'ERR_TLS_HANDSHAKE_TIMEOUT') return 'tls: handshake timed out'
   if (!code.startsWith('ERR_SSL_')) return certificateCodes.test(code) ? `x509: ${(error as Error).message}` : undefined
   if (reason === 'wrong version number' || reason === 'http request') {
     return 'tls: first record does not look like a TLS handshake'

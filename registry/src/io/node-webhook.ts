@@ -110,25 +110,25 @@ class Unanswered extends Error {
 }
 
 const reasons: Readonly<Record<string, string>> = {
-  TimedOut: 'did not answer in time',
-  Unanswered: 'closed the connection without an answer',
-  EAI_AGAIN: 'cannot be found: DNS does not answer for its name',
-  ENOTFOUND: 'cannot be found: DNS does not know its name',
-  ECONNREFUSED: 'refuses connections',
-  ECONNRESET: 'closed the connection without an answer',
+  TimedOut: 'did not respond in time',
+  Unanswered: 'closed the connection without responding',
+  EAI_AGAIN: 'cannot be resolved: the DNS lookup failed',
+  ENOTFOUND: 'cannot be resolved: no such host',
+  ECONNREFUSED: 'refused the connection',
+  ECONNRESET: 'closed the connection without responding',
   EHOSTUNREACH: 'cannot be reached',
   ENETUNREACH: 'cannot be reached from this network',
   ETIMEDOUT: 'cannot be reached',
-  EPROTO: 'does not speak TLS',
-  ERR_SSL_WRONG_VERSION_NUMBER: 'does not speak TLS',
+  EPROTO: 'does not use TLS',
+  ERR_SSL_WRONG_VERSION_NUMBER: 'does not use TLS',
 }
 
 function reasonOf({ code = '', name }: NodeJS.ErrnoException): string {
   const known = reasons[code] ?? reasons[name]
   if (known !== undefined) return `the receiver ${known}`
-  if (code.startsWith('HPE_')) return 'the receiver does not speak HTTP'
-  if (/CERT|SIGNATURE|ISSUER/.test(code)) return `the certificate of the receiver is not valid here (${code})`
-  return `the receiver cannot be asked (${code || name})`
+  if (code.startsWith('HPE_')) return 'the receiver did not send a valid HTTP response'
+  if (/CERT|SIGNATURE|ISSUER/.test(code)) return `the receiver's certificate could not be verified (${code})`
+  return `the request to the receiver failed (${code || name})`
 }
 
 const secretLengthMin = 4

@@ -73,7 +73,7 @@ export class Writer {
       }
     }
     const { written } = encoder.encodeInto(value, this.bytes.subarray(this.#at + 2))
-    if (written > 0xffff) throw new RangeError(`expected a text of at most 65535 bytes, received ${written}`)
+    if (written > 0xffff) throw new RangeError(`expected a string of at most 65535 bytes, received ${written}`)
     this.#length(written)
     this.#at += written
   }
@@ -171,7 +171,7 @@ export class Reader {
     const count = this.word(what)
     if (count * sizeMin > this.remaining) {
       throw new Malformed(
-        `${what}: ${count} of them need at least ${count * sizeMin} bytes, ${this.remaining} are left`,
+        `${what}: ${count} items need at least ${count * sizeMin} bytes, but only ${this.remaining} are left`,
       )
     }
     return count

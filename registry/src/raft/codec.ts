@@ -248,7 +248,7 @@ function readConfiguration(reader: Reader): Configuration {
   const seen = new Set<ServerId>()
   for (let read = 0; read < count; read++) {
     const id = reader.text('server id')
-    if (id === '' || seen.has(id)) throw new Malformed(`server id: expected each once and not empty, received "${id}"`)
+    if (id === '' || seen.has(id)) throw new Malformed(`server id: must be unique and not empty, received "${id}"`)
     seen.add(id)
     servers.push({ id, address: reader.text('server address'), voter: reader.flag('voter') })
   }

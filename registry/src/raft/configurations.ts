@@ -91,13 +91,13 @@ export class Configurations {
 
 /** @throws Refused, with the reason, when `id` cannot bootstrap a cluster with this configuration. */
 export function checkBootstrap({ cluster, servers }: Configuration, id: ServerId): void {
-  if (cluster === '') throw new Refused('cannot bootstrap without a cluster id')
+  if (cluster === '') throw new Refused('cannot bootstrap without a cluster ID')
   if (!servers.some((server) => server.id === id && server.voter)) {
     throw new Refused(`cannot bootstrap: this server, ${id}, is not among the voters`)
   }
   const ids = servers.map((server) => server.id)
   if (new Set(ids).size < ids.length || ids.includes('')) {
-    throw new Refused(`cannot bootstrap: expected each server once, received ${ids.join(', ')}`)
+    throw new Refused(`cannot bootstrap: the server list has duplicates: ${ids.join(', ')}`)
   }
 }
 
@@ -119,14 +119,14 @@ function changedServers(servers: Server[], change: ServerChange): Server[] {
   switch (change.type) {
     case 'add': {
       const server = { id, address: change.address, voter: change.voter }
-      if (id === '' || change.address === '') throw new Refused('cannot add a server without an id and an address')
+      if (id === '' || change.address === '') throw new Refused('cannot add a server without an ID and an address')
       if (known !== undefined && known.address === server.address && known.voter === server.voter) {
         throw new Refused(`server ${id} is already a ${server.voter ? 'voter' : 'non-voter'} at ${server.address}`)
       }
       const other = servers.find((each) => each.id !== id && each.address === server.address)
       if (other !== undefined) {
         throw new Refused(
-          `cannot add server ${id}: ${server.address} belongs to server ${other.id}; remove that one first`,
+          `cannot add server ${id}: ${server.address} belongs to server ${other.id}; remove that server first`,
         )
       }
       return known === undefined ? [...servers, server] : servers.map((each) => (each.id === id ? server : each))

@@ -240,7 +240,7 @@ export class Raft {
       leadership.tick(now)
       // Check-quorum: a leader that is cut off steps down, instead of keeping its clients waiting (thesis §6.2).
       if (now >= this.#noTimeoutBefore && this.quorumContact(now) >= this.#options.electionTimeoutMin) {
-        this.#stepDown(`no majority was heard for ${this.quorumContact(now)} ms`, now)
+        this.#stepDown(`no contact with a quorum for ${this.quorumContact(now)} ms`, now)
       }
     } else if (this.#isOnlyVoter() || (now >= this.#electionDeadline && now >= this.#noTimeoutBefore)) {
       this.#onElectionTimeout(now)
@@ -447,7 +447,7 @@ export class Raft {
     // The followers know the commit index by now. One of them is asked to stand, so that no election timeout has to
     // pass.
     this.#outbox.send(...leadership.appointSuccessor(configuration, now))
-    this.#stepDown('this server is no voter any more', now)
+    this.#stepDown('this server is no longer a voter', now)
   }
 
   #hardState(): HardState {
@@ -516,7 +516,7 @@ export class Raft {
       const transferred = this.#leadership.hasTransferred
       this.#leadership = undefined
       if (before.term < term) {
-        const reason = `term ${term} has begun`
+        const reason = `term ${term} has started`
         this.#outbox.events.push({ type: 'stepDown', reason, term: before.term, transferred })
       }
     }

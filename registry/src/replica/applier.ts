@@ -151,7 +151,8 @@ export class Applier {
     this.#busy = true
     this.#restoring = true
     const snapshot = this.#snapshots.find(mark)
-    if (snapshot === undefined) throw new Corrupt(`the snapshot at ${mark.index} is gone before it was restored`)
+    if (snapshot === undefined)
+      throw new Corrupt(`the snapshot at ${mark.index} was deleted before it could be restored`)
     if (!(await this.#snapshots.restore(snapshot, this.#machine, () => this.#stopped))) return
     const before = this.index
     this.index = mark.index

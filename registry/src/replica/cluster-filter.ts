@@ -36,7 +36,7 @@ export class ClusterFilter {
     if (!this.#foreign.has(known)) {
       if (this.#foreign.size >= foreignMax) this.#foreign.clear()
       this.#foreign.add(known)
-      const message = `server ${address} (${from}) is of cluster ${cluster}, not of ours: it is not listened to`
+      const message = `ignoring server ${address} (${from}), because it belongs to a different cluster (${cluster})`
       log('warn', 'raft', message, { cluster: ours })
     }
     return true

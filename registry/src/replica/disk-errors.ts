@@ -1,15 +1,19 @@
 /** Explains disk errors to the operator, and tells a full disk from one that failed. */
 
 const advice: Record<string, string> = {
-  ENOSPC: 'the disk of the data directory is full. Nothing acknowledged is lost: make room, and start the agent again',
+  ENOSPC:
+    'the disk that holds the data directory is full. No acknowledged writes were lost. Free some space, then start the agent again',
   EDQUOT:
-    'the disk quota of the data directory is used up. Nothing acknowledged is lost: raise it, and start the agent again',
-  EROFS: 'the data directory is on a file system that is read-only. Mount it for writing, and start the agent again',
-  EACCES: 'this user may not use a file of the data directory. Give it to this user, and start the agent again',
-  EPERM: 'this user may not use a file of the data directory. Give it to this user, and start the agent again',
+    'the disk quota for the data directory is exhausted. No acknowledged writes were lost. Raise the quota, then start the agent again',
+  EROFS: 'the data directory is on a read-only file system. Mount it read-write, then start the agent again',
+  EACCES:
+    "this user cannot access a file in the data directory. Make this user the file's owner, then start the agent again",
+  EPERM:
+    "this user cannot access a file in the data directory. Make this user the file's owner, then start the agent again",
   EIO:
-    'the disk of the data directory failed. Nothing acknowledged is lost if it can be read again: start the agent again; ' +
-    'if it fails there, too, exchange the disk and start with an empty data directory, and the other servers bring the data',
+    'the disk that holds the data directory reported an I/O error. Start the agent again: if the disk ' +
+    'is readable, no acknowledged writes were lost. If the error recurs, replace the disk and start ' +
+    'with an empty data directory; the other servers then send the data',
 }
 
 /** The disk is full. Nothing was written, and the same write can be repeated later. */

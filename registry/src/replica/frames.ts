@@ -107,8 +107,7 @@ export function decodeFrame(bytes: Uint8Array): { header: FrameHeader; frame: Re
 function readFrame(reader: Reader, kind: ReplicaFrame['kind'] | undefined, sender: ServerId): ReplicaFrame {
   const message = (length: number) => {
     const decoded = decodeMessage(reader.raw(length, 'message'))
-    if (decoded.from !== sender)
-      throw new Malformed(`message: expected it to be from ${sender}, not from ${decoded.from}`)
+    if (decoded.from !== sender) throw new Malformed(`message: expected sender ${sender}, received ${decoded.from}`)
     return decoded.message
   }
   switch (kind) {

@@ -50,8 +50,8 @@ export class FullDisk {
     if (!wal.full) return undefined
     if (!this.#refuses) return new NotLeader()
     return new Refused(
-      `the disk of the leader, ${address}, is full: nothing can be written before there is room in its data directory. ` +
-        'Reads and DNS go on, and writes do by themselves when there is',
+      `the disk of the leader (${address}) is full; free some space for its data directory. Reads ` +
+        'and DNS still work, and writes resume automatically once there is space',
     )
   }
 
@@ -83,11 +83,11 @@ export class FullDisk {
     this.#isFull = wal.full
     if (wal.full) {
       const message =
-        'the disk of the data directory is full: make room there. Reads and DNS go on; writing is tried again'
+        'the disk that holds the data directory is full; free some space. Reads and DNS still work, and writes are retried'
       log('error', 'raft', `${message} every second`)
       return
     }
-    log('info', 'raft', 'there is room on the disk of the data directory again')
+    log('info', 'raft', 'the disk that holds the data directory has free space again')
     this.#asked.clear()
     this.#askFrom = Number.NEGATIVE_INFINITY
     this.#refuses = false

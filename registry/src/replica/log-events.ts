@@ -34,7 +34,7 @@ export function logEvent(log: Log, self: LocalServer, event: RaftEvent): void {
       return
     case 'configuration': {
       const servers = event.configuration.servers.map(({ address, voter }) =>
-        voter ? address : `${address} (no vote)`,
+        voter ? address : `${address} (non-voter)`,
       )
       log('debug', 'raft', `Configuration ${event.committed ? 'committed' : 'appended'}: ${servers.join(', ')}`, {
         index: event.index,

@@ -58,8 +58,8 @@ export function expectHeardMajority(
   const { voting, silent } = found
   const address = (id: ServerId) => configuration.servers.find((server) => server.id === id)?.address ?? id
   throw new MajorityUnheard(
-    `cannot ${change.type} server ${address(change.id)}: ${silent.map(address).join(', ')} did not answer within ` +
-      `${within} ms, so only ${voting.length - silent.length} of the ${voting.length} that would vote then are there, and ` +
-      `${majority(voting.length)} are needed; nothing was changed`,
+    `cannot ${change.type} server ${address(change.id)}: ${silent.map(address).join(', ')} did not respond ` +
+      `within ${within} ms, so only ${voting.length - silent.length} of ${voting.length} voters would be ` +
+      `reachable, and a quorum needs ${majority(voting.length)}; nothing was changed`,
   )
 }

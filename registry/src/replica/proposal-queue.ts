@@ -51,7 +51,7 @@ export class ProposalQueue {
     const waiting = this.#unsettled.count + this.#proposals.length
     const waitingBytes = this.#unsettled.bytes + this.#bytes
     if (waiting >= options.proposalsMax || waitingBytes + length > options.proposalBytesMax) {
-      throw new Busy(`${waiting} writes (${waitingBytes} bytes) wait for the log already; try again later`)
+      throw new Busy(`${waiting} writes (${waitingBytes} bytes) are already queued; try again later`)
     }
     this.#proposals.push(proposal)
     this.#bytes += length

@@ -51,7 +51,7 @@ export async function planRecovery(io: Io, self: ServerId, servers: Server[]): P
   await wal.close()
   const former = latestConfiguration(snapshot, entries)
   if (former === undefined || former.servers.length === 0) {
-    throw new Refused('there is no log of any cluster in this data directory, so there is nothing to recover from')
+    throw new Refused('this data directory has no Raft log, so there is nothing to recover')
   }
   expectSensible(servers, self)
   return {
@@ -84,10 +84,10 @@ export async function planAlone(io: Io, self: ServerId, address = ''): Promise<R
   const listed = known.servers.find(({ id }) => id === self)
   if (known.servers.length > 0) {
     if (listed?.voter !== true) {
-      throw new Refused(`this server (${self}) did not vote in the cluster, so its log may lack what was acknowledged`)
+      throw new Refused(`this server (${self}) was not a voter, so its log may be missing acknowledged writes`)
     }
     if (voters(known).length === 1) {
-      throw new Refused('this server is the only one that votes already: it needs nobody else, start it')
+      throw new Refused('this server is already the only voter, so it does not need recovery; start it normally')
     }
   }
   return planRecovery(io, self, [
@@ -108,23 +108,24 @@ export function describeRecovery({ lastTerm, lastIndex, commit, former, next }: 
   const lost = former.servers.filter(({ id }) => !kept.has(id))
   const [only, ...others] = next.servers
   const names = next.servers
-    .map(({ id, address, voter }) => `${id} at ${address}${voter ? '' : ' (no vote)'}`)
+    .map(({ id, address, voter }) => `${id} at ${address}${voter ? '' : ' (non-voter)'}`)
     .join(', ')
   return [
     only !== undefined && others.length === 0
-      ? `server ${only.id} at ${only.address} goes on alone, as the cluster ${next.cluster}`
-      : `the servers ${names} go on, as the cluster ${next.cluster}`,
-    `with everything this log holds: up to entry ${lastIndex} of term ${lastTerm}, of which ${lastIndex - commit} may never have been acknowledged`,
+      ? `server ${only.id} at ${only.address} continues as the only server of the new cluster ${next.cluster}`
+      : `the servers ${names} continue as the new cluster ${next.cluster}`,
+    `the new cluster keeps this server's whole log, up to entry ${lastIndex} of term ${lastTerm}; ` +
+      `${lastIndex - commit} of the entries may never have been acknowledged`,
     ...lost.map(
       ({ id, address }) =>
-        `server ${id} at ${address} is not part of it any more: empty its data directory before it starts again`,
+        `server ${id} at ${address} is removed from the cluster; empty its data directory before you start it again`,
     ),
     ...(others.length === 0
       ? [
-          'compare the last term, then the last entry, with the other servers that are left: recover from the one that has most',
+          'if other servers survived, recover from the server with the highest last term or, if the terms are equal, the highest last entry',
         ]
       : []),
-    'whatever only the others had is lost',
+    'writes that reached only the other servers are lost',
   ]
 }
 
@@ -140,7 +141,7 @@ export async function recover(io: Io, machine: StateMachine, plan: RecoveryPlan)
   const last = entries.at(-1) ?? snapshot
   if (last?.index !== plan.lastIndex || last.term !== plan.lastTerm || commit !== plan.commit) {
     await wal.close()
-    throw new Refused('the log is another than when the plan was made; make a new one')
+    throw new Refused('the Raft log has changed since the recovery was planned; run the recovery again')
   }
   for (const { kind, index, data } of entries) if (kind === 'command' && index <= commit) machine.apply(index, data)
   const term = entries.find(({ index }) => index === commit)?.term ?? snapshot?.term ?? 0
@@ -174,12 +175,11 @@ function expectSensible(servers: readonly Server[], self: ServerId): void {
   for (const field of ['id', 'address'] as const) {
     const values = servers.map((server) => server[field])
     const twice = values.find((value, at) => value === '' || values.indexOf(value) !== at)
-    if (twice !== undefined)
-      throw new Refused(`expected every server to have an ${field} of its own, received "${twice}"`)
+    if (twice !== undefined) throw new Refused(`every server must have a unique ${field}, but "${twice}" appears twice`)
   }
-  if (!servers.some(({ voter }) => voter)) throw new Refused('expected a server that votes, and there is none')
+  if (!servers.some(({ voter }) => voter)) throw new Refused('at least one server must be a voter')
   if (!servers.some(({ id }) => id === self)) {
-    throw new Refused(`this server, ${self}, is not among those that go on: ${servers.map(({ id }) => id).join(', ')}`)
+    throw new Refused(`this server (${self}) is not in the new server list: ${servers.map(({ id }) => id).join(', ')}`)
   }
 }
 

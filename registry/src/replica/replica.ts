@@ -261,7 +261,7 @@ export class Replica {
     this.#expectRunning()
     if (this.#raft.role !== 'leader') throw this.#notLeader()
     if (change.type === 'add') parseAddress(change.address)
-    const busy = () => new Busy('another membership change, or a change of leader, is not finished yet')
+    const busy = () => new Busy('another membership change or leadership transfer is still in progress')
     if (this.#majorityConfirmation.isPending) throw busy()
     await this.#majorityConfirmation.confirmMajority(change)
     this.#expectRunning()
@@ -377,8 +377,7 @@ export class Replica {
     read = () => this.#machine.snapshot(),
   ): Promise<{ mark: SnapshotMark; chunks: Iterable<Uint8Array> }> {
     this.#expectRunning()
-    if (this.#applier.isRestorePending)
-      throw new Busy('the state is being replaced by a snapshot of the leader; try again')
+    if (this.#applier.isRestorePending) throw new Busy('this server is restoring a snapshot from the leader; try again')
     return { mark: this.#raft.markAt(this.#applier.index), chunks: read() }
   }
 
@@ -482,7 +481,7 @@ export class Replica {
       if (this.#ended === undefined) this.#commitFile.write(this.#io.clock.now())
       await this.#commitFile.idle()
     } catch (error) {
-      this.#io.log('error', 'raft', 'the log could not be closed', { error: String(error) })
+      this.#io.log('error', 'raft', 'could not close the Raft log', { error: String(error) })
     }
     this.#applier.stop()
     this.#ended ??= new Stopped('this server has stopped')
@@ -701,7 +700,7 @@ export class Replica {
 
   #onRestored(index: Index): void {
     this.#pendingProposals.rejectCovered(index, () => new LeadershipLost('the outcome of this write is unknown'))
-    this.#io.log('info', 'raft', 'restored a snapshot of the leader', { index })
+    this.#io.log('info', 'raft', 'restored a snapshot from the leader', { index })
     this.#scheduleTurn()
   }
 
@@ -772,7 +771,7 @@ export class Replica {
 }
 
 const uncommitted =
-  'no majority of the servers has it on disk after 30 s; the disk of one may be full or slow, and its log says so'
+  'a quorum of servers has not written the entry to disk after 30 s; check the server logs for a full or slow disk'
 
 /** The interval for sampling how long the other servers have been silent. */
 const contactInterval: Millis = 500

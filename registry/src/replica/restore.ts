@@ -73,7 +73,7 @@ export async function restoreFromDisk(
       if (needed > end || lost.length > 0) {
         const damaged = snapshots.damaged.map(({ reason }) => reason).join('; ')
         throw new Corrupt(
-          `${damaged === '' ? walFolder : damaged}; the log holds entries ${needed + 1} to ${last}, and the newest whole snapshot ends at ${end}`,
+          `${damaged === '' ? walFolder : damaged}; the log holds entries ${needed + 1} to ${last}, but the newest intact snapshot ends at ${end}`,
         )
       }
       expectCommitted(commitFile, { end, needed, entries })
@@ -81,10 +81,10 @@ export async function restoreFromDisk(
   })
   commitFile.setLogId(wal.logId)
   if (recovered.tornBytes > 0) {
-    io.log('info', 'raft', 'cut off a write that a crash had interrupted', { bytes: recovered.tornBytes })
+    io.log('info', 'raft', 'discarded an incomplete write left by a crash', { bytes: recovered.tornBytes })
   }
   if (commitFile.damaged) {
-    const message = 'nothing is lost, it only repeats what the log and the others know'
+    const message = 'no data was lost, because the Raft log and the other servers have the same information'
     io.log('warn', 'raft', `${commitFilePath} is damaged; ${message}`)
   }
   const records: WalRecord[] = []
@@ -111,9 +111,14 @@ export async function restoreFromDisk(
   if (files.length > 0) {
     const folder = await quarantine(io.disk, files)
     for (const reason of reasons) {
-      io.log('error', 'raft', `damage on the disk: ${reason}; nothing is lost, the state is held elsewhere on it`, {
-        kept: folder,
-      })
+      io.log(
+        'error',
+        'raft',
+        `found damaged data on disk: ${reason}; no data was lost, because other files hold the same state`,
+        {
+          kept: folder,
+        },
+      )
     }
   }
   return { wal, snapshots, hardState, snapshot: mark, entries, commitFile, commit: Math.max(end, commitFile.index) }
@@ -127,8 +132,8 @@ function expectCommitted(
   if (index <= end) return
   const entry = entries[index - needed - 1]
   if (entry?.term === term) return
-  const found = entry === undefined ? `the log ends at ${needed + entries.length}` : `it is of term ${entry.term}`
+  const found = entry === undefined ? `the log ends at ${needed + entries.length}` : `found term ${entry.term}`
   throw new Corrupt(
-    `${walFolder}: expected entry ${index} of term ${term}, which was committed and durable here; ${found}`,
+    `${walFolder}: expected entry ${index} of term ${term}, which this server had committed and written to disk; ${found}`,
   )
 }

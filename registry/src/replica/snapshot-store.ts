@@ -195,7 +195,7 @@ export class SnapshotStore {
     } catch (error) {
       // The file is intact, so another copy of it would not help.
       if (error instanceof TooNew) throw error
-      throw new Error(`${file} is whole, but not a state that can be restored: ${(error as Error).message}`, {
+      throw new Error(`${file} is intact, but its state cannot be restored: ${(error as Error).message}`, {
         cause: error,
       })
     }
@@ -239,7 +239,8 @@ export class SnapshotStore {
         const read = (await this.#disk.read(file, at, Math.max(length, readBytes))) ?? new Uint8Array(0)
         window = Buffer.from(read.buffer, read.byteOffset, read.length)
         windowAt = at
-        if (window.length < length) throw new Corrupt(`${file}: ends at offset ${at + window.length} inside ${what}`)
+        if (window.length < length)
+          throw new Corrupt(`${file}: truncated at offset ${at + window.length}, inside ${what}`)
       }
       const bytes = window.subarray(at - windowAt, at - windowAt + length)
       at += length

@@ -85,7 +85,7 @@ export class Snapshotter {
           return
         }
         this.#notBefore = io.clock.now() + retryAfter
-        io.log('warn', 'raft', 'no room on the disk for a snapshot; tried again later', { error: error.message })
+        io.log('warn', 'raft', 'not enough disk space for a snapshot; will try again later', { error: error.message })
       },
     )
   }
@@ -121,7 +121,7 @@ export class Snapshotter {
     for (const suspect of suspects) {
       const damage = await snapshots.recheck(suspect)
       if (damage === undefined) continue
-      io.log('error', 'raft', `damage on the disk: ${damage.reason}; a new snapshot has taken its place`, {
+      io.log('error', 'raft', `found damaged data on disk: ${damage.reason}; replaced it with a new snapshot`, {
         kept: damage.kept,
       })
     }

@@ -414,7 +414,7 @@ async function recoverNumbered(
       const ours = numbers.filter((number) => !strays.includes(number))
       const state = await recoverNumbered(disk, folder, random, ours, options)
       const files = strays.map((number) => segmentFile(folder, number))
-      const reason = [`${files.join(', ')}: of another log, before this one`, state.damage?.reason ?? []]
+      const reason = [`${files.join(', ')}: left over from an earlier log`, state.damage?.reason ?? []]
         .flat()
         .join('; ')
       return { ...state, damage: { reason, superfluous: [...files, ...(state.damage?.superfluous ?? [])] } }
@@ -488,7 +488,7 @@ async function recoverFrom(disk: Disk, folder: string, random: Random, numbers: 
     const file = segmentFile(folder, number)
     const last = at === numbers.length - 1
     if (at > 0 && number !== numbers[at - 1]! + 1) {
-      throw new Corrupt(`${file}: expected segment ${numbers[at - 1]! + 1} before it, found it missing`)
+      throw new Corrupt(`${file}: the preceding segment ${numbers[at - 1]! + 1} is missing`)
     }
     const bytes = Buffer.from((await disk.read(file)) ?? new Uint8Array(0))
     const header = decodeSegmentHeader(bytes)
@@ -572,7 +572,7 @@ function readBatches(file: string, bytes: Buffer, header: { logId: Uint8Array; f
   }
   const later = findLaterCommit(bytes, end, header.logId, next)
   if (later !== undefined) {
-    throw new Corrupt(`${file}: batch ${next} at offset ${end} fails its checksum, and ${later} holds a later one`)
+    throw new Corrupt(`${file}: batch ${next} at offset ${end} fails its checksum, and ${later} holds a later batch`)
   }
   return { batches, end, lastBatchAt }
 }

@@ -115,7 +115,7 @@ export const securityShapes: Readonly<Record<SecurityCommand['type'], (command: 
     expectText(authority.certificate, 'security.authority.certificate')
     // The error never shows the values: they are secrets.
     for (const secret of [authority.privateKey, security.gossipKey]) {
-      if (secret !== undefined && typeof secret !== 'string') throw malformedField('security', 'secrets as text', '')
+      if (secret !== undefined && typeof secret !== 'string') throw malformedField('security', 'string secrets', '')
     }
   },
   'security.advance': (command) => expectStage(command.stage),

@@ -85,7 +85,7 @@ export function validateNodeCoordinate(fields: Fields): void {
 /** Expects eight dimensions and finite numbers only: every agent computes distances with it. */
 function validateCoordinate(fields: Fields): void {
   const vector = expectList(fields.vector, 'coordinate.vector')
-  if (vector.length !== 8) throw malformedField('coordinate.vector', 'of 8 dimensions', vector)
+  if (vector.length !== 8) throw malformedField('coordinate.vector', 'a vector of 8 dimensions', vector)
   const numbers = [...vector, fields.error, fields.adjustment, fields.height]
   for (const each of numbers) if (!Number.isFinite(each)) throw malformedField('coordinate', 'finite numbers', each)
 }
@@ -138,7 +138,7 @@ export function expectList(value: unknown, what: string): unknown[] {
 }
 
 export function expectText(value: unknown, what: string): string {
-  if (typeof value !== 'string') throw malformedField(what, 'a text', value)
+  if (typeof value !== 'string') throw malformedField(what, 'a string', value)
   return value
 }
 

@@ -338,6 +338,6 @@ function sender(value: unknown): void {
   const numbers = Number.isSafeInteger(sequence) && Number.isSafeInteger(settled)
   const order = (settled as number) >= 0 && (sequence as number) > (settled as number)
   if (typeof origin !== 'string' || origin === '' || !numbers || !order || rest.length > 0) {
-    throw malformedField('from', 'an origin, its sequence and a lower settled one', value)
+    throw malformedField('from', 'an origin, a sequence number and a lower settled sequence number', value)
   }
 }

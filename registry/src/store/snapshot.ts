@@ -353,7 +353,7 @@ export class SnapshotReader {
       this.#frames.finish()
       const header = this.#header
       if (header === undefined || this.#packedCount !== undefined || this.#end !== this.#total) {
-        throw new Corrupt(`snapshot ends early, after ${this.#total} rows`)
+        throw new Corrupt(`snapshot is truncated after ${this.#total} rows`)
       }
       const { tombstones, nodes, services, checks, serviceMarks, nodeMarks, sessions } = this.#sections
       const { holds, lockDelays, coordinates, queries, clusterEvents } = this.#sections
@@ -411,14 +411,14 @@ export class SnapshotReader {
 
   #takePairs(bytes: Uint8Array, expected: number): void {
     const count = this.#pairs.appendPacked(bytes)
-    if (count !== expected) throw new Corrupt(`snapshot has ${count} keys where it says ${expected}`)
+    if (count !== expected) throw new Corrupt(`snapshot contains ${count} keys, but declares ${expected}`)
     this.#total += count
     this.#packedCount = undefined
   }
 
   // biome-ignore lint/suspicious/noExplicitAny: whatever was unpacked.
   #take(value: any): void {
-    if (this.#end !== undefined) throw new Corrupt('snapshot goes on after its end')
+    if (this.#end !== undefined) throw new Corrupt('snapshot has data after its end marker')
     if (this.#header === undefined) {
       const header = value as Header
       if (header.format === 'rollcall-store' && header.version > version) {
@@ -441,7 +441,8 @@ export class SnapshotReader {
       this.#pairs.append((value.rows as PairFields[]).map(pairOf))
       this.#total += value.rows.length
     } else {
-      if (!Object.hasOwn(this.#sections, value.section)) throw new Corrupt(`snapshot has a section "${value.section}"`)
+      if (!Object.hasOwn(this.#sections, value.section))
+        throw new Corrupt(`snapshot has an unexpected section "${value.section}"`)
       this.#sections[value.section as keyof ReturnType<typeof emptySections>].add(value.rows)
       this.#total += value.rows.length
     }
@@ -454,7 +455,7 @@ function orCorrupt<T>(read: () => T): T {
     return read()
   } catch (cause) {
     if (cause instanceof Corrupt || cause instanceof TooNew) throw cause
-    throw new Corrupt('snapshot holds something that is not a row', { cause })
+    throw new Corrupt('snapshot contains an invalid row', { cause })
   }
 }
 
@@ -489,7 +490,7 @@ class SnapshotFrames {
   #inBody = false
 
   finish(): void {
-    if (this.#bufferedBytes > 0 || this.#inBody) throw new Corrupt('snapshot ends inside a frame')
+    if (this.#bufferedBytes > 0 || this.#inBody) throw new Corrupt('snapshot is truncated inside a frame')
   }
 
   *add(chunk: Uint8Array): Generator<Uint8Array> {
@@ -509,7 +510,7 @@ class SnapshotFrames {
         this.#needed = new DataView(bytes.buffer, bytes.byteOffset, 4).getUint32(0)
         this.#inBody = true
         if (this.#needed === 0 || this.#needed > frameLengthMax) {
-          throw new Corrupt(`snapshot holds a frame of ${this.#needed} bytes`)
+          throw new Corrupt(`snapshot contains an oversized frame of ${this.#needed} bytes`)
         }
       }
     }

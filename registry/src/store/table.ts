@@ -91,7 +91,7 @@ export class Table<Row> {
     }
     if (last >= first) throw new Error(`expected a key after "${last}", received "${first}"`)
     this.#tree = union.default<sorted.default<string, Row>, string, Row>(this.#tree, added, () => {
-      throw new Error('a key is there twice')
+      throw new Error('duplicate key')
     })
   }
 

@@ -163,7 +163,7 @@ describe('a host with another datacenter', () => {
     assert.deepEqual(steps(other, 'x1'), ['refused-10.0.0.1:8301 10.0.0.1> registry members'])
     matchSnapshot(status(other, 'x1').Headline)
     assertMentions(problems(other, 'x1'), '"cd1"', '[other-datacenter]')
-    assert.match(await join(scene, agentOf(scene.agents, 's1'), '10.1.0.1', 'lan'), /it is of datacenter/)
+    assert.match(await join(scene, agentOf(scene.agents, 's1'), '10.1.0.1', 'lan'), /\[other-datacenter\]/)
     assert.equal(problems(scene.agents, 's1'), '')
   })
 })

@@ -1,2 +1,2 @@
 the npm package the agent goes on when its files are replaced, and says that it has to be restarted:
-  - "A part of the agent cannot be loaded: restart it"
+  - Could not load part of the agent's code. Restart the agent.

@@ -105,13 +105,13 @@ export class AccessControl implements AclApi {
     this.tokens.subscribe(() => {
       this.#memory = undefined
     })
-    const rule = { isPrefix: false, source: 'the recovery token of this agent' } satisfies Partial<Rule>
+    const rule = { isPrefix: false, source: "this agent's recovery token" } satisfies Partial<Rule>
     this.#ownAgent = {
       ...rule,
       resource: 'agent',
       name: options.node,
       level: 'write',
-      source: 'this agent, for its own token',
+      source: "this agent's built-in rule for its own token",
     }
     this.#recovery = new RuleAuthorizer(
       [
@@ -248,7 +248,7 @@ export class AccessControl implements AclApi {
     const isRecovery = recovery !== '' && hash === this.digest(recovery)
     if (isRecovery && token === undefined) {
       const authorizer = this.#recovery
-      return { accessor: recoveryAccessor, key, description: 'recovery token of this agent', origin, authorizer }
+      return { accessor: recoveryAccessor, key, description: 'agent recovery token', origin, authorizer }
     }
     if (hash !== '' && token === undefined) {
       const isOwn = origin !== 'request' && origin !== 'anonymous'
@@ -294,11 +294,11 @@ export class AccessControl implements AclApi {
     const isUnreached = lastContact() === Number.POSITIVE_INFINITY
     const refusal = (isUnreached || isCurrent?.() === false) && this.#options.refusal?.()
     const unreached = `No cluster leader: this agent has not reached a server yet, so it cannot verify tokens ${codeText('no-server')}`
-    if (refusal) return new NoTokensYet(`${unreached}. The reason: ${refusal}`)
+    if (refusal) return new NoTokensYet(`${unreached}. Reason: ${refusal}`)
     if (isCurrent?.() === false) return new NoTokensYet('No cluster leader')
     if (isUnreached) return new NoTokensYet(unreached)
     if (origin === 'request' || origin === 'anonymous') return new AclNotFound()
-    return new AclNotFound(`ACL not found: there is no token with the secret in ${tokenOptions[origin]} of this agent`)
+    return new AclNotFound(`ACL not found: this agent's ${tokenOptions[origin]} does not match any token`)
   }
 
   /** The authorizer that `down_policy` demands; undefined: the copy of the state decides. */

@@ -38,7 +38,7 @@ export class AclBootstrap {
     const { io, store, forward, tokensFrom } = this.#options
     if (tokensFrom !== undefined) {
       throw new Refused(
-        `tokens are copied from datacenter ${JSON.stringify(tokensFrom)}: bootstrap access control there`,
+        `tokens are replicated from datacenter ${JSON.stringify(tokensFrom)}; bootstrap access control in that datacenter`,
       )
     }
     const { acl } = store
@@ -53,7 +53,7 @@ export class AclBootstrap {
     if ('error' in result && store.acl.token(token.accessor) !== undefined) return
     if ('error' in result) throw new Refused(result.error)
     if (reset === undefined) return
-    io.log('warn', 'acl', 'access control was bootstrapped again; earlier management tokens stay valid', { file })
+    io.log('warn', 'acl', 'access control was bootstrapped again; existing management tokens remain valid', { file })
     await io.disk.remove(file)
   }
 
@@ -70,7 +70,7 @@ export class AclBootstrap {
     }
     if (/^\d{1,15}$/.test(text)) return Number(text)
     // The log omits the file's content: it may be a misplaced secret.
-    log('error', 'acl', `expected a number and nothing else in the file ${file} of the data directory`)
+    log('error', 'acl', `${file} in the data directory must contain only a number`)
     return undefined
   }
 }

@@ -24,7 +24,7 @@ export function checkCommand(command: Command, tokenKey: string, acl: AccessCont
   if (acl.primary !== undefined && isShared(command, view, acl.primary.hasTokens)) {
     const where = acl.primary.datacenter
     throw new Refused(
-      `this is copied from datacenter "${where}": change it there, with -datacenter=${where} or ?dc=${where}`,
+      `this data is replicated from datacenter "${where}"; change it there with -datacenter=${where} or ?dc=${where}`,
     )
   }
 }

@@ -110,17 +110,18 @@ export class DnsAccess {
     const problem = this.#problem()
     if (problem === this.#warned) return
     this.#warned = problem
-    if (problem === '') this.#log('info', 'dns', 'DNS can see nodes and services')
+    if (problem === '') this.#log('info', 'dns', 'the DNS token can now read nodes and services')
     else this.#log('warn', 'dns', `${problem}: ${remedy}`)
   }
 
   #problem(): string {
-    if (this.lacksToken) return 'DNS answers no names, because its token does not exist'
+    if (this.lacksToken) return 'DNS cannot resolve any names, because the DNS token does not exist'
     const all = this.#agent.view
     const [nodes, services] = [all.nodes().value.length > 0, all.services().value.size > 0]
-    if (nodes && this.view.nodes().value.length === 0) return 'DNS finds no names, because its token may read no node'
+    if (nodes && this.view.nodes().value.length === 0)
+      return 'DNS cannot resolve any names, because the DNS token cannot read any node'
     if (services && this.view.services().value.size === 0) {
-      return 'DNS finds no services, because its token may read none'
+      return 'DNS cannot resolve services, because the DNS token cannot read any service'
     }
     return ''
   }
@@ -154,4 +155,4 @@ export class DnsAccess {
 }
 
 const remedy =
-  'set acl.tokens.dns to a token with node_prefix "" and service_prefix "" read, or give the anonymous token such a policy'
+  'set acl.tokens.dns to a token that can read node_prefix "" and service_prefix "", or grant these permissions to the anonymous token'

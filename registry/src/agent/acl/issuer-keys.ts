@@ -80,7 +80,7 @@ export class IssuerKeys {
     try {
       const url = this.config.keysUrl || (await this.#discoveredUrl())
       const { keys } = await this.#document(url)
-      if (!Array.isArray(keys)) throw new Error(`expected a list "keys" at ${url}`)
+      if (!Array.isArray(keys)) throw new Error(`the response from ${url} has no "keys" list`)
       this.#keys = keys.filter(isRecord)
       this.#failure = undefined
     } catch (error) {
@@ -97,11 +97,11 @@ export class IssuerKeys {
     const { discoveryUrl } = this.config
     const found = await this.#document(`${discoveryUrl.replace(/\/$/, '')}/.well-known/openid-configuration`)
     if (found.issuer !== discoveryUrl) {
-      throw new Error(`expected the issuer "${discoveryUrl}", the provider names ${JSON.stringify(found.issuer)}`)
+      throw new Error(`expected the issuer "${discoveryUrl}", but the provider reports ${JSON.stringify(found.issuer)}`)
     }
     const url = URL.parse(String(found.jwks_uri))
     const schemes = ['https:', new URL(discoveryUrl).protocol]
-    if (url === null || !schemes.includes(url.protocol)) throw new Error('expected a URL with https:// as jwks_uri')
+    if (url === null || !schemes.includes(url.protocol)) throw new Error('jwks_uri must be an https:// URL')
     return url.href
   }
 
@@ -111,7 +111,7 @@ export class IssuerKeys {
       return { ...JSON.parse(text) }
     } catch {
       // The parser's message is left out: it quotes a document that the client may not be able to read.
-      throw new Error(`expected JSON at ${url}`)
+      throw new Error(`the response from ${url} is not JSON`)
     }
   }
 }

@@ -82,9 +82,9 @@ export class Logins implements LoginsApi {
   async #loginAsLeader(request: LoginRequest): Promise<void> {
     const { io, store, acl, forward } = this.#options
     const { jwt, meta, accessor, secret } = request
-    if ('error' in parseUuid(secret)) throw new BadRequest('expected a UUID as the secret')
+    if ('error' in parseUuid(secret)) throw new BadRequest('the secret must be a UUID')
     if (meta.length > metaLengthMax) {
-      throw new BadRequest(`expected Meta of at most ${metaLengthMax} characters, received ${meta.length}`)
+      throw new BadRequest(`Meta must be at most ${metaLengthMax} characters long, got ${meta.length}`)
     }
     const method = await this.#currentMethod(request.method)
     const keys = this.#keysOf(method)
@@ -112,7 +112,7 @@ export class Logins implements LoginsApi {
     const rules = store.acl.bindingRules().filter((rule) => methodKey(rule.method) === methodKey(method.name))
     const grants = boundGrants(rules, mappedClaims(claims, config), { config, view: store.acl, datacenter })
     if (grants === undefined) {
-      const reason = `no binding rule of auth method "${method.name}" matches, or its role or policy does not exist`
+      const reason = `no binding rule of auth method "${method.name}" matches, or the bound role or policy does not exist`
       throw new PermissionDenied(`Permission denied: ${reason}`)
     }
     return {
@@ -133,7 +133,7 @@ export class Logins implements LoginsApi {
   #keysOf(method: AuthMethodDefinition): IssuerKeys {
     const { io } = this.#options
     if (method.type !== 'jwt' || io.issuers === undefined) {
-      throw new Refused(`auth method "${method.name}" has the type ${method.type}; logins here need one of type jwt`)
+      throw new Refused(`auth method "${method.name}" has type ${method.type}, but only type jwt supports logins`)
     }
     const keys = this.#keys.get(method) ?? new IssuerKeys(jwtConfig(method.config), io.issuers, io)
     this.#keys.set(method, keys)

@@ -92,7 +92,7 @@ export class PrimaryCopy {
     const [first] = this.#refusals
     if (first === undefined) return this.#written
     const others = this.#refusals.length === 1 ? '' : `, and ${this.#refusals.length - 1} more`
-    throw new Error(`not copied: ${first}${others}`)
+    throw new Error(`could not replicate ${first}${others}`)
   }
 
   /** The policies that take the place of templated ones, by id. */

@@ -122,7 +122,7 @@ export class AclReplication {
     const signal = this.#term?.signal
     if (signal === undefined) return
     if (acl.tokens.get('replication') === '') {
-      throw new Error('this server has no replication token: set acl.tokens.replication')
+      throw new Error('this server has no replication token; set acl.tokens.replication')
     }
     const policies = await this.#reader.list<AclPolicyShape>('policies', this.#index, signal)
     const roles = await this.#reader.list<AclRoleShape>('roles', 0, signal)
@@ -151,11 +151,11 @@ export class AclReplication {
       (row) => row.TemplatedPolicies || ('Local' in row && !row.Local && (row.Name || row.AuthMethod)),
     )
     if (!this.#hasReportedFormat) return
-    const until = `until this datacenter has level ${newerApiFormat}`
+    const until = `until this datacenter reaches data format level ${newerApiFormat}`
     io.log(
       'info',
       'acl',
-      `${until}, templated policies are copied as ordinary ones, and tokens without name and auth method`,
+      `${until}, templated policies are replicated as ordinary policies, and tokens are replicated without their name and auth method`,
     )
   }
 

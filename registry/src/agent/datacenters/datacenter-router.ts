@@ -114,7 +114,7 @@ export class DatacenterRouter implements DatacentersApi {
         request: 'object',
       })
       this.#expectOurs(datacenter)
-      if (this.#handler === undefined) throw new Unreachable('this agent does not answer yet')
+      if (this.#handler === undefined) throw new Unreachable('this agent is not ready yet')
       return this.#handler(decodeRequest(request), signal)
     })
     this.#requests.register('find', (body) => {
@@ -284,8 +284,8 @@ export class DatacenterRouter implements DatacentersApi {
         this.#excludeUntilReachable(rpc, error.message, datacenter)
         // A server that is stopping may have executed the request.
         if (!(error instanceof Unreachable || repeatable)) {
-          const message = `the request may or may not have been done: ${reason}`
-          throw new LeadershipLost(`${message}; look before you send it again`, { cause: error })
+          const message = `the request may or may not have been applied: ${reason}`
+          throw new LeadershipLost(`${message}; check the result before you retry`, { cause: error })
         }
         if (clock.now() - began >= tryingTimeout) break
       }
@@ -300,7 +300,7 @@ export class DatacenterRouter implements DatacentersApi {
     const where = addressText(rpc)
     if (this.#unresponsive.has(where)) return
     this.#unresponsive.set(where, reason)
-    io.log('warn', 'rpc', `a server of datacenter ${datacenter} does not answer`, { server: where, error: reason })
+    io.log('warn', 'rpc', `a server in datacenter ${datacenter} is not responding`, { server: where, error: reason })
     const probe = async () => {
       for (let pause = probePauseMin; !deadlines.stopped; pause = Math.min(pause * 2, probePauseMax)) {
         await deadlines.until(io.clock.now() + pause)
@@ -326,7 +326,8 @@ export class DatacenterRouter implements DatacentersApi {
   /** @throws Busy */
   async #limited<T>(datacenter: string, act: () => Promise<T>): Promise<T> {
     const inFlight = this.#inFlight.get(datacenter) ?? 0
-    if (inFlight >= requestsMax) throw new Busy(`${requestsMax} requests to datacenter ${datacenter} are under way`)
+    if (inFlight >= requestsMax)
+      throw new Busy(`${requestsMax} requests to datacenter ${datacenter} are already in progress`)
     this.#inFlight.set(datacenter, inFlight + 1)
     try {
       return await act()
@@ -366,7 +367,7 @@ export class DatacenterRouter implements DatacentersApi {
   #expectOurs(datacenter: string): void {
     const ours = this.#options.datacenter
     if (datacenter !== ours) {
-      throw new Unreachable(`this agent is of datacenter ${ours}, the request is for ${datacenter}`)
+      throw new Unreachable(`this agent is in datacenter ${ours}, but the request is for ${datacenter}`)
     }
   }
 }

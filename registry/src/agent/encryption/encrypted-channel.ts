@@ -41,19 +41,23 @@ const noticeLength = 10
  */
 const refusals = [
   {
-    ours: 'Remote state is encrypted and encryption is not configured; if this agent belongs to that pool, start it with -encrypt and the key of the pool',
+    ours:
+      'Remote state is encrypted and encryption is not configured; if this agent belongs to that ' +
+      "cluster, start it with -encrypt and the cluster's gossip encryption key",
     theirs:
-      'Encryption is configured but remote state is not encrypted: that agent has no key; start it with -encrypt and the key of this one, or this one without',
+      'Encryption is configured but remote state is not encrypted: the remote agent has no gossip encryption ' +
+      "key; start it with -encrypt and this agent's key, or start this agent without a key",
   },
   {
     ours: 'Encryption is configured but remote state is not encrypted: received an unencrypted packet, and encrypt_verify_incoming is on',
     theirs:
-      'Remote state is encrypted and encryption is not configured; start this agent with -encrypt and the key of the pool',
+      "Remote state is encrypted and encryption is not configured; start this agent with -encrypt and the cluster's gossip encryption key",
   },
   {
-    ours: 'No installed keys could decrypt the message; another pool, or an agent with another key',
+    ours: 'No installed keys could decrypt the message; the sender belongs to another cluster or uses a different key',
     theirs:
-      'No installed keys could decrypt the message; that agent has other keys than this one: compare "keyring -list" there with -encrypt here, and with the keyring file if there is one',
+      'No installed keys could decrypt the message; the remote agent uses different keys, so compare the output of ' +
+      `"keyring -list" on that agent with this agent's -encrypt value and its keyring file, if it has one`,
   },
 ] as const
 const [notConfigured, notEncrypted, unknownKey] = [0, 1, 2] as const
@@ -156,7 +160,7 @@ export class EncryptedChannel implements Network {
   #receiveDatagram(bytes: Uint8Array, from: ApparentSource): void {
     const opened = this.#decrypt('datagram', bytes)
     if (typeof opened === 'number') this.#drop(refusals[opened].ours, from)
-    else if (isRequest(opened.plain)) this.#drop('a request, which never is a datagram', from)
+    else if (isRequest(opened.plain)) this.#drop('requests are not accepted over UDP', from)
     else this.#onDatagram(opened.plain, from)
   }
 
@@ -235,7 +239,7 @@ export class EncryptedChannel implements Network {
     const sent = this.#sent.get(frameId(view.getUint32(2), view.getUint32(6)))
     if (sent === undefined || this.#io.clock.now() >= sent.until) return
     const reason = this.#refusalReason(bytes[1] as number)
-    this.#warn(`refused ${bytes[1]}`, `not taken by the other side: ${reason}`, from)
+    this.#warn(`refused ${bytes[1]}`, `the remote agent rejected a message: ${reason}`, from)
     sent.fail(new Refused(reason))
   }
 
@@ -246,21 +250,24 @@ export class EncryptedChannel implements Network {
   #failFramesTo(reason: string, from: ApparentSource): void {
     const now = this.#io.clock.now()
     for (const { to, until, fail } of [...this.#sent.values()]) {
-      if (to === from && now < until) fail(new Refused(`its answer cannot be read: ${reason}`))
+      if (to === from && now < until) fail(new Refused(`cannot read the response: ${reason}`))
     }
   }
 
   #refusalReason(refusal: number): string {
     if (refusal === notEncrypted && this.keyring !== undefined) {
-      return 'that agent takes only what is encrypted, and encrypt_verify_outgoing is off here'
+      return 'the remote agent accepts only encrypted messages, but encrypt_verify_outgoing is off on this agent'
     }
     const known: readonly { theirs: string }[] = refusals
-    return known[refusal]?.theirs ?? 'that agent does not take what this one says; is it newer?'
+    return (
+      known[refusal]?.theirs ??
+      'the remote agent rejected the message for an unknown reason; it may run a newer version'
+    )
   }
 
   #drop(reason: string, from: ApparentSource): void {
     this.dropped++
-    this.#warn(reason, `dropped what came in: ${reason}`, from)
+    this.#warn(reason, `dropped an incoming message: ${reason}`, from)
   }
 
   /** Throttled to one warning per minute, reason and host. */

@@ -42,7 +42,11 @@ export async function openKeyrings(io: Io, { server, encrypt }: Pick<AgentOption
   if (outdated.length > 0) {
     const what = `WARNING: ${outdated[0]?.toUpperCase()} keyring exists but -encrypt given, using keyring`
     const names = outdated.map((pool) => files[pool]).join(' and ')
-    io.log('warn', 'agent', `${what}: that key is not in it. To use it instead, delete ${names} in the data directory`)
+    io.log(
+      'warn',
+      'agent',
+      `${what}: the -encrypt key is not in the keyring. To use that key instead, delete ${names} from the data directory`,
+    )
   }
   return { lan, wan }
 }
@@ -72,21 +76,21 @@ class KeyringFile implements StoredKeyring {
 
 async function load(io: Io, file: string): Promise<string[] | undefined> {
   const where = `${file} in the data directory`
-  const remedy = 'restore it, or remove it and give the key with -encrypt'
+  const remedy = 'restore the file, or delete it and pass the key with -encrypt'
   const loaded = await loadJson(io.disk, file).catch((error: Error) => {
     // The parser's message quotes the text, which may be part of a key and must not be logged.
     const line = /\bline \d+/.exec(error.message)?.[0]
-    const location = line === undefined ? '' : `; the mistake is in ${line}`
+    const location = line === undefined ? '' : `; the error is in ${line}`
     throw error instanceof Corrupt ? new Corrupt(`${where} is not a JSON list of keys; ${remedy}${location}`) : error
   })
   if (loaded === undefined) return undefined
   if (!Array.isArray(loaded) || loaded.length === 0 || !loaded.every((text) => typeof text === 'string')) {
-    throw new Corrupt(`${where} is no list of keys; ${remedy}`)
+    throw new Corrupt(`${where} is not a list of keys; ${remedy}`)
   }
   try {
     return new Keyring(loaded).texts
   } catch (error) {
-    throw new Corrupt(`${where} holds an invalid key: ${(error as Error).message}; ${remedy}`, { cause: error })
+    throw new Corrupt(`${where} contains an invalid key: ${(error as Error).message}; ${remedy}`, { cause: error })
   }
 }
 

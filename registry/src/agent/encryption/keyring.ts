@@ -64,7 +64,9 @@ export class Keyring {
         if (canonical === undefined) throw new Refused(keySizes)
         if (known) return texts
         if (texts.length === keysMax) {
-          throw new Refused(`there are ${keysMax} keys installed already; remove those that are not used any more`)
+          throw new Refused(
+            `the limit of ${keysMax} installed keys has been reached; remove the keys that are no longer in use`,
+          )
         }
         return [...texts, canonical]
       case 'use':

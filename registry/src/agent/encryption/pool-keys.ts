@@ -95,7 +95,7 @@ export class PoolKeys {
     const members = this.members()
     const failed = members.filter(({ status }) => status === 'failed').map(({ name }) => name)
     if (failed.length > 0 && operation.type !== 'list') {
-      const reason = `failed members are not asked to ${operation.type} the key and may be cut off when they are back`
+      const reason = `failed members will not ${operation.type} the key, and may be unable to rejoin`
       this.#io.log('warn', 'serf', `${this.#kind}: ${reason}: ${failed.join(', ')}`)
     }
     const type = operation.type === 'list' ? 'list' : 'look'
@@ -106,7 +106,7 @@ export class PoolKeys {
     return {
       report: this.#report(outcomes),
       commit: async () => {
-        if (operation.type === 'list') throw new BadRequest('there is nothing to change')
+        if (operation.type === 'list') throw new BadRequest('no key change was requested')
         return this.#report(await this.#commit(operation.type, operation.key, outcomes))
       },
     }
@@ -185,19 +185,20 @@ export class PoolKeys {
 
   async #serve({ target, type, key, token }: Request): Promise<MemberKeys> {
     const { name, stored } = this.#pool
-    if (target !== name) throw new Refused(`this is ${name}, and not ${target}, which may have moved`)
+    if (target !== name)
+      throw new Refused(`the request is for ${target}, but reached ${name}; the address of ${target} may have changed`)
     if (stored === undefined) throw new Refused('Keyring is empty (encryption not enabled)')
     if (type === 'list') return { keys: stored.keyring.texts, token: '' }
     if (type === 'look') return { keys: stored.keyring.texts, token: this.#token.issue(true) }
     if (this.#token.redeem(token) === undefined) {
-      throw new Refused('another change of keys was begun meanwhile, or this one took too long; look with -list')
+      throw new Refused('another key change has started, or this change timed out; check the keys with "keyring -list"')
     }
     this.#io.log('info', 'serf', `Received ${type}-key query`, { pool: this.#kind })
     try {
       await stored.change(type, key)
     } catch (error) {
       if (error instanceof Refused) throw error
-      throw new Refused(`the keyring could not be written: ${(error as Error).message}`)
+      throw new Refused(`could not write the keyring: ${(error as Error).message}`)
     }
     return { keys: stored.keyring.texts, token: '' }
   }
@@ -220,10 +221,10 @@ function checked(outcome: Outcome, change: KeyChange, text: string): Outcome {
 function parseRequest(body: unknown): Request {
   const { target, type, key, token } = (body ?? {}) as Partial<Record<keyof Request, unknown>>
   if (typeof target !== 'string' || typeof key !== 'string' || typeof token !== 'string') {
-    throw new BadRequest('expected a request about keys')
+    throw new BadRequest('expected a keyring request')
   }
   if (!types.includes(type)) throw new BadRequest(`expected ${types.join(', ')}, received ${JSON.stringify(type)}`)
-  if (target.length > 512 || key.length > 512) throw new BadRequest('expected a name and a key, received more')
+  if (target.length > 512 || key.length > 512) throw new BadRequest('expected only a name and a key')
   return { target, type: type as Request['type'], key, token }
 }
 

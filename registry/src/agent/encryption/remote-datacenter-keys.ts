@@ -30,10 +30,12 @@ export class RemoteDatacenterKeys {
     this.#prepared = new SingleUseToken(io)
     wan.rpc.register(method, async (body) => {
       const request = parseRequest(body)
-      if (request.target !== wan.name) throw new Refused(`this is ${wan.name}, and not ${request.target}`)
+      if (request.target !== wan.name)
+        throw new Refused(`the request is for ${request.target}, but reached ${wan.name}`)
       if ('token' in request) {
         const prepared = this.#prepared.redeem(request.token)
-        if (prepared === undefined) throw new Refused('another change of keys was begun meanwhile; look with -list')
+        if (prepared === undefined)
+          throw new Refused('another key change has started; check the keys with "keyring -list"')
         return { report: await prepared.commit(), token: '' }
       }
       const { type, key } = request
@@ -60,7 +62,8 @@ export class RemoteDatacenterKeys {
     operation: KeyOperation,
   ): Promise<PreparedKeyChange> {
     const targets = this.#io.random.shuffle(servers.filter(isLive)).slice(0, serversTried)
-    let reason = 'all its servers have failed; have those that will not come back leave (force-leave)'
+    let reason =
+      'all servers in the datacenter have failed; use "force-leave" to remove the servers that will not return'
     for (const { name, address } of targets) {
       const send = async (request: Request) => {
         const answer = await this.#wan.rpc.request(address, method, request, requestTimeout)
@@ -73,7 +76,10 @@ export class RemoteDatacenterKeys {
           try {
             return (await send({ target: name, token })).report
           } catch (error) {
-            return this.#unanswered(datacenter, `${name}: ${(error as Error).message}; look with -list`)
+            return this.#unanswered(
+              datacenter,
+              `${name}: ${(error as Error).message}; check the keys with "keyring -list"`,
+            )
           }
         }
         return { report, commit }
@@ -100,7 +106,7 @@ function parseRequest(body: unknown): Request {
   if (typeof target === 'string' && typeof key === 'string' && key.length <= 512 && types.includes(type)) {
     return { target, type: type as KeyOperation['type'], key }
   }
-  throw new BadRequest('expected a request about the keys of a datacenter')
+  throw new BadRequest('expected a keyring request for a datacenter')
 }
 
 /** @throws BadRequest */
@@ -108,7 +114,7 @@ function parseReply(body: unknown, datacenter: string): { report: KeyReport; tok
   const { report, token } = (body ?? {}) as { report?: Partial<Record<keyof KeyReport, unknown>>; token?: unknown }
   const { keys, primaryKeys, members, error, failures } = report ?? {}
   const sound = typeof members === 'number' && typeof error === 'string' && Array.isArray(failures)
-  if (!sound || typeof token !== 'string') throw new BadRequest('expected a report of keys')
+  if (!sound || typeof token !== 'string') throw new BadRequest('expected a keyring report')
   return {
     report: {
       wan: false,

@@ -44,10 +44,11 @@ export function commonFormat(agents: readonly AgentFormat[]): FormatVersion {
 
 /** Why this agent keeps the cluster from `level`, and what helps; undefined when it does not. */
 export function blocker({ name, status, build, level: known }: AgentFormat, level: FormatVersion): string | undefined {
-  if (status === 'none') return `no member is the server ${name}: start it, or remove it from the Raft configuration`
+  if (status === 'none')
+    return `server ${name} is not a cluster member: start it, or remove it from the Raft configuration`
   if (known < level)
-    return `${name} runs Rollcall ${build}, which knows level ${known}: upgrade it, or force it to leave`
-  if (status === 'failed') return `${name} has failed: start it, or force it to leave`
+    return `${name} runs Rollcall ${build}, which supports only level ${known}: upgrade it, or remove it with "force-leave"`
+  if (status === 'failed') return `${name} has failed: start it, or remove it with "force-leave"`
   return undefined
 }
 
@@ -63,5 +64,5 @@ export function formatRefusal(
 ): string | undefined {
   const { build: theirs, level: known } = buildOf(tags)
   if (known >= level) return undefined
-  return `"${name}" runs Rollcall ${theirs}, which knows level ${known}, and this cluster is at level ${level}: start Rollcall ${build} there`
+  return `"${name}" runs Rollcall ${theirs} (data format level ${known}), but the cluster is at level ${level}; upgrade it to ${build}`
 }

@@ -64,7 +64,7 @@ export class FormatVersions implements FormatVersionsApi {
     const next = commonFormat(agents)
     if (newest === level()) return newest
     if (next <= level() || agents.some((agent) => blocker(agent, next) !== undefined)) {
-      throw new Refused(`the cluster stays at level ${level()}: ${obstacles.join('; ')}`)
+      throw new Refused(`the cluster remains at data format level ${level()}: ${obstacles.join('; ')}`)
     }
     const request: RaiseRequest = { cluster: replication.cluster }
     await forward.requestLeader('raiseLevel', request, () => this.#raiseAsLeader())

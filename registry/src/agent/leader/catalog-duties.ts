@@ -64,13 +64,13 @@ export function catalogDuties(situation: CatalogSituation): Duty[] {
       if (owner !== undefined && owner.name !== member.name && living.get(owner.name)?.tags.id === owner.id) continue
       if (known !== undefined && stillVotes(known.node.id, member, situation)) {
         if (!isUpToDate(known, member, false)) {
-          const log = `member '${member.name}' is another agent now, critical until the former is no server any more`
+          const log = `member '${member.name}' has a new node ID, marking it critical until the old server is removed`
           duties.push({ ...register(member, false, known.node, replacedCause), log })
         }
       } else if (known !== undefined && known.node.id !== '' && known.node.id !== member.tags.id) {
         // The host came back with an empty disk: the services of the former agent are gone.
         duties.push({
-          log: `member '${member.name}' is another agent now, deregistering the former`,
+          log: `member '${member.name}' has a new node ID, deregistering the old node`,
           command: { type: 'catalog.deregister', node: member.name, cause: replacedCause },
         })
         duties.push(register(member, true, undefined, arrivalCause(member)))
@@ -88,7 +88,7 @@ export function catalogDuties(situation: CatalogSituation): Duty[] {
     if (!view.nodeChecks(node.name).value.some(({ id }) => id === serfHealthId)) continue
     duties.push({
       log: `member '${node.name}' reaped, deregistering`,
-      command: { type: 'catalog.deregister', node: node.name, cause: 'no agent of that name is known' },
+      command: { type: 'catalog.deregister', node: node.name, cause: 'no cluster member has this name' },
     })
   }
   return duties
@@ -120,33 +120,35 @@ function cutOffDuties(known: Known, member: Member, { isCutOff }: CatalogSituati
   const check = known?.checks.find(({ id }) => id === cutOffCheckId)
   if (check !== undefined && reachesLeader(member)) {
     const command: Command = { type: 'catalog.deregister', node: member.name, checkId: cutOffCheckId }
-    return [{ log: `member '${member.name}' writes again`, command }]
+    return [{ log: `member '${member.name}' can update the catalog again`, command }]
   }
   const text = isCutOff(member.name) ? syncProblemOf(member)?.words : undefined
   if (known === undefined || text === undefined || text === check?.output) return []
   return [
     {
-      log: `member '${member.name}' cannot write, marking it critical: ${text}`,
+      log: `member '${member.name}' cannot update the catalog, marking it critical: ${text}`,
       command: { type: 'catalog.register', node: known.node, skipNodeUpdate: true, checks: [cutOffCheck(text)] },
     },
   ]
 }
 
-const replacedCause = 'another agent has its name: the host came back with an empty disk, or another one took the name'
+const replacedCause =
+  'a new agent uses this name: the host returned with an empty data directory, or another host took the name'
 
 function arrivalCause({ address }: Member): string {
-  return `its agent answers at ${address.host}`
+  return `its agent is reachable at ${address.host}`
 }
 
 function failureCause({ services }: NonNullable<Known>, accuser: NodeName): string {
   const count = services.filter(({ id }) => id !== consulServiceId).length
-  const lost = count === 0 ? '' : `; ${count === 1 ? 'its instance' : `its ${count} instances`} left DNS`
-  return `no answer to ${accuser === '' ? 'other agents' : accuser}${lost}`
+  const lost =
+    count === 0 ? '' : `; ${count === 1 ? 'its instance was' : `its ${count} instances were`} removed from DNS`
+  return `unreachable from ${accuser === '' ? 'other agents' : accuser}${lost}`
 }
 
 function departureCause({ checks }: NonNullable<Known>): string {
   const hadFailed = checks.some(({ id, status }) => id === serfHealthId && status === 'critical')
-  return hadFailed ? 'it had failed, and was forced to leave' : 'its agent left the cluster'
+  return hadFailed ? 'removed with force-leave after it failed' : 'its agent left the cluster'
 }
 
 /**

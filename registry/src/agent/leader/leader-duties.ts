@@ -31,7 +31,7 @@ export function duties(situation: Situation): Duty[] {
   const { managementToken, nextFormat, view } = situation
   if (managementToken !== undefined && (nextFormat ?? view.level) >= aclFormat) {
     // Before autopilot, by which agents without that option know that the token is there (`awaitsFirstToken`).
-    first.unshift({ log: 'Created the token of acl.tokens.initial_management', command: managementToken })
+    first.unshift({ log: 'created the token from acl.tokens.initial_management', command: managementToken })
   }
   // Before everything else: another agent may join while the rest is done.
   if (nextFormat !== undefined) first.unshift(higherFormat(nextFormat))
@@ -39,12 +39,15 @@ export function duties(situation: Situation): Duty[] {
 }
 
 function higherFormat(level: FormatVersion): Duty {
-  return { log: `all agents know level ${level}, which the cluster uses now`, command: { type: 'level.set', level } }
+  return {
+    log: `raised the data format level to ${level}, which all agents support`,
+    command: { type: 'level.set', level },
+  }
 }
 
 function initialAutopilot(configuration: AutopilotConfiguration): Duty {
   return {
-    log: 'autopilot is set to what this server was started with',
+    log: "initialized autopilot from this server's configuration",
     command: { type: 'autopilot.set', configuration, initial: true },
   }
 }
@@ -92,7 +95,7 @@ export class LeaderDuties {
           continue
         }
         const { result } = await write(duty.command)
-        if ('error' in result) this.#warnOnce(`the catalog refused: ${duty.log}: ${result.error}`)
+        if ('error' in result) this.#warnOnce(`catalog update rejected: ${duty.log}: ${result.error}`)
         else io.log('info', 'consul', duty.log)
       } catch (error) {
         if (error instanceof NotLeader || error instanceof LeadershipLost || error instanceof Stopped) throw error

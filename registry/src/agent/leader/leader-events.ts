@@ -59,7 +59,7 @@ function election(leadership: Leadership, names: ReadonlyMap<ServerId, NodeName>
 function reason(leadership: Leadership): string {
   if (leadership.predecessor === undefined) return ''
   const { id, handedOver } = leadership.predecessor
-  return `${nameOf(id, leadership) ?? 'the former leader'} ${handedOver ? 'handed over' : 'was no longer heard as the leader'}; `
+  return `${nameOf(id, leadership) ?? 'the previous leader'} ${handedOver ? 'transferred leadership' : 'stopped sending heartbeats'}; `
 }
 
 function* differences(
@@ -72,13 +72,13 @@ function* differences(
   }
   for (const [id, node] of now) {
     if (!before.has(id))
-      yield { type: 'event.add', kind: 'server-added', node, cause: 'it votes once it has caught up' }
+      yield { type: 'event.add', kind: 'server-added', node, cause: 'it becomes a voter once it has caught up' }
   }
 }
 
 function removalCause(id: ServerId, members: readonly Member[]): string {
   const member = members.find(({ tags }) => tags.id === id)
-  if (member === undefined) return 'no agent has its id any more'
+  if (member === undefined) return 'no agent has its node ID any more'
   if (member.status === 'left') return 'its agent left the cluster'
   return member.status === 'failed' ? 'its agent had failed' : 'an operator removed it'
 }

@@ -132,7 +132,7 @@ export class LeaderLoop {
       random: io.random,
       onFailure: (error) => {
         if (error instanceof NotLeader) return
-        io.log('warn', 'consul', `the leader's duties wait: ${(error as Error).message}`)
+        io.log('warn', 'consul', `the leader's background tasks are delayed: ${(error as Error).message}`)
       },
     })
   }
@@ -238,14 +238,15 @@ export class LeaderLoop {
     if (agents.every(({ level }) => level <= before)) return
     const next = Math.max(commonFormat(agents), before + 1)
     const blockers = agents.flatMap((agent) => blocker(agent, next) ?? [])
-    if (blockers.length > 0) throw new Refused(`the cluster stays at level ${before}: ${blockers.join('; ')}`)
+    if (blockers.length > 0)
+      throw new Refused(`the cluster remains at data format level ${before}: ${blockers.join('; ')}`)
     this.#formatUpgrade.request()
     this.wake()
     const until = io.clock.now() + formatUpgradeTimeout
     while (view.level === before) {
       // The command may be in the log already.
       if (!this.#isLeader || deadlines.stopped || io.clock.now() >= until) {
-        throw new LeadershipLost(`the cluster is still at level ${before}`)
+        throw new LeadershipLost(`the cluster is still at data format level ${before}`)
       }
       await deadlines.until(io.clock.now() + 1)
     }
@@ -417,7 +418,7 @@ export class LeaderLoop {
     if (upTo === undefined) return
     forward.proposeOwn({ type: 'tombstones.reap', upTo }).then(
       ({ index }) => this.#tombstones.reaped(index),
-      (error: Error) => io.log('debug', 'consul', `forgetting deletions: ${error.message}`),
+      (error: Error) => io.log('debug', 'consul', `could not remove old tombstones: ${error.message}`),
     )
   }
 
@@ -426,7 +427,7 @@ export class LeaderLoop {
     const upTo = Math.round(io.clock.wall())
     if (view.level < aclFormat || !this.#tokenExpiry.isDue(upTo, view.acl)) return
     forward.proposeOwn({ type: 'acl.token.expire', upTo }).catch((error: Error) => {
-      io.log('debug', 'acl', `removing expired tokens: ${error.message}`)
+      io.log('debug', 'acl', `could not remove expired tokens: ${error.message}`)
     })
   }
 
@@ -434,9 +435,9 @@ export class LeaderLoop {
     const { io, forward, view } = this.#options
     const id = this.#abandonedRestores.due(now, view.replacement())
     if (id === undefined) return
-    io.log('warn', 'consul', 'a restore was given up halfway: nothing of it counts', { id })
+    io.log('warn', 'consul', 'discarding an incomplete snapshot restore; the cluster state is unchanged', { id })
     forward.proposeOwn({ type: 'replacement.drop', id }).catch((error: Error) => {
-      io.log('debug', 'consul', `dropping a restore that was given up: ${error.message}`)
+      io.log('debug', 'consul', `could not discard an incomplete snapshot restore: ${error.message}`)
     })
   }
 }

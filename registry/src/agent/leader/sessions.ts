@@ -85,8 +85,8 @@ export class Sessions {
   #expire(id: SessionId): void {
     const { io, forward } = this.#options
     const end = forward.proposeOwn({ type: 'session.expire', id }).then(
-      () => io.log('debug', 'consul', `session ${id} was not renewed in time and has ended`),
-      (error: Error) => io.log('warn', 'consul', `ending session ${id}, which was not renewed: ${error.message}`),
+      () => io.log('debug', 'consul', `session ${id} expired because it was not renewed in time`),
+      (error: Error) => io.log('warn', 'consul', `could not destroy expired session ${id}: ${error.message}`),
     )
     this.#expiring.set(
       id,
@@ -117,7 +117,7 @@ export class Sessions {
         // Lock-delays were removed, which no watch on sessions reports.
         this.#timers.changed()
       },
-      (error: Error) => io.log('debug', 'consul', `ending lock-delays: ${error.message}`),
+      (error: Error) => io.log('debug', 'consul', `could not clear expired lock delays: ${error.message}`),
     )
   }
 }

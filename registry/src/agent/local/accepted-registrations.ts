@@ -23,7 +23,11 @@ export class AcceptedRegistrations {
   /** Reads the file at the first call. Drops digests that no registration has any more. @throws TooNew */
   async keepOnly(present: ReadonlySet<string>): Promise<void> {
     if (!this.#isLoaded) {
-      const loaded = await WriteBehindFile.load(this.#io, file, 'services that the catalog lacks need their own tokens')
+      const loaded = await WriteBehindFile.load(
+        this.#io,
+        file,
+        'services that are missing from the catalog will need their own tokens',
+      )
       this.#digests = new Set(Array.isArray(loaded) ? loaded : [])
       this.#isLoaded = true
     }

@@ -171,13 +171,14 @@ export function identityConflict(node: NodeDefinition, view: CatalogReads): stri
     view.nodeChecks(name).value.some(({ id, status }) => id === serfHealthId && status !== 'critical')
   const named = view.node(node.name).value?.node
   if (named !== undefined && named.id !== '' && named.id !== node.id && isLive(named.name)) {
-    return `node name ${node.name} is reserved by node ${named.id} (${named.address}); start this agent with another -node`
+    return `node name ${node.name} is reserved by node ${named.id} (${named.address}); start this agent with a different -node name`
   }
   const owner = view.nodeById(node.id)
   if (owner !== undefined && owner.name !== node.name && isLive(owner.name)) {
     return (
-      `node id ${node.id} is that of node ${owner.name} (${owner.address}), which lives: a renamed agent waits until ` +
-      'its old name has failed; a copied data directory needs another -node-id'
+      `node ID ${node.id} is in use by the running node ${owner.name} (${owner.address}); ` +
+      'if you renamed this agent, wait until the old name is marked as failed; if you ' +
+      'copied the data directory, set a different -node-id'
     )
   }
   return undefined
@@ -252,10 +253,10 @@ function hiddenFailure(command: Command, catalog: CatalogNode): ServiceId | unde
 
 /** The cause of a difference that no client asked for: a restart, or a change by another writer. */
 function causeOf(command: Command, catalog: CatalogNode): string {
-  if (command.type === 'catalog.deregister' && command.serviceId !== undefined) return 'its agent does not have it'
+  if (command.type === 'catalog.deregister' && command.serviceId !== undefined) return 'not registered with its agent'
   if (command.type !== 'catalog.register' || command.service === undefined) return ''
   const { id } = command.service
-  return catalog?.services.some((row) => row.id === id) === true ? '' : 'its agent still has it'
+  return catalog?.services.some((row) => row.id === id) === true ? '' : 'still registered with its agent'
 }
 
 interface CatalogSyncOptions {
@@ -462,7 +463,7 @@ export class CatalogSync {
   /** An instance whose failure cannot be written is removed, which the right to write the node allows. */
   async #withdraw(serviceId: ServiceId): Promise<boolean> {
     const { node, acl, log } = this.#options
-    const cause = 'it fails its check, and no token of it may write that'
+    const cause = 'its health check is failing, and no token has permission to update the check'
     const command: Command = { type: 'catalog.deregister', node: node.name, serviceId, cause }
     const isDone = (await this.#attempt(command, acl.ownKey('work'))) === undefined
     if (isDone) log('warn', 'agent', `Deregistered service '${serviceId}': ${cause}`)
@@ -475,7 +476,9 @@ export class CatalogSync {
     const waiting = services.find(({ ports, socketPath, locality }) => ports ?? socketPath ?? locality)
     if (waiting === undefined) return
     this.#saidWhatWaits = true
-    const message = `Ports, SocketPath and Locality of services reach the catalog and DNS at level ${newerApiFormat}; "registry operator levels" says when that is`
+    const message =
+      'the Ports, SocketPath and Locality fields of services do not appear in the catalog or DNS until the cluster ' +
+      `reaches data format level ${newerApiFormat}; run "registry operator levels" to see the current level`
     this.#options.log('warn', 'agent', message, { service: waiting.id })
   }
 

@@ -117,7 +117,7 @@ export class ContainerGuard {
     if (start !== 'reboot') this.#heldUntil = io.clock.now() + holdMax
     else {
       this.#markAll()
-      io.log('info', 'agent', 'services of containers wait until the registrator has seen them', { count })
+      io.log('info', 'agent', 'container services are on hold until the registrator confirms them', { count })
     }
   }
 

@@ -42,7 +42,9 @@ export class DefinitionFiles<T extends { id: string }> {
     for (const file of numbers.sort((a, b) => a - b)) {
       const { document: definition, secret: tokenKey } = await loadWithSecret(disk, files.#path(file))
       if (!isValid(definition)) {
-        throw new Corrupt(`${files.#path(file)} in the data directory holds no registration; restore or remove it`)
+        throw new Corrupt(
+          `${files.#path(file)} in the data directory does not contain a registration; restore or delete the file`,
+        )
       }
       files.#entries.set(definition.id, { file, definition, tokenKey })
       files.#nextFile = file + 1

@@ -148,7 +148,7 @@ export class LocalState implements LocalApi {
       }
       for (const { id } of this.#services.list()) {
         if (!this.#services.isConfigured(id) || newServices.has(id)) continue
-        this.causes.set({ service: id }, "it is not in its agent's configuration any more")
+        this.causes.set({ service: id }, "removed from its agent's configuration")
         await this.#services.remove(id)
         this.syncedTags.forget(id)
         for (const check of this.#checksOf(id)) if (!newChecks.has(check.id)) await this.#removeCheck(check.id)
@@ -157,7 +157,7 @@ export class LocalState implements LocalApi {
         if (this.#checkDefinitions.isConfigured(id) && !newChecks.has(id)) await this.#removeCheck(id)
       }
       for (const service of newServices.values()) {
-        this.causes.set({ service: service.id }, "its agent's configuration defines it")
+        this.causes.set({ service: service.id }, "defined in its agent's configuration")
         await this.#services.configure(service, keyOf(tokens?.services.get(service.id)))
       }
       for (const check of newChecks.values()) {
@@ -383,7 +383,7 @@ export class LocalState implements LocalApi {
 
   #expectNotReserved(id: ServiceId): void {
     if (this.#reserved !== id) return
-    throw new BadRequest(`service id "${id}" is that of this server itself; choose another ID`)
+    throw new BadRequest(`service ID "${id}" is reserved for the server itself; choose a different ID`)
   }
 
   /**
@@ -397,8 +397,12 @@ export class LocalState implements LocalApi {
   }
 
   #expire(id: ServiceId): void {
-    this.#io.log('info', 'agent', `deregistering service '${id}': a check of it has been critical for too long`)
-    this.deregisterService(id, 'a check of it was critical for too long').catch((error: Error) => {
+    this.#io.log(
+      'info',
+      'agent',
+      `deregistering service '${id}': one of its health checks has been critical for too long`,
+    )
+    this.deregisterService(id, 'a health check was critical for too long').catch((error: Error) => {
       this.#io.log('warn', 'agent', `could not deregister service '${id}': ${error.message}`)
     })
   }
@@ -534,12 +538,13 @@ interface StateFiles {
 }
 
 function expectFree(id: CheckId): void {
-  if (id === serfHealthId) throw new BadRequest(`check id "${id}" is that of the cluster's own check; choose another`)
+  if (id === serfHealthId)
+    throw new BadRequest(`check ID "${id}" is reserved for a built-in check; choose a different ID`)
 }
 
 function takenCheck(id: CheckId, serviceId: ServiceId): BadRequest {
   const owner = serviceId === '' ? 'the node' : `service "${serviceId}"`
-  return new BadRequest(`check id "${id}" is already used by ${owner}; choose another CheckID`)
+  return new BadRequest(`check ID "${id}" is already used by ${owner}; choose a different CheckID`)
 }
 
 /** Checks the fields that this agent uses; the others are only passed on to the catalog. */

@@ -24,18 +24,18 @@ export function registrationKey(
   return local.tokenKeyOf(registered) || ofFiles || acl.ownKey('default')
 }
 
-export const nodeRemedy = 'acl.tokens.agent needs a token with a node identity of this node'
+export const nodeRemedy = 'set acl.tokens.agent to a token that has a node identity for this node'
 
 /** Advice on how to get the registration into the catalog. @param hasEnded its token does not exist */
 export function registrationRemedy(registered: Registered, local: RegisteredTokens, hasEnded: boolean): string {
   const kind = 'service' in registered ? 'service' : 'check'
   if (local.tokenKeyOf(registered) !== '') {
     return hasEnded
-      ? `the token of this ${kind} does not exist: register the ${kind} again with another one`
-      : `the token that registered this ${kind} needs the right to write it`
+      ? `the token for this ${kind} does not exist: register the ${kind} again with a valid token`
+      : `the token that registered this ${kind} needs write permission for it`
   }
   return local.isConfigured(registered)
-    ? 'give the definition a token, or set acl.tokens.config_file_service_registration'
+    ? 'add a token to the definition, or set acl.tokens.config_file_service_registration'
     : `register the ${kind} with a token, or set acl.tokens.default`
 }
 

@@ -27,7 +27,10 @@ export class SyncedTags {
   }
 
   static async open(io: Pick<Io, 'clock' | 'disk' | 'log'>): Promise<SyncedTags> {
-    return new SyncedTags(io, parse(await WriteBehindFile.load(io, file, 'tags that were changed in the catalog stay')))
+    return new SyncedTags(
+      io,
+      parse(await WriteBehindFile.load(io, file, 'tags that were changed in the catalog will be kept')),
+    )
   }
 
   /** Whether the tags of this service must replace those in the catalog, even if another client changed them there. */

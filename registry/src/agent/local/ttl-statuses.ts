@@ -40,7 +40,7 @@ export class TtlStatuses {
   static async open(io: Pick<Io, 'clock' | 'disk' | 'log'>): Promise<TtlStatuses> {
     return new TtlStatuses(
       io,
-      parse(await WriteBehindFile.load(io, file, 'TTL checks begin with their initial status')),
+      parse(await WriteBehindFile.load(io, file, 'TTL checks will start with their initial status')),
     )
   }
 

@@ -8,20 +8,20 @@ const isWide = ({ host }: Address) => host.includes(':')
 export function addressMismatch(self: Address, other: Address, name: string): string | undefined {
   if (isLoopback(other) && !isLoopback(self)) {
     return (
-      `${name} advertises the loopback address ${other.host}, where only agents on its own host reach it, and this one ` +
-      `${self.host}; start it with another -advertise`
+      `${name} advertises the loopback address ${other.host}, which other hosts cannot reach, while this ` +
+      `agent advertises ${self.host}; start ${name} with a different -advertise address`
     )
   }
   if (isLoopback(self) && !isLoopback(other)) {
     return (
-      `this agent advertises the loopback address ${self.host}, where only agents on its own host reach it, and ${name} ` +
-      `${other.host}; start this one with another -advertise`
+      `this agent advertises the loopback address ${self.host}, which other hosts cannot reach, while ` +
+      `${name} advertises ${other.host}; start this agent with a different -advertise address`
     )
   }
   if (isWide(self) !== isWide(other)) {
     return (
-      `${name} advertises ${other.host} and this agent ${self.host}: an IPv4 and an IPv6 address reach each other only ` +
-      'where both agents have both kinds (-bind=::)'
+      `${name} advertises ${other.host}, but this agent advertises ${self.host}; to mix IPv4 ` +
+      'and IPv6, both agents must listen on both address families (-bind=::)'
     )
   }
   return undefined

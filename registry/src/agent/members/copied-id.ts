@@ -19,8 +19,10 @@ export function provesCopy({ address, reason, duration }: Refusal): boolean {
 
 /** @param restart is also called if the id cannot be written: the agent then comes back with the former one, and tries again */
 export async function takeNewId(nodeFile: NodeFile, { reason }: Refusal, log: Log, restart: () => void): Promise<void> {
-  log('warn', 'agent', 'this agent has no log of a cluster, so it takes a new node id and starts again', { reason })
+  log('warn', 'agent', 'this agent has no Raft log, so it is restarting with a new node ID', { reason })
   await nodeFile.flush()
-  await nodeFile.beginAnew().catch((error: Error) => log('warn', 'agent', `no new node id: ${error.message}`))
+  await nodeFile
+    .beginAnew()
+    .catch((error: Error) => log('warn', 'agent', `could not save a new node ID: ${error.message}`))
   restart()
 }

@@ -35,7 +35,7 @@ export class GossipLog {
     else if (event.type === 'warning') log('warn', 'serf', event.reason)
     else if (event.type === 'suspect') log('info', 'serf', `Suspect ${event.name} has failed, no acks received`)
     else if (event.type === 'refuted') this.#refuted(pool, event.name)
-    else if (event.type === 'reachable') log('info', 'serf', `${event.name} is reached over UDP again`)
+    else if (event.type === 'reachable') log('info', 'serf', `${event.name} is reachable over UDP again`)
     else if (event.type === 'stays') this.#stays(pool, event.name)
     else if (event.type === 'conflict') {
       const { name, ours, other } = event
@@ -62,20 +62,21 @@ export class GossipLog {
 
   #refuted(pool: Pool, name: string): void {
     if (!this.#isSelf(pool, name)) {
-      this.#io.log('info', 'serf', `${name} refutes the suspicion`)
+      this.#io.log('info', 'serf', `${name} is no longer suspected of having failed`)
       return
     }
     this.#warn(
-      `Refuting a suspicion: others got no answer from this agent at ${addressText(this.#agent.advertise[pool])}; ` +
-        'if this goes on, see that UDP and TCP get through to it, or choose another -advertise',
+      'Refuting a suspicion: other agents could not reach this agent at ' +
+        `${addressText(this.#agent.advertise[pool])}; if this continues, check that UDP and ` +
+        'TCP traffic can reach that address, or choose a different -advertise address',
     )
   }
 
   #stays(pool: Pool, name: string): void {
     // For a server of this datacenter the LAN pool has logged it.
     if (pool === 'wan' && name.endsWith(`.${this.#agent.datacenter}`)) return
-    const remedy = 'stop its agent, or run `leave` there, to have it gone'
-    this.#io.log('warn', 'serf', `${name} was to leave by force, but it is alive and stays a member: ${remedy}`)
+    const remedy = 'to remove it, stop its agent or run `leave` on that host'
+    this.#io.log('warn', 'serf', `force-leave did not remove ${name}, because it is still alive; ${remedy}`)
   }
 
   /** This agent has another name in each pool. */

@@ -184,8 +184,8 @@ export class GossipPool {
 
 /** Advice for an address where something other than an agent answers. */
 const gossipPort = {
-  lan: 'expected the gossip port of an agent there, 8301 unless its -serf-lan-port says otherwise',
-  wan: 'expected the WAN gossip port of a server there, 8302 unless its -serf-wan-port says otherwise',
+  lan: "use an agent's gossip port, which is 8301 unless the agent sets -serf-lan-port",
+  wan: "use a server's WAN gossip port, which is 8302 unless the server sets -serf-wan-port",
 }
 
 /** Worded as by Go's net package, which Consul's users know. */

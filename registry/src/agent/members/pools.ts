@@ -212,7 +212,7 @@ export class Pools {
   /** The first refusal in words, for the error of a request. */
   refusalText(): string | undefined {
     const [first] = this.refusals()
-    return first && `this agent is not let in at ${first.address}: ${first.reason}`
+    return first && `this agent was rejected by the agent at ${first.address}: ${first.reason}`
   }
 
   /** Why this failed member does not come back, if its agent runs. */
@@ -258,7 +258,7 @@ export class Pools {
       missing = missing.filter((address) => !found.has(address))
       if (joined > 0 || found.size > 0) {
         if (!isLogged) {
-          io.log('info', 'serf', `Re-joined to previously known nodes: ${joined} of ${known.length} answered`)
+          io.log('info', 'serf', `Re-joined to previously known nodes: ${joined} of ${known.length} responded`)
         }
         isLogged = true
         if (io.clock.now() >= until) return
@@ -414,9 +414,9 @@ function joinRefusal(pool: Pool, datacenter: string, name: string, tags: Record<
   const ofLan = tags.role !== 'consul' || tags.wan_join_port !== undefined
   if (pool === 'wan') {
     if (!ofLan) return undefined
-    return `"${name}" is of a LAN pool and this is a WAN port: join a gossip port (8301), or from a server with -wan`
+    return `"${name}" is in a LAN pool, but this is a WAN port; join the LAN gossip port (8301), or use -wan on a server`
   }
-  if (!ofLan) return `"${name}" is of the WAN pool and this is a LAN port: join the WAN port of a server (8302)`
+  if (!ofLan) return `"${name}" is in the WAN pool, but this is a LAN port; join a server's WAN port (8302)`
   if (tags.dc === datacenter) return undefined
   return `the agent is in datacenter "${tags.dc}", not "${datacenter}"; start it with -datacenter=${datacenter}, or connect the servers with -join-wan ${codeText('other-datacenter')}`
 }

@@ -43,7 +43,7 @@ export class ServerRejoin {
       await deadlines.until(io.clock.now() + pause)
       const addresses = formerServers().map(addressText)
       if (deadlines.stopped || hasServer() || addresses.length === 0) return
-      if (pause === pauseMin) io.log('warn', 'agent', `No server is left; looking for ${addresses.join(', ')}`)
+      if (pause === pauseMin) io.log('warn', 'agent', `No servers are available; trying ${addresses.join(', ')}`)
       await join(addresses).catch(() => 0)
     }
   }

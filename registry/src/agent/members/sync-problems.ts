@@ -6,9 +6,10 @@
 import { type CheckResult, isLive, type Member, type Millis } from '../../model.ts'
 
 const problemTexts = {
-  certificate: 'Its certificate has ended, and the servers refuse it.',
-  servers: 'It reaches no server that has a leader.',
-  token: 'An instance there has failed or ended, and no token of its agent may write that.',
+  certificate: "The agent's certificate has expired, so the servers reject its connections.",
+  servers: 'The agent cannot reach a server that has a leader.',
+  token:
+    'An instance on this host has failed or stopped, but the agent has no token with permission to update the catalog.',
 }
 export type SyncProblem = keyof typeof problemTexts
 

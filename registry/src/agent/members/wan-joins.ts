@@ -88,8 +88,8 @@ export class WanJoins {
         const { dc } = one.tags
         if (!names.has(dc) || this.#reported.has(dc)) continue
         this.#reported.add(dc)
-        const what = `${one.name} and ${other.name} in the WAN pool are of two clusters that are both called "${dc}"`
-        io.log('warn', 'consul', `${what}: give one another name with -datacenter`)
+        const what = `${one.name} and ${other.name} in the WAN pool belong to two clusters that both use the datacenter name "${dc}"`
+        io.log('warn', 'consul', `${what}; give one cluster a different -datacenter`)
       }
       this.#checkDatacenterNames()
     })

@@ -28,7 +28,7 @@ export function decodeQueryResult(reply: unknown): QueryResult | undefined {
   const found = body instanceof Uint8Array ? (unpack(body) as QueryResult | null) : undefined
   if (found === null) return undefined
   if (typeof found?.datacenter !== 'string' || !Array.isArray(found.instances)) {
-    throw new BadRequest('expected what a prepared query found')
+    throw new BadRequest('expected the result of a prepared query')
   }
   return found
 }

@@ -152,7 +152,7 @@ export class Queries implements QueriesApi {
   async #candidates({ failover }: PreparedQueryService): Promise<string[]> {
     const { datacenters, datacenter, io } = this.#options
     const known = await datacenters.names().catch((error: Error) => {
-      io.log('warn', 'prepared_query', 'other datacenters are not known', { error: error.message })
+      io.log('warn', 'prepared_query', 'could not list the other datacenters', { error: error.message })
       return []
     })
     const others = known.filter((name) => name !== datacenter)

@@ -56,7 +56,7 @@ export class ChunkedReplies {
     const { body } = (result ?? {}) as { body?: unknown }
     if (!(body instanceof Uint8Array) || body.length <= chunkBytes) return result
     if (this.#bufferedBytes + body.length > bufferedBytesMax)
-      throw new Busy('too many long answers are on their way already')
+      throw new Busy('too many large responses are already being transferred')
     // The token is a secret: it fetches the body, which may be an archive with all secrets.
     const token = newSecret(this.#options.io.cipher.randomBytes)
     this.#bufferedBytes += body.length
@@ -82,10 +82,9 @@ export class ChunkedReplies {
       const chunk = await requesting.catch((error: Error) => {
         abandoned.throwIfAborted()
         // Whatever the error was, an incomplete reply is not returned.
-        throw new Unanswered(`the rest of the answer did not come: ${error.message}`, { cause: error })
+        throw new Unanswered(`the response is incomplete: ${error.message}`, { cause: error })
       })
-      if (!(chunk instanceof Uint8Array) || chunk.length === 0)
-        throw new Unanswered('the rest of the answer did not come')
+      if (!(chunk instanceof Uint8Array) || chunk.length === 0) throw new Unanswered('the response is incomplete')
       chunks.push(chunk)
       bytes += chunk.length
     }
@@ -95,7 +94,7 @@ export class ChunkedReplies {
   #chunk(body: unknown): Uint8Array {
     const { token, from } = parseFields<ChunkRequest>(body, { token: 'string', from: 'number' })
     const reply = this.#buffered.get(token)
-    if (reply === undefined) throw new NotFound('this answer is not kept any more')
+    if (reply === undefined) throw new NotFound('this response is no longer available')
     reply.cancel()
     if (from + chunkBytes >= reply.body.length) this.#remove(token)
     else reply.cancel = this.#expireLater(token)

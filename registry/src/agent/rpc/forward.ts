@@ -126,7 +126,7 @@ export class Forward {
     options.replication.subscribe(() => {
       const now = options.replication.leaderAddress
       if (before !== undefined && (before.host !== now?.host || before.port !== now.port)) {
-        options.rpc.abandonLeader(before, 'the leader changed while the request was under way')
+        options.rpc.abandonLeader(before, 'the leader changed while the request was in progress')
       }
       before = now
     })
@@ -165,8 +165,8 @@ export class Forward {
     const until = io.clock.now() + holdTimeout
     const index = await this.#withDeadline(this.#sharedReadIndex(consistent), until)
     if (replication.applied < index && !(await this.#waitApplied(index, until))) {
-      const behind = `this node is at index ${replication.applied} and could not reach ${index} within ${holdTimeout} ms`
-      throw new NoLeader(`${behind}; try again, ask another agent, or take what is here with ?stale`)
+      const behind = `this agent is at index ${replication.applied} and did not catch up to index ${index} within ${holdTimeout} ms`
+      throw new NoLeader(`${behind}; try again, use another agent, or add ?stale to read this agent's local data`)
     }
   }
 
@@ -235,8 +235,8 @@ export class Forward {
     const { replica, store, authorize } = this.#options
     if (replica === undefined || replica.status.role !== 'leader') throw new NotLeader()
     if (data.length > commandBytesMax) {
-      const bytes = `expected a command of at most ${commandBytesMax} bytes, received ${data.length}`
-      const remedy = `values are a quarter shorter at level ${bytesFormat} of the cluster, see "registry operator levels"`
+      const bytes = `the write is too large: ${data.length} bytes, but the limit is ${commandBytesMax}`
+      const remedy = `values take a quarter less space from data format level ${bytesFormat}, see "registry operator levels"`
       throw new TooLarge(store.level < bytesFormat ? `${bytes}; ${remedy}` : bytes)
     }
     const decoded = asked.command ?? decodeCommand(data)
@@ -277,7 +277,7 @@ export class Forward {
   expectCluster(cluster: string): void {
     const ours = this.#options.replication.cluster
     if (cluster !== '' && ours !== '' && cluster !== ours) {
-      throw new BadRequest(`this agent belongs to cluster ${ours}, the request is for ${cluster}`)
+      throw new BadRequest(`this agent belongs to cluster ${ours}, but the request is for cluster ${cluster}`)
     }
   }
 
@@ -364,7 +364,9 @@ export class Forward {
     if (!(error instanceof BadRequest && hasCode(error.message, 'unknown-request'))) throw error
     const { leaderAddress } = this.#options.replication
     const where = leaderAddress === undefined ? '' : ` at ${addressText(leaderAddress)}`
-    throw new Refused(`the leader${where} runs an older release, which cannot do this: upgrade it first`)
+    throw new Refused(
+      `the leader${where} runs an older release that does not support this operation; upgrade the leader first`,
+    )
   }
 
   #request(method: string, request: unknown, timeout: Millis = attemptTimeout): Promise<unknown> {
@@ -452,6 +454,6 @@ export class Forward {
 }
 
 function outcomeUnknown(reason: string, cause: Error | undefined): LeadershipLost {
-  const message = `the write may or may not have happened: ${reason}; look before you send it again`
+  const message = `the write may or may not have been applied: ${reason}; check the result before you retry`
   return new LeadershipLost(message, { cause })
 }

@@ -18,7 +18,7 @@ export function serverExpectation({
 }: Pick<AgentOptions, 'datacenter' | 'serversAreNamed'>): ExpectServer {
   return (proof) => {
     if (!serversAreNamed() || (proof?.role === 'server' && proof.datacenter === datacenter)) return
-    throw new Refused('this request is taken from servers only: ask one of them')
+    throw new Refused('this request is accepted only from servers; send it through a server')
   }
 }
 
@@ -36,14 +36,8 @@ export function frameReceiver(
     if (bytes[0] !== frameKind.raft) rpc.receive(bytes, reply, proof)
     else if (!serversAreNamed() || isServer(proof)) replica?.receive(bytes)
     else {
-      const reason = `its certificate does not name a server of datacenter ${datacenter}`
-      throttle.warn(
-        'raft',
-        clock.now(),
-        'rpc',
-        `dropped a message of Raft: ${reason}`,
-        from === undefined ? {} : { from },
-      )
+      const reason = `the sender's certificate is not a server certificate for datacenter ${datacenter}`
+      throttle.warn('raft', clock.now(), 'rpc', `dropped a Raft message: ${reason}`, from === undefined ? {} : { from })
     }
   }
 }

@@ -156,7 +156,7 @@ export class LongRunningRequests {
         const { unknown } = (await rpc.request(to, 'long.wanted', list, keepaliveTimeout)) as { unknown: number[] }
         for (const id of unknown) {
           // The request has ended there and its reply was lost with the connection, or that agent was restarted.
-          requests.get(id)?.abort(new Unanswered(`${where}: the connection was lost before the answer came`))
+          requests.get(id)?.abort(new Unanswered(`${where}: the connection was lost before the response arrived`))
         }
       } catch (error) {
         for (const id of list.ids) requests.get(id)?.abort(connectionLost(where, error as Error))
@@ -174,9 +174,9 @@ export class LongRunningRequests {
         `unknown request "${start.method}"; the agent may run an older release ${codeText('unknown-request')}`,
       )
     if (this.#running.size >= runningMax)
-      throw new Busy(`this agent works on ${runningMax} requests from elsewhere already`)
+      throw new Busy(`this agent is already handling ${runningMax} forwarded requests`)
     const key = keyOf(start.asker, start.id)
-    if (this.#running.has(key)) throw new BadRequest('this request is worked on already')
+    if (this.#running.has(key)) throw new BadRequest('this request is already in progress')
     const request: RunningRequest = { abandon: new AbortController(), listedAt: this.#options.io.clock.now() }
     this.#running.set(key, request)
     const endWatch = this.#cancelWhenUnlisted(request)
@@ -224,7 +224,7 @@ const keyOf = (asker: string, id: number) => `${id} ${asker}`
 
 function parseRequestList(body: unknown): RequestList {
   const { asker, ids } = parseFields<RequestList>(body, { asker: 'string', ids: 'object' })
-  if (!Array.isArray(ids) || !ids.every((id) => typeof id === 'number')) throw new BadRequest('expected a list of ids')
+  if (!Array.isArray(ids) || !ids.every((id) => typeof id === 'number')) throw new BadRequest('expected a list of IDs')
   return { asker, ids }
 }
 
@@ -232,7 +232,7 @@ function parseRequestList(body: unknown): RequestList {
 function connectionLost(where: string, cause: Error): Unanswered {
   const { message } = cause
   if (message.includes(` ${keepaliveTimeout} ms`)) {
-    return new Unanswered(`${where}: no sign of life for ${keepaliveTimeout} ms`, { cause })
+    return new Unanswered(`${where}: no response for ${keepaliveTimeout} ms`, { cause })
   }
   return new Unanswered(message.includes(where) ? message : `${where}: ${message}`, { cause })
 }

@@ -176,7 +176,7 @@ export class Observer implements Replication {
         const { message } = error as Error
         // Only an operator can help.
         if (error instanceof Refused) this.#throttle.warn(message, io.clock.now(), 'agent', message)
-        else io.log('debug', 'agent', `following a server: ${message}`)
+        else io.log('debug', 'agent', `could not replicate from a server: ${message}`)
         await deadlines.until(io.clock.now() + retryPause * (0.5 + io.random.fraction()))
       }
     }
@@ -222,7 +222,7 @@ export class Observer implements Replication {
       let pending = 0
       let settled = false
       let cancelHedge = () => {}
-      let failure = new Error('no server is known')
+      let failure = new Error('no known servers')
       const pollNext = () => {
         cancelHedge()
         const server = settled ? undefined : candidates.next().value
@@ -240,7 +240,12 @@ export class Observer implements Replication {
               settled = true
               cancelHedge()
               resolve({ server, reply })
-            } else failed(new Error(`${addressText(server)} is of cluster ${reply.cluster}, this agent of ${cluster}`))
+            } else
+              failed(
+                new Error(
+                  `${addressText(server)} belongs to cluster ${reply.cluster}, but this agent belongs to cluster ${cluster}`,
+                ),
+              )
           },
           (error: Error) => failed(error),
         )
@@ -274,7 +279,7 @@ export class Observer implements Replication {
     const { io } = this.#options
     this.#source = server
     this.#sourceExpiresAt = io.clock.now() + sourceTtlMin + io.random.fraction() * (sourceTtlMax - sourceTtlMin)
-    io.log('debug', 'agent', `following ${addressText(server)}`)
+    io.log('debug', 'agent', `replicating from ${addressText(server)}`)
   }
 
   #dropSource(): void {
@@ -301,7 +306,8 @@ export class Observer implements Replication {
         await slice.yield()
         if (this.#stopped) return
       }
-      if (index !== this.applied + 1) throw new Error(`entry ${index} follows ${this.applied}`)
+      if (index !== this.applied + 1)
+        throw new Error(`received entry ${index} out of order, after entry ${this.applied}`)
       if (data !== undefined) {
         try {
           this.#options.apply(index, data)

@@ -47,8 +47,8 @@ export function expectKnownFormat(
   store: Pick<StoreView, 'level'>,
 ): void {
   if (level >= store.level) return
-  const reason = `this agent knows the formats of level ${level}, and the cluster is at level ${store.level}`
-  throw new Refused(`${reason}: start a newer build of Rollcall here`)
+  const reason = `this agent supports data format level ${level}, but the cluster is at level ${store.level}`
+  throw new Refused(`${reason}; upgrade Rollcall on this host`)
 }
 
 export class ReplicationFeed {
@@ -155,7 +155,7 @@ export class ReplicationFeed {
   async #catchUpWithQuorum(): Promise<void> {
     const { self, replica, replication, forward } = this.#options
     const votes = replica.status.configuration.servers.some(({ id, voter }) => id === self && voter)
-    if (!votes || replication.leader === '') throw new Busy('this server has not caught up; ask another one')
+    if (!votes || replication.leader === '') throw new Busy('this server has not caught up; try another server')
     await forward.waitUntilFresh(true)
   }
 

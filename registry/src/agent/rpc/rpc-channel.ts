@@ -207,7 +207,7 @@ export class RpcChannel {
     }
     if (bytes[0] === frameKind.reply) this.#settle(id, body)
     else if (bytes[0] === frameKind.request) void this.#serve(id, body, reply, proof)
-    else this.#logDropped('dropped a frame of unknown kind; is that agent newer?', { kind: bytes[0] })
+    else this.#logDropped('dropped a frame of an unknown kind; the sender may run a newer version', { kind: bytes[0] })
   }
 
   #logDropped(message: string, fields: Record<string, unknown>): void {
@@ -245,7 +245,7 @@ export class RpcChannel {
     let result: unknown[] | PackedReply
     try {
       if (proof?.hasEnded === true && method !== 'successor') {
-        throw new errors.Refused('the certificate of this agent has expired')
+        throw new errors.Refused("this agent's certificate has expired")
       }
       const serve = this.#methods.get(String(method))
       if (serve === undefined)

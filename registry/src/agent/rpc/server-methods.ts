@@ -53,7 +53,7 @@ export function registerServerMethods(options: ServerMethodsOptions): void {
   rpc.register('write', async (body): Promise<WriteReply> => {
     const { cluster, data, tokenKey = '' } = parseFields<WriteRequest>(body, { cluster: 'string', data: 'object' })
     if (!(data instanceof Uint8Array)) throw new BadRequest('expected the command as bytes')
-    if (typeof tokenKey !== 'string') throw new BadRequest('expected the key of a token as text')
+    if (typeof tokenKey !== 'string') throw new BadRequest('expected the token key as a string')
     forward.expectCluster(cluster)
     return forward.proposeForwarded({ data, tokenKey })
   })

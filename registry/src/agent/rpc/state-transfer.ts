@@ -38,7 +38,8 @@ export function registerStateTransfer({ io, deadlines, rpc, replica, store }: St
   /** Transfers whose snapshot is not ready yet. They count against the maximum, since many observers may ask at once. */
   let starting = 0
   const start = async (): Promise<number> => {
-    if (transfers.size + starting >= transfersMax) throw new Busy('too many observers take the whole state at once')
+    if (transfers.size + starting >= transfersMax)
+      throw new Busy('too many agents are downloading the full state at the same time')
     starting++
     const read = () => store.snapshotWithoutSecrets(io.cipher.sha256)
     const { mark, chunks } = await replica.snapshotBytes(read).finally(() => starting--)
@@ -56,7 +57,7 @@ export function registerStateTransfer({ io, deadlines, rpc, replica, store }: St
     if (asked === 0) expectKnownFormat(request, store)
     const token = asked === 0 ? await start() : asked
     const transfer = transfers.get(token)
-    if (transfer === undefined) throw new BadRequest('this transfer of the state is not known any more; begin again')
+    if (transfer === undefined) throw new BadRequest('this state transfer has expired; start a new transfer')
     transfer.cancel()
     const chunk = nextChunk(transfer.chunks)
     if (chunk === undefined) transfers.delete(token)

@@ -36,24 +36,24 @@ const notifyRules = 'key_prefix "_rollcall/notify/" { policy = "write" }\n'
 export const hostTokenPolicies: readonly HostTokenPolicy[] = [
   {
     name: 'agent',
-    description: 'The agent of a host: registers the services of its host, and answers DNS',
+    description: "Lets a host's agent register the host's services and answer DNS queries",
     rules: agentRules + upgradeRules + notifyRules,
     formerRules: [agentRules, agentRules + upgradeRules],
   },
   {
     name: 'registrator',
-    description: 'The registrator: registers the containers of a host',
+    description: "Lets the registrator register a host's containers",
     rules:
       'service_prefix "" { policy = "write" }\nagent_prefix "" { policy = "read" }\nnode_prefix "" { policy = "read" }\n',
   },
   {
     name: 'distributed_app',
-    description: 'The application of the demo: registers itself, finds others, reads its settings',
+    description: 'Lets the demo application register itself, discover services and read its settings',
     rules: `${everythingReadable}service "distributed_app" { policy = "write" }\nkey_prefix "distributed_app/" { policy = "read" }\n`,
   },
   {
     name: 'distributed_client',
-    description: 'Programs that only look for services, such as the client of the demo',
+    description: 'Lets applications discover services, for example the demo client',
     rules: everythingReadable,
   },
 ]

@@ -63,8 +63,7 @@ export class IdentityGrants {
   async #newGrant(request: IdentityRequest): Promise<IdentityGrant> {
     const { view, keyrings } = this.#options
     const { security } = view.security
-    if (security === undefined)
-      throw new Refused('this cluster has no certificate authority: run "registry secure" first')
+    if (security === undefined) throw new Refused('this cluster has no CA; run "registry secure" first')
     const certificate = await this.certificateFor(request)
     const tokens = request.withTokens ? await this.#hostTokens(request.node) : {}
     const gossipKeys = keyrings.lan?.keyring.texts ?? [security.gossipKey ?? '']
@@ -75,7 +74,7 @@ export class IdentityGrants {
   async certificateFor({ node, role, publicKey, addresses }: IdentityRequest): Promise<string> {
     const { io, view, datacenter, domain, certificates } = this.#options
     const { certificate = '', privateKey } = view.security.security?.authority ?? {}
-    if (privateKey === undefined) throw new Refused('this agent does not have the key of the certificate authority')
+    if (privateKey === undefined) throw new Refused("this agent does not have the CA's private key")
     return certificates.issue(
       { certificate, privateKey },
       {

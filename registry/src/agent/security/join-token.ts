@@ -22,7 +22,7 @@ export function parseJoinToken(text: string): JoinTokenParts {
     (role === 'server' || role === 'client') && secret.length === 24 && /^[0-9a-f]{64}$/i.test(fingerprint)
   if (!isWhole || rest.length > 0) {
     throw new BadRequest(
-      'this is no join token: expected server.SECRET.FINGERPRINT or client.SECRET.FINGERPRINT, whole, as it was printed',
+      'invalid join token; copy the whole token, which has the form server.SECRET.FINGERPRINT or client.SECRET.FINGERPRINT',
     )
   }
   return { role, secret, fingerprint: fingerprint.toLowerCase() }

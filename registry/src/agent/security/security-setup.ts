@@ -115,7 +115,11 @@ export class ClusterSecuritySetup implements SecurityApi {
       backOffMax: 10_000,
       random: io.random,
       onFailure: (error) =>
-        io.log('warn', 'security', `this host cannot follow the cluster yet: ${(error as Error).message}`),
+        io.log(
+          'warn',
+          'security',
+          `cannot apply the cluster's security settings on this host yet: ${(error as Error).message}`,
+        ),
     })
     store.watch({ kind: 'security' }, () => this.#reconciler.wake())
     if (!options.server) return
@@ -208,14 +212,15 @@ export class ClusterSecuritySetup implements SecurityApi {
     const other = pools.datacenters().find((each) => each !== datacenter)
     if (other === undefined) return
     throw new Refused(
-      `this cluster is connected to the datacenter ${other}, and only a single one can be protected this way: docs/security.md says what to do`,
+      `cannot secure this cluster automatically, because it is connected to datacenter ${other}; see docs/guides/security.md`,
     )
   }
 
   async addJoinToken({ role, expires, uses }: JoinTerms): Promise<string> {
     const { store, io, certificates } = this.#options
     const { security } = store.security
-    if (security === undefined) throw new Refused('there is nothing to join yet: run "registry secure" first')
+    if (security === undefined)
+      throw new Refused('this cluster is not secured, so it does not use join tokens; run "registry secure" first')
     const secret = Buffer.from(io.cipher.randomBytes(18)).toString('base64url')
     const joinToken = { id: io.random.uuid(), hash: io.cipher.sha256(secret), role, expires: Math.round(expires), uses }
     await this.#write({ type: 'security.addJoinToken', joinToken })
@@ -230,22 +235,22 @@ export class ClusterSecuritySetup implements SecurityApi {
     if (findToken() === undefined) await forward.waitUntilFresh(false)
     const token = findToken()
     const refuse = (reason: string) => {
-      io.log('warn', 'security', 'a host was not let in', { node, reason })
-      return new PermissionDenied(`${reason}; "registry secure join-token" makes a new one`)
+      io.log('warn', 'security', "rejected a host's join request", { node, reason })
+      return new PermissionDenied(`${reason}; create a new token with "registry secure join-token"`)
     }
-    if (token === undefined) throw refuse('this join token is not known: it was used up, or removed')
+    if (token === undefined) throw refuse('unknown join token: it has been used up or deleted')
     if (token.expires <= io.clock.wall()) throw refuse('this join token has expired')
     const namesake = this.#members().find(({ name, status }) => sameName(name, node) && status === 'alive')
     if (namesake !== undefined || sameName(ownName, node)) {
       const where = namesake === undefined ? '' : ` at ${namesake.address.host}`
-      throw new Refused(`the name ${node} is taken by a host that runs${where}; choose another one with -node`)
+      throw new Refused(`the node name ${node} is taken by a running host${where}; choose a different name with -node`)
     }
     if (!(await this.#write({ type: 'security.useJoinToken', id: token.id })))
-      throw refuse('this join token is used up')
+      throw refuse('this join token has been used up')
     const { role } = token
     const request: IdentityRequest = { node, role, publicKey, addresses, withTokens: true }
     const grant = (await forward.requestChange('identity', request, () => this.#grants.grant(request))) as IdentityGrant
-    io.log('info', 'security', 'a host was let in', { node, role })
+    io.log('info', 'security', "accepted a host's join request", { node, role })
     return { ...grant, role, datacenter, domain }
   }
 
@@ -269,7 +274,7 @@ export class ClusterSecuritySetup implements SecurityApi {
     // If the host comes back, it asks for new tokens.
     await removeHostTokens(io.disk)
     if (this.#identity !== undefined) await saveIdentity(io.disk, { ...this.#identity, agentToken: '' })
-    io.log('info', 'security', 'the tokens of this host are removed: it leaves the cluster')
+    io.log('info', 'security', "revoked this host's tokens, because it is leaving the cluster")
   }
 
   /** Whether the cluster's level supports protection. Below it, the leader's build may not know these requests. */
@@ -287,7 +292,7 @@ export class ClusterSecuritySetup implements SecurityApi {
   }
 
   async #proposeSecurity(command: SecurityCommand): Promise<boolean> {
-    if (!command.type.startsWith('security.')) throw new BadRequest('expected a command about the protection')
+    if (!command.type.startsWith('security.')) throw new BadRequest('expected a security command')
     if (this.#options.store.level < aclFormat) throw this.#formatRefusal()
     const { result } = await this.#options.forward.proposeOwn(command)
     if ('error' in result) throw new Refused(result.error)
@@ -309,12 +314,14 @@ export class ClusterSecuritySetup implements SecurityApi {
     if (old !== undefined) await forward.proposeOwn({ type: 'security.removeJoinToken', id: old.id })
     for (const policy of renewedHostPolicies(store.acl)) {
       await forward.proposeOwn({ type: 'acl.policy.set', policy, create: false })
-      io.log('info', 'security', 'a policy of the hosts has the rules of this release now', { policy: policy.name })
+      io.log('info', 'security', "updated a built-in host policy to this release's rules", { policy: policy.name })
     }
     const { security } = store.security
     const next = security && this.#progress.next(security, this.#members())
     if (next === undefined) return
-    io.log('info', 'security', 'every agent has arrived, the next stage begins', { stage: next })
+    io.log('info', 'security', 'all agents have completed the current security stage; starting the next stage', {
+      stage: next,
+    })
     await forward.proposeOwn({ type: 'security.advance', stage: next })
   }
 
@@ -332,7 +339,7 @@ export class ClusterSecuritySetup implements SecurityApi {
         type: 'security.begin',
         security: { stage: deny, target: deny, authority, gossipKey },
       })
-      io.log('info', 'security', 'the cluster begins protected')
+      io.log('info', 'security', 'the new cluster is secured from the start')
     }
     await removeFounding(io.disk)
     this.#founding = undefined
@@ -364,7 +371,7 @@ export class ClusterSecuritySetup implements SecurityApi {
     const key = certificates.newKey()
     const publicKey = certificates.publicKey(key)
     const request: SuccessorRequest = { publicKey, addresses, tokenKey: acl.signInKey(known.agentToken) }
-    let reason = 'no server is known'
+    let reason = 'no known servers'
     for (const { rpcAddress } of pools.servers()) {
       const answer = await rpc
         .request(rpcAddress, 'successor', request, successorTimeout)
@@ -374,7 +381,9 @@ export class ClusterSecuritySetup implements SecurityApi {
       reason = (answer as Error).message
     }
     throw new Refused(
-      `its certificate has expired, and it gets no other (${reason}): "registry secure join-token -client" on a server makes a token; stop this agent, and give it to "registry secure join" here`,
+      `this agent's certificate has expired and could not be renewed (${reason}); create a ` +
+        'join token on a server with "registry secure join-token -client", then stop this agent ' +
+        'and pass the token to "registry secure join" on this host',
     )
   }
 
@@ -384,15 +393,15 @@ export class ClusterSecuritySetup implements SecurityApi {
     const fields = { publicKey: 'string', addresses: 'object', tokenKey: 'string' } as const
     const { publicKey, addresses, tokenKey } = parseFields<SuccessorRequest>(body, fields)
     const node = proof?.node
-    if (node === undefined) throw new Refused('expected the certificate of a host of this cluster')
+    if (node === undefined) throw new Refused('the certificate does not belong to a host in this cluster')
     // This server may not know of a removal yet.
     await forward.waitUntilFresh(false)
     const token = store.acl.tokenByHash(signInKeyHash(io.cipher.sha256, tokenKey))
     const isOfAgent = token !== undefined && token.nodeIdentities.length > 0
     if (!isOfAgent || !sameName(hostOf(token, store.acl) ?? '', node)) {
-      throw new Refused('this host was removed from the cluster, or the token of its agent was')
+      throw new Refused('this host was removed from the cluster, or its agent token was deleted')
     }
-    io.log('info', 'security', 'a host whose certificate had expired gets another one', { node })
+    io.log('info', 'security', "renewing a host's expired certificate", { node })
     return this.#grants.certificateFor({ node, role: 'client', publicKey, addresses, withTokens: false })
   }
 
@@ -402,7 +411,7 @@ export class ClusterSecuritySetup implements SecurityApi {
     this.#identity = identity
     acl.tokens.useHostToken(identity.agentToken)
     this.#options.useTls(clusterTls(identity))
-    io.log('info', 'security', 'this host has a new certificate of the cluster')
+    io.log('info', 'security', "this host received a new certificate from the cluster's CA")
   }
 
   /** Fetches a certificate or tokens where this host has no valid ones. */
@@ -473,32 +482,34 @@ export class ClusterSecuritySetup implements SecurityApi {
     this.#options.useTls(clusterTls(identity))
     if (connectionRules(stage).verifyIncoming && this.#options.server && this.#options.takesPlain()) {
       throw new Refused(
-        'its own certificate files let agents in without one: set verify_incoming_rpc, or remove cert_file, key_file and ca_file',
+        "this server's custom TLS configuration accepts agents without a certificate; set verify_incoming_rpc, or remove cert_file, key_file and ca_file",
       )
     }
     const key = keyrings.lan?.keyring.texts[0] ?? this.#gossipKey
-    if (key === undefined) throw new Refused('the leader has not told the gossip key yet')
+    if (key === undefined) throw new Refused('the leader has not sent the gossip encryption key yet')
     await pools.protection.change(key, connectionRules(stage))
     acl.useStage(stage)
     this.#applied = stage
-    io.log('info', 'security', 'this host follows the cluster', { stage })
+    io.log('info', 'security', "applied the cluster's security settings on this host", { stage })
   }
 
   /** An open cluster gives any host a certificate. Later a host must show one, and a client cannot get a server's. */
   async #grantTo(request: IdentityRequest, proof: PeerProof | undefined): Promise<IdentityGrant> {
     this.#expectHost(proof, request.role)
     if (proof?.node !== undefined && !sameName(proof.node, request.node)) {
-      throw new Refused(`this host came in as ${proof.node}; under another name it has to join again`)
+      throw new Refused(`this host joined as ${proof.node}; to use a different name, join the host again`)
     }
     return this.#grants.grant(request)
   }
 
   #expectHost(proof: PeerProof | undefined, role: 'server' | 'client'): void {
     if ((this.#options.store.security.security?.stage ?? 0) < securityStages.incoming) return
-    if (proof === undefined) throw new Refused('this cluster takes hosts with a join token only')
+    if (proof === undefined) throw new Refused('this cluster accepts new hosts only with a join token')
     const isServer = proof.role === 'server' && proof.datacenter === this.#options.datacenter
     if (role === 'server' && !isServer) {
-      throw new Refused('this host came in as a client; to make it a server, join it again with a token for servers')
+      throw new Refused(
+        'this host joined as a client agent; to make it a server, join it again with a server join token',
+      )
     }
   }
 }
@@ -513,6 +524,6 @@ function identityRequest(body: unknown): IdentityRequest {
     addresses: 'object',
     withTokens: 'boolean',
   })
-  if (request.role !== 'server' && request.role !== 'client') throw new Refused('expected the role server or client')
+  if (request.role !== 'server' && request.role !== 'client') throw new Refused('the role must be server or client')
   return request
 }

@@ -38,8 +38,9 @@ export class StageProgress {
     return members.flatMap(({ name, status }) => {
       if (status === 'left') return []
       // After the last stage nothing waits for an absent agent: it follows when it is back.
-      if (status !== 'alive') return stage >= target ? [] : [`${name} is ${status}: start it, or force it to leave`]
-      return (this.#arrived.get(name)?.stage ?? 0) >= stage ? [] : [`${name} has not followed yet`]
+      if (status !== 'alive')
+        return stage >= target ? [] : [`${name} is marked as ${status}: start it, or remove it with "force-leave"`]
+      return (this.#arrived.get(name)?.stage ?? 0) >= stage ? [] : [`${name} has not completed this stage yet`]
     })
   }
 

@@ -4,7 +4,7 @@ import type { SecurityApi } from '../agent-api.ts'
 
 export function unprotected(): SecurityApi {
   const refuse = async () => {
-    throw new Refused('this agent cannot protect the cluster')
+    throw new Refused('this agent cannot secure the cluster')
   }
   return {
     status: async () => ({ stage: 0, target: 0, obstacles: [], authority: '', tokenless: [] }),

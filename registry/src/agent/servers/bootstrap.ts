@@ -35,9 +35,9 @@ export class BootstrapPromise {
   #until: Millis = 0
 
   answer({ by }: BootstrapRequest, hasState: boolean, now: Millis): BootstrapReply {
-    if (hasState) return { granted: false, reason: 'it is part of a cluster', hasState }
+    if (hasState) return { granted: false, reason: 'already part of a cluster', hasState }
     if (this.#to !== '' && this.#to !== by && now < this.#until) {
-      return { granted: false, reason: `it waits for ${this.#to} to begin the cluster`, hasState }
+      return { granted: false, reason: `waiting for ${this.#to} to bootstrap the cluster`, hasState }
     }
     this.#to = by
     this.#until = now + promiseTimeout
@@ -102,15 +102,18 @@ export class Bootstrap {
     const single = alone || expect === 1
     const known = servers()
     const other = known.find((server) => server.bootstrap && server.id !== self)
-    if (other !== undefined) return this.#postpone(`member ${other.name} runs with -bootstrap; only one server may`)
+    if (other !== undefined)
+      return this.#postpone(`member ${other.name} runs with -bootstrap; only one server can use that flag`)
     if (!alone) {
       const conflict = known.find((server) => server.expect !== 0 && server.expect !== expect)
       if (conflict !== undefined) {
-        return this.#postpone(`member ${conflict.name} expects ${conflict.expect} servers and this one ${expect}`)
+        return this.#postpone(
+          `member ${conflict.name} expects ${conflict.expect} servers, but this server expects ${expect}`,
+        )
       }
       if (known.length < expect) return false
       const first = known.filter((server) => server.expect !== 0).sort((a, b) => (a.id < b.id ? -1 : 1))[0]
-      if (first?.id !== self) return this.#postpone(`${first?.name ?? 'another server'} begins the cluster`)
+      if (first?.id !== self) return this.#postpone(`${first?.name ?? 'another server'} will bootstrap the cluster`)
     }
     const blocker = single ? this.#blocker() : undefined
     if (blocker !== undefined) return this.#postpone(blocker, 'warn')
@@ -130,7 +133,7 @@ export class Bootstrap {
       if (!reply.granted) return this.#postpone(`${server.name}: ${reply.reason}`)
     }
     // After a stall of this process, the promises may have expired and been given to another server.
-    if (io.clock.now() - begun > promiseTimeout / 2) return this.#postpone('asking the others took too long')
+    if (io.clock.now() - begun > promiseTimeout / 2) return this.#postpone('the other servers took too long to respond')
     const founders = alone ? known.filter(({ id }) => id === self) : known
     const addresses = founders.map(({ rpcAddress }) => addressText(rpcAddress))
     if (!alone) io.log('info', 'consul', `Attempting bootstrap with nodes: [${addresses.join(' ')}]`)
@@ -146,9 +149,10 @@ export class Bootstrap {
     const { members, datacenter, self, attempts, alone, isAddressedByEncryptedPool } = this.#options
     if (!alone && isAddressedByEncryptedPool()) {
       return (
-        'members of an encrypted cluster know this address, so this server probably lost its disk. To bring it back, stop it, and give ' +
-        'it its key (-encrypt) or, where the cluster protects itself, a join token ("registry secure join"); to begin another cluster ' +
-        'here, start it with -bootstrap'
+        'members of an encrypted cluster are contacting this address, so this server has probably lost its ' +
+        'data directory. To rejoin, stop the server and give it the gossip encryption key (-encrypt) or, if ' +
+        'the cluster was secured with "registry secure", a join token ("registry secure join"). To create a ' +
+        'new cluster instead, start the server with -bootstrap'
       )
     }
     const all = [...members('lan'), ...members('wan')]
@@ -175,7 +179,7 @@ export class Bootstrap {
       const request: BootstrapRequest = { by: self }
       return (await rpc.request(server.rpcAddress, 'bootstrap', request, askTimeout)) as BootstrapReply
     } catch (error) {
-      this.#postpone(`${server.name} does not answer: ${(error as Error).message}`)
+      this.#postpone(`${server.name} is not responding: ${(error as Error).message}`)
       return undefined
     }
   }

@@ -23,8 +23,8 @@ export function clientContents(view: StoreView, own: NodeName, initial: Autopilo
   if (view.queries().value.length > 0) return 'prepared queries'
   if (view.configEntries().value.length > 0) return 'configuration entries'
   if (view.acl.wasUsed) return 'tokens or policies'
-  if (view.security.security !== undefined) return 'certificates of a protected cluster'
-  if (view.replacement() !== undefined) return 'a restore in progress'
+  if (view.security.security !== undefined) return 'the certificates of a secured cluster'
+  if (view.replacement() !== undefined) return 'an unfinished snapshot restore'
   const autopilot = view.autopilot()
   if (autopilot !== undefined && !isSame(autopilot, initial) && !isSame(autopilot, autopilotDefault)) {
     return 'autopilot settings'
@@ -38,7 +38,7 @@ export function clientContents(view: StoreView, own: NodeName, initial: Autopilo
     }
     const isOfLeader =
       services.every(({ id }) => id === consulServiceId) && checks.every(({ id }) => id === serfHealthId)
-    if (checks.length === 0 || !isOfLeader) return `registrations of the node ${name}`
+    if (checks.length === 0 || !isOfLeader) return `registrations for node ${name}`
   }
   return undefined
 }

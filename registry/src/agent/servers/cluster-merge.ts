@@ -91,10 +91,10 @@ export class ClusterMerge {
     // An operator wanted this cluster, or this id.
     if (agent.bootstrap) return 'runs with -bootstrap'
     if (agent.protection?.identity !== undefined || agent.protection?.founding !== undefined) {
-      return 'has certificates of a protected cluster'
+      return 'has the certificates of a secured cluster'
     }
     if (nodeFile.isIdGiven) return 'runs with -node-id'
-    if (agent.canRestart !== true) return 'cannot start again by itself'
+    if (agent.canRestart !== true) return 'cannot restart automatically'
     const { applied, lastIndex, proposalsWaiting } = replica.status
     if (applied !== lastIndex || proposalsWaiting > 0) return writesInProgress
     const contents = clientContents(view, agent.name, agent.autopilot ?? autopilotDefault)
@@ -124,7 +124,7 @@ export class ClusterMerge {
     io.log(
       'warn',
       'consul',
-      `this server abandons its cluster, which holds nothing but itself, and starts again to join that of ${name}`,
+      `this server's cluster has no data and no other servers, so the server is restarting to join the cluster of ${name}`,
       { abandoned: cluster, joining: status.cluster },
     )
     await stopped
@@ -139,9 +139,10 @@ export class ClusterMerge {
     this.#options.io.log(
       'warn',
       'consul',
-      `this server ${blocker}, so it stays in its own cluster, beside that of ${name}, ${status.cluster}. To bring it in, keep its ` +
-        'keys with "registry kv export >keys.json", stop it, empty its data directory, start it with ' +
-        `-retry-join=${addressText(rpcAddress).replace(/:\d+$/, '')}, and give it the keys with "registry kv import @keys.json"`,
+      `this server ${blocker}, so it remains in a separate cluster from ${name} (cluster ${status.cluster}). ` +
+        `To join that cluster, save this server's keys with "registry kv export >keys.json", stop the server, ` +
+        `empty its data directory, start it with -retry-join=${addressText(rpcAddress).replace(/:\d+$/, '')}, ` +
+        'and restore the keys with "registry kv import @keys.json"',
     )
   }
 }

@@ -102,16 +102,17 @@ export class JoinAttempts {
     for (const [target, outcome] of this.#outcomes) {
       if (present.includes(target)) continue
       if (outcome.type === 'refused') {
-        return `${target} lives and does not let this server in, so there may be a cluster already: ${outcome.reason}`
+        return `${target} is running but rejects this server, so a cluster may already exist: ${outcome.reason}`
       }
       if (outcome.type === 'asked') asked.push(target)
       if (outcome.type === 'silent' && mayAnswer(outcome, now)) silent.push(target)
     }
-    if (asked.length > 0) return `waiting for the first answer of ${asked.join(', ')}`
+    if (asked.length > 0) return `waiting for the first response from ${asked.join(', ')}`
     if (silent.length === 0) return undefined
     return (
-      `this server was told of ${silent.join(', ')}, where nobody answers and a cluster may be. It begins one alone after ` +
-      `${silenceTimeout / 1000} s of silence; to begin at once, start it without -join and -retry-join`
+      `no response from ${silent.join(', ')}, where a cluster may already exist. This server will ` +
+      `create a new cluster after ${silenceTimeout / 1000} s without a response; to create it ` +
+      'immediately, start the server without -join and -retry-join'
     )
   }
 }

@@ -126,7 +126,7 @@ export class Operator implements OperatorApi {
     const { forward, replication, replica, expectServer } = this.#options
     const expectCluster = <T extends { cluster: string }>(body: unknown): T => {
       const request = body as T
-      if (typeof request?.cluster !== 'string') throw new BadRequest('expected a request that names its cluster')
+      if (typeof request?.cluster !== 'string') throw new BadRequest('expected a request with a cluster ID')
       forward.expectCluster(request.cluster)
       return request
     }
@@ -139,7 +139,7 @@ export class Operator implements OperatorApi {
     rpc.register('removeServer', async (body, proof) => {
       expectServer(proof)
       const { id } = expectCluster<RemoveRequest>(body)
-      if (typeof id !== 'string') throw new BadRequest('expected the id of a server')
+      if (typeof id !== 'string') throw new BadRequest('expected a server ID')
       await this.#remove(id)
       return true
     })
@@ -150,7 +150,7 @@ export class Operator implements OperatorApi {
     rpc.register('transferLeadership', async (body, proof) => {
       expectServer(proof)
       const request = expectCluster<TransferRequest>(body)
-      if (typeof request.to !== 'string') throw new BadRequest("expected the id of a server, or ''")
+      if (typeof request.to !== 'string') throw new BadRequest('expected a server ID or an empty string')
       await this.#transfer(request)
       return true
     })
@@ -191,8 +191,8 @@ export class Operator implements OperatorApi {
       const known = to === '' || servers.some(({ id, voter }) => id === to && voter)
       throw new Refused(
         known
-          ? 'leadership was not transferred: no other server that votes took it in time; look at operator/autopilot/health'
-          : `cannot find peer: no server with the id ${JSON.stringify(to)} votes; see operator/raft/configuration`,
+          ? 'leadership was not transferred, because no other voter took over in time; check operator/autopilot/health'
+          : `cannot find peer: no voter has the ID ${JSON.stringify(to)}; see operator/raft/configuration`,
       )
     })
   }

@@ -63,7 +63,7 @@ export function serverDuty(situation: ServerSituation): { duty: ServerDuty | und
     const { voting, silent } = unheard
     const names = silent.map((id) => configuration.servers.find((server) => server.id === id)?.address ?? id).join(', ')
     waiting.push(
-      `not yet: ${duty.log}: ${silent.length} of the ${voting.length} that would vote then do not answer, ${names}`,
+      `postponed: ${duty.log}: ${silent.length} of the ${voting.length} voters in the new configuration would be unreachable: ${names}`,
     )
   }
   return { duty: undefined, waiting }
@@ -127,7 +127,7 @@ function* removalsOfDead(situation: ServerSituation): Generator<ServerDuty> {
   for (const { id, address } of deadServers(configuration, autopilot, isDead, stable)) {
     const member = members.find(({ tags, status }) => tags.id === id && status === 'failed')
     if (member === undefined) {
-      yield { log: `removing server ${address} (${id}): no member has its id`, change: { type: 'remove', id } }
+      yield { log: `removing server ${address} (${id}): no member has this ID`, change: { type: 'remove', id } }
     } else yield { log: `Attempting removal of failed server node ${member.name}`, forceLeave: member.name }
   }
 }
@@ -139,7 +139,10 @@ function* promotions({ configuration, members, datacenter, leaving, stable }: Se
     const listed = configuration.servers.find(({ id }) => id === server.id)
     if (listed === undefined || listed.voter || listed.address !== addressText(server.rpcAddress) || !stable(server.id))
       continue
-    yield { log: `server ${server.name} has caught up, it votes now`, change: { type: 'promote', id: server.id } }
+    yield {
+      log: `server ${server.name} has caught up, promoting it to voter`,
+      change: { type: 'promote', id: server.id },
+    }
   }
 }
 
@@ -189,10 +192,10 @@ export function foreignServers({ members, datacenter, configuration, statuses }:
     const { cluster = '', mergeable } = statuses.get(server?.id ?? '') ?? {}
     if (server === undefined || mergeable === true || ['', configuration.cluster].includes(cluster)) return []
     return [
-      `server ${server.name} (Addr: ${addressText(server.rpcAddress)}) belongs to another cluster, ${cluster}, and not to ours, ` +
-        `${configuration.cluster}: was it begun with -bootstrap, or was one of the two recovered? It comes in when its data ` +
-        'directory is emptied and -bootstrap left out (docs/upgrade-and-recover.md says how to keep its keys); until then what it acknowledges is ' +
-        'not known here',
+      `server ${server.name} (Addr: ${addressText(server.rpcAddress)}) belongs to cluster ${cluster}, not to this ` +
+        `cluster (${configuration.cluster}), so its writes are not replicated here. Either it was started with ` +
+        '-bootstrap, or one of the two clusters was recovered. To add the server, empty its data directory and start ' +
+        'it without -bootstrap (to save its keys first, see docs/guides/backup-and-recovery.md)',
     ]
   })
 }

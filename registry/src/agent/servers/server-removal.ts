@@ -35,12 +35,12 @@ export async function requestRemoval({ io, self, deadlines, rpc, replication }: 
   // Without a cluster, or as its only server, there is nothing to change.
   if (replication.cluster === '' || (replication.isLeader && replication.peers.length <= 1)) return
   const until = io.clock.now() + requestTimeout
-  let reason = 'no leader is known'
+  let reason = 'no known leader'
   for (;;) {
     const { leaderAddress, isLeader } = replication
     const left = until - io.clock.now()
     if (left <= 0 || deadlines.stopped) break
-    if (isLeader) reason = 'no other server took its leadership over'
+    if (isLeader) reason = 'no other server took over as leader'
     else if (leaderAddress !== undefined) {
       try {
         await rpc.request(leaderAddress, 'leave', { id: self }, left)

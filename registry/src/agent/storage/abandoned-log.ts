@@ -15,7 +15,7 @@ export async function setAbandonedLogAside({ disk, log }: Pick<Io, 'disk' | 'log
   if (!nodeFile.isLogAbandoned) return
   const folder = await quarantineLog(disk, abandonedFolder)
   await nodeFile.beginAnew()
-  log('info', 'raft', `the log of the abandoned cluster is kept in ${folder} of the data directory`)
+  log('info', 'raft', `moved the old cluster's Raft log to ${folder} in the data directory`)
   const numbers = (await disk.list(abandonedFolder)).map(Number).sort((one, other) => other - one)
   for (const number of numbers.slice(foldersKept)) {
     const old = `${abandonedFolder}/${number}`

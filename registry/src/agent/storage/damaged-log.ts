@@ -30,17 +30,18 @@ export async function openReplica(
     const { isIdGiven, voters, id } = nodeFile
     if (voters === 1) {
       throw new Corrupt(
-        `the data directory is damaged: ${error.message}. This is the only server of its cluster, so nobody else has its ` +
-          'data. Restore the data directory from a copy, if there is one; or keep what is left elsewhere, empty it, and ' +
-          'begin anew: agents register their services again by themselves, keys are gone',
+        `the data directory is damaged: ${error.message}. This is the cluster's only server, so no ` +
+          'other server has the data. Restore the data directory from a backup if you have one. ' +
+          'Otherwise, move its contents elsewhere and start with an empty directory: agents register ' +
+          'their services again automatically, but the key/value data is lost',
         { cause: error },
       )
     }
     if (isIdGiven) {
       throw new Corrupt(
-        `the data directory is damaged: ${error.message}. The other servers have the data, but this one cannot take part ` +
-          `under the id ${id} again, for it has forgotten its votes. Start it without -node-id, or with a new one and an ` +
-          'empty data directory: it will be brought everything',
+        `the data directory is damaged: ${error.message}. The other servers have the data, but this server ` +
+          `has lost its voting record and cannot rejoin with the ID ${id}. Start it without -node-id, or with a ` +
+          'new ID and an empty data directory; the leader then sends it all data',
         { cause: error },
       )
     }
@@ -50,9 +51,9 @@ export async function openReplica(
     io.log(
       'error',
       'raft',
-      `the log on the disk is damaged: ${error.message}. It is kept in ${folder} of the data directory. This server comes ` +
-        'back as a new one, gets everything from the leader, and votes when it has caught up; it needs a majority of the ' +
-        'other servers, and waits as long as there is none',
+      `the Raft log is damaged: ${error.message}. The damaged log was moved to ${folder} in the data ` +
+        'directory. This server will rejoin as a new server, copy all data from the leader, and become a ' +
+        'voter once it has caught up. It waits until the other servers have a quorum',
       { former: id, id: nodeFile.id },
     )
     return Replica.open(io, machine, { ...options, id: nodeFile.id })

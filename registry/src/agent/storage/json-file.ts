@@ -34,7 +34,9 @@ export async function loadWithSecret(
   } catch (error) {
     // The received text may be a secret.
     const reason = (error as Error).message.replace(/, received .*/s, '')
-    throw new Corrupt(`${file} in the data directory is not JSON: ${reason}; restore or remove it`, { cause: error })
+    throw new Corrupt(`${file} in the data directory is not valid JSON: ${reason}; restore or delete the file`, {
+      cause: error,
+    })
   }
   if (value === null || typeof value !== 'object' || !('checksum' in value || 'document' in value)) {
     return { document: value, secret: '' }
@@ -44,8 +46,8 @@ export async function loadWithSecret(
   const isSecretSound = secret === '' || (typeof secret === 'string' && secretChecksum === checksumOf(secret))
   if (document === undefined || checksum !== checksumOf(content) || !isSecretSound) {
     throw new Corrupt(
-      `${file} in the data directory fails its checksum: restore or remove it; or, if somebody changed it on purpose, ` +
-        'leave in it only what stands behind "document", without that word and "checksum"',
+      `${file} in the data directory has an invalid checksum; restore or delete the file. If you edited it ` +
+        'on purpose, replace its contents with only the value of its "document" field',
     )
   }
   if (typeof format === 'number' && format > newestFormat) {

@@ -44,7 +44,9 @@ export async function openNodeFile(io: Io, given: NodeId | undefined, rejoin = f
     throw new TooNew(`${file} in the data directory`, loaded.format, formatVersion, textOf(loaded.build))
   }
   if (loaded !== undefined && (typeof loaded?.id !== 'string' || !uuid.test(loaded.id))) {
-    throw new Corrupt(`${file} in the data directory holds no node id; restore it, or remove it to be a new node`)
+    throw new Corrupt(
+      `${file} in the data directory has no node ID; restore the file, or delete it to start as a new node`,
+    )
   }
   return new OpenNodeFile(io, loaded, given, rejoin)
 }
@@ -169,7 +171,7 @@ class OpenNodeFile {
         this.#isSaveQueued = false
         await this.#write()
       })
-      .catch((error: Error) => this.#io.log('warn', 'agent', `${file} could not be written: ${error.message}`))
+      .catch((error: Error) => this.#io.log('warn', 'agent', `could not write ${file}: ${error.message}`))
     return this.#saving
   }
 
@@ -219,8 +221,9 @@ export function expectMatchingLog(
   const { id, previousId, isIdGiven } = nodeFile
   if (isIdGiven && hasState && previousId !== '' && previousId !== id) {
     throw new Corrupt(
-      `the log in the data directory (raft/) is that of server ${previousId}, and -node-id gives ${id}: start it without ` +
-        '-node-id, or with that id; or empty the whole data directory to come back as a new server',
+      `the Raft log in the data directory (raft/) belongs to server ${previousId}, but ` +
+        `-node-id is ${id}; start the server with the old ID or without -node-id, or empty ` +
+        'the whole data directory to rejoin as a new server',
     )
   }
   if (
@@ -231,21 +234,22 @@ export function expectMatchingLog(
     !configuration.servers.some((each) => each.id === id)
   ) {
     throw new Corrupt(
-      `${file} is missing in the data directory, and -node-id gives ${id}, which is none of the servers in its log ` +
-        `(raft/), ${servers}: give the former id, restore ${file}, or empty the whole data directory to come back as a ` +
-        'new server',
+      `${file} is missing from the data directory, and -node-id ${id} does not match any ` +
+        `server in the Raft log (raft/): ${servers}; pass the old ID, restore ${file}, or ` +
+        'empty the whole data directory to rejoin as a new server',
     )
   }
   if (nodeFile.cluster !== '' && nodeFile.damagedId === '' && !hasState) {
     throw new Corrupt(
-      `the log in the data directory (raft/) is gone, though this server is part of cluster ${nodeFile.cluster}; ` +
-        'restore it, or empty the whole data directory to come back as a new server',
+      'the Raft log (raft/) is missing from the data directory, but this server belongs to cluster ' +
+        `${nodeFile.cluster}; restore the log, or empty the whole data directory to rejoin as a new server`,
     )
   }
   if (nodeFile.isNew && hasState) {
     throw new Corrupt(
-      `${file} is missing in the data directory, though there is a log (raft/) of the servers ${servers}; restore it, ` +
-        'give the former id with -node-id, or empty the whole data directory to come back as a new server',
+      `${file} is missing from the data directory, but there is a Raft log (raft/) for ` +
+        `the servers ${servers}; restore the file, pass the old ID with -node-id, or empty ` +
+        'the whole data directory to rejoin as a new server',
     )
   }
 }

@@ -23,24 +23,25 @@ import type { NodeFile } from './node-file.ts'
 const file = 'raft/peers.json'
 const infoFile = 'raft/peers.info'
 
-const info = `A file peers.json in this folder gives the servers of the cluster by hand. It is the way out when a majority of them
-is lost for good, and is not there otherwise.
+const info = `To recover a cluster that has permanently lost its quorum, create a file named peers.json in this directory. The file
+lists the servers of the recovered cluster. It does not exist during normal operation.
 
-Stop all servers that are left. Write the same peers.json into this folder of each, a list of the servers that shall go on:
+Stop all remaining servers. On each of them, write the same peers.json, which lists the servers that you want to keep:
 
 [
   { "id": "adf4238a-882b-9ddc-4a9d-5b6758e4159e", "address": "10.1.0.1:8300", "non_voter": false },
   { "id": "8b6dda82-3103-11e7-93ae-92361f002671", "address": "10.1.0.2:8300", "non_voter": false }
 ]
 
-"id" is the node id, "id" in node.json of the data directory; "address" is host and server port. "non_voter" may be left
-out. A list of addresses, [ "10.1.0.1:8300", "10.1.0.2:8300" ], will do for servers that were in the cluster at these.
+"id" is the node ID, which is the "id" field of node.json in the server's data directory. "address" is the host and the
+server port. "non_voter" is optional. If the servers' addresses have not changed, you can list only the addresses:
+[ "10.1.0.1:8300", "10.1.0.2:8300" ].
 
-Then start them. Each reads the file, goes on with what its log holds, and removes it; a mistake in it ends the start, with
-its reason, and changes nothing. Servers that are not in the list have to come back with an empty data directory: they are
-of the history that was given up, and not listened to.
+Then start the servers. Each server applies the file, keeps the contents of its Raft log, and deletes the file. If the file
+is invalid, the server reports the error and exits without changing anything. The recovered cluster ignores servers that
+are not in the list. Empty their data directories before you start them again.
 
-For one server that goes on alone "registry recover" does the same, and shows before what it will do.
+To recover with a single server, you can run "registry recover" instead. It shows its plan before it changes anything.
 `
 
 /**
@@ -59,13 +60,13 @@ export async function recoverFromPeersFile(io: Io, nodeFile: NodeFile, machine: 
       const id = server.id ?? former.servers.find(({ address }) => address === server.address)?.id
       if (id !== undefined) return { ...server, id }
       throw new Refused(
-        `no server of the cluster was at ${server.address}, so its id is not known; give "id" and "address" of each server`,
+        `the cluster had no server at ${server.address}, so the ID is unknown; specify "id" and "address" for each server`,
       )
     })
     const plan = await planRecovery(io, nodeFile.id, servers)
     if (isAlreadyRecovered(plan, nodeFile.cluster)) {
       done = plan.former
-      io.log('info', 'raft', `${file} was followed before this start, which was cut short`)
+      io.log('info', 'raft', `${file} was already applied during an earlier start that was interrupted`)
     } else {
       io.log('warn', 'raft', `recovery: found ${file}, recovering the Raft configuration`)
       for (const line of describeRecovery(plan)) io.log('warn', 'raft', `recovery: ${line}`)
@@ -75,10 +76,10 @@ export async function recoverFromPeersFile(io: Io, nodeFile: NodeFile, machine: 
   } catch (error) {
     const message = (error as Error).message
     if (error instanceof Refused || error instanceof BadRequest) {
-      throw new Refused(`${file} in the data directory: ${message}; correct the file, or remove it`, { cause: error })
+      throw new Refused(`${file} in the data directory: ${message}; correct or delete the file`, { cause: error })
     }
     if (error instanceof Corrupt) {
-      throw new Corrupt(`${file} cannot be followed, the log is damaged: ${message}`, { cause: error })
+      throw new Corrupt(`cannot apply ${file}, because the Raft log is damaged: ${message}`, { cause: error })
     }
     throw error
   }
@@ -87,7 +88,7 @@ export async function recoverFromPeersFile(io: Io, nodeFile: NodeFile, machine: 
   // After the file is removed: until then, the former cluster id shows whether it was applied.
   await nodeFile.saveCluster(done.cluster, done.servers.filter(({ voter }) => voter).length)
   await nodeFile.flush()
-  io.log('info', 'raft', `deleted ${file} after it was followed`)
+  io.log('info', 'raft', `applied and deleted ${file}`)
 }
 
 /** Writes instructions for operators. A failure is only logged. */
@@ -97,7 +98,7 @@ export async function writePeersInfo({ disk, log }: Io): Promise<void> {
     if (known !== undefined && new TextDecoder().decode(known) === info) return
     await writeFileAtomically(disk, infoFile, info)
   } catch (error) {
-    log('warn', 'raft', `${infoFile} could not be written: ${(error as Error).message}`)
+    log('warn', 'raft', `could not write ${infoFile}: ${(error as Error).message}`)
   }
 }
 
@@ -109,7 +110,7 @@ export function parsePeers(bytes: Uint8Array): ListedServer[] {
   try {
     value = parseJsonText(decodeTextFile(bytes))
   } catch (error) {
-    throw new Refused(`it is not JSON: ${(error as Error).message}`, { cause: error })
+    throw new Refused(`invalid JSON: ${(error as Error).message}`, { cause: error })
   }
   if (!Array.isArray(value) || value.length === 0) {
     throw new Refused(`expected a list of servers, each with "id" and "address", received ${shown(value)}`)
@@ -123,9 +124,9 @@ export function parsePeers(bytes: Uint8Array): ListedServer[] {
     const { id, address: given, non_voter: nonVoter = false, ...rest } = each as Record<string, unknown>
     const [unknown] = Object.keys(rest)
     if (unknown !== undefined)
-      throw new Refused(`${where}: expected "id", "address" and "non_voter", received "${unknown}"`)
+      throw new Refused(`${where}: unknown field "${unknown}" (the valid fields are "id", "address" and "non_voter")`)
     if (typeof id !== 'string' || id === '')
-      throw new Refused(`${where}: expected "id" to be a node id, received ${shown(id)}`)
+      throw new Refused(`${where}: expected "id" to be a node ID, received ${shown(id)}`)
     if (typeof given !== 'string')
       throw new Refused(`${where}: expected "address" to be host:port, received ${shown(given)}`)
     if (typeof nonVoter !== 'boolean') {
@@ -138,7 +139,7 @@ export function parsePeers(bytes: Uint8Array): ListedServer[] {
 function address(text: string, where: string): string {
   try {
     const parsed = parseAddress(text)
-    if (parsed.port === 0) throw new BadRequest(`expected a port from 1 on, received "${text}"`)
+    if (parsed.port === 0) throw new BadRequest(`expected a port greater than 0, received "${text}"`)
     return addressText(parsed)
   } catch (error) {
     throw new Refused(`${where}: ${(error as Error).message}`, { cause: error })

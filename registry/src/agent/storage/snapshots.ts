@@ -54,7 +54,7 @@ export class Snapshots implements SnapshotsApi {
     async function* read(): AsyncGenerator<Uint8Array> {
       for (let at = 0; at < size; ) {
         const piece = await disk.read(file, at, Math.min(readBytes, size - at))
-        if (piece === undefined || piece.length === 0) throw new Error(`${file} ends at ${at} of ${size} bytes`)
+        if (piece === undefined || piece.length === 0) throw new Error(`${file} is truncated at ${at} of ${size} bytes`)
         at += piece.length
         yield piece
       }
@@ -71,7 +71,7 @@ export class Snapshots implements SnapshotsApi {
         await write({ type: 'replacement.add', id, part: parts++, rows, pairs })
       })
       const { index } = await write({ type: 'replacement.take', id, parts })
-      io.log('info', 'consul', 'the state was replaced by a restored one', { index })
+      io.log('info', 'consul', 'replaced the cluster state with a restored snapshot', { index })
       return index
     } catch (error) {
       // If this is lost, the leader drops the restore later (`AbandonedRestores`).

@@ -66,7 +66,7 @@ export class WriteBehindFile {
       await disk.write(beside, 0, [new TextEncoder().encode(checksummedText(this.#document()))])
       await disk.rename(beside, this.#file)
     } catch (error) {
-      log('warn', 'agent', `${this.#description} could not be kept: ${(error as Error).message}`)
+      log('warn', 'agent', `could not save ${this.#description}: ${(error as Error).message}`)
     }
   }
 }

@@ -1,6 +1,6 @@
 services and checks in configuration files start with a warning where the API refuses what released builds accepted:
   - - "web.hcl: check (\"c\"): Invalid check: FailuresBeforeWarning can't be higher than FailuresBeforeCritical"
-    - 'web.hcl: service ("web"): Invalid Ports: mark exactly one port as Default, received a:80, b:81'
+    - 'web.hcl: service ("web"): Invalid Ports: exactly one port must be marked as Default, received a:80, b:81'
 services and checks in configuration files are registered without their mesh, and a proxy is left out with its checks:
   - - 'web.hcl: services[0] ("web"): "connect" has no effect: Rollcall has no service mesh'
     - 'web.hcl: services[0] ("web"): "proxy" has no effect: Rollcall has no service mesh'

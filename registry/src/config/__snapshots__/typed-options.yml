@@ -28,7 +28,7 @@ a configuration folder as people leave it a file with the name of a copy gets a 
   - /c/site.bak.hcl looks like a copy of site.hcl, but is also loaded; move it out of /c
   - /c/site copy 2.hcl looks like a copy of site.hcl, but is also loaded; move it out of /c
 a configuration folder as people leave it a service with an address that is none gets a warning:
-  - '/c/a.json: DNS leads nowhere for the service "web": its address must be an IP address or a host name, got "10.0.0.9/24"; write 10.0.0.9'
+  - '/c/a.json: the service "web" will not be reachable through DNS: its address must be an IP address or a host name, got "10.0.0.9/24"; write 10.0.0.9'
 a configuration folder as people leave it mistakes name their cause:
   - - 'failed to parse /a: invalid config key Name; to define a service, use {"service": {…}}'
     - "failed to parse /a: invalid config key Port"

@@ -1,2 +1,2 @@
 reading the options again names changed ports by their option, also when they were defaults before:
-  - "agent: these options have changed and count at the next start only: ports"
+  - "agent: these changed options take effect only after a restart: ports"

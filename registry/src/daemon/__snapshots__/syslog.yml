@@ -1,2 +1,2 @@
 the log for syslog reports a missing "logger":
-  - '"logger" of util-linux cannot be started: spawn logger ENOENT'
+  - 'cannot start "logger" (from util-linux): spawn logger ENOENT'

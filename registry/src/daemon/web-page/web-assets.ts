@@ -16,7 +16,7 @@ export function webAssets(log: Log): () => Promise<WebAssets | undefined> {
       const files = new Map([script, worker, style].map((file) => [file.name, file]))
       return { files, script: script.name, worker: worker.name, style: style.name }
     } catch (error) {
-      log('warn', 'web', `the page has no style and no script: ${(error as Error).message}`)
+      log('warn', 'web', `could not load the web UI's styles and scripts: ${(error as Error).message}`)
       return undefined
     }
   }

@@ -29,7 +29,11 @@ export function webPage(config: AgentConfig, agent: Agent, io: NodeIo, process: 
   const { root, folder } = web
   const isFolder = folder !== undefined && existsSync(folder)
   if (folder !== undefined && !isFolder) {
-    process.logger.log('warn', 'web', `ui_dir: there is no folder ${folder}; our own page is served`)
+    process.logger.log(
+      'warn',
+      'web',
+      `ui_dir: the directory ${folder} does not exist; serving the built-in web UI instead`,
+    )
   }
   // Loaded at the first request: an agent at which nobody looks does not need it in memory.
   let opened: Promise<Respond> | undefined

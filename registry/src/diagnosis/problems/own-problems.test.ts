@@ -41,7 +41,7 @@ describe('what an agent knows of itself', () => {
     const read = (since: number) => {
       const reader = new PageReader()
       reader.node.options.clock.wall = () => 100 * hour
-      reader.services = { undelivered: () => ({ since, reason: 'the receiver refuses connections' }) }
+      reader.services = { undelivered: () => ({ since, reason: 'the receiver refused the connection' }) }
       return reader.open('')
     }
     assert.deepEqual((await read(100 * hour - 30_000)).problemIds, [])

@@ -42,8 +42,8 @@ export function instanceReasons(
 ): InstanceReason[] {
   const records = [...message.answers, ...message.additional]
   const crowded = message.truncated
-    ? 'healthy, but the answer was full: ask over TCP'
-    : 'healthy, but the answer has room for a few, others each time'
+    ? 'healthy, but the response was truncated: query over TCP'
+    : 'healthy, but not in this response: each response contains a different subset'
   return instances.map((instance) => {
     const { node, service } = instance
     const address = service.address || node.address
@@ -52,13 +52,13 @@ export function instanceReasons(
     const reason = { node: node.name, id: service.id, where, answered: false }
     const lacking = withoutTag(instance, asked)
     const check = lacking === undefined ? decidingCheck(instance, asked) : undefined
-    if (check !== undefined) return { ...reason, leftOutBy: 'check', why: `left out: ${checkText(check)}` }
+    if (check !== undefined) return { ...reason, leftOutBy: 'check', why: `excluded: ${checkText(check)}` }
     const other = lacking ?? ofOtherFamily(address, asked)
-    if (other !== undefined) return { ...reason, leftOutBy: 'question', why: `left out: ${other}` }
+    if (other !== undefined) return { ...reason, leftOutBy: 'question', why: `excluded: ${other}` }
     if (!isHost(address))
-      return { ...reason, leftOutBy: 'address', why: `not reachable: its address ${hostMistake(address)}` }
+      return { ...reason, leftOutBy: 'address', why: `unreachable: its address ${hostMistake(address)}` }
     return isNamed(records, message, address, asked.type, port)
-      ? { ...reason, answered: true, why: 'in the answer' }
+      ? { ...reason, answered: true, why: 'in the response' }
       : { ...reason, leftOutBy: 'room', why: crowded }
   })
 }
@@ -67,8 +67,8 @@ export function withoutTag({ service }: ReasonedInstance, { tag }: Pick<QueryFac
   if (isAskedFor(service, tag?.toLowerCase())) return undefined
   const { tags, ports } = service
   const portName = portNameIn(tag)
-  if (portName !== undefined) return `it has no port called "${portName}"${ports ? `, only ${portsText(ports)}` : ''}`
-  return `it has not the tag "${tag}"${tags.length > 0 ? `, only ${tags.join(', ')}` : ''}`
+  if (portName !== undefined) return `it has no port named "${portName}"${ports ? `, only ${portsText(ports)}` : ''}`
+  return `it does not have the tag "${tag}"${tags.length > 0 ? `, only ${tags.join(', ')}` : ''}`
 }
 
 type ReasonedCheck = ReasonedInstance['checks'][number]
@@ -85,12 +85,12 @@ function ofOtherFamily(address: string, { type }: QueryFacts): string | undefine
   const family = parseIp(address)?.length
   const wanted = type === types.A ? 4 : type === types.AAAA ? 16 : undefined
   if (family === undefined || wanted === undefined || family === wanted) return undefined
-  return `${typeText(type)} asks for another kind of address`
+  return `its address family does not match the query type ${typeText(type)}`
 }
 
 export function checkText({ id, status, output, notes, serviceId, node }: ReasonedCheck): string {
-  if (isMaintenance(id)) return `${serviceId === '' ? `node ${node} is ` : ''}in maintenance: ${notes}`
-  const whose = serviceId === '' ? `of node ${node} ` : ''
+  if (isMaintenance(id)) return `${serviceId === '' ? `node ${node} is ` : ''}in maintenance mode: ${notes}`
+  const whose = serviceId === '' ? `on node ${node} ` : ''
   const [said = ''] = output.trim().split('\n')
   return `check "${id}" ${whose}is ${status}${said === '' ? '' : `: ${said.slice(0, 120)}`}`
 }

@@ -19,7 +19,7 @@ export function questionFrom(typed: string, type: string | undefined, domain: st
   const name = nameFrom(
     octets !== undefined ? reverseName(octets) : text.includes('.') ? text : `${text}.service.${domain}`,
   )
-  if (name === undefined) return `Expected a name of labels of 1 to 63 octets, received "${text}"`
+  if (name === undefined) return `Expected a DNS name whose labels are 1 to 63 bytes long, received "${text}"`
   return { name, type: number, class: classes.IN }
 }
 

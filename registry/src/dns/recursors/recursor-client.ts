@@ -64,7 +64,7 @@ export class RecursorClient {
       }
       const abandon = (reason: Error) => finish(() => reject(reason))
       const take = (reply: Uint8Array) => finish(() => resolve(reply))
-      const timer = setTimeout(() => abandon(new Error(`no reply in ${timeout} ms`)), timerDelay(timeout))
+      const timer = setTimeout(() => abandon(new Error(`no response within ${timeout} ms`)), timerDelay(timeout))
       this.#abandon.add(abandon)
       const start = transport === 'udp' && server.relay === undefined ? askOverUdp : askOverStream
       try {
@@ -111,9 +111,9 @@ const askOverStream: Ask = ({ transport, server: { host, port, relay }, packet }
     if (reply === undefined) return
     onPacket(reply)
     // `onPacket` ends the exchange when it accepts the reply; then this does nothing.
-    onError(new Error('the reply is not to our question'))
+    onError(new Error('the response does not match the query'))
   })
   socket.on('error', onError)
-  socket.on('end', () => onError(new Error('connection ended before the reply')))
+  socket.on('end', () => onError(new Error('the connection closed before the response arrived')))
   return () => socket.destroy()
 }

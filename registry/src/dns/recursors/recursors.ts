@@ -90,7 +90,7 @@ export class Recursors {
       const { clock, servers, log } = this.#options
       // With other servers, a loop is common and costs only a moment every few seconds.
       const level = servers().length > 1 || this.#isDeprioritized(own.server, clock.now()) ? 'debug' : 'warn'
-      log(level, 'dns', 'recursor is this agent itself', { recursor: own.server.host })
+      log(level, 'dns', 'recursor forwards queries back to this agent', { recursor: own.server.host })
       this.#failedAt.set(own.server, clock.now())
       return undefined
     }
@@ -158,7 +158,7 @@ export class Recursors {
           onOutcome?.(forwarded.question, true)
           return reply
         }
-        log('debug', 'dns', 'recursor gave no answer', { name, recursor, rcode })
+        log('debug', 'dns', 'recursor did not respond', { name, recursor, rcode })
       } catch (error) {
         // A warning for the first failure only, and not for each query while it lasts.
         const level = this.#isDeprioritized(server, clock.now()) ? 'debug' : 'warn'

@@ -29,8 +29,10 @@ export class ResolvFiles {
     if (this.#servers !== undefined && JSON.stringify(servers) === JSON.stringify(this.#servers)) return this.#servers
     const { log } = this.#io
     if (servers.length > 0)
-      log('info', 'dns', 'other names go to', { recursors: [...new Set(servers.map(({ host }) => host))].join() })
-    else log('warn', 'dns', 'no name server for other names is listed in', { files: this.#paths.join() })
+      log('info', 'dns', 'forwarding external DNS queries', {
+        recursors: [...new Set(servers.map(({ host }) => host))].join(),
+      })
+    else log('warn', 'dns', 'no name servers found for external DNS queries', { files: this.#paths.join() })
     this.#servers = servers
     return servers
   }

@@ -1,4 +1,4 @@
 joining a pool fails with an event when the port is closed:
   - could not connect
 joining a pool fails after 10 s without an answer:
-  - no answer within 10 s
+  - no response within 10 s

@@ -1,2 +1,2 @@
 user events on the wire that are too old are dropped with a warning:
-  - dropped a user event that was fired too many events ago
+  - dropped a user event that is too old

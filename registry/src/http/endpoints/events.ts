@@ -10,12 +10,13 @@ import { expectLocalDatacenter, isUint64, parseReadOptions, waitForChange } from
 
 export const eventEndpoints: Endpoints = {
   'PUT /v1/event/fire/:event': {
-    summary: 'Fires a user event; the body is its payload. `?node=`, `?service=`, `?tag=`: for some agents alone.',
+    summary:
+      'Fires a user event with the request body as its payload. `?node=`, `?service=` and `?tag=` limit it to matching agents.',
     permission: permissionsOnName('event', 'write'),
     answer: fire,
   },
   'GET /v1/event/list': {
-    summary: 'User events that the agent has received lately. `?name=`: of one name.',
+    summary: 'Lists the user events that the agent received recently. `?name=` filters by name.',
     permission: 'rows',
     datacenter: 'ignored',
     answer: list,

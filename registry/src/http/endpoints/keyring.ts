@@ -18,23 +18,23 @@ const changesKeys = {
 
 export const keyringEndpoints: Endpoints = {
   'GET /v1/operator/keyring': {
-    summary: 'Keys of gossip encryption, and how many members have each.',
+    summary: 'Lists the gossip encryption keys and the number of members that have each key.',
     permission: needs('keyring', 'read'),
     datacenter: 'ignored',
     answer: list,
   },
   'POST /v1/operator/keyring': {
-    summary: 'Gives a new key of gossip encryption to all members.',
+    summary: 'Installs a new gossip encryption key on all members.',
     ...changesKeys,
     answer: (call) => change(call, 'install'),
   },
   'PUT /v1/operator/keyring': {
-    summary: 'Makes a key the one that all members encrypt with.',
+    summary: 'Sets the primary gossip encryption key, which all members use to encrypt.',
     ...changesKeys,
     answer: (call) => change(call, 'use'),
   },
   'DELETE /v1/operator/keyring': {
-    summary: 'Takes a key of gossip encryption from all members.',
+    summary: 'Removes a gossip encryption key from all members.',
     ...changesKeys,
     answer: (call) => change(call, 'remove'),
   },

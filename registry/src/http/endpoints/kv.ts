@@ -24,7 +24,8 @@ const ofKeys = { refusesNamespace: true, bodyLimit: valueLimit } as const
 export const kvEndpoints: Endpoints = {
   'GET /v1/kv/:key': {
     summary:
-      'Reads a key, its value in base64. `?raw`: the value alone. `?recurse`: all keys under a prefix that the token may read. `?keys`: their names alone, up to `?separator=`.',
+      'Reads a key; the value is base64-encoded. `?raw` returns only the value. `?recurse` returns all keys under ' +
+      'a prefix that the token can read. `?keys` returns only key names, up to `?separator=`.',
     permission: readOfKeys,
     ...ofKeys,
     cacheTopic: (key) => ({ kind: 'key', key }),
@@ -32,13 +33,16 @@ export const kvEndpoints: Endpoints = {
   },
   'PUT /v1/kv/:key': {
     summary:
-      'Writes the body as the value of a key. `?cas=INDEX`: only if it is unchanged since. `?acquire=SESSION`, `?release=SESSION`: with a lock. `?flags=`: a number for the client.',
+      'Sets a key to the request body. `?cas=INDEX` writes only if the key is unchanged ' +
+      'since that index. `?acquire=SESSION` and `?release=SESSION` acquire and release a ' +
+      "lock. `?flags=` stores a number for the client's use.",
     permission: 'rows',
     ...ofKeys,
     answer: put,
   },
   'DELETE /v1/kv/:key': {
-    summary: 'Deletes a key. `?recurse`: all keys under a prefix. `?cas=INDEX`: only if it is unchanged since.',
+    summary:
+      'Deletes a key. `?recurse` deletes all keys under a prefix. `?cas=INDEX` deletes only if the key is unchanged since that index.',
     permission: 'rows',
     ...ofKeys,
     answer: remove,

@@ -27,45 +27,44 @@ export const operatorWrite = { permission: needs('operator', 'write'), datacente
 
 export const operatorEndpoints: Endpoints = {
   'GET /v1/operator/raft/configuration': {
-    summary: 'Servers of the Raft configuration.',
+    summary: 'Lists the servers in the Raft configuration.',
     ...operatorRead,
     answer: async (call) => json(call, await raftConfiguration(call)),
   },
   'POST /v1/operator/raft/transfer-leader': {
-    summary: 'Lets another server lead. `?id=`: that with this id.',
+    summary: 'Transfers leadership to another server. `?id=` selects the server.',
     ...operatorWrite,
     needsServer: whileAclEnabled,
     answer: transferLeader,
   },
   'DELETE /v1/operator/raft/peer': {
-    summary: 'Takes a server out of the Raft configuration: `?id=` or `?address=`.',
+    summary: 'Removes the server with the given `?id=` or `?address=` from the Raft configuration.',
     ...operatorWrite,
     needsServer: whileAclEnabled,
     answer: removePeer,
   },
   'GET /v1/operator/autopilot/configuration': {
-    summary: 'Rules by which servers are taken in and removed.',
+    summary: 'Returns the autopilot configuration, which controls how servers are added and removed.',
     ...operatorRead,
     answer: async (call) => json(call, await autopilotConfiguration(call)),
   },
   'PUT /v1/operator/autopilot/configuration': {
-    summary:
-      'Replaces the rules by which servers are taken in and removed. `?cas=INDEX`: only if they are unchanged since.',
+    summary: 'Replaces the autopilot configuration. `?cas=INDEX` writes only if it is unchanged since that index.',
     ...operatorWrite,
     answer: setAutopilot,
   },
   'GET /v1/operator/autopilot/health': {
-    summary: 'Health of each server. The status is 429 while one is not healthy.',
+    summary: "Returns each server's health. The status code is 429 if any server is unhealthy.",
     ...operatorRead,
     answer: health,
   },
   'GET /v1/operator/autopilot/state': {
-    summary: 'Health of each server, in the form of newer Consuls.',
+    summary: "Returns each server's health in the format of newer Consul versions.",
     ...operatorRead,
     answer: async (call) => json(call, stateShape(await call.api.operator.health())),
   },
   'GET /v1/operator/usage': {
-    summary: 'Numbers of nodes, services and instances. `?global`: of all datacenters.',
+    summary: 'Returns the number of nodes, services and instances. `?global` includes all datacenters.',
     permission: needs('operator', 'read'),
     answer: usage,
   },
@@ -73,7 +72,7 @@ export const operatorEndpoints: Endpoints = {
 
 export const clockEndpoints: Endpoints = {
   'GET /v1/rollcall/clocks': {
-    summary: 'Seconds by which the clocks of the other servers are ahead.',
+    summary: "Returns how many seconds each other server's clock is ahead.",
     ...operatorRead,
     answer: async (call) => json(call, (await call.api.operator.clocks()).map(clockShape)),
   },

@@ -52,7 +52,9 @@ export async function writeTransaction(
   if (!operations.some(({ type }) => type === 'kv.optional')) return write(operations as Operation[])
   // The results are matched to operations by position, and only `get-tree` has an unknown number of them.
   if (operations.some(({ type }) => type === 'kv.tree')) {
-    throw new BadRequest('get-or-empty and get-tree cannot be in one transaction that writes; send two')
+    throw new BadRequest(
+      'a transaction that writes cannot contain both get-or-empty and get-tree; send two transactions',
+    )
   }
   const missing = new Set<number>()
   for (const [position, each] of operations.entries()) {
@@ -73,7 +75,7 @@ export async function writeTransaction(
     if (others.length > 0) return { value: false, errors: others }
     for (const { operation } of errors) if (!missing.delete(operation)) missing.add(operation)
   }
-  throw new Busy('the keys of this transaction change all the time; try again')
+  throw new Busy('the keys in this transaction keep changing; try again')
 }
 
 function* withEmptyPairs(

@@ -44,18 +44,18 @@ const needsServer = ({ name, api }: EndpointCall) =>
 const readsQueries = { permission: 'rows', failsWithIndex: true, needsServer } as const
 
 export const preparedQueryEndpoints: Endpoints = {
-  'GET /v1/query': { summary: 'All prepared queries.', ...readsQueries, answer: list },
-  'POST /v1/query': { summary: 'Makes a prepared query.', permission: 'rows', answer: create },
+  'GET /v1/query': { summary: 'Lists prepared queries.', ...readsQueries, answer: list },
+  'POST /v1/query': { summary: 'Creates a prepared query.', permission: 'rows', answer: create },
   'GET /v1/query/:query': {
     summary:
-      'One prepared query. With `/execute` behind its id or name: its result. With `/explain`: the query that a template becomes.',
+      'Returns a prepared query. Append `/execute` to its ID or name to run the query, or `/explain` to see the query that a template expands to.',
     ...readsQueries,
     hasWanAddresses: ({ name }) => name.endsWith('/execute'),
     allowHeader: (name) => (isRead(`/${name}`) ? 'GET' : 'GET,PUT,DELETE'),
     answer: readOne,
   },
   'PUT /v1/query/:query': {
-    summary: 'Changes a prepared query.',
+    summary: 'Updates a prepared query.',
     permission: 'rows',
     answer: (call) => onlyRead(call, 'PUT') ?? update(call),
   },
@@ -297,17 +297,17 @@ function targetDatacenter(target: unknown, nth: number): string {
   const peer = fields.text('Peer')
   if (peer !== '') {
     throw decodeError(
-      `${where} names the peer ${JSON.stringify(peer)}, but clusters have no peers here; name a Datacenter`,
+      `${where} specifies the peer ${JSON.stringify(peer)}, but cluster peering is not supported; specify a Datacenter instead`,
     )
   }
   for (const name of ['Partition', 'Namespace']) {
     const value = fields.text(name)
     if (value !== '' && value !== 'default') {
-      throw decodeError(`${where} has the ${name} ${JSON.stringify(value)}, but there is only "default"`)
+      throw decodeError(`${where} has the ${name} ${JSON.stringify(value)}, but only "default" is supported`)
     }
   }
   const datacenter = fields.text('Datacenter')
-  if (datacenter === '') throw decodeError(`${where} names no Datacenter`)
+  if (datacenter === '') throw decodeError(`${where} must specify a Datacenter`)
   return datacenter
 }
 

@@ -33,22 +33,26 @@ const changesSessions = { permission: 'rows', refusesNamespace: true } as const
 const readsSessions = { ...changesSessions, failsWithIndex: true } as const
 
 export const sessionEndpoints: Endpoints = {
-  'PUT /v1/session/create': { summary: 'Makes a session.', ...changesSessions, answer: create },
+  'PUT /v1/session/create': { summary: 'Creates a session.', ...changesSessions, answer: create },
   'PUT /v1/session/destroy/:session': {
-    summary: 'Ends a session, and releases its locks.',
+    summary: 'Destroys a session and releases its locks.',
     ...changesSessions,
     answer: destroy,
   },
-  'PUT /v1/session/renew/:session': { summary: 'Begins the TTL of a session anew.', ...changesSessions, answer: renew },
-  'GET /v1/session/info/:session': { summary: 'One session.', ...readsSessions, answer: info },
+  'PUT /v1/session/renew/:session': {
+    summary: 'Renews a session, which restarts its TTL.',
+    ...changesSessions,
+    answer: renew,
+  },
+  'GET /v1/session/info/:session': { summary: 'Returns a session.', ...readsSessions, answer: info },
   'GET /v1/session/node/:node': {
-    summary: 'Sessions of a node.',
+    summary: "Lists a node's sessions.",
     ...readsSessions,
     subject: 'session',
     answer: ofNode,
   },
   'GET /v1/session/list': {
-    summary: 'All sessions.',
+    summary: 'Lists all sessions.',
     ...readsSessions,
     answer: (call) => answerRead(call, (view) => view.sessions()),
   },

@@ -4,13 +4,13 @@ import { json } from '../response.ts'
 
 export const statusEndpoints: Endpoints = {
   'GET /v1/status/leader': {
-    summary: 'Address of the leader.',
+    summary: "Returns the leader's address.",
     permission: 'open',
     datacenter: 'checked',
     answer: (call) => json(call, call.api.leader()),
   },
   'GET /v1/status/peers': {
-    summary: 'Addresses of the servers that vote.',
+    summary: 'Lists the addresses of the voters.',
     permission: 'open',
     datacenter: 'checked',
     answer: (call) => json(call, call.api.peers()),

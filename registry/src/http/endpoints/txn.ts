@@ -28,7 +28,7 @@ const operationsMax = 128
 export const txnEndpoints: Endpoints = {
   'PUT /v1/txn': {
     summary:
-      'Up to 128 operations on keys, nodes, services and checks, all of them or none. A token needs the rights of its operations.',
+      'Applies up to 128 operations on keys, nodes, services and checks atomically. The token needs permission for every operation.',
     permission: 'rows',
     bodyLimit: transactionLimit,
     answer: txn,
@@ -168,7 +168,7 @@ function operationOf(given: unknown, datacenter: string): [] | [Operation | Opti
   const named = (names.length === 1 ? [names[0]!.toLowerCase() as (typeof kinds)[number]] : kinds).filter((kind) =>
     fields.has(kind),
   )
-  if (named.length > 1) throw decodeError(`expected one kind in an operation, received ${named.join(' and ')}`)
+  if (named.length > 1) throw decodeError(`an operation must have exactly one kind, got ${named.join(' and ')}`)
   switch (named[0]) {
     case undefined:
       return []

@@ -100,7 +100,9 @@ export function dnsWarnings(service: Pick<ServiceDefinition, 'name' | 'tags' | '
 /** One warning if DNS would answer with a name that leads nowhere. @param address '' is that of the node */
 export function addressWarnings(service: string, address: string): string[] {
   if (address === '' || isHost(address)) return []
-  return [`DNS leads nowhere for the service ${JSON.stringify(service)}: its address ${hostMistake(address)}`]
+  return [
+    `the service ${JSON.stringify(service)} will not be reachable through DNS: its address ${hostMistake(address)}`,
+  ]
 }
 
 function readService(fields: JsonFields<keyof ServiceRegistration>): ServiceDefinition {

@@ -57,14 +57,14 @@ export function expectUsable(
 /** Unlike Consul we accept `Port` beside `Ports`: answers have both, and clients send them back. */
 function portsError({ port, ports }: ServiceDefinition): string | undefined {
   if (ports === undefined) return undefined
-  if (ports.some(({ name }) => name.trim() === '')) return 'give each port a Name'
-  if (ports.some((each) => each.port < 1 || each.port > 65_535)) return 'expected each Port to be from 1 to 65535'
+  if (ports.some(({ name }) => name.trim() === '')) return 'each port must have a Name'
+  if (ports.some((each) => each.port < 1 || each.port > 65_535)) return 'each Port must be between 1 and 65535'
   if (new Set(ports.map(({ name }) => name.toLowerCase())).size < ports.length) {
-    return 'give each port another Name, as DNS ignores case'
+    return 'each port must have a unique Name (ignoring case, as DNS does)'
   }
   const [chosen, ...more] = ports.filter(({ isDefault }) => isDefault)
-  if (port === 0 || more.length > 0) return 'mark exactly one port as Default'
-  return chosen === undefined || chosen.port === port ? undefined : `Port ${port} is not the Default one; leave it out`
+  if (port === 0 || more.length > 0) return 'exactly one port must be marked as Default'
+  return chosen === undefined || chosen.port === port ? undefined : `omit Port ${port}, which is not the Default port`
 }
 
 export const isProxyKind = (kind: string): boolean =>

@@ -27,7 +27,7 @@ export class ConnectionLimit {
     if (this.#max > 0 && open >= this.#max) {
       if (!this.#logged.has(address)) {
         this.#logged.add(address)
-        this.#log('warn', 'http', 'a client has as many connections as it may; closing what is more', {
+        this.#log('warn', 'http', 'a client reached its connection limit; closing its additional connections', {
           client: address,
           http_max_conns_per_client: this.#max,
         })

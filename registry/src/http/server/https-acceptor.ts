@@ -18,7 +18,7 @@ export function httpsAcceptor(
 ): TlsAcceptor {
   const throttle = new LogThrottle(log)
   const warn = (from: string, problem: string) => {
-    const message = `refused a client, verify_incoming_https is set: ${problem}`
+    const message = `rejected a client because verify_incoming_https is set: ${problem}`
     throttle.warn(`${problem} ${from.replace(/:\d+$/, '')}`, performance.now(), 'http', message, { from })
   }
   return new TlsAcceptor({
@@ -50,7 +50,7 @@ export function httpsAcceptor(
 
 /** Refuses with a message: no alert can be sent after the handshake, and the client would see a broken connection. */
 function refuseClient(socket: TLSSocket, problem: string): void {
-  const body = `${problem}, and this agent takes only clients that have one (verify_incoming_https)\n`
+  const body = `${problem}; this agent requires a valid client certificate (verify_incoming_https)\n`
   const head = ['HTTP/1.1 400 Bad Request', 'Content-Type: text/plain; charset=utf-8', `Content-Length: ${body.length}`]
   refuseConnection(socket, `${head.join('\r\n')}\r\nConnection: close\r\n\r\n${body}`)
 }
@@ -58,5 +58,5 @@ function refuseClient(socket: TLSSocket, problem: string): void {
 function certificateError(socket: TLSSocket): string {
   const code = String(socket.authorizationError)
   const reason = untrustedCodes.has(code) ? undefined : tlsFailure({ code, message: code })
-  return `the client certificate is not ${reason === undefined ? 'of its authority' : `a valid one (${reason})`}`
+  return `the client certificate is not ${reason === undefined ? 'signed by a trusted CA' : `valid (${reason})`}`
 }

@@ -159,8 +159,8 @@ function responder(
       // Another release may have been installed in the place of this one, which still runs.
       ({ message }: Error) => {
         page = undefined
-        log('error', 'http', `a part of the program cannot be loaded; restart this agent: ${message}`)
-        writeResponse(outgoing, lastText(500, 'A part of the agent cannot be loaded: restart it'))
+        log('error', 'http', `could not load part of the agent's code; restart the agent: ${message}`)
+        writeResponse(outgoing, lastText(500, "Could not load part of the agent's code. Restart the agent."))
       },
     )
   }
@@ -278,27 +278,36 @@ function listen(server: Server, { host, port, flag = '-http-port' }: ServeOption
 
 function cannotListen(error: NodeJS.ErrnoException, host: string, port: number, flag: string): Error {
   if (host.startsWith('/')) {
-    return new Error(`cannot listen on the socket ${host}: ${error.message}; choose another with addresses.http`, {
-      cause: error,
-    })
+    return new Error(
+      `cannot listen on the socket ${host}: ${error.message}; choose a different path with addresses.http`,
+      {
+        cause: error,
+      },
+    )
   }
   const address = `${host.includes(':') ? `[${host}]` : host}:${port}`
   switch (error.code) {
     case 'EADDRINUSE':
       return new Error(
-        `cannot listen on ${address}: the port is taken; stop the program that uses it, or choose another with ${flag}`,
+        `cannot listen on ${address}: the port is already in use; stop the process that uses it, or choose a different port with ${flag}`,
         {
           cause: error,
         },
       )
     case 'EACCES':
-      return new Error(`cannot listen on ${address}: ports below 1024 need privileges; choose another with ${flag}`, {
-        cause: error,
-      })
+      return new Error(
+        `cannot listen on ${address}: ports below 1024 require root privileges; choose a different port with ${flag}`,
+        {
+          cause: error,
+        },
+      )
     case 'EADDRNOTAVAIL':
-      return new Error(`cannot listen on ${address}: this machine does not have that address; choose it with -client`, {
-        cause: error,
-      })
+      return new Error(
+        `cannot listen on ${address}: this host does not have that address; choose a local address with -client`,
+        {
+          cause: error,
+        },
+      )
     default:
       return new Error(`cannot listen on ${address}: ${error.message}`, { cause: error })
   }

@@ -48,7 +48,7 @@ function denial({ message, need }: PermissionDenied, call: EndpointCall): HttpRe
     needs: permissionText(need),
     accessorID: token.accessor,
     token: token.description,
-    because: rule === undefined ? 'no rule of the token is about it' : `${source} has ${rule}`,
+    because: rule === undefined ? 'the token has no matching rule' : `${source} has ${rule}`,
   })
   const missing = `${need.resource}:${need.access}:${encodeURIComponent(need.name.toWellFormed())}`
   const headers = isNameSecret(need, token.authorizer) ? {} : { 'X-Rollcall-Missing': missing }
@@ -67,7 +67,7 @@ export function errorResponse(error: Error, call: EndpointCall): HttpResponse {
   if (error instanceof NoTokensYet)
     return text(500, call.api.identity.server ? error.message : `${error.message}. ${noServerReason(call.api)}`)
   if (error instanceof AclNotFound) {
-    log('warn', 'acl', 'Request refused: there is no such token', { request: requestLine(call) })
+    log('warn', 'acl', 'Request refused: the token does not exist', { request: requestLine(call) })
     return text(403, error.message)
   }
   if (error instanceof PermissionDenied) return denial(error, call)

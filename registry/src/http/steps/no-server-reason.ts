@@ -12,16 +12,24 @@ import { isLive } from '../../model.ts'
 export function noServerReason(agent: Pick<AgentApi, 'members' | 'ownMember' | 'poolState'>): string {
   const own = agent.ownMember()
   if (own !== undefined && syncProblemOf(own)?.kind === 'certificate') {
-    return 'Its certificate has ended, and no server gives it another: "registry secure join-token -client" on a server makes a token; stop this agent, and give it to "registry secure join" here.'
+    return (
+      "The agent's certificate has expired and could not be renewed. Create a join token " +
+      'on a server with "registry secure join-token -client", then stop this agent and ' +
+      'pass the token to "registry secure join" on this host.'
+    )
   }
   const servers = agent.members('lan').filter((member) => isLive(member) && member.tags.role === 'consul')
   if (servers.length > 0) {
     const addresses = shortened(servers.map(({ address, tags }) => `${address.host} port ${tags.port}`))
-    return `It tries ${addresses}: the servers run, and have no leader or do not let it through.`
+    return `The agent is trying ${addresses}. The servers are running, but they have no leader or do not accept its connections.`
   }
   const { refusals, isolation } = agent.poolState()
-  if (refusals.length > 0) return 'Other agents do not let it in; its log says why.'
-  if (isolation === undefined || isolation.tried.length === 0) return 'It knows no server: -retry-join names one.'
+  if (refusals.length > 0) return 'Other agents reject this agent. See its log for the reason.'
+  if (isolation === undefined || isolation.tried.length === 0)
+    return 'The agent does not know of any server. Specify a server with -retry-join.'
   const reasons = listed(triedReasons(isolation))
-  return `No agent answers at the ${count(isolation.tried.length, 'address', 'addresses')} that it tries (${reasons}). It goes on by itself as soon as a server runs.`
+  return (
+    `The agent has tried ${count(isolation.tried.length, 'address', 'addresses')} without reaching another ` +
+    `agent (${reasons}). It will reconnect automatically when a server is available.`
+  )
 }

@@ -37,7 +37,10 @@ export function noteRefusedRegistrator(api: AgentApi, { clock }: HttpServices): 
     series ??= { since: clock.wall(), firstAt: now, lastAt: now }
     series.lastAt = now
     if (now - series.firstAt < seriesMin) return response
-    const reason = route.path === claimsPath ? 'the cluster does not know it' : 'it may not register services'
+    const reason =
+      route.path === claimsPath
+        ? 'the cluster does not recognize the token'
+        : 'the token does not have permission to register services'
     report([{ kind: containerNotices.token, subject: '', service: '', reason, since: series.since, facts: {} }])
     return response
   }

@@ -4,11 +4,11 @@ import { type HttpResponse, text } from '../response.ts'
 const absentParts: readonly [paths: RegExp, sentence: string][] = [
   [
     /^\/v1\/((agent\/)?connect|peerings?|(ex|im)ported-services|internal\/service-virtual-ip)(\/|$)/,
-    "It belongs to Consul's service mesh, which Rollcall does not have.",
+    "This endpoint is part of Consul's service mesh, which Rollcall does not support.",
   ],
   [
     /^\/v1\/(namespaces?|partitions?|operator\/(license|area|segment|utilization|audit-hash))(\/|$)/,
-    'It belongs to Consul Enterprise, whose features Rollcall does not have.',
+    'This endpoint is part of Consul Enterprise, which Rollcall does not support.',
   ],
 ]
 

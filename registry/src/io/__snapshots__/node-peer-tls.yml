@@ -1,2 +1,2 @@
 TLS between agents sends nothing to a server whose certificate is not of the authority, expired, or for another name:
-  - - "no TLS connection: x509: certificate signed by unknown authority"
+  - - "TLS connection failed: x509: certificate signed by unknown authority"

@@ -9,9 +9,9 @@ certificate files are refused in the words of Consul, without a byte of a key:
   - "Failed to load cert/key pair: tls: failed to find PEM block with a private key in key input; found a certificate; PEM inputs may have been switched (FOLDER/ca.pem)"
   - "Couldn't parse PEM of FOLDER/damaged.pem: the certificate is damaged"
   - "Failed to load cert/key pair: the certificate is damaged (FOLDER/damaged.pem)"
-  - "Failed to load cert/key pair: tls: failed to parse private key: it is damaged (FOLDER/damaged.pem)"
+  - "Failed to load cert/key pair: tls: failed to parse private key: the key is damaged (FOLDER/damaged.pem)"
 certificate files of authorities may be a folder, which is read where there is no ca_file:
   - "Error loading from CAPath: no CAs found in FOLDER/authorities"
 certificate files with an encrypted key are refused for that:
-  - 'Failed to load cert/key pair: tls: failed to parse private key: it is encrypted with a password; "openssl pkey -in FILE -out NEW" writes it without one (FOLDER/encrypted.pem)'
-  - 'Failed to load cert/key pair: tls: failed to parse private key: it is encrypted with a password; "openssl pkey -in FILE -out NEW" writes it without one (FOLDER/encrypted.pem)'
+  - 'Failed to load cert/key pair: tls: failed to parse private key: the key is encrypted with a passphrase; remove the passphrase with "openssl pkey -in FILE -out NEW" (FOLDER/encrypted.pem)'
+  - 'Failed to load cert/key pair: tls: failed to parse private key: the key is encrypted with a passphrase; remove the passphrase with "openssl pkey -in FILE -out NEW" (FOLDER/encrypted.pem)'

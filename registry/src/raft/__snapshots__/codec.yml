@@ -5,7 +5,7 @@ the codec reports the reason:
   - "Malformed: sender: expected 65535 bytes, 68 are left"
   - "Malformed: sender: expected UTF-8"
   - "Malformed: term: expected a number below 2^53, received 18374686479671624000"
-  - "Malformed: entries: 2130706433 of them need at least 44744835093 bytes, 23 are left"
+  - "Malformed: entries: 2130706433 items need at least 44744835093 bytes, but only 23 are left"
   - "Malformed: entry: expected index 5, received 7"
   - "Malformed: entry 5: expected a term from 2 to 3, received 1"
   - "Malformed: entry 5: expected a term from 2 to 3, received 4"
@@ -13,4 +13,4 @@ the codec reports the reason:
   - "Malformed: cluster: expected 258 bytes, 0 are left"
   - "Malformed: entry data: expected 2130706434 bytes, 2 are left"
 the codec refuses a configuration that names a server twice or not at all:
-  - 'Malformed: server id: expected each once and not empty, received "a"'
+  - 'Malformed: server id: must be unique and not empty, received "a"'

@@ -5,5 +5,5 @@
   - "Refused: cannot promote server x: it is not in the configuration"
   - "Refused: server b is already a voter"
   - "Refused: server b is already a voter at b:8300"
-  - "Refused: cannot add server x: b:8300 belongs to server b; remove that one first"
+  - "Refused: cannot add server x: b:8300 belongs to server b; remove that server first"
   - "Refused: cannot remove server a: no voter would be left"

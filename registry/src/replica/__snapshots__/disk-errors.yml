@@ -1,2 +1,2 @@
 a disk that fails gets an explanation; other errors stay unchanged:
-  - "the disk of the data directory is full. Nothing acknowledged is lost: make room, and start the agent again (ENOSPC: no space left on device, writev 'raft/wal/1')"
+  - "the disk that holds the data directory is full. No acknowledged writes were lost. Free some space, then start the agent again (ENOSPC: no space left on device, writev 'raft/wal/1')"

@@ -1,2 +1,2 @@
 a quarantined log a segment of another log costs nothing, wherever it stands:
-  - 'damage on the disk: raft/wal/0000000099.wal: of another log, before this one; nothing is lost, the state is held elsewhere on it {"kept":"raft/damaged/2"}'
+  - 'found damaged data on disk: raft/wal/0000000099.wal: left over from an earlier log; no data was lost, because other files hold the same state {"kept":"raft/damaged/2"}'

@@ -1,2 +1,2 @@
 a replica acknowledges nothing that its disk refused, and halts:
-  - "a: the disk of the data directory failed. Nothing acknowledged is lost if it can be read again: start the agent again; if it fails there, too, exchange the disk and start with an empty data directory, and the other servers bring the data (EIO: i/o error, write)"
+  - "a: the disk that holds the data directory reported an I/O error. Start the agent again: if the disk is readable, no acknowledged writes were lost. If the error recurs, replace the disk and start with an empty data directory; the other servers then send the data (EIO: i/o error, write)"

@@ -222,7 +222,7 @@ function readText(bytes: Buffer, from: number, to: number): string {
 export function eachRow(bytes: Buffer, onRow: (row: PairReader, at: number) => void): void {
   const row = new PairReader()
   for (let at = 0; at < bytes.length; at = row.end) {
-    if (!row.open(bytes, at).isPlausible || row.end <= at) throw new Corrupt(`no row of a key at byte ${at}`)
+    if (!row.open(bytes, at).isPlausible || row.end <= at) throw new Corrupt(`no key/value row at byte ${at}`)
     onRow(row, at)
   }
 }

@@ -1,2 +1,2 @@
 what the primary datacenter has is never forwarded in a circle, when each datacenter takes the other for the primary one:
-  - 'datacenter "dc2" was asked as the primary one, but has "dc1" for that: primary_datacenter has to be the same everywhere'
+  - the request treats "dc2" as the primary datacenter, but that datacenter is configured to use "dc1"; set the same primary_datacenter everywhere

@@ -1,2 +1,2 @@
 the agent reports that force-leave does not remove an alive member:
-  - golden is alive and stays a member; let it leave by itself, or stop it and ask again
+  - golden is still alive, so it remains a member; run "registry leave" on that host, or stop its agent and try again

@@ -1,4 +1,4 @@
 a name that is unclean in a path is refused where a client that follows would delete everything under another one:
-  - 'nothing was deleted: in a path the key "b//" is "b/"; give the key that is meant'
-  - 'nothing was deleted: in a path the key "." is ""; give the key that is meant'
-  - 'nothing was deleted: in a path the key "a/.." is ""; give the key that is meant'
+  - nothing was deleted, because the key "b//" would be normalized to "b/" in a URL path; specify the exact key to delete
+  - nothing was deleted, because the key "." would be normalized to "" in a URL path; specify the exact key to delete
+  - nothing was deleted, because the key "a/.." would be normalized to "" in a URL path; specify the exact key to delete

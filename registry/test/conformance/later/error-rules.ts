@@ -18,7 +18,7 @@ export const errorRules: readonly LaterRule[] = [
   ],
   [
     anywhere,
-    /^Invalid URL path: (not a recognized HTTP API endpoint(\. It belongs to .*)?|if attempting to use .*)$/,
+    /^Invalid URL path: (not a recognized HTTP API endpoint(\. This endpoint is part of .*)?|if attempting to use .*)$/,
     '',
   ],
   [/^\/$/, /(?<=^Consul Agent): UI disabled\. .*/, ''],

@@ -1,2 +1,2 @@
 two datacenters -join-wan that nobody answers ends a fresh server, and says so:
-  - - ==> no server of -join-wan answered; is one running there, and reachable at its WAN port?
+  - - ==> No -join-wan address responded. Check that a server is running there and that its WAN port is reachable

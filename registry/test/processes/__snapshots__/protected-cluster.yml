@@ -1,8 +1,8 @@
 a cluster that begins protected lets servers and clients in with their tokens, each as often as it says:
   - |
-    Error: <host1>:8501 rejected the join request: this join token is not known: it was used up, or removed; "registry secure join-token" makes a new one
+    Error: <host1>:8501 rejected the join request: unknown join token: it has been used up or deleted; create a new token with "registry secure join-token"
   - |
-    Error: <host1>:8501 rejected the join request: this join token is not known: it was used up, or removed; "registry secure join-token" makes a new one
+    Error: <host1>:8501 rejected the join request: unknown join token: it has been used up or deleted; create a new token with "registry secure join-token"
 a cluster that begins protected refuses hosts in words that say what to do, and never repeats the token:
   - |
     Error: <host1>:8501 does not belong to the cluster that issued this join token: its CA has the fingerprint <fingerprint>, but the token expects <fingerprint>. The token was not sent
@@ -11,8 +11,8 @@ a cluster that begins protected refuses hosts in words that say what to do, and 
   - |
     Error: that host is not a server of the cluster; use a host that "registry members" lists as a server
   - |
-    Error: this is no join token: expected server.SECRET.FINGERPRINT or client.SECRET.FINGERPRINT, whole, as it was printed
+    Error: invalid join token; copy the whole token, which has the form server.SECRET.FINGERPRINT or client.SECRET.FINGERPRINT
   - |
-    Error: <host1>:8501 rejected the join request: the name host2 is taken by a host that runs at <host2>; choose another one with -node
+    Error: <host1>:8501 rejected the join request: the node name host2 is taken by a running host at <host2>; choose a different name with -node
   - |
-    Error: <host1>:8501 rejected the join request: this join token has expired; "registry secure join-token" makes a new one
+    Error: <host1>:8501 rejected the join request: this join token has expired; create a new token with "registry secure join-token"

@@ -1,2 +1,2 @@
 access control of two datacenters is copied from the primary one, to every agent, and goes on while that is lost:
-  - 'tokens are copied from datacenter "dc1": bootstrap access control there'
+  - tokens are replicated from datacenter "dc1"; bootstrap access control in that datacenter

@@ -1,2 +1,2 @@
 the tokens of a host stay while it is away, and end when an operator has it forgotten:
-  - 200 s3 is not known to have failed yet, so it keeps its tokens; ask again when it is
+  - 200 s3 is not marked as failed yet, so its tokens were not revoked; try again once it is marked as failed

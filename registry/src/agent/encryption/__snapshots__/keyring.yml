@@ -1,2 +1,2 @@
 a keyring has a maximum number of keys:
-  - "Refused: there are 16 keys installed already; remove those that are not used any more"
+  - "Refused: the limit of 16 installed keys has been reached; remove the keys that are no longer in use"

@@ -1,12 +1,12 @@
 anti-entropy writes nothing while a live agent has the same name or id:
-  - node name host1 is reserved by node 11111111-1111-4111-8111-111111111111 (10.0.0.1); start this agent with another -node
-  - "node id 11111111-1111-4111-8111-111111111111 is that of node host1 (10.0.0.1), which lives: a renamed agent waits until its old name has failed; a copied data directory needs another -node-id"
+  - node name host1 is reserved by node 11111111-1111-4111-8111-111111111111 (10.0.0.1); start this agent with a different -node name
+  - node ID 11111111-1111-4111-8111-111111111111 is in use by the running node host1 (10.0.0.1); if you renamed this agent, wait until the old name is marked as failed; if you copied the data directory, set a different -node-id
 the catalog while an agent restarts says once what waits for a higher level, and writes it then:
-  - - Ports, SocketPath and Locality of services reach the catalog and DNS at level 7; "registry operator levels" says when that is
+  - - the Ports, SocketPath and Locality fields of services do not appear in the catalog or DNS until the cluster reaches data format level 7; run "registry operator levels" to see the current level
 "the catalog while an agent restarts says why the catalog changes: what the client said, or what the comparison found":
   - - "service-deregistered: container web exited"
-    - "service-deregistered: its agent does not have it"
-    - "service-registered: its agent still has it"
+    - "service-deregistered: not registered with its agent"
+    - "service-registered: still registered with its agent"
     - "service-registered: "
     - "service-deregistered: by mistake"
     - "service-changed: container web started again; new port 81"

@@ -2,6 +2,6 @@ tokens of registrations one that is not allowed is logged, holds up no other, an
   - - - Service registration blocked by ACLs
       - service: late
         accessorID: accessor of x
-        remedy: the token that registered this service needs the right to write it
+        remedy: the token that registered this service needs write permission for it
 tokens of registrations the log says to register again what has a token that does not exist:
-  - "the token of this service does not exist: register the service again with another one"
+  - "the token for this service does not exist: register the service again with a valid token"

@@ -1,3 +1,3 @@
 a member that is forced to leave stays when it is alive, which is reported at once:
-  - - "c1 was to leave by force, but it is alive and stays a member: stop its agent, or run `leave` there, to have it gone"
-    - "s1 was to leave by force, but it is alive and stays a member: stop its agent, or run `leave` there, to have it gone"
+  - - force-leave did not remove c1, because it is still alive; to remove it, stop its agent or run `leave` on that host
+    - force-leave did not remove s1, because it is still alive; to remove it, stop its agent or run `leave` on that host

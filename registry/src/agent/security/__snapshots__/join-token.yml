@@ -1,5 +1,5 @@
 a join token is refused in words that do not repeat it when a part is missing:
-  - "BadRequest: this is no join token: expected server.SECRET.FINGERPRINT or client.SECRET.FINGERPRINT, whole, as it was printed"
-  - "BadRequest: this is no join token: expected server.SECRET.FINGERPRINT or client.SECRET.FINGERPRINT, whole, as it was printed"
-  - "BadRequest: this is no join token: expected server.SECRET.FINGERPRINT or client.SECRET.FINGERPRINT, whole, as it was printed"
-  - "BadRequest: this is no join token: expected server.SECRET.FINGERPRINT or client.SECRET.FINGERPRINT, whole, as it was printed"
+  - "BadRequest: invalid join token; copy the whole token, which has the form server.SECRET.FINGERPRINT or client.SECRET.FINGERPRINT"
+  - "BadRequest: invalid join token; copy the whole token, which has the form server.SECRET.FINGERPRINT or client.SECRET.FINGERPRINT"
+  - "BadRequest: invalid join token; copy the whole token, which has the form server.SECRET.FINGERPRINT or client.SECRET.FINGERPRINT"
+  - "BadRequest: invalid join token; copy the whole token, which has the form server.SECRET.FINGERPRINT or client.SECRET.FINGERPRINT"

@@ -1,4 +1,4 @@
 the stages of a cluster that becomes protected the next one begins when every agent has arrived, and none before:
-  - - b has not followed yet
+  - - b has not completed this stage yet
 the stages of a cluster that becomes protected a failed agent keeps it back, one that has left does not:
-  - - "b is failed: start it, or force it to leave"
+  - - 'b is marked as failed: start it, or remove it with "force-leave"'

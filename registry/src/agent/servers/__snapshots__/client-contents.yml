@@ -3,7 +3,7 @@ the contents of a cluster that clients wrote are keys, sessions, queries, settin
   - sessions
   - prepared queries
   - autopilot settings
-  - registrations of the node outside
-  - registrations of the node host2
+  - registrations for node outside
+  - registrations for node host2
   - services with enableTagOverride
-  - a restore in progress
+  - an unfinished snapshot restore

@@ -35,5 +35,5 @@ what an agent knows of itself is a problem when messages do not arrive:
     - One host runs, and nothing is registered yet.
     - "!"
     - Messages of golden about problems do not arrive
-    - "They have waited since 1970-01-05 03:00:00 UTC: the receiver refuses connections."
+    - "They have waited since 1970-01-05 03:00:00 UTC: the receiver refused the connection."
     - See the cluster

@@ -14,7 +14,7 @@ import { tokenShape } from './acl-shapes.ts'
 
 export const aclBootstrapEndpoints: Endpoints = {
   'PUT /v1/acl/bootstrap': {
-    summary: 'Makes the first management token, once.',
+    summary: 'Creates the first management token. Works only once.',
     permission: 'open',
     needsAcl: true,
     needsServer: whileAclEnabled,

@@ -20,9 +20,9 @@ const changesShared = ({ api }: EndpointCall) => api.acl.primary?.hasTokens === 
 const changes = { ...aclWrite, needsServer: whileAclEnabled, changesShared } as const
 
 export const aclLegacyEndpoints: Endpoints = {
-  'PUT /v1/acl/create': { summary: 'Makes such a token.', ...changes, answer: (call) => set(call, false) },
+  'PUT /v1/acl/create': { summary: 'Creates a legacy token.', ...changes, answer: (call) => set(call, false) },
   'PUT /v1/acl/update': {
-    summary: 'Changes such a token, or makes it.',
+    summary: 'Updates or creates a legacy token.',
     ...changes,
     answer: (call) => set(call, true),
   },
@@ -33,20 +33,20 @@ export const aclLegacyEndpoints: Endpoints = {
     answer: destroy,
   },
   'PUT /v1/acl/clone/:secret': {
-    summary: 'Makes a token that may do the same as another one.',
+    summary: 'Creates a token with the same permissions as an existing token.',
     ...changes,
     hasSecretName: true,
     answer: clone,
   },
   'GET /v1/acl/info/:secret': {
-    summary: 'A token by its secret.',
+    summary: 'Returns a token by its secret.',
     ...reads,
     permission: 'open',
     hasSecretName: true,
     answer: info,
   },
   'GET /v1/acl/list': {
-    summary: 'All such tokens.',
+    summary: 'Lists legacy tokens.',
     ...reads,
     permission: needs('acl', 'write'),
     answer: (call) => readAcl(call, (view) => ({ body: view.tokens().flatMap(legacyShapes) }), 'write'),

@@ -38,13 +38,17 @@ const putMethod = {
 }
 const putRule = { ...aclWrite, answer: decoding('BindingRule decoding failed', writeRule) }
 const open = { permission: 'open', needsAcl: true } as const
-const jwtInstead = 'the type jwt also takes the tokens of Kubernetes and of OIDC providers'
-const noBrowsers = 'logins in a browser are not supported here; POST /v1/acl/login takes the JWT of an OIDC provider'
+const jwtInstead = 'use type jwt, which also accepts tokens from Kubernetes and OIDC providers'
+const noBrowsers = "browser logins are not supported; send the OIDC provider's JWT to POST /v1/acl/login instead"
 
 export const aclLoginEndpoints: Endpoints = {
-  'GET /v1/acl/auth-methods': { summary: 'All auth methods, without `Config`.', ...aclRead, answer: listMethods },
-  'PUT /v1/acl/auth-method': { summary: 'Makes or replaces an auth method of type `jwt`.', ...putMethod },
-  'GET /v1/acl/auth-method/:name': { summary: 'One auth method.', ...aclRead, answer: readMethod },
+  'GET /v1/acl/auth-methods': {
+    summary: 'Lists auth methods, without their `Config`.',
+    ...aclRead,
+    answer: listMethods,
+  },
+  'PUT /v1/acl/auth-method': { summary: 'Creates or replaces an auth method of type `jwt`.', ...putMethod },
+  'GET /v1/acl/auth-method/:name': { summary: 'Returns an auth method.', ...aclRead, answer: readMethod },
   'PUT /v1/acl/auth-method/:name': { summary: 'Replaces an auth method.', ...putMethod },
   'DELETE /v1/acl/auth-method/:name': {
     summary: 'Deletes an auth method with its binding rules and its tokens.',
@@ -52,27 +56,27 @@ export const aclLoginEndpoints: Endpoints = {
     answer: removeMethod,
   },
   'GET /v1/acl/binding-rules': {
-    summary: 'All binding rules. `?authmethod=`: those of one method.',
+    summary: 'Lists binding rules. `?authmethod=` filters by auth method.',
     ...aclRead,
     answer: listRules,
   },
-  'PUT /v1/acl/binding-rule': { summary: 'Makes a binding rule.', ...putRule },
-  'GET /v1/acl/binding-rule/:id': { summary: 'One binding rule.', ...aclRead, answer: readRule },
+  'PUT /v1/acl/binding-rule': { summary: 'Creates a binding rule.', ...putRule },
+  'GET /v1/acl/binding-rule/:id': { summary: 'Returns a binding rule.', ...aclRead, answer: readRule },
   'PUT /v1/acl/binding-rule/:id': { summary: 'Replaces a binding rule.', ...putRule },
   'DELETE /v1/acl/binding-rule/:id': { summary: 'Deletes a binding rule.', ...aclWrite, answer: removeRule },
   'POST /v1/acl/login': {
-    summary: 'Makes a token for the JWT in `BearerToken`, by the rules of `AuthMethod`.',
+    summary: 'Exchanges the JWT in `BearerToken` for an ACL token, using the binding rules of `AuthMethod`.',
     ...open,
     answer: decoding('Failed to decode request body', login),
   },
   'POST /v1/acl/logout': {
-    summary: 'Deletes the token of the request, if a login has made it.',
+    summary: "Deletes the request's token, if a login created it.",
     ...open,
     changesShared: (call) => call.api.acl.primary?.hasTokens === true && ownToken(call)?.local === false,
     answer: logout,
   },
   'POST /v1/acl/oidc/:path': {
-    summary: 'Refused: there are no logins in a browser.',
+    summary: 'Returns an error, because browser logins are not supported.',
     ...open,
     answer: () => Promise.reject(new AclNotFound(`ACL not found: ${noBrowsers}`)),
   },
@@ -130,7 +134,7 @@ async function writeMethod(call: EndpointCall): Promise<HttpResponse<AuthMethodS
   if (method.type === 'jwt') await api.logins.expectUsable(method)
   await writeAcl(call, { type: 'acl.method.set', method })
   if (method.type !== 'jwt') {
-    const outcome = 'An auth method of type kubernetes is stored without its ServiceAccountJWT, and refuses all logins'
+    const outcome = 'An auth method of type kubernetes is stored without its ServiceAccountJWT, and rejects all logins'
     call.services.log('warn', 'acl', `${outcome}: ${jwtInstead}`, { method: name })
   }
   return json(call, { ...consulMethod(method), ...stamps(api.view.acl.authMethod(name)) })
@@ -191,9 +195,7 @@ async function writeRule(call: EndpointCall): Promise<HttpResponse<BindingRuleSh
   const method = view.authMethod(rule.method)
   if (method === undefined) throw new Refused(missingMethod(rule.method))
   if (method.type !== 'jwt')
-    throw new Refused(
-      `auth method "${method.name}" has the type ${method.type}, which refuses all logins: ${jwtInstead}`,
-    )
+    throw new Refused(`auth method "${method.name}" has type ${method.type}, which rejects all logins; ${jwtInstead}`)
   expectValidRule(rule, jwtConfig(method.config))
   await writeAcl(call, { type: 'acl.rule.set', rule, create })
   return json(call, { ...consulRule(rule), ...stamps(call.api.view.acl.bindingRule(id)) })
@@ -215,7 +217,8 @@ async function login(call: EndpointCall): Promise<HttpResponse<AclTokenShape>> {
     meta: Object.keys(meta).length === 0 ? '' : sortedJson(meta),
   })
   const token = view.acl.token(accessor)
-  if (token === undefined) throw new AclNotFound('ACL not found: the token was deleted as soon as it was made')
+  if (token === undefined)
+    throw new AclNotFound('ACL not found: the token was deleted immediately after it was created')
   return json(call, tokenShape(token, view.acl, acl.digest, secret))
 }
 

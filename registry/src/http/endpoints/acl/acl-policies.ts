@@ -25,15 +25,15 @@ const changes = { ...aclWrite, changesShared: always } as const
 const put = decoding('Policy decoding failed', write)
 
 export const aclPolicyEndpoints: Endpoints = {
-  'GET /v1/acl/policies': { summary: 'All policies.', ...aclRead, answer: list },
-  'PUT /v1/acl/policy': { summary: 'Makes a policy.', ...changes, answer: put },
-  'GET /v1/acl/policy/:policy': { summary: 'One policy, by its id.', ...aclRead, answer: (call) => read(call, 'ID') },
+  'GET /v1/acl/policies': { summary: 'Lists policies.', ...aclRead, answer: list },
+  'PUT /v1/acl/policy': { summary: 'Creates a policy.', ...changes, answer: put },
+  'GET /v1/acl/policy/:policy': { summary: 'Returns a policy by ID.', ...aclRead, answer: (call) => read(call, 'ID') },
   'GET /v1/acl/policy/name/:name': {
-    summary: 'One policy, by its name.',
+    summary: 'Returns a policy by name.',
     ...aclRead,
     answer: (call) => read(call, 'Name'),
   },
-  'PUT /v1/acl/policy/:policy': { summary: 'Changes a policy.', ...changes, answer: put },
+  'PUT /v1/acl/policy/:policy': { summary: 'Updates a policy.', ...changes, answer: put },
   'DELETE /v1/acl/policy/:policy': { summary: 'Deletes a policy.', ...changes, answer: remove },
 }
 

@@ -5,7 +5,7 @@ import { timeShape } from './acl-shapes.ts'
 
 export const aclReplicationEndpoints: Endpoints = {
   'GET /v1/acl/replication': {
-    summary: 'How far this datacenter has copied access control from the primary one.',
+    summary: 'Returns the status of ACL replication from the primary datacenter.',
     permission: 'open',
     needsAcl: true,
     failsWithIndex: true,

@@ -91,8 +91,8 @@ export function decoding(failure: string, handle: (call: EndpointCall) => Promis
 /** Consul ignores `?filter` here, and a program that deletes what it is given would delete all. @throws BadRequest */
 export function refuseFilter({ query }: EndpointCall): void {
   if (!query.get('filter')) return
-  const instead = 'leave it out; tokens are selected with ?policy=, ?role=, ?servicename= or ?authmethod='
-  throw new BadRequest(`lists of access control take no ?filter=: ${instead}`)
+  const instead = 'to filter tokens, use ?policy=, ?role=, ?servicename= or ?authmethod='
+  throw new BadRequest(`ACL list endpoints do not support ?filter=; ${instead}`)
 }
 
 /** The response for a row that does not exist. */

@@ -26,15 +26,15 @@ const changes = { ...aclWrite, changesShared: always } as const
 const put = decoding('Role decoding failed', write)
 
 export const aclRoleEndpoints: Endpoints = {
-  'GET /v1/acl/roles': { summary: 'All roles. `?policy=`: those with a policy.', ...aclRead, answer: list },
-  'PUT /v1/acl/role': { summary: 'Makes a role.', ...changes, answer: put },
-  'GET /v1/acl/role/:role': { summary: 'One role, by its id.', ...aclRead, answer: (call) => read(call, 'ID') },
+  'GET /v1/acl/roles': { summary: 'Lists roles. `?policy=` filters by policy.', ...aclRead, answer: list },
+  'PUT /v1/acl/role': { summary: 'Creates a role.', ...changes, answer: put },
+  'GET /v1/acl/role/:role': { summary: 'Returns a role by ID.', ...aclRead, answer: (call) => read(call, 'ID') },
   'GET /v1/acl/role/name/:name': {
-    summary: 'One role, by its name.',
+    summary: 'Returns a role by name.',
     ...aclRead,
     answer: (call) => read(call, 'Name'),
   },
-  'PUT /v1/acl/role/:role': { summary: 'Changes a role.', ...changes, answer: put },
+  'PUT /v1/acl/role/:role': { summary: 'Updates a role.', ...changes, answer: put },
   'DELETE /v1/acl/role/:role': { summary: 'Deletes a role.', ...changes, answer: remove },
 }
 

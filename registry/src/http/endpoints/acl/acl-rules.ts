@@ -18,19 +18,19 @@ const questionsMax = 64
 
 export const aclRuleEndpoints: Endpoints = {
   'POST /v1/internal/acl/authorize': {
-    summary: 'Says which of up to 64 accesses the token of the request has.',
+    summary: "Checks whether the request's token has each of up to 64 permissions.",
     permission: 'rows',
     needsAcl: true,
     answer: decoding('Failed to decode request body', answerQuestions),
   },
   'POST /v1/acl/rules/translate': {
-    summary: 'Translates rules from before Consul 1.4.',
+    summary: 'Translates legacy rules (before Consul 1.4) to the current syntax.',
     permission: needs('acl', 'read'),
     needsAcl: true,
     answer: translate,
   },
   'GET /v1/acl/rules/translate/:accessor': {
-    summary: 'Translates the rules of a token from before Consul 1.4.',
+    summary: "Translates a legacy token's rules to the current syntax.",
     ...aclRead,
     answer: translateToken,
   },
@@ -39,7 +39,8 @@ export const aclRuleEndpoints: Endpoints = {
 /** Any token may ask about itself: `[{"Resource":"key","Segment":"app/a","Access":"write"}]` gets `Allow` added. */
 async function answerQuestions(call: EndpointCall): Promise<HttpResponse> {
   const questions = parseJson(await readBody(call))
-  if (!Array.isArray(questions)) throw decodeError('expected a list of questions: [{"Resource":"key","Access":"read"}]')
+  if (!Array.isArray(questions))
+    throw decodeError('expected a list of permissions to check, such as [{"Resource":"key","Access":"read"}]')
   if (questions.length > questionsMax) {
     throw new BadRequest('Refusing to process more than 64 authorizations at once')
   }

@@ -15,10 +15,11 @@ import { impliedPolicyShape } from './acl-shapes.ts'
 const reads = { permission: needs('acl', 'read'), needsAcl: true } as const
 
 export const aclTemplateEndpoints: Endpoints = {
-  'GET /v1/acl/templated-policies': { summary: 'All templates of policies, by name.', ...reads, answer: list },
-  'GET /v1/acl/templated-policy/name/:name': { summary: 'One template, by its name.', ...reads, answer: read },
+  'GET /v1/acl/templated-policies': { summary: 'Lists policy templates by name.', ...reads, answer: list },
+  'GET /v1/acl/templated-policy/name/:name': { summary: 'Returns a policy template by name.', ...reads, answer: read },
   'POST /v1/acl/templated-policy/preview/:name': {
-    summary: 'The policy that a template stands for. The body has its variable: `{"Name":"web"}`.',
+    summary:
+      'Returns the policy that a template generates. Pass the template\'s variable in the body, for example `{"Name":"web"}`.',
     ...reads,
     answer: preview,
   },

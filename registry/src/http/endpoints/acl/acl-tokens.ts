@@ -55,15 +55,15 @@ const changesTokens = { ...aclWrite, needsServer: whileAclEnabled, changesShared
 export const aclTokenEndpoints: Endpoints = {
   'GET /v1/acl/tokens': {
     summary:
-      'All tokens; their secrets with `acl:write`. One of `?policy=ID`, `?role=ID`, `?servicename=` and `?authmethod=` selects some.',
+      'Lists tokens. Secrets are included if you have `acl:write`. To filter, use one of `?policy=ID`, `?role=ID`, `?servicename=` and `?authmethod=`.',
     ...aclRead,
     // A server of an older build would answer a selection with all tokens.
     needsServer: (call) => whileAclEnabled(call) && mayAcl(call, 'write') && call.api.view.level >= newerApiFormat,
     answer: list,
   },
-  'PUT /v1/acl/token': { summary: 'Makes a token.', ...changesTokens, answer: decoding(failure, createToken) },
+  'PUT /v1/acl/token': { summary: 'Creates a token.', ...changesTokens, answer: decoding(failure, createToken) },
   'GET /v1/acl/token/self': {
-    summary: 'The token of the request itself.',
+    summary: 'Returns the token that the request uses.',
     ...aclRead,
     permission: 'rows',
     needsServer: whileAclEnabled,
@@ -71,13 +71,13 @@ export const aclTokenEndpoints: Endpoints = {
   },
   'GET /v1/acl/token/:accessor': {
     summary:
-      'One token. Its secret is shown to its owner and with `acl:write`. `?expanded`: with all its policies and roles.',
+      'Returns a token. The secret is included if the request uses that token or has `acl:write`. `?expanded` includes all its policies and roles.',
     ...aclRead,
     needsServer: whileAclEnabled,
     answer: read,
   },
   'PUT /v1/acl/token/:accessor': {
-    summary: 'Changes a token. With `/clone` behind the accessor: makes a new one that may do the same.',
+    summary: 'Updates a token. Append `/clone` to the accessor ID to create a new token with the same permissions.',
     ...changesTokens,
     answer: decoding(failure, change),
   },

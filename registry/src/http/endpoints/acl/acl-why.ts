@@ -27,13 +27,15 @@ import { aclId, expectAcl } from './acl-requests.ts'
 export const aclWhyEndpoints: Endpoints = {
   'GET /v1/rollcall/acl/why': {
     summary:
-      'Needs of a request (`?request=GET /v1/kv/a`) or of a DNS name (`?name=`), and the rules that decide. `?accessor=`: for another token.',
+      'Explains which permissions a request (`?request=GET /v1/kv/a`) or a DNS name (`?name=`) ' +
+      'requires, and which rules apply. `?accessor=` checks another token.',
     permission: 'open',
     needsAcl: true,
     answer: explain,
   },
   'POST /v1/rollcall/acl/why': {
-    summary: 'Needs of a request (`?request=`) whose body, which decides them, is sent along.',
+    summary:
+      'Explains the permissions for a request (`?request=`) when they depend on the request body. Send that body with this request.',
     permission: 'open',
     needsAcl: true,
     answer: explain,
@@ -52,7 +54,7 @@ async function explain(call: EndpointCall): Promise<HttpResponse<AclReasonShape>
   const { acl } = call.api
   const [request, name] = [call.query.get('request') ?? '', call.query.get('name') ?? '']
   if ((request === '') === (name === '')) {
-    throw new BadRequest('expected ?request=, such as GET /v1/kv/a, or ?name= with a name as DNS is asked for it')
+    throw new BadRequest('specify ?request= with a request such as GET /v1/kv/a, or ?name= with a DNS name')
   }
   const own = askedToken(call, name !== '')
   const authorizer = new AskedAuthorizer(own.authorizer)
@@ -71,7 +73,7 @@ async function explain(call: EndpointCall): Promise<HttpResponse<AclReasonShape>
   const named =
     attempt.missing && isNameSecret(attempt.missing, accessOf(call).authorizer) ? undefined : attempt.refused
   const reported = asked.filter((each) => each.decision.allowed || each.need === named || isReported(each))
-  const leftOut = reported.length < asked.length ? ['Rows that the token may not read are left out'] : []
+  const leftOut = reported.length < asked.length ? ['Results that the token cannot read are omitted'] : []
   // Neither a request nor DNS has one of the agent's other tokens.
   const origin = access.origin as AclReasonShape['Token']['Origin']
   return json(call, {
@@ -109,12 +111,12 @@ async function tryRequest(
   const parsed = parsePath(path)
   const route = parsed.kind === 'path' ? call.router.find(parsed.path) : undefined
   if (parsed.kind !== 'path' || !route?.verbs.has(method)) {
-    throw new BadRequest(`there is no request ${JSON.stringify(asked)}: expected one such as GET /v1/kv/a`)
+    throw new BadRequest(`unknown API request ${JSON.stringify(asked)}; specify a request such as GET /v1/kv/a`)
   }
   const request = bufferedRequest({ method, target, signal: call.request.client.signal })
   const tried = endpointCall(call, route, request, parsed.path, query)
   const { permission, subject } = tried.endpoint
-  if (permission === 'open') return { refused: undefined, notes: ['It needs no token'] }
+  if (permission === 'open') return { refused: undefined, notes: ['This request does not require a token'] }
   const need = typeof permission === 'function' ? permission(tried) : permission
   if (need !== 'rows') {
     return { refused: authorizer.ask(need).allowed ? undefined : need, missing: need, notes: [] }
@@ -147,7 +149,7 @@ async function outcome(call: EndpointCall, authorizer: AskedAuthorizer): Promise
         { cause: error },
       )
     }
-    return { refused: undefined, notes: [`The request itself fails: ${message}`] }
+    return { refused: undefined, notes: [`The request would fail: ${message}`] }
   }
 }
 
@@ -179,7 +181,7 @@ function tryName(asked: string, restricted: AgentApi, authorizer: AskedAuthorize
       break
     case 'query': {
       const query = restricted.queries.resolve(before === '' ? name : `${before}.${name}`)
-      if (query === undefined) return { refused: undefined, notes: ['There is no such query'] }
+      if (query === undefined) return { refused: undefined, notes: ['The prepared query does not exist'] }
       authorizer.ask({ resource: 'service', access: 'read', name: query.service.service })
       restricted.view.instances(query.service.service)
       break
@@ -187,7 +189,7 @@ function tryName(asked: string, restricted: AgentApi, authorizer: AskedAuthorize
     default:
       return {
         refused: undefined,
-        notes: [`It is no name of a service, node or query under ${domain}: it needs no token`],
+        notes: [`This is not a service, node or query name under ${domain}, so it does not require a token`],
       }
   }
   return { refused: undefined, notes: [] }
@@ -200,5 +202,5 @@ function permissionShape({ resource, access, name }: RequiredPermission, { allow
 
 function manyNames({ need: { resource, access, name }, names }: CheckedPermission): string[] {
   if (names.size === 1) return []
-  return [`${resource}:${access} is needed for ${names.size} names, of which ${JSON.stringify(name)} is one`]
+  return [`${resource}:${access} is required for ${names.size} names, including ${JSON.stringify(name)}`]
 }

@@ -19,13 +19,13 @@ const severity: readonly Aggregated[] = ['passing', 'warning', 'critical', 'main
 export const agentHealthEndpoints: Endpoints = {
   'GET /v1/agent/health/service/name/:service': {
     summary:
-      'Health of a service of the agent: 200 passing, 429 warning, 503 critical, 404 unknown. `?format=text`: one word.',
+      "Returns a local service's health as a status code: 200 passing, 429 warning, 503 critical, 404 unknown. `?format=text` returns the status as one word.",
     permission: permissionsOnName('service', 'read'),
     ...ofLocalState,
     answer: byName,
   },
   'GET /v1/agent/health/service/id/:service_id': {
-    summary: 'Health of one instance of the agent, with the same status codes.',
+    summary: "Returns a local instance's health by ID: 200 passing, 429 warning, 503 critical, 404 unknown.",
     permission: permissionsOnLocalService('read'),
     ...ofLocalState,
     takesId: true,

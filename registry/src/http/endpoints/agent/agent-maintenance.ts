@@ -12,13 +12,15 @@ import { localServices, ofLocalState, unknownIdMessage } from './local-services.
 
 export const maintenanceEndpoints: Endpoints = {
   'PUT /v1/agent/maintenance': {
-    summary: 'Takes the node out of service with `?enable=true`, and back with `?enable=false`. `?reason=` is shown.',
+    summary:
+      'Turns maintenance mode for the node on (`?enable=true`) or off (`?enable=false`). `?reason=` records a reason.',
     permission: permissionsOnAgent('node', 'write'),
     datacenter: 'agent',
     answer: nodeMaintenance,
   },
   'PUT /v1/agent/service/maintenance/:service_id': {
-    summary: 'Takes a service out of service with `?enable=true`, and back with `?enable=false`. `?reason=` is shown.',
+    summary:
+      'Turns maintenance mode for a service on (`?enable=true`) or off (`?enable=false`). `?reason=` records a reason.',
     permission: permissionsOnLocalService('write'),
     ...ofLocalState,
     takesId: true,

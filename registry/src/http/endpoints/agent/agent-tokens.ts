@@ -24,7 +24,7 @@ const kinds = new Map<string, AgentTokenKind>([
 export const agentTokenEndpoints: Endpoints = {
   'PUT /v1/agent/token/:kind': {
     summary:
-      "Sets one of the agent's own tokens: `default`, `agent`, `agent_recovery`, `replication`, `dns` or `config_file_service_registration`.",
+      "Sets one of the agent's tokens: `default`, `agent`, `agent_recovery`, `replication`, `dns` or `config_file_service_registration`.",
     permission: permissionsOnAgent('agent', 'write'),
     datacenter: 'agent',
     needsAcl: true,

@@ -40,36 +40,36 @@ const ofOneRow = { ...ofRows, takesId: true } as const
 
 export const agentEndpoints: Endpoints = {
   'GET /v1/agent/self': {
-    summary: 'Configuration, member and coordinate of the agent.',
+    summary: "Returns the agent's configuration, member information and network coordinate.",
     ...readsAgent,
     answer: (call) => json(call, selfShape(call.api)),
   },
   'GET /v1/agent/version': {
-    summary: 'Version of the agent.',
+    summary: "Returns the agent's version.",
     ...readsAgent,
     answer: (call) => json(call, version(call.api)),
   },
   'GET /v1/agent/members': {
-    summary: 'Members that the agent knows by gossip. `?wan=1`: servers of all datacenters.',
+    summary: 'Lists the members of the gossip pool. `?wan=1` lists the servers of all datacenters.',
     permission: 'rows',
     datacenter: 'agent',
     answer: members,
   },
   'PUT /v1/agent/join/:address': {
-    summary: 'Makes the agent join another one. `?wan=1`: a server of another datacenter.',
+    summary: "Joins the agent to another agent's cluster. `?wan=1` joins a server in another datacenter.",
     ...changesAgent,
     answer: join,
   },
-  'PUT /v1/agent/leave': { summary: 'Makes the agent leave the cluster and end.', ...changesAgent, answer: leave },
+  'PUT /v1/agent/leave': { summary: 'Makes the agent leave the cluster and exit.', ...changesAgent, answer: leave },
   'PUT /v1/agent/force-leave/:node': {
     summary:
-      'Makes a failed member count as left. `?prune`: removes it at once. `?wan`: only among the servers of all datacenters.',
+      'Marks a failed member as having left. `?prune` removes the member immediately. `?wan` applies only to the WAN pool.',
     permission: needs('operator', 'write'),
     datacenter: 'agent',
     answer: forceLeave,
   },
   'PUT /v1/agent/reload': {
-    summary: 'Makes the agent read its configuration files again.',
+    summary: "Reloads the agent's configuration files.",
     ...changesAgent,
     answer: reload,
   },
@@ -77,54 +77,63 @@ export const agentEndpoints: Endpoints = {
 
 export const refusalEndpoints: Endpoints = {
   'GET /v1/rollcall/refusal': {
-    summary: 'Why the agent refused the last registration of the service `?id=`; an empty text if it did not.',
+    summary:
+      'Returns why the agent rejected the last registration of the service `?id=`, or an empty string if it was not rejected.',
     ...readsAgent,
     answer: (call) => json(call, call.once(refusals).get(call.query.get('id') ?? '') ?? ''),
   },
 }
 
 export const localEndpoints: Endpoints = {
-  'GET /v1/agent/services': { summary: 'Services that are registered with the agent.', ...ofRows, answer: services },
+  'GET /v1/agent/services': {
+    summary: 'Lists the services that are registered with the agent.',
+    ...ofRows,
+    answer: services,
+  },
   'GET /v1/agent/service/:service_id': {
-    summary: 'One service that is registered with the agent.',
+    summary: 'Returns a service that is registered with the agent.',
     ...ofOneRow,
     permission: permissionsOnLocalService('read'),
     answer: service,
   },
   'PUT /v1/agent/service/register': {
-    summary: 'Registers a service, with its checks. `?replace-existing-checks=true`: without those that it had.',
+    summary: "Registers a service and its checks. `?replace-existing-checks=true` removes the service's other checks.",
     ...ofRows,
     answer: registerService,
   },
   'PUT /v1/agent/service/deregister/:service_id': {
-    summary: 'Removes a service and its checks.',
+    summary: 'Deregisters a service and its checks.',
     ...ofOneRow,
     answer: deregisterService,
   },
-  'GET /v1/agent/checks': { summary: 'Checks that are registered with the agent.', ...ofRows, answer: checks },
+  'GET /v1/agent/checks': {
+    summary: 'Lists the checks that are registered with the agent.',
+    ...ofRows,
+    answer: checks,
+  },
   'PUT /v1/agent/check/register': {
-    summary: 'Registers a check of the node, or of a service.',
+    summary: 'Registers a node check or a service check.',
     ...ofRows,
     answer: registerCheck,
   },
-  'PUT /v1/agent/check/deregister/:check_id': { summary: 'Removes a check.', ...ofOneRow, answer: deregisterCheck },
+  'PUT /v1/agent/check/deregister/:check_id': { summary: 'Deregisters a check.', ...ofOneRow, answer: deregisterCheck },
   'PUT /v1/agent/check/pass/:check_id': {
-    summary: 'Sets a TTL check to `passing`. `?note=`: its output.',
+    summary: 'Sets a TTL check to `passing`. `?note=` sets its output.',
     ...ofOneRow,
     answer: (call) => updateTtl(call, 'passing'),
   },
   'PUT /v1/agent/check/warn/:check_id': {
-    summary: 'Sets a TTL check to `warning`. `?note=`: its output.',
+    summary: 'Sets a TTL check to `warning`. `?note=` sets its output.',
     ...ofOneRow,
     answer: (call) => updateTtl(call, 'warning'),
   },
   'PUT /v1/agent/check/fail/:check_id': {
-    summary: 'Sets a TTL check to `critical`. `?note=`: its output.',
+    summary: 'Sets a TTL check to `critical`. `?note=` sets its output.',
     ...ofOneRow,
     answer: (call) => updateTtl(call, 'critical'),
   },
   'PUT /v1/agent/check/update/:check_id': {
-    summary: 'Sets status and output of a TTL check, from the body.',
+    summary: "Sets a TTL check's status and output from the request body.",
     ...ofOneRow,
     answer: updateCheck,
   },
@@ -354,7 +363,10 @@ async function forceLeave({ api, name, query }: EndpointCall): Promise<HttpRespo
     const done = await api.forceLeave(name, query.has('prune'), onlyWan)
     // Consul's answer is empty, and clients ignore the body.
     if (done === 'stays') {
-      return text(200, `${name} is alive and stays a member; let it leave by itself, or stop it and ask again`)
+      return text(
+        200,
+        `${name} is still alive, so it remains a member; run "registry leave" on that host, or stop its agent and try again`,
+      )
     }
   } catch (error) {
     if (!(error instanceof NotFound)) throw error
@@ -371,13 +383,19 @@ async function removeTokens(
   accessors: readonly string[],
 ): Promise<HttpResponse> {
   if (api.members('lan').some((member) => member.name === host && isLive(member))) {
-    return text(200, `${host} is not known to have failed yet, so it keeps its tokens; ask again when it is`)
+    return text(
+      200,
+      `${host} is not marked as failed yet, so its tokens were not revoked; try again once it is marked as failed`,
+    )
   }
   try {
     for (const accessor of accessors) await api.write({ type: 'acl.token.delete', accessor })
   } catch (error) {
     if (!(error instanceof PermissionDenied)) throw error
-    return text(200, `${host} is no member any more, but its tokens stay: to remove them takes acl:write`)
+    return text(
+      200,
+      `${host} was removed from the cluster, but its tokens remain valid; revoking them requires acl:write`,
+    )
   }
   return empty()
 }

@@ -9,7 +9,7 @@ import { empty, json } from '../../response.ts'
 
 export const hostEndpoints: Endpoints = {
   'GET /v1/agent/host': {
-    summary: 'Memory, processors, disk and system of the host.',
+    summary: "Returns the host's memory, CPU, disk and operating system information.",
     permission: needs('operator', 'read'),
     datacenter: 'agent',
     answer: describeHost,

@@ -13,13 +13,14 @@ import { consulFamilies, ownFamilies, prometheusPage } from './prometheus-page.t
 
 export const metricsEndpoints: Endpoints = {
   'GET /v1/agent/metrics': {
-    summary: 'Metrics of the last ten seconds. `?format=prometheus`: since the start, with the names of Consul.',
+    summary:
+      "Returns metrics for the last ten seconds. `?format=prometheus` returns metrics since the agent started, with Consul's metric names.",
     permission: permissionsOnAgent('agent', 'read'),
     datacenter: 'agent',
     answer: metrics,
   },
   'GET /v1/agent/metrics/stream': {
-    summary: 'The same every ten seconds, a line of JSON each, for as long as the client is connected.',
+    summary: 'Streams the metrics as one line of JSON every ten seconds, until the client disconnects.',
     permission: permissionsOnAgent('agent', 'read'),
     datacenter: 'agent',
     answer: metricsStream,
@@ -28,7 +29,7 @@ export const metricsEndpoints: Endpoints = {
 
 export const prometheusEndpoints: Endpoints = {
   'GET /metrics': {
-    summary: 'Metrics for Prometheus, since the start of the agent.',
+    summary: 'Returns Prometheus metrics since the agent started.',
     permission: permissionsOnAgent('agent', 'read'),
     answer: ({ services: { telemetry } }) =>
       telemetry === undefined ? empty(404) : prometheusPage(ownFamilies(telemetry.unprefixedSeries())),

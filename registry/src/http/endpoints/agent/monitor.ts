@@ -26,7 +26,7 @@ const levels: Readonly<Record<string, LogLevel>> = {
 
 export const monitorEndpoints: Endpoints = {
   'GET /v1/agent/monitor': {
-    summary: 'Log of the agent as it is written. `?loglevel=`: from this level on. `?logjson`: as JSON.',
+    summary: "Streams the agent's log. `?loglevel=` sets the minimum level. `?logjson` selects JSON output.",
     permission: permissionsOnAgent('agent', 'read'),
     datacenter: 'agent',
     answer: monitor,

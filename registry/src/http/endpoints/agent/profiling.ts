@@ -4,10 +4,10 @@ import { needs } from '../../permissions.ts'
 import { text } from '../../response.ts'
 
 const none = {
-  summary: 'Not found.',
+  summary: 'Returns 404.',
   permission: needs('operator', 'read'),
   answer: () =>
-    text(404, 'There are no profiles here: /debug/pprof/ belongs to the runtime of Go, and Rollcall runs on Node.js'),
+    text(404, 'Profiling is not supported: /debug/pprof/ is part of the Go runtime, and Rollcall runs on Node.js'),
 } as const
 
 export const profilingEndpoints: Endpoints = {

@@ -36,8 +36,8 @@ export function ownFamilies(all: readonly MetricSeries[]): NamedSeries[] {
   })
 }
 
-/** `process_open_fds`: `Of the process: open fds.` */
-const processHelp = (name: string): string => `Of the process: ${name.slice('process_'.length).replaceAll('_', ' ')}.`
+/** `process_open_fds`: `Process metric: open fds.` */
+const processHelp = (name: string): string => `Process metric: ${name.slice('process_'.length).replaceAll('_', ' ')}.`
 
 export function prometheusPage(all: readonly NamedSeries[]): HttpResponse {
   const headers = { 'Content-Type': 'text/plain; version=0.0.4; charset=utf-8' }

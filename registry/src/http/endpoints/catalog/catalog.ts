@@ -53,13 +53,13 @@ const writesCatalog = { permission: 'rows', datacenter: 'ignored', refusesNamesp
 
 export const catalogEndpoints: Endpoints = {
   'GET /v1/catalog/services': {
-    summary: 'Names of all services, with their tags.',
+    summary: 'Lists all service names and their tags.',
     ...readsCatalog,
     cacheTopic: () => ({ kind: 'services' }),
     answer: services,
   },
   'GET /v1/catalog/service/:service': {
-    summary: 'Instances of a service, healthy or not. `?tag=`: those with a tag.',
+    summary: "Lists a service's instances, whether healthy or not. `?tag=` filters by tag.",
     ...readsCatalog,
     subject: 'service',
     hasWanAddresses: always,
@@ -67,7 +67,7 @@ export const catalogEndpoints: Endpoints = {
     answer: service,
   },
   'GET /v1/catalog/nodes': {
-    summary: 'All nodes.',
+    summary: 'Lists all nodes.',
     permission: 'rows',
     failsWithIndex: true,
     hasWanAddresses: always,
@@ -75,34 +75,34 @@ export const catalogEndpoints: Endpoints = {
     answer: nodes,
   },
   'GET /v1/catalog/node/:node': {
-    summary: 'A node and its services, by their ids.',
+    summary: 'Returns a node and its services, keyed by service ID.',
     ...readsCatalog,
     subject: 'node',
     hasWanAddresses: always,
     answer: (call) => node(call, 'map'),
   },
   'GET /v1/catalog/node-services/:node': {
-    summary: 'A node and its services, as a list.',
+    summary: 'Returns a node and a list of its services.',
     ...readsCatalog,
     subject: 'node',
     hasWanAddresses: always,
     answer: (call) => node(call, 'list'),
   },
   'GET /v1/catalog/datacenters': {
-    summary: 'Names of the known datacenters, that of the agent first, then by distance.',
+    summary: "Lists the known datacenters: the agent's datacenter first, then the others by round-trip time.",
     permission: 'open',
     datacenter: 'ignored',
     failsWithIndex: true,
     answer: async (call) => json(call, await call.api.datacenters.names()),
   },
   'PUT /v1/catalog/register': {
-    summary: 'Registers a node, a service or checks without an agent.',
+    summary: 'Registers a node, a service or checks directly in the catalog, without an agent.',
     ...writesCatalog,
     answer: register,
   },
   'PUT /v1/catalog/deregister': {
     summary:
-      'Removes a node, a service or a check from the catalog. For a service and its checks, `service:write` is enough.',
+      'Removes a node, a service or a check from the catalog. `service:write` is sufficient for a service and its checks.',
     ...writesCatalog,
     answer: deregister,
   },
@@ -385,5 +385,5 @@ async function deregister(call: EndpointCall): Promise<HttpResponse> {
 export function noteFormerName({ api, name, request }: EndpointCall): void {
   if (!api.names.isFormer(name)) return
   const program = request.headers['user-agent']?.split(' ')[0]
-  api.names.noteQuery(name, `${request.client.address ?? 'a program'} by HTTP${program ? ` (${program})` : ''}`)
+  api.names.noteQuery(name, `${request.client.address ?? 'a client'} via HTTP${program ? ` (${program})` : ''}`)
 }

@@ -14,26 +14,26 @@ import { expectLocalDatacenter, readStore } from '../../store-reads.ts'
 
 export const coordinateEndpoints: Endpoints = {
   'GET /v1/coordinate/datacenters': {
-    summary: 'Network coordinates of the servers of all datacenters.',
+    summary: 'Lists the network coordinates of the servers in all datacenters.',
     permission: 'open',
     datacenter: 'ignored',
     failsWithIndex: true,
     answer: datacenters,
   },
   'GET /v1/coordinate/nodes': {
-    summary: 'Network coordinates of all nodes.',
+    summary: 'Lists the network coordinates of all nodes.',
     permission: 'rows',
     failsWithIndex: true,
     answer: nodes,
   },
   'GET /v1/coordinate/node/:node': {
-    summary: 'Network coordinate of a node.',
+    summary: "Returns a node's network coordinate.",
     permission: permissionsOnName('node', 'read'),
     failsWithIndex: true,
     answer: node,
   },
   'PUT /v1/coordinate/update': {
-    summary: 'Sets the network coordinate of a node, for nodes without an agent.',
+    summary: 'Sets the network coordinate of a node that has no agent.',
     permission: 'rows',
     answer: update,
   },

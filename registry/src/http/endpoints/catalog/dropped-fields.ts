@@ -35,13 +35,13 @@ export function logDroppedFields(call: EndpointCall, body: unknown, row: Row, to
     const isIt = (name: string) => name.toLowerCase() === path
     const never = neverKept[kind].find(isIt)
     const field = never ?? (isEarly ? keptLater[kind].find(isIt) : undefined)
-    const subject = `${field} of a ${kind}`
+    const subject = `the ${kind} field ${field}`
     if (field === undefined || call.once(said).has(subject)) continue
     call.once(said).add(subject)
     const reason = never
-      ? 'it has no meaning here'
-      : `the catalog has it from level ${newerApiFormat} on. Register again when "registry operator levels" shows that`
-    call.services.log('warn', 'agent', `${subject} was registered and is not kept: ${reason}`)
+      ? 'Rollcall does not use it'
+      : `it requires data format level ${newerApiFormat}. Register again once "registry operator levels" shows that level`
+    call.services.log('warn', 'agent', `ignored ${subject} in a registration: ${reason}`)
   }
 }
 

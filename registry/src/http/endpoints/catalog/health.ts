@@ -18,7 +18,8 @@ import { nearSorter } from './near.ts'
 
 export const healthEndpoints: Endpoints = {
   'GET /v1/health/service/:service': {
-    summary: 'Instances of a service with their checks. `?passing`: healthy ones alone. `?tag=`: those with a tag.',
+    summary:
+      "Lists a service's instances with their checks. `?passing` returns only healthy instances. `?tag=` filters by tag.",
     ...readsCatalog,
     subject: 'service',
     hasWanAddresses: always,
@@ -26,21 +27,21 @@ export const healthEndpoints: Endpoints = {
     answer: service,
   },
   'GET /v1/health/checks/:service': {
-    summary: 'Checks of a service.',
+    summary: "Lists a service's checks.",
     ...readsCatalog,
     subject: 'service',
     answer: (call) =>
       checks(call, 'service name', { kind: 'service', service: call.name }, (view) => view.serviceChecks(call.name)),
   },
   'GET /v1/health/node/:node': {
-    summary: 'Checks of a node and of its services.',
+    summary: 'Lists the checks of a node and its services.',
     ...readsCatalog,
     subject: 'node',
     answer: (call) =>
       checks(call, 'node name', { kind: 'node', node: call.name }, (view) => view.nodeChecks(call.name)),
   },
   'GET /v1/health/state/:state': {
-    summary: 'Checks in a state: `passing`, `warning`, `critical` or `any`.',
+    summary: 'Lists the checks in a state: `passing`, `warning`, `critical` or `any`.',
     ...readsCatalog,
     answer: (call) =>
       checks(call, 'check state', { kind: 'checks', state: call.name }, (view) =>

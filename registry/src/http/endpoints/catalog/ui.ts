@@ -17,12 +17,16 @@ const readsRows = { permission: 'rows', refusesNamespace: true } as const
 
 export const uiEndpoints: Endpoints = {
   'GET /v1/internal/ui/services': {
-    summary: 'Services, each with the numbers of its checks by status.',
+    summary: 'Lists services with their check counts by status.',
     ...readsRows,
     answer: services,
   },
-  'GET /v1/internal/ui/nodes': { summary: 'Nodes with their services and checks.', ...readsRows, answer: nodes },
-  'GET /v1/internal/ui/node/:node': { summary: 'A node with its services and checks.', ...readsRows, answer: node },
+  'GET /v1/internal/ui/nodes': { summary: 'Lists nodes with their services and checks.', ...readsRows, answer: nodes },
+  'GET /v1/internal/ui/node/:node': {
+    summary: 'Returns a node with its services and checks.',
+    ...readsRows,
+    answer: node,
+  },
 }
 
 async function nodes(call: EndpointCall): Promise<HttpResponse> {

@@ -16,18 +16,20 @@ import { entryDefinition } from './config-entry-rules.ts'
 
 export const configEntryEndpoints: Endpoints = {
   'PUT /v1/config': {
-    summary: 'Stores the entry in the body. `?cas=` only if its `ModifyIndex` is that; 0: only if it is new.',
+    summary:
+      "Stores the entry in the request body. `?cas=INDEX` writes only if the entry's `ModifyIndex` matches; `?cas=0` writes only if the entry is new.",
     permission: 'rows',
     datacenter: 'checked',
     answer: write,
   },
   'GET /v1/config/:entry': {
-    summary: 'The entry `KIND/NAME`; with `KIND` alone those of a kind, and without it all.',
+    summary:
+      'Returns the entry `KIND/NAME`. With only `KIND`, lists the entries of that kind. With neither, lists all entries.',
     permission: 'rows',
     answer: read,
   },
   'DELETE /v1/config/:entry': {
-    summary: 'Removes the entry `KIND/NAME`. `?cas=` only if its `ModifyIndex` is that.',
+    summary: "Deletes the entry `KIND/NAME`. `?cas=INDEX` deletes only if the entry's `ModifyIndex` matches.",
     permission: 'rows',
     datacenter: 'checked',
     answer: remove,
@@ -37,7 +39,7 @@ export const configEntryEndpoints: Endpoints = {
 /** Warns that entries have no effect; for `call.once`. */
 export function warnOfNoEffect({ log }: HttpServices): void {
   const message =
-    'intentions and configuration entries are stored and have no effect: there is no service mesh here, and "deny" stops no connection'
+    'intentions and configuration entries are stored but have no effect: Rollcall has no service mesh, and "deny" does not block connections'
   log('warn', 'http', message)
 }
 
@@ -63,7 +65,7 @@ async function expectOwnIds(call: EndpointCall, { kind, name, json }: ConfigEntr
   const known = idsOf((await call.api.read('default')).view.configEntry(kind, name).value?.json)
   const foreign = given.find((id) => !known.includes(id))
   if (foreign !== undefined)
-    throw new Refused(`LegacyID ${JSON.stringify(foreign)} is not one of this entry; leave it out`)
+    throw new Refused(`LegacyID ${JSON.stringify(foreign)} does not belong to this entry; omit it`)
 }
 
 function decoded(body: Uint8Array) {

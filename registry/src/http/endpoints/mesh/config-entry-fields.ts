@@ -75,7 +75,8 @@ export function entryFields(given: unknown, isHcl = false): EntryFields {
       const name =
         known.get(normalizedName(key))?.name ?? key.replace(/(?:^|_)([a-z\d])/g, (_, first) => first.toUpperCase())
       const path = parent === '' ? name : `${parent}.${name}`
-      if (found.has(name)) throw new BadRequest(`'${path}' is there in two spellings; give it once`)
+      if (found.has(name))
+        throw new BadRequest(`'${path}' is specified twice with different spellings; specify it only once`)
       found.set(name, value === null ? null : typed(value, fieldType(path), path))
     }
     return Object.fromEntries(found)
@@ -103,7 +104,7 @@ export function entryFields(given: unknown, isHcl = false): EntryFields {
       case undefined:
         return untyped(value, path)
       case 'object':
-        return all.length > 1 ? wrong('one object; give it once') : fields(blocks(), path)
+        return all.length > 1 ? wrong('a single object') : fields(blocks(), path)
       case 'objects':
       case 'texts':
       case 'wholes':
@@ -115,7 +116,7 @@ export function entryFields(given: unknown, isHcl = false): EntryFields {
       case 'anything':
         return untyped(blocks())
       case 'text':
-        return typeof value === 'object' ? wrong('a text') : String(value)
+        return typeof value === 'object' ? wrong('a string') : String(value)
       case 'whole':
         return upTo(0xffff_ffff) && Number.isInteger(number) ? number : wrong('a whole number from 0 to 4294967295')
       case 'number':
@@ -141,7 +142,7 @@ export function nanosecondsOf(value: unknown): number | undefined {
 }
 
 function expectShallow(value: unknown, depth: number): void {
-  if (depth > depthMax) throw new BadRequest(`expected at most ${depthMax} levels of brackets`)
+  if (depth > depthMax) throw new BadRequest(`brackets must not be nested more than ${depthMax} levels deep`)
   if (typeof value === 'object' && value !== null)
     for (const each of Object.values(value)) expectShallow(each, depth + 1)
 }

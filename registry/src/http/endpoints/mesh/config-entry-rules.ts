@@ -41,7 +41,7 @@ export function entryDefinition(fields: EntryFields): ConfigEntryDefinition {
 export function expectDefault(field: string, value: unknown): void {
   if (!value || value === 'default') return
   throw new Refused(
-    `${field}: expected "default", received ${JSON.stringify(value)}: there are no namespaces or partitions`,
+    `${field} must be "default", got ${JSON.stringify(value)}: namespaces and partitions are not supported`,
   )
 }
 

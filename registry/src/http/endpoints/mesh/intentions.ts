@@ -39,49 +39,49 @@ function onDestination(resource: 'service' | 'intention', access: 'read' | 'writ
 
 export const intentionEndpoints: Endpoints = {
   'GET /v1/connect/intentions': {
-    summary: 'All intentions, the highest precedence first. `?filter`.',
+    summary: 'Lists intentions, highest precedence first. Supports `?filter`.',
     permission: 'rows',
     answer: list,
   },
-  'POST /v1/connect/intentions': { summary: 'Makes an intention with an id.', ...writes, answer: create },
+  'POST /v1/connect/intentions': { summary: 'Creates an intention that has an ID.', ...writes, answer: create },
   'GET /v1/connect/intentions/match': {
-    summary: 'The intentions that can count for each `?name=`, as `?by=source` or `?by=destination`.',
+    summary: 'Lists the intentions that match each `?name=`, with `?by=source` or `?by=destination`.',
     permission: 'rows',
     answer: match,
   },
   'GET /v1/connect/intentions/check': {
-    summary: 'Whether a service mesh would let `?source=` connect to `?destination=`.',
+    summary: 'Returns whether a service mesh would allow `?source=` to connect to `?destination=`.',
     permission: onDestination('service', 'read'),
     answer: check,
   },
   'GET /v1/connect/intentions/exact': {
-    summary: 'The intention of `?source=` and `?destination=`.',
+    summary: 'Returns the intention for `?source=` and `?destination=`.',
     permission: 'rows',
     answer: async (call) => one(call, { by: 'names', ...namesOf(call) }),
   },
   'PUT /v1/connect/intentions/exact': {
-    summary: 'Makes or replaces the intention of `?source=` and `?destination=`.',
+    summary: 'Creates or replaces the intention for `?source=` and `?destination=`.',
     ...writes,
     permission: onDestination('intention', 'write'),
     answer: setByNames,
   },
   'DELETE /v1/connect/intentions/exact': {
-    summary: 'Removes the intention of `?source=` and `?destination=`.',
+    summary: 'Deletes the intention for `?source=` and `?destination=`.',
     ...writes,
     permission: onDestination('intention', 'write'),
     answer: removeByNames,
   },
   'GET /v1/connect/intentions/:intention': {
-    summary: 'The intention with this id.',
+    summary: 'Returns an intention by ID.',
     permission: 'rows',
     answer: async (call) => one(call, byId(call)),
   },
   'PUT /v1/connect/intentions/:intention': {
-    summary: 'Replaces it; its destination stays.',
+    summary: 'Replaces an intention by ID. The destination cannot be changed.',
     ...writes,
     answer: update,
   },
-  'DELETE /v1/connect/intentions/:intention': { summary: 'Removes it.', ...writes, answer: remove },
+  'DELETE /v1/connect/intentions/:intention': { summary: 'Deletes an intention by ID.', ...writes, answer: remove },
 }
 
 const texts = 'ID Description SourceNS SourceName SourcePeer DestinationNS DestinationName SourceType Action'.split(' ')

@@ -23,46 +23,54 @@ const ofService = { permission: permissionsOnName('service', 'read'), refusesNam
 
 export const meshEndpoints: Endpoints = {
   'GET /v1/catalog/connect/:service': {
-    summary: 'An empty list of proxies.',
+    summary: 'Returns an empty list of proxies.',
     ...readsInstances,
     answer: nothing(missingService, serviceNodeSchema, 'of the service'),
   },
   'GET /v1/catalog/gateway-services/:gateway': {
-    summary: 'An empty list of services of a gateway.',
+    summary: 'Returns an empty list of gateway services.',
     ...ofService,
     failsWithIndex: true,
     answer: nothing(missingGateway, undefined, 'none'),
   },
   'GET /v1/health/connect/:service': {
-    summary: 'An empty list of proxies.',
+    summary: 'Returns an empty list of proxies.',
     ...readsInstances,
     answer: nothing(missingService, checkServiceNodeSchema, 'of the service'),
   },
   'GET /v1/health/ingress/:service': {
-    summary: 'An empty list of gateways.',
+    summary: 'Returns an empty list of gateways.',
     ...readsInstances,
     answer: nothing(missingService, checkServiceNodeSchema, 'none'),
   },
   'GET /v1/internal/ui/gateway-services-nodes/:gateway': {
-    summary: 'An empty list of services of a gateway.',
+    summary: 'Returns an empty list of gateway services.',
     ...ofService,
     answer: nothing(missingGateway, undefined, 'none'),
   },
-  'GET /v1/discovery-chain/:service': { summary: 'Refused: the mesh is off.', ...ofService, answer: chain },
-  'POST /v1/discovery-chain/:service': { summary: 'Refused: the mesh is off.', ...ofService, answer: chain },
+  'GET /v1/discovery-chain/:service': {
+    summary: 'Returns an error, because there is no service mesh.',
+    ...ofService,
+    answer: chain,
+  },
+  'POST /v1/discovery-chain/:service': {
+    summary: 'Returns an error, because there is no service mesh.',
+    ...ofService,
+    answer: chain,
+  },
   'GET /v1/agent/connect/ca/roots': {
-    summary: 'Refused: the mesh is off.',
+    summary: 'Returns an error, because there is no service mesh.',
     permission: 'open',
     datacenter: 'agent',
     answer: () => Promise.reject(new Refused(disabled)),
   },
   'GET /v1/connect/ca/roots': {
-    summary: 'Refused: the mesh is off.',
+    summary: 'Returns an error, because there is no service mesh.',
     permission: 'open',
     answer: () => Promise.reject(new FailedRead('there are no roots', { cause: new Refused(disabled) })),
   },
   'GET /v1/connect/ca/configuration': {
-    summary: 'Refused: the mesh is off.',
+    summary: 'Returns an error, because there is no service mesh.',
     permission: 'open',
     answer: () => Promise.reject(new Refused(disabled)),
   },

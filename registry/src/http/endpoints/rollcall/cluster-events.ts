@@ -21,7 +21,7 @@ import { parseReadOptions, readStore } from '../../store-reads.ts'
 export const clusterEventEndpoints: Endpoints = {
   'GET /v1/rollcall/events': {
     summary:
-      'Events of the cluster with their causes, the newest last. `?limit=`, `?since=`, `?kind=`, `?service=` and `?node=` choose.',
+      'Lists cluster events and their causes, oldest first. Filter with `?limit=`, `?since=`, `?kind=`, `?service=` and `?node=`.',
     permission: 'rows',
     answer: list,
   },
@@ -47,8 +47,8 @@ type Matcher = (event: ClusterEvent) => boolean
 /** The events since `index`, newest first. Only a matching event raises the index and so ends a blocking query. */
 function changesSince(index: Index, view: StoreView, matches: Matcher, max: number): Indexed<Iterable<ClusterEvent>> {
   if (view.level < eventsFormat && view.index > 0) {
-    const message = `the cluster remembers events from level ${eventsFormat} on, and it is at level ${view.level}`
-    throw new Refused(`${message}: "registry operator levels" says what it waits for`)
+    const message = `the event log requires data format level ${eventsFormat}, but the cluster is at level ${view.level}`
+    throw new Refused(`${message}; run "registry operator levels" to see what prevents raising the level`)
   }
   const { value: all } = view.clusterEvents()
   const [newest] = selected(all, index, matches, 1)
@@ -68,7 +68,7 @@ function* selected(newestFirst: Iterable<ClusterEvent>, after: Index, matches: M
 function limitOf(query: URLSearchParams): number {
   const text = query.get('limit')
   if (text === null) return Number.POSITIVE_INFINITY
-  if (!/^0*[1-9]\d{0,8}$/.test(text)) throw invalid('limit', text, 'a number above 0')
+  if (!/^0*[1-9]\d{0,8}$/.test(text)) throw invalid('limit', text, 'a number greater than 0')
   return Number(text)
 }
 

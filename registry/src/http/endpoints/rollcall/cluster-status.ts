@@ -13,19 +13,20 @@ import { leftOutHeader } from '../../store-reads.ts'
 
 export const clusterStatusEndpoints: Endpoints = {
   'GET /v1/rollcall/status': {
-    summary: 'Problems, hosts and services, as the web page shows them.',
+    summary: 'Returns the problems, hosts and services that the web UI shows.',
     permission: 'rows',
     datacenter: 'checked',
     answer: status,
   },
   'GET /v1/rollcall/instances': {
-    summary: 'Instances of a service (`?service=`), as the web page shows them.',
+    summary: 'Returns the instances of a service (`?service=`) as the web UI shows them.',
     permission: 'rows',
     datacenter: 'checked',
     answer: instances,
   },
   'GET /v1/rollcall/what-if': {
-    summary: 'Services, writes and locks without some hosts (`?host=`, repeated; default: this one).',
+    summary:
+      'Predicts how losing hosts would affect services, writes and locks. Repeat `?host=` for each host (default: this host).',
     permission: 'rows',
     datacenter: 'checked',
     answer: whatIf,

@@ -9,12 +9,12 @@ import { operatorRead, operatorWrite } from '../operator.ts'
 
 export const levelEndpoints: Endpoints = {
   'GET /v1/rollcall/levels': {
-    summary: 'Formats that the cluster uses, and agents that hold newer ones back.',
+    summary: "Returns the cluster's data format level, and the agents that prevent raising it.",
     ...operatorRead,
     answer: async (call) => json(call, levelShape(await call.api.levels.status(call.query.has('stale')))),
   },
   'PUT /v1/rollcall/levels/raise': {
-    summary: 'Lets the cluster use the newest formats that all agents know.',
+    summary: 'Raises the data format level to the highest level that all agents support.',
     ...operatorWrite,
     needsServer: whileAclEnabled,
     answer: async (call) => json(call, { Level: await call.api.levels.raise() }),

@@ -11,20 +11,22 @@ import { operatorWrite } from '../operator.ts'
 
 export const namingEndpoints: Endpoints = {
   'GET /v1/rollcall/names': {
-    summary: 'How containers are named, which names a change replaces, and which programs still ask for those.',
+    summary:
+      'Returns the container naming scheme, the names that a scheme change replaces, and the clients that still look up the old names.',
     permission: 'rows',
     datacenter: 'checked',
     answer: names,
   },
   'PUT /v1/rollcall/names': {
-    summary: 'Changes how containers are named: `?scheme=image`, `both` or `project`.',
+    summary: 'Sets the container naming scheme: `?scheme=image`, `both` or `project`.',
     ...operatorWrite,
     datacenter: 'checked',
     answer: setScheme,
   },
   'GET /v1/rollcall/names/claims': {
     summary:
-      'For registrators: the scheme, and the applications that have each `?name=`. `?seen=1`: their services are up to date.',
+      'Used by registrators. Returns the naming scheme and the applications that use each ' +
+      "`?name=`. `?seen=1` reports that the registrator's services are up to date.",
     permission: 'rows',
     datacenter: 'agent',
     answer: claims,

@@ -16,25 +16,26 @@ import { operatorWrite } from '../operator.ts'
 export const noticeEndpoints: Endpoints = {
   'PUT /v1/rollcall/notices/:program': {
     summary:
-      'For registrators: replaces the list of facts that this program knows of its host. It ends after five minutes. Needs `write` on all services, or on the agent.',
+      "Used by registrators. Replaces the caller's list of notices about its host. The list expires " +
+      'after five minutes. Requires `write` on all services or on the agent.',
     permission: 'rows',
     datacenter: 'agent',
     answer: report,
   },
   'GET /v1/rollcall/notices/:program': {
-    summary: 'That list, for a program that has restarted.',
+    summary: "Returns the caller's list of notices, for use after a restart.",
     permission: 'rows',
     datacenter: 'agent',
     answer: (call) => json(call, call.api.notices.reportedBy(call.name).map(noticeShape)),
   },
   'GET /v1/rollcall/default-checks': {
-    summary: 'Whether TCP ports of containers get a check by default.',
+    summary: "Returns whether containers' TCP ports get a health check by default.",
     permission: 'rows',
     datacenter: 'checked',
     answer: defaultChecks,
   },
   'PUT /v1/rollcall/default-checks': {
-    summary: 'Changes that: `?enable=true` or `false`.',
+    summary: 'Turns default health checks on (`?enable=true`) or off (`?enable=false`).',
     ...operatorWrite,
     datacenter: 'checked',
     answer: setDefaultChecks,
@@ -43,14 +44,14 @@ export const noticeEndpoints: Endpoints = {
 
 async function report(call: EndpointCall): Promise<HttpResponse> {
   if (!/^[\w-]{1,40}$/.test(call.name))
-    throw new BadRequest(`expected the name of a program after notices/, received ${JSON.stringify(call.name)}`)
+    throw new BadRequest(`expected an application name after notices/, received ${JSON.stringify(call.name)}`)
   call.api.notices.reportFor(call.name, noticesOf(Buffer.from(await readBody(call)).toString()))
   return empty()
 }
 
 function noticesOf(body: string): Notice[] {
   const expected =
-    'expected a JSON list of notices: texts Kind, Subject, Service, Reason, a time Since, and Facts of texts'
+    'expected a JSON list of notices, each with the strings Kind, Subject, Service and Reason, the time Since, and the string map Facts'
   try {
     return (JSON.parse(body) as Partial<NoticeShape>[]).map((shape) => {
       const { Kind: kind = '', Subject: subject = '', Service: service = '', Reason: reason = '' } = shape

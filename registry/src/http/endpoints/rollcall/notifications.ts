@@ -5,7 +5,7 @@ import { operatorWrite } from '../operator.ts'
 
 export const notificationEndpoints: Endpoints = {
   'PUT /v1/rollcall/notify/test': {
-    summary: 'Sends a message to the receiver of messages about problems.',
+    summary: 'Sends a test notification.',
     ...operatorWrite,
     answer: sendTest,
   },
@@ -13,5 +13,7 @@ export const notificationEndpoints: Endpoints = {
 
 async function sendTest(call: EndpointCall) {
   const answer = await call.services.testNotification?.()
-  return answer ? json(call, { Status: answer.status, Answer: answer.text }) : text(500, 'this agent sends no messages')
+  return answer
+    ? json(call, { Status: answer.status, Answer: answer.text })
+    : text(500, 'notifications are disabled on this agent')
 }

@@ -23,25 +23,25 @@ const atServer = { needsServer: always, datacenter: 'checked' } as const
 
 export const securityEndpoints: Endpoints = {
   'GET /v1/rollcall/security': {
-    summary: 'How far the cluster is protected, and what hinders the next stage.',
+    summary: 'Returns the progress of securing the cluster, and what blocks the next stage.',
     permission: needs('operator', 'read'),
     ...atServer,
     answer: status,
   },
   'PUT /v1/rollcall/security': {
-    summary: 'Protects the cluster, as `registry secure` does.',
+    summary: 'Secures the cluster, like `registry secure`.',
     permission: needs('acl', 'write'),
     ...atServer,
     answer: protect,
   },
   'PUT /v1/rollcall/security/join-token': {
-    summary: 'Makes a token with which a host joins a protected cluster.',
+    summary: 'Creates a join token, which a host needs to join a secured cluster.',
     permission: needs('acl', 'write'),
     ...atServer,
     answer: addJoinToken,
   },
   'POST /v1/rollcall/security/join': {
-    summary: 'Lets a host with a join token in: its certificate, keys and tokens.',
+    summary: "Exchanges a join token for the host's certificate, keys and ACL tokens.",
     permission: 'open',
     needsServer: always,
     answer: join,
@@ -103,11 +103,11 @@ async function join(call: EndpointCall): Promise<HttpResponse> {
   const from = client.address ?? forwardedBy ?? ''
   const pause = Math.ceil(attempts.pause(from) / 1000)
   if (pause > 0) {
-    throw new TooManyRequests(`too many join tokens from your address were wrong; try again in ${pause} seconds`)
+    throw new TooManyRequests(`too many invalid join tokens from your address; try again in ${pause} seconds`)
   }
   const fields = await fieldsOf(call)
   const [secret, node, publicKey] = [fields.text('Secret'), fields.text('Node'), fields.text('PublicKey')]
-  if (secret === '' || node === '' || publicKey === '') throw new BadRequest('expected Secret, Node and PublicKey')
+  if (secret === '' || node === '' || publicKey === '') throw new BadRequest('Secret, Node and PublicKey are required')
   const request = { secret, node, publicKey, addresses: fields.texts('Addresses') }
   const admission = await call.api.security.admit(request).catch((error: unknown) => {
     if (error instanceof PermissionDenied) attempts.countWrong(from)

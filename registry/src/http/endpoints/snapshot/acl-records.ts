@@ -190,7 +190,7 @@ export function goTime(wall: Millis): Buffer {
 export function millisOf(fields: JsonFields, name: string): Millis {
   const value = fields.any(name)
   if (value === undefined || value === null) return 0
-  if (!(value instanceof Uint8Array) || value.length < 15) throw new Refused(`${name} is no time`)
+  if (!(value instanceof Uint8Array) || value.length < 15) throw new Refused(`${name} is not a valid time`)
   const bytes = Buffer.from(value)
   const seconds = Number(bytes.readBigInt64BE(1))
   return seconds === 0 ? 0 : (seconds - goEpoch) * 1000 + Math.floor(bytes.readInt32BE(9) / 1_000_000)

@@ -155,7 +155,7 @@ function expectSums(given: string, expected: [name: string, sum: string][]): voi
   for (const line of given.split('\n').filter((each) => each !== '')) {
     const [, sum = '', name = ''] = /^([0-9a-fA-F]+) +(.+)$/.exec(line) ?? []
     if (sum === '')
-      throw wrong(`expected a line of SHA256SUMS to be a sum and a name, received ${JSON.stringify(line)}`)
+      throw wrong(`expected a checksum and a file name on each line of SHA256SUMS, received ${JSON.stringify(line)}`)
     said.set(name, sum.toLowerCase())
   }
   for (const [name] of said) {

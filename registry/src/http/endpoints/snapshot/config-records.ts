@@ -108,7 +108,7 @@ export class ConfigRecordReader {
     const destination = fields.text('DestinationName')
     // Consul 1.8 stores any namespace, and without its Enterprise edition such an intention never counts.
     if (![fields.text('SourceNS'), fields.text('DestinationNS')].every((name) => name === 'default')) {
-      return 'intentions of other namespaces'
+      return 'intentions in other namespaces'
     }
     const sources = this.#sources.get(destination) ?? []
     this.#sources.set(destination, sources)

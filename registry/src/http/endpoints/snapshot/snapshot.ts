@@ -28,14 +28,14 @@ const hasSecrets = ({ api: { view } }: EndpointCall) =>
 
 export const snapshotEndpoints: Endpoints = {
   'GET /v1/snapshot': {
-    summary: 'The whole state of the cluster, as an archive.',
+    summary: 'Returns a snapshot of the whole cluster state as an archive.',
     permission: needs('acl', 'write'),
     hasArchive: true,
     needsServer: hasSecrets,
     answer: save,
   },
   'PUT /v1/snapshot': {
-    summary: 'Replaces the state of the cluster by that of an archive.',
+    summary: 'Replaces all cluster state with the contents of a snapshot archive.',
     permission: needs('acl', 'write'),
     hasArchive: true,
     datacenter: 'checked',
@@ -46,7 +46,7 @@ export const snapshotEndpoints: Endpoints = {
 
 export const snapshotPartEndpoints: Endpoints = {
   'PUT /v1/snapshot/part': {
-    summary: 'A part of an archive that is restored from another datacenter. For agents alone.',
+    summary: 'Receives part of a snapshot that is being restored from another datacenter. Used only by agents.',
     permission: needs('acl', 'write'),
     datacenter: 'ignored',
     bodyLimit: () => ({ option: 'kv_max_value_size', bytes: partMax }),
@@ -115,7 +115,7 @@ function restoreElsewhere(call: EndpointCall, datacenter: string): Promise<HttpR
     const part = { datacenter, path: '/v1/snapshot/part', body: encodeCommand(command) }
     const { status, body } = await forwardRequest(call, part)
     const text = Buffer.from(body).toString()
-    if (status !== 200) throw new Refused(`datacenter ${datacenter} refused a part of the snapshot: ${status} ${text}`)
+    if (status !== 200) throw new Refused(`datacenter ${datacenter} rejected part of the snapshot: ${status} ${text}`)
     return { index: Number(text) }
   }
   const target = { datacenter, level: () => formatOf(call, datacenter) }
@@ -127,7 +127,8 @@ async function formatOf(call: EndpointCall, datacenter: string): Promise<FormatV
   const { status, body } = await forwardRequest(call, { datacenter, method: 'GET', path: '/v1/rollcall/levels' })
   if (status === 404) return firstFormat
   const text = Buffer.from(body).toString()
-  if (status !== 200) throw new Refused(`datacenter ${datacenter} does not tell its level: ${status} ${text}`)
+  if (status !== 200)
+    throw new Refused(`could not get the data format level of datacenter ${datacenter}: ${status} ${text}`)
   return (JSON.parse(text) as { Level: FormatVersion }).Level
 }
 
@@ -138,7 +139,8 @@ const partMax = 8 * 1024 * 1024
 async function applyPart(call: EndpointCall): Promise<HttpResponse> {
   if (call.request.forwardedBy === undefined) return empty(404)
   const command = decodeCommand(await readBody(call))
-  if (!command.type.startsWith('replacement.')) throw new BadRequest(`expected a part, received ${command.type}`)
+  if (!command.type.startsWith('replacement.'))
+    throw new BadRequest(`expected a snapshot part, received ${command.type}`)
   return text(200, String((await call.api.write(command)).index))
 }
 
@@ -175,7 +177,7 @@ async function restoreArchive(
     }
     if (newer.some(([type, needed]) => type === 'config.set' && needed <= level)) call.once(warnOfNoEffect)
     for (const [what, count] of leftOut) {
-      call.services.log('warn', 'consul', `the snapshot has ${what}, which this cluster does without: left out`, {
+      call.services.log('warn', 'consul', `skipped snapshot data that this cluster does not support: ${what}`, {
         count,
       })
     }
@@ -236,13 +238,13 @@ async function bodyOf(pieces: AsyncIterable<Uint8Array>): Promise<Pick<HttpRespo
   return { body: '', stream }
 }
 
-const newerAclText = 'names and auth methods of tokens, or templated policies (ordinary ones take their place)'
+const newerAclText = 'token names, token auth methods or templated policies (replaced with ordinary policies)'
 
 const settingText: Readonly<Record<string, string>> = {
   'acl.method.set': 'auth methods',
   'acl.rule.set': 'binding rules',
   'catalog.register': 'Ports, SocketPath or Locality of services',
-  'naming.set': 'names of projects for containers',
+  'naming.set': 'project-based container names',
   'config.set': 'configuration entries and intentions',
   'defaultChecks.set': 'default checks for containers',
 }

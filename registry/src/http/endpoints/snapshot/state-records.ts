@@ -49,7 +49,7 @@ const kinds = { register: 0, pair: 2, session: 3, coordinates: 6, query: 7, auto
 const ignoredKinds = new Set([5, 13, 14, 15, 29, 30, 31])
 /** Records that are skipped with a warning. */
 const unsupportedKinds: Readonly<Record<number, string>> = {
-  4: 'ACLs of former versions',
+  4: 'legacy ACLs',
 }
 
 /** Approximate size of a piece. */
@@ -200,7 +200,7 @@ export class StateReader {
         if (RollcallDefaultChecks === true) this.#part.rows.push({ type: 'defaultChecks.set', isOn: true })
         this.#begun = true
       } else if (this.#kind === undefined) {
-        if (typeof value !== 'number') throw new Refused('failed to restore snapshot: expected the kind of a record')
+        if (typeof value !== 'number') throw new Refused('failed to restore snapshot: expected a record kind')
         this.#kind = value
       } else {
         this.#convert(this.#kind, value)
@@ -249,7 +249,7 @@ export class StateReader {
           const fields = new JsonFields(record, 'RegisterRequest')
           rows.push(registerCommand(fields, this.#datacenter))
           if (meshRefusal(fields.object('Service')))
-            this.#skip('mesh settings of services (these become ordinary ones)')
+            this.#skip('service mesh settings (the services are restored as ordinary services)')
           this.#characters += 1000
           return
         }
@@ -286,7 +286,7 @@ export class StateReader {
       }
     } catch (cause) {
       const reason = (cause as Error).message.replace(/^Request decode failed: (json: )?/, '')
-      throw new Refused(`failed to restore snapshot: a record of kind ${kind} makes no sense: ${reason}`, { cause })
+      throw new Refused(`failed to restore snapshot: invalid record of kind ${kind}: ${reason}`, { cause })
     }
   }
 
@@ -303,7 +303,7 @@ export class StateReader {
 }
 
 function pairOf({ Key, Value, Flags, LockIndex, Session }: Record<string, unknown>): ReplacementPair {
-  if (typeof Key !== 'string') throw new Refused('it has no Key')
+  if (typeof Key !== 'string') throw new Refused('the record has no Key')
   const value = Value instanceof Uint8Array ? Value : emptyValue
   return [Key, value, String(Flags ?? 0), Number(LockIndex ?? 0), typeof Session === 'string' ? Session : '']
 }

@@ -95,7 +95,7 @@ the page DNS says why there is no answer, and what may have been meant:
     - Why
     - Below consul there are NAME.service, TAG.NAME.service, PORT.port.NAME.service, _NAME._tcp.service for ports, HOST.node and NAME.query.
   - - What a container gets when it asks
-    - Expected a name of labels of 1 to 63 octets, received "a..b".
+    - Expected a DNS name whose labels are 1 to 63 bytes long, received "a..b".
     - A AAAA SRV TXT ANY PTR over UDP over TCP Ask
 the page DNS knows no names while it has not heard from a leader:
   - - web.service.consul cannot be answered now
